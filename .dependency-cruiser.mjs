@@ -8,7 +8,8 @@ export const layers = [
   ['protocol', 'real'],
   ['wire'],
   ['client', 'broker'],
-  ['workloads', 'registry'],
+  ['registry', 'mirror', 'streams'],
+  ['workloads'],
   ['sim', 'bench', 'cluster'],
   ['campaign', 'reporters', 'matchers'],
   ['lab'],
@@ -105,7 +106,7 @@ export default {
       name: 'no-packages-in-the-core',
       comment: 'The core stays free of packages; what packages do reaches it through the world.',
       severity: 'error',
-      from: { path: '^src/(world|compression|protocol|wire|client|broker|workloads|registry|sim)/' },
+      from: { path: '^src/(world|compression|protocol|wire|client|broker|workloads|registry|mirror|streams|sim)/' },
       to: { dependencyTypes: ['npm', 'npm-dev', 'npm-optional', 'npm-peer', 'npm-no-pkg', 'npm-unknown'] },
     },
     {
