@@ -22,9 +22,10 @@ import { chaosReport, toldFailure } from './chaos-report.ts'
 import { ExitCode, exitCodeFor } from './exit-codes.ts'
 import { Interruption } from './interruption.ts'
 import { knownMutant } from './known-mutant.ts'
-import { checkWritable, seedOptions, topologyOf } from './option-values.ts'
+import { checkWritable } from './option-values.ts'
+import { type PlanOptions, seedOptions, topologyOf } from './plan-options.ts'
 
-export interface ChaosOptions {
+export interface ChaosOptions extends PlanOptions {
   /** Default 200, or as many as `minutes` allow. */
   readonly seeds?: number
   readonly from: number
@@ -32,9 +33,6 @@ export interface ChaosOptions {
   readonly minutes?: number
   readonly mutant?: string
   readonly twice?: boolean
-  /** How many controllers; with this or `brokers` plans are of clusters. */
-  readonly controllers?: number
-  readonly brokers?: number
   /** Where to write the result as JSON. */
   readonly json?: string
 }
@@ -46,8 +44,7 @@ export async function chaos(options: ChaosOptions, provenance: Provenance): Prom
   if (options.json !== undefined) checkWritable(options.json)
   const mutant = options.mutant === undefined ? undefined : knownMutant(options.mutant)
   if (mutant !== undefined) print(`The bug that is put back: ${mutant.story} (${mutant.source})`)
-  // A mutant is sought where it shows, unless somebody wants it elsewhere.
-  const { report, folder } = await campaignReport({ ...mutant?.topology, ...options }, mutant?.name ?? null, provenance)
+  const { report, folder } = await campaignReport(options, mutant?.name ?? null, provenance)
   if (options.json !== undefined) writeJson(options.json, chaosJson(report))
   const written = await writeReport(folder, [{ title: titleOf(report), report }])
   printReport(report)
@@ -63,12 +60,13 @@ export async function campaignReport(
   reportName?: string,
 ): Promise<{ readonly report: ChaosReport; readonly folder: string }> {
   const { from, jobs, twice = false, minutes } = options
-  const topology = topologyOf(options)
+  // A mutant is sought where it shows, unless the options say otherwise.
+  const topology = topologyOf(options, mutant === null ? undefined : knownMutant(mutant).topology)
   const seeds = options.seeds ?? (minutes === undefined ? SEEDS_DEFAULT : undefined)
   const interruption = new Interruption()
   const startedMs = performance.now()
   print(
-    `Seeds from ${from}, ${described({ seeds, minutes, twice, jobs })}, ${mutant ?? 'the correct broker'}${seedOptions(options)}.`,
+    `Seeds from ${from}, ${described({ seeds, minutes, twice, jobs })}, ${mutant ?? 'the correct broker'}${seedOptions(topology)}.`,
   )
   try {
     const totals = await runSeeds({ from, jobs, minutes, twice, seeds, topology }, mutant, interruption)
@@ -80,7 +78,7 @@ export async function campaignReport(
       totals,
       mutant,
       topology,
-      seedOptions: seedOptions(options),
+      seedOptions: seedOptions(topology),
       from,
       twice,
       wallMs,

@@ -4,7 +4,6 @@ import { closeSync, existsSync, openSync, rmSync } from 'node:fs'
 import { InvalidArgumentError } from 'commander'
 import { hostOrEndpoint } from '../cluster/endpoint.ts'
 import { COMPRESSIONS, type Compression } from '../protocol/record-batch.ts'
-import type { Topology } from '../sim/plan/topology-draw.ts'
 import type { Address } from '../world/network.ts'
 import { messageOf, wrongUsage } from './command-error.ts'
 import type { StartingTopics } from './starting-topics.ts'
@@ -123,30 +122,6 @@ export function featureLevel(text: string, before: ReadonlyMap<string, number>):
 export function clusterId(text: string): string {
   if (/^[A-Za-z0-9_-]{1,64}$/.test(text)) return text
   throw new InvalidArgumentError('It takes an id such as samsa random-uuid prints: letters, digits, - and _.')
-}
-
-/** How many nodes of each role a command asks for. */
-export interface TopologyOptions {
-  readonly controllers?: number
-  readonly brokers?: number
-}
-
-/** The topology that is asked for; undefined where plans are of one node. */
-export function topologyOf({ controllers, brokers }: TopologyOptions): Topology | undefined {
-  if (controllers === undefined && brokers === undefined) return undefined
-  return {
-    ...(controllers === undefined ? {} : { controllers }),
-    ...(brokers === undefined ? {} : { brokers }),
-  }
-}
-
-/** What makes the same plan of a seed again, as it is typed behind the seed. */
-export function seedOptions({ controllers, brokers }: TopologyOptions): string {
-  const texts = [
-    controllers === undefined ? '' : ` --controllers ${controllers}`,
-    brokers === undefined ? '' : ` --brokers ${brokers}`,
-  ]
-  return texts.join('')
 }
 
 /** Makes sure, before the work is done, that its result can be written there; leaves nothing. @throws {CommandError} */

@@ -14,15 +14,12 @@ import { print } from './chaos.ts'
 import { CommandError, messageOf, operatingFailure, wrongUsage } from './command-error.ts'
 import { ExitCode, exitCodeFor } from './exit-codes.ts'
 import { knownMutant } from './known-mutant.ts'
-import { type TopologyOptions, topologyOf } from './option-values.ts'
 import { planInFile } from './plan-file.ts'
+import { type PlanOptions, topologyOf } from './plan-options.ts'
 
-export interface ReplayOptions {
+export interface ReplayOptions extends PlanOptions {
   /** Takes the place of the plan's own. */
   readonly mutant?: string
-  /** Of a seed's plan: how many controllers; with this or `brokers` it is of a cluster. */
-  readonly controllers?: number
-  readonly brokers?: number
   readonly json?: boolean
   /** Where the page is written that shows the run in a browser. Then its timeline is not printed. */
   readonly html?: string
@@ -44,7 +41,7 @@ export async function replay(what: string, options: ReplayOptions): Promise<Exit
   return exitCodeFor(result.violations.slice(0, 1).map(({ kind }) => kind))
 }
 
-function planOfSeed(digits: string, mutant: string | null, options: TopologyOptions, simulator: Simulator): Plan {
+function planOfSeed(digits: string, mutant: string | null, options: PlanOptions, simulator: Simulator): Plan {
   const seed = Number(digits)
   if (Number.isSafeInteger(seed)) return simulator.plan(seed, mutant, topologyOf(options))
   throw wrongUsage(`${digits} is too large for a seed; seeds are integers from 0 to ${Number.MAX_SAFE_INTEGER}`)

@@ -7,6 +7,7 @@
 import { brokerSettings } from '../../broker/config/broker-settings.ts'
 import { changingTables } from '../../workloads/changing-tables.ts'
 import { orderProcessing } from '../../workloads/order-processing.ts'
+import { workloadNamed } from '../../workloads/table.ts'
 import { topicAdministration } from '../../workloads/topic-administration.ts'
 import type { Choose, Workload } from '../../workloads/workload.ts'
 import { KeyedDraws } from '../draws/keyed-draws.ts'
@@ -41,7 +42,7 @@ export function generateClusterPlan(seed: number, topology: Topology, options: G
   const nodes = drawNodes(draw, topology)
   const brokers = nodes.filter(({ roles }) => roles.includes('broker')).length
   const hasBrokers = brokers > 0
-  const workload = hasBrokers ? chooseWorkload(draw, brokers) : topicAdministration
+  const workload = hasBrokers ? chooseWorkload(draw, brokers, topology) : topicAdministration
   const drawn = workload.generate(choose, 20 + draw('size', 0, 40))
   // Controllers alone have nobody to place a topic on.
   const { topics, operations } = hasBrokers ? drawn : { topics: [], operations: [] }
@@ -86,7 +87,8 @@ export function generateClusterPlan(seed: number, topology: Topology, options: G
  * In one plan of four groups process records. Half of the others are about the cluster's own state; a quarter where there can be
  * replicas, which need traffic.
  */
-function chooseWorkload(draw: PlanDraw, brokers: number): Workload {
+function chooseWorkload(draw: PlanDraw, brokers: number, { workloads }: Topology): Workload {
+  if (workloads !== undefined) return workloadNamed(oneOf(draw, 'workload', workloads))!
   if (isForGroups(draw)) return orderProcessing
   if (draw('workload.administers', 0, brokers > 1 ? 4 : 2) === 0) return topicAdministration
   if (isCompacting(draw)) return changingTables

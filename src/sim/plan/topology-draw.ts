@@ -3,12 +3,14 @@
 import { oneOf, type PlanDraw } from './draw.ts'
 import type { PlannedNode } from './plan.ts'
 
-/** What of a topology is fixed; the rest is drawn. */
+/** What is fixed in the plans of a cluster; the rest is drawn. */
 export interface Topology {
   /** 1 to 5. Default: 1, 3 or 5. */
   readonly controllers?: number
   /** 0 to 4. Default: any of these. */
   readonly brokers?: number
+  /** Names of workloads, of which each plan draws one. Default: the usual mix. */
+  readonly workloads?: readonly string[]
 }
 
 export const CONTROLLERS_MAX = 5
@@ -17,7 +19,8 @@ export const BROKERS_MAX = 4
 /** Controllers come first. Brokers are nodes of their own, or controllers too as far as there are any. */
 export function drawNodes(draw: PlanDraw, topology: Topology): readonly PlannedNode[] {
   const controllers = topology.controllers ?? oneOf(draw, 'topology.controllers', [3, 3, 5, 1])
-  const brokers = topology.brokers ?? oneOf(draw, 'topology.brokers', [0, 1, 2, 3, 4])
+  const brokerCounts = topology.workloads === undefined ? [0, 1, 2, 3, 4] : [1, 2, 3, 4]
+  const brokers = topology.brokers ?? oneOf(draw, 'topology.brokers', brokerCounts)
   const combined = draw('topology.combined', 0, 2) === 0 ? Math.min(controllers, brokers) : 0
   const count = controllers + brokers - combined
   const racks = oneOf(draw, 'topology.racks', [0, 0, 2, 3])

@@ -1,0 +1,44 @@
+/** The options of `samsa chaos` and `samsa replay` that say which plan a seed stands for. */
+
+import type { Topology } from '../sim/plan/topology-draw.ts'
+import { workloads } from '../workloads/table.ts'
+import { wrongUsage } from './command-error.ts'
+
+/** With any of them, plans are plans of clusters. */
+export interface PlanOptions {
+  readonly controllers?: number
+  readonly brokers?: number
+  /** Names, separated by commas. */
+  readonly workload?: string
+}
+
+/** What the options fix, on top of `base`; undefined where nothing is fixed. @throws {CommandError} on unknown names */
+export function topologyOf(options: PlanOptions, base?: Topology): Topology | undefined {
+  const { controllers, brokers, workload } = options
+  const topology: Topology = {
+    ...base,
+    ...(controllers === undefined ? {} : { controllers }),
+    ...(brokers === undefined ? {} : { brokers }),
+    ...(workload === undefined ? {} : { workloads: namesIn('--workload', workload, workloads) }),
+  }
+  if (brokers === 0 && topology.workloads !== undefined) {
+    throw wrongUsage('clients need a broker; give --brokers 1 or more, or leave it out')
+  }
+  return Object.keys(topology).length === 0 ? undefined : topology
+}
+
+/** The options that give a seed the same plan again, as they are typed after the seed. */
+export function seedOptions(topology: Topology = {}): string {
+  const { controllers, brokers } = topology
+  return Object.entries({ controllers, brokers, workload: topology.workloads })
+    .map(([name, value]) => (value === undefined ? '' : ` --${name} ${value}`))
+    .join('')
+}
+
+function namesIn(option: string, text: string, table: readonly { readonly name: string }[]): readonly string[] {
+  const known = table.map(({ name }) => name)
+  const names = [...new Set(text.split(',').map((name) => name.trim()))]
+  const unknown = names.find((name) => !known.includes(name))
+  if (unknown === undefined) return names
+  throw wrongUsage(`${option} does not know "${unknown}"; it takes ${known.join(', ')}, separated by commas`)
+}
