@@ -1,6 +1,7 @@
 /** The options of `samsa chaos` and `samsa replay` that say which plan a seed stands for. */
 
 import type { Topology } from '../sim/plan/topology-draw.ts'
+import { serviceKinds } from '../sim/services/table.ts'
 import { workloads } from '../workloads/table.ts'
 import { wrongUsage } from './command-error.ts'
 
@@ -10,18 +11,24 @@ export interface PlanOptions {
   readonly brokers?: number
   /** Names, separated by commas. */
   readonly workload?: string
+  /** Names of services, separated by commas. */
+  readonly with?: string
 }
 
 /** What the options fix, on top of `base`; undefined where nothing is fixed. @throws {CommandError} on unknown names */
 export function topologyOf(options: PlanOptions, base?: Topology): Topology | undefined {
-  const { controllers, brokers, workload } = options
+  const { controllers, brokers, workload, with: services } = options
   const topology: Topology = {
     ...base,
     ...(controllers === undefined ? {} : { controllers }),
     ...(brokers === undefined ? {} : { brokers }),
     ...(workload === undefined ? {} : { workloads: namesIn('--workload', workload, workloads) }),
+    ...(services === undefined ? {} : { services: namesIn('--with', services, serviceKinds) }),
   }
-  if (brokers === 0 && topology.workloads !== undefined) {
+  if (topology.workloads !== undefined && topology.services !== undefined) {
+    throw wrongUsage('services bring their own users and run without a workload; leave --workload out')
+  }
+  if (brokers === 0 && (topology.workloads ?? topology.services) !== undefined) {
     throw wrongUsage('clients need a broker; give --brokers 1 or more, or leave it out')
   }
   return Object.keys(topology).length === 0 ? undefined : topology
@@ -30,7 +37,7 @@ export function topologyOf(options: PlanOptions, base?: Topology): Topology | un
 /** The options that give a seed the same plan again, as they are typed after the seed. */
 export function seedOptions(topology: Topology = {}): string {
   const { controllers, brokers } = topology
-  return Object.entries({ controllers, brokers, workload: topology.workloads })
+  return Object.entries({ controllers, brokers, workload: topology.workloads, with: topology.services })
     .map(([name, value]) => (value === undefined ? '' : ` --${name} ${value}`))
     .join('')
 }

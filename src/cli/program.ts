@@ -85,6 +85,7 @@ function addChaos(program: Command, argv: readonly string[], done: (code: ExitCo
     .option('--controllers <n>', 'only clusters with so many controllers (1 to 5)', integerIn(1, CONTROLLERS_MAX))
     .option('--brokers <n>', 'only clusters with so many brokers (0 to 4)', integerIn(0, BROKERS_MAX))
     .option('--workload <names>', 'only clusters that run one of these workloads, separated by commas')
+    .option('--with <services>', 'run these beside the cluster: registry, mirror, processors, separated by commas')
     .option('--json <file>', 'write the result as JSON')
     .action(async (options: ChaosOptions) => {
       const { chaos } = await import('./chaos.ts')
@@ -101,6 +102,7 @@ function addReplay(program: Command, done: (code: ExitCode) => void): void {
     .option('--controllers <n>', 'only clusters with so many controllers (1 to 5)', integerIn(1, CONTROLLERS_MAX))
     .option('--brokers <n>', 'only clusters with so many brokers (0 to 4)', integerIn(0, BROKERS_MAX))
     .option('--workload <names>', 'only clusters that run one of these workloads, separated by commas')
+    .option('--with <services>', 'run these beside the cluster: registry, mirror, processors, separated by commas')
     .option('--json', 'print one JSON object instead')
     .option('--html <file>', 'write a page that shows the run in a browser, step by step')
     .action(async (what: string, options: ReplayOptions) => {

@@ -9,6 +9,7 @@ import fc from 'fast-check'
 import { checkFields, type FieldKinds } from '../cluster/checked-fields.ts'
 import { ClusterError } from '../cluster/cluster-error.ts'
 import { mutantNamed } from '../sim/mutants/table.ts'
+import { allOperations, withHalfCount } from '../sim/plan/all-operations.ts'
 import { defaultPlan } from '../sim/plan/default-plan.ts'
 import { generateClusterPlan } from '../sim/plan/generate-cluster.ts'
 import { parsePlan } from '../sim/plan/parse.ts'
@@ -83,10 +84,7 @@ const attempts: readonly Attempt[] = [
       },
   ),
   function* (plan) {
-    for (const { id, count } of plan.operations) {
-      const half = plan.operations.map((one) => (one.id === id ? { ...one, count: count >>> 1 } : one))
-      if (count > 1) yield { ...plan, operations: half }
-    }
+    for (const { id, count } of allOperations(plan)) if (count > 1) yield withHalfCount(plan, id)
   },
 ]
 

@@ -63,6 +63,9 @@ export const promises: Readonly<Record<string, Readonly<Record<string, string>>>
     'S17 dead generations commit nothing': 'Who is no longer in a group cannot commit positions for it.',
     'S8 member epochs never fall': 'The epochs of a group and its members never go back.',
   },
+  Services: {
+    'services do not throw': 'A program beside the cluster meets no error that it does not handle.',
+  },
   Disk: {
     'S20 storage refinement': 'Indexes, snapshots and checkpoints on the disk agree with the records.',
     'S1 loss is noticed': 'Damage on the disk is reported, never passed over in silence.',

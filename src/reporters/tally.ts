@@ -53,7 +53,9 @@ export function neverHappened(report: Pick<ChaosReport, 'struck' | 'coverage'>):
   const impossible: readonly string[] = sawClusters(report)
     ? beyondThePromise
     : [...beyondThePromise, ...clusterStrikes, ...clusterEvents]
-  const strikes = Object.keys(strikeWords).filter((kind) => !impossible.includes(kind) && !report.struck.get(kind))
+  // Only plans with a mirror have two clusters to cut apart.
+  const expected = Object.keys(strikeWords).filter((kind) => kind !== 'cluster-cut' && !impossible.includes(kind))
+  const strikes = expected.filter((kind) => !report.struck.get(kind))
   return [
     ...strikes,
     ...Object.keys(eventWords).filter((type) => !impossible.includes(type) && !report.coverage.get(type)),

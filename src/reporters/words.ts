@@ -32,6 +32,7 @@ export const strikeWords: Readonly<Record<StrikeKind, string>> = {
   'held-messages': 'messages between nodes are held',
   'power-outage': 'the power of several nodes fails',
   'lost-disk': 'a node loses its disk for good',
+  'cluster-cut': 'two clusters do not reach each other',
 }
 
 /** Strikes that only the profile *beyond the promise* has. */

@@ -7,16 +7,16 @@
  */
 
 import type { BrokerEvent } from '../../broker/observe/events.ts'
-import { workloadNamed } from '../../workloads/table.ts'
 import type { DiskOperation, DiskVerdict } from '../devices/sim-disk/disk-judge.ts'
 import type { ConnectVerdict } from '../devices/sim-network/network-judge.ts'
 import type { SimulatedMachines } from '../devices/simulated-machines.ts'
 import type { Taker } from '../invariants/partitions/loss-windows.ts'
 import { EventKind } from '../loop/event-kinds.ts'
 import { NO_NODE, nobody } from '../loop/event-queue.ts'
+import { reliesOnRecords } from '../plan/cluster-plans.ts'
 import type { Fault, NodeTarget, Plan, Strike, StrikeKind } from '../plan/plan.ts'
 import { LossBudget } from './loss-budget.ts'
-import { Strikes, type Victim } from './strikes.ts'
+import { type ServiceVictims, Strikes, type Victim } from './strikes.ts'
 import { Triggers } from './triggers.ts'
 
 export interface FaultEngineOptions {
@@ -24,6 +24,7 @@ export interface FaultEngineOptions {
   readonly machines: SimulatedMachines
   /** By the number of their node, in the order of the plan. */
   readonly victims: ReadonlyMap<number, Victim>
+  readonly services?: ServiceVictims
   /** The node that leads the quorum, or did last. */
   readonly leader: () => number
   /** Whether the loss budget of partitions allows that these nodes lose what they have not flushed, their disks, or their processes. */
@@ -60,7 +61,7 @@ export class FaultEngine {
     this.#options = options
     this.#triggers = new Triggers((target, node, fault) => (this.#nodeOf(target, fault) ?? node) === node)
     this.#strikes = new Strikes(options)
-    this.#budget = new LossBudget(plan, workloadNamed(plan.workload)?.writesRecords ?? true)
+    this.#budget = new LossBudget(plan, reliesOnRecords(plan))
   }
 
   /** From now on faults strike; times count from here. */
@@ -171,10 +172,14 @@ export class FaultEngine {
   }
 
   #strikeClient(fault: Fault, name: string | null | undefined): void {
-    const { machines, victims } = this.#options
+    const { machines, victims, services } = this.#options
     const client = machines.nodes.find(({ id, hostName }) => hostName === name && !victims.has(id))
-    this.#struck(fault, client === undefined, client?.id ?? NO_NODE)
-    if (client !== undefined) this.#strikes.strike(fault.strike, client.id, fault.id)
+    if (client === undefined) return this.#struck(fault, true, NO_NODE)
+    const { strike } = fault
+    const process = services?.processOn(client.id)
+    this.#struck(fault, strike.kind === 'process-kill' && process === undefined, client.id)
+    if (strike.kind === 'process-kill') process?.kill(strike.downMs)
+    else this.#strikes.strike(strike, client.id, fault.id)
   }
 
   /** `operation` is the one that the strike is a verdict on, where it is one. */

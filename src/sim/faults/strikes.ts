@@ -29,7 +29,16 @@ export interface Victim {
   loseDisk(): void
 }
 
+/** What strikes ask of whoever runs the services of a plan. */
+export interface ServiceVictims {
+  /** The process of a service on that machine; undefined for any other machine. */
+  processOn(node: number): { kill(downMs: number): void } | undefined
+  /** Whether a machine belongs to the second cluster, or stands beside it. */
+  isAtSecondCluster(node: number): boolean
+}
+
 export interface StrikesOptions {
+  readonly services?: ServiceVictims
   readonly machines: SimulatedMachines
   /** By the number of their node, in the order of the plan. */
   readonly victims: ReadonlyMap<number, Victim>
@@ -113,7 +122,7 @@ export class Strikes {
 
   /** What keeps machines from hearing one another. */
   #cut(strike: Strike, on: number, untilUs: number): void {
-    const { machines, victims } = this.#options
+    const { machines, victims, services } = this.#options
     const { network } = machines
     switch (strike.kind) {
       case 'partition': {
@@ -132,6 +141,13 @@ export class Strikes {
       case 'network-split':
         for (const [a, b] of pairs(strike.a, strike.b)) network.partition(a, b, strike.direction, untilUs)
         return
+      case 'cluster-cut': {
+        const all = machines.nodes.map(({ id }) => id)
+        const second = all.filter((id) => services?.isAtSecondCluster(id))
+        const first = all.filter((id) => !second.includes(id))
+        for (const [a, b] of pairs(first, second)) network.partition(a, b, 'both', untilUs)
+        return
+      }
       case 'held-messages':
         for (const [from, to] of pairs(strike.a, strike.b)) network.stall({ from, to }, untilUs)
         return

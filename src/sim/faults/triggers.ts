@@ -37,6 +37,7 @@ export class Triggers {
       if (trigger.node !== undefined && !this.#isMeant(trigger.node, node, fault)) return false
       if (trigger.partition !== undefined && !('partition' in event && event.partition === trigger.partition))
         return false
+      if (trigger.client !== undefined && !('clientId' in event && event.clientId === trigger.client)) return false
       return trigger.api === undefined || ('api' in event && event.api === trigger.api)
     })
   }

@@ -27,6 +27,7 @@ import { fullDisks } from './generate-full-disks.ts'
 import { groupChains } from './generate-group-chains.ts'
 import { apisAskedFor, generateGroupSettings, isForGroups, topicsToStrike } from './generate-groups.ts'
 import { drawReplication, replicaTimesOf } from './generate-replication.ts'
+import { generateServicePlan } from './generate-service-plan.ts'
 import { type LeftBroken, PLAN_VERSION, type Plan, type PlannedNode } from './plan.ts'
 import { fetchTimeoutMs } from './topology.ts'
 import { drawNodes, type Topology } from './topology-draw.ts'
@@ -39,6 +40,8 @@ export function generateClusterPlan(seed: number, topology: Topology, options: G
   const draws = new KeyedDraws(seed)
   const draw: PlanDraw = (purpose, ordinal, below) => draws.of(`plan.${purpose}`, 0, 0).below(below, ordinal)
   const choose: Choose = (purpose, ordinal, below) => draws.of(`workload.${purpose}`, 0, 0).below(below, ordinal)
+  const { profile = 'default', mutant = null } = options
+  if (topology.services !== undefined) return generateServicePlan(draw, topology, { seed, profile, mutant })
   const nodes = drawNodes(draw, topology)
   const brokers = nodes.filter(({ roles }) => roles.includes('broker')).length
   const hasBrokers = brokers > 0
@@ -46,7 +49,6 @@ export function generateClusterPlan(seed: number, topology: Topology, options: G
   const drawn = workload.generate(choose, 20 + draw('size', 0, 40))
   // Controllers alone have nobody to place a topic on.
   const { topics, operations } = hasBrokers ? drawn : { topics: [], operations: [] }
-  const profile = options.profile ?? 'default'
   const replication = drawReplication(draw, nodes)
   const quorumSettings = generateQuorumSettings(draw)
   const ofGroups = generateGroupSettings(draw, operations, { ...quorumSettings, ...replication })
@@ -55,7 +57,7 @@ export function generateClusterPlan(seed: number, topology: Topology, options: G
     version: PLAN_VERSION,
     profile,
     seed,
-    mutant: options.mutant ?? null,
+    mutant,
     nodes,
     settings: { ...generateSettings(draw, workload), ...quorumSettings, ...replication, ...ofGroups },
     network: generateNetwork(draw),

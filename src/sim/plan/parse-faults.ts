@@ -104,11 +104,19 @@ const strikes: { readonly [Kind in StrikeKind]: ChecksOf<Extract<Strike, { kind:
   'held-messages': { a: nodeSet, b: nodeSet, forMs: milliseconds },
   'power-outage': { nodes: nodeSet, downMs: milliseconds },
   'lost-disk': {},
+  'cluster-cut': { forMs: milliseconds },
 }
 
 const triggers: { readonly [On in Trigger['on']]: ChecksOf<Extract<Trigger, { on: On }>> } = {
   time: { atMs: milliseconds },
-  event: { type: eventType, nth, partition: optional(text), api: optional(count), node: optional(target) },
+  event: {
+    type: eventType,
+    nth,
+    partition: optional(text),
+    api: optional(count),
+    client: optional(text),
+    node: optional(target),
+  },
   disk: { operation: diskOperation, nth, path: optional(text), node: optional(target) },
 }
 
@@ -125,7 +133,7 @@ const fault: Check = object({
 })
 
 /** What is wrong with the faults of a plan that has these nodes; undefined where nothing is. */
-export function faultsProblem(faults: unknown, nodes: readonly number[]): Problem | undefined {
+export function faultsProblem(faults: unknown, nodes: readonly number[], hasServices: boolean): Problem | undefined {
   const ids = new Set<number>()
   return (
     listOf(fault)(faults, ['faults']) ??
@@ -133,15 +141,16 @@ export function faultsProblem(faults: unknown, nodes: readonly number[]): Proble
       const at = ['faults', index]
       if (ids.has(each.id)) return wrong(each.id, [...at, 'id'], 'a number that no other fault has')
       ids.add(each.id)
-      return clientProblem(each, at) ?? strangerProblem(each, at, nodes)
+      return clientProblem(each, at, hasServices) ?? strangerProblem(each, at, nodes)
     })
   )
 }
 
-function clientProblem({ client, node, strike }: Fault, at: JsonPath): Problem | undefined {
+function clientProblem({ client, node, strike }: Fault, at: JsonPath, hasServices: boolean): Problem | undefined {
   if (client === undefined) return undefined
   const place = [...at, 'client']
   if (node !== undefined) return { at: place, problem: `${pathText(place)} and node cannot both be struck` }
+  if (hasServices && strike.kind === 'process-kill') return undefined
   if (ofClients.some((kind) => kind === strike.kind)) return undefined
   return { at: place, problem: `${pathText(place)} can be struck by ${ofClients.join(', ')}, not by ${strike.kind}` }
 }

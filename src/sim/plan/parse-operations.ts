@@ -4,7 +4,7 @@ import { topicSettingProblem } from '../../broker/config/topic-settings.ts'
 import { topicNameProblem } from '../../broker/controller/topic-name.ts'
 import { COMPRESSIONS } from '../../protocol/record-batch.ts'
 import type { PlannedOperation, PlannedTopic } from '../../workloads/workload.ts'
-import type { Json, Problem } from './checks.ts'
+import type { Check, Json, JsonPath, Problem } from './checks.ts'
 import { first, integer, isObject, listOf, milliseconds, must, object, oneOf, optional, text, wrong } from './checks.ts'
 
 const PARTITIONS_MAX = 1000
@@ -13,13 +13,13 @@ const name = must("a topic's name: 1 to 249 of a-z, A-Z, 0-9, '.', '_' and '-'",
 const topic = object({ name, partitions: integer(1, PARTITIONS_MAX), settings: must('an object', isObject) })
 
 /** What is wrong with the topics of a plan; undefined where nothing is. */
-export function topicsProblem(topics: unknown): Problem | undefined {
-  const problem = listOf(topic)(topics, ['topics'])
+export function topicsProblem(topics: unknown, path: JsonPath = ['topics']): Problem | undefined {
+  const problem = listOf(topic)(topics, path)
   if (problem !== undefined) return problem
   const planned = topics as readonly PlannedTopic[]
   const names = planned.map((each) => each.name)
   return first(planned, ({ settings }, index) => {
-    const at = ['topics', index]
+    const at = [...path, index]
     if (names.indexOf(names[index]!) !== index) return wrong(names[index], [...at, 'name'], 'another name: it is taken')
     return first(Object.entries(settings), ([setting, value]) => {
       const place = [...at, 'settings', setting]
@@ -59,17 +59,7 @@ const createdOnTheWay = /^(campaign-\d+-kind-\d+|orders-late-\d+-\d+)$/
 
 /** What is wrong with the operations of a plan whose workload and topics are right; undefined where nothing is. */
 export function operationsProblem({ workload, topics, operations }: Json): Problem | undefined {
-  const operation = object({
-    id: integer(0),
-    atMs: milliseconds,
-    actor: must('the name of a client', (value) => typeof value === 'string' && value !== ''),
-    kind: oneOf(...kinds[workload as string]!),
-    topic: must("a topic's name, or empty", (value) => value === '' || isTopicName(value)),
-    ...{ partition: integer(0), count: integer(0) },
-    compression: optional(oneOf(...COMPRESSIONS)),
-    member: optional(member),
-  })
-  const problem = listOf(operation)(operations, ['operations'])
+  const problem = listOf(operationOf(kinds[workload as string]!))(operations, ['operations'])
   if (problem !== undefined) return problem
   const planned = operations as readonly PlannedOperation[]
   const ids = new Set<number>()
@@ -85,6 +75,20 @@ export function operationsProblem({ workload, topics, operations }: Json): Probl
     if (count !== undefined) return integer(0, count - 1, `a partition of ${used}`)(partition, [...at, 'partition'])
     if (created.has(used) || createdOnTheWay.test(used)) return undefined
     return wrong(used, [...at, 'topic'], `a topic of the plan (${[...partitions.keys()].join(', ') || 'it has none'})`)
+  })
+}
+
+/** The shape of an operation of one of these kinds. */
+export function operationOf(allowed: readonly string[]): Check {
+  return object({
+    id: integer(0),
+    atMs: milliseconds,
+    actor: must('the name of a client', (value) => typeof value === 'string' && value !== ''),
+    kind: oneOf(...allowed),
+    topic: must("a topic's name, or empty", (value) => value === '' || isTopicName(value)),
+    ...{ partition: integer(0), count: integer(0) },
+    compression: optional(oneOf(...COMPRESSIONS)),
+    member: optional(member),
   })
 }
 

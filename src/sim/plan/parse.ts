@@ -12,8 +12,9 @@ import { first, integer, isObject, listOf, must, object, oneOf, optional, text, 
 import { clock, disk, network } from './parse-devices.ts'
 import { faultsProblem } from './parse-faults.ts'
 import { operationsProblem, topicsProblem } from './parse-operations.ts'
-import { PLAN_VERSION, type Plan } from './plan.ts'
-import { NODE_ID_MAX } from './topology.ts'
+import { servicesProblem } from './parse-services.ts'
+import { PLAN_VERSION, type Plan, SERVICES_PLAN_VERSION } from './plan.ts'
+import { NODE_ID_MAX, SECOND_CLUSTER_BASE } from './topology.ts'
 
 /** The plan; or what is wrong, in a sentence, with the place in the JSON value. */
 export type ParsedPlan = { readonly plan: Plan } | Problem
@@ -21,15 +22,16 @@ export type ParsedPlan = { readonly plan: Plan } | Problem
 const INT_MAX = 2 ** 31 - 1
 
 const nodeId = integer(1, NODE_ID_MAX)
-const node = object({
-  id: nodeId,
+const machine = {
   roles: must('a list of controller, broker or both', (roles) => {
     return Array.isArray(roles) && roles.length > 0 && roles.every((role) => role === 'controller' || role === 'broker')
   }),
   rack: optional(text),
   clock: optional(clock),
   disk: optional(disk),
-})
+}
+const node = object({ id: nodeId, ...machine })
+const secondNode = object({ id: integer(SECOND_CLUSTER_BASE + 1, SECOND_CLUSTER_BASE + NODE_ID_MAX), ...machine })
 
 const plan = object({
   seed: integer(0),
@@ -48,6 +50,7 @@ const plan = object({
   nodes: listOf(node),
   settings: must('an object', isObject),
   ...{ network, disk, clock },
+  secondCluster: optional(object({ nodes: listOf(secondNode), settings: must('an object', isObject) })),
   leftBroken: optional(listOf(object({ node: nodeId, how: oneOf('down', 'deaf', 'mute', 'cut-off') }))),
 })
 
@@ -56,8 +59,8 @@ export function parsePlan(json: unknown): ParsedPlan {
   if (!isObject(json)) return { at: [], problem: 'a plan is a JSON object' }
   const { version } = json
   if (version === undefined) return { at: [], problem: `it has no version; the plans that samsa writes have one` }
-  if (version !== PLAN_VERSION) {
-    const problem = `it has version ${JSON.stringify(version)}, and this samsa reads version ${PLAN_VERSION}`
+  if (version !== PLAN_VERSION && version !== SERVICES_PLAN_VERSION) {
+    const problem = `it has version ${JSON.stringify(version)}, and this samsa reads versions ${PLAN_VERSION} and ${SERVICES_PLAN_VERSION}`
     return { at: ['version'], problem }
   }
   return plan(json, []) ?? namesProblem(json) ?? { plan: json as unknown as Plan }
@@ -65,24 +68,25 @@ export function parsePlan(json: unknown): ParsedPlan {
 
 /** What parts of a plan say of one another. */
 function namesProblem(json: Json): Problem | undefined {
-  const { nodes, settings, leftBroken = [] } = json as unknown as Plan
+  const { nodes, settings, leftBroken = [], services, secondCluster } = json as unknown as Plan
   const ids = nodes.map(({ id }) => id)
   return (
-    nodesProblem(json as unknown as Plan) ??
-    settingsProblem(settings) ??
+    clusterProblem({ nodes, settings }, []) ??
+    (secondCluster && clusterProblem(secondCluster, ['secondCluster'])) ??
     first(leftBroken, ({ node: id }, index) => strangerProblem(id, ids, ['leftBroken', index, 'node'])) ??
     topicsProblem(json['topics']) ??
     operationsProblem(json) ??
-    faultsProblem(json['faults'], ids)
+    servicesProblem(json as unknown as Plan) ??
+    faultsProblem(json['faults'], [...ids, ...(secondCluster?.nodes ?? []).map(({ id }) => id)], services !== undefined)
   )
 }
 
-function nodesProblem({ nodes }: Plan): Problem | undefined {
+function clusterProblem({ nodes, settings }: Pick<Plan, 'nodes' | 'settings'>, at: JsonPath): Problem | undefined {
   const ids = nodes.map(({ id }) => id)
   const twice = ids.findIndex((id, index) => ids.indexOf(id) !== index)
-  if (twice >= 0) return wrong(ids[twice], ['nodes', twice, 'id'], 'a number that no other node has')
-  if (nodes.some(({ roles }) => roles.includes('controller'))) return undefined
-  return { at: ['nodes'], problem: 'nodes must have a controller among them' }
+  if (twice >= 0) return wrong(ids[twice], [...at, 'nodes', twice, 'id'], 'a number that no other node has')
+  if (nodes.some(({ roles }) => roles.includes('controller'))) return settingsProblem(settings, [...at, 'settings'])
+  return { at: [...at, 'nodes'], problem: 'nodes must have a controller among them' }
 }
 
 /** A node that a plan names and does not have. */
@@ -91,12 +95,12 @@ function strangerProblem(id: number, ids: readonly number[], at: JsonPath): Prob
 }
 
 /** Names the setting where a single one is at fault. */
-function settingsProblem(settings: Json): Problem | undefined {
+function settingsProblem(settings: Json, path: JsonPath): Problem | undefined {
   return (
     first(Object.entries(settings), ([name, value]) => {
-      const at = ['settings', name]
+      const at = [...path, name]
       return text(value, at) ?? refusal({ [name]: value as string }, at)
-    }) ?? refusal(settings as Record<string, string>, ['settings'])
+    }) ?? refusal(settings as Record<string, string>, path)
   )
 }
 

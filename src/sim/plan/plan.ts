@@ -12,8 +12,10 @@ import type { ClockProfile } from '../devices/sim-clock.ts'
 import type { DiskProfile } from '../devices/sim-disk/disk-profile.ts'
 import type { NetworkProfile } from '../devices/sim-network/network-profile.ts'
 
-/** The version of this schema; a plan of another version is refused. */
+/** The version of plans that have one cluster and no service. */
 export const PLAN_VERSION = 2
+/** The version of plans with `services` or a `secondCluster`, which a reader of version 2 would silently leave out. */
+export const SERVICES_PLAN_VERSION = 3
 
 /**
  * What faults may do. `default`: nothing that the durability contract does not cover. `beyond-the-promise`: also rot and
@@ -22,7 +24,7 @@ export const PLAN_VERSION = 2
 export type PlanProfile = 'default' | 'beyond-the-promise'
 
 export interface Plan {
-  readonly version: typeof PLAN_VERSION
+  readonly version: typeof PLAN_VERSION | typeof SERVICES_PLAN_VERSION
   readonly profile: PlanProfile
   /** A safe integer ≥ 0: keys every draw that is not written down here. */
   readonly seed: number
@@ -49,6 +51,24 @@ export interface Plan {
    * make progress are declined. Default: every node is healed.
    */
   readonly leftBroken?: readonly LeftBroken[]
+  /** Programs that run beside the cluster, at most one of each kind. Version 3. */
+  readonly services?: readonly PlannedService[]
+  /** Another cluster, for a mirror. It has the plan's network, disk and clock. Version 3. */
+  readonly secondCluster?: Pick<Plan, 'nodes' | 'settings'>
+}
+
+/** A program beside the cluster, and what its users do. */
+export interface PlannedService {
+  /** The name of a kind in `services/table.ts`. */
+  readonly kind: string
+  /** Names of the machines that run it. Faults name them as `client`. */
+  readonly nodes: readonly string[]
+  /** The kind says which there are. */
+  readonly settings: Readonly<Record<string, number | string>>
+  /** Created in the first cluster before anything strikes. */
+  readonly topics: readonly PlannedTopic[]
+  /** Ids and actors are unique in the whole plan. */
+  readonly operations: readonly PlannedOperation[]
 }
 
 /** What all producers of a plan have in common. */
@@ -65,7 +85,7 @@ export type NodeRole = 'controller' | 'broker'
 
 /** One machine of the cluster. */
 export interface PlannedNode {
-  /** 1…9, unique in the plan. */
+  /** 1…9, in the second cluster 101…109; unique in the plan. */
   readonly id: number
   /** At least one. */
   readonly roles: readonly NodeRole[]
@@ -101,6 +121,8 @@ export type Trigger =
       readonly nth: number
       readonly partition?: string
       readonly api?: number
+      /** Only requests of the client of this name count. */
+      readonly client?: string
       /** Whose events count; default: those of every node. */
       readonly node?: NodeTarget
     }
@@ -126,7 +148,8 @@ export interface Fault {
   readonly node?: NodeTarget
   /**
    * The client that it strikes instead of a node: an actor of the workload, or `asker`, whose request met the trigger. Where there
-   * is no such client it is declined. Only for what can befall any machine (`ClientStrikeKind`).
+   * is no such client it is declined. Only for what can befall any machine (`ClientStrikeKind`); the node of a service can
+   * also be killed.
    */
   readonly client?: string
   readonly strike: Strike
@@ -202,6 +225,8 @@ export type Strike =
    * was. Within the promise for a minority of the controllers, where no partition loses its only replica with it.
    */
   | { readonly kind: 'lost-disk' }
+  /** Nothing gets through between the two clusters, each with the clients and services that stand beside it. */
+  | { readonly kind: 'cluster-cut'; readonly forMs: number }
 
 export type StrikeKind = Strike['kind']
 

@@ -11,6 +11,8 @@ export interface Topology {
   readonly brokers?: number
   /** Names of workloads, of which each plan draws one. Default: the usual mix. */
   readonly workloads?: readonly string[]
+  /** Names of services that run beside the cluster, in place of a workload. Default: none. */
+  readonly services?: readonly string[]
 }
 
 export const CONTROLLERS_MAX = 5

@@ -10,6 +10,8 @@ export const CONTROLLER_PORT = 9093
 
 /** Nodes are numbered from 1 to this; machines of clients from there on. */
 export const NODE_ID_MAX = 9
+/** Nodes of the second cluster have numbers that are so much higher. */
+export const SECOND_CLUSTER_BASE = 100
 
 /** Kafka's default of `controller.quorum.fetch.timeout.ms`. */
 const FETCH_TIMEOUT_MS = 2000
@@ -20,8 +22,8 @@ export function fetchTimeoutMs(settings: Plan['settings']): number {
 }
 
 /** Whether there is more than one node: then nodes have names of their own, and talk to each other. */
-export function isCluster({ nodes }: Plan): boolean {
-  return nodes.length > 1
+export function isCluster({ nodes, secondCluster }: Plan): boolean {
+  return nodes.length > 1 || secondCluster !== undefined
 }
 
 /** Numbers of the nodes in a role, in the plan's order. */

@@ -17,12 +17,13 @@ import type { LastEnd } from '../invariants/ghost.ts'
 import { EventKind } from '../loop/event-kinds.ts'
 import { nobody } from '../loop/event-queue.ts'
 import type { Plan, PlannedNode } from '../plan/plan.ts'
-import { BROKER_PORT, CONTROLLER_PORT, isCluster, settingsOf } from '../plan/topology.ts'
+import { BROKER_PORT, CONTROLLER_PORT, isCluster, SECOND_CLUSTER_BASE, settingsOf } from '../plan/topology.ts'
 
 /** How long an init system waits before it starts again what ended by itself. */
 const RESTART_MS = 500
 /** What the directories of a cluster's nodes are formatted for. */
 const CLUSTER_ID = 'c2ltdWxhdGVkLWNsdXN0ZQ'
+const SECOND_CLUSTER_ID = 'c2Vjb25kLWNsdXN0ZXItMg'
 
 export interface BrokerProcessOptions {
   readonly machines: SimulatedMachines
@@ -216,7 +217,8 @@ export class BrokerProcess implements Victim {
     const host = node.hostName
     const place = { listen: { host, port: BROKER_PORT }, settings: settingsOf(plan, planned) }
     if (!isCluster(plan)) return place
-    return { ...place, controllerListen: { host, port: CONTROLLER_PORT }, clusterId: CLUSTER_ID }
+    const clusterId = planned.id > SECOND_CLUSTER_BASE ? SECOND_CLUSTER_ID : CLUSTER_ID
+    return { ...place, controllerListen: { host, port: CONTROLLER_PORT }, clusterId }
   }
 
   #failed(error: unknown): void {

@@ -4,6 +4,7 @@
  */
 
 import { Client } from '../../client/client.ts'
+import type { ClientOptions } from '../../client/options.ts'
 import type { ClientRules } from '../../client/rules.ts'
 import type { History } from '../../workloads/history/history.ts'
 import type { ActorSession, PlannedOperation, TransactionWriter } from '../../workloads/workload.ts'
@@ -27,6 +28,21 @@ export function concurrencyOf(actors: readonly string[]): number {
 /** The actor whose process of the history it is; undefined for the other two. */
 export function actorOf(process: number, actors: readonly string[]): string | undefined {
   return actors[process % concurrencyOf(actors)]
+}
+
+/** The options of a simulated client of the plan's cluster. Clients in different slots begin at different brokers. */
+export function clientOptionsOf(plan: Plan, name: string, slot: number): ClientOptions {
+  const bootstrap = bootstrapOf(plan)
+  const first = slot % bootstrap.length
+  return {
+    bootstrap: [...bootstrap.slice(first), ...bootstrap.slice(0, first)],
+    clientId: name,
+    requestTimeoutMs: 5000,
+    socketConnectionSetupTimeoutMs: 3000,
+    defaultApiTimeoutMs: 30_000,
+    // What is created and deleted is the plan's to say.
+    allowAutoCreateTopics: false,
+  }
 }
 
 export class Clients {
@@ -55,22 +71,7 @@ export class Clients {
     const node = this.#machines.addNode({ id, hostName: name })
     const world = node.startLife()
     this.#names.set(id, name)
-    const bootstrap = bootstrapOf(this.#plan)
-    // Each actor begins at another broker.
-    const first = slot % bootstrap.length
-    const client = new Client(
-      world,
-      {
-        bootstrap: [...bootstrap.slice(first), ...bootstrap.slice(0, first)],
-        clientId: name,
-        requestTimeoutMs: 5000,
-        socketConnectionSetupTimeoutMs: 3000,
-        defaultApiTimeoutMs: 30_000,
-        // What is created and deleted is the plan's to say.
-        allowAutoCreateTopics: false,
-      },
-      this.#rules,
-    )
+    const client = new Client(world, clientOptionsOf(this.#plan, name, slot), this.#rules)
     this.#open.push(client)
     const { topics, producers } = this.#plan
     return {

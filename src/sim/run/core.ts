@@ -6,26 +6,27 @@
  * partition, the last broker) is healed all the same: declined, traced and hashed.
  */
 
-import { workloadNamed } from '../../workloads/table.ts'
 import { NEVER } from '../loop/event-loop.ts'
+import { reliesOnRecords } from '../plan/cluster-plans.ts'
 import type { LeftBroken } from '../plan/plan.ts'
 import { fetchTimeoutMs, isCluster, majorityOf } from '../plan/topology.ts'
 import { actorsOf, FIRST_CLIENT_NODE } from './clients.ts'
 import type { Run } from './run.ts'
 import type { Server } from './server.ts'
+import type { Site } from './site.ts'
 
-/** Ends the safety phase; gives back the core, in the plan's order. Nothing new strikes afterwards. */
+/** Ends the safety phase; returns the core of all sites, in the plan's order. Nothing new strikes afterwards. */
 export function healCore(run: Run): readonly Server[] {
   const { faults, machines, timeline, plan } = run
   timeline?.add('fault', `${isCluster(plan) ? 'the core' : 'everything'} is healed; nothing new strikes`)
   faults.disarm()
   for (const { process } of run.servers) process.forgetFailure()
   machines.network.heal({})
-  for (const { id } of machines.nodes) if (run.clients.nameOf(id) !== undefined) machines.loop.resumeNode(id)
+  for (const { id } of machines.nodes) if (run.clientNameOf(id) !== undefined) machines.loop.resumeNode(id)
   let core = run.servers.filter(({ process }) => !process.isGone)
   for (const left of plan.leftBroken ?? []) {
     const rest = core.filter(({ id }) => id !== left.node)
-    const isDeclined = rest.length === core.length || !canProgress(run, rest)
+    const isDeclined = rest.length === core.length || !canProgress(run.sites[0], rest)
     run.leftBroken(left, isDeclined)
     if (isDeclined) continue
     core = rest
@@ -39,12 +40,12 @@ export function healCore(run: Run): readonly Server[] {
   return core
 }
 
-function canProgress({ plan, servers }: Run, core: readonly Server[]): boolean {
+function canProgress({ plan, servers }: Site, left: readonly Server[]): boolean {
+  const core = servers.filter((server) => left.includes(server))
   const inRole = (of: readonly Server[], role: 'controller' | 'broker') =>
     of.filter(({ planned }) => planned.roles.includes(role)).length
   const brokers = inRole(servers, 'broker')
-  const writesRecords = workloadNamed(plan.workload)?.writesRecords ?? true
-  const brokersNeeded = writesRecords ? brokers : Math.min(brokers, 1)
+  const brokersNeeded = reliesOnRecords(plan) ? brokers : Math.min(brokers, 1)
   return inRole(core, 'controller') >= majorityOf(plan) && inRole(core, 'broker') >= brokersNeeded
 }
 

@@ -18,11 +18,13 @@ import { CONVERGES } from '../invariants/cluster/l4-convergence.ts'
 import { CATCHES_UP } from '../invariants/partitions/l1-replicas-catch-up.ts'
 import { EventKind } from '../loop/event-kinds.ts'
 import { nobody } from '../loop/event-queue.ts'
+import { allOperations } from '../plan/all-operations.ts'
 import { isCluster, nodesIn } from '../plan/topology.ts'
 import { actorsOf, concurrencyOf } from './clients.ts'
 import { aftermathUs, healCore, slownessUs } from './core.ts'
 import type { Run } from './run.ts'
 import type { Server } from './server.ts'
+import type { Site } from './site.ts'
 import type { Violation } from './verdict.ts'
 
 const SECOND_US = 1_000_000
@@ -113,19 +115,23 @@ export class Director {
   }
 
   async #live(): Promise<void> {
-    const { servers, clients, plan } = this.#run
+    const { servers, clients, services, plan } = this.#run
     for (const { process } of servers) process.start()
     await this.#allReady(servers, 'after its first start')
     await this.#createTopics()
     this.#run.begin()
     const acting = Promise.all(this.#startActors())
-    await Promise.race([this.#busy(acting), this.#sleep(this.#lastOperationUs() + SAFETY_US)])
-    const core = healCore(this.#run)
-    await this.#allReady(core, 'though nothing is in its way')
+    const using = services.start()
+    const busy = using === undefined ? this.#busy(acting) : Promise.all([acting, using])
+    await Promise.race([busy, this.#sleep(this.#lastOperationUs() + SAFETY_US)])
+    const healed = healCore(this.#run)
+    const core = this.#site.servers.filter((server) => healed.includes(server))
+    await this.#allReady(healed, 'though nothing is in its way')
+    if (using !== undefined) await this.#finishServices(using)
     if (isCluster(plan)) await this.#settle(core)
     else if (!this.#hasBrokers) await this.#sleep(slownessUs(this.#run, core))
     await this.#within(FINISH_US, acting, 'operations have not ended though nothing is in their way')
-    await this.#catchUp(core)
+    await this.#catchUp(this.#site, core)
     if (this.#hasBrokers) {
       const reader = clients.session('final-reader', this.#actors.length + 1, this.history)
       await this.#within(READ_ALL_US, this.#workload.readAll(reader), 'the logs cannot be read to their ends')
@@ -136,6 +142,23 @@ export class Director {
     for (const server of core) this.#checkLeaks(server)
     await this.#restartCleanly(core)
     for (const { watch } of core) watch.recomputeAll()
+  }
+
+  /** The cluster that the workload uses. */
+  get #site(): Site {
+    return this.#run.sites[0]
+  }
+
+  /** Services end before the cluster is watched at rest, and a second cluster with them: idle programs only cost events. */
+  async #finishServices(using: Promise<unknown>): Promise<void> {
+    const { services, sites } = this.#run
+    await this.#within(FINISH_US, using, 'the users of services have not ended though nothing is in their way')
+    await this.#within(READ_ALL_US, services.finish(), 'the services do not finish their work')
+    for (const site of sites.slice(1)) {
+      await this.#catchUp(site, site.servers)
+      for (const { watch } of site.servers) watch.recomputeAll()
+      for (const { process } of site.servers) process.keepDown()
+    }
   }
 
   get #hasBrokers(): boolean {
@@ -158,7 +181,7 @@ export class Director {
 
   /** L3 and L4: the core finds a leader, keeps it, and every node of it takes its part again. */
   async #settle(core: readonly Server[]): Promise<void> {
-    const { cluster } = this.#run
+    const { cluster } = this.#site
     const ids = core.map(({ id }) => id)
     await this.#sleep(aftermathUs(this.#run, core))
     await this.#until(LEADER_US, LEADS, () => cluster.leaderProblem(ids))
@@ -168,7 +191,7 @@ export class Director {
     await this.#until(CONVERGED_US, CONVERGES, () => cluster.convergenceProblem(target))
     const before = cluster.epochOf(ids)
     await this.#sleep(PEACE_US)
-    const outside = this.#run.servers.filter(({ id, process }) => !ids.includes(id) && !process.isGone)
+    const outside = this.#site.servers.filter(({ id, process }) => !ids.includes(id) && !process.isGone)
     const stale = cluster.leaderOutside(outside.map(({ id }) => id))
     if (stale !== undefined) {
       throw new NoProgress(LEADS, `node ${stale} takes itself for the leader, and no majority has reached it for long`)
@@ -187,14 +210,14 @@ export class Director {
   }
 
   /** L1: with nobody writing any more, the replicas of each partition become one. */
-  async #catchUp(core: readonly Server[]): Promise<void> {
-    const { partitions } = this.#run
+  async #catchUp({ partitions }: Site, core: readonly Server[]): Promise<void> {
     const brokers = this.#brokersOf(core)
     await this.#until(CAUGHT_UP_US, CATCHES_UP, () => partitions.catchUpProblem(brokers))
   }
 
   async #createTopics(): Promise<void> {
-    const { plan, clients } = this.#run
+    const { clients } = this.#run
+    const { plan } = this.#site
     // The machine is there all the same, so that leaving topics out changes nothing else.
     if (!this.#hasBrokers) return
     const { client } = clients.session('first-topics', this.#actors.length, this.history)
@@ -227,7 +250,7 @@ export class Director {
   }
 
   #lastOperationUs(): number {
-    return this.#run.plan.operations.reduce((last, { atMs }) => Math.max(last, atMs * 1000), 0)
+    return allOperations(this.#run.plan).reduce((last, { atMs }) => Math.max(last, atMs * 1000), 0)
   }
 
   #lastFaultUs(): number {
@@ -278,7 +301,7 @@ export class Director {
   #judge(): void {
     const run = this.#run
     if (run.violations.length > 0) return
-    const findings = judgeHistory(this.#workload, this.history.operations, run.excuses())
+    const findings = judgeHistory(this.#workload, this.history.operations, this.#site.excuses())
     const first = findings.find(({ anomaly }) => !run.isDamaged || neverExcused.has(anomaly))
     if (first === undefined) return
     const offset = first.offsets[0]

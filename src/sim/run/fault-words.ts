@@ -51,6 +51,8 @@ function strikeWords(strike: Strike, victim: string, whose: string): string {
       return `${victim} cannot apply a record of metadata`
     case 'rot':
       return `a bit flips in ${strike.path}${whose}`
+    case 'cluster-cut':
+      return `the two clusters cannot reach each other for ${strike.forMs} ms`
     default:
       return clusterStrikeWords(strike, victim, whose)
   }

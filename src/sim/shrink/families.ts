@@ -1,9 +1,10 @@
 /**
- * The families of things that a plan can do without: faults, operations, topics that nobody uses any more, and
+ * The families of things that a plan can do without: faults, services, operations, topics that nobody uses any more, and
  * everything that is set where a default would do. Leaving one item out disturbs no other, since every draw is keyed by
  * its item; that is what lets items be tried one at a time.
  */
 
+import { allOperations, withOperations } from '../plan/all-operations.ts'
 import type { Plan } from '../plan/plan.ts'
 
 /** Items of one kind, each with a key that is unique in its family. */
@@ -21,8 +22,12 @@ export const families: readonly Family[] = [
     without: (plan, keys) => ({ ...plan, faults: plan.faults.filter(({ id }) => !keys.has(String(id))) }),
   },
   {
-    keys: (plan) => plan.operations.map(({ id }) => String(id)),
-    without: (plan, keys) => ({ ...plan, operations: plan.operations.filter(({ id }) => !keys.has(String(id))) }),
+    keys: (plan) => plan.services?.map(({ kind }) => kind) ?? [],
+    without: (plan, keys) => ({ ...plan, services: plan.services?.filter(({ kind }) => !keys.has(kind)) ?? [] }),
+  },
+  {
+    keys: (plan) => allOperations(plan).map(({ id }) => String(id)),
+    without: (plan, keys) => withOperations(plan, (all) => all.filter(({ id }) => !keys.has(String(id)))),
   },
   {
     keys: unusedTopics,

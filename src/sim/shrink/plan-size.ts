@@ -1,5 +1,6 @@
 /** How large a plan is: what shrinking makes smaller, and what is told of it. */
 
+import { allOperations } from '../plan/all-operations.ts'
 import type { Plan } from '../plan/plan.ts'
 
 /** Counts of what a plan holds. */
@@ -18,8 +19,8 @@ export function planSize(plan: Plan): PlanSize {
   const records = [plan.settings, plan.network, plan.disk, plan.clock]
   return {
     faults: plan.faults.length,
-    operations: plan.operations.length,
-    steps: plan.operations.reduce((sum, operation) => sum + operation.count, 0),
+    operations: allOperations(plan).length,
+    steps: allOperations(plan).reduce((sum, operation) => sum + operation.count, 0),
     settings: records.reduce((sum, record) => sum + Object.keys(record).length, topicSettings),
   }
 }

@@ -10,6 +10,7 @@
 
 import { checkedOptions } from '../../world/checked-options.ts'
 import type { FieldKinds } from '../../world/field-problem.ts'
+import { allOperations, withHalfCount } from '../plan/all-operations.ts'
 import type { Plan } from '../plan/plan.ts'
 import type { Violation } from '../run/verdict.ts'
 import { type Family, families } from './families.ts'
@@ -117,18 +118,16 @@ class Search {
   /** Halves each operation's count as often as the plan still fails; true when one was halved. */
   async halveCounts(): Promise<boolean> {
     let changed = false
-    for (const { id } of this.plan.operations) {
+    for (const { id } of allOperations(this.plan)) {
       while (await this.#acceptsHalf(id)) changed = true
     }
     return changed
   }
 
   async #acceptsHalf(id: number): Promise<boolean> {
-    const operation = this.plan.operations.find((one) => one.id === id)
+    const operation = allOperations(this.plan).find((one) => one.id === id)
     if (operation === undefined || operation.count <= 1) return false
-    const half = { ...operation, count: operation.count >>> 1 }
-    const operations = this.plan.operations.map((one) => (one.id === id ? half : one))
-    return await this.#accepts({ ...this.plan, operations })
+    return await this.#accepts(withHalfCount(this.plan, id))
   }
 
   async #accepts(candidate: Plan): Promise<boolean> {

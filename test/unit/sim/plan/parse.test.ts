@@ -31,7 +31,7 @@ describe('reading a plan', () => {
   })
 
   test.each<[Partial<Record<keyof Plan, unknown>>, string]>([
-    [{ version: 1 }, 'it has version 1, and this samsa reads version 2'],
+    [{ version: 1 }, 'it has version 1, and this samsa reads versions 2 and 3'],
     [{ version: undefined }, 'it has no version'],
     [{ seed: -1 }, 'seed must be a whole number, 0 or more, not -1'],
     [{ seed: 2 ** 53 }, 'seed must be'],

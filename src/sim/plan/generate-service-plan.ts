@@ -1,0 +1,55 @@
+/**
+ * A plan in which services and their users are the only clients. Its clusters are small unless somebody asks otherwise: what
+ * is tested is the service, and the cluster only has to fail in all the ways that a client can see.
+ */
+
+import { messaging } from '../../workloads/messaging.ts'
+import { serviceNamed } from '../services/table.ts'
+import { oneOf, type PlanDraw } from './draw.ts'
+import { drawLateness, generateDisk, generateNetwork } from './generate.ts'
+import { generateClusterFaults } from './generate-cluster-faults.ts'
+import { drawReplication, replicaTimesOf } from './generate-replication.ts'
+import { drawSecondCluster, drawServices, secondClusterFaults, serviceFaults } from './generate-services.ts'
+import { type Plan, SERVICES_PLAN_VERSION } from './plan.ts'
+import { fetchTimeoutMs } from './topology.ts'
+import { drawNodes, type Topology } from './topology-draw.ts'
+
+/** `topology.services` names the services. */
+export function generateServicePlan(
+  draw: PlanDraw,
+  topology: Topology,
+  head: Pick<Plan, 'seed' | 'profile' | 'mutant'>,
+): Plan {
+  const nodes = drawNodes(draw, {
+    controllers: topology.controllers ?? 1,
+    brokers: topology.brokers ?? oneOf(draw, 'topology.brokers', [1, 1, 2, 3]),
+  })
+  const services = drawServices(draw, topology.services ?? [])
+  const kinds = services.map(({ kind }) => serviceNamed(kind)!)
+  const secondCluster = kinds.some((kind) => kind.needsSecondCluster) ? drawSecondCluster(draw) : undefined
+  const lastMs = Math.max(0, ...services.flatMap(({ operations }) => operations.map(({ atMs }) => atMs)))
+  const replication = drawReplication(draw, nodes)
+  const ofCluster = generateClusterFaults(draw, {
+    ...{ profile: head.profile, lastMs, nodes: nodes.map(({ id }) => id), asked: kinds.flatMap(({ asks }) => asks) },
+    topics: [...services.flatMap(({ topics }) => topics), { name: '__consumer_offsets', partitions: 1, settings: {} }],
+    ...{ fetchTimeoutMs: fetchTimeoutMs({}), replicaTimes: replicaTimesOf(replication) },
+  })
+  // A cluster that is down for most of the run lets no service do anything: plans keep all, a few or none of its faults.
+  const keptOneIn = oneOf(draw, 'services.cluster-faults', [1, 4, 4, 1000])
+  return {
+    ...{ version: SERVICES_PLAN_VERSION, ...head, nodes },
+    settings: {
+      'metadata.max.idle.interval.ms': '0',
+      'log.cleaner.backoff.ms': String(oneOf(draw, 'services.cleaner-backoff', [200, 15_000])),
+      ...replication,
+    },
+    ...{ network: generateNetwork(draw), disk: generateDisk(draw), clock: drawLateness(draw) },
+    ...{ workload: messaging.name, topics: [], operations: [], services },
+    ...(secondCluster === undefined ? {} : { secondCluster }),
+    faults: [
+      ...ofCluster.filter(({ id }) => draw('services.cluster-fault', id, keptOneIn) === 0),
+      ...services.flatMap((service) => serviceFaults(draw, service, lastMs)),
+      ...(secondCluster === undefined ? [] : secondClusterFaults(draw, secondCluster.nodes, lastMs)),
+    ],
+  }
+}

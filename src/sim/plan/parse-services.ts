@@ -1,0 +1,58 @@
+/** Checks of a plan's services: their kinds, machines, settings, topics and operations. */
+
+import { serviceKinds, serviceNamed } from '../services/table.ts'
+import type { JsonPath, Problem } from './checks.ts'
+import { first, listOf, must, object, oneOf, wrong } from './checks.ts'
+import { operationOf, topicsProblem } from './parse-operations.ts'
+import { type Plan, type PlannedService, SERVICES_PLAN_VERSION } from './plan.ts'
+
+/** What is wrong with the services of a plan whose other parts are right; undefined where nothing is. */
+export function servicesProblem(plan: Plan): Problem | undefined {
+  const { version, services = [], secondCluster } = plan
+  if (plan.services === undefined && secondCluster === undefined) return undefined
+  if (version !== SERVICES_PLAN_VERSION) {
+    return wrong(version, ['version'], `${SERVICES_PLAN_VERSION} in a plan with services or a second cluster`)
+  }
+  const clusters = [plan, ...(secondCluster === undefined ? [] : [secondCluster])]
+  if (!clusters.every(({ nodes }) => nodes.some(({ roles }) => roles.includes('broker')))) {
+    return { at: ['services'], problem: 'services need a broker in every cluster' }
+  }
+  return (
+    listOf(object({ kind: oneOf(...serviceKinds.map(({ name }) => name)) }))(services, ['services']) ??
+    first(services, (service, index) => serviceProblem(plan, service, ['services', index])) ??
+    clashProblem(plan, services)
+  )
+}
+
+function serviceProblem(plan: Plan, service: PlannedService, at: JsonPath): Problem | undefined {
+  const kind = serviceNamed(service.kind)!
+  if (kind.needsSecondCluster === true && plan.secondCluster === undefined) {
+    return wrong(undefined, ['secondCluster'], `there for the service ${kind.name}`)
+  }
+  const nodes = must('a list of one or more names of machines', (names) => {
+    return Array.isArray(names) && names.length > 0 && names.every((name) => typeof name === 'string' && name !== '')
+  })
+  const operations = listOf(operationOf(kind.operationKinds))
+  return (
+    object({ nodes, operations, settings: object(kind.settings), topics: topicsProblem })(service, at) ??
+    kind.problem?.(service, at)
+  )
+}
+
+/** Kinds, topics, machines and ids of operations belong to one part of the plan each. */
+function clashProblem(plan: Plan, services: readonly PlannedService[]): Problem | undefined {
+  const namesOf = ({ topics, operations }: Plan | PlannedService): readonly string[] => [
+    ...topics.map(({ name }) => `the topic ${name}`),
+    ...operations.map(({ id }) => `the operation id ${id}`),
+    ...new Set(operations.map(({ actor }) => `the machine ${actor}`)),
+  ]
+  const taken = new Set(namesOf(plan))
+  return first(services, (service, index) => {
+    const machines = service.nodes.map((name) => `the machine ${name}`)
+    return first([`the service ${service.kind}`, ...machines, ...namesOf(service)], (name) => {
+      if (taken.has(name)) return { at: ['services', index], problem: `the plan has ${name} twice` }
+      taken.add(name)
+      return undefined
+    })
+  })
+}

@@ -1,0 +1,11 @@
+/** All kinds of services, by name. */
+
+import type { ServiceKind } from './service.ts'
+
+/** By slot: 1 registry, 2 mirror, 3 processors. */
+export const serviceKinds: readonly ServiceKind[] = []
+
+/** Undefined where there is none of that name. */
+export function serviceNamed(name: string): ServiceKind | undefined {
+  return serviceKinds.find((kind) => kind.name === name)
+}
