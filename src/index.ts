@@ -1,6 +1,6 @@
 /**
  * The public interface of the package: a cluster in this process for tests of applications; plans run in the simulation,
- * judged, made, read and shrunk; a broker on this machine, started and measured.
+ * judged, made, read and shrunk; a broker on this machine, started and measured; stream processors.
  *
  * What is not named here is not for others to build on yet. Matchers are `samsa/vitest` and `samsa/jest`.
  */
@@ -27,6 +27,7 @@ export type { ExpectedContent, ExpectedRecord } from './cluster/expected-record.
 export type { Content, NewRecord } from './cluster/produce-records.ts'
 export type { ApiName, Script, ScriptedAnswer } from './cluster/scripted-answers.ts'
 export { type ClusterOptions, startCluster } from './cluster/start-cluster.ts'
+export { type StartProcessorOptions, startProcessor } from './cluster/start-processor.ts'
 export type { ErrorName } from './protocol/errors.ts'
 export { createRealWorld, type RealWorld, type RealWorldOptions } from './real/world.ts'
 export { writeBenchReport } from './reporters/write-report.ts'
@@ -39,3 +40,8 @@ export type { Fault, Plan, PlanProfile, Strike, Trigger } from './sim/plan/plan.
 export { type SimulateOptions, simulate } from './sim/run/simulate.ts'
 export type { RunResult, TimelineEntry, Violation, ViolationKind } from './sim/run/verdict.ts'
 export { breaksSamePromise, type ShrinkOptions, type ShrinkResult, shrink } from './sim/shrink/shrink.ts'
+export type { Process, ProcessContext, StateTable } from './streams/process.ts'
+export type { Processor } from './streams/processor.ts'
+export { ProcessorError } from './streams/processor-error.ts'
+export type { ProcessorEvent } from './streams/processor-options.ts'
+export { type ClosedWindow, type WindowOptions, windowed } from './streams/windowed.ts'

@@ -1,0 +1,27 @@
+/** Sends any number of records without overflowing the producer's buffer. */
+
+import type { Producer, ProducerRecord } from '../client/producer.ts'
+import type { SendOutcome } from '../client/producer-batch.ts'
+import { succeeded } from './processor-error.ts'
+
+/** One call waits for acknowledgements after about this much. Text is counted in characters. */
+const PENDING_BYTES_MAX = 1 << 20
+const RECORD_OVERHEAD_BYTES = 100
+
+/** Returns the offsets of the records, in order. @throws {ProcessorError} unless all are acknowledged */
+export async function sendAll(producer: Producer, records: readonly ProducerRecord[]): Promise<(number | undefined)[]> {
+  const offsets: (number | undefined)[] = []
+  while (offsets.length < records.length) {
+    const pending: Promise<SendOutcome>[] = []
+    for (let index = offsets.length, bytes = 0; index < records.length && bytes < PENDING_BYTES_MAX; index++) {
+      const record = records[index]!
+      pending.push(producer.send(record))
+      for (const { key, value } of [record, ...(record.headers ?? [])]) {
+        bytes += RECORD_OVERHEAD_BYTES + (key?.length ?? 0) + (value?.length ?? 0)
+      }
+    }
+    await producer.flush()
+    for (const outcome of await Promise.all(pending)) offsets.push(succeeded(outcome).offset)
+  }
+  return offsets
+}
