@@ -27,7 +27,7 @@ export function generateServicePlan(
   const services = drawServices(draw, topology.services ?? [])
   const kinds = services.map(({ kind }) => serviceNamed(kind)!)
   const secondCluster = kinds.some((kind) => kind.needsSecondCluster) ? drawSecondCluster(draw) : undefined
-  const lastMs = Math.max(0, ...services.flatMap(({ operations }) => operations.map(({ atMs }) => atMs)))
+  const lastMs = Math.max(1000, ...services.flatMap(({ operations }) => operations.map(({ atMs }) => atMs)))
   const replication = drawReplication(draw, nodes)
   const ofCluster = generateClusterFaults(draw, {
     ...{ profile: head.profile, lastMs, nodes: nodes.map(({ id }) => id), asked: kinds.flatMap(({ asks }) => asks) },
