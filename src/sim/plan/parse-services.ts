@@ -13,6 +13,9 @@ export function servicesProblem(plan: Plan): Problem | undefined {
   if (version !== SERVICES_PLAN_VERSION) {
     return wrong(version, ['version'], `${SERVICES_PLAN_VERSION} in a plan with services or a second cluster`)
   }
+  if (plan.services !== undefined && plan.operations.length > 0) {
+    return wrong(plan.operations, ['operations'], 'empty in a plan with services, which have their own')
+  }
   const clusters = [plan, ...(secondCluster === undefined ? [] : [secondCluster])]
   if (!clusters.every(({ nodes }) => nodes.some(({ roles }) => roles.includes('broker')))) {
     return { at: ['services'], problem: 'services need a broker in every cluster' }

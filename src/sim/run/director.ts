@@ -132,7 +132,8 @@ export class Director {
     else if (!this.#hasBrokers) await this.#sleep(slownessUs(this.#run, core))
     await this.#within(FINISH_US, acting, 'operations have not ended though nothing is in their way')
     await this.#catchUp(this.#site, core)
-    if (this.#hasBrokers) {
+    // Services read and judge their own topics.
+    if (this.#hasBrokers && using === undefined) {
       const reader = clients.session('final-reader', this.#actors.length + 1, this.history)
       await this.#within(READ_ALL_US, this.#workload.readAll(reader), 'the logs cannot be read to their ends')
     }
