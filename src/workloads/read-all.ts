@@ -1,5 +1,5 @@
 /**
- * The reading of everything, with which every workload ends: all topics are listed, all partitions are read from their
+ * The reading of everything, with which every workload ends: all topics are listed, its own partitions are read from their
  * beginning to the end that they had when the reading began, and the topics are listed once more. Where retention may
  * delete while this goes on, earliest offsets are looked up behind it: what lies above them was there all the time.
  *
@@ -33,7 +33,8 @@ export function readWhatIsLeft(session: ActorSession): Promise<void> {
 
 async function readThroughout(session: ActorSession, what: 'all' | 'what is left'): Promise<void> {
   const reader = new Reader(session, what === 'all' ? 'error' : 'earliest')
-  const listed = await reader.listTopics()
+  const own = ownTopics(session)
+  const listed = (await reader.listTopics()).filter(({ topic }) => own.has(topic))
   const shown = new Set(listed.map(({ topic }) => topic))
   const planned = session.topics.filter(({ name }) => !shown.has(name))
   const topics = [...listed.map(({ topic, partitions }) => ({ name: topic, partitions })), ...planned]
@@ -41,6 +42,12 @@ async function readThroughout(session: ActorSession, what: 'all' | 'what is left
   await reader.read(partitions)
   if (what === 'what is left') await reader.lookUpEarliest(partitions)
   await reader.listTopics()
+}
+
+/** The topics that the workload planned or tried to create. Other programs' records mean nothing to its oracles. */
+function ownTopics({ topics, history }: ActorSession): ReadonlySet<string> {
+  const created = history.operations.flatMap((each) => (each.f === 'create-topic' ? [each.value.topic] : []))
+  return new Set([...topics.map(({ name }) => name), ...created])
 }
 
 class Reader {
