@@ -92,6 +92,11 @@ export const promises: Readonly<Record<string, Readonly<Record<string, string>>>
     'L8 nothing leaks': 'Nothing is left of clients that are gone.',
     'time goes on': 'No work of a broker goes on without an end.',
   },
+  'Stream processors': {
+    'a table equals the fold of its log': "Each input record changes a processor's table exactly once, in order.",
+    'output is produced at least once': 'Every result of checkpointed input is in the output.',
+    'output follows from the input': 'The output holds only correct results, and duplicates can be recognized.',
+  },
 }
 
 /** The promise that a judge's name stands for; undefined for what only the simulator has. */

@@ -9,7 +9,7 @@ import { backoffMs } from '../client/backoff.ts'
 import type { Client } from '../client/client.ts'
 import type { ConsumedRecord } from '../client/fetched-records.ts'
 import type { GroupConsumer } from '../client/group/group-consumer.ts'
-import { promised } from '../world/promises.ts'
+import { sleep } from '../world/sleep.ts'
 import type { World } from '../world/world.ts'
 import { Changelog, type TaskServices } from './changelog.ts'
 import { changelogTopicOf, prepareChangelogTopic } from './changelog-topic.ts'
@@ -79,7 +79,7 @@ export class Processor<Value = unknown> {
   }
 
   async #run(connect: () => Client, rules: StreamRules): Promise<void> {
-    const { clock, promises, random } = this.#world
+    const { clock, random } = this.#world
     while (!this.#isStopping) {
       const startUs = clock.monotonicUs()
       try {
@@ -90,8 +90,7 @@ export class Processor<Value = unknown> {
         if (clock.monotonicUs() - startUs > STABLE_MS * 1000) this.#restarts = 0
         if (++this.#restarts > this.#settings.restartsMax) throw error
         this.#settings.onEvent({ kind: 'restarting', error })
-        const pauseUs = backoffMs(random, 100, 1000, this.#restarts) * 1000
-        await promised<void>(promises, (done) => clock.setTimer(pauseUs, () => done(undefined)))
+        await sleep(this.#world, backoffMs(random, 100, 1000, this.#restarts))
       }
     }
   }

@@ -2,10 +2,12 @@
 
 import { type Rules as BrokerRules, correctRules } from '../../broker/rules.ts'
 import { type ClientRules, clientRules } from '../../client/rules.ts'
+import { type StreamRules, streamRules } from '../../streams/rules.ts'
 
 export interface Rules extends BrokerRules {
   readonly client: ClientRules
+  readonly streams: StreamRules
 }
 
 /** The correct book. */
-export const allRules: Rules = { ...correctRules, client: clientRules }
+export const allRules: Rules = { ...correctRules, client: clientRules, streams: streamRules }

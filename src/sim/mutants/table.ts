@@ -55,6 +55,9 @@ import { votesForALogThatLacksRecords } from './raft-votes-for-a-log-that-lacks-
 import { nobodyNoticedTheRestart } from './redpanda-2023-nobody-noticed-the-restart.ts'
 import { retryNotRecognised } from './redpanda-3039-retry-not-recognised.ts'
 import { onlyTheLastBatchIsRemembered } from './redpanda-3077-only-the-last-batch-is-remembered.ts'
+import { checkpointBeforeOutput } from './streams-checkpoint-before-output.ts'
+import { inputCountedTwice } from './streams-input-counted-twice.ts'
+import { zombieWritesState } from './streams-zombie-writes-state.ts'
 
 export const mutants: readonly Mutant[] = [
   tornTailTrusted,
@@ -111,6 +114,9 @@ export const mutants: readonly Mutant[] = [
   aCommitOfAnEpochThatIsOver,
   aNameTakenFromWhoIsThere,
   nobodyInherits,
+  zombieWritesState,
+  inputCountedTwice,
+  checkpointBeforeOutput,
 ]
 
 /** The mutant of that name; undefined where there is none. */

@@ -9,7 +9,13 @@ import { oneOf, type PlanDraw } from './draw.ts'
 import { drawLateness, generateDisk, generateNetwork } from './generate.ts'
 import { generateClusterFaults } from './generate-cluster-faults.ts'
 import { drawReplication, replicaTimesOf } from './generate-replication.ts'
-import { drawSecondCluster, drawServices, secondClusterFaults, serviceFaults } from './generate-services.ts'
+import {
+  drawSecondCluster,
+  drawServices,
+  secondClusterFaults,
+  serviceFaults,
+  zombieFaults,
+} from './generate-services.ts'
 import { type Plan, SERVICES_PLAN_VERSION } from './plan.ts'
 import { fetchTimeoutMs } from './topology.ts'
 import { drawNodes, type Topology } from './topology-draw.ts'
@@ -49,6 +55,7 @@ export function generateServicePlan(
     faults: [
       ...ofCluster.filter(({ id }) => draw('services.cluster-fault', id, keptOneIn) === 0),
       ...services.flatMap((service) => serviceFaults(draw, service, lastMs)),
+      ...services.flatMap((service) => zombieFaults(draw, service)),
       ...(secondCluster === undefined ? [] : secondClusterFaults(draw, secondCluster.nodes, lastMs)),
     ],
   }

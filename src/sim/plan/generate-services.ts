@@ -3,6 +3,7 @@
  * moments between a request, its effect and its answer are where a program that keeps its state in topics goes wrong.
  */
 
+import { apis } from '../../protocol/apis.ts'
 import { serviceKinds, serviceNamed } from '../services/table.ts'
 import { oneOf, type PlanDraw } from './draw.ts'
 import type { Fault, Plan, PlannedNode, PlannedService, Strike, Trigger } from './plan.ts'
@@ -11,6 +12,7 @@ import { SECOND_CLUSTER_BASE } from './topology.ts'
 /** Each kind has its own range of ids, for operations and for faults. */
 const IDS_OF_KIND = 10_000
 const FIRST_OF_SECOND_CLUSTER = 5000
+const FIRST_OF_ZOMBIES = 100
 const DURATIONS_MS = [1, 50, 300, 1000, 2000, 4000]
 
 /** One service of each named kind. */
@@ -38,6 +40,32 @@ export function serviceFaults(outer: PlanDraw, service: PlannedService, lastMs: 
             nth: 1 + draw('nth', ordinal, 2 << draw('scale', ordinal, 4)),
           }
     return { id: firstIdOf(service.kind) + ordinal, trigger, client, strike: drawStrike(draw, ordinal) }
+  })
+}
+
+/** Up to two faults that hold a node between two writes for longer than its session, so that it resumes as a zombie. */
+export function zombieFaults(outer: PlanDraw, service: PlannedService): readonly Fault[] {
+  const sessionMs = serviceNamed(service.kind)!.sessionMsOf?.(service)
+  if (sessionMs === undefined || service.nodes.length < 2) return []
+  const draw = within(outer, `${service.kind}.zombies`)
+  return Array.from({ length: draw('count', 0, 3) }, (_, ordinal): Fault => {
+    const client = oneOf(draw, 'node', service.nodes, ordinal)
+    const forMs = sessionMs + draw('for', ordinal, 2 * sessionMs)
+    const strikes: readonly Strike[] = [
+      { kind: 'pause', forMs },
+      { kind: 'stall', direction: 'requests', forMs },
+    ]
+    return {
+      ...{ id: firstIdOf(service.kind) + FIRST_OF_ZOMBIES + ordinal, client },
+      trigger: {
+        on: 'event',
+        client,
+        type: 'RequestStarted',
+        api: apis.produce.key,
+        nth: 1 + draw('nth', ordinal, 16),
+      },
+      strike: oneOf(draw, 'strike', strikes, ordinal),
+    }
   })
 }
 

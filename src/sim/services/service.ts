@@ -30,6 +30,8 @@ export interface ServiceKind {
   readonly asks: readonly Api[]
   /** What else is wrong with a service that has the right shape. Any operation may be missing, and any count halved. */
   problem?(service: PlannedService, at: JsonPath): Problem | undefined
+  /** How long a silent node keeps its work before another takes over. With it, plans also get faults that make zombies. */
+  sessionMsOf?(service: PlannedService): number
   /** Draws its part of a plan. Ids of operations are below 10 000; the plan adds a multiple of that. */
   generate(draw: PlanDraw): Omit<PlannedService, 'kind'>
   /** Once for each run. What it returns holds the ghost state, which outlives every crash. */

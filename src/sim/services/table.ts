@@ -1,9 +1,10 @@
 /** All kinds of services, by name. */
 
+import { processors } from './processors/processors.ts'
 import type { ServiceKind } from './service.ts'
 
 /** By slot: 1 registry, 2 mirror, 3 processors. */
-export const serviceKinds: readonly ServiceKind[] = []
+export const serviceKinds: readonly ServiceKind[] = [processors]
 
 /** Undefined where there is none of that name. */
 export function serviceNamed(name: string): ServiceKind | undefined {

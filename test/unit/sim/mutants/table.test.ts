@@ -10,6 +10,12 @@ import { newInvariants } from '../../../../src/sim/invariants/table.ts'
 import { allRules } from '../../../../src/sim/mutants/rules.ts'
 import { mutantNamed, mutants } from '../../../../src/sim/mutants/table.ts'
 import { STARTS } from '../../../../src/sim/run/server.ts'
+import { SERVICES_DO_NOT_THROW } from '../../../../src/sim/run/service-machines.ts'
+import {
+  OUTPUT_AT_LEAST_ONCE,
+  OUTPUT_FOLLOWS,
+  TABLE_IS_FOLD,
+} from '../../../../src/sim/services/processors/invariants.ts'
 import { anomalies } from '../../../../src/workloads/checker/anomalies.ts'
 import { oracleAnomalies } from '../../../../src/workloads/oracle-anomalies.ts'
 
@@ -51,6 +57,7 @@ describe('mutants', () => {
     watched.push(
       ...[STARTS, CATCHES_UP],
       LEADS,
+      ...[SERVICES_DO_NOT_THROW, TABLE_IS_FOLD, OUTPUT_AT_LEAST_ONCE, OUTPUT_FOLLOWS],
       CONVERGES,
       'L2 everything is answered',
       'assertions of the broker hold',

@@ -1,0 +1,73 @@
+/** What processors guarantee, checked against the application's model and the final input log. */
+
+import type { ConsumedRecord } from '../../../client/fetched-records.ts'
+import type { Stage } from '../service.ts'
+import { type Application, INPUT, type LoggedEvent, textOf } from './applications.ts'
+
+export const TABLE_IS_FOLD = 'a table equals the fold of its log'
+export const OUTPUT_AT_LEAST_ONCE = 'output is produced at least once'
+export const OUTPUT_FOLLOWS = 'output follows from the input'
+
+/** A table as an instance held it after a restore or a checkpoint. */
+export interface SeenTable {
+  readonly node: string
+  readonly partition: number
+  readonly offset: number
+  readonly table: ReadonlyMap<string, unknown>
+}
+
+/** Everything known about one input partition. `input` was read last, so it covers the tables and the output. */
+export interface PartitionEvidence {
+  readonly partition: number
+  readonly tables: readonly SeenTable[]
+  readonly output: readonly ConsumedRecord[]
+  readonly input: readonly LoggedEvent[]
+}
+
+/** Every table, a zombie's too, equals the model's table at its offset. */
+export function checkTables(
+  stage: Stage,
+  { model }: Application,
+  { partition, tables, input }: PartitionEvidence,
+): void {
+  for (const { node, offset, table } of tables) {
+    const expected = model(input.filter((event) => event.offset < offset)).table
+    for (const key of new Set([...expected.keys(), ...table.keys()])) {
+      const [actual, wanted] = [table, expected].map((rows) => JSON.stringify(rows.get(key)) ?? 'no row')
+      if (actual === wanted) continue
+      const message = `at offset ${offset} of ${INPUT}-${partition}, ${node} has ${actual} for ${key}, but the log gives ${wanted}`
+      stage.broken(TABLE_IS_FOLD, message, { partition: `${INPUT}-${partition}`, offset })
+      return
+    }
+  }
+}
+
+/** The output has every result of checkpointed input and no other. Duplicates, and only they, share a source header. */
+export function checkOutput(stage: Stage, { model }: Application, evidence: PartitionEvidence): void {
+  const { partition, tables, input, output } = evidence
+  const where = { partition: `${INPUT}-${partition}` }
+  const values = new Set(output.map(({ value }) => textOf(value!)))
+  const checkpointed = Math.max(0, ...tables.map(({ offset }) => offset))
+  const missing = model(input.filter(({ offset }) => offset < checkpointed)).output.find((value) => !values.has(value))
+  const possible = new Set(model(input).output)
+  const extra = [...values].find((value) => !possible.has(value))
+  const sources = new Set(output.map(sourceOf))
+  const pairs = new Set(output.map((record) => `${sourceOf(record)} ${textOf(record.value!)}`))
+  if (extra !== undefined) {
+    stage.broken(OUTPUT_FOLLOWS, `the output has "${extra}", which ${where.partition} does not give`, where)
+  } else if (missing !== undefined) {
+    stage.broken(
+      OUTPUT_AT_LEAST_ONCE,
+      `${where.partition} is checkpointed at offset ${checkpointed}, but the output lacks "${missing}"`,
+      where,
+    )
+  } else if (pairs.size !== values.size || pairs.size !== sources.size) {
+    stage.broken(OUTPUT_FOLLOWS, `the source headers do not identify the results of ${where.partition}`, where)
+  }
+  if (output.length > values.size) stage.covered('processor repeated output')
+}
+
+/** The header `samsa.source`, the only one that these applications' output has. */
+export function sourceOf({ headers }: ConsumedRecord): string {
+  return textOf(headers[0]!.value!)
+}

@@ -1,0 +1,58 @@
+/**
+ * The service `processors`: one to three instances of a stream processing application, and users who produce its input.
+ *
+ * Sessions are shorter than many pauses and cuts, so instances become zombies. The changelog has small segments, so the cleaner
+ * runs during restores. The only operation is `send`: `count` events to one partition of the input.
+ */
+
+import { apis } from '../../../protocol/apis.ts'
+import { numbered } from '../../../workloads/operation-order.ts'
+import { first, integer, milliseconds, oneOf as mustBeOneOf, wrong } from '../../plan/checks.ts'
+import { oneOf } from '../../plan/draw.ts'
+import type { ServiceKind } from '../service.ts'
+import { applications, INPUT, OUTPUT } from './applications.ts'
+import { KEPT_MS, type ProcessorsSettings, RunningProcessors } from './running-processors.ts'
+
+export const processors: ServiceKind = {
+  name: 'processors',
+  slot: 3,
+  operationKinds: ['send'],
+  settings: {
+    application: mustBeOneOf(...Object.keys(applications)),
+    assignor: mustBeOneOf('cooperative-sticky', 'range'),
+    sessionMs: integer(500, 60_000),
+    batchRecords: integer(1),
+    tombstoneMs: milliseconds,
+    redeployMs: milliseconds,
+  },
+  asks: [apis.produce, apis.produce, apis.produce, apis.fetch, apis.offsetCommit, apis.syncGroup],
+  sessionMsOf: ({ settings }) => (settings as ProcessorsSettings).sessionMs,
+  problem({ topics, operations }, at) {
+    const names = topics.map(({ name }) => name)
+    if (names.join() !== [INPUT, OUTPUT].join()) return wrong(names, [...at, 'topics'], `${INPUT} and ${OUTPUT}`)
+    return first(operations, ({ topic }, index) => mustBeOneOf(INPUT)(topic, [...at, 'operations', index, 'topic']))
+  },
+  generate(draw) {
+    const partitions = 1 + draw('partitions', 0, 3)
+    const spanMs = oneOf(draw, 'span', [1500, 3000, 5000])
+    const sends = Array.from({ length: 8 + draw('sends', 0, 20) }, (_, ordinal) => ({
+      ...{ atMs: draw('when', ordinal, spanMs), actor: `stream-user-${draw('who', ordinal, 2)}`, kind: 'send' },
+      ...{ topic: INPUT, partition: draw('where', ordinal, partitions), count: 1 + draw('count', ordinal, 5) },
+    }))
+    const settings = {
+      application: oneOf(draw, 'application', ['sessions', 'windows'] as const),
+      assignor: oneOf(draw, 'assignor', ['cooperative-sticky', 'range'] as const),
+      sessionMs: oneOf(draw, 'session', [600, 900, 1800]),
+      batchRecords: oneOf(draw, 'batch', [3, 10, 500]),
+      tombstoneMs: oneOf(draw, 'tombstones', [0, 500, KEPT_MS, KEPT_MS]),
+      redeployMs: oneOf(draw, 'redeploys', [0, draw('redeploy', 0, spanMs)]),
+    } satisfies ProcessorsSettings
+    return {
+      nodes: Array.from({ length: oneOf(draw, 'nodes', [1, 2, 2, 3]) }, (_, index) => `processor-${index + 1}`),
+      settings,
+      topics: [INPUT, OUTPUT].map((name) => ({ name, partitions, settings: { 'retention.ms': '-1' } })),
+      operations: numbered(sends),
+    }
+  },
+  start: (stage) => new RunningProcessors(stage),
+}
