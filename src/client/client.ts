@@ -37,6 +37,7 @@ import {
   groupConsumerFields,
   newTopicFields,
   producerFields,
+  recordsToDeleteFields,
 } from './option-fields.ts'
 import {
   type ClientOptions,
@@ -52,6 +53,7 @@ import { type ClientRules, clientRules } from './rules.ts'
 import { openServices, type Services } from './services.ts'
 import {
   type ChangeOutcome,
+  createPartitions,
   deleteTopics,
   describeTopicConfigs,
   setTopicConfigs,
@@ -163,6 +165,11 @@ export class Client {
     return deleteTopics(this.#services, names)
   }
 
+  /** Adds partitions to a topic until it has `count` of them. */
+  createPartitions(name: string, count: number): Promise<ChangeOutcome> {
+    return createPartitions(this.#services, name, count)
+  }
+
   /** Sets configurations of a topic by Kafka's names, all or none of them; null goes back to the default. */
   setTopicConfigs(name: string, configs: Readonly<Record<string, string | null>>): Promise<ChangeOutcome> {
     return setTopicConfigs(this.#services, name, configs)
@@ -173,9 +180,12 @@ export class Client {
     return describeTopicConfigs(this.#services, names)
   }
 
-  /** Deletes the records of a partition below an offset; the value is where the partition begins then. */
+  /**
+   * Deletes the records of a partition below an offset; the value is where the partition begins then.
+   * @throws {TypeError} on a field that does not exist: with a misspelt `below` all records would go
+   */
   deleteRecords(records: RecordsToDelete): Promise<Outcome<number>> {
-    return deleteRecords(this.#services, records)
+    return deleteRecords(this.#services, checkedOptions(records, 'what deleteRecords takes', recordsToDeleteFields))
   }
 
   /** Closes every producer and consumer, and all connections. What is under way fails as `CLOSED`. */

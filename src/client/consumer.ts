@@ -4,7 +4,7 @@
  * A poll hands out what was fetched before and has the next fetch started, or waits for one, at most as long as it was
  * told to. Errors that pass are retried behind the scenes; a poll fails only for what the caller must decide about, once
  * for each occurrence, and the position stays where it was (but for `LOG_TRUNCATED`, see there).
- * Not here: groups, committed offsets, transactions (uncommitted records are read).
+ * Not here: groups and committed offsets.
  */
 
 import { assert } from '../world/assert.ts'
@@ -52,6 +52,7 @@ export class Consumer {
   #partitions: AssignedPartition[] = []
   #poll: PendingPoll | undefined
   #wake: Timer | undefined
+  #lastFailed: TopicPartition | undefined
   #isClosed = false
 
   constructor(services: Services, options: ConsumerOptions) {
@@ -93,6 +94,11 @@ export class Consumer {
   position(topic: string, partition: number): number | undefined {
     const assigned = this.#partitions.find((each) => each.topic === topic && each.partition === partition)
     return assigned?.seek === undefined ? assigned?.offset : undefined
+  }
+
+  /** The partition that the last failed poll was about. */
+  get lastFailed(): TopicPartition | undefined {
+    return this.#lastFailed
   }
 
   /** The ends of partitions, assigned or not, in the order asked for; fails if one of them cannot be told. */
@@ -155,8 +161,10 @@ export class Consumer {
     }
     if (records.length > 0) return { kind: 'records', records }
     const failed = this.#partitions.find(({ problem }) => problem !== undefined)
-    const problem = failed?.problem
-    if (failed !== undefined) failed.problem = undefined
+    if (failed === undefined) return undefined
+    const { topic, partition, problem } = failed
+    failed.problem = undefined
+    this.#lastFailed = { topic, partition }
     return problem
   }
 

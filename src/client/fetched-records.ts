@@ -2,7 +2,7 @@
  * The bytes that one fetch brought for one partition, handed out record by record.
  *
  * A broker answers with whole batches as they are in the log: the first may begin below the position, the last may be cut
- * off, some are control batches. What is handed out are the data records at and above the position, in order. A batch whose
+ * off, some are control batches or belong to aborted transactions. What is handed out are the data records at and above the position, in order. A batch whose
  * checksum is wrong, or that cannot be read, ends it; the position stays before that batch.
  */
 
@@ -14,8 +14,10 @@ import {
   batchCrc,
   batchLastOffset,
   batchLeaderEpoch,
+  batchProducerId,
   batchTimestampType,
   isControlBatch,
+  isTransactionalBatch,
   type TimestampType,
 } from '../protocol/record-batch.ts'
 import { type Decompressor, decompressBatch } from '../protocol/record-batch-compression.ts'
@@ -39,6 +41,12 @@ export interface ConsumedRecord {
   readonly headers: readonly RecordHeader[]
 }
 
+/** A transaction whose records are left out: all of its producer from this offset to the next abort marker. */
+interface AbortedTransaction {
+  readonly producerId: number
+  readonly firstOffset: number
+}
+
 /** Whether more may be had, all was had, or the rest cannot be read. */
 export type Handout = 'more' | 'all' | Failure
 
@@ -48,11 +56,20 @@ export class FetchedRecords {
   /** Undefined where checksums are not to be verified. */
   readonly #crc32c: Crc32c | undefined
   readonly #decompressor: Decompressor
+  /** Aborted transactions that have not begun yet, the next one last; and the producers of those that have. */
+  readonly #abortedAhead: AbortedTransaction[]
+  readonly #aborting = new Set<number>()
   /** Where the batch begins that is being handed out, or is next. */
   #at = 0
   #cursor: RecordCursor | undefined
 
-  constructor(bytes: Uint8Array, crc32c: Crc32c | undefined, decompressor: Decompressor) {
+  constructor(
+    bytes: Uint8Array,
+    crc32c: Crc32c | undefined,
+    decompressor: Decompressor,
+    aborted: readonly AbortedTransaction[],
+  ) {
+    this.#abortedAhead = aborted.toSorted((a, b) => b.firstOffset - a.firstOffset)
     this.#bytes = bytes
     this.#decompressor = decompressor
     this.#crc32c = crc32c
@@ -92,7 +109,7 @@ export class FetchedRecords {
       if (problem.kind === 'TRUNCATED' && at > 0) return 'all'
       return unreadable(partition, errorCode.CORRUPT_MESSAGE, problem.message)
     }
-    if (isControlBatch(bytes, at) || batchLastOffset(bytes, at) < partition.offset) {
+    if (this.#passAborted() || isControlBatch(bytes, at) || batchLastOffset(bytes, at) < partition.offset) {
       this.#finish(partition)
       return 'begun'
     }
@@ -104,6 +121,19 @@ export class FetchedRecords {
     if (plain instanceof CompressionError) return unreadable(partition, errorCode.INVALID_RECORD, plain.message)
     this.#cursor = new RecordCursor(plain, 0)
     return 'begun'
+  }
+
+  /** Follows the aborted transactions up to the present batch; true where it belongs to one. */
+  #passAborted(): boolean {
+    const bytes = this.#bytes
+    const at = this.#at
+    if (!isTransactionalBatch(bytes, at)) return false
+    const ahead = this.#abortedAhead
+    while (ahead.length > 0 && ahead.at(-1)!.firstOffset <= batchLastOffset(bytes, at))
+      this.#aborting.add(ahead.pop()!.producerId)
+    const producerId = batchProducerId(bytes, at)
+    // A producer has one transaction at a time, so its next marker ends the aborted one.
+    return isControlBatch(bytes, at) ? this.#aborting.delete(producerId) : this.#aborting.has(producerId)
   }
 
   /** The batch is done with; compaction may have taken its last records, but not their offsets. */

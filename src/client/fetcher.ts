@@ -148,6 +148,7 @@ export class Fetcher {
       maxWaitMs: fetchMaxWaitMs,
       minBytes: fetchMinBytes,
       maxBytes: fetchMaxBytes,
+      isolationLevel: this.#settings.isolationLevel === 'read_committed' ? 1 : 0,
       sessionId: plan.sessionId,
       sessionEpoch: plan.sessionEpoch,
       topics: byTopic(plan.named, named),
@@ -184,7 +185,8 @@ export class Fetcher {
       partition.lastEpoch = -1
       partition.problem = clientFailure('definite', 'LOG_TRUNCATED', detail)
     } else if (answer.records !== null && answer.records.length > 0) {
-      partition.fetched = new FetchedRecords(answer.records, this.#crc32c, this.#services.world.codecs)
+      const aborted = this.#settings.isolationLevel === 'read_committed' ? answer.abortedTransactions : null
+      partition.fetched = new FetchedRecords(answer.records, this.#crc32c, this.#services.world.codecs, aborted ?? [])
     }
   }
 

@@ -5,6 +5,7 @@ import type { FieldKinds } from '../world/field-problem.ts'
 import type { CreateTopicsOptions, NewTopic } from './admin.ts'
 import type { GroupConsumerOptions } from './group/group-options.ts'
 import type { ClientOptions, ConsumerOptions, ProducerOptions } from './options.ts'
+import type { RecordsToDelete } from './record-deletion.ts'
 
 export const clientFields: FieldKinds<ClientOptions> = {
   bootstrap: 'a list',
@@ -31,6 +32,12 @@ export const newTopicFields: FieldKinds<NewTopic> = {
 
 export const createTopicsFields: FieldKinds<CreateTopicsOptions> = { timeoutMs: 'a number' }
 
+export const recordsToDeleteFields: FieldKinds<RecordsToDelete> = {
+  topic: 'text',
+  partition: 'a number',
+  below: 'a number',
+}
+
 export const producerFields: FieldKinds<ProducerOptions> = {
   // As Kafka's protocol has it, -1 is all.
   acks: ['all', 0, 1, -1],
@@ -45,6 +52,7 @@ export const producerFields: FieldKinds<ProducerOptions> = {
   compressionLevel: 'a number',
   maxBlockMs: 'a number',
   firstSequence: 'a number',
+  failsInOrder: 'true or false',
 }
 
 export const consumerFields: FieldKinds<ConsumerOptions> = {
@@ -56,6 +64,7 @@ export const consumerFields: FieldKinds<ConsumerOptions> = {
   fetchSessions: 'true or false',
   autoOffsetReset: ['earliest', 'latest', 'error'],
   checkCrcs: 'true or false',
+  isolationLevel: ['read_uncommitted', 'read_committed'],
 }
 
 export const groupConsumerFields: FieldKinds<GroupConsumerOptions> = {

@@ -68,6 +68,11 @@ export interface ProducerOptions {
    * records. A broker takes any from a producer that it does not know (KIP-360). Default 0. Since 0.1.
    */
   readonly firstSequence?: number
+  /**
+   * Whether a batch that fails takes with it the records that wait behind it for the same partition, so that the log never
+   * has a record without those sent before it. Records sent after all these have failed are tried again. Default false. Since 0.1.
+   */
+  readonly failsInOrder?: boolean
 }
 
 export interface ConsumerOptions {
@@ -90,6 +95,8 @@ export interface ConsumerOptions {
   readonly autoOffsetReset?: 'earliest' | 'latest' | 'error'
   /** Whether every batch's checksum is verified. Default true. Since 0.1. */
   readonly checkCrcs?: boolean
+  /** Whether records of aborted and open transactions are read (KIP-98). Default 'read_uncommitted'. Since 0.1. */
+  readonly isolationLevel?: 'read_uncommitted' | 'read_committed'
 }
 
 /** Client options with nothing left open. */
@@ -131,6 +138,7 @@ export function producerSettings(options: ProducerOptions): ProducerSettings {
     maxRequestBytes: 1_048_576,
     maxBlockMs: 60_000,
     firstSequence: 0,
+    failsInOrder: false,
     compression: 'none',
     ...options,
     acks,
@@ -153,6 +161,7 @@ export function consumerSettings(options: ConsumerOptions): ConsumerSettings {
     fetchSessions: true,
     autoOffsetReset: 'error',
     checkCrcs: true,
+    isolationLevel: 'read_uncommitted',
     ...options,
   }
 }

@@ -41,6 +41,7 @@ export type Outcome<T> = { readonly kind: 'ok'; readonly value: T } | Failure
  * - `UNKNOWN_TOPIC_OR_PARTITION`: there is no such topic, and none will come by itself; Kafka's name, for brokers answer it too.
  * - `LOG_TRUNCATED`: records that this consumer has read, or stands behind, are gone from the log (KIP-320).
  * - `NOT_A_MEMBER`: offsets are committed by a consumer that its group does not know, or not yet.
+ * - `EARLIER_RECORD_FAILED`: with `failsInOrder`, a record before this one in its partition failed.
  * - `CLOSED`: the client was closed first.
  */
 export type ClientErrorName =
@@ -54,6 +55,7 @@ export type ClientErrorName =
   | 'UNKNOWN_TOPIC_OR_PARTITION'
   | 'LOG_TRUNCATED'
   | 'NOT_A_MEMBER'
+  | 'EARLIER_RECORD_FAILED'
   | 'CLOSED'
 
 /** Errors after which nothing was done, and nothing of this attempt will be. Every other one is indefinite. */

@@ -33,6 +33,8 @@ export class Sender {
   readonly #batchClosed: (topic: string, partition: number) => void
   /** Brokers whose connections are being opened for us. */
   readonly #awaited = new Set<number>()
+  /** With `failsInOrder`: queues in which a batch has failed, and that still hold later ones. */
+  readonly #failing = new Set<PartitionQueue>()
   #timer: Timer | undefined
   #timerUs = never
   #isDraining = false
@@ -117,6 +119,7 @@ export class Sender {
   /** Puts the queue's head on its way if it may go. Returns when to look again if time is what it waits for. */
   #consider(queue: PartitionQueue, nowUs: number): number {
     this.#expire(queue, nowUs)
+    if (this.#failing.has(queue)) this.#failRest(queue)
     const batch = queue.head
     if (batch === undefined) return never
     const expiryUs = this.#expiryUs(batch)
@@ -199,6 +202,7 @@ export class Sender {
     switch (verdictOn(batch, queue, code)) {
       case 'acknowledged':
         queue.acknowledged(batch)
+        if (queue.isEmpty) this.#failing.delete(queue)
         this.#accumulator.settled(queue, batch)
         batch.acknowledge(answer.baseOffset, answer.logAppendTimeMs)
         return
@@ -240,7 +244,16 @@ export class Sender {
     const outcome = batch.isUnknown ? afterIndefinite(failure) : failure
     queue.failed(batch)
     this.#accumulator.settled(queue, batch)
+    if (queue.isEmpty) this.#failing.delete(queue)
+    else if (this.#settings.failsInOrder) this.#failing.add(queue)
     batch.fail(outcome)
+  }
+
+  /** Batches in flight come back here: the broker refuses their sequence numbers, unless it has the failed batch after all. */
+  #failRest(queue: PartitionQueue): void {
+    const message = `${this.#about(queue)}: an earlier record failed, so this one was given up`
+    for (const batch of [...queue.waiting])
+      this.#fail(queue, batch, clientFailure('definite', 'EARLIER_RECORD_FAILED', message))
   }
 
   /** No producer id is to be had: what holds none, and so was never sent, fails. */

@@ -149,6 +149,10 @@ export class TopicArrivals {
       const message = `a record was not sent: ${topic} has partitions 0 to ${count - 1}, not ${partition}`
       this.#accumulator.release(incoming.size)
       incoming.settle(clientFailure('definite', 'INVALID_PARTITION', message))
+      // The topic may have grown: the next attempt should know.
+      const { metadata, world } = this.#services
+      metadata.want(topic, wantedUntilUs(this.#services, world.clock.monotonicUs()))
+      this.#refresh()
     }
   }
 

@@ -1,5 +1,5 @@
 /**
- * Changing topics that exist: deleting them, setting their configurations, and reading those. Asked of any broker, which
+ * Changing topics that exist: deleting them, adding partitions, setting their configurations, and reading those. Asked of any broker, which
  * forwards changes to the controller. An answer names each topic's own outcome.
  */
 
@@ -7,6 +7,7 @@ import { apis } from '../protocol/apis.ts'
 import { errorCode } from '../protocol/errors.ts'
 import type { DeleteTopicsResponse } from '../protocol/messages/20-delete-topics.ts'
 import type { DescribeConfigsResponse } from '../protocol/messages/32-describe-configs.ts'
+import type { CreatePartitionsResponse } from '../protocol/messages/37-create-partitions.ts'
 import type { IncrementalAlterConfigsResponse } from '../protocol/messages/44-incremental-alter-configs.ts'
 import { promised } from '../world/promises.ts'
 import { callApi } from './api-call.ts'
@@ -20,12 +21,16 @@ export type ChangeOutcome = { readonly kind: 'changed'; readonly name: string } 
 export interface TopicConfigs {
   readonly name: string
   readonly configs: ReadonlyMap<string, string | null>
+  /** Names of those that were set for the topic itself. */
+  readonly own: readonly string[]
 }
 
 /** Kafka's number of topics among resources, and of setting and going back to the default among their changes. */
 const TOPIC = 2
 const SET = 0
 const DELETE = 1
+/** Kafka's number of the source of a topic's own configuration. */
+const OWN = 1
 
 /** See `Client.deleteTopics`. */
 export function deleteTopics(services: Services, names: readonly string[]): Promise<ChangeOutcome[]> {
@@ -43,6 +48,23 @@ export function deleteTopics(services: Services, names: readonly string[]): Prom
         names.map((name) => outcomeOf(name, 'deleting', answers.get(name), failure, isUnknown)),
       )
     }),
+  )
+}
+
+/** See `Client.createPartitions`. */
+export function createPartitions(services: Services, name: string, count: number): Promise<ChangeOutcome> {
+  const { connections, settings, world } = services
+  const call = {
+    api: apis.createPartitions,
+    body: { topics: [{ name, count, assignments: null }], timeoutMs: settings.requestTimeoutMs, validateOnly: false },
+    pickNode: () => connections.pickNode(),
+    isFinal: ({ results }: CreatePartitionsResponse): boolean => areFinal(results),
+    timeoutMs: settings.defaultApiTimeoutMs,
+  }
+  return promised(world.promises, (done) =>
+    callApi(services, call, (failure, response, isUnknown) =>
+      done(undefined, outcomeOf(name, 'adding partitions to', response?.results[0], failure, isUnknown)),
+    ),
   )
 }
 
@@ -93,6 +115,7 @@ export function describeTopicConfigs(services: Services, names: readonly string[
       }
       const value = response.results.map(({ resourceName, configs }) => ({
         ...{ name: resourceName, configs: new Map(configs.map((config) => [config.name, config.value])) },
+        own: configs.filter(({ configSource }) => configSource === OWN).map(({ name }) => name),
       }))
       done(undefined, { kind: 'ok', value })
     }),

@@ -8,7 +8,10 @@ import { afterIndefinite, failureOfCode, type Outcome } from '../outcomes.ts'
 import type { CoordinatorCalls } from './coordinator-calls.ts'
 
 /** The offset of the next record to process. */
-export type CommittedOffset = EndOffset
+export interface CommittedOffset extends EndOffset {
+  /** What the application stored with it; absent where that is nothing. */
+  readonly metadata?: string
+}
 
 /** As who is committed; a group without members has neither id nor generation. */
 export interface Committer {
@@ -34,12 +37,12 @@ export function commitOffsets(
     name,
     partitions: offsets
       .filter(({ topic }) => topic === name)
-      .map(({ partition, offset }) => ({
+      .map(({ partition, offset, metadata = '' }) => ({
         ...{
           partitionIndex: partition,
           committedOffset: offset,
           committedLeaderEpoch: NO_EPOCH,
-          committedMetadata: '',
+          committedMetadata: metadata,
         },
       })),
   }))
@@ -84,8 +87,9 @@ export function fetchOffsets(
     const value = groupIn(response).topics.flatMap(({ name, partitions: answers }) =>
       answers
         .filter(({ committedOffset }) => committedOffset >= 0)
-        .map(({ partitionIndex, committedOffset }) => ({
+        .map(({ partitionIndex, committedOffset, metadata }) => ({
           ...{ topic: name, partition: partitionIndex, offset: committedOffset },
+          ...(metadata ? { metadata } : {}),
         })),
     )
     done({ kind: 'ok', value })

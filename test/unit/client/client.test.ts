@@ -103,3 +103,8 @@ test('a client with nothing to do schedules nothing for ever', async () => {
   await cluster.pass(500_000)
   expect(cluster.machines.loop.events - before).toBeLessThan(30)
 })
+
+test('deleteRecords refuses a misspelt bound, which would delete everything', () => {
+  const misspelt = { topic: 't', partition: 0, offset: 3 }
+  expect(() => new ScriptedCluster().client().deleteRecords(misspelt)).toThrow(/offset/)
+})
