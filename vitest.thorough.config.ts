@@ -3,7 +3,7 @@ import { defineConfig } from 'vitest/config'
 /** What takes long because it starts Apache Kafka many times; `npm test` has other tests with it. */
 export const withApache: readonly string[] = [
   ...['apache-administration', 'apache-boots', 'apache-broker-joins', 'apache-cleaned-logs', 'apache-cluster-tools'],
-  ...['apache-compaction', 'apache-format', 'apache-groups-tool', 'apache-metadata', 'apache-offsets'],
+  ...['apache-compaction', 'apache-format', 'apache-groups-tool', 'apache-metadata', 'apache-mirror', 'apache-offsets'],
   ...['apache-reassignment', 'apache-replicates', 'apache-snapshots', 'apache-transactions', 'new-groups'],
 ].map((name) => `test/compatibility/${name}.test.ts`)
 

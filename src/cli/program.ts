@@ -19,6 +19,7 @@ import type { GradeOptions } from './grade/grade.ts'
 import { addKafkaCommands } from './kafka/commands.ts'
 import type { LabOptions } from './lab.ts'
 import { logAs, logFormats } from './log-lines.ts'
+import { addMirror } from './mirror/command.ts'
 import type { MutantsOptions } from './mutants.ts'
 
 import {
@@ -63,6 +64,7 @@ export function samsaProgram(argv: readonly string[], done: (code: ExitCode) => 
   addUp(program, done)
   addKafkaCommands(program, done)
   addRegistry(program, done)
+  addMirror(program, done)
   addDoctor(program, done)
   addFormatCommands(program, done)
   addBench(program, argv, done)

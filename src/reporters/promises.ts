@@ -64,6 +64,12 @@ export const promises: Readonly<Record<string, Readonly<Record<string, string>>>
     'S8 member epochs never fall': 'The epochs of a group and its members never go back.',
   },
   Services: {
+    'mirrored records keep their order':
+      'A mirror copies every record unchanged, and none before those that precede it.',
+    'mirrored records do not come back': 'No mirror copies a record back to the cluster that it came from.',
+    'translated offsets skip nothing': 'A group that moves to the other cluster misses no record.',
+    'checkpoints follow their records': 'A checkpoint never points beyond the records that are copied.',
+    'the mirror catches up': 'Once faults are over, the target gets all records, settings and positions of groups.',
     'services do not throw': 'A program beside the cluster meets no error that it does not handle.',
   },
   Disk: {

@@ -2,12 +2,14 @@
 
 import { type Rules as BrokerRules, correctRules } from '../../broker/rules.ts'
 import { type ClientRules, clientRules } from '../../client/rules.ts'
+import { type MirrorRules, mirrorRules } from '../../mirror/rules.ts'
 import { type StreamRules, streamRules } from '../../streams/rules.ts'
 
 export interface Rules extends BrokerRules {
   readonly client: ClientRules
+  readonly mirror: MirrorRules
   readonly streams: StreamRules
 }
 
 /** The correct book. */
-export const allRules: Rules = { ...correctRules, client: clientRules, streams: streamRules }
+export const allRules: Rules = { ...correctRules, client: clientRules, mirror: mirrorRules, streams: streamRules }

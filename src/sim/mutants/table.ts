@@ -17,6 +17,7 @@ import { markerOutlivesTheStart } from './kafka-10471-marker-outlives-the-start.
 import { leadsAgainInItsEpoch } from './kafka-10527-leads-again-in-its-epoch.ts'
 import { majorityInPageCaches } from './kafka-10533-a-majority-in-page-caches.ts'
 import { answeredBeforeFlushed } from './kafka-10533-answered-before-flushed.ts'
+import { aCheckpointBeforeItsRecords } from './kafka-12468-a-checkpoint-before-its-records.ts'
 import { swappedInNoOrder } from './kafka-12520-swapped-in-no-order.ts'
 import { committedBeforeItsOwnEpoch } from './kafka-12619-committed-before-its-own-epoch.ts'
 import { aLeaderThatNeverSyncs } from './kafka-12890-a-leader-that-never-syncs.ts'
@@ -40,6 +41,8 @@ import { oneOffsetTwoRecords } from './kip-101-one-offset-two-records.ts'
 import { deletionAnsweredBeforeItIsOnRecord } from './kip-107-deletion-answered-before-it-is-on-record.ts'
 import { anybodyMayAskADeposedLeader } from './kip-320-anybody-may-ask-a-deposed-leader.ts'
 import { numbersUsedTwice } from './kip-360-numbers-used-twice.ts'
+import { resumedByCounting } from './kip-382-resumed-by-counting.ts'
+import { translatedOneTooFar } from './kip-382-translated-one-too-far.ts'
 import { tombstonesGoneAtOnce } from './kip-534-tombstones-gone-at-once.ts'
 import { aCommitOfAnEpochThatIsOver } from './kip-848-a-commit-of-an-epoch-that-is-over.ts'
 import { aNameTakenFromWhoIsThere } from './kip-848-a-name-taken-from-who-is-there.ts'
@@ -117,6 +120,9 @@ export const mutants: readonly Mutant[] = [
   zombieWritesState,
   inputCountedTwice,
   checkpointBeforeOutput,
+  aCheckpointBeforeItsRecords,
+  translatedOneTooFar,
+  resumedByCounting,
 ]
 
 /** The mutant of that name; undefined where there is none. */

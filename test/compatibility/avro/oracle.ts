@@ -3,45 +3,21 @@
  * `differences` has it and the registry's own code answer the same questions.
  */
 
-import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { dirname, join } from 'node:path'
+import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { parseAvro } from '../../../src/registry/avro/parse.ts'
 import { readingProblems } from '../../../src/registry/avro/reading.ts'
 import { avroText } from '../../../src/registry/avro/text.ts'
 import { SchemaError } from '../../../src/registry/json.ts'
 import { output } from '../commands.ts'
+import { mavenJars } from '../maven-jars.ts'
 import type { SchemaPair } from './drawn-schemas.ts'
 
-const VERSION = '1.12.0'
-const jars = fileURLToPath(new URL(`../../../node_modules/.cache/avro-${VERSION}`, import.meta.url))
+const { jars, whyMissing } = mavenJars('org.apache.avro', 'avro', '1.12.0')
 const program = fileURLToPath(new URL('../programs/SchemaOracle.java', import.meta.url))
 
-const project = `<project xmlns="http://maven.apache.org/POM/4.0.0"><modelVersion>4.0.0</modelVersion>
-<groupId>local</groupId><artifactId>avro-jars</artifactId><version>1</version><packaging>pom</packaging><dependencies>
-<dependency><groupId>org.apache.avro</groupId><artifactId>avro</artifactId><version>${VERSION}</version></dependency>
-</dependencies></project>`
-
 /** Why Avro cannot be asked; undefined where it can. */
-export async function avroIsMissing(): Promise<string | undefined> {
-  if (existsSync(jars)) return undefined
-  const folder = mkdtempSync(join(tmpdir(), 'samsa-avro-'))
-  try {
-    writeFileSync(join(folder, 'pom.xml'), project)
-    const copy = ['-q', '-B', '-f', join(folder, 'pom.xml'), 'dependency:copy-dependencies']
-    mkdirSync(dirname(jars), { recursive: true })
-    const made = `${jars}-${process.pid}`
-    await output('mvn', [...copy, `-DoutputDirectory=${made}`], { timeoutMs: 60_000 })
-    await output('java', ['-version'])
-    renameSync(made, jars)
-    return undefined
-  } catch (error) {
-    return `Apache Avro ${VERSION} cannot be asked, for want of Java or Maven: ${String(error).slice(0, 200)}`
-  } finally {
-    rmSync(folder, { recursive: true, force: true })
-  }
-}
+export const avroIsMissing = whyMissing
 
 /** What Avro answers to each pair: whether the reader can read the writer's data, and its text of the reader's schema. */
 async function answersOfAvro(pairs: readonly SchemaPair[]): Promise<readonly string[]> {

@@ -69,6 +69,7 @@ export class ComparedBroker {
 export async function startSideBySide(
   minutes: number,
   settings: Readonly<Record<string, string>> = {},
+  company: 'with Apache' | 'alone' = 'with Apache',
 ): Promise<SideBySide> {
   const directory = mkdtempSync(join(tmpdir(), 'samsa-beside-'))
   const children = new Set<ChildProcess>()
@@ -89,8 +90,9 @@ export async function startSideBySide(
   const port = await freePort()
   const up = [process.execPath, bin, 'up', '--port', String(port), '--dir', data, ...sets] as const
   brokers.push(new ComparedBroker('samsa', port, data, [...up]))
-  if (apacheKafka === undefined) print('without Apache Kafka: set SAMSA_APACHE_KAFKA to the script that runs it')
-  else {
+  if (company === 'with Apache' && apacheKafka === undefined)
+    print('without Apache Kafka: set SAMSA_APACHE_KAFKA to the script that runs it')
+  if (company === 'with Apache' && apacheKafka !== undefined) {
     const home = join(directory, 'apache')
     const other = await freePort()
     const broker = [apacheKafka, 'broker', home, '--port', String(other), '--keep', ...sets] as const

@@ -11,6 +11,7 @@ import { allRules } from '../../../../src/sim/mutants/rules.ts'
 import { mutantNamed, mutants } from '../../../../src/sim/mutants/table.ts'
 import { STARTS } from '../../../../src/sim/run/server.ts'
 import { SERVICES_DO_NOT_THROW } from '../../../../src/sim/run/service-machines.ts'
+import * as mirror from '../../../../src/sim/services/mirror/invariants.ts'
 import {
   OUTPUT_AT_LEAST_ONCE,
   OUTPUT_FOLLOWS,
@@ -62,6 +63,7 @@ describe('mutants', () => {
       'L2 everything is answered',
       'assertions of the broker hold',
       'the broker does not throw',
+      ...[mirror.IN_ORDER, mirror.CATCHES_UP, mirror.NEVER_SKIPS, mirror.RECORDS_FIRST],
       ...Object.keys({ ...anomalies, ...oracleAnomalies }),
     )
     expect(mutant.invariants.length).toBeGreaterThan(0)

@@ -1,0 +1,91 @@
+/** The command `mirror` and its options, as commander knows them. */
+
+import { type Command, InvalidArgumentError, Option } from 'commander'
+import { mirrorDefaults as usual } from '../../mirror/settings.ts'
+import { COMPRESSIONS } from '../../protocol/record-batch.ts'
+import type { ExitCode } from '../exit-codes.ts'
+import { logFormats } from '../log-lines.ts'
+import { hostsAndPorts, integerIn } from '../option-values.ts'
+import type { MirrorOptions } from './mirror.ts'
+
+const DAY_MS = 86_400_000
+const interval = integerIn(10, DAY_MS)
+
+export function addMirror(program: Command, done: (code: ExitCode) => void): void {
+  program
+    .command('mirror')
+    .description('copy topics, their settings and the offsets of groups between Kafka clusters of any make')
+    .requiredOption('--source <host:port,…>', 'brokers of the cluster to copy from', hostsAndPorts)
+    .requiredOption('--target <host:port,…>', 'brokers of the cluster to copy to', hostsAndPorts)
+    .option('--source-alias <name>', "the source's name; the copy of orders is NAME.orders", alias, usual.sourceAlias)
+    .option(
+      '--target-alias <name>',
+      "the target's name; topics that came from there are not copied",
+      alias,
+      usual.targetAlias,
+    )
+    .addOption(
+      new Option('--policy <policy>', 'identity keeps the names of topics')
+        .choices(['default', 'identity'])
+        .default(usual.policy),
+    )
+    .option('--topics <patterns>', 'topics to copy: regular expressions, separated by commas', patterns, usual.topics)
+    .option('--exclude-topics <patterns>', 'topics to leave out', patterns, usual.excludeTopics)
+    .option('--groups <patterns>', 'groups whose offsets are translated', patterns, usual.groups)
+    .option('--exclude-groups <patterns>', 'groups to leave out', patterns, usual.excludeGroups)
+    .option('--exclude-settings <patterns>', 'topic settings to leave out', patterns)
+    .option('--sync-groups', 'commit translated offsets at the target, for groups that have no members there')
+    .option('--failback', "translate offsets in the source's copies of the target's topics back, too")
+    .option('--replication-factor <n>', "of the topics that it creates (default: the target's)", integerIn(1, 32_767))
+    .addOption(new Option('--compression <codec>', 'of the copies').choices(COMPRESSIONS).default(usual.compression))
+    .option(
+      '--offset-lag-max <n>',
+      'how many records a translated offset may lie too early',
+      integerIn(0, 1_000_000),
+      usual.offsetLagMax,
+    )
+    .option(
+      '--refresh-interval-ms <ms>',
+      'between two looks for new topics and settings',
+      interval,
+      usual.refreshIntervalMs,
+    )
+    .option(
+      '--checkpoint-interval-ms <ms>',
+      'between two translations of offsets',
+      interval,
+      usual.checkpointIntervalMs,
+    )
+    .option(
+      '--heartbeat-interval-ms <ms>',
+      'between two heartbeats; with 0 nothing is written to the source',
+      integerIn(0, DAY_MS),
+      usual.heartbeatIntervalMs,
+    )
+    .option('--status-interval-ms <ms>', 'between two lines that say how far behind it is', interval, 10_000)
+    .option('--until-end', 'copy what the source holds now, translate offsets, and exit')
+    .addOption(
+      new Option('--log <format>', 'status and log lines as text, or one JSON object each')
+        .choices(logFormats)
+        .default('text'),
+    )
+    .action(async (options: MirrorOptions) => {
+      const { mirror } = await import('./mirror.ts')
+      done(await mirror(options))
+    })
+}
+
+function alias(text: string): string {
+  if (/^[A-Za-z0-9][\w-]{0,63}$/.test(text)) return text
+  throw new InvalidArgumentError(
+    'It takes up to 64 letters, digits, - and _; a dot separates it from the name of a topic.',
+  )
+}
+
+/** One pattern for a list of them. A comma in `{1,3}` separates nothing. */
+function patterns(text: string): string {
+  return text
+    .split(/,(?!\d*\})/)
+    .map((pattern) => pattern.trim())
+    .join('|')
+}

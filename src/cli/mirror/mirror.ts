@@ -1,0 +1,105 @@
+/**
+ * `samsa mirror`: runs a mirror until a signal ends it, or with `--until-end` until it has copied what was there.
+ *
+ * Standard output says how far behind it is, at once and then at intervals. Log lines go to standard error.
+ */
+
+import { once } from 'node:events'
+import { setTimeout as delay } from 'node:timers/promises'
+import { Client } from '../../client/client.ts'
+import { endpointOf } from '../../cluster/endpoint.ts'
+import { Mirror } from '../../mirror/mirror.ts'
+import { failureOf } from '../../mirror/mirror-error.ts'
+import { mirrorRules } from '../../mirror/rules.ts'
+import { type MirrorSettings, mirrorDefaults } from '../../mirror/settings.ts'
+import { re2Patterns } from '../../patterns.ts'
+import { createRealWorld } from '../../real/world.ts'
+import type { Address } from '../../world/network.ts'
+import { operatingFailure, wrongUsage } from '../command-error.ts'
+import { ExitCode } from '../exit-codes.ts'
+import { type LogFormat, logAs, say } from '../log-lines.ts'
+import { printable } from '../printable.ts'
+import { mirrorLog } from './mirror-log.ts'
+import { watch } from './watch.ts'
+
+export interface MirrorOptions extends Partial<MirrorSettings> {
+  readonly source: readonly Address[]
+  readonly target: readonly Address[]
+  readonly statusIntervalMs: number
+  readonly untilEnd?: boolean
+  readonly log: LogFormat
+}
+
+/** A call that no broker answers in so many ms fails, and a stop after a signal takes no longer. */
+const PATIENCE_MS = 10_000
+
+/** Runs the command; returns its exit code. */
+export async function mirror(options: MirrorOptions): Promise<ExitCode> {
+  logAs(options.log)
+  const settings = checked({ ...mirrorDefaults, ...options })
+  const signalled = Promise.race([once(process, 'SIGINT'), once(process, 'SIGTERM')]).then(() => 'signal' as const)
+  const interrupted = options.untilEnd === true ? ExitCode.interrupted : ExitCode.ok
+  const world = createRealWorld({ directory: 'memory', onHalt: () => undefined })
+  const usual = { clientId: 'samsa-mirror', defaultApiTimeoutMs: PATIENCE_MS, allowAutoCreateTopics: false }
+  const source = new Client(world, { ...usual, bootstrap: options.source })
+  const target = new Client(world, { ...usual, bootstrap: options.target })
+  const watching = new AbortController()
+  const log = mirrorLog(watching.signal)
+  const running = new Mirror({ world, source, target, settings, rules: mirrorRules, log })
+  try {
+    const reached = Promise.all([reach(source, 'source', options), reach(target, 'target', options)])
+    const started = reached.then(() => succeed('the mirror cannot start', running.start()))
+    if ((await Promise.race([started, signalled])) === 'signal') return interrupted
+    const end = await Promise.race([
+      watch(running, { ...options, warn: (text) => log('warn', text), signal: watching.signal }),
+      running.failed,
+      signalled,
+    ])
+    if (end !== 'signal') {
+      await succeed('the records are copied, but not the offsets of groups; run the command again', running.stop())
+      return ExitCode.ok
+    }
+    say('stopping')
+    const late = delay(PATIENCE_MS, { message: 'a cluster does not answer' }, { ref: false })
+    const failure = await Promise.race([failureOf(running.stop()), late])
+    if (failure !== undefined)
+      log('warn', `stops without its last checkpoints, which the next start writes: ${failure.message}`)
+    return interrupted
+  } finally {
+    watching.abort()
+    source.close()
+    target.close()
+    world.close()
+  }
+}
+
+function checked(settings: MirrorSettings): MirrorSettings {
+  if (settings.sourceAlias === settings.targetAlias) {
+    throw wrongUsage(
+      `both clusters are named ${settings.sourceAlias}; give --source-alias and --target-alias different names`,
+    )
+  }
+  for (const name of ['topics', 'excludeTopics', 'groups', 'excludeGroups', 'excludeSettings'] as const) {
+    const problem = re2Patterns.compile(settings[name])
+    if (typeof problem !== 'string') continue
+    const flag = name.replace(/[A-Z]/, (letter) => `-${letter.toLowerCase()}`)
+    throw wrongUsage(
+      `--${flag} is no regular expression: ${printable(problem)}; write 'orders.*' for all names that begin with orders`,
+    )
+  }
+  return settings
+}
+
+async function reach(client: Client, side: 'source' | 'target', options: MirrorOptions): Promise<void> {
+  const answer = await client.describeTopics([])
+  if (answer.kind === 'ok') return
+  const next = `see whether a broker runs there, or name another with --${side}`
+  throw operatingFailure(
+    `cannot reach the ${side} at ${options[side].map(endpointOf)}: ${printable(answer.message)}; ${next}`,
+  )
+}
+
+async function succeed(otherwise: string, work: Promise<void>): Promise<void> {
+  const failure = await failureOf(work)
+  if (failure !== undefined) throw operatingFailure(`${otherwise}: ${printable(failure.message)}`, failure)
+}

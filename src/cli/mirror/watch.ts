@@ -1,0 +1,98 @@
+/** Says on standard output how far behind a mirror is, and finds out when it has copied what the source held at its start. */
+
+import { setTimeout as delay } from 'node:timers/promises'
+import type { Mirror, MirrorStatus } from '../../mirror/mirror.ts'
+import { MirrorError } from '../../mirror/mirror-error.ts'
+import { partitionName } from '../../mirror/topic-names.ts'
+import { counted } from '../../reporters/figures.ts'
+import { operatingFailure } from '../command-error.ts'
+import type { LogFormat } from '../log-lines.ts'
+
+export interface WatchOptions {
+  readonly statusIntervalMs: number
+  readonly untilEnd?: boolean
+  readonly log: LogFormat
+  readonly warn: (message: string) => void
+  readonly signal: AbortSignal
+}
+
+const LOOK_MS = 100
+/** With `--until-end` a script waits: it fails after so long without progress. */
+const STALLED_MS = 150_000
+
+/** Resolves only with `untilEnd`, or when aborted. @throws {CommandError} where the end cannot be reached */
+export async function watch(mirror: Mirror, options: WatchOptions): Promise<void> {
+  const { statusIntervalMs, untilEnd = false, signal } = options
+  const goal = new Goal()
+  let printAtMs = 0
+  while (!signal.aborted) {
+    const status = await statusOf(mirror, options)
+    const isAtEnd = untilEnd && goal.isReachedBy(status)
+    if (status !== undefined && (isAtEnd || !untilEnd || performance.now() >= printAtMs)) {
+      printAtMs = performance.now() + statusIntervalMs
+      const time = new Date().toISOString()
+      const json = () => JSON.stringify({ time, behind: behindIn(status.partitions), ...status })
+      process.stdout.write(`${options.log === 'json' ? json() : `${time} ${statusText(status)}`}\n`)
+    }
+    if (isAtEnd) return
+    await delay(untilEnd ? LOOK_MS : statusIntervalMs, undefined, { ref: false })
+  }
+}
+
+/** `6 partitions, 1 200 records copied, 35 records behind (most: orders-2, 30)`. */
+export function statusText({ copied, pending, partitions }: MirrorStatus): string {
+  if (partitions.length + pending.length === 0) return 'the source has no topic to copy; --topics says which are meant'
+  const starting = partitions.filter(({ next }) => next === undefined).length
+  const behind = behindIn(partitions)
+  const [most] = partitions.toSorted((a, b) => behindIn([b]) - behindIn([a]))
+  const states = [
+    ...(behind > 0
+      ? [`${counted(behind, 'record')} behind (most: ${partitionName(most!)}, ${behindIn([most!])})`]
+      : []),
+    ...(starting > 0 ? [`${starting} starting`] : []),
+    ...(pending.length > 0 ? [`${counted(pending.length, 'topic')} not at the target yet`] : []),
+  ]
+  return `${counted(partitions.length, 'partition')}, ${counted(copied, 'record')} copied, ${states.join(', ') || 'up to date'}`
+}
+
+function behindIn(partitions: MirrorStatus['partitions']): number {
+  return partitions.reduce((sum, { end, next = end }) => sum + Math.max(0, end - next), 0)
+}
+
+async function statusOf(mirror: Mirror, { warn }: WatchOptions): Promise<MirrorStatus | undefined> {
+  try {
+    return await mirror.status()
+  } catch (error) {
+    if (!(error instanceof MirrorError)) throw error
+    warn(`cannot tell how far behind it is: ${error.message}`)
+    return undefined
+  }
+}
+
+/** The end of each partition when it was first seen. */
+class Goal {
+  readonly #ends = new Map<string, number>()
+  #left = ''
+  #movedAtMs = performance.now()
+
+  /** @throws {CommandError} where the mirror has come no nearer for long */
+  isReachedBy(status: MirrorStatus | undefined): boolean {
+    const left = status === undefined ? this.#left : this.#leftOf(status)
+    if (status !== undefined && left === '') return true
+    if (left !== this.#left) this.#movedAtMs = performance.now()
+    this.#left = left
+    if (performance.now() - this.#movedAtMs < STALLED_MS) return false
+    const next = 'see the warnings above, or end a transaction that is open there; the same command goes on from here'
+    throw operatingFailure(`no progress for ${STALLED_MS / 1000} s with ${left.slice(0, 200) || 'any topic'}; ${next}`)
+  }
+
+  #leftOf({ pending, partitions }: MirrorStatus): string {
+    const unfinished = partitions.flatMap(({ next, end, ...place }) => {
+      const name = partitionName(place)
+      if (!this.#ends.has(name)) this.#ends.set(name, end)
+      if (next === undefined) return [name]
+      return next < Math.min(end, this.#ends.get(name)!) ? [`${name} at offset ${next}`] : []
+    })
+    return [...pending, ...unfinished].join(', ')
+  }
+}

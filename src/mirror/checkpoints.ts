@@ -1,0 +1,151 @@
+/**
+ * Translates the committed offsets of the source's groups, and writes them to the target: as checkpoints, and where that is
+ * asked for as the groups' own offsets. A group that goes on there may read a record again, and never misses one.
+ * Source: KIP-382, KIP-545.
+ */
+
+import type { CommittedOffset } from '../client/group/committed-offsets.ts'
+import { type MirrorContext, nameFilter } from './context.ts'
+import { failureOf, MirrorError, resultOf } from './mirror-error.ts'
+import type { OffsetSyncs } from './offset-syncs.ts'
+import { type Checkpoint, decodeCheckpoint, encodeCheckpoint, mayBeSameTopic, type Run } from './records.ts'
+import { StateTopic } from './state-topic.ts'
+import { checkpointsTopic, originalTopic, partitionName } from './topic-names.ts'
+import type { Route, Survey } from './topics.ts'
+
+/** The topic of the target in which a position goes on, and the run that says where. */
+interface Counterpart extends Pick<Checkpoint, 'topic' | 'targetId'> {
+  readonly run: Run | undefined
+}
+
+/** Unchanged checkpoints are written again every so many rounds: a late one of an earlier life may have come after them. */
+const ROUNDS_UNTIL_REPEATED = 12
+/** How a coordinator refuses offsets from outside a group that has members. */
+const hasMembers: ReadonlySet<string> = new Set(['UNKNOWN_MEMBER_ID', 'REBALANCE_IN_PROGRESS', 'ILLEGAL_GENERATION'])
+
+export class Checkpoints {
+  readonly #context: MirrorContext
+  readonly #syncs: OffsetSyncs
+  readonly #reverse: OffsetSyncs
+  readonly #topic: StateTopic
+  readonly #isSelected: (group: string) => boolean
+  /** The last that were written, by group and partition of the target. */
+  readonly #written = new Map<string, Map<string, Checkpoint>>()
+  #rounds = 0
+
+  /** `reverse` belongs to the mirror in the other direction, if there is one. */
+  constructor(context: MirrorContext, syncs: OffsetSyncs, reverse: OffsetSyncs) {
+    const { world, target, settings } = context
+    this.#context = context
+    this.#syncs = syncs
+    this.#reverse = reverse
+    this.#topic = new StateTopic(target, checkpointsTopic(settings.sourceAlias))
+    this.#isSelected = nameFilter(world, settings.groups, settings.excludeGroups)
+  }
+
+  /** Creates the topic, and reads what earlier lives wrote. @throws {MirrorError} */
+  async load(): Promise<void> {
+    await this.#topic.create(this.#context.settings.replicationFactor)
+    await this.#topic.readNew((record) => {
+      const checkpoint = decodeCheckpoint(record)
+      if (checkpoint !== undefined) this.#remember(checkpoint)
+    })
+  }
+
+  /** One round over all groups. @throws {MirrorError} with the first failure, after all groups had their turn */
+  async emit(survey: Survey): Promise<void> {
+    const { source, settings } = this.#context
+    if (settings.failback) await this.#reverse.load()
+    const groups = new Set((await resultOf(source.groups())).map(({ groupId }) => groupId).filter(this.#isSelected))
+    const routes = new Map(survey.routes.map((route) => [partitionName(route), route]))
+    const counterpartOf = (at: CommittedOffset): Counterpart | undefined => {
+      const route = routes.get(partitionName(at))
+      return route === undefined ? this.#backward(at, survey) : this.#forward(at, route)
+    }
+    this.#rounds++
+    let first: MirrorError | undefined
+    for (const group of groups) {
+      const failure = await failureOf(this.#emitGroup(group, counterpartOf))
+      first ??= failure
+    }
+    if (first !== undefined) throw first
+  }
+
+  #forward({ offset }: CommittedOffset, route: Route): Counterpart {
+    return { topic: route.remote, targetId: route.targetId, run: this.#syncs.mapOf(route)?.runAt(offset) }
+  }
+
+  #backward({ topic, partition, offset }: CommittedOffset, survey: Survey): Counterpart | undefined {
+    const { settings } = this.#context
+    const copy = survey.sourceTopics.get(topic)
+    const original = survey.targetTopics.get(originalTopic(settings, topic) ?? '')
+    if (!settings.failback || copy === undefined || original === undefined) return undefined
+    const map = this.#reverse.mapOf({
+      topic: original.name,
+      partition,
+      sourceId: original.topicId,
+      targetId: copy.topicId,
+    })
+    return map && { topic: original.name, targetId: original.topicId, run: map.reversedRunAt(offset) }
+  }
+
+  async #emitGroup(group: string, counterpartOf: (at: CommittedOffset) => Counterpart | undefined): Promise<void> {
+    const { source, settings, log } = this.#context
+    const checkpoints: Checkpoint[] = []
+    for (const at of await resultOf(source.committedOffsets(group))) {
+      const counterpart = counterpartOf(at)
+      if (counterpart !== undefined) checkpoints.push(await this.#translate(group, at, counterpart))
+    }
+    const changed = checkpoints.filter((checkpoint) => !this.#isWritten(checkpoint))
+    for (const { upstream, downstream, ...place } of changed) {
+      log('debug', `translates offset ${upstream} of group ${group} to offset ${downstream} of ${partitionName(place)}`)
+    }
+    await this.#topic.write((this.#rounds % ROUNDS_UNTIL_REPEATED === 0 ? checkpoints : changed).map(encodeCheckpoint))
+    for (const checkpoint of changed) this.#remember(checkpoint)
+    if (settings.syncGroups && checkpoints.length > 0) await this.#commit(group, checkpoints)
+  }
+
+  async #translate(group: string, at: CommittedOffset, { topic, targetId, run }: Counterpart): Promise<Checkpoint> {
+    const { target, rules } = this.#context
+    const { partition, offset: upstream, metadata = '' } = at
+    // Before all that is known, the start is safe. Without any offset the group might go on at the end.
+    let downstream =
+      run === undefined
+        ? (await resultOf(target.offsets([{ topic, partition }], 'earliest')))[0]!.offset
+        : rules.translate(run, upstream)
+    // The map may have forgotten the run by which an earlier position was translated.
+    const before = this.#written.get(group)?.get(partitionName({ topic, partition }))
+    const isExact = run !== undefined && upstream <= run.upstream + run.count
+    if (!isExact && before !== undefined && before.upstream <= upstream && mayBeSameTopic(before.targetId, targetId)) {
+      downstream = Math.max(downstream, before.downstream)
+    }
+    return { group, topic, partition, upstream, downstream, metadata, targetId }
+  }
+
+  /** Only forward: the group may have worked at the target meanwhile. */
+  async #commit(group: string, checkpoints: readonly Checkpoint[]): Promise<void> {
+    const { target } = this.#context
+    const there = new Map((await resultOf(target.committedOffsets(group))).map((at) => [partitionName(at), at.offset]))
+    const ahead = checkpoints.filter(
+      (checkpoint) => checkpoint.downstream > (there.get(partitionName(checkpoint)) ?? -1),
+    )
+    if (ahead.length === 0) return
+    const outcome = await target.setCommittedOffsets(
+      group,
+      ahead.map((each) => ({ ...each, offset: each.downstream })),
+    )
+    if (outcome.kind === 'failed' && !hasMembers.has(outcome.error)) throw new MirrorError(outcome)
+  }
+
+  #isWritten(now: Checkpoint): boolean {
+    const before = this.#written.get(now.group)?.get(partitionName(now))
+    return (['upstream', 'downstream', 'metadata', 'targetId'] as const).every(
+      (field) => before?.[field] === now[field],
+    )
+  }
+
+  #remember(checkpoint: Checkpoint): void {
+    const ofGroup = this.#written.get(checkpoint.group) ?? new Map<string, Checkpoint>()
+    this.#written.set(checkpoint.group, ofGroup.set(partitionName(checkpoint), checkpoint))
+  }
+}

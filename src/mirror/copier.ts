@@ -1,0 +1,235 @@
+/**
+ * Copies records: polls the source, writes what came to the target, and notes where it was put. The next fetch is under way
+ * while a round is written.
+ *
+ * A partition is *waiting* (new, or after a failure) → *resuming* (`resume.ts`) → *reading* ⇄ *writing*. It has one round in
+ * flight at most, so it stays in order. One that is slow or fails drops out of the polls, and the others go on. No record is
+ * ever skipped: a partition whose next record the target refuses stays there, and says why.
+ */
+
+import type { Consumer } from '../client/consumer.ts'
+import type { ConsumedRecord } from '../client/fetched-records.ts'
+import type { Failure } from '../client/outcomes.ts'
+import type { Producer } from '../client/producer.ts'
+import { promised } from '../world/promises.ts'
+import type { MirrorContext } from './context.ts'
+import { failureOf, MirrorError } from './mirror-error.ts'
+import { OffsetMap } from './offset-map.ts'
+import type { OffsetSyncs } from './offset-syncs.ts'
+import { mayBeSameTopics } from './records.ts'
+import { resume } from './resume.ts'
+import { isHeartbeats, partitionName } from './topic-names.ts'
+import type { Route } from './topics.ts'
+
+/** How far one partition is. */
+export interface Progress {
+  readonly route: Route
+  /** Everything below this offset of the source is copied. Undefined before the partition was resumed. */
+  readonly next: number | undefined
+}
+
+interface Lane {
+  readonly route: Route
+  state: 'waiting' | 'resuming' | 'reading' | 'writing'
+  next: number | undefined
+  isAssigned: boolean
+  failures: number
+  retryAtUs: number
+}
+
+const POLL_MS = 500
+/** After so long the next round begins without the partitions that are still being written. */
+const ROUND_MS = 2000
+/** Memory is bounded by so many rounds, each of one fetch from every broker at most. */
+const ROUNDS_MAX = 8
+const FETCH_BYTES = 8_388_608
+const ROUND_RECORDS_MAX = 10_000
+const RESUMING_MAX = 16
+const RETRY_MS = 250
+const RETRY_MAX_MS = 30_000
+/** Only the target may say that a record is too large. */
+const REQUEST_BYTES_MAX = 100_000_000
+
+export class Copier {
+  readonly #context: MirrorContext
+  readonly #syncs: OffsetSyncs
+  readonly #consumer: Consumer
+  readonly #producer: Producer
+  readonly #rounds = new Set<Promise<unknown>>()
+  readonly #onBug: (error: unknown) => void
+  #lanes = new Map<string, Lane>()
+  #resuming = 0
+  #mustAssign = false
+  #positionsDueUs = 0
+  #copied = 0
+
+  constructor(context: MirrorContext, syncs: OffsetSyncs, onBug: (error: unknown) => void) {
+    const { compression, batchBytes, deliveryTimeoutMs } = context.settings
+    this.#context = context
+    this.#syncs = syncs
+    this.#onBug = onBug
+    this.#consumer = context.source.consumer({
+      isolationLevel: 'read_committed',
+      fetchMaxBytes: FETCH_BYTES,
+      maxPollRecords: ROUND_RECORDS_MAX,
+    })
+    this.#producer = context.target.producer({
+      ...{ compression, batchBytes, deliveryTimeoutMs, failsInOrder: true },
+      ...{ maxRequestBytes: REQUEST_BYTES_MAX, bufferBytes: Number.MAX_SAFE_INTEGER },
+    })
+  }
+
+  get progress(): readonly Progress[] {
+    return [...this.#lanes.values()]
+  }
+
+  /** Records that this life has copied, without heartbeats. */
+  get copied(): number {
+    return this.#copied
+  }
+
+  /** Copies these partitions from now on. One that is at work stays until the next call, so that it never has two lanes. */
+  follow(routes: readonly Route[]): void {
+    const before = this.#lanes
+    this.#lanes = new Map([...before].filter(([, { state }]) => state === 'writing' || state === 'resuming'))
+    for (const route of routes) {
+      const name = partitionName(route)
+      const known = before.get(name)
+      const fresh: Lane = { route, state: 'waiting', next: undefined, isAssigned: false, failures: 0, retryAtUs: 0 }
+      if (!this.#lanes.has(name)) this.#lanes.set(name, known && mayBeSameTopics(known.route, route) ? known : fresh)
+    }
+    for (const [name, lane] of before) if (this.#lanes.get(name) !== lane) this.#mustAssign = true
+    this.#consumer.wakeup()
+  }
+
+  /** One round. @throws {MirrorError} once the source's client is closed */
+  async step(): Promise<void> {
+    this.#resumeWaiting()
+    this.#assign()
+    const polled = await this.#consumer.poll(POLL_MS)
+    if (polled.kind === 'failed') return this.#readFailed(polled)
+    const writes = [...this.#byLane(polled.records)].map(([lane, records]) => this.#write(lane, records))
+    this.#notePositions()
+    if (writes.length === 0) return
+    void this.#producer.flush()
+    const round: Promise<unknown> = Promise.all(writes).then(() => this.#rounds.delete(round), this.#onBug)
+    this.#rounds.add(round)
+    await this.#atMost(ROUND_MS, round)
+    if (this.#rounds.size >= ROUNDS_MAX) await Promise.race(this.#rounds)
+  }
+
+  /** Resolves when every record that was sent has its answer. */
+  async drain(): Promise<void> {
+    await Promise.all(this.#rounds)
+  }
+
+  #resumeWaiting(): void {
+    const nowUs = this.#context.world.clock.monotonicUs()
+    for (const lane of this.#lanes.values()) {
+      if (this.#resuming === RESUMING_MAX) return
+      if (lane.state === 'waiting' && lane.retryAtUs <= nowUs) this.#resume(lane).catch(this.#onBug)
+    }
+  }
+
+  async #resume(lane: Lane): Promise<void> {
+    lane.state = 'resuming'
+    this.#resuming++
+    const resumed = resume(this.#context, this.#syncs, lane.route).then((next) => {
+      lane.next = next
+      lane.state = 'reading'
+      this.#context.log('debug', `copies ${partitionName(lane.route)} from offset ${next}`)
+    })
+    const failure = await failureOf(resumed)
+    if (failure !== undefined) this.#suspend(lane, failure.message)
+    this.#resuming--
+    this.#resumeWaiting()
+    // A new assignment drops what was fetched ahead, so partitions that start together join together.
+    if (this.#resuming === 0) this.#consumer.wakeup()
+  }
+
+  #assign(): void {
+    const lanes = [...this.#lanes.values()]
+    if (!this.#mustAssign && lanes.every(({ state, isAssigned }) => isAssigned === (state === 'reading'))) return
+    this.#mustAssign = false
+    for (const lane of lanes) lane.isAssigned = lane.state === 'reading'
+    const assigned = lanes.filter(({ isAssigned }) => isAssigned)
+    this.#consumer.assign(assigned.map(({ route: { topic, partition }, next }) => ({ topic, partition, from: next! })))
+  }
+
+  /** A poll returns the records of a partition side by side. */
+  *#byLane(records: readonly ConsumedRecord[]): Generator<[Lane, readonly ConsumedRecord[]]> {
+    for (let from = 0, to = 0; from < records.length; from = to) {
+      const { topic, partition } = records[from]!
+      while (records[to]?.partition === partition && records[to]?.topic === topic) to++
+      const lane = this.#lanes.get(partitionName({ topic, partition }))
+      if (lane?.isAssigned === true) yield [lane, records.slice(from, to)]
+    }
+  }
+
+  async #write(lane: Lane, records: readonly ConsumedRecord[]): Promise<void> {
+    const { remote: topic, partition } = lane.route
+    lane.state = 'writing'
+    const outcomes = await Promise.all(
+      records.map(({ key, value, headers, timestampMs }) =>
+        this.#producer.send({ topic, partition, key, value, headers, timestampMs }),
+      ),
+    )
+    const written = new OffsetMap(this.#context.settings.offsetLagMax)
+    let count = 0
+    for (const outcome of outcomes) {
+      if (outcome.kind === 'failed' || outcome.offset === undefined) break
+      written.add(records[count++]!.offset, outcome.offset, 1)
+    }
+    this.#syncs.add(lane.route, written.runs)
+    if (!isHeartbeats(topic)) this.#copied += count
+    lane.next = written.end?.upstream ?? lane.next
+    const refused = outcomes[count]
+    if (refused !== undefined) {
+      return this.#suspend(lane, refused.kind === 'failed' ? refused.message : 'the target did not tell its offset')
+    }
+    lane.failures = 0
+    lane.state = 'reading'
+  }
+
+  #readFailed(failure: Failure): void {
+    if (failure.error === 'CLOSED') throw new MirrorError(failure)
+    const failed = this.#consumer.lastFailed
+    const lane = failed && this.#lanes.get(partitionName(failed))
+    if (lane?.isAssigned !== true) return
+    if (failure.error !== 'LOG_TRUNCATED') return this.#suspend(lane, failure.message)
+    lane.next = this.#positionOf(lane)
+    this.#context.log('warn', `the source has lost records that the target keeps: ${failure.message}`)
+  }
+
+  #suspend(lane: Lane, reason: string): void {
+    const { world, log } = this.#context
+    lane.state = 'waiting'
+    lane.retryAtUs = world.clock.monotonicUs() + Math.min(RETRY_MS * 2 ** lane.failures++, RETRY_MAX_MS) * 1000
+    const at = lane.next === undefined ? '' : ` at offset ${lane.next}`
+    log('warn', `cannot copy ${partitionName(lane.route)}${at}, and tries again: ${reason}`)
+  }
+
+  /** Transaction markers and aborted records move a position too. Looks once a poll interval: it costs time for each partition. */
+  #notePositions(): void {
+    const nowUs = this.#context.world.clock.monotonicUs()
+    if (nowUs < this.#positionsDueUs) return
+    this.#positionsDueUs = nowUs + POLL_MS * 1000
+    for (const lane of this.#lanes.values())
+      if (lane.state === 'reading' && lane.isAssigned) lane.next = this.#positionOf(lane)
+  }
+
+  #positionOf({ route }: Lane): number {
+    return this.#consumer.position(route.topic, route.partition)!
+  }
+
+  #atMost(ms: number, work: Promise<unknown>): Promise<void> {
+    const { clock, promises } = this.#context.world
+    return promised(promises, (done) => {
+      const timer = clock.setTimer(ms * 1000, () => done(undefined, undefined))
+      void work.then(() => {
+        timer.cancel()
+        done(undefined, undefined)
+      })
+    })
+  }
+}

@@ -1,0 +1,58 @@
+/**
+ * Where the copying of a partition goes on, after a start or a failure.
+ *
+ * The target usually holds more than the offset map says: what was written after the last save, or never acknowledged. If that
+ * tail is, record for record, what comes next in the source, it counts as copied, and a crash doubles nothing. If anything
+ * differs, none of it counts and all is copied again. Counting a part would leave copies that are not followed by those of all
+ * later records, and a checkpoint of an earlier life may point at one of them.
+ */
+
+import type { MirrorContext } from './context.ts'
+import { OffsetMap } from './offset-map.ts'
+import type { OffsetSyncs } from './offset-syncs.ts'
+import { type Range, rangeOf, readRange } from './read-range.ts'
+import { partitionName } from './topic-names.ts'
+import type { Route } from './topics.ts'
+
+/** The offset of the source to read next. @throws {MirrorError} */
+export async function resume(context: MirrorContext, syncs: OffsetSyncs, route: Route): Promise<number> {
+  const { source, target, log } = context
+  const name = partitionName(route)
+  const original = await rangeOf(source, route)
+  const copy = await rangeOf(target, { topic: route.remote, partition: route.partition })
+  const { upstream = original.start, downstream = copy.start } = syncs.mapOf(route)?.end ?? {}
+  if (upstream > original.end || downstream > copy.end) {
+    const which = upstream > original.end ? 'source' : 'target'
+    log('warn', `the ${which} has lost records of ${name}; copies the partition again from offset ${original.start}`)
+    return original.start
+  }
+  if (upstream < original.start) {
+    log(
+      'warn',
+      `the source deleted offsets ${upstream} to ${original.start - 1} of ${name}; records there may be missing in the copy`,
+    )
+    return original.start
+  }
+  const tail = { ...copy, start: Math.max(downstream, copy.start) }
+  const found = await matched(context, { ...original, start: upstream }, tail)
+  if (found === undefined) log('info', `finds other records at the end of the copy of ${name}; some may be doubled`)
+  else syncs.add(route, found.runs)
+  return found?.end?.upstream ?? upstream
+}
+
+/** Undefined unless the whole tail is a copy of the first records of `original`. */
+async function matched(context: MirrorContext, original: Range, tail: Range): Promise<OffsetMap | undefined> {
+  const { source, target, settings, rules } = context
+  const map = new OffsetMap(settings.offsetLagMax)
+  const originals = readRange(source, original)
+  try {
+    for await (const found of readRange(target, tail)) {
+      const { value: record } = await originals.next()
+      if (record === undefined || !rules.isCopy(found, record)) return undefined
+      map.add(record.offset, found.offset, 1)
+    }
+    return map
+  } finally {
+    await originals.return(undefined)
+  }
+}

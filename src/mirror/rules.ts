@@ -1,0 +1,32 @@
+/** The decisions on which a mirror's promises hang. Mutants replace them. */
+
+import type { ConsumedRecord } from '../client/fetched-records.ts'
+import type { Run } from './records.ts'
+
+export interface MirrorRules {
+  /**
+   * Where a reader at this offset of the source goes on in the target; `run` is the last one that begins at or before it.
+   * Beyond the run nothing is known: records there may be missing in the source, or not copied yet. Source: KAFKA-12468.
+   */
+  translate(run: Run, upstream: number): number
+  /** Whether a record that a restarted mirror finds in the target is the copy of this one, which then is not sent again. */
+  isCopy(found: ConsumedRecord, original: ConsumedRecord): boolean
+}
+
+export const mirrorRules: MirrorRules = {
+  translate: (run, upstream) => run.downstream + Math.min(upstream - run.upstream, run.count),
+  isCopy: (found, original) =>
+    (found.timestampType === 'LogAppendTime' || found.timestampMs === original.timestampMs) &&
+    areEqual(found.key, original.key) &&
+    areEqual(found.value, original.value) &&
+    found.headers.length === original.headers.length &&
+    found.headers.every(
+      ({ key, value }, at) => key === original.headers[at]!.key && areEqual(value, original.headers[at]!.value),
+    ),
+}
+
+function areEqual(one: Uint8Array | null, other: Uint8Array | null): boolean {
+  if (one === null || other === null || one.length !== other.length) return one === other
+  for (let at = 0; at < one.length; at++) if (one[at] !== other[at]) return false
+  return true
+}

@@ -1,0 +1,52 @@
+/**
+ * What topics are called on the other cluster, and which are never copied. Under the default policy a name lists the clusters
+ * that its records came through (`b.a.orders`), and no topic is copied to a cluster on that list. Source: KIP-382.
+ */
+
+import type { TopicPartition } from '../client/consumer.ts'
+import type { MirrorSettings } from './settings.ts'
+
+type Naming = Pick<MirrorSettings, 'sourceAlias' | 'targetAlias' | 'policy'>
+
+export const HEARTBEATS = 'heartbeats'
+
+/** At the target of a mirror from the cluster of this alias. */
+export function checkpointsTopic(sourceAlias: string): string {
+  return `${sourceAlias}.checkpoints.internal`
+}
+
+/** At the target too, as with MirrorMaker's `offset-syncs.topic.location=target`. */
+export function offsetSyncsTopic(sourceAlias: string): string {
+  return `mm2-offset-syncs.${sourceAlias}.internal`
+}
+
+/** Heartbeats get the prefix under either policy: their names show which clusters are upstream. */
+export function remoteTopic({ policy, sourceAlias }: Naming, topic: string): string {
+  return policy === 'identity' && !isHeartbeats(topic) ? topic : `${sourceAlias}.${topic}`
+}
+
+/** The target's topic of which a topic of the source would be the copy, by its name. */
+export function originalTopic({ policy, targetAlias }: Naming, topic: string): string | undefined {
+  if (policy === 'identity') return topic
+  return topic.startsWith(`${targetAlias}.`) ? topic.slice(targetAlias.length + 1) : undefined
+}
+
+/** Whether the name of a topic shows that its records have been at the target. */
+export function cameFromTarget(naming: Naming, topic: string): boolean {
+  return remoteTopic(naming, topic) !== topic && topic.split('.').slice(0, -1).includes(naming.targetAlias)
+}
+
+/** The cluster's own heartbeats, or a copy of another's. */
+export function isHeartbeats(topic: string): boolean {
+  return topic === HEARTBEATS || topic.endsWith(`.${HEARTBEATS}`)
+}
+
+/** Topics of Kafka itself, and of mirrors. */
+export function isInternal(topic: string): boolean {
+  return /^(__|\.|mm2.*\.internal$)|\.checkpoints\.internal$/.test(topic)
+}
+
+/** `orders-0`. */
+export function partitionName({ topic, partition }: TopicPartition): string {
+  return `${topic}-${partition}`
+}

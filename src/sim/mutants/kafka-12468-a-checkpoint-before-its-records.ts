@@ -1,0 +1,17 @@
+/** A mirror translates offsets that it has not copied yet. */
+
+import type { Mutant } from './mutant.ts'
+
+export const aCheckpointBeforeItsRecords: Mutant = {
+  name: 'kafka-12468-a-checkpoint-before-its-records',
+  story:
+    'A mirror translates the position of a group by counting on from the last record that it copied. Where the group is ahead of the mirror, the checkpoint lies beyond the end of the copy, and the group has a negative lag.',
+  source: 'KAFKA-12468',
+  fault: 'a group that reads while the mirror is behind',
+  topology: { services: ['mirror'] },
+  invariants: ['checkpoints follow their records', 'translated offsets skip nothing'],
+  replace: (rules) => ({
+    ...rules,
+    mirror: { ...rules.mirror, translate: (run, upstream) => run.downstream + upstream - run.upstream },
+  }),
+}

@@ -1,0 +1,60 @@
+/** What a cluster holds of the mirror's topics, as a client reads it. */
+
+import type { Client } from '../../../client/client.ts'
+import { resultOf } from '../../../mirror/mirror-error.ts'
+import { readRange } from '../../../mirror/read-range.ts'
+import { type Checkpoint, decodeCheckpoint } from '../../../mirror/records.ts'
+import { partitionName } from '../../../mirror/topic-names.ts'
+import { type Entry, entryOf } from './invariants.ts'
+import { GROUP, TOPICS } from './mirror-plan.ts'
+import { SETTING } from './users.ts'
+
+export class ClusterContent {
+  /** How many partitions each topic has. */
+  readonly topics = new Map<string, number>()
+  /** By topic: the setting that users change. */
+  readonly settings = new Map<string, string | null | undefined>()
+  /** By partition, as are the group's positions. */
+  readonly logs = new Map<string, Entry[]>()
+  readonly positions = new Map<string, number>()
+  /** All that were ever written, in order. */
+  readonly checkpoints: Checkpoint[] = []
+  readonly #client: Client
+  readonly #read = new Map<string, number>()
+
+  constructor(client: Client) {
+    this.#client = client
+  }
+
+  /** Reads what is new. @throws {MirrorError} */
+  async update(): Promise<void> {
+    const client = this.#client
+    for (const at of await resultOf(client.committedOffsets(GROUP))) this.positions.set(partitionName(at), at.offset)
+    for (const { name, partitions } of await resultOf(client.describeTopics())) this.topics.set(name, partitions.length)
+    const names = [...this.topics.keys()].filter(
+      (name) => isCheckpoints(name) || TOPICS.some((own) => name.endsWith(own)),
+    )
+    if (names.length === 0) return
+    for (const { name, configs } of await resultOf(client.describeTopicConfigs(names))) {
+      this.settings.set(name, configs.get(SETTING))
+    }
+    const partitions = names.flatMap((topic) =>
+      Array.from({ length: this.topics.get(topic)! }, (_, partition) => ({ topic, partition })),
+    )
+    for (const { topic, partition, offset: end } of await resultOf(client.offsets(partitions, 'latest'))) {
+      const name = partitionName({ topic, partition })
+      const log = this.logs.get(name) ?? []
+      this.logs.set(name, log)
+      for await (const record of readRange(client, { topic, partition, start: this.#read.get(name) ?? 0, end })) {
+        this.#read.set(name, record.offset + 1)
+        if (isCheckpoints(topic)) this.checkpoints.push(decodeCheckpoint(record)!)
+        else log.push(entryOf(record))
+      }
+    }
+  }
+}
+
+/** Of a topic's name, or a partition's. */
+export function isCheckpoints(name: string): boolean {
+  return name.includes('.checkpoints.internal')
+}

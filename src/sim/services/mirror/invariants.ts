@@ -1,0 +1,66 @@
+/**
+ * What a mirror promises, as functions of what two logs hold. Every value is written once, so a value names its record.
+ * Source: KIP-382; KAFKA-12468 and KAFKA-13659 for translated offsets.
+ */
+
+import type { ConsumedRecord } from '../../../client/fetched-records.ts'
+import { decodeUtf8 } from '../../../protocol/utf8.ts'
+
+export const IN_ORDER = 'mirrored records keep their order'
+export const CATCHES_UP = 'the mirror catches up'
+export const NEVER_SKIPS = 'translated offsets skip nothing'
+export const RECORDS_FIRST = 'checkpoints follow their records'
+export const NO_LOOPS = 'mirrored records do not come back'
+
+/** Values of records that somebody wrote into a copy begin with this. */
+export const FOREIGN = 'foreign'
+
+export interface Entry {
+  readonly offset: number
+  readonly value: string
+  /** Key, timestamp and headers. */
+  readonly rest: string
+}
+
+/** One partition and its copy. */
+export interface Logs {
+  readonly original: readonly Entry[]
+  readonly copy: readonly Entry[]
+}
+
+export function entryOf({ offset, key, value, timestampMs, headers }: ConsumedRecord): Entry {
+  const text = (bytes: Uint8Array | null): string => (bytes && decodeUtf8(bytes, 0, bytes.length)) ?? ''
+  const rest = [text(key), timestampMs, ...headers.map((header) => `${header.key}=${text(header.value)}`)].join(' ')
+  return { offset, value: text(value), rest }
+}
+
+/** Without its repetitions and foreign records, the copy is the beginning of the original, unchanged. */
+export function orderProblem({ original, copy }: Logs): string | undefined {
+  const seen = new Set<string>()
+  for (const { offset, value, rest } of copy) {
+    if (value.startsWith(FOREIGN) || seen.has(value)) continue
+    const due = original[seen.size]
+    if (due?.value !== value) return `offset ${offset} has ${value}, where ${due?.value ?? 'nothing'} is due`
+    if (due.rest !== rest) return `offset ${offset} has ${value} with "${rest}" in place of "${due.rest}"`
+    seen.add(value)
+  }
+  return undefined
+}
+
+/** The first record that a reader misses who read the original below one offset, and reads the copy from another. */
+export function skippedForward({ original, copy }: Logs, inOriginal: number, inCopy: number): Entry | undefined {
+  const ahead = new Set(copy.filter(({ offset }) => offset >= inCopy).map(({ value }) => value))
+  return original.find(({ offset, value }) => offset >= inOriginal && !ahead.has(value))
+}
+
+/** The same for a reader that goes back from the copy to the original. */
+export function skippedBackward({ original, copy }: Logs, inCopy: number, inOriginal: number): Entry | undefined {
+  const read = new Set(copy.filter(({ offset }) => offset < inCopy).map(({ value }) => value))
+  return original.find(({ offset, value }) => offset < inOriginal && !read.has(value))
+}
+
+/** The first record of a log that is there twice, or that was written to a copy. */
+export function repeated(log: readonly Entry[]): Entry | undefined {
+  const seen = new Set<string>()
+  return log.find(({ value }) => value.startsWith(FOREIGN) || seen.size === seen.add(value).size)
+}

@@ -1,0 +1,73 @@
+/**
+ * The mirror's part of a plan. The first cluster is `east`, the second `west`. A group reads `invoices` in the east, fails over
+ * to its copy in the west, and fails back. Where a second mirror runs the other way, the west has a topic of its own too.
+ */
+
+import type { PlannedOperation } from '../../../workloads/workload.ts'
+import { type Check, integer, oneOf as isOneOf } from '../../plan/checks.ts'
+import { oneOf, type PlanDraw } from '../../plan/draw.ts'
+import type { PlannedService } from '../../plan/plan.ts'
+import type { ClusterIndex } from '../service.ts'
+
+export const ALIASES = ['east', 'west'] as const
+/** The topic that each cluster's own producers write. */
+export const TOPICS = ['invoices', 'refunds'] as const
+export const GROUP = 'billing'
+
+/**
+ * - `send`: records to the topic of the user's cluster. `intrude`: records of somebody else to the copy in the west.
+ * - `process`: the group reads and commits at the user's cluster, which is a failover if it last did at the other.
+ * - `grow`: the east's topic gets partitions up to this one. `configure`: it gets another setting.
+ */
+export const operationKinds = ['send', 'intrude', 'process', 'grow', 'configure']
+
+const interval = integer(10, 5000)
+export const settingChecks: Readonly<Record<string, Check>> = {
+  policy: isOneOf('default', 'identity'),
+  offsetLagMax: integer(0),
+  batchBytes: integer(1),
+  deliveryTimeoutMs: integer(100, 120_000),
+  heartbeatIntervalMs: integer(0, 5000),
+  ...{ refreshIntervalMs: interval, checkpointIntervalMs: interval, saveIntervalMs: interval },
+}
+
+/** Machines are named for the cluster that they stand beside; a mirror stands beside its target. */
+export function homeOf(machine: string): ClusterIndex {
+  return machine.startsWith(ALIASES[1]) ? 1 : 0
+}
+
+const LAST_MS = 5000
+
+export function generateMirror(draw: PlanDraw): Omit<PlannedService, 'kind'> {
+  const partitions = 1 + draw('partitions', 0, 2)
+  const isTwoWay = draw('two-way', 0, 3) === 0
+  const failoverMs = draw('failover', 0, LAST_MS)
+  const failbackMs = failoverMs + draw('failback', 0, LAST_MS)
+  const rare = ['intrude', 'grow', 'configure'].filter((_, ordinal) => draw('rare', ordinal, 3) === 0)
+  const kinds = ['send', 'send', 'send', 'send', 'process', 'process', 'process', ...rare]
+  const operations = Array.from({ length: 15 + draw('size', 0, 20) }, (_, id): PlannedOperation => {
+    const [kind, atMs] = [oneOf(draw, 'kind', kinds, id), draw('time', id, LAST_MS)]
+    const isInWest =
+      kind === 'intrude' ||
+      (kind === 'process' && atMs >= failoverMs && atMs < failbackMs) ||
+      (kind === 'send' && isTwoWay && draw('side', id, 4) === 0)
+    const actor = `${ALIASES[isInWest ? 1 : 0]}-${kind === 'process' ? 'reader' : 'writer'}`
+    const partition = kind === 'grow' ? partitions : draw('partition', id, partitions + (rare.includes('grow') ? 1 : 0))
+    return { id, atMs, actor, kind, topic: '', partition, count: 1 + draw('count', id, 8) }
+  })
+  return {
+    nodes: isTwoWay ? ['west-mirror', 'east-mirror'] : ['west-mirror'],
+    settings: {
+      policy: oneOf(draw, 'policy', ['default', 'default', 'identity']),
+      offsetLagMax: oneOf(draw, 'lag', [0, 3, 100]),
+      batchBytes: oneOf(draw, 'batch', [1, 300, 16_384]),
+      deliveryTimeoutMs: oneOf(draw, 'delivery', [500, 2000, 30_000]),
+      heartbeatIntervalMs: oneOf(draw, 'heartbeat', [0, 0, 2000]),
+      refreshIntervalMs: oneOf(draw, 'refresh', [1000, 3000]),
+      checkpointIntervalMs: oneOf(draw, 'checkpoint', [300, 1000]),
+      saveIntervalMs: oneOf(draw, 'save', [100, 1000, 5000]),
+    },
+    topics: [{ name: TOPICS[0], partitions, settings: {} }],
+    operations: operations.sort((a, b) => a.atMs - b.atMs),
+  }
+}

@@ -1,0 +1,182 @@
+import { expect, onTestFinished, test, vi } from 'vitest'
+import type { Cluster } from '../../../src/cluster/cluster.ts'
+import { startCluster } from '../../../src/cluster/start-cluster.ts'
+import { Mirror } from '../../../src/mirror/mirror.ts'
+import { resultOf } from '../../../src/mirror/mirror-error.ts'
+import { mirrorRules } from '../../../src/mirror/rules.ts'
+import { type MirrorSettings, mirrorDefaults } from '../../../src/mirror/settings.ts'
+import { createRealWorld } from '../../../src/real/world.ts'
+
+const NEVER = 3_600_000
+const back = { sourceAlias: 'target', targetAlias: 'source' }
+const soon = (check: () => unknown) => vi.waitFor(check, { timeout: 20_000, interval: 30 })
+const put = (cluster: Cluster, values: Iterable<string>, topic = 'orders') =>
+  cluster.produce(
+    topic,
+    [...values].map((value) => ({ value })),
+  )
+const textOf = async (cluster: Cluster, topic: string) =>
+  (await cluster.records(topic)).map(({ value }) => Buffer.from(value!)).join('')
+const holds = (cluster: Cluster, text: string, topic = 'source.orders') =>
+  soon(async () => expect(await textOf(cluster, topic)).toBe(text))
+const commit = (cluster: Cluster, topic: string, offset: number) =>
+  resultOf(cluster.client().setCommittedOffsets('g', [{ topic, partition: 0, offset, metadata: 'm' }]))
+const committed = (cluster: Cluster) => resultOf(cluster.client().committedOffsets('g'))
+
+async function clusters(): Promise<[Cluster, Cluster]> {
+  const settings = { 'offsets.topic.num.partitions': '1' }
+  const both = await Promise.all([startCluster({ settings, topics: ['orders'] }), startCluster({ settings })])
+  onTestFinished(async () => void (await Promise.all(both.map((cluster) => cluster.close()))))
+  return both
+}
+
+async function start(from: Cluster, to: Cluster, given: Partial<MirrorSettings> = {}) {
+  const world = createRealWorld({ directory: 'memory', onHalt: () => undefined })
+  const [source, target] = [from.client({ allowAutoCreateTopics: false }), to.client({ allowAutoCreateTopics: false })]
+  const quick = { refreshIntervalMs: 100, checkpointIntervalMs: 50, heartbeatIntervalMs: 0, syncGroups: true }
+  const lines: string[] = []
+  const settings = { ...mirrorDefaults, ...quick, ...given }
+  const mirror = new Mirror({
+    world,
+    source,
+    target,
+    settings,
+    rules: mirrorRules,
+    log: (_level, line) => lines.push(line),
+  })
+  const kill = () => {
+    for (const part of [world, source, target]) part.close()
+  }
+  onTestFinished(kill)
+  await mirror.start()
+  return { mirror, kill, says: (words: RegExp) => soon(() => expect(lines.join('\n')).toMatch(words)) }
+}
+
+test('keys, tombstones, headers and timestamps arrive as they are', async () => {
+  const [a, b] = await clusters()
+  await a.produce('orders', [{ key: 'k', value: null, timestampMs: 1234, headers: { h: 'v' } }, { value: '' }])
+  await start(a, b)
+  const expected = (await a.records('orders')).map((record) => ({ ...record, topic: 'source.orders' }))
+  await soon(async () => expect(await b.records('source.orders')).toEqual(expected))
+})
+
+test('new partitions and changed settings follow, but not the settings of brokers, and the own settings of the copy stay', async () => {
+  const [a, b] = await clusters()
+  const [source, target] = [a.client(), b.client()]
+  const own = async () => (await resultOf(target.describeTopicConfigs(['source.orders'])))[0]!.own.toSorted()
+  await source.setTopicConfigs('orders', { 'retention.ms': '-1', 'min.insync.replicas': '1', 'flush.ms': '9' })
+  await put(a, 'a')
+  await start(a, b, { excludeSettings: 'flush.*' })
+  await holds(b, 'a')
+  expect(await own()).toEqual(['retention.ms'])
+  await target.setTopicConfigs('source.orders', { 'retention.bytes': '-1' })
+  await source.setTopicConfigs('orders', { 'retention.ms': null, 'segment.ms': '999999' })
+  await source.createPartitions('orders', 2)
+  await soon(() => a.produce('orders', [{ value: 'b', partition: 1 }]))
+  await holds(b, 'ab')
+  await soon(async () => expect(await own()).toEqual(['retention.bytes', 'segment.ms']))
+})
+
+test.each([
+  ['doubles nothing', '', 'abcd'],
+  ['copies again where somebody else wrote to the copy', 'X', 'abXabcd'],
+])('a mirror that is killed before it saved its progress %s', async (_what, foreign, expected) => {
+  const [a, b] = await clusters()
+  await put(a, 'ab')
+  const { kill } = await start(a, b, { saveIntervalMs: NEVER })
+  await holds(b, 'ab')
+  kill()
+  await put(b, foreign, 'source.orders')
+  await put(a, 'cd')
+  await start(a, b)
+  await holds(b, expected)
+})
+
+test('a record that the target refuses holds up its partition alone, until the target takes it', async () => {
+  const [a, b] = await clusters()
+  await b.client().createTopics([{ name: 'source.orders', configs: { 'max.message.bytes': '200' } }])
+  const large = 'x'.repeat(500)
+  await put(a, ['a', large, 'b'])
+  const { mirror, says } = await start(a, b)
+  await says(/cannot copy orders-0 at offset 1, .*MESSAGE_TOO_LARGE/)
+  await put(a, 'z', 'others')
+  await holds(b, 'z', 'source.others')
+  await holds(b, 'a')
+  expect((await mirror.status()).partitions).toContainEqual({ topic: 'orders', partition: 0, next: 1, end: 3 })
+  await b.client().setTopicConfigs('source.orders', { 'max.message.bytes': null })
+  await holds(b, `a${large}b`)
+})
+
+test('records that the source deleted before they were copied are reported', async () => {
+  const [a, b] = await clusters()
+  await put(a, 'a')
+  const { mirror } = await start(a, b)
+  await holds(b, 'a')
+  await mirror.stop()
+  await put(a, 'bcd')
+  await a.client().deleteRecords({ topic: 'orders', partition: 0, below: 3 })
+  await (await start(a, b)).says(/deleted offsets 1 to 2 of orders-0/)
+  await holds(b, 'ad')
+})
+
+test('a topic that was deleted and created again is copied from its start', async () => {
+  const [a, b] = await clusters()
+  await put(a, 'ab')
+  const { mirror } = await start(a, b)
+  await holds(b, 'ab')
+  await mirror.stop()
+  await a.client().deleteTopics(['orders'])
+  await a.createTopics(['orders'])
+  await put(a, 'xyz')
+  await start(a, b)
+  await holds(b, 'abxyz')
+})
+
+test('a copy that is deleted under a running mirror is made again, whole', async () => {
+  const [a, b] = await clusters()
+  await put(a, 'ab')
+  await start(a, b)
+  await holds(b, 'ab')
+  await b.client().deleteTopics(['source.orders'])
+  await soon(async () => expect((await b.topics()).map(({ name }) => name)).toContain('source.orders'))
+  await holds(b, 'ab')
+})
+
+test('a group fails over and back, with its metadata, and is never moved backwards', async () => {
+  const [a, b] = await clusters()
+  await put(a, 'abcdefgh')
+  await a.client().deleteRecords({ topic: 'orders', partition: 0, below: 3 })
+  await commit(a, 'orders', 5)
+  const { mirror } = await start(a, b)
+  await soon(async () =>
+    expect(await committed(b)).toEqual([{ topic: 'source.orders', partition: 0, offset: 2, metadata: 'm' }]),
+  )
+  await commit(b, 'source.orders', 4)
+  await mirror.stop()
+  expect(await committed(b)).toMatchObject([{ offset: 4 }])
+  await (await start(b, a, back)).mirror.stop()
+  expect(await committed(a)).toMatchObject([{ offset: 5 }])
+  await (await start(b, a, { ...back, failback: true })).mirror.stop()
+  expect(await committed(a)).toMatchObject([{ topic: 'orders', offset: 7 }])
+  expect((await a.topics()).map(({ name }) => name)).not.toContain('target.source.orders')
+})
+
+test('under the identity policy a mirror in the other direction leaves the copy alone, and says why', async () => {
+  const [a, b] = await clusters()
+  await put(a, 'ab')
+  await start(a, b, { policy: 'identity' })
+  await holds(b, 'ab', 'orders')
+  const { says, mirror } = await start(b, a, { ...back, policy: 'identity' })
+  await says(/does not copy orders: a mirror from source writes it/)
+  expect((await mirror.status()).partitions).toEqual([])
+})
+
+test('records that somebody wrote into the topics of the mirror are passed over', async () => {
+  const [a, b] = await clusters()
+  await put(a, 'ab')
+  for (const topic of ['mm2-offset-syncs.source.internal', 'source.checkpoints.internal']) {
+    await b.produce(topic, [{ key: 'hello', value: 'world' }, { value: null }])
+  }
+  await start(a, b)
+  await holds(b, 'ab')
+})
