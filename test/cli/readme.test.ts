@@ -9,7 +9,9 @@ import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync 
 import { tmpdir } from 'node:os'
 import { delimiter, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { afterEach, beforeEach, expect, test } from 'vitest'
+import { afterEach, beforeEach, expect, onTestFinished, test } from 'vitest'
+import { startCluster } from '../../src/cluster/start-cluster.ts'
+import { generatePlan } from '../../src/sim/plan/generate.ts'
 import { isInstalled } from '../compatibility/commands.ts'
 import { freePort } from '../compatibility/free-port.ts'
 import { readmeCommands } from './readme-commands.ts'
@@ -42,6 +44,9 @@ beforeEach(() => {
     `#!/bin/sh\n[ "$1" = samsa ] || exit 99\nshift\nexec "${process.execPath}" "${root}/bin/samsa.js" "$@"\n`,
   )
   chmodSync(npx, 0o755)
+  // What opens a page in a browser.
+  for (const opener of ['xdg-open', 'open']) writeFileSync(join(folder, 'bin', opener), '#!/bin/sh\n', { mode: 0o755 })
+  writeFileSync(join(folder, 'plan.json'), JSON.stringify(generatePlan(7)))
   mkdirSync(join(folder, 'submissions'))
   writeFileSync(join(folder, 'submissions', 'ada.txt'), 'lesson=offsets&student=Ada&task=twice&crash=billing@100\n')
 })
@@ -104,6 +109,18 @@ test('npx samsa up, and clients as the README shows them', async () => {
   expect(said.at(-1)).toContain('hello\n')
 })
 
+test('mirrors between two clusters', async () => {
+  const [east, west] = await Promise.all([startCluster(), startCluster()])
+  onTestFinished(async () => void (await Promise.all([east.close(), west.close()])))
+  await east.produce('orders', [{ value: 'one' }])
+  for (const { line } of ofSamsa('mirror')) {
+    const here = line.replace(/127\.0\.0\.1:(\d+)/g, (_, port) => `${(port === '9092' ? east : west).bootstrap}`)
+    const { code, said } = await toItsEnd(`${here} --until-end`)
+    expect(code, said).toBe(0)
+  }
+  for (const topic of ['east.orders', 'orders']) expect(await west.records(topic)).toHaveLength(1)
+})
+
 test('a cluster in one command', async () => {
   const [cluster] = ofSamsa('up --brokers')
   await untilReady(`${cluster!.line} --port 0`)
@@ -138,6 +155,6 @@ test('every other command is an npm script that there is, or npm ci', () => {
     ...Object.keys(scripts).flatMap((name) => [`npm ${name}`, `npm run ${name}`]),
   ]
   for (const line of [...others, ...inline]) expect(known).toContain(line)
-  const covered = [...short, ...ofSamsa('up'), ...ofTerminal, ...ofKcat]
+  const covered = [...short, ...ofSamsa('up'), ...ofSamsa('mirror'), ...ofTerminal, ...ofKcat]
   expect(covered.length + commands.filter(({ line }) => line.startsWith('npm ')).length).toBe(commands.length)
 })

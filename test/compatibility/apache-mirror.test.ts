@@ -67,13 +67,13 @@ function repeating(step: () => Promise<unknown>): () => Promise<void> {
 function member(client: Client, topic: string, startAt: 'earliest' | 'latest') {
   const processed = PARTITIONS.map((): number[] => [])
   const consumer = client.groupConsumer({ groupId: 'billing', topics: [topic], startAt })
-  const stop = repeating(async () => {
+  const step = async () => {
     const polled = await consumer.poll(100)
     if (polled.kind !== 'records' || polled.records.length === 0) return
     for (const { partition, key } of polled.records) processed[partition]!.push(Number(Buffer.from(key!)))
     await consumer.commit()
-  })
-  return { processed, stop }
+  }
+  return { processed, step, stop: repeating(step) }
 }
 
 async function recordsOf(client: Client, topic: string) {
@@ -132,23 +132,31 @@ describe.skipIf(apacheKafka === undefined)(
           await running.says(/[1-9][\d\s]* records copied/)
           return running
         }
-        const life = async (cut: Link | undefined, ...more: string[]) => {
-          const running = await startMirror(...more)
+        const life = async (cut: Link | undefined) => {
+          const reached = await resultOf(source.client.committedOffsets('billing'))
+          const running = await startMirror()
           cut?.cut()
           await delay(1500)
           cut?.heal()
-          await soon(async () => expect(await resultOf(target.client.committedOffsets('billing'))).toHaveLength(3))
+          await soon(async () => {
+            const there = await resultOf(target.client.committedOffsets('billing'))
+            for (const { partition, offset } of reached) {
+              expect(there.find((at) => at.partition === partition)?.offset).toBeGreaterThanOrEqual(offset - FIRST)
+            }
+          })
           await delay(1500)
           running.child.kill('SIGKILL')
           await running.ended
         }
+        await soon(async () => expect(await resultOf(source.client.committedOffsets('billing'))).toHaveLength(3))
         await life(target.link)
-        await life(source.link)
-        // The group gets ahead of its last checkpoint and stops. What it reads after the failover was copied by three lives.
-        await delay(300)
+        // The group falls behind, so that what it reads after the failover was copied by four lives.
         await before.stop()
-        await life(target.link, '--groups', 'none')
-        await life(undefined, '--groups', 'none')
+        await life(source.link)
+        await life(target.link)
+        await life(undefined)
+        // It gets ahead of its last checkpoint.
+        for (let polls = 0; polls < 5; polls++) await before.step()
         await startMirror('--groups', 'none')
         await load.stop()
 
@@ -166,12 +174,6 @@ describe.skipIf(apacheKafka === undefined)(
         ])
         const translated = last.map(({ partition, downstream }) => `source.orders-${partition} ${downstream}`)
         expect(found.trim().split('\n').sort()).toEqual(['hops 1', ...translated, 'upstream [source]'])
-        await resultOf(
-          target.client.setCommittedOffsets(
-            'billing',
-            last.map((each) => ({ ...each, offset: each.downstream })),
-          ),
-        )
 
         const after = member(target.client, 'source.orders', 'latest')
         await soon(() =>
