@@ -52,6 +52,7 @@ import { handleAllocateProducerIds } from './67-allocate-producer-ids.ts'
 import { handleConsumerGroupHeartbeat } from './68-consumer-group-heartbeat.ts'
 import { handleConsumerGroupDescribe } from './69-consumer-group-describe.ts'
 import { handleControllerRegistration } from './70-controller-registration.ts'
+import { handleAssignReplicasToDirs } from './73-assign-replicas-to-dirs.ts'
 import { handleListConfigResources } from './74-list-config-resources.ts'
 import { handleDescribeTopicPartitions } from './75-describe-topic-partitions.ts'
 import type { Handler, HandlerTable } from './services.ts'
@@ -114,6 +115,7 @@ export const controllerHandlers: HandlerTable = tableOf([
   handleDescribeConfigs,
   describeClusterHandler(2),
   handleControllerRegistration,
+  handleAssignReplicasToDirs,
   ...alterations,
   ...administration,
   handleVote,

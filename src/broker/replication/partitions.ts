@@ -28,6 +28,7 @@ import type { MetadataImage } from '../metadata/image.ts'
 import type { TopicImage } from '../metadata/topic-table.ts'
 import type { Observer } from '../observe/observer.ts'
 import type { AskController } from './ask-controller.ts'
+import { DirectoryReport } from './directory-report.ts'
 import { Followers } from './followers.ts'
 import { Housekeeping } from './housekeeping.ts'
 import { ImageFollower } from './image-follower.ts'
@@ -77,6 +78,7 @@ export class Partitions {
   /** Something about them has changed since `completeWaiting`. */
   readonly #changed = new Set<Partition>()
   readonly #isrChanges: IsrChanges
+  readonly #directoryReport: DirectoryReport
   readonly #followers: Followers
   readonly #housekeeping: Housekeeping
   readonly #cleaner: Cleaner
@@ -96,7 +98,8 @@ export class Partitions {
     this.fetches = new Purgatory(options.world.clock)
     this.deletions = new Purgatory(options.world.clock)
     const { world, observer, settings, rules, image, brokerEpoch, askController } = options
-    const { nodeId } = options.directory.meta
+    const { nodeId, directoryId } = options.directory.meta
+    this.#directoryReport = new DirectoryReport({ ...options, clock: world.clock, nodeId, directoryId })
     this.#isrChanges = new IsrChanges({ clock: world.clock, nodeId, brokerEpoch, askController })
     const throttleOf = (side: ThrottledSide) =>
       new Throttle(world.clock, side, nodeId, () => settings.value(`${side}.replication.throttled.rate`))
@@ -164,6 +167,7 @@ export class Partitions {
     await this.#loadLogs()
     this.#follower.start()
     this.#followers.start()
+    this.#directoryReport.start()
     this.#leadershipLines.changed()
     this.completeWaiting()
   }
@@ -210,6 +214,7 @@ export class Partitions {
     this.#follower.stop()
     this.#followers.stop()
     this.#isrChanges.stop()
+    this.#directoryReport.stop()
     this.#lagTimer?.cancel()
     this.#lagTimer = undefined
   }

@@ -30,14 +30,19 @@ export function changesOfTopic(
   }
   const election = mayBeUnclean(controller, topic) ? ('unclean' as const) : ('online' as const)
   return (partition, goal) => {
-    const mayLead = (replica: number): boolean => serves(replica) && isOnline(controller, partition, replica)
+    const mayLead = (replica: number): boolean => serves(replica) && isOnline(controller, partition, goal, replica)
     return changeTowards(partition, { election, ...goal }, { ...shared, mayLead })
   }
 }
 
 /** Whether the directory in which a replica lies can be used; a new replica has none yet. */
-function isOnline({ state }: Controller, { replicas, directories }: PartitionImage, replica: number): boolean {
+function isOnline(
+  { state }: Controller,
+  { replicas, directories }: PartitionImage,
+  goal: PartitionGoal,
+  replica: number,
+): boolean {
   const registration = state.broker(replica)
-  const directory = directories[replicas.indexOf(replica)]
+  const directory = goal.directories?.get(replica) ?? directories[replicas.indexOf(replica)]
   return registration !== undefined && (directory === undefined || isOnlineDirectory(directory, registration))
 }

@@ -1,0 +1,59 @@
+/**
+ * Records in which log directory a broker's replicas lie. A replica may lead only from a directory that its broker has
+ * registered, so one in a new directory may lead again, and one in a lost directory leaves the ISR. KIP-858.
+ */
+
+import { errorCode } from '../../../protocol/errors.ts'
+import type {
+  AssignReplicasToDirsRequest,
+  AssignReplicasToDirsResponse,
+} from '../../../protocol/messages/73-assign-replicas-to-dirs.ts'
+import type { Uuid } from '../../../protocol/uuid.ts'
+import type { PartitionImage } from '../../metadata/partition-image.ts'
+import { staleEpoch } from '../brokers.ts'
+import type { Controller } from '../controller.ts'
+import { isOnlineDirectory } from '../directories.ts'
+import { notController, type Refusal } from '../refusal.ts'
+import { pursue } from './leaders.ts'
+import type { PartitionGoal } from './partition-change.ts'
+
+/** `done` gets the answer for each partition once the changes are committed. */
+export function assignDirectories(
+  controller: Controller,
+  { brokerId, brokerEpoch, directories }: AssignReplicasToDirsRequest,
+  done: (outcome: AssignReplicasToDirsResponse['directories'] | Refusal) => void,
+): void {
+  controller.perform(() => {
+    const refusal = controller.isActive ? staleEpoch(controller, brokerId, brokerEpoch) : notController()
+    if (refusal !== undefined) return done(refusal)
+    const wanted = new Map<string, Uuid>()
+    const answers = directories.map(({ id, topics }) => ({
+      id,
+      topics: topics.map(({ topicId, partitions }) => ({
+        topicId,
+        partitions: partitions.map(({ partitionIndex }) => {
+          wanted.set(`${topicId}/${partitionIndex}`, id)
+          return { partitionIndex, errorCode: codeOf(controller, brokerId, topicId, partitionIndex) }
+        }),
+      })),
+    }))
+    const goalOf = ({ topicId, index, replicas, isr }: PartitionImage): PartitionGoal | undefined => {
+      const directory = wanted.get(`${topicId}/${index}`)
+      // The broker may register anew between two slices.
+      const broker = controller.state.broker(brokerId)
+      if (directory === undefined || broker?.brokerEpoch !== brokerEpoch || !replicas.includes(brokerId))
+        return undefined
+      const inSync = isOnlineDirectory(directory, broker) ? isr : isr.filter((id) => id !== brokerId)
+      return { directories: new Map([[brokerId, directory]]), isr: inSync }
+    }
+    pursue(controller, goalOf, (problem) => done(problem ?? answers))
+  })
+}
+
+function codeOf({ state }: Controller, brokerId: number, topicId: Uuid, index: number): number {
+  const topic = state.topic(topicId)
+  if (topic === undefined) return errorCode.UNKNOWN_TOPIC_ID
+  const partition = topic.partitions[index]
+  if (partition === undefined) return errorCode.UNKNOWN_TOPIC_OR_PARTITION
+  return partition.replicas.includes(brokerId) ? errorCode.NONE : errorCode.NOT_LEADER_OR_FOLLOWER
+}

@@ -1,0 +1,17 @@
+/** AssignReplicasToDirs (key 73), version 0: a broker says in which log directory its replicas lie. KIP-858. */
+
+import { apis } from '../../protocol/apis.ts'
+import { errorCode } from '../../protocol/errors.ts'
+import { assignDirectories } from '../controller/partitions/replica-directories.ts'
+import { Refusal } from '../controller/refusal.ts'
+import { handler } from './services.ts'
+
+export const handleAssignReplicasToDirs = handler(
+  apis.assignReplicasToDirs,
+  ({ controller }, _context, request, answer) => {
+    assignDirectories(controller, request, (outcome) => {
+      if (outcome instanceof Refusal) answer({ errorCode: outcome.errorCode, directories: [] })
+      else answer({ errorCode: errorCode.NONE, directories: outcome })
+    })
+  },
+)
