@@ -32,6 +32,9 @@ export const strikeWords: Readonly<Record<StrikeKind, string>> = {
   'held-messages': 'messages between nodes are held',
   'power-outage': 'the power of several nodes fails',
   'lost-disk': 'a node loses its disk for good',
+  'replaced-disk': 'a broker starts on an empty disk',
+  reassignment: 'a partition is moved, or its move is cancelled',
+  'preferred-election': 'preferred leaders are elected',
   'cluster-cut': 'two clusters do not reach each other',
 }
 
@@ -46,6 +49,9 @@ export const clusterStrikes: readonly StrikeKind[] = [
   'held-messages',
   'power-outage',
   'lost-disk',
+  'replaced-disk',
+  'reassignment',
+  'preferred-election',
 ]
 
 /** What each trace event of a broker says happened. */

@@ -9,22 +9,18 @@
 import type { BrokerEvent } from '../../broker/observe/events.ts'
 import type { DiskOperation, DiskVerdict } from '../devices/sim-disk/disk-judge.ts'
 import type { ConnectVerdict } from '../devices/sim-network/network-judge.ts'
-import type { SimulatedMachines } from '../devices/simulated-machines.ts'
 import type { Taker } from '../invariants/partitions/loss-windows.ts'
 import { EventKind } from '../loop/event-kinds.ts'
 import { NO_NODE, nobody } from '../loop/event-queue.ts'
 import { reliesOnRecords } from '../plan/cluster-plans.ts'
 import type { Fault, NodeTarget, Plan, Strike, StrikeKind } from '../plan/plan.ts'
+import { nodesIn } from '../plan/topology.ts'
 import { LossBudget } from './loss-budget.ts'
-import { type ServiceVictims, Strikes, type Victim } from './strikes.ts'
+import { Strikes, type StrikesOptions } from './strikes.ts'
 import { Triggers } from './triggers.ts'
 
-export interface FaultEngineOptions {
+export interface FaultEngineOptions extends StrikesOptions {
   readonly plan: Plan
-  readonly machines: SimulatedMachines
-  /** By the number of their node, in the order of the plan. */
-  readonly victims: ReadonlyMap<number, Victim>
-  readonly services?: ServiceVictims
   /** The node that leads the quorum, or did last. */
   readonly leader: () => number
   /** Whether the loss budget of partitions allows that these nodes lose what they have not flushed, their disks, or their processes. */
@@ -187,6 +183,8 @@ export class FaultEngine {
     const { mayLose, plan } = this.#options
     const { kind } = strike
     if (kind === 'lost-disk') return !this.#budget.takeDisk(node)
+    if (kind === 'replaced-disk') return nodesIn(plan, 'controller').includes(node) || !mayLose([node], 'disk')
+    if (kind === 'reassignment' || kind === 'preferred-election') return nodesIn(plan, 'broker').length < 2
     if (plan.profile !== 'default') return false
     if (endsProcess.has(kind) && !mayLose([node], 'process')) return true
     if (kind === 'power-loss') return !mayLose([node], 'power')

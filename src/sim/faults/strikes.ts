@@ -21,8 +21,8 @@ export interface Victim {
   syncFailed(): void
   /** The next metadata that is applied cannot be. */
   failApply(to: 'controller' | 'image', of: string | undefined): void
-  /** The disk is replaced by an empty one. */
-  wipe(downMs: number): void
+  /** The disk is replaced by an empty one. `isCovered`: the promise covers that, so it excuses nothing. */
+  wipe(downMs: number, isCovered: boolean): void
   /** A bit of the file at `path` has flipped. */
   rotted(path: string): void
   /** The disk is gone, and the node never starts again. */
@@ -37,7 +37,10 @@ export interface ServiceVictims {
   isAtSecondCluster(node: number): boolean
 }
 
+export type OperatorStrike = Extract<Strike, { kind: 'reassignment' | 'preferred-election' }>
+
 export interface StrikesOptions {
+  readonly operator?: { perform(strike: OperatorStrike): void }
   readonly services?: ServiceVictims
   readonly machines: SimulatedMachines
   /** By the number of their node, in the order of the plan. */
@@ -107,7 +110,11 @@ export class Strikes {
       case 'rot':
         return this.#rot(on, strike.path, strike.at)
       case 'wiped-disk':
-        return this.victim(on).wipe(strike.downMs)
+      case 'replaced-disk':
+        return this.victim(on).wipe(strike.downMs, strike.kind === 'replaced-disk')
+      case 'reassignment':
+      case 'preferred-election':
+        return this.#options.operator?.perform(strike)
       case 'lost-disk':
         return this.victim(on).loseDisk()
       case 'disk-error':

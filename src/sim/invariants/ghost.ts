@@ -172,9 +172,9 @@ export class Ghost {
     if (isWorse) this.#lastEndUs = atUs
   }
 
-  /** The disk was replaced by an empty one: nothing of what was on it is expected any more. */
-  diskWiped(): void {
-    this.damage.wiped()
+  /** The disk was replaced by an empty one: nothing of what was on it is expected any more. Damage, unless the promise covers it. */
+  diskWiped(isCovered = false): void {
+    if (!isCovered) this.damage.wiped()
     this.partitions.clear()
     this.#leaving.clear()
     this.#lastEnd = 'none'

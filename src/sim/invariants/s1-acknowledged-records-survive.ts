@@ -39,7 +39,10 @@ export function acknowledgedRecordsSurvive(): Invariant {
     source: 'KIP-101; KIP-631; KIP-730',
     onEvent(judged, event) {
       if (event.type === 'BrokerStarting') loaded.clear()
-      if ((event.type === 'BatchAppended' || isNewReplica(judged, event)) && !loaded.has(event.partition)) {
+      if (
+        (event.type === 'BatchAppended' || event.type === 'LogBegunAnew' || isNewReplica(judged, event)) &&
+        !loaded.has(event.partition)
+      ) {
         // Clients may be served a moment before all is ready.
         beginsAnew(judged, judged.ghost.partition(event.partition))
         loaded.add(event.partition)

@@ -55,8 +55,8 @@ export class InvariantWatch {
   }
 
   /** The disk was replaced by an empty one: a new broker begins, and is judged as one. */
-  onDiskWiped(): void {
-    this.#base.ghost.diskWiped()
+  onDiskWiped(isCovered = false): void {
+    this.#base.ghost.diskWiped(isCovered)
     this.#watched = watchedOf(this.#base)
     this.#written.clear()
     this.#changed.clear()

@@ -26,6 +26,7 @@ import { generateClusterFaults } from './generate-cluster-faults.ts'
 import { fullDisks } from './generate-full-disks.ts'
 import { groupChains } from './generate-group-chains.ts'
 import { apisAskedFor, generateGroupSettings, isForGroups, topicsToStrike } from './generate-groups.ts'
+import { hasEligibleLeaders, maintenance } from './generate-maintenance.ts'
 import { drawReplication, replicaTimesOf } from './generate-replication.ts'
 import { generateServicePlan } from './generate-service-plan.ts'
 import { type LeftBroken, PLAN_VERSION, type Plan, type PlannedNode } from './plan.ts'
@@ -50,6 +51,7 @@ export function generateClusterPlan(seed: number, topology: Topology, options: G
   // Controllers alone have nobody to place a topic on.
   const { topics, operations } = hasBrokers ? drawn : { topics: [], operations: [] }
   const replication = drawReplication(draw, nodes)
+  const factor = Number(replication['default.replication.factor'] ?? 1)
   const quorumSettings = generateQuorumSettings(draw)
   const ofGroups = generateGroupSettings(draw, operations, { ...quorumSettings, ...replication })
   const lastMs = hasBrokers ? Math.max(0, ...operations.map(({ atMs }) => atMs)) : QUIET_MS
@@ -80,7 +82,9 @@ export function generateClusterPlan(seed: number, topology: Topology, options: G
         nodes.map(({ id }) => id),
         lastMs,
       ),
+      ...maintenance(draw, { nodes, topics: topicsToStrike(topics, ofGroups), factor, lastMs }),
     ],
+    ...(hasEligibleLeaders(draw, factor) ? {} : { eligibleLeaders: false }),
     leftBroken: drawLeftBroken(draw, nodes),
   }
 }

@@ -11,7 +11,7 @@ import { type Api, apis } from '../../protocol/apis.ts'
 import type { MetadataRecord } from '../../protocol/metadata-records/table.ts'
 import type { PlannedTopic } from '../../workloads/workload.ts'
 import { oneOf, type PlanDraw } from './draw.ts'
-import type { ClusterStrikeKind, Fault, PlanProfile, Strike, StrikeKind, Trigger } from './plan.ts'
+import type { ClusterStrikeKind, Fault, MaintenanceKind, PlanProfile, Strike, StrikeKind, Trigger } from './plan.ts'
 
 export interface FaultScope {
   readonly profile: PlanProfile
@@ -27,7 +27,7 @@ export interface FaultScope {
 }
 
 /** Kinds that strike one node. */
-export type NodeStrikeKind = Exclude<StrikeKind, ClusterStrikeKind | 'cluster-cut'>
+export type NodeStrikeKind = Exclude<StrikeKind, ClusterStrikeKind | MaintenanceKind | 'cluster-cut'>
 
 /** How far ahead a trigger lies: occurrences up to 2^scales, or milliseconds; and what it waits for. */
 export interface Reach {

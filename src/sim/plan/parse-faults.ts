@@ -104,6 +104,9 @@ const strikes: { readonly [Kind in StrikeKind]: ChecksOf<Extract<Strike, { kind:
   'held-messages': { a: nodeSet, b: nodeSet, forMs: milliseconds },
   'power-outage': { nodes: nodeSet, downMs: milliseconds },
   'lost-disk': {},
+  'replaced-disk': { downMs: milliseconds },
+  reassignment: { topic: text, partition: count, nodes: optional(nodeSet) },
+  'preferred-election': {},
   'cluster-cut': { forMs: milliseconds },
 }
 

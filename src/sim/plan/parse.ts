@@ -50,6 +50,7 @@ const plan = object({
   nodes: listOf(node),
   settings: must('an object', isObject),
   ...{ network, disk, clock },
+  eligibleLeaders: optional(must('true or false', (value) => typeof value === 'boolean')),
   secondCluster: optional(object({ nodes: listOf(secondNode), settings: must('an object', isObject) })),
   leftBroken: optional(listOf(object({ node: nodeId, how: oneOf('down', 'deaf', 'mute', 'cut-off') }))),
 })

@@ -51,6 +51,8 @@ export interface Plan {
    * make progress are declined. Default: every node is healed.
    */
   readonly leftBroken?: readonly LeftBroken[]
+  /** False for a cluster without eligible leader replicas (KIP-966), as older ones are. Default: true. */
+  readonly eligibleLeaders?: boolean
   /** Programs that run beside the cluster, at most one of each kind. Version 3. */
   readonly services?: readonly PlannedService[]
   /** Another cluster, for a mirror. It has the plan's network, disk and clock. Version 3. */
@@ -225,6 +227,20 @@ export type Strike =
    * was. Within the promise for a minority of the controllers, where no partition loses its only replica with it.
    */
   | { readonly kind: 'lost-disk' }
+  /**
+   * A broker loses its disk, and starts on an empty one. Within the promise where the node is no controller and the loss
+   * budget of all its partitions allows it.
+   */
+  | { readonly kind: 'replaced-disk'; readonly downMs: number }
+  /** An operator moves a partition to these brokers, as many as it has; without `nodes`, cancels its move. */
+  | {
+      readonly kind: 'reassignment'
+      readonly topic: string
+      readonly partition: number
+      readonly nodes?: readonly number[]
+    }
+  /** An operator gives every partition back to its preferred leader. */
+  | { readonly kind: 'preferred-election' }
   /** Nothing gets through between the two clusters, each with the clients and services that stand beside it. */
   | { readonly kind: 'cluster-cut'; readonly forMs: number }
 
@@ -232,6 +248,9 @@ export type StrikeKind = Strike['kind']
 
 /** Kinds that can strike clients too. */
 export type ClientStrikeKind = 'pause' | 'partition' | 'stall' | 'reset-connections'
+
+/** What operators do to a cluster with replicas. */
+export type MaintenanceKind = 'replaced-disk' | 'reassignment' | 'preferred-election'
 
 /** Kinds that need several nodes. */
 export type ClusterStrikeKind = 'network-split' | 'deaf' | 'mute' | 'held-messages' | 'power-outage' | 'lost-disk'

@@ -36,7 +36,7 @@ export interface BrokerProcessOptions {
   readonly onEnded: (how: Exclude<LastEnd, 'none'>) => void
   /** The broker could not start, or stop, for a reason that is no failure of its disk. */
   readonly onBroken: (message: string, error: unknown) => void
-  readonly onWiped: () => void
+  readonly onWiped: (isCovered: boolean) => void
   readonly onRotted: (path: string) => void
   /** A clean stop ended in a failure of the disk. */
   readonly onStopFailed: (reason: DiskError) => void
@@ -167,10 +167,10 @@ export class BrokerProcess implements Victim {
     this.#hasSyncFailed = true
   }
 
-  wipe(downMs: number): void {
+  wipe(downMs: number, isCovered: boolean): void {
     this.crash('power-loss', downMs, 0)
     this.#options.node.disk.wipe()
-    this.#options.onWiped()
+    this.#options.onWiped(isCovered)
   }
 
   rotted(path: string): void {

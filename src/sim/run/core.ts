@@ -20,6 +20,7 @@ export function healCore(run: Run): readonly Server[] {
   const { faults, machines, timeline, plan } = run
   timeline?.add('fault', `${isCluster(plan) ? 'the core' : 'everything'} is healed; nothing new strikes`)
   faults.disarm()
+  run.operator.close()
   for (const { process } of run.servers) process.forgetFailure()
   machines.network.heal({})
   for (const { id } of machines.nodes) if (run.clientNameOf(id) !== undefined) machines.loop.resumeNode(id)

@@ -16,6 +16,7 @@ import { WorkloadStuck } from '../../workloads/workload-errors.ts'
 import { LEADS } from '../invariants/cluster/l3-leadership.ts'
 import { CONVERGES } from '../invariants/cluster/l4-convergence.ts'
 import { CATCHES_UP } from '../invariants/partitions/l1-replicas-catch-up.ts'
+import { ELR_FEATURE } from '../invariants/partitions/loss-windows.ts'
 import { EventKind } from '../loop/event-kinds.ts'
 import { nobody } from '../loop/event-queue.ts'
 import { allOperations } from '../plan/all-operations.ts'
@@ -118,6 +119,7 @@ export class Director {
     const { servers, clients, services, plan } = this.#run
     for (const { process } of servers) process.start()
     await this.#allReady(servers, 'after its first start')
+    if (plan.eligibleLeaders === false && this.#hasBrokers) await this.#turnOffEligibleLeaders()
     await this.#createTopics()
     this.#run.begin()
     const acting = Promise.all(this.#startActors())
@@ -214,6 +216,14 @@ export class Director {
   async #catchUp({ partitions }: Site, core: readonly Server[]): Promise<void> {
     const brokers = this.#brokersOf(core)
     await this.#until(CAUGHT_UP_US, CATCHES_UP, () => partitions.catchUpProblem(brokers))
+  }
+
+  #turnOffEligibleLeaders(): Promise<void> {
+    const { state } = this.#site.cluster
+    this.#run.operator.turnOffEligibleLeaders()
+    return this.#until(this.#readyUs, ANSWERED, () =>
+      state.featureLevel(ELR_FEATURE) === 0 ? undefined : `${ELR_FEATURE} is not lowered`,
+    )
   }
 
   async #createTopics(): Promise<void> {

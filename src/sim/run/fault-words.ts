@@ -51,6 +51,12 @@ function strikeWords(strike: Strike, victim: string, whose: string): string {
       return `${victim} cannot apply a record of metadata`
     case 'rot':
       return `a bit flips in ${strike.path}${whose}`
+    case 'reassignment': {
+      const partition = `${strike.topic}-${strike.partition}`
+      return `an operator ${strike.nodes ? `moves ${partition} to nodes ${strike.nodes.join(', ')}` : `cancels the move of ${partition}`}`
+    }
+    case 'preferred-election':
+      return 'an operator elects the preferred leaders'
     case 'cluster-cut':
       return `the two clusters cannot reach each other for ${strike.forMs} ms`
     default:
@@ -60,12 +66,23 @@ function strikeWords(strike: Strike, victim: string, whose: string): string {
 
 type Others = Extract<
   Strike,
-  { kind: 'wiped-disk' | 'network-split' | 'deaf' | 'mute' | 'held-messages' | 'power-outage' | 'lost-disk' }
+  {
+    kind:
+      | 'wiped-disk'
+      | 'replaced-disk'
+      | 'network-split'
+      | 'deaf'
+      | 'mute'
+      | 'held-messages'
+      | 'power-outage'
+      | 'lost-disk'
+  }
 >
 
 function clusterStrikeWords(strike: Others, victim: string, whose: string): string {
   switch (strike.kind) {
     case 'wiped-disk':
+    case 'replaced-disk':
       return `the disk${whose} is replaced by an empty one`
     case 'lost-disk':
       return `the disk${whose} is gone for good`

@@ -18,6 +18,7 @@ import { isCluster } from '../plan/topology.ts'
 import { Arrivals } from './arrivals.ts'
 import { Clients } from './clients.ts'
 import type { Moment, Onlooker } from './onlooker.ts'
+import { OPERATOR, Operator } from './operator.ts'
 import type { Server } from './server.ts'
 import { ServiceMachines } from './service-machines.ts'
 import { type RunContext, Site, type Where } from './site.ts'
@@ -38,6 +39,7 @@ export class Run implements RunContext {
   readonly servers: readonly Server[]
   readonly clients: Clients
   readonly services: ServiceMachines
+  readonly operator: Operator
   readonly faults: FaultEngine
   readonly struck = new Map<string, number>()
   readonly coverage = new Map<string, number>()
@@ -70,8 +72,9 @@ export class Run implements RunContext {
     const serving = () => site.servers.flatMap(({ process: { partitions } }) => partitions ?? [])
     this.clients = new Clients(this.machines, plan, new Transactions(loop, serving).write, rules.client)
     this.services = new ServiceMachines(this, this.sites, rules)
+    this.operator = new Operator(this.machines, plan)
     this.faults = new FaultEngine({
-      ...{ plan, machines: this.machines, services: this.services },
+      ...{ plan, machines: this.machines, services: this.services, operator: this.operator },
       victims: new Map(this.servers.map((server) => [server.id, server.process])),
       leader: () => site.cluster.leader ?? plan.nodes[0]!.id,
       mayLose: (nodes, taker) => this.sites.every(({ partitions }) => partitions.mayLose(nodes, taker)),
@@ -144,6 +147,7 @@ export class Run implements RunContext {
   }
 
   clientNameOf(node: number): string | undefined {
+    if (node === OPERATOR.id) return OPERATOR.hostName
     return this.clients.nameOf(node) ?? this.services.nameOf(node)
   }
 

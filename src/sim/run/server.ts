@@ -108,8 +108,8 @@ export class Server {
         onLifeEnded(how)
       },
       onBroken: (message, error) => this.#broken(message, error),
-      onWiped: () => {
-        this.watch.onDiskWiped()
+      onWiped: (isCovered) => {
+        this.watch.onDiskWiped(isCovered)
         options.onWiped()
       },
       onRotted: (path) => this.ghost.damage.rotted(path),

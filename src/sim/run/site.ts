@@ -191,7 +191,10 @@ export class Site {
           this.partitions.loses(id, how === 'power-loss' || how === 'failed-sync' ? 'power' : 'process')
         }
       },
-      onWiped: () => this.partitions.loses(id, 'disk'),
+      onWiped: () => {
+        this.cluster.onDiskWiped(id)
+        this.partitions.loses(id, 'disk')
+      },
       onLoss: (loss) => this.partitions.onLoss(id, loss),
       deletedBelow: (partition) => this.partitions.deletedBelow(id, partition),
       hasReplica: (partition, topicId) => this.cluster.state.hasReplica(topicId, indexOfPartition(partition), id),

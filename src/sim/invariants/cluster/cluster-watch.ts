@@ -63,6 +63,11 @@ export class ClusterWatch {
     if (event.type === 'MetadataCommitted') this.#learn(node, event.endOffset)
   }
 
+  /** A node starts on an empty disk. An observer may forget its epoch; a voter may not. */
+  onDiskWiped(node: number): void {
+    if (!this.#options.voters.includes(node)) this.#quorum.forgetVote(node)
+  }
+
   onResponse(response: SeenResponse): void {
     // Most answers are about records of clients.
     const { api, body } = response.request

@@ -40,6 +40,11 @@ export class QuorumGhost {
     return this.#images.get(node) ?? 0
   }
 
+  /** The node has a new disk, without the epoch that it had saved. */
+  forgetVote(node: number): void {
+    this.#votes.delete(node)
+  }
+
   observe(node: number, event: BrokerEvent): void {
     switch (event.type) {
       case 'BrokerStarting':

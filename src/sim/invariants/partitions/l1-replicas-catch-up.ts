@@ -1,6 +1,6 @@
 /**
  * L1 and L4, of partitions: in a healed core every partition that somebody may lead has a leader, every replica of the core
- * is in sync and has all that the leader has, and everything is committed. Sources: KIP-497, KIP-631, KIP-966; TigerBeetle's
+ * is in sync and has all that the leader has, and everything is committed, and reassignments end. Sources: KIP-497, KIP-631, KIP-966; TigerBeetle's
  * convergence in its liveness mode.
  *
  * A partition of which no replica is left that may lead is excused: its last leaders are all outside of the core.
@@ -55,6 +55,9 @@ function partitionProblem(of: CatchingUp, committed: CommittedPartition): Partit
       return { ...behind, message: `node ${node} has ${partition} up to ${end}, and its leader up to ${endOffset}` }
     if (!isr.includes(node))
       return { ...behind, message: `node ${node} has all of ${partition} and is not in its ISR ${isr.join(', ')}` }
+  }
+  if (committed.adding.length > 0 && replicas.every(isHere)) {
+    return { partition, message: `all replicas of ${partition} are in sync, and its reassignment does not end` }
   }
   const committedEnd = of.logOf(`${topicId}/${index}`)?.endOffset ?? 0
   if (committedEnd >= endOffset) return undefined

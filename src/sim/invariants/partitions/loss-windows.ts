@@ -42,7 +42,7 @@ export interface LossWindowsOptions {
   readonly hasEverything: (node: number, partition: CommittedPartition) => boolean
 }
 
-const ELR_FEATURE = 'eligible.leader.replicas.version'
+export const ELR_FEATURE = 'eligible.leader.replicas.version'
 
 export class LossWindows {
   readonly #options: LossWindowsOptions
@@ -58,6 +58,7 @@ export class LossWindows {
     this.close()
     for (const [key, partition] of this.#options.state.partitions) {
       const here = nodes.filter((node) => isHere(partition, node))
+      if (here.length > 0 && taker === 'disk' && factorOf(partition) === 1) return false
       if (here.length === 0 || !this.#concerns(partition)) continue
       const struck = new Set([...(this.#struck.get(key)?.keys() ?? []), ...here])
       const victims = new Set([...this.#victims(key), ...(this.#takes(taker, partition) ? here : [])])

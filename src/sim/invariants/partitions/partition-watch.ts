@@ -91,6 +91,7 @@ export class PartitionWatch {
   /** A node loses that now. */
   loses(node: number, taker: Taker): void {
     this.#windows.struck(node, taker)
+    if (taker === 'disk') for (const log of this.#logs.values()) log.shortened(node, 0)
   }
 
   /** Metadata records are committed, and the state has taken note. */
@@ -208,6 +209,8 @@ export class PartitionWatch {
     const known = this.#replicas.get(ghost)
     if (known !== undefined || ghost.topicId === undefined) return known
     const replica = { log: this.#logOf(ghost.topicId, partition), node, ghost }
+    // The node may have had a replica before, which moved away.
+    replica.log.shortened(node, 0)
     this.#replicas.set(ghost, replica)
     return replica
   }

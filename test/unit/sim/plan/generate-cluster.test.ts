@@ -92,8 +92,16 @@ describe('the plan of a cluster', () => {
     )
   })
 
+  test('has operators at work in some, and no eligible leader replicas in some', () => {
+    const work = plans.flatMap(({ faults }) => faults.filter(({ id }) => id >= 300).map(({ strike }) => strike.kind))
+    expect(new Set(work)).toEqual(new Set(['reassignment', 'preferred-election', 'clean-restart', 'replaced-disk']))
+    expect(new Set(plans.map(({ eligibleLeaders }) => eligibleLeaders))).toEqual(new Set([undefined, false]))
+  })
+
   test('fills the disk of a node in some, and has its broker stop and fall meanwhile', () => {
-    const full = plans.map(({ faults }) => faults.filter(({ id }) => id >= 161)).filter(({ length }) => length > 0)
+    const full = plans
+      .map(({ faults }) => faults.filter(({ id }) => id >= 161 && id < 300))
+      .filter(({ length }) => length > 0)
     expect(full.length).toBeGreaterThan(plans.length / 12)
     expect(full.every(([first]) => first!.strike.kind === 'full-disk')).toBe(true)
     expect(new Set(full.flatMap((chain) => chain.slice(1).map(({ strike }) => strike.kind)))).toEqual(

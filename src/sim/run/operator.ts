@@ -1,0 +1,68 @@
+/**
+ * The operator of a run's cluster: a client on a machine of its own that asks for reassignments, elections and feature levels.
+ * What becomes of a request is judged by the committed metadata, not by its answer.
+ */
+
+import { callApi } from '../../client/api-call.ts'
+import { clientSettings } from '../../client/options.ts'
+import { clientRules } from '../../client/rules.ts'
+import { openServices, type Services } from '../../client/services.ts'
+import { type Api, apis } from '../../protocol/apis.ts'
+import { errorCode } from '../../protocol/errors.ts'
+import type { Encodable, Message } from '../../protocol/schema.ts'
+import type { SimulatedMachines } from '../devices/simulated-machines.ts'
+import type { OperatorStrike } from '../faults/strikes.ts'
+import { ELR_FEATURE } from '../invariants/partitions/loss-windows.ts'
+import type { Plan } from '../plan/plan.ts'
+import { clientOptionsOf } from './clients.ts'
+
+export const OPERATOR = { id: 999, hostName: 'operator' } as const
+
+const TIMEOUT_MS = 5000
+/** Kafka's number of a safe downgrade. */
+const DOWNGRADE = 2
+
+export class Operator {
+  readonly #machines: SimulatedMachines
+  readonly #plan: Plan
+  /** Made at the first request: most plans have none. */
+  #services: Services | undefined
+
+  constructor(machines: SimulatedMachines, plan: Plan) {
+    this.#machines = machines
+    this.#plan = plan
+  }
+
+  perform(strike: OperatorStrike): void {
+    if (strike.kind === 'preferred-election') {
+      return this.#ask(apis.electLeaders, { topicPartitions: null, timeoutMs: TIMEOUT_MS })
+    }
+    const partitions = [{ partitionIndex: strike.partition, replicas: strike.nodes ?? null }]
+    this.#ask(apis.alterPartitionReassignments, {
+      ...{ timeoutMs: TIMEOUT_MS, allowReplicationFactorChange: false },
+      topics: [{ name: strike.topic, partitions }],
+    })
+  }
+
+  turnOffEligibleLeaders(): void {
+    const featureUpdates = [{ feature: ELR_FEATURE, maxVersionLevel: 0, upgradeType: DOWNGRADE }]
+    this.#ask(apis.updateFeatures, { timeoutMs: TIMEOUT_MS, featureUpdates })
+  }
+
+  /** Gives up what is unanswered. */
+  close(): void {
+    this.#services?.connections.close()
+  }
+
+  #ask<Request extends Message>(api: Api<Request, Message>, body: Encodable<Request>): void {
+    this.#services ??= openServices(
+      this.#machines.addNode(OPERATOR).startLife(),
+      clientSettings(clientOptionsOf(this.#plan, OPERATOR.hostName, 0)),
+      clientRules,
+    )
+    const { connections } = this.#services
+    const isFinal = (response: Readonly<Record<string, unknown>>) => response['errorCode'] !== errorCode.NOT_CONTROLLER
+    const call = { api, body, isFinal, pickNode: () => connections.pickNode(), timeoutMs: 2 * TIMEOUT_MS }
+    callApi(this.#services, call, () => undefined)
+  }
+}
