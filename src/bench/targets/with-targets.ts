@@ -1,0 +1,70 @@
+/** Starts or finds the brokers of a benchmark, and removes everything afterwards, also after a failure or an interrupt. */
+
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { createRealWorld } from '../../real/world.ts'
+import type { Address } from '../../world/network.ts'
+import type { World } from '../../world/world.ts'
+import type { MachineCard } from '../cluster/cluster-benchmark.ts'
+import { probeDisk } from '../cluster/disk-probe.ts'
+import { loadAverage, machineCard } from '../cluster/machine-card.ts'
+import { startSamsa } from './child-target.ts'
+import { runningBroker } from './running-broker.ts'
+import type { Target } from './target.ts'
+
+export interface TargetChoice {
+  /** A running broker. Default: samsa is started for the benchmark. */
+  readonly bootstrap?: Address | undefined
+  /** A second broker, measured in turns with the first. */
+  readonly against?: Address | undefined
+  /** The second broker's name. Default: its address. */
+  readonly againstName?: string | undefined
+}
+
+interface Closable {
+  close(): void | Promise<void>
+}
+
+export interface OpenTargets {
+  readonly world: World
+  readonly targets: readonly Target[]
+  /** A temporary directory. */
+  readonly directory: string
+  /** Closes the thing when the benchmark ends. */
+  opened<T extends Closable>(thing: T): T
+  /** Describes the machine; call it after the last run. */
+  machine(): MachineCard
+}
+
+/** Rejects if a target cannot be started or reached. */
+export async function withTargets<T>(
+  { bootstrap, against, againstName }: TargetChoice,
+  replicas: number,
+  measure: (open: OpenTargets) => Promise<T>,
+): Promise<T> {
+  const directory = mkdtempSync(join(tmpdir(), 'samsa-bench-'))
+  const remove = (): void => rmSync(directory, { recursive: true, force: true, maxRetries: 3 })
+  process.on('exit', remove)
+  const open: Closable[] = []
+  const opened: OpenTargets['opened'] = (thing) => {
+    open.push(thing)
+    return thing
+  }
+  try {
+    const before = loadAverage()
+    const disk = probeDisk(directory)
+    const world = opened(createRealWorld({ directory: 'memory', onHalt: () => undefined }))
+    const first =
+      bootstrap === undefined
+        ? await startSamsa(join(directory, 'samsa'), replicas)
+        : await runningBroker(world, bootstrap)
+    const targets = [opened(first)]
+    if (against !== undefined) targets.push(await runningBroker(world, against, againstName))
+    return await measure({ world, targets, directory, opened, machine: () => machineCard(before, disk) })
+  } finally {
+    for (const each of open.reverse()) await each.close()
+    process.off('exit', remove)
+    remove()
+  }
+}
