@@ -13,6 +13,7 @@ import type { ImageBenchmark } from '../bench/image/image-benchmark.ts'
 import { quickImageSettings, usualImageSettings } from '../bench/image/image-settings.ts'
 import { runImageBenchmark } from '../bench/image/run-image-benchmark.ts'
 import type { LoadCodec } from '../bench/load/load-jobs.ts'
+import { runWorkloadBenchmark } from '../bench/workload/run-workload-benchmark.ts'
 import { benchFindings } from '../reporters/bench-findings.ts'
 import { startBenchProgress } from '../reporters/bench-progress.ts'
 import { benchTableLines } from '../reporters/bench-table.ts'
@@ -26,7 +27,8 @@ import {
   writeJson,
 } from '../reporters/write-report.ts'
 import type { Address } from '../world/network.ts'
-import { messageOf, operatingFailure } from './command-error.ts'
+import { printWorkloadRuns, workloadChoice } from './bench-workload.ts'
+import { messageOf, operatingFailure, wrongUsage } from './command-error.ts'
 import { ExitCode } from './exit-codes.ts'
 import { Interruption } from './interruption.ts'
 import { checkWritable } from './option-values.ts'
@@ -52,6 +54,9 @@ export interface BenchOptions {
   readonly floor: boolean
   /** Measures one metadata image instead: true for the usual sizes. */
   readonly image?: readonly number[] | true
+  /** Measures the traffic of these uses instead: true for all five. */
+  readonly workload?: string | true
+  readonly rate?: number
   readonly quick?: boolean
   readonly json?: string
   readonly report?: string
@@ -62,6 +67,8 @@ export interface BenchOptions {
 export async function bench(options: BenchOptions, command: string): Promise<ExitCode> {
   if (options.json !== undefined) checkWritable(options.json)
   if (options.svg !== undefined) checkWritable(options.svg)
+  if (options.workload !== undefined) return benchWorkloads(options, command)
+  if (options.rate !== undefined) throw wrongUsage('--rate needs --workload; without it, use --loads')
   return options.image === undefined ? benchBroker(options, command) : benchImage(options, options.image, command)
 }
 
@@ -75,6 +82,14 @@ async function benchBroker(options: BenchOptions, command: string): Promise<Exit
     process.stderr.write(`${svg} was not written: there is no chart to draw\n`)
   }
   return ended(options, result, page, [...benchFindings(result), '', ...benchTableLines(result)])
+}
+
+async function benchWorkloads(options: BenchOptions, command: string): Promise<ExitCode> {
+  const choice = workloadChoice(options)
+  const result = await watched((watcher) => runWorkloadBenchmark({ ...options, ...choice, command, watcher }))
+  if (options.json !== undefined) writeJson(options.json, result)
+  printWorkloadRuns(result)
+  return reportFailures(result)
 }
 
 async function benchImage(
@@ -101,6 +116,10 @@ async function ended(
   const missing = await withoutCharts()
   const last = [`The report: ${page}`, ...(missing === undefined ? [] : [missing])]
   process.stdout.write(`${[...lines, '', ...last].join('\n')}\n`)
+  return reportFailures(result)
+}
+
+function reportFailures(result: Pick<ClusterBenchmark, 'failures' | 'wasInterrupted'>): ExitCode {
   for (const failure of result.failures) process.stderr.write(`no figure: ${failure}\n`)
   if (result.wasInterrupted) return ExitCode.interrupted
   return result.failures.length > 0 ? ExitCode.failed : ExitCode.ok

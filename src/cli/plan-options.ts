@@ -42,7 +42,8 @@ export function seedOptions(topology: Topology = {}): string {
     .join('')
 }
 
-function namesIn(option: string, text: string, table: readonly { readonly name: string }[]): readonly string[] {
+/** The comma-separated names of an option. @throws {CommandError} if the table lacks one */
+export function namesIn(option: string, text: string, table: readonly { readonly name: string }[]): readonly string[] {
   const known = table.map(({ name }) => name)
   const names = [...new Set(text.split(',').map((name) => name.trim()))]
   const unknown = names.find((name) => !known.includes(name))

@@ -195,6 +195,12 @@ function addDoctor(program: Command, done: (code: ExitCode) => void): void {
     })
 }
 
+/** Options of `samsa bench` that do not apply to `--workload`. */
+const sweepOptions = [
+  ...['batchBytes', 'tailBatchBytes', 'acks', 'codecs', 'recordBytes', 'producers', 'inFlight', 'loads'],
+  ...['latency', 'floor', 'image', 'svg', 'report'],
+]
+
 function addBench(program: Command, argv: readonly string[], done: (code: ExitCode) => void): void {
   program
     .command('bench')
@@ -232,6 +238,17 @@ function addBench(program: Command, argv: readonly string[], done: (code: ExitCo
       '--image [list]',
       'measure one metadata image instead, of so many partitions: memory, time, how long the event loop is held (default: 1000,3000,10000)',
       partitionCounts,
+    )
+    .addOption(
+      new Option(
+        '--workload [names]',
+        'measure application traffic instead: activity-tracking, messaging, metrics-and-logs, changing-tables, stream-processing (default: all)',
+      ).conflicts(sweepOptions),
+    )
+    .option(
+      '--rate <n>',
+      'mean records per second of --workload (default: depends on the workload)',
+      integerIn(1, 1_000_000),
     )
     .option('--quick', 'a few seconds: shows that everything works; its figures say little')
     .option('--json <file>', 'write the result as JSON there too')

@@ -8,7 +8,7 @@
 
 import type { Attempt, Copy, KeyEvidence } from './checker/evidence.ts'
 import { mayBeGone } from './checker/lost-suffix.ts'
-import type { Key, Operation, Value } from './history/operation.ts'
+import type { Key, Operation, PolledRecord, Value } from './history/operation.ts'
 
 /** What one process read, from the beginning of everything to its end, when all else was over. */
 export interface FinalReading {
@@ -46,6 +46,19 @@ export function finalReadingOf(operations: readonly Operation[]): FinalReading |
     }
   }
   return { process, beganIndex: began.index, polls, offsetsOf }
+}
+
+/** The records of the final reading, by partition and in offset order; empty if the run did not get that far. */
+export function finalLogsOf(operations: readonly Operation[]): ReadonlyMap<Key, readonly PolledRecord[]> {
+  const logs = new Map<Key, PolledRecord[]>()
+  for (const [key, values] of finalReadingOf(operations)?.offsetsOf ?? []) {
+    const records = [...values].flatMap(([value, offsets]) => offsets.map((offset) => ({ key, offset, value })))
+    logs.set(
+      key,
+      records.sort((a, b) => a.offset - b.offset),
+    )
+  }
+  return logs
 }
 
 /** Where the record was acknowledged to lie; undefined where it was not. */

@@ -21,6 +21,7 @@ import {
   inTransaction,
   type Key,
   neverAcknowledged,
+  type PolledRecord,
   type TopicSetting,
   type TopicShape,
 } from './history/operation.ts'
@@ -39,7 +40,7 @@ const lookUpPauseMs = 20
 export interface Reading {
   readonly partitions: readonly TopicPartition[]
   /** `found`: from a position that this process has not read up to, which the history does not tell. */
-  readonly from: 'beginning' | { readonly found: { readonly timestampMs: number } }
+  readonly from: 'beginning' | { readonly found: number | { readonly timestampMs: number } }
 }
 
 /** Records for one partition, sent one after the other without waiting. */
@@ -147,6 +148,12 @@ export class Actor {
     const value = outcome.records.map((record) => polledRecord(keyOf(record), record))
     history.ok(token, value)
     return outcome
+  }
+
+  /** Records that `group` has processed these records. */
+  processed(group: string, value: readonly PolledRecord[]): void {
+    const { history } = this.#session
+    history.ok(history.invoke(this.#process, 'process', { value, group }))
   }
 
   /** Polls so many times; begins anew, as `reading` says, where the position is lost. All records that came. */

@@ -257,7 +257,7 @@ export class GroupWorker {
   }
 }
 
-function protocolOf(profile: MemberProfile): Partial<GroupConsumerOptions> {
+export function protocolOf(profile: MemberProfile): Partial<GroupConsumerOptions> {
   const { protocol = 'classic', assignor, sessionMs } = profile
   if (protocol === 'consumer') return { protocol, remoteAssignor: assignor }
   const heartbeatIntervalMs = heartbeatMsOf(profile)

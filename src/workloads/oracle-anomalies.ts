@@ -26,7 +26,7 @@ export const oracleAnomalies = {
   'position-lost': {
     definition:
       'A consumer that had read in order was told that its position is not in the log, or that the log was cut.',
-    workloads: ['activity-tracking', 'messaging'],
+    workloads: ['activity-tracking', 'messaging', 'metrics-and-logs'],
   },
   'missing-above-start': {
     definition:
@@ -80,6 +80,18 @@ export const oracleAnomalies = {
   'commit-lost': {
     definition: 'A member of a group was given records that its group had committed in an earlier generation.',
     workloads: ['order-processing'],
+  },
+  'archive-differs': {
+    definition: 'An archive that was built in several runs skips, repeats or changes a line of the log.',
+    workloads: ['metrics-and-logs'],
+  },
+  'window-wrong': {
+    definition: 'A processor emitted a window or a late record that does not follow from its input.',
+    workloads: ['stream-processing'],
+  },
+  'window-missing': {
+    definition: 'A closed window or a late record is missing from the output of the processors.',
+    workloads: ['stream-processing'],
   },
 } as const satisfies Readonly<Record<string, { readonly definition: string; readonly workloads: readonly string[] }>>
 

@@ -4,14 +4,20 @@ import { activityTracking } from './activity-tracking.ts'
 import { changingTables } from './changing-tables.ts'
 import { expiringEvents } from './expiring-events.ts'
 import { messaging } from './messaging.ts'
+import { metricsAndLogs } from './metrics-and-logs/metrics-and-logs.ts'
 import { orderProcessing } from './order-processing.ts'
+import { streamProcessing } from './stream-processing/stream-processing.ts'
 import { topicAdministration } from './topic-administration.ts'
 import type { Workload } from './workload.ts'
 
-export const workloads: readonly Workload[] = [
+/** The workloads that seeds draw by default. Adding one changes the plans of existing seeds. */
+export const defaultWorkloads: readonly Workload[] = [
   ...[activityTracking, messaging, orderProcessing],
   ...[expiringEvents, topicAdministration, changingTables],
 ]
+
+/** All that `--workload` and plan files can name. */
+export const workloads: readonly Workload[] = [...defaultWorkloads, metricsAndLogs, streamProcessing]
 
 /** The workload of that name; undefined where there is none. */
 export function workloadNamed(name: string): Workload | undefined {

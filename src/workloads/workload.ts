@@ -66,6 +66,8 @@ export interface ActorSession {
   readonly world: World
   /** The actor's own client; a new one after each restart of the actor. */
   readonly client: Client
+  /** Opens another client on the actor's machine. The caller closes it. */
+  readonly connect: () => Client
   readonly history: History
   /** The history's process as which the actor begins. No other actor, and no earlier life of this one, has been it. */
   readonly process: number
@@ -94,6 +96,8 @@ export interface Workload {
   readonly rowChangeOf?: (value: Value) => RowChange | undefined
   /** Whether it counts on records in partitions, so that a partition's only replica may not be lost. */
   readonly writesRecords: boolean
+  /** Whether its oracle holds only if the cluster keeps everything that it acknowledged with acks=all. Default false. */
+  readonly needsDurableCluster?: boolean
   /** Topics and about `size` operations. */
   generate(
     choose: Choose,

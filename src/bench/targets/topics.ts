@@ -25,10 +25,10 @@ export class BenchTopics {
    * Makes a topic and waits until the leader of each partition serves it: that it is named in the
    * metadata does not mean that it knows of it yet. Rejects where that fails.
    */
-  async create(name: string, partitions: number): Promise<void> {
+  async create(name: string, partitions: number, more: Readonly<Record<string, string>> = {}): Promise<void> {
     const replicationFactor = this.#replicas
     const configs = replicationFactor < 3 ? CONFIGS : { ...CONFIGS, 'min.insync.replicas': '2' }
-    const topic = { name, numPartitions: partitions, replicationFactor, configs }
+    const topic = { name, numPartitions: partitions, replicationFactor, configs: { ...configs, ...more } }
     const [outcome] = await this.#client.createTopics([topic])
     if (outcome?.kind !== 'created') throw new Error(`the topic could not be made: ${outcome?.message}`)
     const all = Array.from({ length: partitions }, (_, partition) => ({ topic: name, partition }))
@@ -39,6 +39,11 @@ export class BenchTopics {
   /** Deletes a topic; that it cannot is no reason to stop measuring. */
   async delete(name: string): Promise<void> {
     await this.#client.deleteTopics([name])
+  }
+
+  /** Deletes a consumer group, if it can. */
+  async deleteGroup(groupId: string): Promise<void> {
+    await this.#client.deleteGroup(groupId)
   }
 
   close(): void {

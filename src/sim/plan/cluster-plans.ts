@@ -6,7 +6,8 @@ import type { Plan } from './plan.ts'
 /** One plan for each cluster, with its own nodes, settings and topics. */
 export function clusterPlansOf(plan: Plan): readonly [Plan, ...Plan[]] {
   const { services = [], secondCluster: second } = plan
-  if (services.length === 0 && second === undefined) return [plan]
+  const isDurable = services.length > 0 || workloadNamed(plan.workload)?.needsDurableCluster === true
+  if (!isDurable && second === undefined) return [plan]
   const topics = [...plan.topics, ...services.flatMap((service) => service.topics)]
   const first = { ...plan, topics, settings: forServices(plan.settings) }
   if (second === undefined) return [first]

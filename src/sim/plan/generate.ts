@@ -7,7 +7,7 @@
 
 import { changingTables } from '../../workloads/changing-tables.ts'
 import { orderProcessing } from '../../workloads/order-processing.ts'
-import { workloads } from '../../workloads/table.ts'
+import { defaultWorkloads } from '../../workloads/table.ts'
 import type { Choose, PlannedTopic, Workload } from '../../workloads/workload.ts'
 import { checkedOptions } from '../../world/checked-options.ts'
 import type { FieldKinds } from '../../world/field-problem.ts'
@@ -22,7 +22,7 @@ import { apisAskedFor, generateGroupSettings, isForGroups, topicsToStrike } from
 import { PLAN_VERSION, type Plan, type PlannedProducers, type PlanProfile } from './plan.ts'
 
 /** Those that have a share of the plans together. */
-export const usualWorkloads: readonly Workload[] = workloads.filter(
+export const usualWorkloads: readonly Workload[] = defaultWorkloads.filter(
   (workload) => workload !== changingTables && workload !== orderProcessing,
 )
 

@@ -52,6 +52,8 @@ const kinds: Readonly<Record<string, readonly string[]>> = {
   'expiring-events': [...sends, 'tail', 'lag', 'survey', 'go-back', 'delete', 'delete-all', ...timestamps],
   'topic-administration': ['create-topic', 'delete-topic', 'set-config', 'list-topics'],
   'changing-tables': ['send', 'tail', 'load', 'transact'],
+  'metrics-and-logs': ['send-metrics', 'send-logs', 'watch', 'archive'],
+  'stream-processing': ['send', 'start', 'stop', 'crash'],
 }
 
 /** Topics that workloads create on the way. Where a plan has shrunk, the operation that does it may be gone. */

@@ -71,11 +71,12 @@ export class Clients {
     const node = this.#machines.addNode({ id, hostName: name })
     const world = node.startLife()
     this.#names.set(id, name)
-    const client = new Client(world, clientOptionsOf(this.#plan, name, slot), this.#rules)
+    const connect = () => new Client(world, clientOptionsOf(this.#plan, name, slot), this.#rules)
+    const client = connect()
     this.#open.push(client)
     const { topics, producers } = this.#plan
     return {
-      ...{ world, client, history, process: slot, topics, startUs: world.clock.monotonicUs() },
+      ...{ world, client, connect, history, process: slot, topics, startUs: world.clock.monotonicUs() },
       transactions: this.#transactions,
       ...(producers === undefined ? {} : { producerOptions: producers }),
     }

@@ -72,8 +72,9 @@ export async function simulate(
   const history = new History({ concurrency: actors.length + 1, nowUs: () => machines.loop.nowUs })
   const session = (name: string, process: number): ActorSession => {
     const world = machines.addNode({ id: 1 + process, hostName: name }).startLife()
-    const client = new Client(world, { bootstrap: [listen], clientId: name, allowAutoCreateTopics: false })
-    return { world, client, history, process, topics: plan.topics, startUs: world.clock.monotonicUs() }
+    const connect = () => new Client(world, { bootstrap: [listen], clientId: name, allowAutoCreateTopics: false })
+    const client = connect()
+    return { world, client, connect, history, process, topics: plan.topics, startUs: world.clock.monotonicUs() }
   }
   const admin = session('last', actors.length)
   const topics = plan.topics.map(({ name, partitions, settings }) => ({

@@ -1,14 +1,13 @@
 /** The processors of one run. Records every table that an instance restores or checkpoints, and checks them all at the end. */
 
 import type { Client } from '../../../client/client.ts'
-import type { TopicPartition } from '../../../client/consumer.ts'
-import type { ConsumedRecord } from '../../../client/fetched-records.ts'
 import { Changelog } from '../../../streams/changelog.ts'
 import { changelogTopicOf } from '../../../streams/changelog-topic.ts'
 import { Processor } from '../../../streams/processor.ts'
-import { ProcessorError, succeeded } from '../../../streams/processor-error.ts'
+import { ProcessorError } from '../../../streams/processor-error.ts'
 import type { ProcessorEvent } from '../../../streams/processor-options.ts'
 import { mix } from '../../../workloads/record-content.ts'
+import { awaitGroup, readToEnd } from '../../../workloads/stream-processing/processor-results.ts'
 import { partitionsOf } from '../../../workloads/topic-choices.ts'
 import type { PlannedOperation } from '../../../workloads/workload.ts'
 import type { Machine, RunningService, Stage } from '../service.ts'
@@ -87,13 +86,13 @@ export class RunningProcessors implements RunningService {
     const all = partitionsOf(this.#stage.planned.topics)
     const inputs = all.filter(({ topic }) => topic === INPUT)
     const outputs = all.filter(({ topic }) => topic === OUTPUT)
-    const used = await this.#retrying(judge, (client) => awaitGroup(judge, client, inputs))
+    const used = await this.#retrying(judge, (client) => awaitGroup(judge.world, client, APPLICATION_ID, inputs))
     await Promise.all(
       used.map(({ partition }) => this.#retrying(judge, (client) => this.#restore(judge, client, partition))),
     )
     const tables = [...this.#tables]
-    const output = await this.#retrying(judge, (client) => readAll(client, outputs))
-    const input = await this.#retrying(judge, (client) => readAll(client, inputs))
+    const output = await this.#retrying(judge, (client) => readToEnd(client, outputs))
+    const input = await this.#retrying(judge, (client) => readToEnd(client, inputs))
     for (const { partition } of inputs) {
       const evidence = {
         partition,
@@ -160,34 +159,4 @@ export class RunningProcessors implements RunningService {
       await judge.sleep(RETRY_MS)
     }
   }
-}
-
-/** Waits until the group has committed all input. Returns the partitions that have any. */
-async function awaitGroup(
-  judge: Machine,
-  client: Client,
-  inputs: readonly TopicPartition[],
-): Promise<TopicPartition[]> {
-  const ends = succeeded(await client.offsets(inputs, 'latest')).value.filter(({ offset }) => offset > 0)
-  for (;;) {
-    const committed = succeeded(await client.committedOffsets(APPLICATION_ID)).value
-    if (
-      ends.every((end) =>
-        committed.some(({ partition, offset }) => partition === end.partition && offset >= end.offset),
-      )
-    )
-      return ends
-    await judge.sleep(RETRY_MS)
-  }
-}
-
-async function readAll(client: Client, partitions: readonly TopicPartition[]): Promise<ConsumedRecord[]> {
-  const ends = succeeded(await client.offsets(partitions, 'latest')).value
-  const consumer = client.consumer()
-  consumer.assign(partitions.map((partition) => ({ ...partition, from: 0 })))
-  const records: ConsumedRecord[] = []
-  while (ends.some(({ topic, partition, offset }) => consumer.position(topic, partition)! < offset)) {
-    records.push(...succeeded(await consumer.poll(RETRY_MS)).records)
-  }
-  return records
 }

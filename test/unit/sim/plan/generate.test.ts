@@ -4,7 +4,7 @@ import { generatePlan } from '../../../../src/sim/plan/generate.ts'
 import { generateClusterPlan } from '../../../../src/sim/plan/generate-cluster.ts'
 import type { Plan, StrikeKind } from '../../../../src/sim/plan/plan.ts'
 import { simulate } from '../../../../src/sim/run/simulate.ts'
-import { workloads } from '../../../../src/workloads/table.ts'
+import { defaultWorkloads } from '../../../../src/workloads/table.ts'
 
 const seeds = Array.from({ length: 300 }, (_, seed) => seed)
 
@@ -40,7 +40,7 @@ describe('the plan of a seed', () => {
     }
     expect(plans.filter(({ faults }) => faults.length === 0).length).toBeGreaterThan(5)
     expect(new Set(plans.map(({ workload }) => workload)).size).toBe(
-      workloads.filter(({ writesRecords }) => writesRecords).length,
+      defaultWorkloads.filter(({ writesRecords }) => writesRecords).length,
     )
   })
 

@@ -1,0 +1,136 @@
+/** `samsa bench --workload`: measures each profile on each target in turn, and deletes the topics and groups that it created. */
+
+import { Client } from '../../client/client.ts'
+import { changelogTopicOf } from '../../streams/changelog-topic.ts'
+import { Processor } from '../../streams/processor.ts'
+import type { TrafficProfile } from '../../workloads/traffic/profiles.ts'
+import { sleep } from '../../world/sleep.ts'
+import type { World } from '../../world/world.ts'
+import type { BenchWatcher } from '../cluster/bench-session.ts'
+import type { MachineCard } from '../cluster/cluster-benchmark.ts'
+import type { Target } from '../targets/target.ts'
+import { BenchTopics } from '../targets/topics.ts'
+import { type TargetChoice, withTargets } from '../targets/with-targets.ts'
+import { countInto, type TrafficFigures, TrafficRun } from './traffic-run.ts'
+
+export interface WorkloadSettings {
+  readonly partitions: number
+  readonly replicas: number
+  readonly repeats: number
+  readonly warmUpMs: number
+  readonly measureMs: number
+}
+
+export interface WorkloadBenchmarkOptions extends TargetChoice {
+  readonly profiles: readonly TrafficProfile[]
+  readonly settings: WorkloadSettings
+  readonly command: string
+  readonly watcher: BenchWatcher
+}
+
+export interface WorkloadRun extends TrafficFigures {
+  readonly workload: string
+  readonly target: string
+  readonly offeredPerSecond: number
+  /** Of one core, warm-up included; undefined if the target's processes are not visible. */
+  readonly brokerCpuPercent: number | undefined
+}
+
+/** The result, as `--json` writes it. */
+export interface WorkloadBenchmark {
+  readonly version: 1
+  readonly command: string
+  readonly machine: MachineCard
+  readonly settings: WorkloadSettings
+  readonly runs: readonly WorkloadRun[]
+  readonly failures: readonly string[]
+  readonly wasInterrupted: boolean
+}
+
+/** The lag keeps the cleaner away from records that a reader has yet to verify. */
+const COMPACTED = { 'cleanup.policy': 'compact', 'min.compaction.lag.ms': '120000' }
+const JOIN_MS_MAX = 60_000
+
+/** Rejects if a target cannot be started or reached. */
+export function runWorkloadBenchmark(options: WorkloadBenchmarkOptions): Promise<WorkloadBenchmark> {
+  const { profiles, settings, command, watcher } = options
+  return withTargets(options, settings.replicas, async ({ world, targets, machine }) => {
+    const turns = Array.from({ length: settings.repeats }, () => targets).flat()
+    const steps = profiles.flatMap((profile) => turns.map((target) => ({ profile, target })))
+    const runs: WorkloadRun[] = []
+    const failures: string[] = []
+    for (const [index, { profile, target }] of steps.entries()) {
+      if (watcher.isInterrupted()) break
+      const label = `${target.name}, ${profile.name}`
+      watcher.progress(index, steps.length, label)
+      try {
+        runs.push(await measure(world, target, profile, settings))
+      } catch (error) {
+        failures.push(`${label}: ${error instanceof Error ? error.message : String(error)}`)
+      }
+    }
+    return {
+      version: 1,
+      command,
+      machine: machine(),
+      settings,
+      runs,
+      failures,
+      wasInterrupted: watcher.isInterrupted(),
+    }
+  })
+}
+
+async function measure(
+  world: World,
+  target: Target,
+  profile: TrafficProfile,
+  settings: WorkloadSettings,
+): Promise<WorkloadRun> {
+  const input = `samsa-bench-${world.clock.wallMs().toString(36)}-${process.pid}`
+  const output = profile.isProcessed ? `${input}-counts` : input
+  const application = { applicationId: input, input, process: countInto(output) }
+  const connect = () =>
+    new Client(world, { bootstrap: [target.address], clientId: 'samsa-bench', allowAutoCreateTopics: false })
+  const topics = new BenchTopics(world, target.address, settings.replicas)
+  const client = connect()
+  let processor: Processor<number> | undefined
+  try {
+    for (const name of new Set([input, output]))
+      await topics.create(name, settings.partitions, profile.isCompacted ? COMPACTED : {})
+    if (profile.isProcessed) {
+      processor = new Processor({ world, connect }, application)
+      await awaitAssignment(world, processor, settings.partitions)
+    }
+    const before = target.usage()
+    const figures = await new TrafficRun(world, client, { ...settings, profile, input, output }).measure()
+    const after = target.usage()
+    const brokerCpuPercent =
+      before && after && (100 * (after.cpuMs - before.cpuMs)) / (settings.warmUpMs + figures.tookMs)
+    return {
+      workload: profile.name,
+      target: target.name,
+      offeredPerSecond: profile.recordsPerSecond,
+      brokerCpuPercent,
+      ...figures,
+    }
+  } finally {
+    client.close()
+    if (processor !== undefined) {
+      await Promise.allSettled([processor.stop()])
+      await topics.deleteGroup(application.applicationId)
+      await topics.delete(changelogTopicOf(application))
+    }
+    for (const name of new Set([input, output])) await topics.delete(name)
+    topics.close()
+    // If the processor failed, that explains the run's failure best.
+    await processor?.done
+  }
+}
+
+async function awaitAssignment(world: World, processor: Processor<number>, partitions: number): Promise<void> {
+  for (let waitedMs = 0; processor.partitions.length < partitions; waitedMs += 50) {
+    if (waitedMs > JOIN_MS_MAX) throw new Error(`the processor did not get its partitions in ${JOIN_MS_MAX} ms`)
+    await Promise.race([processor.done, sleep(world, 50)])
+  }
+}

@@ -1,0 +1,38 @@
+/**
+ * The oracle of *metrics and logs*: the archive of a partition, joined over all runs, is a prefix of its final log.
+ * Where a power loss may have taken records, only the part below the loss is compared.
+ */
+
+import { finalLogsOf } from '../acknowledged.ts'
+import { ascending } from '../checker/anomalies.ts'
+import type { LostSuffix } from '../checker/lost-suffix.ts'
+import type { Operation } from '../history/operation.ts'
+import type { OracleFinding } from '../oracle-anomalies.ts'
+
+/** At most one finding per partition. */
+export function archiveDifferences(
+  operations: readonly Operation[],
+  excuses: readonly LostSuffix[],
+): readonly OracleFinding[] {
+  const archived = operations.flatMap((each) =>
+    each.f === 'process' && each.type === 'ok' ? each.value.map((line) => ({ ...line, index: each.index })) : [],
+  )
+  return [...finalLogsOf(operations)].flatMap(([key, log]): OracleFinding[] => {
+    const lostFrom = Math.min(...excuses.filter((loss) => loss.key === key).map(({ fromOffset }) => fromOffset))
+    const archive = archived.filter((line) => line.key === key && line.offset < lostFrom)
+    const at = archive.findIndex(({ value }, place) => value !== log[place]?.value)
+    if (at < 0) return []
+    const { value, offset, index } = archive[at]!
+    const message = `Line ${at + 1} of the archive of ${key} is ${value}, but the log has ${log[at]?.value ?? 'nothing'} there.`
+    return [
+      {
+        anomaly: 'archive-differs',
+        key,
+        message,
+        operations: [index],
+        values: [value],
+        offsets: ascending([at, offset]),
+      },
+    ]
+  })
+}

@@ -1,0 +1,114 @@
+/**
+ * The workload *metrics and logs*: hosts report metrics at fixed intervals and all log at once during incidents. A dashboard
+ * follows the metrics. A batch job archives the logs; each run is a new consumer that starts at the offset of the last one.
+ *
+ * Operations: `send-metrics` (`count` samples, acks=1), `send-logs` (`count` lines, idempotent), `watch` and `archive` (`count`
+ * polls). Oracles: `archive-contents.ts`, `../positions-lost.ts`.
+ */
+
+import type { Consumer } from '../../client/consumer.ts'
+import type { Producer } from '../../client/producer.ts'
+import { Actor, keyOf, type Reading } from '../actor.ts'
+import { positionsLost } from '../positions-lost.ts'
+import { readAll } from '../read-all.ts'
+import { recordValue } from '../record-content.ts'
+import { polledRecord } from '../record-times.ts'
+import { batchBytes, partitionsOf } from '../topic-choices.ts'
+import type { ActorSession, PlannedOperation, Workload } from '../workload.ts'
+import { UnknownOperationKind } from '../workload-errors.ts'
+import { archiveDifferences } from './archive-contents.ts'
+import { planMetricsAndLogs } from './plan.ts'
+
+const name = 'metrics-and-logs'
+const styles = {
+  'send-metrics': { acks: 1, idempotent: false },
+  'send-logs': { acks: 'all', idempotent: true },
+} as const
+
+export const metricsAndLogs: Workload = {
+  name,
+  summary: 'Hosts report metrics and bursts of logs; an archive that is built in separate runs must equal the log.',
+  keepsEverything: true,
+  writesRecords: true,
+  generate: planMetricsAndLogs,
+  act: async (session, operations) => {
+    const monitoring = new Monitoring(session)
+    for (const operation of operations) await monitoring.perform(operation)
+    monitoring.close()
+  },
+  readAll,
+  judge: (operations, excuses) => [...archiveDifferences(operations, excuses), ...positionsLost(operations, excuses)],
+}
+
+/** One actor: a host, the dashboard or the archiver. */
+class Monitoring {
+  readonly #session: ActorSession
+  readonly #actor: Actor
+  readonly #producers = new Map<string, Producer>()
+  /** The next offset to archive, by partition. */
+  readonly #archived = new Map<string, number>()
+  #dashboard: Consumer | undefined
+
+  constructor(session: ActorSession) {
+    this.#session = session
+    this.#actor = new Actor(session)
+  }
+
+  async perform(operation: PlannedOperation): Promise<void> {
+    const { atMs, kind } = operation
+    await this.#actor.until(atMs)
+    if (kind === 'send-metrics' || kind === 'send-logs') await this.#send(kind, operation)
+    else if (kind === 'watch') await this.#watch(operation)
+    else if (kind === 'archive') await this.#archive(operation)
+    else throw new UnknownOperationKind(name, kind)
+  }
+
+  close(): void {
+    for (const producer of this.#producers.values()) producer.close()
+    this.#dashboard?.close()
+  }
+
+  async #send(kind: keyof typeof styles, operation: PlannedOperation): Promise<void> {
+    const { id, actor, topic, partition, count, compression = 'none' } = operation
+    const { client, producerOptions } = this.#session
+    const options = { batchBytes, lingerMs: 20, deliveryTimeoutMs: 30_000, maxBlockMs: 10_000, compression }
+    const producer = this.#producers.get(kind) ?? client.producer({ ...styles[kind], ...options, ...producerOptions })
+    this.#producers.set(kind, producer)
+    const timestampMs = this.#actor.nowMs()
+    const records = Array.from({ length: count }, (_, index) => ({
+      value: recordValue(id, index),
+      timestampMs,
+      key: actor,
+    }))
+    await this.#actor.send(producer, { topic, partition, ...styles[kind], records })
+  }
+
+  async #watch({ topic, count }: PlannedOperation): Promise<void> {
+    const partitions = partitionsOf(this.#session.topics).filter((each) => each.topic === topic)
+    const reading: Reading = { partitions, from: 'beginning' }
+    if (this.#dashboard === undefined) {
+      this.#dashboard = this.#session.client.consumer()
+      this.#actor.assign(this.#dashboard, reading)
+    }
+    await this.#actor.pollOn(this.#dashboard, reading, count)
+  }
+
+  /** Polls are short, so a run often ends, and the next one starts, inside a batch. */
+  async #archive(operation: PlannedOperation): Promise<void> {
+    const key = keyOf(operation)
+    const consumer = this.#session.client.consumer({ maxPollRecords: 5, fetchMinBytes: 4096, fetchMaxWaitMs: 200 })
+    const reading: Reading = { partitions: [operation], from: { found: this.#archived.get(key) ?? 0 } }
+    this.#actor.assign(consumer, reading)
+    for (let poll = 0; poll < operation.count; poll++) {
+      const polled = await this.#actor.poll(consumer)
+      if (polled.kind === 'failed') break
+      if (polled.records.length === 0) continue
+      this.#actor.processed(
+        operation.actor,
+        polled.records.map((record) => polledRecord(key, record)),
+      )
+      this.#archived.set(key, polled.records.at(-1)!.offset + 1)
+    }
+    consumer.close()
+  }
+}

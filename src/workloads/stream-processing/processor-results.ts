@@ -1,0 +1,39 @@
+/** Waits for processors and reads their topics. Both functions throw a `ProcessorError` if a call fails or the client is closed. */
+
+import type { Client } from '../../client/client.ts'
+import type { TopicPartition } from '../../client/consumer.ts'
+import type { ConsumedRecord } from '../../client/fetched-records.ts'
+import { succeeded } from '../../streams/processor-error.ts'
+import { sleep } from '../../world/sleep.ts'
+import type { World } from '../../world/world.ts'
+
+const POLL_MS = 200
+
+/** Waits until the group has committed all current records of one topic's partitions. Returns those that have any. */
+export async function awaitGroup(
+  world: World,
+  client: Client,
+  group: string,
+  inputs: readonly TopicPartition[],
+): Promise<TopicPartition[]> {
+  const ends = succeeded(await client.offsets(inputs, 'latest')).value.filter(({ offset }) => offset > 0)
+  for (;;) {
+    const { value } = succeeded(await client.committedOffsets(group))
+    const committed = new Map(value.map(({ partition, offset }) => [partition, offset]))
+    if (ends.every(({ partition, offset }) => (committed.get(partition) ?? 0) >= offset)) return ends
+    await sleep(world, POLL_MS)
+  }
+}
+
+/** Reads from offset 0 to at least the current ends. */
+export async function readToEnd(client: Client, partitions: readonly TopicPartition[]): Promise<ConsumedRecord[]> {
+  const ends = succeeded(await client.offsets(partitions, 'latest')).value
+  const consumer = client.consumer()
+  consumer.assign(partitions.map((partition) => ({ ...partition, from: 0 })))
+  const records: ConsumedRecord[] = []
+  while (ends.some(({ topic, partition, offset }) => consumer.position(topic, partition)! < offset)) {
+    records.push(...succeeded(await consumer.poll(POLL_MS)).records)
+  }
+  consumer.close()
+  return records
+}

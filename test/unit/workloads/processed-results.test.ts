@@ -1,0 +1,21 @@
+/** The oracles of archives and windows notice a correct history that has been changed. */
+
+import { expect, test } from 'vitest'
+import type { Operation } from '../../../src/workloads/history/operation.ts'
+import { metricsAndLogs } from '../../../src/workloads/metrics-and-logs/metrics-and-logs.ts'
+import { streamProcessing } from '../../../src/workloads/stream-processing/stream-processing.ts'
+import { chooseBy } from './choose.ts'
+import { simulate } from './simulated-run.ts'
+
+test.for([
+  { workload: metricsAndLogs, lost: ['archive-differs'], doubled: ['archive-differs'] },
+  { workload: streamProcessing, lost: ['window-missing'], doubled: ['window-wrong', 'window-missing'] },
+])('$workload.name notices lost and doubled records', async ({ workload, lost, doubled }) => {
+  const history = await simulate(workload, workload.generate(chooseBy(1), 40), 1)
+  const first = history.filter((each) => each.f === 'process').find(({ type }) => type === 'ok')!
+  const anomaliesWith = (changed: Operation) =>
+    workload.judge(history.with(first.index, changed), []).map(({ anomaly }) => anomaly)
+  expect(anomaliesWith(first)).toEqual([])
+  expect(anomaliesWith({ ...first, value: [] })).toEqual(lost)
+  expect(anomaliesWith({ ...first, value: [...first.value, first.value[0]!] })).toEqual(doubled)
+})
