@@ -3,7 +3,7 @@
  * replaced changes, and the shorter log gives the same table.
  *
  * It prints:
- *     5 records: book=8 desk=1
+ *     4 records: book=8
  *     3 records: book=8 desk=1
  */
 
@@ -20,7 +20,6 @@ await cluster.produce('stock', [
   { key: 'lamp', value: '3' },
   { key: 'book', value: '8' },
   { key: 'lamp', value: null }, // A tombstone deletes the row.
-  { key: 'desk', value: '1' },
 ])
 
 async function printReplica(): Promise<void> {
@@ -35,6 +34,8 @@ async function printReplica(): Promise<void> {
 
 await printReplica()
 await cluster.advance({ hours: 2 })
+// This change starts a new segment, so the cleaner can compact the previous one.
+await cluster.produce('stock', [{ key: 'desk', value: '1' }])
 for (let tries = 0; tries < 600 && (await cluster.records('stock')).length === 5; tries++) {
   await new Promise((resolve) => setTimeout(resolve, 50))
 }

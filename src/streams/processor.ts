@@ -99,7 +99,13 @@ export class Processor<Value = unknown> {
     const { applicationId, input, consumer } = this.#settings
     // With a cooperative assignor, a rebalance restores only the tables that move.
     const sticky = consumer.protocol === 'consumer' ? {} : { assignors: ['cooperative-sticky' as const] }
-    const member = client.groupConsumer({ ...sticky, ...consumer, groupId: applicationId, topics: [input] })
+    const member = client.groupConsumer({
+      isolationLevel: 'read_committed',
+      ...sticky,
+      ...consumer,
+      groupId: applicationId,
+      topics: [input],
+    })
     const services = { client, producer: client.producer({ bufferBytes: 64 << 20 }), rules }
     this.#client = client
     try {
