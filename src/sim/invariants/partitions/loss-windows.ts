@@ -36,7 +36,7 @@ export interface LossWindowsOptions {
   readonly isFlushedBeforeAnswer: (topic: string) => boolean
   /** `min.insync.replicas` of a topic. */
   readonly minInSync: (topic: string) => number
-  /** Whether anything is committed in a partition: where not, nothing can be lost. */
+  /** Whether a partition has records. Uncommitted ones count: a leader may yet commit them on the word of a dead follower. */
   readonly hasRecords: (partition: CommittedPartition) => boolean
   /** Whether the log of a node's replica has everything that is committed. */
   readonly hasEverything: (node: number, partition: CommittedPartition) => boolean

@@ -58,7 +58,7 @@ export class PartitionWatch {
     this.#options = options
     this.#windows = new LossWindows({
       ...options,
-      hasRecords: (partition) => (this.#logs.get(keyOf(partition))?.endOffset ?? 0) > 0,
+      hasRecords: (partition) => this.#hasRecords(partition),
       hasEverything: (node, partition) => this.#hasEverything(node, this.#logs.get(keyOf(partition))),
     })
     this.#shared = {
@@ -218,6 +218,15 @@ export class PartitionWatch {
   /** As `#replicaOf`, and undefined where the node knows no such partition. */
   #knownReplica(node: number, partition: string): Replica | undefined {
     return this.#options.ghostOf(node).partitions.has(partition) ? this.#replicaOf(node, partition) : undefined
+  }
+
+  #hasRecords(partition: CommittedPartition): boolean {
+    const log = this.#logs.get(keyOf(partition))
+    if (log === undefined) return false
+    const holders = partition.replicas.filter(
+      (node) => (this.#options.ghostOf(node).partitions.get(log.name)?.endOffset ?? 0) > 0,
+    )
+    return log.endOffset > 0 || holders.length > 0
   }
 
   #hasEverything(node: number, log: ReplicatedLog | undefined): boolean {

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { type ReplicasJudge, replicated } from './replicas-judge.ts'
+import { ReplicasJudge, replicated } from './replicas-judge.ts'
 
 /** As `replicated`, with brokers that are registered with their ids as epochs. */
 function registered(): ReplicasJudge {
@@ -17,6 +17,16 @@ describe('the power of a broker', () => {
     expect(mayLose(1)).toBe(false)
     judge.minInSync = 9
     expect([mayLose(1, 2), mayLose(1, 2, 3)]).toEqual([true, false])
+  })
+
+  test('has a budget as soon as replicas hold records, which may be committed on their word later', () => {
+    const judge = new ReplicasJudge()
+    judge.register([1, 1], [2, 2], [3, 3])
+    judge.leads(1, 0)
+    for (const node of [2, 3]) judge.follows(node, 0)
+    expect(judge.watch.mayLose([2, 3], 'power')).toBe(true)
+    for (const at of [0, 1, 2]) judge.append([1, 2, 3], { at })
+    expect(judge.watch.mayLose([2, 3], 'power')).toBe(false)
   })
 
   test('may fail nowhere without eligible leader replicas, but where there is one replica', () => {
