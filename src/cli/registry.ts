@@ -7,15 +7,19 @@
 import { once } from 'node:events'
 import type { Server } from 'node:http'
 import type { AddressInfo } from 'node:net'
+import { hostname } from 'node:os'
 import { Client } from '../client/client.ts'
 import { endpointOf } from '../cluster/endpoint.ts'
 import { createRealWorld } from '../real/world.ts'
+import { formats } from '../registry/formats/table.ts'
 import { Registry } from '../registry/registry.ts'
+import { refusal } from '../registry/requests/answers.ts'
 import type { Address } from '../world/network.ts'
 import { messageOf, operatingFailure } from './command-error.ts'
 import { ExitCode } from './exit-codes.ts'
 import { resultOf } from './kafka/connection.ts'
 import { say, sayLogLine } from './log-lines.ts'
+import { httpForward } from './registry/http-forward.ts'
 import { registryServer } from './registry/http-server.ts'
 
 export interface RegistryCommandOptions {
@@ -24,33 +28,50 @@ export interface RegistryCommandOptions {
   /** 0 takes a free one. */
   readonly port: number
   readonly topic: string
+  /** Port 0 stands for the port that it listens at. */
+  readonly advertise?: Address
+  readonly group?: string
+  readonly sessionTimeoutMs: number
 }
 
-/** What no broker answers in so many ms fails. */
-const PATIENCE_MS = 10_000
+/** A call fails if no broker answers it within this time. */
+const TIMEOUT_MS = 10_000
 
-/** Runs the command until a signal ends it; gives back its exit code. */
+/** Runs the command until a signal ends it; returns its exit code. */
 export async function registry(options: RegistryCommandOptions): Promise<ExitCode> {
-  const { bootstrap, topic } = options
+  const { bootstrap, host, port: _, advertise, ...settings } = options
   const ended = Promise.race([once(process, 'SIGINT'), once(process, 'SIGTERM')])
   const world = createRealWorld({ directory: 'memory', onHalt: () => undefined })
-  const client = new Client(world, { bootstrap, clientId: 'samsa-registry', defaultApiTimeoutMs: PATIENCE_MS })
-  const onTrouble = (message: string): void => sayLogLine('warn', message)
+  const timeouts = { defaultApiTimeoutMs: TIMEOUT_MS, requestTimeoutMs: TIMEOUT_MS }
+  const client = new Client(world, { bootstrap, clientId: 'samsa-registry', ...timeouts })
+  let running: Registry | undefined
+  const server = registryServer(
+    async (request) => running?.handle(request) ?? refusal('noWriter', 'this instance is starting; try again'),
+  )
   try {
-    const started = await Promise.race([Registry.start(world, client, { topic, onTrouble }), ended])
-    if (!('kind' in started)) return ExitCode.ok
-    const running = resultOf(started)
-    const server = registryServer(running)
+    // The group must learn the port, so the server listens first.
     await listen(server, options)
     const { port } = server.address() as AddressInfo
-    process.stdout.write(`ready http://${endpointOf({ host: options.host, port })}\n`)
+    const isWildcard = host === '0.0.0.0' || host === '::' || host === ''
+    const address = { host: advertise?.host ?? (isWildcard ? hostname() : host), port: advertise?.port || port }
+    const starting = Registry.start(world, client, {
+      ...settings,
+      address,
+      formats,
+      forward: httpForward,
+      log: sayLogLine,
+    })
+    const started = await Promise.race([starting, ended])
+    if (!('kind' in started)) return ExitCode.ok
+    running = resultOf(started)
+    process.stdout.write(`ready http://${endpointOf({ host, port })}\n`)
     await ended
     say('stopping')
-    server.close()
-    server.closeAllConnections()
-    running.close()
     return ExitCode.ok
   } finally {
+    server.close()
+    await running?.close()
+    server.closeAllConnections()
     client.close()
     world.close()
   }

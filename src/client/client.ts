@@ -83,6 +83,11 @@ export class Client {
     this.#services = openServices(world, this.#settings, rules)
   }
 
+  /** New connections with a client's settings, for modules that send requests of their own. The caller closes them. */
+  static openServices(client: Client): Services {
+    return openServices(client.#world, client.#settings, client.#rules)
+  }
+
   /** A producer with connections of its own. */
   producer(options: ProducerOptions = {}): Producer {
     const checked = checkedOptions(options, 'what a producer takes', producerFields)

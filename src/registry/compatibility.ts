@@ -4,6 +4,7 @@
  */
 
 import type { ReadableSchema } from './formats/format.ts'
+import type { RegistryRules } from './rules.ts'
 
 interface Level {
   /** The new schema reads what was written with earlier ones. */
@@ -38,20 +39,20 @@ export interface EarlierVersion {
   read(): ReadableSchema
 }
 
-/** No more are told: whoever has so many has the wrong schema. */
+/** At most so many problems are reported. */
 const PROBLEMS_MAX = 50
 
 /** Why the new schema does not fit the earlier versions, which come in ascending order; none where it does. */
 export function evolutionProblems(
   name: LevelName,
-  type: string,
-  schema: ReadableSchema,
+  { type, schema }: { readonly type: string; readonly schema: ReadableSchema },
   earlier: readonly EarlierVersion[],
+  rules: RegistryRules,
 ): readonly string[] {
   const { isBackward, isForward, isTransitive } = levels[name]
   const problems: string[] = []
   if (!isBackward && !isForward) return problems
-  for (const each of isTransitive ? earlier.toReversed() : earlier.slice(-1)) {
+  for (const each of rules.comparedVersions(earlier, isTransitive)) {
     if (each.type !== type) {
       problems.push(`version ${each.version} is of the type ${each.type}, and the new schema of the type ${type}`)
       continue

@@ -1,7 +1,6 @@
 /** Schemas that are stored, parsed with what they use. */
 
-import type { Dependency, ReadableSchema } from './formats/format.ts'
-import { formats } from './formats/table.ts'
+import type { Dependency, ReadableSchema, SchemaFormats } from './formats/format.ts'
 import { SchemaError } from './json.ts'
 import type { RegistryState } from './registry-state.ts'
 import type { SchemaReference, StoredSchema } from './stored-schema.ts'
@@ -28,11 +27,16 @@ export function dependenciesOf(state: RegistryState, references: readonly Schema
   return [...found.values()].filter((each) => each !== undefined)
 }
 
-/** Undefined for one that another registry has taken, and that makes no sense here. */
-export function readStored(state: RegistryState, stored: StoredSchema): ReadableSchema | undefined {
+/** Undefined for a schema that another registry accepted and that is invalid here. */
+export function readStored(
+  state: RegistryState,
+  stored: StoredSchema,
+  formats: SchemaFormats,
+  isNormalised = false,
+): ReadableSchema | undefined {
   try {
     const dependencies = dependenciesOf(state, stored.references)
-    return formats[stored.type](stored.schema, { dependencies, isNormalised: false, isNew: false })
+    return formats[stored.type](stored.schema, { dependencies, isNormalised, isNew: false })
   } catch (error) {
     if (error instanceof SchemaError) return undefined
     throw error

@@ -2,12 +2,12 @@
  * What a registry knows: the fold of its topic, record by record. It changes by records alone, so that every registry that
  * reads the same topic knows the same.
  *
- * A subject has versions, each with an id; the same content has the same id in all subjects. Deleted versions stay, and can
- * be had by their ids, until a record without a value takes them away.
+ * A subject has versions, each with an id; the same content has the same id in all subjects. Deleted versions remain
+ * readable by id until a tombstone removes them.
  */
 
 import type { SchemaContent, StoredSchema } from './stored-schema.ts'
-import type { RegistryRecord, StoredSettings } from './topic-records.ts'
+import type { RegistryRecord, StoredSettings } from './topic/topic-records.ts'
 
 export type WhichVersions = 'existing' | 'deleted' | 'all'
 
@@ -18,19 +18,39 @@ export class RegistryState {
   readonly #idOfContent = new Map<string, number>()
   readonly #configs = new Map<string | null, StoredSettings>()
   readonly #modes = new Map<string | null, StoredSettings>()
+  readonly #claims = new Set<number>()
   #maxId = 0
 
-  /** Gives back why the record counts for nothing, if that is so. */
+  /** Returns the reason if the record is ignored. */
   apply(record: RegistryRecord): string | undefined {
-    if (record.kind === 'schema') return this.#applySchema(record)
-    if (record.kind === 'config') set(this.#configs, record.subject, record.value)
-    else if (record.kind === 'mode') set(this.#modes, record.subject, record.value)
-    else if (record.kind === 'delete-subject') {
-      for (const schema of this.versions(record.subject, 'existing')) {
-        if (schema.version <= record.version) this.#put({ ...schema, isDeleted: true })
-      }
-    } else for (const schema of this.versions(record.subject, 'deleted')) this.#remove(schema)
+    switch (record.kind) {
+      case 'schema':
+        return this.#applySchema(record)
+      case 'highest-id':
+        this.#maxId = Math.max(this.#maxId, record.id)
+        return record.problem
+      case 'config':
+      case 'mode':
+        set(record.kind === 'config' ? this.#configs : this.#modes, record.subject, record.value)
+        break
+      case 'delete-subject':
+        for (const schema of this.versions(record.subject, 'existing')) {
+          if (schema.version <= record.version) this.#put({ ...schema, isDeleted: true })
+        }
+        break
+      case 'clear-subject':
+        for (const schema of this.versions(record.subject, 'deleted')) this.#remove(schema)
+        break
+      case 'claim':
+        this.#claims.delete(record.producerId)
+        if (record.isHeld) this.#claims.add(record.producerId)
+    }
     return undefined
+  }
+
+  /** The producer ids of writers that may not be fenced yet, in the order of the topic. */
+  get claims(): readonly number[] {
+    return [...this.#claims]
   }
 
   /** In alphabetical order. */
@@ -58,7 +78,7 @@ export class RegistryState {
     return this.#idOfContent.get(contentKey(content))
   }
 
-  /** The highest id that was ever seen here. */
+  /** The highest id that was ever assigned. */
   get maxId(): number {
     return this.#maxId
   }
@@ -122,7 +142,8 @@ export class RegistryState {
     others?.delete(schema)
     if (others?.size !== 0) return
     this.#byId.delete(schema.id)
-    this.#idOfContent.delete(contentKey(schema))
+    // An import may have given the same content a second id.
+    if (this.idOf(schema) === schema.id) this.#idOfContent.delete(contentKey(schema))
   }
 }
 

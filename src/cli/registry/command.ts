@@ -1,6 +1,8 @@
 /** The command `registry` and its options, as commander knows them. */
 
-import { type Command, Option } from 'commander'
+import { type Command, InvalidArgumentError, Option } from 'commander'
+import { hostOrEndpoint } from '../../cluster/endpoint.ts'
+import type { Address } from '../../world/network.ts'
 import type { ExitCode } from '../exit-codes.ts'
 import { hostsAndPorts, integerIn } from '../option-values.ts'
 import type { RegistryCommandOptions } from '../registry.ts'
@@ -16,9 +18,23 @@ export function addRegistry(program: Command, done: (code: ExitCode) => void): v
     )
     .option('--host <host>', 'the address to listen at', '127.0.0.1')
     .option('--port <port>', 'the port to listen at; 0 takes a free one', integerIn(0, 65_535), 8081)
-    .option('--topic <topic>', 'the topic that holds the schemas; made if missing', '_schemas')
+    .option('--topic <topic>', 'the topic that holds the schemas; created if missing', '_schemas')
+    .option('--advertise <host[:port]>', 'where other instances reach this one (default: where it listens)', advertised)
+    .option('--group <group>', 'the group in which instances elect their writer (default: "schema-registry")')
+    .option(
+      '--session-timeout-ms <ms>',
+      'a writer that is silent for so long is replaced',
+      integerIn(100, 1_800_000),
+      10_000,
+    )
     .action(async (options: RegistryCommandOptions) => {
       const { registry } = await import('../registry.ts')
       done(await registry(options))
     })
+}
+
+function advertised(text: string): Address {
+  const address = hostOrEndpoint(text)
+  if (address === undefined) throw new InvalidArgumentError('Expected HOST or HOST:PORT.')
+  return address
 }

@@ -4,19 +4,17 @@
  */
 
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http'
-import type { Registry } from '../../registry/registry.ts'
 import { type Answer, refusal } from '../../registry/requests/answers.ts'
 import type { RegistryRequest } from '../../registry/requests/dispatch.ts'
 import { sayLogLine } from '../log-lines.ts'
+import { BODY_BYTES_MAX, bodyOf, CONTENT_TYPE, FORWARDED_HEADER } from './http-messages.ts'
 
-const CONTENT_TYPE = 'application/vnd.schemaregistry.v1+json'
-/** Larger than any record that a topic takes, which is what bounds schemas. */
-const BODY_BYTES_MAX = 10 * 1024 * 1024
+type Handle = (request: RegistryRequest) => Promise<Answer>
 
 /** A server that is not listening yet. */
-export function registryServer(registry: Registry): Server {
+export function registryServer(handle: Handle): Server {
   return createServer((request, response) => {
-    respond(registry, request).then(
+    respond(handle, request).then(
       (answer) => send(response, request, answer),
       (error: unknown) => {
         // A client that went away while it was sending wants no answer.
@@ -28,7 +26,7 @@ export function registryServer(registry: Registry): Server {
   })
 }
 
-async function respond(registry: Registry, request: IncomingMessage): Promise<Answer> {
+async function respond(handle: Handle, request: IncomingMessage): Promise<Answer> {
   const address = decodedAddress(request.url ?? '/')
   if (address === undefined) return refusal('badRequest', `the address ${request.url} has a % that is no code`)
   const text = await bodyOf(request)
@@ -37,10 +35,16 @@ async function respond(registry: Registry, request: IncomingMessage): Promise<An
   }
   const body = text.trim() === '' ? undefined : parsed(text)
   if (body instanceof SyntaxError) return refusal('badRequest', `the body is no JSON: ${body.message}`)
-  return registry.handle({ method: request.method ?? 'GET', ...address, body })
+  const forwardedTo = request.headers[FORWARDED_HEADER]
+  return handle({
+    method: request.method ?? 'GET',
+    ...address,
+    body,
+    ...(typeof forwardedTo === 'string' ? { forwardedTo } : {}),
+  })
 }
 
-/** Split before it is decoded, for a subject may have slashes. Undefined where it cannot be decoded. */
+/** Split before it is decoded, because a subject may have slashes. Undefined where it cannot be decoded. */
 function decodedAddress(url: string): Pick<RegistryRequest, 'path' | 'query'> | undefined {
   const [path = '', query = ''] = url.split(/\?(.*)/s)
   try {
@@ -51,18 +55,6 @@ function decodedAddress(url: string): Pick<RegistryRequest, 'path' | 'query'> | 
   }
 }
 
-/** Undefined where it is too large; the rest of it is not kept. */
-async function bodyOf(request: IncomingMessage): Promise<string | undefined> {
-  const chunks: Buffer[] = []
-  let bytes = 0
-  for await (const chunk of request as AsyncIterable<Buffer>) {
-    bytes += chunk.length
-    if (bytes > BODY_BYTES_MAX) return undefined
-    chunks.push(chunk)
-  }
-  return Buffer.concat(chunks).toString()
-}
-
 function parsed(text: string): unknown {
   try {
     return JSON.parse(text)
@@ -71,8 +63,8 @@ function parsed(text: string): unknown {
   }
 }
 
-function send(response: ServerResponse, request: IncomingMessage, { status, body }: Answer): void {
+function send(response: ServerResponse, request: IncomingMessage, { status, body, isVerbatim }: Answer): void {
   const isWhole = request.complete
   response.writeHead(status, { 'content-type': CONTENT_TYPE, ...(isWhole ? {} : { connection: 'close' }) })
-  response.end(`${JSON.stringify(body)}\n`)
+  response.end(isVerbatim === true ? body : `${JSON.stringify(body)}\n`)
 }

@@ -1,5 +1,7 @@
 /** What the registry has to know of a type of schemas. */
 
+import type { SchemaType } from '../stored-schema.ts'
+
 /** A schema that others use by name. */
 export interface Dependency {
   /** By which they name it. */
@@ -26,3 +28,5 @@ export interface ReadableSchema {
 
 /** @throws {SchemaError} with what is wrong in the schema. */
 export type SchemaFormat = (schema: string, options: ReadOptions) => ReadableSchema
+
+export type SchemaFormats = Readonly<Record<SchemaType, SchemaFormat>>

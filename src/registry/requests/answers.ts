@@ -3,20 +3,24 @@
  * which clients decide what to do; the first three digits are HTTP's.
  */
 
+import type { SchemaFormats } from '../formats/format.ts'
 import type { RegistryState } from '../registry-state.ts'
-import type { RegistryRecord } from '../topic-records.ts'
+import type { RegistryRules } from '../rules.ts'
+import type { RegistryRecord } from '../topic/topic-records.ts'
 
 export interface Answer {
   /** As in HTTP. */
   readonly status: number
-  /** To be written as JSON. */
+  /** Sent as JSON, unless `isVerbatim`. */
   readonly body: unknown
+  /** The body is a string that is sent as it is. */
+  readonly isVerbatim?: boolean
 }
 
-/** What is to be written; it counts once it has been read back. */
+/** Records to write, all or none. */
 export interface Change {
   readonly records: readonly RegistryRecord[]
-  /** When it counts. */
+  /** Sent once they are committed. */
   readonly answer: Answer
 }
 
@@ -45,6 +49,8 @@ export const errorCodes = {
   schemaTooLarge: 42209,
   topicFailed: 50001,
   timedOut: 50002,
+  forwardingFailed: 50003,
+  noWriter: 50004,
 } as const
 
 export type ErrorName = keyof typeof errorCodes
@@ -57,6 +63,13 @@ export function answer(body: unknown): Answer {
 export function refusal(name: ErrorName, message: string): Answer {
   const code = errorCodes[name]
   return { status: code < 1000 ? code : Math.floor(code / 100), body: { error_code: code, message } }
+}
+
+/** Whether the answer is one of these errors. */
+export function isRefusal({ status, body }: Answer, ...names: readonly ErrorName[]): boolean {
+  return (
+    status !== 200 && names.some((name) => errorCodes[name] === (body as { error_code?: unknown } | null)?.error_code)
+  )
 }
 
 /** Ends a request from within: what was asked for makes no sense, or is not there. */
@@ -73,8 +86,14 @@ export class Refusal extends Error {
 /** Answers a request by what the registry knows. @throws {Refusal} */
 export type Handler = (state: RegistryState, request: Parameters) => Answer | Change
 
-/** What a handler is given of a request. */
-export interface Parameters {
+/** How schemas are parsed and judged. */
+export interface Policy {
+  readonly formats: SchemaFormats
+  readonly rules: RegistryRules
+}
+
+/** A request as its handler receives it. */
+export interface Parameters extends Policy {
   /** The parts of the path that have names. */
   readonly path: Readonly<Record<string, string>>
   readonly query: ReadonlyMap<string, string>

@@ -5,9 +5,9 @@
 
 import type { RegistryState } from '../registry-state.ts'
 import type { StoredSchema } from '../stored-schema.ts'
-import type { RegistryRecord } from '../topic-records.ts'
+import type { RegistryRecord } from '../topic/topic-records.ts'
 import { answer, type Change, type Parameters, Refusal } from './answers.ts'
-import { flagOf, subjectOf, versionOf, versionsOf } from './parameters.ts'
+import { asksForLatest, flagOf, subjectOf, versionOf, versionsOf } from './parameters.ts'
 import { checkWritable } from './settings.ts'
 
 /** DELETE /subjects/:subject: answers the versions that were deleted. */
@@ -20,15 +20,14 @@ export function deleteSubject(state: RegistryState, request: Parameters): Change
     if (existing.length > 0) {
       throw new Refusal('subjectIsNotDeleted', `delete ${subject} first without permanent=true, then with it`)
     }
-    return changed(all.map(tombstone), versionNumbers(all))
+    return changed([...highestId(state, request), ...all.map(tombstone)], versionNumbers(all))
   }
-  const last = existing.at(-1)
-  if (last === undefined) {
-    throw new Refusal('subjectIsDeleted', `${subject} is deleted already; permanent=true deletes it for good`)
+  if (existing.length === 0) {
+    throw new Refusal('subjectIsDeleted', `${subject} is deleted already; permanent=true deletes it permanently`)
   }
   for (const schema of existing) checkUnused(state, schema)
   return changed(
-    [{ kind: 'delete-subject', subject, version: last.version }, ...settingsOf(state, subject)],
+    [{ kind: 'delete-subject', subject, version: all.at(-1)!.version }, ...settingsOf(state, subject)],
     versionNumbers(existing),
   )
 }
@@ -38,15 +37,15 @@ export function deleteVersion(state: RegistryState, request: Parameters): Change
   const subject = subjectOf(request)
   checkWritable(state, subject)
   const isPermanent = flagOf(request, 'permanent')
-  const schema = versionOf(state, request, 'all')
+  const schema = versionOf(state, request, asksForLatest(request) && !isPermanent ? 'existing' : 'all')
   const { version } = schema
   if (isPermanent && !schema.isDeleted) {
     const first = `delete version ${version} of ${subject} first without permanent=true, then with it`
     throw new Refusal('versionIsNotDeleted', first)
   }
-  if (isPermanent) return changed([tombstone(schema)], version)
+  if (isPermanent) return changed([...highestId(state, request), tombstone(schema)], version)
   if (schema.isDeleted) {
-    const already = `version ${version} of ${subject} is deleted already; permanent=true deletes it for good`
+    const already = `version ${version} of ${subject} is deleted already; permanent=true deletes it permanently`
     throw new Refusal('versionIsDeleted', already)
   }
   checkUnused(state, schema)
@@ -60,8 +59,13 @@ export function deleteVersion(state: RegistryState, request: Parameters): Change
   )
 }
 
-function changed(records: readonly RegistryRecord[], told: unknown): Change {
-  return { records, answer: answer(told) }
+function changed(records: readonly RegistryRecord[], body: unknown): Change {
+  return { records, answer: answer(body) }
+}
+
+/** Compaction will remove the deleted schemas; this record keeps their ids from being assigned again. */
+function highestId(state: RegistryState, { rules }: Parameters): readonly RegistryRecord[] {
+  return rules.recordsHighestId ? [{ kind: 'highest-id', id: state.maxId }] : []
 }
 
 function tombstone({ subject, version }: StoredSchema): RegistryRecord {

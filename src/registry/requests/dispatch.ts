@@ -1,8 +1,9 @@
 /** From a request to what is to be done about it. */
 
+import { assert } from '../../world/assert.ts'
 import type { RegistryState } from '../registry-state.ts'
-import { type Answer, type Change, type Handler, Refusal, refusal } from './answers.ts'
-import { methods, table } from './table.ts'
+import { type Answer, type Change, type Handler, type Policy, Refusal, refusal } from './answers.ts'
+import { changeHandlers, methods, table } from './table.ts'
 
 /** A request as HTTP has it, but for its encodings. */
 export interface RegistryRequest {
@@ -12,15 +13,33 @@ export interface RegistryRequest {
   readonly query: ReadonlyMap<string, string>
   /** The parsed JSON; undefined where there was none. */
   readonly body: unknown
+  /** Set by an instance that forwards the request: the member id of the writer it is meant for. */
+  readonly forwardedTo?: string
 }
 
-/** By what is known at this moment. */
-export function dispatch(state: RegistryState, request: RegistryRequest): Answer | Change {
+const routes = Object.entries(table).map(([pattern, handlers]) => ({ pattern: pattern.split('/').slice(1), handlers }))
+
+/** Whether the request may write. */
+export function isChange(request: RegistryRequest): boolean {
+  if (request.method === 'GET') return false
+  const found = find(request)
+  return 'handler' in found && changeHandlers.has(found.handler)
+}
+
+/** Answers a request that is not a change. */
+export function answerLookUp(state: RegistryState, request: RegistryRequest, policy: Policy): Answer {
+  const decided = dispatch(state, request, policy)
+  assert('status' in decided, 'a look-up writes nothing')
+  return decided
+}
+
+/** Decides by the state as it is now. */
+export function dispatch(state: RegistryState, request: RegistryRequest, { formats, rules }: Policy): Answer | Change {
   const { query, body } = request
   const found = find(request)
   if ('status' in found) return found
   try {
-    return found.handler(state, { path: found.path, query, body })
+    return found.handler(state, { path: found.path, query, body, formats, rules })
   } catch (error) {
     if (error instanceof Refusal) return error.answer
     throw error
@@ -34,8 +53,8 @@ interface Found {
 
 function find({ method, path }: RegistryRequest): Found | Answer {
   const shown = `/${path.join('/')}`
-  for (const [pattern, handlers] of Object.entries(table)) {
-    const named = match(pattern.split('/').slice(1), path)
+  for (const { pattern, handlers } of routes) {
+    const named = match(pattern, path)
     if (named === undefined) continue
     const handler = handlers[methods.find((each) => each === method) ?? 'GET']
     if (handler !== undefined && methods.some((each) => each === method)) return { handler, path: named }

@@ -2,17 +2,18 @@
 
 import type { RegistryState, WhichVersions } from '../registry-state.ts'
 import type { StoredSchema } from '../stored-schema.ts'
+import { CONTEXT_PREFIX } from '../topic/topic-records.ts'
 import { type Parameters, Refusal } from './answers.ts'
-
-/** What names a group of subjects in Confluent's registry, which are not served. */
-const CONTEXT = ':.'
 
 export function subjectOf({ path }: Parameters): string {
   const subject = path['subject'] ?? ''
   // Clients put this before the subjects that are in no context of their own.
   const plain = subject.startsWith(':.:') ? subject.slice(3) : subject
-  if (plain.startsWith(CONTEXT)) {
-    throw new Refusal('invalidSubject', `${subject} names a context; contexts are not served, leave ${CONTEXT}… out`)
+  if (plain.startsWith(CONTEXT_PREFIX)) {
+    throw new Refusal(
+      'invalidSubject',
+      `${subject} names a context; contexts are not served, leave ${CONTEXT_PREFIX}… out`,
+    )
   }
   // biome-ignore lint/suspicious/noControlCharactersInRegex: they are what is looked for.
   if (plain === '' || /[\u0000-\u001f\u007f]/.test(plain)) {
@@ -45,10 +46,15 @@ export function versionsOf(state: RegistryState, subject: string, which: WhichVe
   throw new Refusal('subjectNotFound', `there is no subject ${subject}`)
 }
 
+/** Whether the path names the latest version. */
+export function asksForLatest({ path }: Parameters): boolean {
+  return path['version'] === 'latest' || path['version'] === '-1'
+}
+
 /** The version that the path names: a number, or `latest`. @throws {Refusal} where there is none. */
 export function versionOf(state: RegistryState, request: Parameters, which: WhichVersions): StoredSchema {
   const { version: text = '' } = request.path
-  const isLatest = text === 'latest' || text === '-1'
+  const isLatest = asksForLatest(request)
   if (!isLatest && !/^[1-9]\d{0,9}$/.test(text)) {
     throw new Refusal('invalidVersion', `${text} is no version; name one from 1 to 2147483647, or latest`)
   }

@@ -6,7 +6,7 @@ import { readStored } from '../read-stored.ts'
 import type { RegistryState } from '../registry-state.ts'
 import type { StoredSchema } from '../stored-schema.ts'
 import { type Answer, answer, type Change, type Parameters, Refusal, refusal } from './answers.ts'
-import { flagOf, subjectOf, versionOf, versionsOf } from './parameters.ts'
+import { asksForLatest, flagOf, subjectOf, versionOf, versionsOf } from './parameters.ts'
 import { type GivenSchema, givenSchema, sameAs } from './schema-request.ts'
 import { described } from './schemas.ts'
 import { modeOf } from './settings.ts'
@@ -15,16 +15,16 @@ import { modeOf } from './settings.ts'
 export function register(state: RegistryState, request: Parameters): Answer | Change {
   const subject = subjectOf(request)
   const given = givenSchema(state, request, subject)
-  const isImport = checkMode(state, subject, given)
   const existing = state.versions(subject, 'existing')
-  const same = sameAs(state, given, existing)
+  const same = sameAs(state, given, existing, request.formats)
   if (same !== undefined && (given.id ?? same.id) === same.id) return answer({ id: same.id })
+  const isImport = checkMode(state, subject, given)
   const level = levelOf(state, subject)
-  const problems = isImport ? [] : problemsWith(state, level, given, existing)
+  const problems = isImport ? [] : problemsWith(state, request, given, existing)
   if (problems.length > 0) {
     return refusal(
       'incompatible',
-      `the schema does not fit ${subject}, whose level is ${level}: ${problems.join('; ')}`,
+      `the schema is incompatible with ${subject}, whose level is ${level}: ${problems.join('; ')}`,
     )
   }
   const schema: StoredSchema = {
@@ -48,7 +48,7 @@ export function register(state: RegistryState, request: Parameters): Answer | Ch
 export function lookUp(state: RegistryState, request: Parameters): Answer {
   const subject = subjectOf(request)
   const versions = versionsOf(state, subject, flagOf(request, 'deleted') ? 'all' : 'existing')
-  const same = sameAs(state, givenSchema(state, request, subject), versions)
+  const same = sameAs(state, givenSchema(state, request, subject), versions, request.formats)
   return same === undefined
     ? refusal('schemaNotFound', `the subject ${subject} has no such schema`)
     : answer(described(same))
@@ -61,12 +61,14 @@ export function testAll(state: RegistryState, request: Parameters): Answer {
 
 /** POST /compatibility/subjects/:subject/versions/:version: by the subject's level, with that version alone. */
 export function testOne(state: RegistryState, request: Parameters): Answer {
+  // Build tools test against `latest` before the first version exists.
+  if (asksForLatest(request)) return tested(state, request, state.versions(subjectOf(request), 'existing').slice(-1))
   return tested(state, request, [versionOf(state, request, 'existing')])
 }
 
 function tested(state: RegistryState, request: Parameters, earlier: readonly StoredSchema[]): Answer {
   const subject = subjectOf(request)
-  const messages = problemsWith(state, levelOf(state, subject), givenSchema(state, request, subject), earlier)
+  const messages = problemsWith(state, request, givenSchema(state, request, subject), earlier)
   const verdict = { is_compatible: messages.length === 0 }
   return answer(flagOf(request, 'verbose') ? { ...verdict, messages } : verdict)
 }
@@ -79,15 +81,20 @@ export function levelOf(state: RegistryState, subject: string): LevelName {
 
 function problemsWith(
   state: RegistryState,
-  level: LevelName,
+  request: Parameters,
   { content, readable }: GivenSchema,
   versions: readonly StoredSchema[],
 ): readonly string[] {
   const earlier = versions.map((stored): EarlierVersion => {
     const { version, type } = stored
-    return { version, type, read: () => readStored(state, stored) ?? unreadable(stored) }
+    return { version, type, read: () => readStored(state, stored, request.formats) ?? unreadable(stored) }
   })
-  return evolutionProblems(level, content.type, readable, earlier)
+  return evolutionProblems(
+    levelOf(state, subjectOf(request)),
+    { type: content.type, schema: readable },
+    earlier,
+    request.rules,
+  )
 }
 
 /** Another registry may have taken what is refused here. */
@@ -107,16 +114,36 @@ function checkMode(state: RegistryState, subject: string, { id }: GivenSchema): 
   throw new Refusal('notPermitted', `the mode of ${subject} is ${mode}; to register this it has to be ${wanted}`)
 }
 
-function versionFor(state: RegistryState, subject: string, { version }: GivenSchema, isImport: boolean): number {
+function versionFor(state: RegistryState, subject: string, { version, id }: GivenSchema, isImport: boolean): number {
+  const taken = isImport && version !== undefined ? state.find(subject, version) : undefined
+  if (taken !== undefined && taken.id !== id) {
+    throw new Refusal(
+      'notPermitted',
+      `version ${version} of ${subject} has the id ${taken.id}; delete it permanently first`,
+    )
+  }
   const next = (state.versions(subject, 'all').at(-1)?.version ?? 0) + 1
   if (version === undefined || version === next || isImport) return version ?? next
   throw new Refusal('invalidSchema', `the next version of ${subject} is ${next}, not ${version}; leave it out`)
 }
 
+/** Messages carry the id as a signed 32-bit integer. */
+function nextId({ maxId }: RegistryState): number {
+  if (maxId < 2 ** 31 - 1) return maxId + 1
+  throw new Refusal('notPermitted', `the highest possible id, ${maxId}, is taken; import the schema with a free id`)
+}
+
 /** The same content has the same id everywhere. */
 function idFor(state: RegistryState, { id, content }: GivenSchema): number {
-  if (id === undefined) return state.idOf(content) ?? state.maxId + 1
-  const other = state.withId(id).find(({ schema }) => schema !== content.schema)
+  if (id === undefined) return state.idOf(content) ?? nextId(state)
+  const other = state
+    .withId(id)
+    .find(
+      ({ schema, type, references }) =>
+        schema !== content.schema ||
+        type !== content.type ||
+        JSON.stringify(references) !== JSON.stringify(content.references),
+    )
   if (other === undefined) return id
   throw new Refusal(
     'notPermitted',

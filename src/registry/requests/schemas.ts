@@ -81,7 +81,7 @@ export function listTypes(): Answer {
   return answer(schemaTypes)
 }
 
-/** As clients are told of it: Avro and what is empty are not named. */
+/** As clients receive it: the type AVRO and empty fields are left out. */
 export function described({ type, references, metadata, ruleSet, isDeleted: _, ...schema }: StoredSchema) {
   return {
     ...schema,
@@ -92,9 +92,8 @@ export function described({ type, references, metadata, ruleSet, isDeleted: _, .
   }
 }
 
-/** JSON is answered as it is, other schemas as the text that they are. */
-function rawSchema({ type, schema }: StoredSchema): Answer {
-  return answer(type === 'AVRO' || type === 'JSON' ? (JSON.parse(schema) as unknown) : schema)
+function rawSchema({ schema }: StoredSchema): Answer {
+  return { ...answer(schema), isVerbatim: true }
 }
 
 function withId(state: RegistryState, { path }: Parameters): readonly StoredSchema[] {

@@ -2,7 +2,7 @@
 
 import { isLevelName, levels } from '../compatibility.ts'
 import type { RegistryState } from '../registry-state.ts'
-import type { StoredSettings } from '../topic-records.ts'
+import type { StoredSettings } from '../topic/topic-records.ts'
 import { type Answer, answer, type Change, type Parameters, Refusal } from './answers.ts'
 import { flagOf, subjectOf } from './parameters.ts'
 import { fieldsOf } from './schema-request.ts'
@@ -34,13 +34,14 @@ export function showConfig(state: RegistryState, request: Parameters): Answer {
       `${subject} has no level of its own; defaultToGlobal=true asks for the general one`,
     )
   }
-  return answer(levelTold({ ...state.config(null), ...own }))
+  return answer(shownConfig({ ...state.config(null), ...own }))
 }
 
 /** PUT /config and /config/:subject */
 export function changeConfig(state: RegistryState, request: Parameters): Change {
   const subject = scopeOf(request)
-  const { compatibility, normalize, ...others } = fieldsOf(request)
+  const { compatibility: level, normalize, ...others } = fieldsOf(request)
+  const compatibility = typeof level === 'string' ? level.toUpperCase() : level
   const unserved = Object.keys(others).find((name) => others[name] !== null)
   if (unserved !== undefined)
     throw new Refusal('invalidLevel', `${unserved} is not served; set compatibility or normalize`)
@@ -56,20 +57,22 @@ export function changeConfig(state: RegistryState, request: Parameters): Change 
     ...(isLevelName(compatibility) ? { compatibilityLevel: compatibility } : {}),
     ...(typeof normalize === 'boolean' ? { normalize } : {}),
   }
-  const told = { ...(isLevelName(compatibility) ? { compatibility } : {}), ...pick(changes, 'normalize') }
+  const echoed = { ...(isLevelName(compatibility) ? { compatibility } : {}), ...pick(changes, 'normalize') }
   return {
     records: [{ kind: 'config', subject, value: { ...state.config(subject), ...changes } }],
-    answer: answer(told),
+    answer: answer(echoed),
   }
 }
 
-/** DELETE /config and /config/:subject: answers what is in force no more. */
+/** DELETE /config and /config/:subject: returns the deleted setting. */
 export function deleteConfig(state: RegistryState, request: Parameters): Change {
   const subject = scopeOf(request)
   const own = state.config(subject)
   if (own === undefined && subject !== null) throw new Refusal('subjectNotFound', `${subject} has no level of its own`)
   checkWritable(state, subject)
-  return { records: [{ kind: 'config', subject, value: null }], answer: answer(levelTold(own ?? {})) }
+  // The global key exists with and without `"subject":null`. After compaction, a tombstone for one would revive the other.
+  const value = subject === null ? shownConfig({}) : null
+  return { records: [{ kind: 'config', subject, value }], answer: answer(shownConfig(own ?? {})) }
 }
 
 /** GET /mode and /mode/:subject */
@@ -99,7 +102,7 @@ export function changeMode(state: RegistryState, request: Parameters): Change {
   return { records: [{ kind: 'mode', subject, value: { mode } }], answer: answer({ mode }) }
 }
 
-/** DELETE /mode/:subject: answers what is in force no more. */
+/** DELETE /mode/:subject: returns the deleted setting. */
 export function deleteMode(state: RegistryState, request: Parameters): Change {
   const subject = subjectOf(request)
   const own = state.mode(subject)
@@ -112,7 +115,7 @@ function scopeOf(request: Parameters): string | null {
   return request.path['subject'] === undefined ? null : subjectOf(request)
 }
 
-function levelTold(config: StoredSettings): StoredSettings {
+function shownConfig(config: StoredSettings): StoredSettings {
   const { compatibilityLevel = 'BACKWARD' } = config
   return { compatibilityLevel, ...pick(config, 'normalize') }
 }

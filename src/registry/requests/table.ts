@@ -21,6 +21,17 @@ import { changeConfig, changeMode, deleteConfig, deleteMode, showConfig, showMod
 export const methods = ['GET', 'POST', 'PUT', 'DELETE'] as const
 export type Method = (typeof methods)[number]
 
+/** The handlers that may write; only the writer runs them. */
+export const changeHandlers: ReadonlySet<Handler> = new Set([
+  register,
+  deleteSubject,
+  deleteVersion,
+  changeConfig,
+  deleteConfig,
+  changeMode,
+  deleteMode,
+])
+
 /** By path, whose parts that begin with a colon have names. */
 export const table: Readonly<Record<string, Partial<Readonly<Record<Method, Handler>>>>> = {
   '/': { GET: () => answer({}) },

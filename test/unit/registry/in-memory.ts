@@ -1,9 +1,11 @@
 /** A registry without a cluster: requests are answered at once, and what they write is applied as it would be read back. */
 
+import { formats } from '../../../src/registry/formats/table.ts'
 import { RegistryState } from '../../../src/registry/registry-state.ts'
 import type { Answer } from '../../../src/registry/requests/answers.ts'
 import { dispatch } from '../../../src/registry/requests/dispatch.ts'
-import { parseRecord, type RecordText, recordText } from '../../../src/registry/topic-records.ts'
+import { registryRules } from '../../../src/registry/rules.ts'
+import { parseRecord, type RecordText, recordText } from '../../../src/registry/topic/topic-records.ts'
 
 export class InMemoryRegistry {
   /** Of the topic, in their order. */
@@ -15,14 +17,18 @@ export class InMemoryRegistry {
     const [method = '', address = ''] = what.split(' ')
     const { pathname, searchParams } = new URL(address, 'http://registry')
     const path = pathname.split('/').slice(1).map(decodeURIComponent)
-    const decided = dispatch(this.state, { method, path, query: new Map(searchParams), body })
+    const decided = dispatch(
+      this.state,
+      { method, path, query: new Map(searchParams), body },
+      { formats, rules: registryRules },
+    )
     if ('status' in decided) return decided
     for (const record of decided.records) this.write(recordText(record))
     return decided.answer
   }
 
   /** The body of an answer that is no error. */
-  told(what: string, body?: unknown): unknown {
+  ok(what: string, body?: unknown): unknown {
     const answer = this.ask(what, body)
     if (answer.status !== 200) throw new Error(`${what}: ${JSON.stringify(answer)}`)
     return answer.body
@@ -36,7 +42,7 @@ export class InMemoryRegistry {
 
   /** Registers an Avro schema; the answer has its id. */
   register(subject: string, schema: unknown, more: object = {}): unknown {
-    return this.told(`POST /subjects/${encodeURIComponent(subject)}/versions`, {
+    return this.ok(`POST /subjects/${encodeURIComponent(subject)}/versions`, {
       schema: JSON.stringify(schema),
       ...more,
     })

@@ -6,11 +6,11 @@ test('a schema has one id, however it is written and whatever subject it is in',
   expect(registry.register('orders-value', order(['id']))).toEqual({ id: 1 })
   const { fields, ...head } = order(['id']) as { fields: unknown }
   const rewritten = JSON.stringify({ fields, namespace: '', ...head }, null, 2)
-  expect(registry.told('POST /subjects/orders-value/versions', { schema: rewritten })).toEqual({ id: 1 })
+  expect(registry.ok('POST /subjects/orders-value/versions', { schema: rewritten })).toEqual({ id: 1 })
   expect(registry.register('copies-value', order(['id']))).toEqual({ id: 1 })
   expect(registry.register('copies-value', order(['id'], ['amount']))).toEqual({ id: 2 })
-  expect(registry.told('GET /subjects/copies-value/versions')).toEqual([1, 2])
-  expect(registry.told('GET /schemas/ids/1/versions')).toEqual([
+  expect(registry.ok('GET /subjects/copies-value/versions')).toEqual([1, 2])
+  expect(registry.ok('GET /schemas/ids/1/versions')).toEqual([
     { subject: 'orders-value', version: 1 },
     { subject: 'copies-value', version: 1 },
   ])
@@ -23,17 +23,19 @@ test.each([
   ['BACKWARD_TRANSITIVE', order(['id', 'second']), 'the new schema cannot read data of version 1: second:'],
 ])('an incompatible schema is refused with the reason: %s', (level, schema, reason) => {
   const registry = new InMemoryRegistry()
-  registry.told('PUT /config', { compatibility: level === 'BACKWARD_TRANSITIVE' ? 'FORWARD' : level })
+  registry.ok('PUT /config', { compatibility: level === 'BACKWARD_TRANSITIVE' ? 'FORWARD' : level })
   registry.register('orders', order(['id']))
   registry.register('orders', order(['id'], ['second']))
-  registry.told('PUT /config/orders', { compatibility: level })
+  registry.ok('PUT /config/orders', { compatibility: level })
   const request = { schema: JSON.stringify(schema) }
-  expect(registry.refused('POST /subjects/orders/versions', request)).toMatch(/^409 the schema does not fit orders/)
+  expect(registry.refused('POST /subjects/orders/versions', request)).toMatch(
+    /^409 the schema is incompatible with orders/,
+  )
   expect(registry.refused('POST /subjects/orders/versions', request)).toContain(reason)
-  const tested = registry.told('POST /compatibility/subjects/orders/versions?verbose=true', request)
+  const tested = registry.ok('POST /compatibility/subjects/orders/versions?verbose=true', request)
   expect(tested).toMatchObject({ is_compatible: false, messages: [expect.stringContaining(reason)] })
-  registry.told('PUT /config/orders', { compatibility: 'NONE' })
-  expect(registry.told('POST /subjects/orders/versions', request)).toEqual({ id: 3 })
+  registry.ok('PUT /config/orders', { compatibility: 'NONE' })
+  expect(registry.ok('POST /subjects/orders/versions', request)).toEqual({ id: 3 })
 })
 
 test('a level that is not transitive looks at the last version alone', () => {
@@ -43,8 +45,8 @@ test('a level that is not transitive looks at the last version alone', () => {
   expect(registry.register('orders', order(['a']))).toEqual({ id: 3 })
   const request = { schema: JSON.stringify(order(['a'])) }
   const against = (version: number) => `POST /compatibility/subjects/orders/versions/${version}`
-  expect(registry.told(against(1), request)).toEqual({ is_compatible: false })
-  expect(registry.told(against(2), request)).toEqual({ is_compatible: true })
+  expect(registry.ok(against(1), request)).toEqual({ is_compatible: false })
+  expect(registry.ok(against(2), request)).toEqual({ is_compatible: true })
 })
 
 test('a schema is found under its subject, with its version and id', () => {
@@ -52,7 +54,7 @@ test('a schema is found under its subject, with its version and id', () => {
   registry.register('orders', order(['id']))
   const request = { schema: JSON.stringify(order(['id'])) }
   const found = { subject: 'orders', version: 1, id: 1, schema: JSON.stringify(order(['id'])) }
-  expect(registry.told('POST /subjects/orders', request)).toEqual(found)
+  expect(registry.ok('POST /subjects/orders', request)).toEqual(found)
   expect(registry.refused('POST /subjects/nobody', request)).toMatch(/^40401 /)
   expect(registry.refused('POST /subjects/orders', { schema: '"int"' })).toMatch(/^40403 /)
 })
@@ -66,8 +68,8 @@ test('a schema uses types of others by reference, and those cannot be deleted th
     /^42201 .*the type shop.Customer is not known/,
   )
   expect(registry.register('invoice', invoice, { references })).toEqual({ id: 2 })
-  expect(registry.told('GET /schemas/ids/2')).toEqual({ schema: JSON.stringify(invoice), references })
-  expect(registry.told('GET /subjects/customer/versions/1/referencedby')).toEqual([2])
+  expect(registry.ok('GET /schemas/ids/2')).toEqual({ schema: JSON.stringify(invoice), references })
+  expect(registry.ok('GET /subjects/customer/versions/1/referencedby')).toEqual([2])
   expect(registry.refused('DELETE /subjects/customer')).toMatch(/^42206 .*used by version 1 of invoice/)
   const missing = { schema: '"int"', references: [{ name: 'x', subject: 'nobody', version: 7 }] }
   expect(registry.refused('POST /subjects/invoice/versions', missing)).toMatch(/^42201 .*version 7 of nobody/)
@@ -78,7 +80,7 @@ test('with normalize, schemas that differ in the order of their properties are o
   const one = { type: 'string', b: 1, a: { d: 1, c: 2 } }
   const other = { type: 'string', a: { c: 2, d: 1 }, b: 1 }
   const register = (subject: string, schema: object) =>
-    registry.told(`POST /subjects/${subject}/versions?normalize=true`, { schema: JSON.stringify(schema) })
+    registry.ok(`POST /subjects/${subject}/versions?normalize=true`, { schema: JSON.stringify(schema) })
   expect([register('a', one), register('b', other)]).toEqual([{ id: 1 }, { id: 1 }])
   expect(registry.register('c', one)).toEqual({ id: 2 })
 })
@@ -90,11 +92,11 @@ test.each([
 ])('schemas of %s are stored, and evolve where nothing is to be checked', (schemaType, schema, next) => {
   const registry = new InMemoryRegistry()
   const path = 'POST /subjects/orders/versions'
-  expect(registry.told(path, { schema, schemaType })).toEqual({ id: 1 })
-  expect(registry.told('GET /schemas/ids/1')).toMatchObject({ schemaType })
+  expect(registry.ok(path, { schema, schemaType })).toEqual({ id: 1 })
+  expect(registry.ok('GET /schemas/ids/1')).toMatchObject({ schemaType })
   expect(registry.refused(path, { schema: next, schemaType })).toMatch(/^409 .*not compared here/)
-  registry.told('PUT /config/orders', { compatibility: 'NONE' })
-  expect(registry.told(path, { schema: next, schemaType })).toEqual({ id: 2 })
+  registry.ok('PUT /config/orders', { compatibility: 'NONE' })
+  expect(registry.ok(path, { schema: next, schemaType })).toEqual({ id: 2 })
 })
 
 test.each([
@@ -115,11 +117,51 @@ test('schemas are copied from another registry with their ids', () => {
   const path = 'POST /subjects/orders/versions'
   const copied = { schema: JSON.stringify(order(['id'])), id: 70, version: 7 }
   expect(registry.refused(path, copied)).toMatch(/^42205 the mode of orders is READWRITE/)
-  registry.told('PUT /mode/orders', { mode: 'IMPORT' })
-  expect(registry.told(path, copied)).toEqual({ id: 70 })
+  registry.ok('PUT /mode/orders', { mode: 'IMPORT' })
+  expect(registry.ok(path, copied)).toEqual({ id: 70 })
   expect(registry.refused(path, { schema: '"int"', id: 70 })).toMatch(/^42205 the id 70 belongs to another schema/)
   expect(registry.refused(path, { schema: '"int"' })).toMatch(/^42205 the mode of orders is IMPORT/)
-  registry.told('DELETE /mode/orders')
+  registry.ok('DELETE /mode/orders')
   expect(registry.register('orders', order([]))).toEqual({ id: 71 })
-  expect(registry.told('GET /subjects/orders/versions')).toEqual([7, 8])
+  expect(registry.ok('GET /subjects/orders/versions')).toEqual([7, 8])
+})
+
+test('a reference to the latest version is stored with that version’s number', () => {
+  const registry = new InMemoryRegistry()
+  registry.register('orders', order(['id']))
+  registry.register(
+    'lists',
+    { type: 'array', items: 'Order' },
+    { references: [{ name: 'Order', subject: 'orders', version: -1 }] },
+  )
+  expect(registry.ok('GET /schemas/ids/2')).toMatchObject({ references: [{ version: 1 }] })
+  expect(registry.refused('DELETE /subjects/orders')).toMatch(/^42206/)
+})
+
+test('a read-only subject still returns the id of a registered schema', () => {
+  const registry = new InMemoryRegistry()
+  registry.register('a', 'int')
+  registry.ok('PUT /mode', { mode: 'READONLY' })
+  expect(registry.register('a', 'int')).toEqual({ id: 1 })
+})
+
+test('every schema is compatible with the latest version of a new subject', () => {
+  const verdict = new InMemoryRegistry().ok('POST /compatibility/subjects/a/versions/latest', { schema: '"int"' })
+  expect(verdict).toEqual({ is_compatible: true })
+})
+
+test('an import overwrites no version, and ids end at 2^31 − 1', () => {
+  const registry = new InMemoryRegistry()
+  registry.ok('PUT /mode/a', { mode: 'IMPORT' })
+  registry.register('a', 'int', { id: 2 ** 31 - 1, version: 1 })
+  expect(registry.refused('POST /subjects/a/versions', { schema: '"long"', id: 2, version: 1 })).toMatch(
+    /^42205 version 1/,
+  )
+  expect(registry.refused('POST /subjects/b/versions', { schema: '"long"' })).toMatch(/^42205 the highest/)
+})
+
+test('deleting the latest version twice deletes two versions', () => {
+  const registry = new InMemoryRegistry()
+  for (const type of ['int', 'long']) registry.register('a', type)
+  expect([1, 2].map(() => registry.ok('DELETE /subjects/a/versions/latest'))).toEqual([2, 1])
 })

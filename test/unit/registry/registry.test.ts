@@ -1,23 +1,7 @@
 import { expect, test } from 'vitest'
-import type { Cluster } from '../../../src/cluster/cluster.ts'
 import { startCluster } from '../../../src/cluster/start-cluster.ts'
-import { createRealWorld } from '../../../src/real/world.ts'
-import { Registry } from '../../../src/registry/registry.ts'
 import { order } from './in-memory.ts'
-
-/** A registry on that cluster; what it complains of is kept. */
-async function start(cluster: Cluster) {
-  const world = createRealWorld({ directory: 'memory', onHalt: () => undefined })
-  const troubles: string[] = []
-  const outcome = await Registry.start(world, cluster.client(), { onTrouble: (message) => void troubles.push(message) })
-  if (outcome.kind === 'failed') throw new Error(outcome.message)
-  const registry = outcome.value
-  const ask = async (method: string, path: string, body?: unknown) =>
-    (await registry.handle({ method, path: path.split('/'), query: new Map(), body })).body
-  return { registry, ask, troubles }
-}
-
-const registration = (schema: unknown) => ({ schema: JSON.stringify(schema) })
+import { registration, startInstance as start } from './instance.ts'
 
 test('schemas are in a compacted topic, and a registry that starts later knows them', async () => {
   await using cluster = await startCluster({ brokers: 3 })
@@ -27,11 +11,11 @@ test('schemas are in a compacted topic, and a registry that starts later knows t
   expect(described).toMatchObject({ value: [{ partitions: [{ replicas: { length: 3 } }] }] })
   const configs = await cluster.client().describeTopicConfigs(['_schemas'])
   expect(configs.kind === 'ok' && configs.value[0]!.configs.get('cleanup.policy')).toBe('compact')
-  first.registry.close()
+  await first.registry.close()
   const second = await start(cluster)
   expect(await second.ask('GET', 'schemas/ids/1')).toEqual(registration(order(['id'])))
   expect(second.troubles).toEqual([])
-  second.registry.close()
+  await second.registry.close()
 })
 
 test('of many who register at once each gets its own id, and the same schema the same', async () => {
@@ -44,7 +28,7 @@ test('of many who register at once each gets its own id, and the same schema the
   const ids = answers.map((answer) => (answer as { id: number }).id)
   expect(ids.slice(20)).toEqual(ids.slice(0, 20))
   expect(new Set(ids)).toHaveLength(20)
-  registry.close()
+  await registry.close()
 })
 
 test('a schema that is too large for the topic is refused, and the next one is taken', async () => {
@@ -53,7 +37,7 @@ test('a schema that is too large for the topic is refused, and the next one is t
   const large = { ...order([]), doc: 'x'.repeat(2_000_000) }
   expect(await ask('POST', 'subjects/a/versions', registration(large))).toMatchObject({ error_code: 42209 })
   expect(await ask('POST', 'subjects/a/versions', registration(order([])))).toEqual({ id: 1 })
-  registry.close()
+  await registry.close()
 })
 
 test.each([
@@ -64,11 +48,11 @@ test.each([
   await expect(start(cluster)).rejects.toThrow(reason)
 })
 
-test('a record that is none of a registry is told of, and does no harm', async () => {
+test('a foreign record is reported and does no harm', async () => {
   await using cluster = await startCluster()
   const { registry, ask, troubles } = await start(cluster)
   await cluster.produce('_schemas', [{ key: 'hello', value: 'world' }])
-  await expect.poll(() => troubles).toEqual([expect.stringContaining('counts for nothing: its key is no JSON object')])
+  await expect.poll(() => troubles).toEqual([expect.stringContaining('is ignored: its key is no JSON object')])
   expect(await ask('POST', 'subjects/a/versions', registration('int'))).toEqual({ id: 1 })
-  registry.close()
+  await registry.close()
 })

@@ -10,10 +10,16 @@
  *     {"keytype":"CLEAR_SUBJECT","subject":S,"magic":0}       {"subject":S}: what is deleted of it goes for good
  *     {"keytype":"NOOP","magic":0}                            nothing
  *
- * Without a value, what the key names is gone. Other types of keys are left alone.
+ * Two records are samsa's own. Confluent's registry skips every NOOP, whatever else its key holds:
+ *
+ *     {"keytype":"NOOP","magic":0,"samsa":"claim","producerId":P}  {}: a writer uses this producer id
+ *     {"keytype":"NOOP","magic":0,"samsa":"highest-id"}            {"id":N}: ids up to N have been assigned
+ *
+ * A record without a value deletes what its key names. Other key types, and subjects in contexts, are skipped.
  */
 
-import { type SchemaReference, type StoredSchema, schemaTypes } from './stored-schema.ts'
+import { type SchemaReference, type StoredSchema, schemaTypes } from '../stored-schema.ts'
+import { parsedObject } from '../text.ts'
 
 /** Settings of a subject or, without one, of all; fields that are not known here are kept. */
 export type StoredSettings = Readonly<Record<string, unknown>>
@@ -25,6 +31,14 @@ export type RegistryRecord =
   /** All versions up to this one are deleted. */
   | { readonly kind: 'delete-subject'; readonly subject: string; readonly version: number }
   | { readonly kind: 'clear-subject'; readonly subject: string }
+  | { readonly kind: 'noop' }
+  | { readonly kind: 'claim'; readonly producerId: number; readonly isHeld: boolean }
+  /** `problem` is set if the id comes from a schema record that is otherwise unusable. */
+  | { readonly kind: 'highest-id'; readonly id: number; readonly problem?: string }
+
+/** Starts the subjects of a context, which has ids of its own in Confluent's registry. */
+export const CONTEXT_PREFIX = ':.'
+const NOOP_KEY = { keytype: 'NOOP', magic: 0 } as const
 
 /** Key and value; a value that is null deletes. */
 export interface RecordText {
@@ -33,6 +47,14 @@ export interface RecordText {
 }
 
 export function recordText(record: RegistryRecord): RecordText {
+  if (record.kind === 'noop') return { key: JSON.stringify(NOOP_KEY), value: null }
+  if (record.kind === 'claim') {
+    const key = JSON.stringify({ ...NOOP_KEY, samsa: record.kind, producerId: record.producerId })
+    return { key, value: record.isHeld ? '{}' : null }
+  }
+  if (record.kind === 'highest-id') {
+    return { key: JSON.stringify({ ...NOOP_KEY, samsa: record.kind }), value: JSON.stringify({ id: record.id }) }
+  }
   const { subject } = record
   switch (record.kind) {
     case 'schema': {
@@ -72,7 +94,8 @@ export function parseRecord({ key, value }: RecordText): RegistryRecord | string
   if (name === undefined) return 'its key is no JSON object'
   const { keytype, subject = null, version } = name
   const isOfSubject = typeof subject === 'string'
-  if (keytype === 'NOOP') return undefined
+  if (keytype === 'NOOP') return parseOwnRecord(name, content)
+  if (isOfSubject && subject.startsWith(CONTEXT_PREFIX)) return undefined
   if (content === undefined) return 'its value is no JSON object'
   if ((keytype === 'CONFIG' || keytype === 'MODE') && (isOfSubject || subject === null)) {
     return { kind: keytype === 'CONFIG' ? 'config' : 'mode', subject, value: content }
@@ -83,12 +106,21 @@ export function parseRecord({ key, value }: RecordText): RegistryRecord | string
       ? { kind: 'delete-subject', subject, version: content['version'] }
       : 'it names no version up to which the subject is deleted'
   }
-  if (keytype === 'CLEAR_SUBJECT' && isOfSubject) return { kind: 'clear-subject', subject }
+  if (keytype === 'CLEAR_SUBJECT' && isOfSubject && content !== null) return { kind: 'clear-subject', subject }
   if (keytype !== 'SCHEMA') return undefined
   if (!isOfSubject || !isCount(version)) return 'its key names no subject and version'
   if (content === null) return { kind: 'schema', subject, version, value: null }
   const schema = parseSchema(subject, version, content)
-  return typeof schema === 'string' ? schema : { kind: 'schema', subject, version, value: schema }
+  if (typeof schema !== 'string') return { kind: 'schema', subject, version, value: schema }
+  return isCount(content['id']) ? { kind: 'highest-id', id: content['id'], problem: schema } : schema
+}
+
+function parseOwnRecord(key: StoredSettings, content: StoredSettings | null | undefined): RegistryRecord | undefined {
+  const { samsa: kind, producerId } = key
+  const id = content?.['id']
+  if (kind === 'claim' && (producerId === 0 || isCount(producerId)))
+    return { kind, producerId, isHeld: content !== null }
+  return kind === 'highest-id' && isCount(id) ? { kind, id } : undefined
 }
 
 function parseSchema(subject: string, version: number, content: StoredSettings): StoredSchema | string {
@@ -125,13 +157,4 @@ function isAbsent(value: unknown): boolean {
 
 function isCount(value: unknown): value is number {
   return typeof value === 'number' && Number.isSafeInteger(value) && value >= 1
-}
-
-function parsedObject(text: string): StoredSettings | undefined {
-  try {
-    const value: unknown = JSON.parse(text)
-    return typeof value === 'object' && value !== null && !Array.isArray(value) ? (value as StoredSettings) : undefined
-  } catch {
-    return undefined
-  }
 }

@@ -1,15 +1,15 @@
 /**
- * The topic that holds the schemas: one partition, for its order is what the registry goes by, and compacted, for nothing may
- * be deleted because it is old.
+ * The topic that holds the schemas: one partition, because the registry depends on the order of all records, and compacted,
+ * because schemas must not expire.
  */
 
-import type { Client } from '../client/client.ts'
-import type { Failure, Outcome } from '../client/outcomes.ts'
+import type { Client } from '../../client/client.ts'
+import type { Failure, Outcome } from '../../client/outcomes.ts'
 
 /** As many replicas as the cluster has room for, up to three. */
 const REPLICAS = [3, 2, 1]
 
-/** Makes the topic if it is missing; fails where there is one that cannot be used. */
+/** Creates the topic if it is missing; fails if an existing one is unsuitable. */
 export async function prepareTopic(client: Client, topic: string): Promise<Outcome<undefined>> {
   const described = await client.describeTopics([topic])
   if (described.kind === 'failed') {
@@ -26,7 +26,12 @@ export async function prepareTopic(client: Client, topic: string): Promise<Outco
 
 async function createTopic(client: Client, name: string): Promise<Outcome<undefined>> {
   for (const replicationFactor of REPLICAS) {
-    const configs = { 'cleanup.policy': 'compact' }
+    const configs = {
+      'cleanup.policy': 'compact',
+      // A lost record would free its id for another schema.
+      'min.insync.replicas': replicationFactor === 3 ? '2' : '1',
+      'unclean.leader.election.enable': 'false',
+    }
     const [outcome] = await client.createTopics([{ name, numPartitions: 1, replicationFactor, configs }])
     if (outcome?.kind === 'created' || outcome?.error === 'TOPIC_ALREADY_EXISTS') break
     if (outcome?.error !== 'INVALID_REPLICATION_FACTOR' || replicationFactor === 1) return outcome!

@@ -1,0 +1,44 @@
+/** Forwards a change to the writer over HTTP. */
+
+import { request as httpRequest } from 'node:http'
+import type { Forward } from '../../registry/settings.ts'
+import { messageOf } from '../command-error.ts'
+import { bodyOf, CONTENT_TYPE, FORWARDED_HEADER } from './http-messages.ts'
+
+/** A writer whose machine is gone never refuses a connection; its successor should get the change in time. */
+const CONNECT_MS = 3000
+
+/** Uses a new connection each time, so that a failure to connect proves that the change was not delivered. */
+export const httpForward: Forward = ({ host, port }, { method, path, query, body, forwardedTo = '' }, timeoutMs) =>
+  new Promise((resolve) => {
+    let isConnected = false
+    const fail = (error: unknown): void => {
+      const certainty = isConnected ? 'indefinite' : 'definite'
+      resolve({ kind: 'failed', certainty, error: 'NETWORK_EXCEPTION', message: messageOf(error) })
+    }
+    const text = JSON.stringify(body) ?? ''
+    const request = httpRequest({
+      ...{ host, port, method, agent: false, signal: AbortSignal.timeout(timeoutMs), timeout: CONNECT_MS },
+      path: `/${path.map(encodeURIComponent).join('/')}?${new URLSearchParams([...query])}`,
+      headers: {
+        'content-type': CONTENT_TYPE,
+        'content-length': Buffer.byteLength(text),
+        [FORWARDED_HEADER]: forwardedTo,
+      },
+    })
+    request.on('socket', (socket) =>
+      socket.once('connect', () => {
+        isConnected = true
+      }),
+    )
+    request.on('timeout', () => isConnected || request.destroy(new Error(`no connection within ${CONNECT_MS} ms`)))
+    request.on('error', fail)
+    request.on('response', (response) => {
+      bodyOf(response)
+        .then((answer) =>
+          resolve({ kind: 'ok', value: { status: response.statusCode!, body: JSON.parse(answer ?? '') } }),
+        )
+        .catch(fail)
+    })
+    request.end(text)
+  })
