@@ -15,9 +15,10 @@ import { errorCode } from '../protocol/errors.ts'
 import type { Decoded, Encodable, Message } from '../protocol/schema.ts'
 import type { Address } from '../world/network.ts'
 import { promised } from '../world/promises.ts'
+import { sleep } from '../world/sleep.ts'
 import type { RegistrySettings } from './settings.ts'
 import { bytesOf, parsedObject, textOf } from './text.ts'
-import { Condition, type Deadline, sleep } from './waiting.ts'
+import { Condition, type Deadline } from './waiting.ts'
 
 export interface ElectedWriter {
   readonly memberId: string

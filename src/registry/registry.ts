@@ -9,6 +9,7 @@
 import { Client } from '../client/client.ts'
 import type { Outcome } from '../client/outcomes.ts'
 import { drawBelow } from '../world/random.ts'
+import { sleep } from '../world/sleep.ts'
 import type { World } from '../world/world.ts'
 import { ChangeQueue, type Retry } from './change-queue.ts'
 import { type ElectedWriter, Election } from './election.ts'
@@ -19,7 +20,7 @@ import { BatchProducer } from './topic/batch-producer.ts'
 import { prepareTopic } from './topic/schema-topic.ts'
 import { TopicReader } from './topic/topic-reader.ts'
 import { TopicWriter } from './topic/topic-writer.ts'
-import { Deadline, sleep } from './waiting.ts'
+import { Deadline } from './waiting.ts'
 
 /** So many changes, and so many look-ups, may wait at a time. */
 const WAITING_MAX = 1000

@@ -19,11 +19,6 @@ export class Deadline {
   }
 }
 
-/** Resolves after so many milliseconds. */
-export function sleep({ promises, clock }: World, ms: number): Promise<void> {
-  return promised(promises, (done) => clock.setTimer(ms * 1000, () => done(undefined, undefined)))
-}
-
 /** A condition variable: callers wait for a state, and its owner calls `notify` after each change. */
 export class Condition {
   readonly #world: World

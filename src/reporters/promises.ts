@@ -70,6 +70,10 @@ export const promises: Readonly<Record<string, Readonly<Record<string, string>>>
     'translated offsets skip nothing': 'A group that moves to the other cluster misses no record.',
     'checkpoints follow their records': 'A checkpoint never points beyond the records that are copied.',
     'the mirror catches up': 'Once faults are over, the target gets all records, settings and positions of groups.',
+    'no id means two schemas': 'A schema id stands for one schema, on every registry instance and for ever.',
+    'no incompatible schema is accepted': 'Every version of a subject satisfies its compatibility level.',
+    'acknowledged registrations stay': 'A registered schema keeps its id and version until it is deleted.',
+    'the registry answers': 'Once faults are over, every registry instance accepts valid changes.',
     'services do not throw': 'A program beside the cluster meets no error that it does not handle.',
   },
   Disk: {

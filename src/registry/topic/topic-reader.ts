@@ -9,11 +9,12 @@ import type { Client } from '../../client/client.ts'
 import type { Consumer } from '../../client/consumer.ts'
 import type { ConsumedRecord } from '../../client/fetched-records.ts'
 import { clientFailure, type Failure } from '../../client/outcomes.ts'
+import { sleep } from '../../world/sleep.ts'
 import type { World } from '../../world/world.ts'
 import { RegistryState } from '../registry-state.ts'
 import type { RegistrySettings } from '../settings.ts'
 import { textOf } from '../text.ts'
-import { Condition, Deadline, sleep } from '../waiting.ts'
+import { Condition, Deadline } from '../waiting.ts'
 import { parseRecord } from './topic-records.ts'
 
 const POLL_MS = 1000

@@ -58,6 +58,10 @@ import { votesForALogThatLacksRecords } from './raft-votes-for-a-log-that-lacks-
 import { nobodyNoticedTheRestart } from './redpanda-2023-nobody-noticed-the-restart.ts'
 import { retryNotRecognised } from './redpanda-3039-retry-not-recognised.ts'
 import { onlyTheLastBatchIsRemembered } from './redpanda-3077-only-the-last-batch-is-remembered.ts'
+import { idAssignedTwice } from './registry-id-assigned-twice.ts'
+import { idReusedAfterCompaction } from './registry-id-reused-after-compaction.ts'
+import { oldWriterNotFenced } from './registry-old-writer-not-fenced.ts'
+import { onlyLatestVersionCompared } from './registry-only-latest-version-compared.ts'
 import { checkpointBeforeOutput } from './streams-checkpoint-before-output.ts'
 import { inputCountedTwice } from './streams-input-counted-twice.ts'
 import { zombieWritesState } from './streams-zombie-writes-state.ts'
@@ -123,6 +127,10 @@ export const mutants: readonly Mutant[] = [
   aCheckpointBeforeItsRecords,
   translatedOneTooFar,
   resumedByCounting,
+  oldWriterNotFenced,
+  idAssignedTwice,
+  idReusedAfterCompaction,
+  onlyLatestVersionCompared,
 ]
 
 /** The mutant of that name; undefined where there is none. */

@@ -2,10 +2,11 @@
 
 import { mirrorService } from './mirror/mirror-service.ts'
 import { processors } from './processors/processors.ts'
+import { registryService } from './registry/registry.ts'
 import type { ServiceKind } from './service.ts'
 
 /** By slot: 1 registry, 2 mirror, 3 processors. */
-export const serviceKinds: readonly ServiceKind[] = [mirrorService, processors]
+export const serviceKinds: readonly ServiceKind[] = [registryService, mirrorService, processors]
 
 /** Undefined where there is none of that name. */
 export function serviceNamed(name: string): ServiceKind | undefined {

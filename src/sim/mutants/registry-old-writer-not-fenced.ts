@@ -1,0 +1,14 @@
+/** A new registry writer relies on the election alone. */
+
+import type { Mutant } from './mutant.ts'
+
+export const oldWriterNotFenced: Mutant = {
+  name: 'registry-old-writer-not-fenced',
+  story:
+    'A writer is replaced while its write is on the way. Its successor assigns the same id or version, and both writes reach the topic.',
+  source: 'KIP-98, zombie fencing',
+  fault: 'a writer that is paused or cut off for longer than its session',
+  topology: { services: ['registry'] },
+  invariants: ['no id means two schemas', 'acknowledged registrations stay', 'no incompatible schema is accepted'],
+  replace: (rules) => ({ ...rules, registry: { ...rules.registry, fencesEarlierWriters: false } }),
+}

@@ -1,0 +1,39 @@
+/** One life of a registry instance in a simulated run. */
+
+import { formats } from '../../../registry/formats/table.ts'
+import { Registry } from '../../../registry/registry.ts'
+import { answer } from '../../../registry/requests/answers.ts'
+import { promised } from '../../../world/promises.ts'
+import type { Machine, Stage } from '../service.ts'
+import { addressOf, send, serve } from './transport.ts'
+
+/** A request with this method stands for SIGTERM. */
+export const STOP = 'STOP'
+
+/** Resolves when the instance has stopped, or has failed to start. */
+export async function runInstance(node: Machine, stage: Stage): Promise<void> {
+  const { world } = node
+  const { settings } = stage.planned
+  const address = addressOf(node.name)
+  const started = await Registry.start(world, node.client(), {
+    ...{ address, formats, rules: stage.rules.registry },
+    sessionTimeoutMs: Number(settings['sessionTimeoutMs']),
+    changeTimeoutMs: Number(settings['changeTimeoutMs']),
+    log: (_, message) => node.say(message),
+    forward: (to, request, timeoutMs) => {
+      stage.covered('registry: a change is forwarded')
+      return send(world, to, request, timeoutMs)
+    },
+  })
+  if (started.kind === 'failed') return node.say(`does not start: ${started.message}`)
+  const registry = started.value
+  await promised<void>(world.promises, (stop) => {
+    serve(world, address, async (request) => {
+      if (request.method !== STOP) return registry.handle(request)
+      stop(undefined, undefined)
+      return answer({})
+    }).catch(stop as (error: Error) => void)
+  })
+  node.say('stops')
+  await registry.close()
+}

@@ -1,0 +1,85 @@
+/** The invariants of the registry, checked against the answers that users receive from any instance. */
+
+import type { Stage } from '../service.ts'
+import { mayFollow, schemaWords, subjects } from './schemas.ts'
+
+export const ONE_SCHEMA_PER_ID = 'no id means two schemas'
+export const ONLY_COMPATIBLE = 'no incompatible schema is accepted'
+export const REGISTRATIONS_STAY = 'acknowledged registrations stay'
+export const REGISTRY_ANSWERS = 'the registry answers'
+
+export interface Registration {
+  readonly subject: string
+  readonly id: number
+  readonly schema: string
+}
+
+export interface ListedVersion extends Registration {
+  readonly version: number
+}
+
+/** Ghost state. Users never delete the subjects of `schemas.ts`; of other subjects only the ids are checked. */
+export class RegistryInvariants {
+  readonly #stage: Pick<Stage, 'broken'>
+  readonly #schemaOfId = new Map<number, string>()
+  readonly #versions = new Map(subjects.map((subject) => [subject, new Map<number, string>()]))
+  readonly #registrations: Registration[] = []
+
+  constructor(stage: Pick<Stage, 'broken'>) {
+    this.#stage = stage
+  }
+
+  /** Those that must stay, oldest first. */
+  get registrations(): readonly Registration[] {
+    return this.#registrations
+  }
+
+  /** The registration of that schema, if one was acknowledged or listed. */
+  find(subject: string, schema: string): Registration | undefined {
+    return this.#registrations.find((each) => each.subject === subject && each.schema === schema)
+  }
+
+  onId(id: number, schema: string): void {
+    const known = this.#schemaOfId.get(id) ?? schema
+    this.#schemaOfId.set(id, known)
+    if (known !== schema) {
+      this.#stage.broken(ONE_SCHEMA_PER_ID, `id ${id} meant ${schemaWords(known)} and now means ${schemaWords(schema)}`)
+    }
+  }
+
+  onRegistered({ subject, id, schema }: Registration): void {
+    this.onId(id, schema)
+    if (!this.#versions.has(subject)) return
+    const known = this.find(subject, schema)
+    if (known === undefined) this.#registrations.push({ subject, id, schema })
+    else if (known.id !== id) this.onLost(known, `now has id ${id}`)
+  }
+
+  onLost({ subject, id, schema }: Registration, how: string): void {
+    this.#stage.broken(REGISTRATIONS_STAY, `${schemaWords(schema)}, registered in ${subject} with id ${id}, ${how}`)
+  }
+
+  /** A listing may be out of date. */
+  onListed(listed: ListedVersion): void {
+    this.onRegistered(listed)
+    const { subject, version, schema } = listed
+    const versions = this.#versions.get(subject)
+    for (const [number, other] of versions ?? []) {
+      if (number === version && other !== schema) {
+        this.onLost(this.find(subject, other)!, `was replaced as version ${version} by ${schemaWords(schema)}`)
+      } else if (number < version && !mayFollow(subject, other, schema, version - number)) {
+        const pair = `${schemaWords(schema)} as version ${version} after ${schemaWords(other)} as version ${number}`
+        this.#stage.broken(ONLY_COMPATIBLE, `a subject with the level ${subject} accepted ${pair}`)
+      }
+    }
+    versions?.set(version, schema)
+  }
+
+  /** The listing of an instance that has caught up. */
+  onCompleteListing(node: string, listing: readonly ListedVersion[]): void {
+    for (const registration of this.#registrations) {
+      const isListed = listing.some(({ subject, id }) => subject === registration.subject && id === registration.id)
+      if (!isListed) this.onLost(registration, `is missing on ${node}`)
+    }
+  }
+}

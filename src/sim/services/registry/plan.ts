@@ -1,0 +1,46 @@
+/** The registry's part of a plan: its instances, their timeouts, its topic, and what users do. */
+
+import type { PlannedOperation } from '../../../workloads/workload.ts'
+import { oneOf, type PlanDraw } from '../../plan/draw.ts'
+import type { PlannedService } from '../../plan/plan.ts'
+import { subjects } from './schemas.ts'
+
+/** How often each kind of operation is drawn. */
+export const operationWeights = { register: 12, 'register-and-delete': 3, 'look-up': 3, list: 2, restart: 1 } as const
+
+const USERS = 4
+const SCHEMAS = 24
+
+/** Few subjects, so that users contend for them. */
+export function generateRegistry(draw: PlanDraw): Omit<PlannedService, 'kind'> {
+  const nodes = Array.from({ length: oneOf(draw, 'nodes', [1, 2, 2, 3]) }, (_, index) => `registry-${index + 1}`)
+  const used = [0, 1].map((ordinal) => oneOf(draw, 'subjects', subjects, ordinal))
+  const kinds = Object.entries(operationWeights).flatMap(([kind, weight]) => Array<string>(weight).fill(kind))
+  const operations = Array.from(
+    { length: 8 + draw('operations', 0, 25) },
+    (_, id): PlannedOperation => ({
+      id,
+      // On a coarse grid, so that requests coincide.
+      atMs: 500 + 250 * draw('time', id, 18),
+      actor: `schema-user-${1 + draw('user', id, USERS)}`,
+      kind: oneOf(draw, 'kind', kinds, id),
+      topic: oneOf(draw, 'subject', used, id),
+      partition: draw('node', id, nodes.length),
+      count: draw('schema', id, SCHEMAS),
+    }),
+  )
+  const topicSettings = {
+    'cleanup.policy': 'compact',
+    'min.cleanable.dirty.ratio': '0.01',
+    'segment.ms': oneOf(draw, 'segment-ms', ['200', '1000', '60000']),
+  }
+  return {
+    nodes,
+    settings: {
+      sessionTimeoutMs: oneOf(draw, 'session', [600, 600, 1500]),
+      changeTimeoutMs: oneOf(draw, 'change', [3000, 10_000]),
+    },
+    topics: [{ name: '_schemas', partitions: 1, settings: topicSettings }],
+    operations: operations.toSorted((a, b) => a.atMs - b.atMs),
+  }
+}
