@@ -11,7 +11,6 @@ import { hostname } from 'node:os'
 import { Client } from '../client/client.ts'
 import { endpointOf } from '../cluster/endpoint.ts'
 import { createRealWorld } from '../real/world.ts'
-import { formats } from '../registry/formats/table.ts'
 import { Registry } from '../registry/registry.ts'
 import { refusal } from '../registry/requests/answers.ts'
 import type { Address } from '../world/network.ts'
@@ -19,6 +18,7 @@ import { messageOf, operatingFailure } from './command-error.ts'
 import { ExitCode } from './exit-codes.ts'
 import { resultOf } from './kafka/connection.ts'
 import { say, sayLogLine } from './log-lines.ts'
+import { INSTALL_LINE, loadFormats } from './registry/formats/load-formats.ts'
 import { httpForward } from './registry/http-forward.ts'
 import { registryServer } from './registry/http-server.ts'
 
@@ -41,6 +41,9 @@ const TIMEOUT_MS = 10_000
 export async function registry(options: RegistryCommandOptions): Promise<ExitCode> {
   const { bootstrap, host, port: _, advertise, ...settings } = options
   const ended = Promise.race([once(process, 'SIGINT'), once(process, 'SIGTERM')])
+  const formats = await loadFormats()
+  const missing = Object.entries(formats).flatMap(([type, format]) => (typeof format === 'string' ? type : []))
+  if (missing.length > 0) sayLogLine('warn', `to register ${missing.join(', ')} schemas, run: ${INSTALL_LINE}`)
   const world = createRealWorld({ directory: 'memory', onHalt: () => undefined })
   const timeouts = { defaultApiTimeoutMs: TIMEOUT_MS, requestTimeoutMs: TIMEOUT_MS }
   const client = new Client(world, { bootstrap, clientId: 'samsa-registry', ...timeouts })

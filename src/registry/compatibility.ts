@@ -3,7 +3,7 @@
  * data.
  */
 
-import type { ReadableSchema } from './formats/format.ts'
+import type { ReadableSchema, SchemaFormat } from './formats/format.ts'
 import type { RegistryRules } from './rules.ts'
 
 interface Level {
@@ -31,6 +31,12 @@ export function isLevelName(name: unknown): name is LevelName {
   return typeof name === 'string' && Object.hasOwn(levels, name)
 }
 
+interface NewVersion {
+  readonly type: string
+  readonly format: SchemaFormat
+  readonly schema: ReadableSchema
+}
+
 /** A version to compare with. */
 export interface EarlierVersion {
   readonly version: number
@@ -45,7 +51,7 @@ const PROBLEMS_MAX = 50
 /** Why the new schema does not fit the earlier versions, which come in ascending order; none where it does. */
 export function evolutionProblems(
   name: LevelName,
-  { type, schema }: { readonly type: string; readonly schema: ReadableSchema },
+  { type, format, schema }: NewVersion,
   earlier: readonly EarlierVersion[],
   rules: RegistryRules,
 ): readonly string[] {
@@ -58,6 +64,9 @@ export function evolutionProblems(
       continue
     }
     const old = each.read()
+    if (schema.problemsReading === undefined || old.problemsReading === undefined) {
+      return [`${format.whyIncomparable}; check the change yourself and set the level of the subject to NONE`]
+    }
     const backward = isBackward ? schema.problemsReading(old) : []
     const forward = isForward ? old.problemsReading(schema) : []
     problems.push(

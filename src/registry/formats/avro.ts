@@ -9,7 +9,9 @@ import type { ReadableSchema, ReadOptions } from './format.ts'
 
 export function readAvro(schema: string, { dependencies, isNormalised, isNew }: ReadOptions): ReadableSchema {
   let known: Names = new Map()
-  for (const used of dependencies) known = parseAvro(used.schema, { known, checkDefaults: false }).names
+  // One schema may be referenced under the names of several of its types.
+  for (const used of new Set(dependencies.map((each) => each.schema)))
+    known = parseAvro(used, { known, checkDefaults: false }).names
   const { type } = parseAvro(schema, { known, checkDefaults: isNew })
   return new AvroSchema(type, avroText(type, { known, isNormalised }))
 }

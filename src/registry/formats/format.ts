@@ -1,32 +1,39 @@
-/** What the registry has to know of a type of schemas. */
+/** What the registry needs to know about a schema type. Formats that need packages are handed in from `src/cli/registry`. */
 
 import type { SchemaType } from '../stored-schema.ts'
 
-/** A schema that others use by name. */
+/** A schema that another one references. */
 export interface Dependency {
-  /** By which they name it. */
+  /** The name under which it is referenced. */
   readonly name: string
   readonly schema: string
 }
 
 export interface ReadOptions {
-  /** What the schema uses, and what that uses; each after those that it uses itself. */
+  /** Direct and indirect ones, each after its own dependencies. */
   readonly dependencies: readonly Dependency[]
-  /** Whether schemas that differ in less than their meaning become the same one. */
+  /** Whether equivalent spellings get the same text. */
   readonly isNormalised: boolean
-  /** False for what is stored already: it is not judged again. */
+  /** False for a stored schema, which is not validated again. */
   readonly isNew: boolean
 }
 
-/** A schema that makes sense. */
+/** A parsed schema. */
 export interface ReadableSchema {
-  /** One text for all schemas that mean the same; it is what is stored. */
+  /** The text that is stored. */
   readonly text: string
-  /** Why it cannot read what was written with that one, of the same type, a sentence each; none where it can. */
-  problemsReading(writer: ReadableSchema): readonly string[]
+  /** Why it cannot read data written with another schema of its type, one sentence each. Absent if the type has no such rules. */
+  problemsReading?(writer: ReadableSchema): readonly string[]
 }
 
-/** @throws {SchemaError} with what is wrong in the schema. */
-export type SchemaFormat = (schema: string, options: ReadOptions) => ReadableSchema
+/** Every method throws {SchemaError} for an invalid schema. */
+export interface SchemaFormat {
+  read(schema: string, options: ReadOptions): ReadableSchema
+  /** Why versions cannot be compared, if they cannot. */
+  readonly whyIncomparable?: string
+  /** What is wrong with a message, for types whose messages are text. */
+  validate?(message: string, schema: string, dependencies: readonly Dependency[]): readonly string[]
+}
 
-export type SchemaFormats = Readonly<Record<SchemaType, SchemaFormat>>
+/** A string says why the type is unavailable. Its stored schemas are still served. */
+export type SchemaFormats = Readonly<Record<SchemaType, SchemaFormat | string>>

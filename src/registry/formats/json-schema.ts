@@ -1,13 +1,30 @@
-/** JSON Schemas for the registry. */
+/** JSON Schemas for the registry: their stored text and their evolution. */
 
-import { isObject, jsonText, parseJson, SchemaError, sortedJson } from '../json.ts'
+import { assert } from '../../world/assert.ts'
+import { jsonText, parseJson, sortedJson } from '../json.ts'
+import { parseJsonSchema } from '../json-schema/parse.ts'
+import { readingProblems } from '../json-schema/reading.ts'
+import type { Schema } from '../json-schema/schema.ts'
 import type { ReadableSchema, ReadOptions } from './format.ts'
 
-const UNCOMPARED =
-  'JSON Schemas are not compared here; compare them yourself, and set the compatibility of the subject to NONE'
+/** Runs work that matches users' regular expressions, and may abort it with a {SchemaError}. */
+export type TimeLimit = <T>(work: () => T) => T
 
-export function readJsonSchema(schema: string, { isNormalised }: ReadOptions): ReadableSchema {
-  const json = parseJson(schema)
-  if (!isObject(json) && typeof json !== 'boolean') throw new SchemaError('a JSON Schema is an object, true or false')
-  return { text: jsonText(isNormalised ? sortedJson(json) : json), problemsReading: () => [UNCOMPARED] }
+export class JsonSchema implements ReadableSchema {
+  readonly #root: Schema
+  readonly #limit: TimeLimit
+  readonly text: string
+
+  /** @throws {SchemaError} */
+  constructor(schema: string, { isNormalised, dependencies }: ReadOptions, limit: TimeLimit) {
+    const json = parseJson(schema)
+    this.#root = parseJsonSchema(json, dependencies)
+    this.#limit = limit
+    this.text = jsonText(isNormalised ? sortedJson(json) : json)
+  }
+
+  problemsReading(writer: ReadableSchema): readonly string[] {
+    assert(writer instanceof JsonSchema, 'schemas of one type are compared')
+    return this.#limit(() => readingProblems(this.#root, writer.#root))
+  }
 }

@@ -1,14 +1,13 @@
-/** The formats of schemas that the registry stores. */
+/** The formats that need no package. */
 
-import type { SchemaType } from '../stored-schema.ts'
 import { readAvro } from './avro.ts'
-import type { SchemaFormat } from './format.ts'
-import { readJsonSchema } from './json-schema.ts'
-import { uncompared } from './uncompared.ts'
+import type { SchemaFormats } from './format.ts'
 
-export const formats: Readonly<Record<SchemaType, SchemaFormat>> = {
-  AVRO: readAvro,
-  JSON: readJsonSchema,
-  PROTOBUF: uncompared('Protobuf'),
-  XML: uncompared('XML'),
+const NO_PARSER = 'this registry was started without a parser for it'
+
+export const coreFormats: SchemaFormats = {
+  AVRO: { read: readAvro },
+  JSON: NO_PARSER,
+  PROTOBUF: NO_PARSER,
+  XML: NO_PARSER,
 }

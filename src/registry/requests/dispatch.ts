@@ -1,6 +1,7 @@
 /** From a request to what is to be done about it. */
 
 import { assert } from '../../world/assert.ts'
+import { SchemaError } from '../json.ts'
 import type { RegistryState } from '../registry-state.ts'
 import { type Answer, type Change, type Handler, type Policy, Refusal, refusal } from './answers.ts'
 import { changeHandlers, methods, table } from './table.ts'
@@ -42,6 +43,7 @@ export function dispatch(state: RegistryState, request: RegistryRequest, { forma
     return found.handler(state, { path: found.path, query, body, formats, rules })
   } catch (error) {
     if (error instanceof Refusal) return error.answer
+    if (error instanceof SchemaError) return refusal('invalidSchema', error.message)
     throw error
   }
 }

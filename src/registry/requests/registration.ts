@@ -2,7 +2,7 @@
 
 import { type EarlierVersion, evolutionProblems, isLevelName, type LevelName } from '../compatibility.ts'
 import type { ReadableSchema } from '../formats/format.ts'
-import { readStored } from '../read-stored.ts'
+import { formatOf, readStored } from '../read-stored.ts'
 import type { RegistryState } from '../registry-state.ts'
 import type { StoredSchema } from '../stored-schema.ts'
 import { type Answer, answer, type Change, type Parameters, Refusal, refusal } from './answers.ts'
@@ -91,7 +91,7 @@ function problemsWith(
   })
   return evolutionProblems(
     levelOf(state, subjectOf(request)),
-    { type: content.type, schema: readable },
+    { type: content.type, format: formatOf(request.formats, content.type), schema: readable },
     earlier,
     request.rules,
   )

@@ -2,7 +2,7 @@
 
 import type { ReadableSchema, SchemaFormats } from '../formats/format.ts'
 import { SchemaError } from '../json.ts'
-import { dependenciesOf, readStored } from '../read-stored.ts'
+import { dependenciesOf, formatOf, readStored } from '../read-stored.ts'
 import type { RegistryState } from '../registry-state.ts'
 import {
   type SchemaContent,
@@ -51,9 +51,10 @@ export function givenSchema(state: RegistryState, request: Parameters, subject: 
   }
   const config = { ...state.config(null), ...state.config(subject) }
   const isNormalised = flagOf(request, 'normalize') || config['normalize'] === true
+  const format = formatOf(request.formats, type)
   try {
     const dependencies = dependenciesOf(state, references)
-    const readable = request.formats[type](schema, { dependencies, isNormalised, isNew: true })
+    const readable = format.read(schema, { dependencies, isNormalised, isNew: true })
     const content = {
       type,
       references,

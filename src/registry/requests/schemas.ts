@@ -1,5 +1,6 @@
 /** Requests that read schemas, by subject and by id. */
 
+import { isSerializedDescriptor } from '../formats/protobuf-descriptor.ts'
 import type { RegistryState } from '../registry-state.ts'
 import { type StoredSchema, schemaTypes } from '../stored-schema.ts'
 import { type Answer, answer, type Parameters, Refusal } from './answers.ts'
@@ -29,8 +30,7 @@ export function listVersions(state: RegistryState, request: Parameters): Answer 
 
 /** GET /subjects/:subject/versions/:version */
 export function showVersion(state: RegistryState, request: Parameters): Answer {
-  checkFormat(request)
-  return answer(described(versionOf(state, request, whichOf(request))))
+  return answer(described(inFormat(request, versionOf(state, request, whichOf(request)))))
 }
 
 /** GET /subjects/:subject/versions/:version/schema: the schema alone. */
@@ -46,8 +46,12 @@ export function listReferences(state: RegistryState, request: Parameters): Answe
 
 /** GET /schemas/ids/:id: what a deserialiser asks for. Deleted schemas are answered, too. */
 export function showId(state: RegistryState, request: Parameters): Answer {
-  checkFormat(request)
-  const { subject: _subject, version: _version, id: _id, ...schema } = described(withId(state, request)[0]!)
+  const {
+    subject: _subject,
+    version: _version,
+    id: _id,
+    ...schema
+  } = described(inFormat(request, withId(state, request)[0]!))
   return answer(flagOf(request, 'fetchMaxId') ? { ...schema, maxId: state.maxId } : schema)
 }
 
@@ -77,8 +81,8 @@ export function listSchemas(state: RegistryState, request: Parameters): Answer {
 }
 
 /** GET /schemas/types */
-export function listTypes(): Answer {
-  return answer(schemaTypes)
+export function listTypes(_: RegistryState, { formats }: Parameters): Answer {
+  return answer(schemaTypes.filter((type) => typeof formats[type] !== 'string'))
 }
 
 /** As clients receive it: the type AVRO and empty fields are left out. */
@@ -96,7 +100,8 @@ function rawSchema({ schema }: StoredSchema): Answer {
   return { ...answer(schema), isVerbatim: true }
 }
 
-function withId(state: RegistryState, { path }: Parameters): readonly StoredSchema[] {
+/** Every version with the id of the path. @throws {Refusal} if there is none. */
+export function withId(state: RegistryState, { path }: Parameters): readonly StoredSchema[] {
   const { id = '' } = path
   const found = /^\d{1,10}$/.test(id) ? state.withId(Number(id)) : []
   if (found.length === 0) throw new Refusal('schemaNotFound', `there is no schema with the id ${id}`)
@@ -108,11 +113,15 @@ function usesOfId(state: RegistryState, request: Parameters): readonly StoredSch
   return withId(state, request).filter(({ isDeleted }) => wantsDeleted || !isDeleted)
 }
 
-/** Other formats, such as compiled descriptors of Protobuf, take a parser that is not here. */
-function checkFormat({ query }: Parameters): void {
+/** Schemas are never converted. `serialized` concerns only Protobuf, and is served if the schema was registered in that form. */
+function inFormat({ query }: Parameters, stored: StoredSchema): StoredSchema {
   const format = query.get('format') ?? ''
-  if (format !== '')
-    throw new Refusal('badRequest', `the format ${format} is not served; leave it out for the schema as it is`)
+  const isSerialized = stored.type !== 'PROTOBUF' || isSerializedDescriptor(stored.schema)
+  if (format === '' || (format === 'serialized' && isSerialized)) return stored
+  throw new Refusal(
+    'badRequest',
+    `schemas are not converted to the format ${format}; leave it out, or register the schema in it`,
+  )
 }
 
 function prefixOf({ query }: Parameters): string {

@@ -53,6 +53,8 @@ export function changeConfig(state: RegistryState, request: Parameters): Change 
     throw new Refusal('invalidLevel', `there is no level ${JSON.stringify(compatibility)}; there are ${names}`)
   }
   checkWritable(state, subject)
+  if (subject !== null && isLevelName(compatibility) && compatibility !== 'NONE')
+    checkComparable(state, request, subject)
   const changes = {
     ...(isLevelName(compatibility) ? { compatibilityLevel: compatibility } : {}),
     ...(typeof normalize === 'boolean' ? { normalize } : {}),
@@ -108,6 +110,14 @@ export function deleteMode(state: RegistryState, request: Parameters): Change {
   const own = state.mode(subject)
   if (own === undefined) throw new Refusal('subjectNotFound', `${subject} has no mode of its own`)
   return { records: [{ kind: 'mode', subject, value: null }], answer: answer(own) }
+}
+
+/** @throws {Refusal} if no level can be checked for the type of the subject's schemas. */
+function checkComparable(state: RegistryState, { formats }: Parameters, subject: string): void {
+  const latest = state.versions(subject, 'existing').at(-1)
+  const format = latest && formats[latest.type]
+  if (typeof format !== 'object' || format.whyIncomparable === undefined) return
+  throw new Refusal('invalidLevel', `the only level for ${subject} is NONE: ${format.whyIncomparable}`)
 }
 
 /** The subject of the path; null for all. */

@@ -17,6 +17,7 @@ import {
   showVersionText,
 } from './schemas.ts'
 import { changeConfig, changeMode, deleteConfig, deleteMode, showConfig, showMode } from './settings.ts'
+import { validateMessage } from './validation.ts'
 
 export const methods = ['GET', 'POST', 'PUT', 'DELETE'] as const
 export type Method = (typeof methods)[number]
@@ -45,6 +46,7 @@ export const table: Readonly<Record<string, Partial<Readonly<Record<Method, Hand
   '/schemas/types': { GET: listTypes },
   '/schemas/ids/:id': { GET: showId },
   '/schemas/ids/:id/schema': { GET: showIdText },
+  '/schemas/ids/:id/validate': { POST: validateMessage },
   '/schemas/ids/:id/subjects': { GET: listSubjectsOfId },
   '/schemas/ids/:id/versions': { GET: listVersionsOfId },
   '/compatibility/subjects/:subject/versions': { POST: testAll },

@@ -7,7 +7,7 @@ export const oldWriterNotFenced: Mutant = {
   story:
     'A writer is replaced while its write is on the way. Its successor assigns the same id or version, and both writes reach the topic.',
   source: 'KIP-98, zombie fencing',
-  fault: 'a writer that is paused or cut off for longer than its session',
+  fault: 'two instances that both believe they are the writer',
   topology: { services: ['registry'] },
   invariants: ['no id means two schemas', 'acknowledged registrations stay', 'no incompatible schema is accepted'],
   replace: (rules) => ({ ...rules, registry: { ...rules.registry, fencesEarlierWriters: false } }),

@@ -1,11 +1,13 @@
 /** A registry without a cluster: requests are answered at once, and what they write is applied as it would be read back. */
 
-import { formats } from '../../../src/registry/formats/table.ts'
+import { loadFormats } from '../../../src/cli/registry/formats/load-formats.ts'
 import { RegistryState } from '../../../src/registry/registry-state.ts'
 import type { Answer } from '../../../src/registry/requests/answers.ts'
 import { dispatch } from '../../../src/registry/requests/dispatch.ts'
 import { registryRules } from '../../../src/registry/rules.ts'
 import { parseRecord, type RecordText, recordText } from '../../../src/registry/topic/topic-records.ts'
+
+const formats = await loadFormats()
 
 export class InMemoryRegistry {
   /** Of the topic, in their order. */

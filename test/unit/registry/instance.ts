@@ -4,7 +4,7 @@ import { onTestFinished } from 'vitest'
 import { Client } from '../../../src/client/client.ts'
 import { hostOrEndpoint } from '../../../src/cluster/endpoint.ts'
 import { createRealWorld } from '../../../src/real/world.ts'
-import { formats } from '../../../src/registry/formats/table.ts'
+import { coreFormats } from '../../../src/registry/formats/table.ts'
 import { Registry } from '../../../src/registry/registry.ts'
 import type { RegistryOptions } from '../../../src/registry/settings.ts'
 
@@ -28,7 +28,7 @@ export function connect({ bootstrap }: Brokers) {
 
 export function instanceOptions(): RegistryOptions {
   return {
-    formats,
+    formats: coreFormats,
     address: { host: 'instance', port: instances.push(undefined) - 1 },
     forward: async ({ port }, request) => ({ kind: 'ok', value: await instances[port]!.handle(request) }),
   }

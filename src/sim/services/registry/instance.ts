@@ -1,6 +1,6 @@
 /** One life of a registry instance in a simulated run. */
 
-import { formats } from '../../../registry/formats/table.ts'
+import { coreFormats } from '../../../registry/formats/table.ts'
 import { Registry } from '../../../registry/registry.ts'
 import { answer } from '../../../registry/requests/answers.ts'
 import { promised } from '../../../world/promises.ts'
@@ -16,7 +16,8 @@ export async function runInstance(node: Machine, stage: Stage): Promise<void> {
   const { settings } = stage.planned
   const address = addressOf(node.name)
   const started = await Registry.start(world, node.client(), {
-    ...{ address, formats, rules: stage.rules.registry },
+    ...{ address, formats: coreFormats, rules: stage.rules.registry },
+    ...(settings['groups'] === 'separate' ? { group: node.name } : {}),
     sessionTimeoutMs: Number(settings['sessionTimeoutMs']),
     changeTimeoutMs: Number(settings['changeTimeoutMs']),
     log: (_, message) => node.say(message),

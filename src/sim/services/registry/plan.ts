@@ -38,6 +38,9 @@ export function generateRegistry(draw: PlanDraw): Omit<PlannedService, 'kind'> {
     nodes,
     settings: {
       sessionTimeoutMs: oneOf(draw, 'session', [600, 600, 1500]),
+      // Safety must not depend on the election. With a group each, all instances believe that they are the writer.
+      groups: oneOf(draw, 'groups', ['shared', 'shared', 'shared', 'separate']),
+      userTimeoutMs: oneOf(draw, 'user-timeout', [1500, 5000]),
       changeTimeoutMs: oneOf(draw, 'change', [3000, 10_000]),
     },
     topics: [{ name: '_schemas', partitions: 1, settings: topicSettings }],

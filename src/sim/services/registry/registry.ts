@@ -9,7 +9,7 @@ import { generateRegistry, operationWeights } from './plan.ts'
 import { schemaNumbered, subjects } from './schemas.ts'
 import { type Patience, RegistryUser } from './user.ts'
 
-const USER: Patience = { attempts: 3, timeoutMs: 1500 }
+const USER_ATTEMPTS = 3
 const JUDGE: Patience = { attempts: 200, timeoutMs: 15_000 }
 /** Time for a segment to roll, or for a fast cleaner to run. */
 const CLEANER_MS = 500
@@ -20,7 +20,12 @@ export const registryService: ServiceKind = {
   name: 'registry',
   slot: 1,
   operationKinds: Object.keys(operationWeights),
-  settings: { sessionTimeoutMs: integer(100, 60_000), changeTimeoutMs: integer(1000, 60_000) },
+  settings: {
+    groups: oneOf('shared', 'separate'),
+    userTimeoutMs: integer(100, 10_000),
+    sessionTimeoutMs: integer(100, 60_000),
+    changeTimeoutMs: integer(1000, 60_000),
+  },
   asks: [
     apis.produce,
     apis.produce,
@@ -39,7 +44,10 @@ export const registryService: ServiceKind = {
     return {
       run: (node) => runInstance(node, stage),
       async act(machine, operations) {
-        const user = new RegistryUser(machine, stage, invariants, USER)
+        const user = new RegistryUser(machine, stage, invariants, {
+          attempts: USER_ATTEMPTS,
+          timeoutMs: Number(stage.planned.settings['userTimeoutMs']),
+        })
         for (const operation of operations) {
           await machine.sleepUntil(operation.atMs)
           await user.perform(operation)

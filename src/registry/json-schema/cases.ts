@@ -1,0 +1,80 @@
+/** Splits what a schema allows into cases without alternatives. Together the cases cover at least every value that it allows. */
+
+import { ANYTHING, child, children, type NumericKeyword, type Schema, type ValueKind, valueKinds } from './schema.ts'
+
+/** The values of one kind that satisfy every schema of `all` and no schema of `none`. */
+export interface Case {
+  readonly kind: ValueKind
+  /** The only value, as canonical JSON, if the case comes from `enum` or `const`. */
+  readonly value?: string
+  readonly all: readonly Schema[]
+  readonly none: readonly Schema[]
+}
+
+/** Why a value that satisfies all the writers might not satisfy the reader; `path` names the value. */
+export type Compare = (writers: readonly Schema[], reader: Schema, path: string) => readonly string[]
+
+/** Counts work, and throws when there is too much. */
+export type Spend = (steps: number) => void
+
+const onlyValues: Partial<Record<ValueKind, readonly string[]>> = { null: ['null'], boolean: ['true', 'false'] }
+
+/** The cases of the values that satisfy all these schemas. */
+export function casesOf(schemas: readonly Schema[], spend: Spend): readonly Case[] {
+  const everything = valueKinds.flatMap((kind): Case[] => {
+    const whole = { kind, all: [ANYTHING], none: [] }
+    return onlyValues[kind]?.map((value) => ({ ...whole, value })) ?? [whole]
+  })
+  return narrowAll(everything, schemas, spend)
+}
+
+/** The part of a case that also satisfies the schema. */
+export function narrow(from: Case, schema: Schema, spend: Spend): readonly Case[] {
+  spend(1)
+  const { kinds, values } = schema.assertions
+  if (!kinds.includes(from.kind)) return []
+  if (from.all.includes(schema)) return [from]
+  const own = { ...without(from, children(schema, 'not')), all: [...from.all, schema] }
+  const possible = values?.filter((value) => (from.value ?? value) === value && kindOf(value) === from.kind)
+  let cases = narrowAll(possible?.map((value) => ({ ...own, value })) ?? [own], children(schema, 'allOf'), spend)
+  for (const keyword of ['anyOf', 'oneOf'] as const) {
+    const branches = children(schema, keyword)
+    if (branches.length === 0) continue
+    const others = (index: number) => (keyword === 'oneOf' ? branches.toSpliced(index, 1) : [])
+    cases = cases.flatMap((each) =>
+      branches.flatMap((branch, index) => narrow(each, branch, spend).map((part) => without(part, others(index)))),
+    )
+  }
+  const condition = child(schema, 'if')
+  if (condition === undefined) return cases
+  return cases.flatMap((each) => [
+    ...narrowAll([each], [condition, ...children(schema, 'then')], spend),
+    ...narrowAll([without(each, [condition])], children(schema, 'else'), spend),
+  ])
+}
+
+/** The part of a case that satisfies none of these schemas. */
+export function without(from: Case, schemas: readonly Schema[]): Case {
+  return { ...from, none: [...from.none, ...schemas] }
+}
+
+/** Every value that the schemas of a case give the keyword. */
+export function limitsOf({ all }: Case, keyword: NumericKeyword): readonly number[] {
+  return all.flatMap(({ assertions }) => assertions[keyword] ?? [])
+}
+
+function narrowAll(cases: readonly Case[], schemas: readonly Schema[], spend: Spend): readonly Case[] {
+  return schemas.reduce((left, schema) => left.flatMap((each) => narrow(each, schema, spend)), cases)
+}
+
+function kindOf(value: string): ValueKind {
+  const byFirst: Readonly<Record<string, ValueKind>> = {
+    n: 'null',
+    t: 'boolean',
+    f: 'boolean',
+    '"': 'string',
+    '[': 'array',
+    '{': 'object',
+  }
+  return byFirst[value[0]!] ?? (Number.isInteger(Number(value)) ? 'integer' : 'fraction')
+}
