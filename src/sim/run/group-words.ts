@@ -47,9 +47,10 @@ function joined({ groupId }: JoinGroupRequest, response: JoinGroupResponse): str
   return `it ${leader === memberId ? 'leads' : 'is in'} generation ${generationId} of ${groupId} as ${memberId}`
 }
 
-function assigned({ groupId, generationId }: SyncGroupRequest, response: SyncGroupResponse): string {
+function assigned({ groupId, generationId, protocolType }: SyncGroupRequest, response: SyncGroupResponse): string {
   const { errorCode: code, assignment } = response
   if (code !== errorCode.NONE) return `${errorName(code)} instead of partitions of ${groupId}`
+  if ((protocolType ?? 'consumer') !== 'consumer') return `it is synced in generation ${generationId} of ${groupId}`
   const topics =
     assignment.length === 0 ? [] : decodeConsumerProtocol(consumerProtocolAssignment, assignment).assignedPartitions
   const names = topics.flatMap(({ topic, partitions }) => partitions.map((partition) => `${topic}-${partition}`))
