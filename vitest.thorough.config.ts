@@ -1,11 +1,12 @@
 import { defineConfig } from 'vitest/config'
 
-/** What takes long because it starts Apache Kafka many times; `npm test` has other tests with it. */
+/** What takes long because it starts Apache Kafka or other large programs; `npm test` has other tests with them. */
 export const withApache: readonly string[] = [
   ...['apache-administration', 'apache-boots', 'apache-broker-joins', 'apache-cleaned-logs', 'apache-cluster-tools'],
   ...['apache-compaction', 'apache-format', 'apache-groups-tool', 'apache-metadata', 'apache-mirror', 'apache-offsets'],
   ...['apache-reassignment', 'apache-replicates', 'apache-snapshots', 'apache-transactions', 'new-groups'],
   'apache-uses',
+  ...['apache-registry', 'serializers'],
 ].map((name) => `test/compatibility/${name}.test.ts`)
 
 /** Tests that draw or simulate much, with all of what `npm test` takes a share of (`test/amount.ts`), and those above. */

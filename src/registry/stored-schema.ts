@@ -16,17 +16,17 @@ export interface SchemaContent {
   readonly type: SchemaType
   readonly references: readonly SchemaReference[]
   readonly schema: string
-  /** What clients say of it besides; kept and given back, never looked at. */
+  /** Stored and returned, never interpreted. */
   readonly metadata?: unknown
   readonly ruleSet?: unknown
 }
 
 export interface StoredSchema extends SchemaContent {
   readonly subject: string
-  /** From 1, without end. */
+  /** From 1. */
   readonly version: number
-  /** What stands before each message; the same for the same content. */
+  /** Prefixes each message; the same for the same content. */
   readonly id: number
-  /** Deleted schemas can still be had by their ids, until they are deleted for good. */
+  /** Deleted schemas stay readable by id until they are deleted permanently. */
   readonly isDeleted: boolean
 }

@@ -1,14 +1,14 @@
 import { request } from 'node:http'
 import { expect, test } from 'vitest'
+import type { Cluster } from '../../src/cluster/cluster.ts'
+import { startCluster } from '../../src/cluster/start-cluster.ts'
 import { samsaInTests } from './samsa.ts'
 
 const { start, run } = samsaInTests()
 
-/** A broker, and a registry on it; gives back the registry's process and its address. */
-async function startBoth() {
-  const up = start(['up', '--port', '0'])
-  const [, broker] = await up.says(/ready (\S+)/)
-  const registry = start(['registry', '--bootstrap', broker!, '--port', '0'])
+/** A registry on that cluster, its address, and a way to ask it. */
+async function startRegistry({ bootstrap }: Cluster, ...options: string[]) {
+  const registry = start(['registry', '--bootstrap', bootstrap.join(), '--port', '0', ...options])
   const [, address] = await registry.says(/ready (http:\S+)/)
   const ask = async (method: string, path: string, body?: string | Uint8Array<ArrayBuffer>) => {
     const response = await fetch(`${address}${path}`, { method, ...(body === undefined ? {} : { body }) })
@@ -24,7 +24,8 @@ async function startBoth() {
 const schema = JSON.stringify({ schema: '"string"' })
 
 test('samsa registry answers over HTTP until a signal ends it', async () => {
-  const { registry, address, ask } = await startBoth()
+  await using cluster = await startCluster()
+  const { registry, address, ask } = await startRegistry(cluster)
   const type = 'application/vnd.schemaregistry.v1+json'
   expect(await ask('POST', '/subjects/shop%2Forders%20%C3%A9/versions', schema)).toEqual({
     status: 200,
@@ -38,11 +39,30 @@ test('samsa registry answers over HTTP until a signal ends it', async () => {
     ...{ status: 400, body: { message: expect.stringContaining('the body is no JSON') } },
   })
   expect(await ask('GET', '/schemas/ids/7')).toMatchObject({ status: 404, body: { error_code: 40403 } })
+  expect(await ask('GET', '/schemas/ids/1/schema')).toMatchObject({ body: 'string' })
+  const large = JSON.stringify({ schema: JSON.stringify({ type: 'string', doc: 'x'.repeat(5_000_000) }) })
+  expect(await ask('POST', '/subjects/a/versions', large)).toMatchObject({ status: 422, body: { error_code: 42209 } })
   expect(await tooLarge(`${address}/subjects/a/versions`)).toBe(413)
   expect(await ask('GET', '/subjects')).toMatchObject({ status: 200 })
   registry.child.kill('SIGTERM')
   expect(await registry.ended).toMatchObject({ code: 0 })
   expect(registry.stderr).not.toMatch(/warn|error/)
+})
+
+test('an instance forwards changes to the writer, and takes over when the writer is killed', async () => {
+  await using cluster = await startCluster({ settings: { 'group.min.session.timeout.ms': '100' } })
+  const writer = await startRegistry(cluster, '--session-timeout-ms', '3000')
+  const { ask } = await startRegistry(cluster, '--session-timeout-ms', '3000')
+  const subject = '/subjects/a%2F%3Fb'
+  expect(await ask('POST', `${subject}/versions`, schema)).toMatchObject({ body: { id: 1 } })
+  expect(await writer.ask('GET', `${subject}/versions`)).toMatchObject({ body: [1] })
+  const other = JSON.stringify({ schema: '"int"' })
+  expect(await ask('POST', `${subject}/versions`, other)).toMatchObject({ status: 409 })
+  expect(await ask('DELETE', subject)).toMatchObject({ body: [1] })
+  expect(await ask('DELETE', `${subject}?permanent=true`)).toMatchObject({ body: [1] })
+  writer.registry.child.kill('SIGKILL')
+  await writer.registry.ended
+  expect(await ask('POST', `${subject}/versions`, other)).toMatchObject({ body: { id: 2 } })
 })
 
 /** The status that is answered while the body is still on its way. */

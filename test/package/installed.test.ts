@@ -6,6 +6,7 @@ import { copyFileSync, readFileSync } from 'node:fs'
 import { createConnection } from 'node:net'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { startCluster } from '../../src/cluster/start-cluster.ts'
 import { bytesBelow, install, installedPackages, newFolder, pack, printed, root } from './packed.ts'
 
 const PACKAGES_MAX = 16
@@ -51,6 +52,23 @@ describe('installed into an empty project', () => {
     // What only tests, charts or micro-benchmarks want is not among them.
     expect(installedPackages(project)).not.toContain('vitest')
     expect(installedPackages(project)).not.toContain('d3-node')
+  })
+
+  test('samsa registry names the packages that it lacks', async ({ skip }) => {
+    skip(whyNot !== undefined, whyNot)
+    await using cluster = await startCluster()
+    const registry = spawn(process.execPath, [cli, 'registry', '--port', '0', '--bootstrap', cluster.bootstrap.join()])
+    try {
+      const [[warning], [ready]] = await Promise.all([once(registry.stderr, 'data'), once(registry.stdout, 'data')])
+      const line = 'npm install ajv libxml2-wasm protobufjs'
+      expect(String(warning)).toContain(line)
+      const url = `${/http\S+/.exec(String(ready))}/subjects/a/versions`
+      const register = async (body: object) => (await fetch(url, { method: 'POST', body: JSON.stringify(body) })).text()
+      expect(await register({ schemaType: 'JSON', schema: '{}' })).toContain(line)
+      expect(await register({ schema: '"int"' })).toContain('{"id":1}')
+    } finally {
+      registry.kill('SIGKILL')
+    }
   })
 
   test.for([

@@ -1,6 +1,15 @@
 /** Splits what a schema allows into cases without alternatives. Together the cases cover at least every value that it allows. */
 
-import { ANYTHING, child, children, type NumericKeyword, type Schema, type ValueKind, valueKinds } from './schema.ts'
+import {
+  ANYTHING,
+  child,
+  children,
+  kindOf,
+  type NumericKeyword,
+  type Schema,
+  type ValueKind,
+  valueKinds,
+} from './schema.ts'
 
 /** The values of one kind that satisfy every schema of `all` and no schema of `none`. */
 export interface Case {
@@ -19,21 +28,22 @@ export type Spend = (steps: number) => void
 
 const onlyValues: Partial<Record<ValueKind, readonly string[]>> = { null: ['null'], boolean: ['true', 'false'] }
 
+const everything = valueKinds.flatMap((kind): Case[] => {
+  const whole = { kind, all: [ANYTHING], none: [] }
+  return onlyValues[kind]?.map((value) => ({ ...whole, value })) ?? [whole]
+})
+
 /** The cases of the values that satisfy all these schemas. */
 export function casesOf(schemas: readonly Schema[], spend: Spend): readonly Case[] {
-  const everything = valueKinds.flatMap((kind): Case[] => {
-    const whole = { kind, all: [ANYTHING], none: [] }
-    return onlyValues[kind]?.map((value) => ({ ...whole, value })) ?? [whole]
-  })
   return narrowAll(everything, schemas, spend)
 }
 
 /** The part of a case that also satisfies the schema. */
 export function narrow(from: Case, schema: Schema, spend: Spend): readonly Case[] {
-  spend(1)
   const { kinds, values } = schema.assertions
   if (!kinds.includes(from.kind)) return []
   if (from.all.includes(schema)) return [from]
+  spend(from.all.length)
   const own = { ...without(from, children(schema, 'not')), all: [...from.all, schema] }
   const possible = values?.filter((value) => (from.value ?? value) === value && kindOf(value) === from.kind)
   let cases = narrowAll(possible?.map((value) => ({ ...own, value })) ?? [own], children(schema, 'allOf'), spend)
@@ -55,7 +65,7 @@ export function narrow(from: Case, schema: Schema, spend: Spend): readonly Case[
 
 /** The part of a case that satisfies none of these schemas. */
 export function without(from: Case, schemas: readonly Schema[]): Case {
-  return { ...from, none: [...from.none, ...schemas] }
+  return schemas.length === 0 ? from : { ...from, none: [...from.none, ...schemas] }
 }
 
 /** Every value that the schemas of a case give the keyword. */
@@ -65,16 +75,4 @@ export function limitsOf({ all }: Case, keyword: NumericKeyword): readonly numbe
 
 function narrowAll(cases: readonly Case[], schemas: readonly Schema[], spend: Spend): readonly Case[] {
   return schemas.reduce((left, schema) => left.flatMap((each) => narrow(each, schema, spend)), cases)
-}
-
-function kindOf(value: string): ValueKind {
-  const byFirst: Readonly<Record<string, ValueKind>> = {
-    n: 'null',
-    t: 'boolean',
-    f: 'boolean',
-    '"': 'string',
-    '[': 'array',
-    '{': 'object',
-  }
-  return byFirst[value[0]!] ?? (Number.isInteger(Number(value)) ? 'integer' : 'fraction')
 }

@@ -23,6 +23,7 @@ import {
   type Assertions,
   children,
   inPlaceKeywords,
+  kindOf,
   NOTHING,
   type NumericKeyword,
   numericKeywords,
@@ -169,10 +170,14 @@ function assertionsOf(keywords: JsonObject, everything: string): Assertions {
   const opaque = ['$dynamicRef', '$recursiveRef', 'unevaluatedProperties', 'unevaluatedItems'].find((name) =>
     keywords.has(name),
   )
+  const values = valuesOf(keywords)
   return {
     ...numbers,
-    kinds: valueKinds.filter((kind) => type === undefined || allowed.includes(kind)),
-    values: valuesOf(keywords),
+    kinds: valueKinds.filter(
+      (kind) =>
+        (type === undefined || allowed.includes(kind)) && (values?.some((value) => kindOf(value) === kind) ?? true),
+    ),
+    values,
     pattern: typeof pattern === 'string' ? pattern : undefined,
     uniqueItems: keywords.get('uniqueItems') === true,
     required: stringsOf(keywords.get('required')),

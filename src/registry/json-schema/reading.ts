@@ -101,7 +101,10 @@ class Comparison {
 
   #ofBranches(writer: Case, reader: Schema, keyword: 'anyOf' | 'oneOf', path: string): readonly string[] {
     if (!reader.children.has(keyword)) return []
-    const branches = children(reader, keyword).filter((branch) => narrow(writer, branch, this.#spend).length > 0)
+    const ofKind = children(reader, keyword).filter((branch) => narrow(writer, branch, this.#spend).length > 0)
+    // In a tagged union this leaves one branch. If it leaves none, the others explain why.
+    const overlapping = ofKind.filter((branch) => !this.#areDisjoint({ ...writer, none: [] }, branch))
+    const branches = overlapping.length > 0 ? overlapping : ofKind
     let closest: readonly string[] | undefined
     for (const [index, branch] of branches.entries()) {
       const problems = this.#ofCase(writer, branch, path)

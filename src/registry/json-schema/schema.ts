@@ -56,3 +56,16 @@ export function children(schema: Schema, keyword: Applicator): readonly Schema[]
 export function namedChildren(schema: Schema, keyword: Applicator): readonly (readonly [string, Schema])[] {
   return [...(schema.children.get(keyword) ?? [])]
 }
+
+/** The kind of a value that is given as canonical JSON. */
+export function kindOf(value: string): ValueKind {
+  const byFirst: Readonly<Record<string, ValueKind>> = {
+    n: 'null',
+    t: 'boolean',
+    f: 'boolean',
+    '"': 'string',
+    '[': 'array',
+    '{': 'object',
+  }
+  return byFirst[value[0]!] ?? (Number.isInteger(Number(value)) ? 'integer' : 'fraction')
+}

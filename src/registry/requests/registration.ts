@@ -73,7 +73,7 @@ function tested(state: RegistryState, request: Parameters, earlier: readonly Sto
   return answer(flagOf(request, 'verbose') ? { ...verdict, messages } : verdict)
 }
 
-export function levelOf(state: RegistryState, subject: string): LevelName {
+function levelOf(state: RegistryState, subject: string): LevelName {
   const own = state.config(subject)?.['compatibilityLevel']
   const name = isLevelName(own) ? own : state.config(null)?.['compatibilityLevel']
   return isLevelName(name) ? name : 'BACKWARD'

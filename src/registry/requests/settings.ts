@@ -1,6 +1,7 @@
 /** Requests about levels of compatibility and modes, of one subject and of all that have none of their own. */
 
 import { isLevelName, levels } from '../compatibility.ts'
+import { formatOf } from '../read-stored.ts'
 import type { RegistryState } from '../registry-state.ts'
 import type { StoredSettings } from '../topic/topic-records.ts'
 import { type Answer, answer, type Change, type Parameters, Refusal } from './answers.ts'
@@ -89,7 +90,7 @@ export function showMode(state: RegistryState, request: Parameters): Answer {
   return answer({ mode: modeOf(state, subject) })
 }
 
-/** PUT /mode and /mode/:subject. Ids are brought along only where none are given yet, or with `force=true`. */
+/** PUT /mode and /mode/:subject. IMPORT needs an empty scope, or `force=true`. */
 export function changeMode(state: RegistryState, request: Parameters): Change {
   const subject = scopeOf(request)
   const { mode } = fieldsOf(request)
@@ -112,12 +113,16 @@ export function deleteMode(state: RegistryState, request: Parameters): Change {
   return { records: [{ kind: 'mode', subject, value: null }], answer: answer(own) }
 }
 
-/** @throws {Refusal} if no level can be checked for the type of the subject's schemas. */
+/**
+ * Protobuf subjects accept a level although it is not checked, because kafkajs sets one after every first registration.
+ * @throws {Refusal} for a subject with XML schemas.
+ */
 function checkComparable(state: RegistryState, { formats }: Parameters, subject: string): void {
-  const latest = state.versions(subject, 'existing').at(-1)
-  const format = latest && formats[latest.type]
-  if (typeof format !== 'object' || format.whyIncomparable === undefined) return
-  throw new Refusal('invalidLevel', `the only level for ${subject} is NONE: ${format.whyIncomparable}`)
+  if (state.versions(subject, 'existing').at(-1)?.type !== 'XML') return
+  throw new Refusal(
+    'invalidLevel',
+    `the only level for ${subject} is NONE: ${formatOf(formats, 'XML').whyIncomparable}`,
+  )
 }
 
 /** The subject of the path; null for all. */

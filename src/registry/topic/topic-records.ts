@@ -7,7 +7,7 @@
  *     {"keytype":"CONFIG","subject":S or null,"magic":0}      {"compatibilityLevel":"BACKWARD"}
  *     {"keytype":"MODE","subject":S or null,"magic":0}        {"mode":"READWRITE"}
  *     {"keytype":"DELETE_SUBJECT","subject":S,"magic":0}      {"subject":S,"version":V}: all versions up to V
- *     {"keytype":"CLEAR_SUBJECT","subject":S,"magic":0}       {"subject":S}: what is deleted of it goes for good
+ *     {"keytype":"CLEAR_SUBJECT","subject":S,"magic":0}       {"subject":S}: removes its deleted versions
  *     {"keytype":"NOOP","magic":0}                            nothing
  *
  * Two records are samsa's own. Confluent's registry skips every NOOP, whatever else its key holds:
@@ -87,7 +87,7 @@ function schemaText({ subject, version, id, type, references, metadata, ruleSet,
   })
 }
 
-/** The record; undefined for one that says nothing to this registry; a text that says what is wrong with it. */
+/** Returns the record, undefined if it does not concern this registry, or the reason why it is malformed. */
 export function parseRecord({ key, value }: RecordText): RegistryRecord | string | undefined {
   const name = parsedObject(key)
   const content = value === null ? null : parsedObject(value)
@@ -138,7 +138,7 @@ function parseSchema(subject: string, version: number, content: StoredSettings):
   }
 }
 
-/** Undefined where they are none. */
+/** Undefined if they are malformed. */
 export function parseReferences(given: unknown): readonly SchemaReference[] | undefined {
   if (isAbsent(given)) return []
   if (!Array.isArray(given)) return undefined

@@ -87,14 +87,17 @@ test('with normalize, schemas that differ in the order of their properties are o
 
 test.each([
   ['PROTOBUF', 'syntax = "proto3"; message Order { int32 id = 1; }', 'syntax = "proto3"; message Order {}'],
-  ['XML', '<schema/>', '<schema></schema>'],
-  ['JSON', '{"type": "object"}', '{"type": "array"}'],
-])('schemas of %s are stored, and evolve where nothing is to be checked', (schemaType, schema, next) => {
+  [
+    'XML',
+    '<schema xmlns="http://www.w3.org/2001/XMLSchema"/>',
+    '<schema xmlns="http://www.w3.org/2001/XMLSchema" version="2"/>',
+  ],
+])('schemas of %s are stored, and evolve only at the level NONE', (schemaType, schema, next) => {
   const registry = new InMemoryRegistry()
   const path = 'POST /subjects/orders/versions'
   expect(registry.ok(path, { schema, schemaType })).toEqual({ id: 1 })
   expect(registry.ok('GET /schemas/ids/1')).toMatchObject({ schemaType })
-  expect(registry.refused(path, { schema: next, schemaType })).toMatch(/^409 .*not compared here/)
+  expect(registry.refused(path, { schema: next, schemaType })).toMatch(/^409 .*set the level of the subject to NONE/)
   registry.ok('PUT /config/orders', { compatibility: 'NONE' })
   expect(registry.ok(path, { schema: next, schemaType })).toEqual({ id: 2 })
 })
@@ -105,7 +108,7 @@ test.each([
   [{ schema: '{"type":"record","name":"R","fields":[{"name":"a","type":"integer"}]}' }, '42201 '],
   [{ schema: '"int"', schemaType: 'THRIFT' }, '42201 the type of the schema is "THRIFT"; it is one of AVRO, JSON'],
   [{ schema: '"int"', references: [{}] }, '42201 each of the "references" has a name'],
-  [{ schema: ' ', schemaType: 'XML' }, '42201 the schema is not valid XML: the schema is empty'],
+  [{ schema: ' ', schemaType: 'XML' }, '42201 the schema is not valid XML: line 1: Start tag expected'],
   [[], '400 the request has no body that is a JSON object'],
   [undefined, '400 '],
 ])('a request that makes no sense is refused: %j', (body, message) => {

@@ -52,7 +52,12 @@ function problemsOf(value: unknown, schema: string, dependencies: readonly Depen
   try {
     // A new instance each time, because versions of a schema share their `$id`.
     const ajv = new validators[draft](options)
-    for (const each of dependencies) ajv.addSchema(synchronous(each.schema), each.name)
+    const base = JSON.parse(schema).$id ?? ''
+    for (const each of dependencies) {
+      ajv.addSchema(synchronous(each.schema), each.name)
+      // ajv resolves a name against the `$id` of the schema that uses it.
+      ajv.refs[ajv.opts.uriResolver.resolve(base, each.name)] ??= ajv.schemas[each.name]!
+    }
     return ajv.validate(synchronous(schema), value) ? [] : described(ajv.errors)
   } catch (error) {
     throw new SchemaError(`the message cannot be validated: ${messageOf(error)}`)

@@ -45,10 +45,10 @@ function check(schema: string, dependencies: readonly Dependency[]): void {
 /** Returns the file's imports. */
 function load(file: string, root: protobuf.Root): readonly string[] {
   if (!isSerializedDescriptor(file)) return protobuf.parse(file, root, { keepCase: true }).imports ?? []
-  const { name, dependency } = descriptor.FileDescriptorProto.decode(Buffer.from(file, 'base64')) as {
-    name?: string
-    dependency?: string[]
+  try {
+    const decoded = descriptor.FileDescriptorProto.decode(Buffer.from(file, 'base64'))
+    return (decoded as { dependency?: string[] }).dependency ?? []
+  } catch (error) {
+    throw new SchemaError(`it is neither .proto source nor a FileDescriptorProto in base64 (${messageOf(error)})`)
   }
-  if (!name) throw new SchemaError('it is neither .proto source nor a FileDescriptorProto in base64')
-  return dependency ?? []
 }

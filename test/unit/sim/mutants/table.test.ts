@@ -17,6 +17,11 @@ import {
   OUTPUT_FOLLOWS,
   TABLE_IS_FOLD,
 } from '../../../../src/sim/services/processors/invariants.ts'
+import {
+  ONE_SCHEMA_PER_ID,
+  ONLY_COMPATIBLE,
+  REGISTRATIONS_STAY,
+} from '../../../../src/sim/services/registry/invariants.ts'
 import { anomalies } from '../../../../src/workloads/checker/anomalies.ts'
 import { oracleAnomalies } from '../../../../src/workloads/oracle-anomalies.ts'
 
@@ -59,6 +64,7 @@ describe('mutants', () => {
       ...[STARTS, CATCHES_UP],
       LEADS,
       ...[SERVICES_DO_NOT_THROW, TABLE_IS_FOLD, OUTPUT_AT_LEAST_ONCE, OUTPUT_FOLLOWS],
+      ...[ONE_SCHEMA_PER_ID, ONLY_COMPATIBLE, REGISTRATIONS_STAY],
       CONVERGES,
       'L2 everything is answered',
       'assertions of the broker hold',

@@ -1,0 +1,22 @@
+/** The registry's election and fencing rest on the broker. Runs where SAMSA_APACHE_KAFKA names a script that runs Apache Kafka. */
+
+import { expect, test } from 'vitest'
+import { expectLateWriteToBeRejected } from '../unit/registry/fencing.ts'
+import { registration, startInstance } from '../unit/registry/instance.ts'
+import { startApache } from './apache-broker.ts'
+import { apacheKafka } from './commands.ts'
+import { inTests } from './real-broker.ts'
+
+const tests = inTests()
+
+test('Apache Kafka elects a registry’s writer and rejects a replaced one', async ({ skip }) => {
+  skip(apacheKafka === undefined, 'set SAMSA_APACHE_KAFKA to the script that runs Apache Kafka')
+  const apache = await startApache(tests.folder(), tests.afterwards)
+  const brokers = { bootstrap: [apache.address] }
+  await expectLateWriteToBeRejected(brokers)
+  const [writer, other] = [await startInstance(brokers), await startInstance(brokers)]
+  expect(await other.ask('POST', 'subjects/c/versions', registration('long'))).toEqual({ id: 3 })
+  await writer.registry.close()
+  expect(await other.ask('POST', 'subjects/d/versions', registration('bytes'))).toEqual({ id: 4 })
+  await other.registry.close()
+})
