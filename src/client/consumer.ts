@@ -50,6 +50,7 @@ export class Consumer {
   readonly #fetcher: Fetcher
   /** In the order in which they get their turn; whoever was handed out last is at the end. */
   #partitions: AssignedPartition[] = []
+  #byName = new Map<string, AssignedPartition>()
   #poll: PendingPoll | undefined
   #wake: Timer | undefined
   #lastFailed: TopicPartition | undefined
@@ -69,6 +70,7 @@ export class Consumer {
       this.#services.metadata.release(partition.topic, untilUs)
     }
     this.#partitions = assignments.map(({ topic, partition, from }) => new AssignedPartition(topic, partition, from))
+    this.#byName = new Map(this.#partitions.map((each) => [`${each.topic}/${each.partition}`, each]))
     for (const { topic } of assignments) this.#services.metadata.want(topic)
     this.#progressed()
   }
@@ -92,11 +94,21 @@ export class Consumer {
 
   /** Offset of the next record of an assigned partition; undefined while it is still to be looked up. */
   position(topic: string, partition: number): number | undefined {
-    const assigned = this.#partitions.find((each) => each.topic === topic && each.partition === partition)
+    const assigned = this.#byName.get(`${topic}/${partition}`)
     return assigned?.seek === undefined ? assigned?.offset : undefined
   }
 
-  /** The partition that the last failed poll was about. */
+  /** What a poll would fail with once no other partition has records. Until it is taken, its broker gets no fetch. */
+  takeProblem(): Failure | undefined {
+    const failed = this.#partitions.find(({ problem }) => problem !== undefined)
+    if (failed === undefined) return undefined
+    const { topic, partition, problem } = failed
+    failed.problem = undefined
+    this.#lastFailed = { topic, partition }
+    return problem
+  }
+
+  /** The partition that the last problem was about. */
   get lastFailed(): TopicPartition | undefined {
     return this.#lastFailed
   }
@@ -160,12 +172,7 @@ export class Consumer {
       this.#partitions.push(...this.#partitions.splice(this.#partitions.indexOf(partition), 1))
     }
     if (records.length > 0) return { kind: 'records', records }
-    const failed = this.#partitions.find(({ problem }) => problem !== undefined)
-    if (failed === undefined) return undefined
-    const { topic, partition, problem } = failed
-    failed.problem = undefined
-    this.#lastFailed = { topic, partition }
-    return problem
+    return this.takeProblem()
   }
 
   /** Has the offsets of partitions looked up that do not know theirs. */

@@ -16,6 +16,8 @@ import type { Route, Survey } from './topics.ts'
 /** The topic of the target in which a position goes on, and the run that says where. */
 interface Counterpart extends Pick<Checkpoint, 'topic' | 'targetId'> {
   readonly run: Run | undefined
+  /** The offset there behind the last record that the map knows. */
+  readonly end: number
 }
 
 /** Unchanged checkpoints are written again every so many rounds: a late one of an earlier life may have come after them. */
@@ -72,7 +74,8 @@ export class Checkpoints {
   }
 
   #forward({ offset }: CommittedOffset, route: Route): Counterpart {
-    return { topic: route.remote, targetId: route.targetId, run: this.#syncs.mapOf(route)?.runAt(offset) }
+    const map = this.#syncs.mapOf(route)
+    return { topic: route.remote, targetId: route.targetId, run: map?.runAt(offset), end: map?.end?.downstream ?? 0 }
   }
 
   #backward({ topic, partition, offset }: CommittedOffset, survey: Survey): Counterpart | undefined {
@@ -86,7 +89,14 @@ export class Checkpoints {
       sourceId: original.topicId,
       targetId: copy.topicId,
     })
-    return map && { topic: original.name, targetId: original.topicId, run: map.reversedRunAt(offset) }
+    return (
+      map && {
+        topic: original.name,
+        targetId: original.topicId,
+        run: map.reversedRunAt(offset),
+        end: map.end?.upstream ?? 0,
+      }
+    )
   }
 
   async #emitGroup(group: string, counterpartOf: (at: CommittedOffset) => Counterpart | undefined): Promise<void> {
@@ -105,7 +115,11 @@ export class Checkpoints {
     if (settings.syncGroups && checkpoints.length > 0) await this.#commit(group, checkpoints)
   }
 
-  async #translate(group: string, at: CommittedOffset, { topic, targetId, run }: Counterpart): Promise<Checkpoint> {
+  async #translate(
+    group: string,
+    at: CommittedOffset,
+    { topic, targetId, run, end }: Counterpart,
+  ): Promise<Checkpoint> {
     const { target, rules } = this.#context
     const { partition, offset: upstream, metadata = '' } = at
     // Before all that is known, the start is safe. Without any offset the group might go on at the end.
@@ -117,7 +131,7 @@ export class Checkpoints {
     const before = this.#written.get(group)?.get(partitionName({ topic, partition }))
     const isExact = run !== undefined && upstream <= run.upstream + run.count
     if (!isExact && before !== undefined && before.upstream <= upstream && mayBeSameTopic(before.targetId, targetId)) {
-      downstream = Math.max(downstream, before.downstream)
+      if (before.downstream <= end) downstream = Math.max(downstream, before.downstream)
     }
     return { group, topic, partition, upstream, downstream, metadata, targetId }
   }

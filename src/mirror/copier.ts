@@ -11,6 +11,7 @@ import type { Consumer } from '../client/consumer.ts'
 import type { ConsumedRecord } from '../client/fetched-records.ts'
 import type { Failure } from '../client/outcomes.ts'
 import type { Producer } from '../client/producer.ts'
+import type { SendOutcome } from '../client/producer-batch.ts'
 import { promised } from '../world/promises.ts'
 import type { MirrorContext } from './context.ts'
 import { failureOf, MirrorError } from './mirror-error.ts'
@@ -40,8 +41,9 @@ interface Lane {
 const POLL_MS = 500
 /** After so long the next round begins without the partitions that are still being written. */
 const ROUND_MS = 2000
-/** Memory is bounded by so many rounds, each of one fetch from every broker at most. */
-const ROUNDS_MAX = 8
+/** No round begins while so much is unanswered. A round may keep the buffers of one fetch from every broker. */
+const ROUNDS_MAX = 128
+const UNANSWERED_BYTES_MAX = 134_217_728
 const FETCH_BYTES = 8_388_608
 const ROUND_RECORDS_MAX = 10_000
 const RESUMING_MAX = 16
@@ -57,7 +59,10 @@ export class Copier {
   readonly #producer: Producer
   readonly #rounds = new Set<Promise<unknown>>()
   readonly #onBug: (error: unknown) => void
-  #lanes = new Map<string, Lane>()
+  readonly #lanes = new Map<string, Lane>()
+  /** Routes that are still to be taken over. */
+  #wanted: readonly Route[] | undefined
+  #unansweredBytes = 0
   #resuming = 0
   #mustAssign = false
   #positionsDueUs = 0
@@ -88,34 +93,30 @@ export class Copier {
     return this.#copied
   }
 
-  /** Copies these partitions from now on. One that is at work stays until the next call, so that it never has two lanes. */
+  /** Copies these partitions from now on. */
   follow(routes: readonly Route[]): void {
-    const before = this.#lanes
-    this.#lanes = new Map([...before].filter(([, { state }]) => state === 'writing' || state === 'resuming'))
-    for (const route of routes) {
-      const name = partitionName(route)
-      const known = before.get(name)
-      const fresh: Lane = { route, state: 'waiting', next: undefined, isAssigned: false, failures: 0, retryAtUs: 0 }
-      if (!this.#lanes.has(name)) this.#lanes.set(name, known && mayBeSameTopics(known.route, route) ? known : fresh)
-    }
-    for (const [name, lane] of before) if (this.#lanes.get(name) !== lane) this.#mustAssign = true
+    this.#adopt(routes)
     this.#consumer.wakeup()
   }
 
   /** One round. @throws {MirrorError} once the source's client is closed */
   async step(): Promise<void> {
+    if (this.#wanted !== undefined) this.#adopt(this.#wanted)
     this.#resumeWaiting()
     this.#assign()
-    const polled = await this.#consumer.poll(POLL_MS)
+    const polled = this.#consumer.takeProblem() ?? (await this.#consumer.poll(POLL_MS))
     if (polled.kind === 'failed') return this.#readFailed(polled)
     const writes = [...this.#byLane(polled.records)].map(([lane, records]) => this.#write(lane, records))
     this.#notePositions()
     if (writes.length === 0) return
     void this.#producer.flush()
-    const round: Promise<unknown> = Promise.all(writes).then(() => this.#rounds.delete(round), this.#onBug)
+    const round: Promise<unknown> = Promise.all(writes)
+      .catch(this.#onBug)
+      .then(() => this.#rounds.delete(round))
     this.#rounds.add(round)
     await this.#atMost(ROUND_MS, round)
-    if (this.#rounds.size >= ROUNDS_MAX) await Promise.race(this.#rounds)
+    while (this.#rounds.size >= ROUNDS_MAX || this.#unansweredBytes > UNANSWERED_BYTES_MAX)
+      await Promise.race(this.#rounds)
   }
 
   /** Resolves when every record that was sent has its answer. */
@@ -123,12 +124,28 @@ export class Copier {
     await Promise.all(this.#rounds)
   }
 
+  /** A lane that is at work stays until it is done, so that no partition has two. */
+  #adopt(routes: readonly Route[]): void {
+    const wanted = new Map(routes.map((route) => [partitionName(route), route]))
+    this.#wanted = undefined
+    for (const [name, lane] of this.#lanes) {
+      const route = wanted.get(name)
+      if (route !== undefined && mayBeSameTopics(lane.route, route)) continue
+      if (lane.state === 'writing' || lane.state === 'resuming') this.#wanted = routes
+      else this.#mustAssign = this.#lanes.delete(name)
+    }
+    for (const [name, route] of wanted) {
+      if (this.#lanes.has(name)) continue
+      this.#lanes.set(name, { route, state: 'waiting', next: undefined, isAssigned: false, failures: 0, retryAtUs: 0 })
+    }
+  }
+
+  /** Those that have waited longest go first, or partitions without a leader would take every turn. */
   #resumeWaiting(): void {
     const nowUs = this.#context.world.clock.monotonicUs()
-    for (const lane of this.#lanes.values()) {
-      if (this.#resuming === RESUMING_MAX) return
-      if (lane.state === 'waiting' && lane.retryAtUs <= nowUs) this.#resume(lane).catch(this.#onBug)
-    }
+    const due = [...this.#lanes.values()].filter(({ state, retryAtUs }) => state === 'waiting' && retryAtUs <= nowUs)
+    due.sort((a, b) => a.retryAtUs - b.retryAtUs)
+    for (const lane of due.slice(0, RESUMING_MAX - this.#resuming)) this.#resume(lane).catch(this.#onBug)
   }
 
   async #resume(lane: Lane): Promise<void> {
@@ -168,20 +185,31 @@ export class Copier {
 
   async #write(lane: Lane, records: readonly ConsumedRecord[]): Promise<void> {
     const { remote: topic, partition } = lane.route
+    const bytes = records.reduce((sum, { key, value }) => sum + (key?.length ?? 0) + (value?.length ?? 0), 0)
     lane.state = 'writing'
+    this.#unansweredBytes += bytes
     const outcomes = await Promise.all(
       records.map(({ key, value, headers, timestampMs }) =>
         this.#producer.send({ topic, partition, key, value, headers, timestampMs }),
       ),
     )
+    this.#unansweredBytes -= bytes
+    this.#noteWritten(lane, records, outcomes)
+  }
+
+  #noteWritten(lane: Lane, records: readonly ConsumedRecord[], outcomes: readonly SendOutcome[]): void {
     const written = new OffsetMap(this.#context.settings.offsetLagMax)
     let count = 0
     for (const outcome of outcomes) {
       if (outcome.kind === 'failed' || outcome.offset === undefined) break
       written.add(records[count++]!.offset, outcome.offset, 1)
     }
+    if (count > 0 && written.runs[0]!.downstream < (this.#syncs.mapOf(lane.route)?.end?.downstream ?? 0)) {
+      this.#syncs.forget(lane.route)
+      return this.#suspend(lane, 'the target has lost records that it had acknowledged, so the copy starts over')
+    }
     this.#syncs.add(lane.route, written.runs)
-    if (!isHeartbeats(topic)) this.#copied += count
+    if (!isHeartbeats(lane.route.topic)) this.#copied += count
     lane.next = written.end?.upstream ?? lane.next
     const refused = outcomes[count]
     if (refused !== undefined) {

@@ -58,6 +58,11 @@ export class OffsetSyncs {
     entry.unsavedFrom = Math.min(entry.unsavedFrom, runs[0]!.upstream)
   }
 
+  /** One of the logs has lost records, so the map is wrong. The next runs replace it in the topic too. */
+  forget(place: Place): void {
+    this.#entries.delete(keyOf(place))
+  }
+
   /** Writes the runs that are new or have grown. @throws {MirrorError}; the next call writes them again */
   async save(): Promise<void> {
     const changed = [...this.#entries.values()].filter(({ unsavedFrom }) => unsavedFrom !== ALL_SAVED)

@@ -46,3 +46,10 @@ export async function* readRange(client: Client, range: Range): AsyncGenerator<C
     consumer.close()
   }
 }
+
+/** Undefined where retention or compaction has removed it. @throws {MirrorError} */
+export async function recordAt(client: Client, log: Range, offset: number): Promise<ConsumedRecord | undefined> {
+  for await (const record of readRange(client, { ...log, start: Math.max(log.start, offset), end: offset + 1 }))
+    return record
+  return undefined
+}

@@ -10,7 +10,8 @@
 import type { MirrorContext } from './context.ts'
 import { OffsetMap } from './offset-map.ts'
 import type { OffsetSyncs } from './offset-syncs.ts'
-import { type Range, rangeOf, readRange } from './read-range.ts'
+import { type Range, rangeOf, readRange, recordAt } from './read-range.ts'
+import type { Run } from './records.ts'
 import { partitionName } from './topic-names.ts'
 import type { Route } from './topics.ts'
 
@@ -20,12 +21,12 @@ export async function resume(context: MirrorContext, syncs: OffsetSyncs, route: 
   const name = partitionName(route)
   const original = await rangeOf(source, route)
   const copy = await rangeOf(target, { topic: route.remote, partition: route.partition })
-  const { upstream = original.start, downstream = copy.start } = syncs.mapOf(route)?.end ?? {}
-  if (upstream > original.end || downstream > copy.end) {
-    const which = upstream > original.end ? 'source' : 'target'
-    log('warn', `the ${which} has lost records of ${name}; copies the partition again from offset ${original.start}`)
-    return original.start
+  const end = syncs.mapOf(route)?.end
+  if (end !== undefined && !(await holds(context, end, original, copy))) {
+    log('warn', `the source or the target has lost records of ${name}; starts over at offset ${original.start}`)
+    syncs.forget(route)
   }
+  const { upstream = original.start, downstream = copy.start } = syncs.mapOf(route)?.end ?? {}
   if (upstream < original.start) {
     log(
       'warn',
@@ -38,6 +39,14 @@ export async function resume(context: MirrorContext, syncs: OffsetSyncs, route: 
   if (found === undefined) log('info', `finds other records at the end of the copy of ${name}; some may be doubled`)
   else syncs.add(route, found.runs)
   return found?.end?.upstream ?? upstream
+}
+
+/** Whether both logs reach as far as the map says, and agree on its last record where both still have it. */
+async function holds(context: MirrorContext, end: Omit<Run, 'count'>, original: Range, copy: Range): Promise<boolean> {
+  if (end.upstream > original.end || end.downstream > copy.end) return false
+  const record = await recordAt(context.source, original, end.upstream - 1)
+  const found = await recordAt(context.target, copy, end.downstream - 1)
+  return record === undefined || found === undefined || context.rules.isCopy(found, record)
 }
 
 /** Undefined unless the whole tail is a copy of the first records of `original`. */

@@ -3,17 +3,20 @@ import type { Cluster } from '../../../src/cluster/cluster.ts'
 import { startCluster } from '../../../src/cluster/start-cluster.ts'
 import { Mirror } from '../../../src/mirror/mirror.ts'
 import { resultOf } from '../../../src/mirror/mirror-error.ts'
+import { encodeOffsetSync } from '../../../src/mirror/records.ts'
 import { mirrorRules } from '../../../src/mirror/rules.ts'
 import { type MirrorSettings, mirrorDefaults } from '../../../src/mirror/settings.ts'
+import { ZERO_UUID } from '../../../src/protocol/uuid.ts'
 import { createRealWorld } from '../../../src/real/world.ts'
 
+const timestampMs = Date.now()
 const NEVER = 3_600_000
 const back = { sourceAlias: 'target', targetAlias: 'source' }
 const soon = (check: () => unknown) => vi.waitFor(check, { timeout: 20_000, interval: 30 })
 const put = (cluster: Cluster, values: Iterable<string>, topic = 'orders') =>
   cluster.produce(
     topic,
-    [...values].map((value) => ({ value })),
+    [...values].map((value) => ({ value, timestampMs })),
   )
 const textOf = async (cluster: Cluster, topic: string) =>
   (await cluster.records(topic)).map(({ value }) => Buffer.from(value!)).join('')
@@ -179,4 +182,40 @@ test('records that somebody wrote into the topics of the mirror are passed over'
   }
   await start(a, b)
   await holds(b, 'ab')
+})
+
+test.each([
+  ['the target ends before the saved offset', 'abcd', 'a', 'abcd'],
+  ['the source has other records there', 'aXYZ', 'abc', 'abcaXYZ'],
+])('a restarted mirror starts over where %s', async (_what, original, copy, expected) => {
+  const [a, b] = await clusters()
+  await put(a, original)
+  await put(b, copy, 'source.orders')
+  const saved = {
+    topic: 'orders',
+    partition: 0,
+    upstream: 0,
+    downstream: 0,
+    count: 3,
+    sourceId: ZERO_UUID,
+    targetId: ZERO_UUID,
+  }
+  await b
+    .client()
+    .producer()
+    .send({ topic: 'mm2-offset-syncs.source.internal', ...encodeOffsetSync(saved) })
+  await (await start(a, b)).says(/has lost records of orders-0; starts over/)
+  await holds(b, expected)
+})
+
+test('a running mirror starts over when the target acknowledges an offset for the second time', async () => {
+  const [a, b] = await clusters()
+  await put(a, 'ab')
+  const { says, mirror } = await start(a, b, { refreshIntervalMs: NEVER })
+  await soon(async () => expect((await mirror.status()).copied).toBe(2))
+  await b.client().deleteTopics(['source.orders'])
+  await b.createTopics(['source.orders'])
+  await put(a, 'c')
+  await says(/the target has lost records/)
+  await holds(b, 'cabc')
 })
