@@ -13,14 +13,14 @@ export function addFormatCommands(program: Command, done: (code: ExitCode) => vo
   program
     .command('format')
     .description('prepare a directory for a node of a cluster, as kafka-storage does')
-    .requiredOption('-t, --cluster-id <id>', 'the cluster, the same for every node; see random-uuid', clusterId)
+    .requiredOption('-t, --cluster-id <id>', 'the cluster id, the same for every node; see random-uuid', clusterId)
     .option('-c, --config <file>', 'the server.properties that names the node and its directory')
-    .option('--dir <dir>', 'where the data is to lie; made if absent', UP_DEFAULTS.dir)
-    .option('--node-id <id>', 'the node, in its cluster', integerIn(0, 999_999_999), 1)
-    .option('-s, --standalone', 'the node is the only controller; as without it, and checked')
+    .option('--dir <dir>', 'the data directory; created if missing', UP_DEFAULTS.dir)
+    .option('--node-id <id>', 'the id of the node', integerIn(0, 999_999_999), 1)
+    .option('-s, --standalone', 'check that the node is the only controller')
     .option('-r, --release-version <release>', 'begin with the metadata.version of this release, such as 4.0')
     .option('-f, --feature <feature=level>', 'begin with this feature level; may be repeated', featureLevel, new Map())
-    .option('-g, --ignore-formatted', 'leave a directory that is formatted already as it is', false)
+    .option('-g, --ignore-formatted', 'skip a directory that is already formatted', false)
     .action(async (values: FormatFlags, command: Command) => {
       const { format } = await import('./format.ts')
       const { feature, ignoreFormatted, clusterId } = values
@@ -28,9 +28,9 @@ export function addFormatCommands(program: Command, done: (code: ExitCode) => vo
     })
   program
     .command('info')
-    .description('say which node of which cluster a directory is formatted for')
+    .description('show the node and cluster that a directory is formatted for')
     .option('-c, --config <file>', 'the server.properties that names the directory')
-    .option('--dir <dir>', 'where the data lies', UP_DEFAULTS.dir)
+    .option('--dir <dir>', 'the data directory', UP_DEFAULTS.dir)
     .action(async (values: NodeFlags, command: Command) => {
       const { info } = await import('./format.ts')
       done(await info(typedOnly(values, command)))

@@ -78,14 +78,14 @@ function addChaos(program: Command, argv: readonly string[], done: (code: ExitCo
   program
     .command('chaos')
     .description('run a campaign of seeded runs under faults')
-    .option('--seeds <n>', 'how many seeds (default: 200, or as many as --minutes allow)', count)
+    .option('--seeds <n>', 'number of seeds (default: 200, or as many as --minutes allow)', count)
     .option('--from <seed>', 'the first seed', seed, 1)
-    .option('--jobs <n>', 'how many runs at a time', jobs, availableParallelism())
-    .option('--minutes <m>', 'end after so many minutes', positiveMinutes)
+    .option('--jobs <n>', 'number of parallel runs', jobs, availableParallelism())
+    .option('--minutes <m>', 'stop after this many minutes', positiveMinutes)
     .option('--mutant <name>', 'put a historical bug back into the broker')
     .option('--twice', 'run each seed twice and compare')
-    .option('--controllers <n>', 'only clusters with so many controllers (1 to 5)', integerIn(1, CONTROLLERS_MAX))
-    .option('--brokers <n>', 'only clusters with so many brokers (0 to 4)', integerIn(0, BROKERS_MAX))
+    .option('--controllers <n>', 'only clusters with this many controllers (1 to 5)', integerIn(1, CONTROLLERS_MAX))
+    .option('--brokers <n>', 'only clusters with this many brokers (0 to 4)', integerIn(0, BROKERS_MAX))
     .option('--workload <names>', 'only clusters that run one of these workloads, separated by commas')
     .option('--with <services>', 'run these beside the cluster: registry, mirror, processors, separated by commas')
     .option('--json <file>', 'write the result as JSON')
@@ -101,8 +101,8 @@ function addReplay(program: Command, done: (code: ExitCode) => void): void {
     .description('run one seed or plan and show what happened')
     .argument('<seed|plan.json>', 'a seed, or the path of a plan')
     .option('--mutant <name>', 'put a historical bug back into the broker (a plan names its own)')
-    .option('--controllers <n>', 'only clusters with so many controllers (1 to 5)', integerIn(1, CONTROLLERS_MAX))
-    .option('--brokers <n>', 'only clusters with so many brokers (0 to 4)', integerIn(0, BROKERS_MAX))
+    .option('--controllers <n>', 'only clusters with this many controllers (1 to 5)', integerIn(1, CONTROLLERS_MAX))
+    .option('--brokers <n>', 'only clusters with this many brokers (0 to 4)', integerIn(0, BROKERS_MAX))
     .option('--workload <names>', 'only clusters that run one of these workloads, separated by commas')
     .option('--with <services>', 'run these beside the cluster: registry, mirror, processors, separated by commas')
     .option('--json', 'print one JSON object instead')
@@ -117,9 +117,9 @@ function addMutants(program: Command, argv: readonly string[], done: (code: Exit
   program
     .command('mutants')
     .description('put historical bugs back, one at a time, and see whether each is caught')
-    .option('--seeds <n>', 'try at most so many seeds on each', count, 500)
-    .option('--jobs <n>', 'how many mutants at a time', jobs, availableParallelism())
-    .option('--only <name>', 'one mutant alone')
+    .option('--seeds <n>', 'try at most this many seeds on each', count, 500)
+    .option('--jobs <n>', 'number of mutants tested in parallel', jobs, availableParallelism())
+    .option('--only <name>', 'test only this mutant')
     .option('--json <file>', 'write the result as JSON')
     .action(async (options: MutantsOptions) => {
       const { mutants } = await import('./mutants.ts')
@@ -131,25 +131,29 @@ function addUp(program: Command, done: (code: ExitCode) => void): void {
   program
     .command('up')
     .description('start a real broker; prints "ready HOST:PORT" when clients can connect')
-    .option('--config <file>', 'the settings of a server.properties, as Kafka takes it')
-    .option('--env', 'the settings of KAFKA_… variables, as container images of Kafka take them')
-    .option('--dir <dir>', 'where its data lies; made if absent', UP_DEFAULTS.dir)
-    .option('--host <host>', 'the address to listen at', UP_DEFAULTS.host)
-    .option('--port <port>', 'the port to listen at; 0 takes a free one', integerIn(0, 65_535), UP_DEFAULTS.port)
+    .option('--config <file>', 'read settings from a Kafka server.properties file')
+    .option('--env', 'read settings from KAFKA_… variables, as Kafka container images do')
+    .option('--dir <dir>', 'the data directory; created if missing', UP_DEFAULTS.dir)
+    .option('--host <host>', 'the address to listen on', UP_DEFAULTS.host)
+    .option('--port <port>', 'the port to listen on; 0 picks a free one', integerIn(0, 65_535), UP_DEFAULTS.port)
     .option(
       '--advertise <host[:port]>',
-      'where clients reach it, if not where it listens: from containers or other machines',
+      'the address to advertise to clients in containers or on other machines',
       advertisedAddress,
     )
-    .option('--topic <name[:partitions[:replicas]]>', 'a topic that is made if missing; may be repeated', startingTopic)
-    .option('--node-id <id>', 'this node, in its cluster', integerIn(0, 999_999_999))
+    .option(
+      '--topic <name[:partitions[:replicas]]>',
+      'create this topic if it is missing; may be repeated',
+      startingTopic,
+    )
+    .option('--node-id <id>', 'the id of this node', integerIn(0, 999_999_999))
     .option('--role <roles>', 'broker, controller, or broker,controller')
     .option('--controllers <list>', "the cluster's controllers, the same for every node: ID@HOST:PORT,…")
-    .option('--cluster-id <id>', 'the cluster that an empty directory is to belong to, the same for every node')
+    .option('--cluster-id <id>', 'the cluster id for formatting an empty directory, the same for every node')
     .option('--set <key=value>', "a broker setting, by Kafka's name; may be repeated", keyValue, {})
     .option(
       '--brokers <n>',
-      'a cluster of so many on this machine (1 to 9), at the ports from --port on',
+      'start this many brokers on this machine (1 to 9), on consecutive ports from --port',
       integerIn(1, 9),
     )
     .addOption(
@@ -177,11 +181,11 @@ function addUp(program: Command, done: (code: ExitCode) => void): void {
 function addDoctor(program: Command, done: (code: ExitCode) => void): void {
   program
     .command('doctor')
-    .description('say what is wrong with a Kafka cluster as seen from here, or with this machine for samsa up')
-    .argument('[host:port]', 'a broker of any make; without it this machine is checked', hostAndPort)
-    .option('--dir <dir>', 'of this machine: where the data is to lie', './samsa-data')
-    .option('--host <host>', 'of this machine: the address to listen at', '127.0.0.1')
-    .option('--port <port>', 'of this machine: the port to listen at', integerIn(0, 65_535), 9092)
+    .description('diagnose a Kafka cluster from here, or check that this machine can run samsa up')
+    .argument('[host:port]', 'any Kafka broker; without it this machine is checked', hostAndPort)
+    .option('--dir <dir>', 'for the local check: the data directory', './samsa-data')
+    .option('--host <host>', 'for the local check: the address to listen on', '127.0.0.1')
+    .option('--port <port>', 'for the local check: the port to listen on', integerIn(0, 65_535), 9092)
     .option('--json', 'print one JSON object instead')
     .action(async (address: Address | undefined, options: DoctorOptions, command: Command) => {
       const ofMachine = ['dir', 'host', 'port'].find((name) => command.getOptionValueSource(name) === 'cli')
@@ -205,38 +209,34 @@ function addBench(program: Command, argv: readonly string[], done: (code: ExitCo
   program
     .command('bench')
     .description('measure a broker: throughput against batch size, acks, codec and more, latency against offered load')
-    .option(
-      '--bootstrap <host:port>',
-      'a broker that runs already (default: start samsa for the measurement)',
-      hostAndPort,
-    )
+    .option('--bootstrap <host:port>', 'a running broker (default: start samsa for the measurement)', hostAndPort)
     .option('--against <host:port>', 'another broker, measured in turns with the first in the same run', hostAndPort)
-    .option('--against-name <name>', 'what the other broker is called in the report (default: its address)')
+    .option('--against-name <name>', 'the name of the other broker in the report (default: its address)')
     .option('--batch-bytes <list>', 'batch sizes; 0 is a batch of one record', integersIn(0, 1_048_576))
-    .addOption(new Option('--acks <which>', 'who acknowledges (default: both)').choices(['1', 'all']))
+    .addOption(new Option('--acks <which>', 'the acks setting (default: both)').choices(['1', 'all']))
     .option(
       '--tail-batch-bytes <list>',
       'batch sizes at which reading at the tail is measured',
       integersIn(0, 1_048_576),
     )
-    .option('--codecs <list>', 'none, gzip, snappy, lz4, zstd; the first for all sweeps (default: all)', codecs)
-    .option('--record-bytes <list>', 'bytes of each record; the first for all sweeps', integersIn(1, 1_000_000))
-    .option('--partitions <list>', 'partitions; the first for all sweeps', integersIn(1, 64))
-    .option('--producers <list>', 'connections that produce; the first for all sweeps', integersIn(1, 64))
+    .option('--codecs <list>', 'none, gzip, snappy, lz4, zstd; other sweeps use the first (default: all)', codecs)
+    .option('--record-bytes <list>', 'bytes of each record; other sweeps use the first', integersIn(1, 1_000_000))
+    .option('--partitions <list>', 'partitions; other sweeps use the first', integersIn(1, 64))
+    .option('--producers <list>', 'producer connections; other sweeps use the first', integersIn(1, 64))
     .option(
       '--replicas <n>',
-      'replicas of each partition; with more than one, so many brokers of samsa are started (default: 1)',
+      'replicas of each partition; with more than one, starts that many brokers (default: 1)',
       integerIn(1, 9),
     )
-    .option('--in-flight <n>', 'unanswered requests on each connection', integerIn(1, 100))
+    .option('--in-flight <n>', 'requests in flight per connection', integerIn(1, 100))
     .option('--repeats <n>', 'how often each point is measured', integerIn(1, 100))
-    .option('--seconds <n>', 'how long each point is measured; fractions will do', secondsUpTo(600))
+    .option('--seconds <n>', 'how long each point is measured; may be fractional', secondsUpTo(600))
     .option('--loads <list>', 'offered loads in percent of the highest rate', integersIn(1, 1_000))
-    .option('--no-latency', 'leave latency out')
-    .option('--no-floor', 'leave the minimal path out')
+    .option('--no-latency', 'skip the latency measurement')
+    .option('--no-floor', 'skip the baseline (the minimal path)')
     .option(
       '--image [list]',
-      'measure one metadata image instead, of so many partitions: memory, time, how long the event loop is held (default: 1000,3000,10000)',
+      'measure one metadata image instead, of this many partitions: memory, time, how long the event loop is blocked (default: 1000,3000,10000)',
       partitionCounts,
     )
     .addOption(
@@ -250,9 +250,9 @@ function addBench(program: Command, argv: readonly string[], done: (code: ExitCo
       'mean records per second of --workload (default: depends on the workload)',
       integerIn(1, 1_000_000),
     )
-    .option('--quick', 'a few seconds: shows that everything works; its figures say little')
-    .option('--json <file>', 'write the result as JSON there too')
-    .option('--svg <file>', 'write the first chart as a picture there')
+    .option('--quick', 'a smoke test of a few seconds; its figures are not reliable')
+    .option('--json <file>', 'also write the result as JSON')
+    .option('--svg <file>', 'write the first chart as SVG')
     .option('--report <folder>', 'where the page is written (default: reports/benchmarks/<date>)')
     .action(async (options: BenchOptions) => {
       const { bench } = await import('./bench.ts')
@@ -265,7 +265,7 @@ function addLab(program: Command, done: (code: ExitCode) => void): void {
     .command('lab')
     .description('open the page that shows Kafka at work: the brokers run in the browser, and time can be rewound')
     .argument('[plan.json]', 'show the run of this plan instead of the lessons, as a failure of samsa chaos')
-    .option('--out <file>', 'write the page there instead; it needs no server and no network')
+    .option('--out <file>', 'write the page to this file instead; it needs no server and no network')
     .addOption(
       new Option('--serve [host:port]', 'show the page to a class in the same network, until Ctrl-C')
         .argParser(hostAndPort)
@@ -280,11 +280,11 @@ function addLab(program: Command, done: (code: ExitCode) => void): void {
 function addGrade(program: Command, done: (code: ExitCode) => void): void {
   program
     .command('grade')
-    .description('grade what students of the lab have handed in: every attempt is run anew')
+    .description('grade lab submissions by running every attempt again')
     .argument('<file|folder...>', 'text files that the page has saved, or folders of them')
     .option('--lessons <list>', 'only these lessons, such as offsets,in-sync (default: all)', words)
-    .option('--csv <file>', 'write a table for spreadsheets there')
-    .option('--gradescope <file>', 'write the results.json that Gradescope wants of one submission there')
+    .option('--csv <file>', 'write the results as CSV')
+    .option('--gradescope <file>', 'write the results.json of one submission for Gradescope')
     .addOption(new Option('--lang <language>', 'the language of the reasons').choices(['en', 'ko']).default('en'))
     .action(async (paths: readonly string[], options: GradeOptions) => {
       const { grade } = await import('./grade/grade.ts')
@@ -295,9 +295,9 @@ function addGrade(program: Command, done: (code: ExitCode) => void): void {
 function addDemo(program: Command, argv: readonly string[], done: (code: ExitCode) => void): void {
   program
     .command('demo')
-    .description('the main job once over: the correct broker holds, a mutant is caught, shrunk and told')
-    .option('--seeds <n>', 'how many seeds of the correct broker', count, 200)
-    .option('--jobs <n>', 'how many runs at a time', jobs, availableParallelism())
+    .description('a short tour: the correct broker passes, then a mutant is caught, shrunk and explained')
+    .option('--seeds <n>', 'number of seeds for the correct broker', count, 200)
+    .option('--jobs <n>', 'number of parallel runs', jobs, availableParallelism())
     .action(async (options: DemoOptions) => {
       const { demo } = await import('./demo.ts')
       done(await demo(options, provenanceOf(argv)))

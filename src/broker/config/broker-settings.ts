@@ -23,7 +23,7 @@ const define = <const T extends Readonly<Record<string, Omit<Setting, 'name'>>>>
 
 /** Every served broker setting. */
 export const brokerSettings = define({
-  'node.id': { type: 'int', default: 1, min: 0, doc: 'This node, in the cluster.' },
+  'node.id': { type: 'int', default: 1, min: 0, doc: 'The id of this node.' },
   'process.roles': {
     type: 'list',
     default: 'broker,controller',
@@ -52,13 +52,13 @@ export const brokerSettings = define({
     type: 'long',
     default: 104_857_600,
     min: -1,
-    doc: 'Size of the metadata log and its snapshots above which the oldest go, with what the next one stands for; -1: any.',
+    doc: 'Size of the metadata log and its snapshots above which the oldest snapshot is deleted, with the records that the next one covers; -1: no limit.',
   },
   'metadata.max.retention.ms': {
     type: 'long',
     default: 604_800_000,
     min: -1,
-    doc: 'Age above which a snapshot of the metadata goes, with what the next one stands for; -1: any.',
+    doc: 'Age above which a snapshot of the metadata is deleted, with the records that the next one covers; -1: no limit.',
   },
   'metadata.max.idle.interval.ms': {
     type: 'int',
@@ -77,7 +77,7 @@ export const brokerSettings = define({
     type: 'int',
     default: 1000,
     min: 1,
-    doc: 'How long a voter without a leader waits, and up to as much again by chance, before it asks to be elected.',
+    doc: 'How long a voter without a leader waits, plus a random time of up to the same length, before it asks to be elected.',
   },
   'controller.quorum.fetch.timeout.ms': {
     type: 'int',
@@ -133,7 +133,7 @@ export const brokerSettings = define({
     type: 'long',
     default: 300_000,
     min: 1,
-    doc: 'Time between two looks for segments to delete.',
+    doc: 'Time between checks for segments to delete.',
   },
   'log.segment.delete.delay.ms': {
     type: 'long',

@@ -11,14 +11,14 @@ export const cleanerSettings = {
   'log.cleaner.enable': {
     type: 'boolean',
     default: true,
-    doc: 'Whether logs are compacted whose topics ask for it; else they grow.',
+    doc: 'Whether the cleaner runs; without it, compacted topics keep growing.',
   },
   'log.cleaner.threads': {
     type: 'int',
     default: 1,
     min: 0,
     minAsked: 1,
-    doc: 'How many logs are cleaned at a time, in turns: there is one thread, which the cleaner shares with everybody else.',
+    doc: 'How many logs are cleaned at a time, in turns: there is one thread, which the cleaner shares with all other work.',
   },
   'log.cleaner.backoff.ms': {
     type: 'long',

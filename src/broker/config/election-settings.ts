@@ -7,7 +7,7 @@ export const electionSettings = {
   'unclean.leader.election.enable': {
     type: 'boolean',
     default: false,
-    doc: 'Whether a replica that was not in sync may lead where no other lives, though acknowledged records be lost.',
+    doc: 'Whether a replica that was not in sync may lead if no other is alive, even if acknowledged records are lost.',
   },
   'unclean.leader.election.interval.ms': {
     type: 'long',

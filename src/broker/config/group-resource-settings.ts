@@ -25,14 +25,14 @@ const table = {
     synonym: 'group.consumer.session.timeout.ms',
     atLeast: 'group.consumer.min.session.timeout.ms',
     atMost: 'group.consumer.max.session.timeout.ms',
-    doc: 'How long a member of this group may be silent before it has left.',
+    doc: 'How long a member of this group may be silent before it is removed.',
   },
   'consumer.heartbeat.interval.ms': {
     ...{ name: 'consumer.heartbeat.interval.ms', type: 'int', default: 5000, min: 1 },
     synonym: 'group.consumer.heartbeat.interval.ms',
     atLeast: 'group.consumer.min.heartbeat.interval.ms',
     atMost: 'group.consumer.max.heartbeat.interval.ms',
-    doc: 'How often members of this group are to say that they are there.',
+    doc: 'How often members of this group send heartbeats.',
   },
 } as const satisfies Readonly<Record<GroupResourceSettingName, GroupResourceSetting>>
 

@@ -7,7 +7,7 @@ export const groupSettings = {
   'group.min.session.timeout.ms': {
     type: 'int',
     default: 6000,
-    doc: 'The shortest session that a member may ask for: how long it may be silent before it has left.',
+    doc: 'The shortest session that a member may ask for: how long it may be silent before it is removed.',
   },
   'group.max.session.timeout.ms': {
     type: 'int',
@@ -22,7 +22,7 @@ export const groupSettings = {
   'group.max.size': { type: 'int', default: 2_147_483_647, min: 1, doc: 'Members that a group may have.' },
   'group.consumer.session.timeout.ms': {
     ...{ type: 'int', default: 45_000, min: 1 },
-    doc: 'How long a member of a group of the new protocol may be silent before it has left.',
+    doc: 'How long a member of a group of the new protocol may be silent before it is removed.',
   },
   'group.consumer.min.session.timeout.ms': {
     ...{ type: 'int', default: 45_000, min: 1 },
@@ -34,7 +34,7 @@ export const groupSettings = {
   },
   'group.consumer.heartbeat.interval.ms': {
     ...{ type: 'int', default: 5000, min: 1 },
-    doc: 'How often members of a group of the new protocol are to say that they are there.',
+    doc: 'How often members of a group of the new protocol send heartbeats.',
   },
   'group.consumer.min.heartbeat.interval.ms': {
     ...{ type: 'int', default: 5000, min: 1 },
@@ -55,6 +55,6 @@ export const groupSettings = {
   },
   'group.consumer.assignors': {
     ...{ type: 'list', default: 'uniform,range', oneOf: ['uniform', 'range'] },
-    doc: 'Assignors that members of the new protocol may ask for; the first is that of who asks for none. Classes of Java are not served.',
+    doc: 'Assignors that members of the new protocol may ask for; the first is the default. Java classes are not supported.',
   },
 } as const satisfies Readonly<Record<string, Omit<Setting, 'name'>>>

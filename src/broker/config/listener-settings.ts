@@ -23,12 +23,12 @@ export const listenerSettings = {
     type: 'list',
     default: '',
     defaultIsUntold: true,
-    doc: 'The address that clients of each listener are told, as NAME://HOST:PORT,…; not set: as listeners has it.',
+    doc: 'The advertised address of each listener, as NAME://HOST:PORT,…; not set: as listeners has it.',
   },
   'listener.security.protocol.map': {
     type: 'string',
     default: 'SASL_SSL:SASL_SSL,PLAINTEXT:PLAINTEXT,SSL:SSL,SASL_PLAINTEXT:SASL_PLAINTEXT',
-    doc: 'The protocol of each listener, as NAME:PROTOCOL,…; served is PLAINTEXT.',
+    doc: 'The protocol of each listener, as NAME:PROTOCOL,…; only PLAINTEXT is supported.',
   },
   'controller.listener.names': {
     type: 'list',
@@ -46,12 +46,12 @@ export const listenerSettings = {
     type: 'string',
     default: 'PLAINTEXT',
     oneOf: PROTOCOLS,
-    doc: 'The protocol between brokers, where inter.broker.listener.name is not set; served is PLAINTEXT.',
+    doc: 'The protocol between brokers, where inter.broker.listener.name is not set; only PLAINTEXT is supported.',
   },
   'controller.quorum.bootstrap.servers': {
     type: 'list',
     default: '',
-    doc: 'Where to find a controller, as HOST:PORT. Taken of a node that is the only voter; others need controller.quorum.voters.',
+    doc: 'Where to find a controller, as HOST:PORT. Accepted for a node that is the only voter; others need controller.quorum.voters.',
   },
 } as const
 
@@ -116,7 +116,7 @@ export function protocolsOf(
       throw new SettingError(`${setting}: ${part || 'an empty part'} is not of the form NAME:PROTOCOL`, setting)
     const protocol = PROTOCOLS.find((known) => known === written.toUpperCase())
     if (protocol === undefined) {
-      throw new SettingError(`${setting}: there is no protocol ${written}; served is PLAINTEXT`, setting)
+      throw new SettingError(`${setting}: there is no protocol ${written}; only PLAINTEXT is supported`, setting)
     }
     protocols.set(name.toUpperCase(), protocol)
   }

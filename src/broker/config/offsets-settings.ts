@@ -25,7 +25,7 @@ export const offsetsSettings = {
   'offset.metadata.max.bytes': {
     type: 'int',
     default: 4096,
-    doc: 'The longest note that may be committed with an offset, in UTF-16 units.',
+    doc: 'The longest metadata string that may be committed with an offset, in UTF-16 units.',
   },
   'offsets.retention.minutes': {
     type: 'int',
@@ -37,7 +37,7 @@ export const offsetsSettings = {
     type: 'long',
     default: 600_000,
     min: 1,
-    doc: 'Time between two looks for offsets to delete.',
+    doc: 'Time between checks for offsets to delete.',
   },
   'offsets.commit.timeout.ms': {
     type: 'int',

@@ -31,7 +31,7 @@ export const replicationSettings = {
     type: 'int',
     default: 1_048_576,
     min: 0,
-    doc: 'The most bytes of one partition that a follower asks for at once; a larger batch comes all the same.',
+    doc: 'The most bytes of one partition that a follower asks for at once; a larger batch is still returned.',
   },
   'replica.fetch.response.max.bytes': {
     type: 'int',

@@ -251,7 +251,7 @@ const table: readonly TopicSetting[] = [
     synonym: 'unclean.leader.election.enable',
     type: 'boolean',
     default: false,
-    doc: 'Whether a replica that was not in sync may lead where no other lives, though acknowledged records be lost.',
+    doc: 'Whether a replica that was not in sync may lead if no other is alive, even if acknowledged records are lost.',
   },
   {
     name: 'leader.replication.throttled.replicas',

@@ -14,13 +14,10 @@ type Done = (code: ExitCode) => void
 const partition = integerIn(0, 2_147_483_647)
 
 export function addKafkaCommands(program: Command, done: Done): void {
-  addTopics(program.command('topics').description('list topics, look at one, create and delete them'), done)
+  addTopics(program.command('topics').description('list, show, create and delete topics'), done)
   addProduce(program, done)
   addConsume(program, done)
-  addGroups(
-    program.command('groups').description('list consumer groups and how far behind they are, and change them'),
-    done,
-  )
+  addGroups(program.command('groups').description('list, show, reset and delete consumer groups'), done)
 }
 
 /** A command that needs a broker. */
@@ -36,24 +33,21 @@ function ofBroker(parent: Command, usage: string, description: string, isDefault
 }
 
 function addTopics(topics: Command, done: Done): void {
-  ofBroker(topics, 'list', 'what topics there are', true)
+  ofBroker(topics, 'list', 'list topics', true)
     .option('--all', "also Kafka's own")
     .action(async (options: ListTopicsOptions) => done(await (await import('./topics.ts')).listTopics(options)))
-  ofBroker(
-    topics,
-    'show <topic>',
-    'who leads each partition, who is in sync, and from where to where it holds records',
-  ).action(async (name: string, options: BootstrapOptions) =>
-    done(await (await import('./topics.ts')).showTopic(name, options)),
+  ofBroker(topics, 'show <topic>', 'show the leader, in-sync replicas and offset range of each partition').action(
+    async (name: string, options: BootstrapOptions) =>
+      done(await (await import('./topics.ts')).showTopic(name, options)),
   )
   ofBroker(topics, 'create <topic>', 'create a topic')
-    .option('--partitions <n>', "how many (default: the cluster's)", integerIn(1, 100_000))
-    .option('--replicas <n>', "of each partition (default: the cluster's)", integerIn(1, 100))
+    .option('--partitions <n>', "number of partitions (default: the cluster's)", integerIn(1, 100_000))
+    .option('--replicas <n>', "replicas per partition (default: the cluster's)", integerIn(1, 100))
     .option('--set <key=value>', "a topic's setting, by Kafka's name; may be repeated", keyValue, {})
     .action(async (name: string, options: CreateTopicOptions) =>
       done(await (await import('./topics.ts')).createTopic(name, options)),
     )
-  ofBroker(topics, 'delete <topic>', 'delete a topic and all it holds').action(
+  ofBroker(topics, 'delete <topic>', 'delete a topic and its records').action(
     async (name: string, options: BootstrapOptions) =>
       done(await (await import('./topics.ts')).deleteTopic(name, options)),
   )
@@ -62,16 +56,16 @@ function addTopics(topics: Command, done: Done): void {
 function addProduce(program: Command, done: Done): void {
   ofBroker(program, 'produce <topic>', 'send each line of standard input as a record')
     .addOption(formatOption('lines are values, or JSON objects as consume writes them'))
-    .option('--key-separator <text>', 'what stands between key and value in a line')
-    .option('--partition <n>', 'where all of them go (default: by the key)', partition)
+    .option('--key-separator <text>', 'the separator between key and value in a line')
+    .option('--partition <n>', 'the partition for all records (default: by the key)', partition)
     .action(async (topic: string, options: ProduceOptions) =>
       done(await (await import('./produce.ts')).produce(topic, options)),
     )
 }
 
 function addConsume(program: Command, done: Done): void {
-  ofBroker(program, 'consume [topic]', 'write the records of a topic, a line each, and go on with those that come')
-    .addOption(formatOption('write values, or JSON objects with everything there is'))
+  ofBroker(program, 'consume [topic]', 'print the records of a topic, one per line, and wait for new ones')
+    .addOption(formatOption('write values, or JSON objects with all fields'))
     .option(
       '--from <place>',
       'beginning, end, an offset, or a time such as 2026-01-31T12:00Z',
@@ -79,38 +73,41 @@ function addConsume(program: Command, done: Done): void {
       'beginning',
     )
     .option('--group <id>', 'share the topic with the other members of this group, and commit what was written')
-    .option('--include <pattern>', 'instead of a topic: all whose names match, for a group')
+    .option('--include <pattern>', 'read all topics that match, instead of one; needs a group')
     .addOption(
-      new Option('--protocol <protocol>', 'how the group shares out: its members agree, or its broker assigns').choices(
-        [...['classic', 'consumer']],
-      ),
+      new Option(
+        '--protocol <protocol>',
+        'the group protocol: the members assign partitions, or the broker does',
+      ).choices([...['classic', 'consumer']]),
     )
-    .option('--partition <n>', 'only this one', partition)
-    .option('--count <n>', 'end after so many records', integerIn(1, Number.MAX_SAFE_INTEGER), Number.MAX_SAFE_INTEGER)
-    .option('--until-end', 'end when everything is written that was there at the start')
+    .option('--partition <n>', 'read only this partition', partition)
+    .option(
+      '--count <n>',
+      'stop after this many records',
+      integerIn(1, Number.MAX_SAFE_INTEGER),
+      Number.MAX_SAFE_INTEGER,
+    )
+    .option('--until-end', 'stop after the records that existed at the start')
     .action(async (topic: string | undefined, options: ConsumeOptions) =>
       done(await (await import('./consume.ts')).consume(topic, options)),
     )
 }
 
 function addGroups(groups: Command, done: Done): void {
-  ofBroker(groups, 'list', 'what groups there are, and how many records each is behind', true).action(
-    async (options: BootstrapOptions) => done(await (await import('./groups.ts')).listGroups(options)),
+  ofBroker(groups, 'list', 'list groups and their lag', true).action(async (options: BootstrapOptions) =>
+    done(await (await import('./groups.ts')).listGroups(options)),
   )
-  ofBroker(
-    groups,
-    'show <group>',
-    'for each partition: what is committed, how far behind that is, who reads it',
-  ).action(async (group: string, options: BootstrapOptions) =>
-    done(await (await import('./groups.ts')).showGroup(group, options)),
+  ofBroker(groups, 'show <group>', 'show the committed offset, lag and owner of each partition').action(
+    async (group: string, options: BootstrapOptions) =>
+      done(await (await import('./groups.ts')).showGroup(group, options)),
   )
-  ofBroker(groups, 'reset <group>', 'have a group without members go on elsewhere')
-    .requiredOption('--topic <topic>', 'in which topic')
+  ofBroker(groups, 'reset <group>', 'reset the offsets of a group without members')
+    .requiredOption('--topic <topic>', 'the topic to reset')
     .requiredOption('--to <place>', 'beginning, end, an offset, or a time such as 2026-01-31T12:00Z', startingPlace)
     .action(async (group: string, options: ResetGroupOptions) =>
       done(await (await import('./groups.ts')).resetGroup(group, options)),
     )
-  ofBroker(groups, 'delete <group>', 'delete a group without members, with all it has committed').action(
+  ofBroker(groups, 'delete <group>', 'delete a group without members, and its offsets').action(
     async (group: string, options: BootstrapOptions) =>
       done(await (await import('./groups.ts')).deleteGroup(group, options)),
   )
