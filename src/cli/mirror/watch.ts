@@ -40,7 +40,7 @@ export async function watch(mirror: Mirror, options: WatchOptions): Promise<void
 }
 
 /** `6 partitions, 1 200 records copied, 35 records behind (most: orders-2, 30)`. */
-export function statusText({ copied, pending, partitions }: MirrorStatus): string {
+function statusText({ copied, pending, partitions }: MirrorStatus): string {
   if (partitions.length + pending.length === 0) return 'the source has no topic to copy; --topics says which are meant'
   const starting = partitions.filter(({ next }) => next === undefined).length
   const behind = behindIn(partitions)
