@@ -58,6 +58,7 @@ export function sortedJson(value: Json): Json {
 function plainNumber(text: string): string {
   if (/^-?\d+$/.test(text)) return String(BigInt(text))
   const value = Number(text)
+  if (!Number.isFinite(value)) return text
   return Number.isSafeInteger(value) ? String(BigInt(value)) : String(value)
 }
 

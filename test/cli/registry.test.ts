@@ -40,6 +40,12 @@ test('samsa registry answers over HTTP until a signal ends it', async () => {
   })
   expect(await ask('GET', '/schemas/ids/7')).toMatchObject({ status: 404, body: { error_code: 40403 } })
   expect(await ask('GET', '/schemas/ids/1/schema')).toMatchObject({ body: 'string' })
+  const withMarks = `\ufeff${JSON.stringify({ schema: '\ufeff"string"' })}`
+  expect(await ask('POST', '/subjects/b/versions', withMarks)).toMatchObject({ body: { id: 1 } })
+  const deep = `{"schema": "\\"int\\"", "metadata": ${'['.repeat(50_000)}${']'.repeat(50_000)}}`
+  expect(await ask('POST', '/subjects/a/versions', deep)).toMatchObject({
+    body: { error_code: 400, message: expect.stringContaining('nested') },
+  })
   const large = JSON.stringify({ schema: JSON.stringify({ type: 'string', doc: 'x'.repeat(5_000_000) }) })
   expect(await ask('POST', '/subjects/a/versions', large)).toMatchObject({ status: 422, body: { error_code: 42209 } })
   expect(await tooLarge(`${address}/subjects/a/versions`)).toBe(413)

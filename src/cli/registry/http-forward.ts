@@ -11,14 +11,20 @@ const CONNECT_MS = 3000
 /** Uses a new connection each time, so that a failure to connect proves that the change was not delivered. */
 export const httpForward: Forward = ({ host, port }, { method, path, query, body, forwardedTo = '' }, timeoutMs) =>
   new Promise((resolve) => {
+    const signal = AbortSignal.timeout(timeoutMs)
     let isConnected = false
     const fail = (error: unknown): void => {
       const certainty = isConnected ? 'indefinite' : 'definite'
-      resolve({ kind: 'failed', certainty, error: 'NETWORK_EXCEPTION', message: messageOf(error) })
+      resolve({
+        kind: 'failed',
+        certainty,
+        error: 'NETWORK_EXCEPTION',
+        message: signal.aborted ? 'timed out' : messageOf(error),
+      })
     }
     const text = JSON.stringify(body) ?? ''
     const request = httpRequest({
-      ...{ host, port, method, agent: false, signal: AbortSignal.timeout(timeoutMs), timeout: CONNECT_MS },
+      ...{ host, port, method, agent: false, signal, timeout: CONNECT_MS },
       path: `/${path.map(encodeURIComponent).join('/')}?${new URLSearchParams([...query])}`,
       headers: {
         'content-type': CONTENT_TYPE,

@@ -7,7 +7,7 @@ export const CONTENT_TYPE = 'application/vnd.schemaregistry.v1+json'
 export const FORWARDED_HEADER = 'x-samsa-forwarded-to'
 export const BODY_BYTES_MAX = 10 * 1024 * 1024
 
-/** Undefined if the body is too large; the rest of it is dropped. */
+/** Without a byte order mark. Undefined if the body is too large; the rest of it is dropped. */
 export async function bodyOf(message: IncomingMessage): Promise<string | undefined> {
   const chunks: Buffer[] = []
   let bytes = 0
@@ -16,5 +16,5 @@ export async function bodyOf(message: IncomingMessage): Promise<string | undefin
     if (bytes > BODY_BYTES_MAX) return undefined
     chunks.push(chunk)
   }
-  return Buffer.concat(chunks).toString()
+  return new TextDecoder().decode(Buffer.concat(chunks))
 }

@@ -4,6 +4,7 @@
  */
 
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http'
+import { DEPTH_MAX } from '../../registry/json.ts'
 import { type Answer, refusal } from '../../registry/requests/answers.ts'
 import type { RegistryRequest } from '../../registry/requests/dispatch.ts'
 import { sayLogLine } from '../log-lines.ts'
@@ -35,6 +36,7 @@ async function respond(handle: Handle, request: IncomingMessage): Promise<Answer
   }
   const body = text.trim() === '' ? undefined : parsed(text)
   if (body instanceof SyntaxError) return refusal('badRequest', `the body is no JSON: ${body.message}`)
+  if (isDeeperThan(DEPTH_MAX, body)) return refusal('badRequest', `the body is nested deeper than ${DEPTH_MAX} levels`)
   const forwardedTo = request.headers[FORWARDED_HEADER]
   return handle({
     method: request.method ?? 'GET',
@@ -53,6 +55,11 @@ function decodedAddress(url: string): Pick<RegistryRequest, 'path' | 'query'> | 
   } catch {
     return undefined
   }
+}
+
+function isDeeperThan(levels: number, json: unknown): boolean {
+  if (typeof json !== 'object' || json === null) return false
+  return levels === 0 || Object.values(json).some((each) => isDeeperThan(levels - 1, each))
 }
 
 function parsed(text: string): unknown {

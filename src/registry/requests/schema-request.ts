@@ -54,7 +54,8 @@ export function givenSchema(state: RegistryState, request: Parameters, subject: 
   const format = formatOf(request.formats, type)
   try {
     const dependencies = dependenciesOf(state, references)
-    const readable = format.read(schema, { dependencies, isNormalised, isNew: true })
+    // A schema file may begin with a byte order mark.
+    const readable = format.read(schema.replace(/^\ufeff/, ''), { dependencies, isNormalised, isNew: true })
     const content = {
       type,
       references,

@@ -110,3 +110,9 @@ test('schemas with too many alternatives are refused instead of compared for eve
 test('a pattern that backtracks without end is aborted', () => {
   expect(() => withTimeLimit(() => /^(a+)+$/.test(`${'a'.repeat(64)}b`), 20)).toThrow('took longer than 20 ms')
 })
+
+test('a number beyond the range of doubles is still JSON after normalization', () => {
+  const registry = new InMemoryRegistry()
+  registry.ok('POST /subjects/a/versions?normalize=true', { schemaType: 'JSON', schema: '{"maximum":1e999}' })
+  expect(registry.ok('GET /schemas/ids/1/schema')).toBe('{"maximum":1e999}')
+})
