@@ -16,6 +16,7 @@ export default defineConfig({
     include: [
       ...['test/properties/**/*.test.ts', 'test/chaos/correct-broker.test.ts', 'test/chaos/determinism.test.ts'],
       'test/chaos/browser.test.ts',
+      'test/chaos/services.test.ts',
       ...withApache,
     ],
     globalSetup: ['test/compatibility/quick-java.ts'],
