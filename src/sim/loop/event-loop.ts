@@ -45,6 +45,7 @@ export class EventLoop {
   readonly #eventsMax: number
   readonly #eventsPerInstantMax: number
   readonly #onNodeError: ((node: number, error: unknown) => void) | undefined
+  #current: ScheduledEvent | undefined = undefined
   #nowUs = 0
   #events = 0
   #eventsThisInstant = 0
@@ -71,6 +72,11 @@ export class EventLoop {
     return this.#events
   }
 
+  /** The event that is firing, or fired last; its number is `events`. */
+  get current(): ScheduledEvent | undefined {
+    return this.#current
+  }
+
   /**
    * The instant at which the owner acts now. Later than `nowUs` for a node that stands still: the rest of an event
    * after a stalled write takes place when the write is done.
@@ -89,7 +95,7 @@ export class EventLoop {
   /** `fire` happens at `timeUs`, an integer not in the past, behind what was scheduled for that instant before. */
   scheduleAt(timeUs: number, kind: number, owner: EventOwner, fire: () => void): ScheduledEvent {
     assert(timeUs >= this.#nowUs && Number.isSafeInteger(timeUs), 'an event lies in the future, at a whole microsecond')
-    const event = new ScheduledEvent(kind, owner, fire)
+    const event = new ScheduledEvent(kind, owner, fire, this.#events)
     this.#queue.push(timeUs, event)
     return event
   }
@@ -206,6 +212,7 @@ export class EventLoop {
       if (fire === undefined || !owner.alive) continue
       if (this.#pauses.count > 0 && this.#pauses.hold(event)) continue
       this.#count(event)
+      this.#current = event
       event.fire = undefined
       this.hash.beginEvent(this.#nowUs, event.kind, owner.node)
       this.#call(fire, owner)

@@ -24,12 +24,15 @@ export const nobody: EventOwner = { node: NO_NODE, alive: true }
 export class ScheduledEvent {
   readonly kind: number
   readonly owner: EventOwner
+  /** The number of the event that scheduled it, 0 before the first. For explanations only: it is not hashed. */
+  readonly scheduledBy: number
   /** What happens; undefined once it happened or was called off. */
   fire: (() => void) | undefined
 
-  constructor(kind: number, owner: EventOwner, fire: () => void) {
+  constructor(kind: number, owner: EventOwner, fire: () => void, scheduledBy = 0) {
     this.kind = kind
     this.owner = owner
+    this.scheduledBy = scheduledBy
     this.fire = fire
   }
 
