@@ -17,6 +17,7 @@ export default defineConfig({
       ...['test/properties/**/*.test.ts', 'test/chaos/correct-broker.test.ts', 'test/chaos/determinism.test.ts'],
       'test/chaos/browser.test.ts',
       'test/chaos/services.test.ts',
+      ...['test/lab/every-lesson.test.ts', 'test/unit/lab/lessons.test.ts', 'test/unit/lab/any-script.test.ts'],
       ...withApache,
     ],
     globalSetup: ['test/compatibility/quick-java.ts'],

@@ -2,14 +2,13 @@
 
 import { spawn } from 'node:child_process'
 import { mkdtempSync } from 'node:fs'
-import { copyFile, mkdir, readFile } from 'node:fs/promises'
+import { mkdir, readFile, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { dirname, join, resolve } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
-import { writeRunPage } from '../reporters/write-report.ts'
-import type { Plan } from '../sim/plan/plan.ts'
+import { runPage } from '../reporters/html/run-page.ts'
 import type { Address } from '../world/network.ts'
-import { messageOf, operatingFailure } from './command-error.ts'
+import { messageOf, operatingFailure, wrongUsage } from './command-error.ts'
 import { ExitCode } from './exit-codes.ts'
 import { planInFile } from './plan-file.ts'
 
@@ -22,36 +21,57 @@ export interface LabOptions {
 
 const page = new URL('../lab/lab.html', import.meta.url)
 
-/** `planPath` is that of a plan whose run is shown in place of the lessons. */
-export async function lab(planPath: string | undefined, { out, serve }: LabOptions): Promise<ExitCode> {
+/** `shown` is a scene, or the path of a plan whose run replaces the lessons. */
+export async function lab(shown: string | undefined, { out, serve }: LabOptions): Promise<ExitCode> {
+  const scene = shown !== undefined && /^#|(^|#)lesson=/.test(shown) ? await checkedScene(shown) : undefined
   const plan =
-    planPath === undefined ? undefined : planInFile(planPath, 'give the path of a plan, or nothing for the lessons')
-  if (out === undefined) {
-    const path = plan === undefined ? fileURLToPath(page) : pageOfRun(plan)
-    if (serve !== undefined) {
-      const { serveLab } = await import('./lab-server/serve-lab.ts')
-      return serveLab(await readFile(path, 'utf8'), serve === true ? undefined : serve)
-    }
-    process.stdout.write(`${pathToFileURL(path).href}\n`)
-    openInBrowser(path)
+    shown === undefined || scene !== undefined
+      ? undefined
+      : planInFile(shown, 'give the path of a plan, a scene, or nothing for the lessons')
+  const plain = await readFile(page, 'utf8')
+  const html = plan === undefined ? withScene(plain, scene ?? '') : runPage(plain, plan)
+  if (serve !== undefined) {
+    const { serveLab } = await import('./lab-server/serve-lab.ts')
+    return serveLab(html, serve === true ? undefined : serve)
+  }
+  if (out !== undefined) {
+    process.stdout.write(`${await writePage(out, html)}\n`)
     return ExitCode.ok
   }
-  try {
-    await mkdir(dirname(resolve(out)), { recursive: true })
-    if (plan === undefined) await copyFile(page, out)
-    else writeRunPage(out, plan)
-  } catch (error) {
-    throw operatingFailure(`cannot write ${out}: ${messageOf(error)}; choose another file with --out FILE`, error)
-  }
-  process.stdout.write(`${resolve(out)}\n`)
+  // The browser reads the file after this process has ended.
+  const path =
+    shown === undefined
+      ? fileURLToPath(page)
+      : await writePage(join(mkdtempSync(join(tmpdir(), 'samsa-lab-')), 'lab.html'), html)
+  process.stdout.write(`${pathToFileURL(path).href}\n`)
+  openInBrowser(path)
   return ExitCode.ok
 }
 
-/** Writes it among the temporary files: the browser reads it after this process is over. */
-function pageOfRun(plan: Plan): string {
-  const path = join(mkdtempSync(join(tmpdir(), 'samsa-lab-')), 'run.html')
-  writeRunPage(path, plan)
-  return path
+/** The scene as the page would write it, in which every free text is percent-encoded. */
+async function checkedScene(text: string): Promise<string> {
+  const { addressOfText, textOfAddress } = await import('../lab/sharing/address.ts')
+  const address = addressOfText(text)
+  const advice = "copy all of it from Share on the page, and quote it: samsa lab '#lesson=…'"
+  if (address === undefined) throw wrongUsage(`this scene names no lesson of this version; ${advice}`)
+  if (address.ignored > 0) throw wrongUsage(`this scene has invalid script lines (${address.ignored}); ${advice}`)
+  return textOfAddress(address)
+}
+
+/** The scene goes into the page: systems drop the `#` part when they open a file, and a short link makes a small QR code. */
+function withScene(html: string, scene: string): string {
+  return html.replace('name="scene" content=""', () => `name="scene" content="${scene.replaceAll('&', '&amp;')}"`)
+}
+
+/** Returns the absolute path. */
+async function writePage(path: string, html: string): Promise<string> {
+  try {
+    await mkdir(dirname(resolve(path)), { recursive: true })
+    await writeFile(path, html)
+    return resolve(path)
+  } catch (error) {
+    throw operatingFailure(`cannot write ${path}: ${messageOf(error)}; choose another file with --out FILE`, error)
+  }
 }
 
 /** By the program that the system has for it. Where it has none, the address that was printed is left. */

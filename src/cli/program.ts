@@ -264,7 +264,7 @@ function addLab(program: Command, done: (code: ExitCode) => void): void {
   program
     .command('lab')
     .description('open the page that shows Kafka at work: the brokers run in the browser, and time can be rewound')
-    .argument('[plan.json]', 'show the run of this plan instead of the lessons, as a failure of samsa chaos')
+    .argument('[scene|plan.json]', "a shared scene, '#lesson=…', or a plan whose run is shown instead of the lessons")
     .option('--out <file>', 'write the page to this file instead; it needs no server and no network')
     .addOption(
       new Option('--serve [host:port]', 'show the page to a class in the same network, until Ctrl-C')

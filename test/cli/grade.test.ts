@@ -7,9 +7,8 @@ import { samsaInTests } from './samsa.ts'
 const { run, path } = samsaInTests()
 
 const tried = (student: string, rest: string): string => `lesson=offsets&student=${encodeURIComponent(student)}&${rest}`
-const idle = 'task=twice&crash=billing@100-200'
-const fallen =
-  'task=never&crash=billing@9100-10000&crash=billing@13100-14000&crash=billing@17400-18000&with=commit-first'
+const idle = 'task=twice&kill=billing@100-200'
+const fallen = 'task=never&kill=billing@9100-10000&kill=billing@13100-14000&kill=billing@17400-18000&with=commit-first'
 
 function handIn(name: string, text: string, encoding: 'utf8' | 'utf16le' = 'utf8'): string {
   mkdirSync(path('class/Kim_1234_file'), { recursive: true })
@@ -25,7 +24,7 @@ test('a class: who has solved what, why not, and the line that shows it; as a ta
   expect([code, stderr]).toEqual([0, ''])
   expect(stdout).toMatch(/^✓ +offsets +student\n0\/3 +-✗- +=민지\n1\/3 +-✗✓ +Ada\n/)
   expect(stdout).toContain(
-    `\nAda\n  offsets 2: It had nothing in hand when it fell. Kill it while it processes records.\n    ${tried('Ada', idle)}\n  Not tried: offsets 1\n`,
+    `\nAda\n  offsets 2: It was idle when it went down. Kill it while it processes records.\n    ${tried('Ada', idle)}\n  Not tried: offsets 1\n`,
   )
   expect(readFileSync(path('grades.csv'), 'utf8').split('\r\n')).toEqual([
     '\ufeffstudent,files,solved,offsets 1,offsets 2,offsets 3',
@@ -72,7 +71,7 @@ test('what cannot be graded is named with the reason, and Gradescope has its res
 
 test.each([
   [['nowhere'], /cannot read nowhere: there is no such file; give files that students have handed in, or folders/],
-  [['.', '--lessons', 'offsets,magic'], /there is no lesson magic; --lessons takes some of offsets, /],
+  [['.', '--lessons', 'offsets,magic'], /there is no lesson magic; --lessons takes some of log, /],
   [['.', '--csv', 'no/such/folder.csv'], /cannot write no\/such\/folder\.csv/],
 ])('samsa grade %j is refused, with what to do', async (args, reason) => {
   const { code, stderr } = await run('grade', ...args)

@@ -18,3 +18,20 @@ test('samsa lab --out says why a file cannot be written', async () => {
   expect(code).toBe(1)
   expect(stderr).toMatch(/cannot write \.: .+; choose another file with --out FILE/)
 })
+
+test('a scene goes into the page as text', async () => {
+  const { code } = await run('lab', '#lesson=in-sync&student="><b>$1&kill=2@8000', '--out', 'scene.html')
+  expect(code).toBe(0)
+  expect(/name="scene" content="(.*)"/.exec(readFileSync(path('scene.html'), 'utf8'))?.[1]).toBe(
+    'lesson=in-sync&amp;student=%22%3E%3Cb%3E%241&amp;kill=2@8000',
+  )
+})
+
+test.for([
+  ['#lesson=magic', /names no lesson/],
+  ['#lesson=log&kill=7@1', /invalid script lines/],
+] as const)('the scene %s is refused', async ([scene, reason]) => {
+  const { code, stderr } = await run('lab', scene, '--out', 'scene.html')
+  expect(stderr).toMatch(reason)
+  expect(code).toBe(64)
+})

@@ -1,31 +1,39 @@
-/** An expression for a page: its texts that are cut off, lie outside the window, or lie on one another. */
+/**
+ * An expression for a page: its lines of text that are clipped, leave their box or the window, overlap another, or are
+ * under 20 px in presenter mode. Lists may scroll, except in presenter mode. With a dialog open, only the dialog counts.
+ */
 
 export const badTexts = `(() => {
   const bad = []
-  const boxes = []
+  const lines = []
+  const dialog = document.querySelector('dialog')
   const isPresenting = document.body.classList.contains('presenting')
-  for (const element of document.querySelectorAll('h1, h2, h3, p, button, time, li, small, span, output, label, svg text')) {
-    const text = element.textContent.trim()
-    const { left, right, top, bottom, width } = element.getBoundingClientRect()
-    if (text === '' || width === 0) continue
-    const scale = element.localName === 'text' ? element.getScreenCTM().a : 1
-    const size = parseFloat(getComputedStyle(element).fontSize) * scale
-    if (isPresenting && size < 19.9) bad.push('small: ' + text)
-    if (element.closest('#flags, #story, #steps')) continue
-    if (right > innerWidth + 1 || left < -1 || bottom > innerHeight + 1) bad.push('outside: ' + text)
-    if (element.localName !== 'text') {
-      if (element.scrollWidth > element.clientWidth + 1 && element.clientWidth > 0) bad.push('cut off: ' + text)
-      continue
+  const isInside = (line, box) => line.left >= box.left - 1 && line.right <= box.right + 1 && line.top >= box.top - 3 && line.bottom <= box.bottom + 3
+  const walker = document.createTreeWalker(dialog ?? document.body, NodeFilter.SHOW_TEXT)
+  while (walker.nextNode()) {
+    const text = walker.currentNode.data.trim()
+    const parent = walker.currentNode.parentElement
+    if (text === '' || !parent.checkVisibility({ opacityProperty: true })) continue
+    const scale = parent.localName === 'text' ? parent.getScreenCTM().a : 1
+    if (isPresenting && parseFloat(getComputedStyle(parent).fontSize) * scale < 19.95) bad.push('small: ' + text)
+    const range = document.createRange()
+    range.selectNode(walker.currentNode)
+    for (const line of range.getClientRects()) {
+      const list = parent.closest('ol, ul, dialog')
+      const mayScroll = list && getComputedStyle(list).overflowY === 'auto' && (!isPresenting || dialog)
+      const port = list?.getBoundingClientRect()
+      if (mayScroll && (line.bottom > port.bottom || line.top < port.top)) continue
+      lines.push({ text, line })
+      if (!isInside(line, new DOMRect(0, 0, innerWidth, innerHeight))) bad.push('outside: ' + text)
+      for (let box = parent; box !== document.body; box = box.parentElement) {
+        if (getComputedStyle(box).display !== 'inline' && !isInside(line, box.getBoundingClientRect())) bad.push('cut off: ' + text)
+      }
     }
-    const strip = element.parentElement.getBoundingClientRect()
-    if (left < strip.left - 1 || right > strip.right + 1 || bottom > strip.bottom + 1) bad.push('cut off: ' + text)
-    boxes.push({ text, left, right, top, bottom, strip: element.parentElement })
   }
-  for (const [index, a] of boxes.entries()) {
-    for (const b of boxes.slice(index + 1)) {
-      const isOver = a.strip === b.strip && a.left < b.right - 1 && b.left < a.right - 1 && a.top < b.bottom - 4 && b.top < a.bottom - 4
-      if (isOver) bad.push('overlap: ' + a.text + ' / ' + b.text)
+  for (const [index, { text, line: a }] of lines.entries()) {
+    for (const { text: other, line: b } of lines.slice(index + 1)) {
+      if (a.left < b.right - 1 && b.left < a.right - 1 && a.top < b.bottom - 4 && b.top < a.bottom - 4) bad.push('overlap: ' + text + ' / ' + other)
     }
   }
-  return bad
+  return [...new Set(bad)]
 })()`

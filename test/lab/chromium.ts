@@ -17,6 +17,7 @@ export interface Look {
   readonly width: number
   readonly height: number
   readonly scheme?: 'light' | 'dark'
+  readonly media?: 'print'
 }
 
 type Answer = {
@@ -26,6 +27,9 @@ type Answer = {
   readonly result?: unknown
   readonly error?: { readonly message: string }
 }
+
+/** The browser's own controls go by these. */
+const keyCodes: Readonly<Record<string, number>> = { Tab: 9, Enter: 13, Escape: 27, ArrowUp: 38, ArrowDown: 40 }
 
 export class Page {
   readonly #child: ChildProcess
@@ -64,16 +68,24 @@ export class Page {
     const { targetId } = (await page.#call('Target.createTarget', { url: 'about:blank' })) as { targetId: string }
     const attached = (await page.#call('Target.attachToTarget', { targetId, flatten: true })) as { sessionId: string }
     page.#session = attached.sessionId
-    for (const domain of ['Page', 'Runtime', 'Log']) await page.#call(`${domain}.enable`, {})
+    for (const domain of ['Page', 'Runtime', 'Log', 'Network']) await page.#call(`${domain}.enable`, {})
     await page.look(look)
+    // From a file the page must work without a network.
+    const conditions = { offline: url.startsWith('file:'), latency: 0, downloadThroughput: -1, uploadThroughput: -1 }
+    await page.#call('Network.emulateNetworkConditions', conditions)
     await page.#call('Page.navigate', { url })
     await page.until("document.readyState === 'complete' && location.href !== 'about:blank'")
     return page
   }
 
-  async look({ width, height, scheme = 'light' }: Look): Promise<void> {
+  async look({ width, height, scheme = 'light', media }: Look): Promise<void> {
     await this.#call('Emulation.setDeviceMetricsOverride', { width, height, deviceScaleFactor: 1, mobile: false })
-    await this.#call('Emulation.setEmulatedMedia', { features: [{ name: 'prefers-color-scheme', value: scheme }] })
+    await this.#call('Emulation.setEmulatedMedia', {
+      media: media ?? '',
+      features: [{ name: 'prefers-color-scheme', value: scheme }],
+    })
+    // The page hears of the change before its next frame.
+    await this.read('new Promise(requestAnimationFrame)')
   }
 
   /** What an expression gives in the page. */
@@ -103,6 +115,10 @@ export class Page {
     const { x, y } = await this.read<{ x: number; y: number }>(
       `(() => { const { x, y, width, height } = document.querySelector(${JSON.stringify(selector)}).getBoundingClientRect(); return { x: x + width / 2, y: y + height / 2 } })()`,
     )
+    await this.clickAt(x, y)
+  }
+
+  async clickAt(x: number, y: number): Promise<void> {
     for (const type of ['mousePressed', 'mouseReleased']) {
       await this.#call('Input.dispatchMouseEvent', { type, x, y, button: 'left', clickCount: 1 })
     }
@@ -111,7 +127,12 @@ export class Page {
   /** Presses a key: `ArrowRight`, ` `, `l`. */
   async press(key: string, shift = false): Promise<void> {
     const text = key === 'Enter' ? { text: '\r' } : key.length === 1 ? { text: key } : {}
-    const about = { key, code: key === ' ' ? 'Space' : key, modifiers: shift ? 8 : 0 }
+    const about = {
+      key,
+      code: key === ' ' ? 'Space' : key,
+      modifiers: shift ? 8 : 0,
+      windowsVirtualKeyCode: keyCodes[key] ?? 0,
+    }
     await this.#call('Input.dispatchKeyEvent', { type: 'keyDown', ...about, ...text })
     await this.#call('Input.dispatchKeyEvent', { type: 'keyUp', ...about })
   }
@@ -119,6 +140,38 @@ export class Page {
   /** Types into whatever has the focus. */
   async type(text: string): Promise<void> {
     await this.#call('Input.insertText', { text })
+  }
+
+  /** Ctrl-A, Ctrl-C or Ctrl-V. */
+  async edit(command: 'selectAll' | 'copy' | 'paste'): Promise<void> {
+    await this.#call('Input.dispatchKeyEvent', { type: 'keyDown', modifiers: 2, commands: [command] })
+    await this.#call('Input.dispatchKeyEvent', { type: 'keyUp' })
+  }
+
+  /** Drags a text or a file from elsewhere onto the page. */
+  async drop(dropped: { readonly text: string } | { readonly file: string }): Promise<void> {
+    const content =
+      'text' in dropped
+        ? { items: [{ mimeType: 'text/plain', data: dropped.text }] }
+        : { items: [], files: [dropped.file] }
+    for (const type of ['dragEnter', 'dragOver', 'drop']) {
+      await this.#call('Input.dispatchDragEvent', { type, x: 4, y: 4, data: { ...content, dragOperationsMask: 1 } })
+    }
+  }
+
+  /** What a screen reader gets. */
+  async accessibleNodes(): Promise<readonly { readonly role: string; readonly name: string }[]> {
+    type Node = { ignored: boolean; role?: { value: string }; name?: { value: string } }
+    const { nodes } = (await this.#call('Accessibility.getFullAXTree', {})) as { nodes: readonly Node[] }
+    return nodes
+      .filter(({ ignored }) => !ignored)
+      .map(({ role, name }) => ({ role: role?.value ?? '', name: name?.value ?? '' }))
+  }
+
+  /** The page as it is printed on A4. */
+  async pdf(): Promise<Buffer> {
+    const { data } = (await this.#call('Page.printToPDF', { paperWidth: 8.27, paperHeight: 11.69 })) as { data: string }
+    return Buffer.from(data, 'base64')
   }
 
   /** Files that the page gives are saved there from now on. */

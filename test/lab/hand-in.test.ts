@@ -1,15 +1,15 @@
-/** A student solves a task, foretells a number, and hands in: the file is saved, whatever the browser keeps. */
+/** A student solves a task, predicts a number, and hands in: the file is saved, whatever the browser keeps. */
 
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { nodeHost } from '../../src/campaign/node-host.ts'
-import { addressOfText } from '../../src/lab/lessons/address.ts'
-import { seedOf } from '../../src/lab/lessons/student.ts'
 import { lessonNamed } from '../../src/lab/lessons/table.ts'
-import { recordScene } from '../../src/lab/recording/record-scene.ts'
-import type { Forecast } from '../../src/lab/tasks/task.ts'
+import { questionRuns } from '../../src/lab/running/question-runs.ts'
+import { addressOfText } from '../../src/lab/sharing/address.ts'
+import { seedOf } from '../../src/lab/sharing/student.ts'
+import type { Prediction } from '../../src/lab/tasks/task.ts'
 import { Page, whyNoChromium } from './chromium.ts'
 
 const url = new URL('../../dist/lab/lab.html', import.meta.url)
@@ -18,7 +18,7 @@ let page: Page
 
 beforeAll(async () => {
   if (whyNoChromium !== undefined) return
-  page = await Page.open(url.href, { width: 1280, height: 720 })
+  page = await Page.open(`${url.href}#lesson=offsets`, { width: 1280, height: 720 })
   await page.saveTo(folder)
 })
 afterAll(async () => {
@@ -56,22 +56,23 @@ test('what was tried is handed in, the best attempt at each task, also after the
   await says('0 of ')
   const lesson = lessonNamed('offsets')!
   const scene = lesson.sceneOf(seedOf('민지 Kim'))
-  const question = await (lesson.tasks[0] as Forecast).ask((done) => recordScene(scene, done, nodeHost()))
+  const question = await (lesson.tasks[0] as Prediction).ask(questionRuns(scene, nodeHost()))
   await answer(question.answer)
   await says('1 of ')
-  await answer(question.slips[0]!.value)
+  await answer(question.mistakes[0]!.value)
   await page.until(`document.querySelector('#task').className !== 'solved'`)
-  await page.click('#next-task')
+  await page.click('#tasks [name=twice]')
   await page.press('k')
-  await page.until(`document.querySelector('#script li') !== null`)
+  await page.until(`document.querySelector('#script code') !== null`)
   await page.until(`/run [0-9a-f]{16}/.test(document.querySelector('#run').textContent)`)
   const [name, ...lines] = await handedIn('samsa-lab-민지-Kim.txt')
   expect(name).toBe('samsa lab: 민지 Kim')
   expect(lines.pop()).toBe('')
   expect(lines.map(addressOfText)).toMatchObject([
     { student: '민지 Kim', lesson, task: 'goes-on', answer: question.answer, hash: expect.any(String) },
-    { student: '민지 Kim', lesson, task: 'twice', answer: undefined, done: { acts: [{ kind: 'crash' }] } },
+    { student: '민지 Kim', lesson, task: 'twice', answer: undefined, done: { acts: [{ kind: 'kill' }] } },
   ])
+  await page.until(`location.hash.includes('kill=')`)
   await page.read('void (window.isClosed = true, location.reload())')
   await page.until(`document.readyState === 'complete' && !window.isClosed`)
   expect(await page.read(`document.querySelector('#student').value`)).toBe('민지 Kim')
@@ -87,12 +88,12 @@ test('a browser that keeps nothing for pages from files lets one hand in all the
   await says('1 of ')
   const [name, line, ...rest] = await handedIn('samsa-lab-Ada.txt')
   expect([name, rest]).toEqual(['samsa lab: Ada', ['']])
-  expect(addressOfText(line!)).toMatchObject({ task: 'stall', done: { acts: [{ kind: 'kill', node: 3 }] } })
+  expect(addressOfText(line!)).toMatchObject({ task: 'stall', done: { acts: [{ kind: 'kill', who: '3' }] } })
 })
 
 test('an answer in an address is judged for whoever opens it', async ({ skip }) => {
   skip(whyNoChromium !== undefined, whyNoChromium)
   await page.read(`location.hash = 'lesson=in-sync&student=Ada&task=left-in-sync&answer=3'`)
-  await page.until(`document.querySelector('#verdict').textContent.startsWith('There are three replicas')`)
+  await page.until(`document.querySelector('#verdict').textContent.startsWith('✗ There are three replicas')`)
   expect(await page.read(`document.querySelector('#answer').value`)).toBe('3')
 })

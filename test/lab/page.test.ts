@@ -1,213 +1,231 @@
-/** The page, opened from a file in a headless Chromium, and used as a student does: with mouse, keys and eyes. */
+/** The page, opened from a file in a headless Chromium, and used as a student does: with mouse and keyboard. */
 
-import { fileURLToPath } from 'node:url'
-import { afterAll, beforeAll, expect, test } from 'vitest'
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { expect, onTestFinished, test } from 'vitest'
 import { nodeHost } from '../../src/campaign/node-host.ts'
-import { lessons } from '../../src/lab/lessons/table.ts'
-import { recordScene } from '../../src/lab/recording/record-scene.ts'
-import { untouched } from '../../src/lab/scenes/scene.ts'
-import type { Forecast } from '../../src/lab/tasks/task.ts'
+import { lessonNamed } from '../../src/lab/lessons/table.ts'
+import { questionRuns } from '../../src/lab/running/question-runs.ts'
+import type { Prediction } from '../../src/lab/tasks/task.ts'
 import { badTexts } from './bad-texts.ts'
-import { Page, whyNoChromium } from './chromium.ts'
+import type { Page } from './chromium.ts'
+import { labInTests, projector } from './lab-page.ts'
 
-const url = new URL('../../dist/lab/lab.html', import.meta.url)
-const host = nodeHost()
 let page: Page
-
-beforeAll(async () => {
-  if (whyNoChromium === undefined) page = await Page.open(url.href, { width: 1280, height: 720 })
-})
-afterAll(async () => {
-  await page?.close()
+const { textOf, untilRun, open } = labInTests((opened) => {
+  page = opened
 })
 
-const textOf = (selector: string): Promise<string> => page.read(`document.querySelector('${selector}').textContent`)
-/** Resolves when the brokers have run; the hash of that run. */
-async function untilRun(): Promise<string> {
-  await page.until(`/(run|실행) [0-9a-f]{16}/.test(document.querySelector('#run').textContent)`)
-  return /[0-9a-f]{16}/.exec(await textOf('#run'))![0]
-}
-/** By the keys: from the beginning on, second by second. */
 async function goTo(seconds: number): Promise<void> {
   await page.press('Home')
   for (let second = 0; second < seconds; second++) await page.press('ArrowRight', true)
 }
-/** By its button. */
-async function begin(lesson: number): Promise<string> {
-  await page.click(`#lessons button:nth-child(${lesson})`)
-  await page.until(
-    `document.querySelector('#lessons button:nth-child(${lesson})').getAttribute('aria-current') === 'page'`,
-  )
+
+/** Clicks each in turn, and waits for the run. */
+async function click(...selectors: readonly string[]): Promise<string> {
+  for (const selector of selectors) await page.click(selector)
   return untilRun()
 }
 
-test('every lesson runs as it does in Node, and shows a cluster at work', async ({ skip }) => {
-  skip(whyNoChromium !== undefined, whyNoChromium)
-  expect(fileURLToPath(url)).toMatch(/lab\.html$/)
-  for (const [index, lesson] of lessons.entries()) {
-    const hash = await begin(index + 1)
-    expect(hash).toBe((await recordScene(lesson.sceneOf(1), untouched, host)).hash)
-    await page.until(`document.querySelectorAll('#rows .batch').length > 3`)
-    expect(await textOf('#title')).toBe(lesson.title.en)
-  }
-  expect(page.errors).toEqual([])
-})
+async function fill(selector: string, text: string): Promise<void> {
+  await page.click(selector)
+  await page.edit('selectAll')
+  await page.type(text)
+}
 
-test('kill the leader, see the next one, compare, take it back', async ({ skip }) => {
-  skip(whyNoChromium !== undefined, whyNoChromium)
-  const undisturbed = await begin(2)
+async function tabTo(selector: string): Promise<void> {
+  for (let presses = 0; !(await page.read(`document.activeElement.matches('${selector}')`)); presses++) {
+    expect(presses, `Tab reaches ${selector}`).toBeLessThan(60)
+    await page.press('Tab')
+  }
+}
+
+const script = (): Promise<string[]> =>
+  page.read(`[...document.querySelectorAll('#script code')].map((line) => line.textContent)`)
+
+test('kill the leader, see the next one and why, compare the branches, take it back', async () => {
+  const untouched = await click('#lessons', 'dialog [name=high-watermark]')
   await goTo(8)
-  expect(await textOf('#time')).toBe('8.00 s')
-  const leader = await textOf('article.leads h3')
-  await page.click('article.leads button')
-  await page.until(`document.querySelector('#script li') !== null`)
-  expect(await untilRun()).not.toBe(undisturbed)
+  expect(await textOf('article.leads h3')).toBe('Broker 2')
+  const forked = await click('article.leads .kill')
+  expect(forked).not.toBe(untouched)
+  expect(await script()).toEqual(['8 kill 2'])
   await goTo(14)
-  expect(await textOf('article.down h3')).toBe(leader)
-  expect(await textOf('article.leads h3')).not.toBe(leader)
-  expect(await textOf('article.leads .status')).toBe('Leader, epoch 1')
-  expect(await textOf('#story')).toContain(`You kill ${leader.toLowerCase()}`)
-  expect(await textOf('#facts')).not.toContain('before')
+  expect([await textOf('article.down h3'), await textOf('article.leads h3')]).toEqual(['Broker 2', 'Broker 3'])
+  expect(await textOf('#story li')).toMatch(
+    /Broker 3 leads in epoch 1.*KIP-631.*Caused by.*timer.*Controller 4.*changeTowards/,
+  )
   await page.press('c')
-  expect(await textOf('#facts')).toContain('in sync 2 of 3 (before: 3 of 3)')
-  await page.press('c')
-  await page.click('#script button')
-  await page.until(`document.querySelector('#script li') === null`)
-  expect(await untilRun()).toBe(undisturbed)
-  expect(page.errors).toEqual([])
+  expect(await textOf('#metrics')).toContain('Under-replicated 1 vs 0')
+  expect(await page.read(badTexts)).toEqual([])
+  expect([await click('#swap'), await click('#swap')]).toEqual([untouched, forked])
+  expect(await click('#script button')).toBe(untouched)
 })
 
-test('a question is answered wrong, then right, and shown', async ({ skip }) => {
-  skip(whyNoChromium !== undefined, whyNoChromium)
-  await begin(1)
-  const [lesson] = lessons
-  const question = await (lesson!.tasks[0] as Forecast).ask((done) => recordScene(lesson!.sceneOf(1), done, host))
-  await page.until(`!document.querySelector('#answer').disabled`)
-  expect(await textOf('#goal')).toBe(question.text.en)
-  const slip = question.slips[0]!
-  for (const [answer, says] of [
-    [slip.value, slip.says.en],
-    [question.answer, `✓ ${question.why.en}`],
+test('a prediction is graded wrong, then right, and shown', async () => {
+  await open('lesson=offsets')
+  const lesson = lessonNamed('offsets')!
+  const { text, answer, why, mistakes } = await (lesson.tasks[0] as Prediction).ask(
+    questionRuns(lesson.sceneOf(1), nodeHost()),
+  )
+  expect(await textOf('#goal')).toBe(text.en)
+  for (const [value, says] of [
+    [mistakes[0]!.value, `✗ ${mistakes[0]!.says.en}`],
+    [answer, `✓ ${why.en}`],
   ] as const) {
-    await page.read(`document.querySelector('#answer').value = ''`)
-    await page.click('#answer')
-    await page.type(String(answer))
+    await fill('#answer', String(value))
     await page.press('Enter')
-    await page.until(`document.querySelector('#verdict').textContent === ${JSON.stringify(says)}`)
+    expect(await textOf('#verdict')).toBe(says)
   }
-  await page.click('#show')
-  await page.until(`document.querySelector('#script li') !== null`)
-  await untilRun()
-  expect(await textOf('article:last-child .status')).toBe('Processing')
+  await click('#show')
   expect(await textOf('article:last-child svg')).toContain('2×')
 })
 
-test('a deed is solved by what the brokers do, once they have done it', async ({ skip }) => {
-  skip(whyNoChromium !== undefined, whyNoChromium)
-  await begin(2)
-  await page.click('#next-task')
-  expect(await textOf('#verdict')).toContain('You have not done anything to the cluster yet.')
-  await goTo(8)
-  await page.click('article:not(.leads) button')
-  await page.until(`document.querySelector('#script li') !== null`)
-  await untilRun()
-  expect(await textOf('#verdict')).toBe('Play on, and watch what becomes of it.')
-  await goTo(14)
-  await page.until(`document.querySelector('#task').className === 'solved'`)
-  expect(await textOf('#verdict')).toContain('While a replica in sync is missing, nothing new is committed.')
-  await page.click('#script button')
-  await page.until(`document.querySelector('#task').className !== 'solved'`)
-  await untilRun()
+test('a click on a response drops it: graded wrong with idempotence, right without', async () => {
+  await open('lesson=log&task=duplicate&at=8075')
+  // The response is halfway between the two lanes, at the cursor.
+  const { right, top, height } = await page.read<Record<'right' | 'top' | 'height', number>>(
+    `document.querySelector('#messages').getBoundingClientRect().toJSON()`,
+  )
+  await page.clickAt(right - 5, top + 0.38 * height)
+  expect(await textOf('dialog h2')).toBe('Produce response, Broker 1 → shop')
+  await click('dialog [name=drop]')
+  expect(await textOf('#verdict')).toContain('recognised the retry')
+  await goTo(3)
+  await tabTo('#knobs select')
+  await page.press('ArrowDown')
+  await click('#title')
+  expect(await script()).toEqual([
+    '3 set shop enable.idempotence false',
+    expect.stringMatching(/^8\.0\d+ drop 1 shop Produce$/),
+  ])
+  expect(await textOf('#verdict')).toBe('Play on and watch what happens.')
+  await page.press('End')
+  expect(await textOf('#verdict')).toMatch(/^✓ The batch was stored/)
 })
 
-test('the address holds the attempt, for whoever opens it', async ({ skip }) => {
-  skip(whyNoChromium !== undefined, whyNoChromium)
-  const attempt = 'lesson=high-watermark&student=Ada%20L&task=stall&kill=2@7000-13000&at=12000'
-  await page.read(`location.hash = '${attempt}'`)
-  await page.until(`document.querySelector('#time').textContent === '12.00 s'`)
-  const hash = await untilRun()
+test('the menus of nodes and clients write the script', async () => {
+  await open('lesson=offsets&task=twice&at=5000')
+  await click('#machines [name=shop]', 'dialog [name=send]')
+  await fill('dialog [name=key]', '민지')
+  await click('dialog [type=submit]')
+  await click('article:last-child .more', 'dialog [name=commit]')
+  await click('article:last-child .more', 'dialog [name=stop]')
+  await click('article .more', 'dialog [name=clock]', 'dialog [type=submit]')
+  await click('article .more', 'dialog [name=link]', 'dialog [type=submit]')
+  await click('article .more', 'dialog [name=power]')
+  expect(await textOf('article .status')).toBe('no power')
+  await page.press('ArrowRight', true)
+  await click('article .kill')
+  expect(await script()).toEqual([
+    '5 send shop 5 민지',
+    '5 commit billing',
+    '5 stop billing',
+    '5 clock 1 60000',
+    '5 block 1 shop',
+    '5-6 power 1',
+  ])
+})
+
+test('a setting says whether it restarts the nodes, and refuses a bad value', async () => {
+  await open('lesson=log&at=5000')
+  await click('#settings')
+  await fill('dialog [name=setting]', 'log.retention.ms')
+  expect(await textOf('dialog [role=status]')).toContain('without a restart')
+  await fill('dialog [name=setting]', 'replica.lag.time.max.ms')
+  expect(await textOf('dialog [role=status]')).toContain('the nodes restart')
+  await fill('dialog [name=value]', 'soon')
+  await page.press('Enter')
+  expect(await textOf('dialog [role=alert]')).toContain('it takes an integer')
+  expect(await page.read(badTexts)).toEqual([])
+  await fill('dialog [name=value]', '2000')
+  await click('dialog [type=submit]')
+  expect(await textOf('#story')).toContain('the nodes restart')
+})
+
+test('the script editor names a bad line and keeps the text', async () => {
+  await open('lesson=log')
+  await page.press('e')
+  await page.type('2-3 pause 1\n4 kill')
+  await click('dialog [type=submit]')
+  expect(await textOf('dialog [role=alert]')).toBe('Line 2: Write: kill <1|shop>')
+  await page.press('Tab', true)
+  await page.type(' shop')
+  await click('dialog [type=submit]')
+  expect(await script()).toEqual(['2-3 pause 1', '4 kill shop'])
+})
+
+test('a scene that is copied and pasted, or dropped as a file, gives the same picture', async () => {
+  const hash = await open('lesson=log&student=%3Cimg%20src%3Dx%3E&kill=1@7000-13000&at=12000')
+  const picture = await textOf('#stage')
+  await page.until(`location.hash.endsWith('&run=${hash}')`)
   const address = await page.read<string>('location.hash')
-  expect(address).toBe(`#${attempt}&run=${hash}`)
-  expect(await textOf('article.down h3')).toBe('Broker 2')
-  expect(await page.read(`document.querySelector('#student').value`)).toBe('Ada L')
-  await page.read(`location.hash = '${address.replace(hash, '0'.repeat(16))}'`)
-  await page.until(`document.querySelector('#run').textContent.startsWith('made with another version')`)
-  await page.read(`location.hash = 'lesson=high-watermark&student='`)
-  await page.until(`document.querySelector('#script li') === null`)
-  await untilRun()
+  await page.press('s')
+  await page.edit('copy')
+  await page.press('Escape')
+  await open('lesson=log')
+  await page.edit('paste')
+  await page.until(`document.querySelector('#script code')`)
+  expect([await untilRun(), await textOf('#stage'), await textOf('#notice')]).toEqual([hash, picture, ''])
+  expect(await page.read(`[document.querySelector('#student').value, document.images.length]`)).toEqual([
+    '<img src=x>',
+    0,
+  ])
+  expect(await open('a shopping list')).toBe(hash)
+  expect(await textOf('#notice')).toContain('That is no scene')
+  const folder = mkdtempSync(join(tmpdir(), 'samsa-scene-'))
+  onTestFinished(() => rmSync(folder, { recursive: true }))
+  const file = join(folder, 'scene.txt')
+  writeFileSync(file, `Look:\n${address.replace(/build=.*/, `build=0.0.9-abc&run=${'0'.repeat(16)}`)}\n`)
+  await page.drop({ file })
+  await page.until(`document.querySelector('#notice').textContent.includes('made with build 0.0.9-abc')`)
 })
 
-test('it plays, stops, and goes step by step, at once', async ({ skip }) => {
-  skip(whyNoChromium !== undefined, whyNoChromium)
-  await begin(3)
-  await goTo(2)
+test('it plays, stops, and steps from event to event', async () => {
+  await open('lesson=log&at=2000')
   await page.press(' ')
   await page.until(`Number(document.querySelector('#seek').value) > 2300`)
   await page.press(' ')
   const stopped = await textOf('#time')
-  await page.read('new Promise((resolve) => setTimeout(resolve, 100))')
+  await page.read('new Promise(requestAnimationFrame)')
   expect(await textOf('#time')).toBe(stopped)
-  await page.press('ArrowRight')
-  const next = await textOf('#time')
-  expect(Number.parseFloat(next)).toBeGreaterThanOrEqual(Number.parseFloat(stopped))
-  await page.press('ArrowLeft')
-  expect(Number.parseFloat(await textOf('#time'))).toBeLessThanOrEqual(Number.parseFloat(next))
-  const seekMs = await page.read<number>(`(() => {
-    const seek = document.querySelector('#seek')
-    const tookMs = (second) => {
-      const startedMs = performance.now()
-      seek.value = second * 1000
-      seek.dispatchEvent(new Event('input'))
-      return performance.now() - startedMs
-    }
-    // The best of three each: the machine may be busy with other tests.
-    const took = [5, 25, 12, 29, 3, 18, 9].map((second) => {
-      return Math.min(...[0, 1, 2].map((back) => (tookMs(back), tookMs(second))))
-    })
-    return took.sort((a, b) => a - b)[3]
-  })()`)
-  expect(seekMs).toBeLessThan(100)
-})
-
-test('every text can be read, in both languages, themes and sizes, and from the last row', async ({ skip }) => {
-  skip(whyNoChromium !== undefined, whyNoChromium)
-  for (const lesson of lessons.keys()) {
-    await begin(lesson + 1)
-    await goTo(8)
-    await page.press('1')
-    await page.until(`document.querySelector('#script li') !== null`)
-    await untilRun()
-    await goTo(12)
-    for (const [width, height] of [
-      [1280, 720],
-      [1920, 1080],
-    ] as const) {
-      await page.look({ width, height, scheme: lesson % 2 === 0 ? 'light' : 'dark' })
-      for (const language of ['en', 'ko']) {
-        if ((await page.read('document.documentElement.lang')) !== language) await page.press('l')
-        const where = `${lessons[lesson]!.id}, ${width}×${height}, ${language}`
-        expect(await page.read(badTexts), where).toEqual([])
-        await page.press('p')
-        expect(await page.read(badTexts), `${where}, presenting`).toEqual([])
-        await page.press('p')
-      }
-    }
+  await goTo(3)
+  for (const [key, event] of [
+    ['ArrowRight', 'appends'],
+    ['ArrowRight', 'acknowledgement'],
+    ['ArrowLeft', 'appends'],
+  ]) {
+    await page.press(key!)
+    expect(await textOf('#story li')).toContain(event)
   }
-  await page.press('l')
-  await page.look({ width: 1280, height: 720 })
 })
 
-test('Korean letters are letters', async ({ skip }) => {
-  skip(whyNoChromium !== undefined, whyNoChromium)
-  const differ = await page.read<boolean>(`(() => {
-    const drawn = ['가', '힣'].map((letter) => {
-      const canvas = document.createElement('canvas')
-      const context = canvas.getContext('2d')
-      context.font = '40px ' + getComputedStyle(document.documentElement).fontFamily
-      context.fillText(letter, 20, 60)
-      return canvas.toDataURL()
-    })
-    return drawn[0] !== drawn[1]
-  })()`)
-  expect(differ, 'no font here has Korean letters; Debian has them in fonts-nanum').toBe(true)
+test('the keyboard alone reaches menus, batches and messages, and a screen reader gets text', async () => {
+  await open('lesson=log&at=5500')
+  await tabTo('.strip svg')
+  await page.press('Enter')
+  expect(await textOf('dialog')).toMatch(/baseOffset.*crc.*"from":"shop"/)
+  for (const key of ['Escape', 'm', 'Enter', 'ArrowDown', 'Enter']) await page.press(key)
+  await untilRun()
+  await tabTo('.more')
+  for (const key of ['Enter', 'ArrowDown', 'Enter']) await page.press(key)
+  await untilRun()
+  expect(await script()).toEqual([expect.stringContaining('delay 1 shop 500'), '5.5 power 1'])
+  expect(await textOf('#announcement')).toBe('Broker 1 loses power.')
+  const nodes = await page.accessibleNodes()
+  const named = ['button', 'image', 'textbox', 'combobox', 'slider', 'spinbutton', 'checkbox']
+  expect(nodes.filter(({ role, name }) => named.includes(role) && !/\p{L}/u.test(name))).toEqual([])
+  expect(nodes).toContainEqual({ role: 'image', name: expect.stringMatching(/^Broker 1: log end \d+/) })
+})
+
+test('printed, a lesson is a worksheet of one page with all its tasks', async () => {
+  await open('lesson=in-sync&kill=2@4000')
+  expect((await page.pdf()).toString('latin1').match(/\/Type \/Page\b/g)).toHaveLength(1)
+  await page.look({ width: 720, height: 1040, media: 'print' })
+  onTestFinished(() => page.look(projector))
+  const text = await page.read<string>('document.body.innerText')
+  expect(text).toMatch(/Both followers.*NOT_ENOUGH_REPLICAS.*4 kill 2/s)
+  expect(text).not.toMatch(/Play|Check|Share/)
+  expect(await page.read(badTexts)).toEqual([])
 })

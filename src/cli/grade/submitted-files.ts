@@ -6,8 +6,8 @@
 import { readdirSync, type Stats, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { attemptLinesIn } from '../../lab/grading/hand-in-text.ts'
-import { addressOfText } from '../../lab/lessons/address.ts'
-import { seedOf } from '../../lab/lessons/student.ts'
+import { addressOfText } from '../../lab/sharing/address.ts'
+import { seedOf } from '../../lab/sharing/student.ts'
 import { messageOf, wrongUsage } from '../command-error.ts'
 import { readTextFile } from '../text-file.ts'
 

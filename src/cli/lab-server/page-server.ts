@@ -5,7 +5,7 @@ import { gzipSync } from 'node:zlib'
 
 /** The page is one file: it loads nothing, and sends nothing anywhere. */
 const POLICY =
-  "default-src 'none'; script-src 'unsafe-inline'; style-src 'unsafe-inline'; base-uri 'none'; form-action 'none'"
+  "default-src 'none'; script-src 'unsafe-inline'; style-src 'unsafe-inline'; img-src data:; base-uri 'none'; form-action 'none'"
 
 /** Does not listen yet. */
 export function pageServer(html: string): Server {

@@ -1,11 +1,10 @@
 /**
  * What a student hands in, as plain text: a line for people with the name, then one for each task that was tried, as in
- * `lessons/address.ts`. On its way to the lecturer such a text is saved, forwarded and pasted: lines are broken, quoted and
- * encoded, and other text stands around them. All of that is mended here where it can be done for certain.
+ * `sharing/address.ts`. On its way to the lecturer such a text is saved, forwarded and pasted: lines are broken, quoted and
+ * encoded, and other text stands around them. All of that is repaired here where it can be done for certain.
  */
 
-/** Of a mended line; the longest that the page writes is shorter. */
-const LINE_MAX = 4000
+import { ADDRESS_LENGTH_MAX } from '../sharing/address.ts'
 
 export function handInText(student: string, lines: readonly string[]): string {
   return [`samsa lab: ${student}`, ...lines, ''].join('\n')
@@ -14,7 +13,7 @@ export function handInText(student: string, lines: readonly string[]): string {
 /** The lines of attempts in a text, in their order, each once. */
 export function attemptLinesIn(text: string): readonly string[] {
   const [, ...rests] = unencoded(text).split(/lesson=/i)
-  return [...new Set(rests.map((rest) => `lesson=${mended(rest.slice(0, LINE_MAX))}`))]
+  return [...new Set(rests.map((rest) => `lesson=${repaired(rest.slice(0, ADDRESS_LENGTH_MAX))}`))]
 }
 
 /** As it was before a mail program (quoted-printable) or a web page made something else of its signs. */
@@ -28,7 +27,7 @@ function unencoded(text: string): string {
 }
 
 /** The page ends each line with the hash of the run: up to there a line may have been broken, and perhaps quoted. */
-function mended(rest: string): string {
+function repaired(rest: string): string {
   const joined = rest.replace(/[^\S\r\n]*[\r\n][\s>|]*/g, '')
   return /^[^\s<>"]*?&run=[0-9a-f]{16}/.exec(joined)?.[0] ?? /^[^\s<>"]*/.exec(rest)![0]
 }

@@ -1,23 +1,17 @@
 /**
- * Grades what a student has handed in: every attempt is run anew, by the brokers of this version. Nothing that the text says of
+ * Grades what a student has handed in: every attempt is run again, by the brokers of this version. Nothing that the text says of
  * itself counts; the hash in it only tells whether the student's page had other brokers.
  */
 
 import type { Host } from '../../sim/loop/host.ts'
 import { inBoth } from '../bilingual.ts'
-import { type Address, addressOfText } from '../lessons/address.ts'
 import type { Lesson } from '../lessons/lesson.ts'
-import { seedOf } from '../lessons/student.ts'
-import { type RecordedScene, recordScene } from '../recording/record-scene.ts'
-import {
-  type Deed,
-  type Forecast,
-  judgeAttempt,
-  type Question,
-  type RunScene,
-  type Task,
-  type Verdict,
-} from '../tasks/task.ts'
+import { questionRuns } from '../running/question-runs.ts'
+import { recordScene } from '../running/scene-run.ts'
+import type { Scene } from '../scenes/scene.ts'
+import { type Address, addressOfText } from '../sharing/address.ts'
+import { seedOf } from '../sharing/student.ts'
+import { type Challenge, judgeAttempt, type Prediction, type Question, type Task, type Verdict } from '../tasks/task.ts'
 
 interface Judged extends Verdict {
   /** The attempt that shows it; undefined where the task was not tried. */
@@ -66,48 +60,39 @@ export async function gradeStudent(
   })
   const grades: TaskGrade[] = []
   for (const lesson of lessons) {
-    const run = runsOf(lesson, handed[0]?.address.student ?? '', host)
+    const scene = lesson.sceneOf(seedOf(handed[0]?.address.student ?? ''))
     for (const task of lesson.tasks) {
       const attempts = handed.filter(({ address }) => address.lesson === lesson && address.task === task.id)
-      grades.push({ lesson: lesson.id, task: task.id, ...(await gradeTask(task, attempts, run)) })
+      grades.push({ lesson: lesson.id, task: task.id, ...(await gradeTask(task, attempts, scene, host)) })
     }
   }
   return grades
 }
 
-/** Runs of a student's scene; the undisturbed one, which every question begins with, is made once. */
-function runsOf(lesson: Lesson, student: string, host: Host): RunScene {
-  const scene = lesson.sceneOf(seedOf(student))
-  let undisturbed: Promise<RecordedScene> | undefined
-  return (done) => {
-    if (done.acts.length + done.switches.length > 0) return recordScene(scene, done, host)
-    undisturbed ??= recordScene(scene, done, host)
-    return undisturbed
-  }
-}
-
-async function gradeTask(task: Task, attempts: readonly Handed[], run: RunScene): Promise<Judged> {
+async function gradeTask(task: Task, attempts: readonly Handed[], scene: Scene, host: Host): Promise<Judged> {
   const isAnswered = attempts.some(({ address }) => address.answer !== undefined)
-  const question = task.kind === 'forecast' && isAnswered ? await task.ask(run) : undefined
+  const question = task.kind === 'prediction' && isAnswered ? await task.ask(questionRuns(scene, host)) : undefined
   let last: Judged = { isSolved: false, says: notTried, line: undefined }
   for (const { line, address } of attempts) {
     const verdict =
-      task.kind === 'deed' ? await judgeDeed(task, address, run) : judgeForetold(task, address.answer, question)
+      task.kind === 'challenge'
+        ? await judgeChallenge(task, address, scene, host)
+        : judgePrediction(task, address.answer, question)
     last = { ...verdict, line }
     if (last.isSolved) break
   }
   return last
 }
 
-async function judgeDeed(task: Deed, { done, hash }: Address, run: RunScene): Promise<Verdict> {
-  const recorded = await run(done)
+async function judgeChallenge(task: Challenge, { done, hash }: Address, scene: Scene, host: Host): Promise<Verdict> {
+  const recorded = await recordScene(scene, done, host)
   const { isSolved, says } = judgeAttempt({ task, run: recorded, done })
   const isOther = hash !== undefined && hash !== recorded.hash
   if (isSolved || !isOther) return { isSolved, says }
   return { isSolved, says: inBoth(`${says.en} ${otherVersion.en}`, `${says.ko} ${otherVersion.ko}`) }
 }
 
-function judgeForetold(task: Forecast, answer: number | undefined, question: Question | undefined): Verdict {
+function judgePrediction(task: Prediction, answer: number | undefined, question: Question | undefined): Verdict {
   return answer === undefined || question === undefined
     ? { isSolved: false, says: notAnswered }
     : judgeAttempt({ task, question, answer })

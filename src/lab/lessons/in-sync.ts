@@ -1,169 +1,170 @@
-/** Who must have a record: the replicas in sync, how few of them are enough, and who may lead. */
+/** Who must have a record: the ISR, min.insync.replicas, acks, and who may lead. */
 
 import { inBoth } from '../bilingual.ts'
-import type { Interventions } from '../scenes/scene.ts'
-import { threeBrokers } from '../scenes/three-brokers.ts'
-import { followersIn, lastPicture, leaderChanged, leadersIn, nothingDone } from '../tasks/findings.ts'
-import { type Deed, type Forecast, missed, solved } from '../tasks/task.ts'
+import { lostRecords } from '../metrics/measures.ts'
+import { replicationMetrics } from '../metrics/table.ts'
+import { threeBrokers } from '../scenes/clusters.ts'
+import { TOPIC } from '../scenes/scene.ts'
+import { anyReplicaMayLead } from '../scenes/switches.ts'
+import { changesIn, followersIn, kill, lastPicture, leaderChanged, leadersIn } from '../tasks/findings.ts'
+import { type Challenge, missed, mistake, type Prediction, solved } from '../tasks/task.ts'
 import type { Lesson } from './lesson.ts'
 
-const ANY_REPLICA = 'any-replica-may-lead'
-const FALL_AT_MS = 8000
-/** Longer than the session of a broker. */
-const ASKED_AFTER_US = 7_000_000
-
-const refused: Deed = {
-  kind: 'deed',
-  id: 'refused',
-  goal: {
-    en: 'Have the producer refused with NOT_ENOUGH_REPLICAS, and leave the leader alone.',
-    ko: '리더는 그대로 두고, 프로듀서가 NOT_ENOUGH_REPLICAS로 거절되게 하세요.',
-  },
-  judge: ({ recording }, { acts }) => {
-    if (acts.length === 0) return nothingDone
-    if (leadersIn(recording).size > 1) return leaderChanged
-    const isRefused = recording.steps.some(
-      ({ change }) => change.kind === 'refused' && change.error === 'NOT_ENOUGH_REPLICAS',
-    )
-    return isRefused
-      ? solved(
-          'One replica in sync is fewer than min.insync.replicas (2): the leader takes nothing that it alone would have.',
-          '동기화된 복제본 하나는 min.insync.replicas(2)보다 적습니다. 리더는 혼자만 갖게 될 레코드를 받지 않습니다.',
-        )
-      : missed(
-          'Two replicas were always in sync, and two are enough: min.insync.replicas is 2.',
-          '항상 두 복제본이 동기화되어 있었고, min.insync.replicas가 2이므로 둘이면 충분합니다.',
-        )
-  },
-}
-
-const everybodyLeads: Deed = {
-  kind: 'deed',
-  id: 'everybody-leads',
-  goal: {
-    en: 'Let each of the three brokers lead once, and have all of them in sync at the end.',
-    ko: '세 브로커가 한 번씩 리더가 되고, 마지막에는 모두 동기화되어 있게 하세요.',
-  },
-  judge: ({ recording }, { acts }) => {
-    if (acts.length === 0) return nothingDone
-    const leaders = leadersIn(recording)
-    const { isr } = lastPicture(recording)
-    if (leaders.size < 3) {
-      const names = [...leaders].join(', ')
-      return missed(`Only these have led: ${names}.`, `지금까지 리더였던 브로커: ${names}.`)
-    }
-    if (isr.length < 3) {
-      return missed(
-        'At the end not all are in sync. Start them again, early enough to catch up.',
-        '마지막에 모두가 동기화되어 있지 않습니다. 따라잡을 수 있도록 일찍 다시 시작하세요.',
-      )
-    }
-    return solved(
-      'Each new leader was in sync, so no acknowledged record was lost, and whoever came back fetched what it had missed.',
-      '새 리더는 매번 동기화된 복제본이었으므로 확인 응답된 레코드는 하나도 잃지 않았고, 돌아온 브로커는 놓친 것을 가져왔습니다.',
-    )
-  },
-}
-
-const lost: Deed = {
-  kind: 'deed',
-  id: 'lost',
-  goal: {
-    en: 'Let any replica lead (the box on the right), and lose records that were acknowledged.',
-    ko: '오른쪽 상자로 아무 복제본이나 리더가 될 수 있게 하고, 확인 응답된 레코드를 잃어 보세요.',
-  },
-  judge: ({ violation }, { acts, switches }) => {
-    if (!switches.includes(ANY_REPLICA)) {
-      return missed(
-        'With the rule in force no kill can do it: where nobody has every committed record, nobody leads.',
-        '규칙이 지켜지는 동안에는 불가능합니다. 커밋된 레코드를 모두 가진 복제본이 없으면 아무도 리더가 되지 않습니다.',
-      )
-    }
-    if (acts.length === 0) return nothingDone
-    return violation === undefined
-      ? missed(
-          'The next leader had been in sync, so it had everything. Only somebody who missed records may be left.',
-          '다음 리더가 동기화되어 있었으므로 모두 가지고 있었습니다. 레코드를 놓친 브로커만 남아야 합니다.',
-        )
-      : solved(
-          'A replica that had missed records leads, and the others will follow it. Take the rule back: the same kills lose nothing, but nobody leads for a while.',
-          '레코드를 놓친 복제본이 리더가 되었고 다른 복제본들이 그것을 따릅니다. 규칙을 되돌려 보세요. 같은 종료에도 잃는 것은 없지만, 한동안 리더가 없습니다.',
-        )
-  },
-}
-
-const left: Forecast = {
-  kind: 'forecast',
+const left: Prediction = {
+  kind: 'prediction',
   id: 'left-in-sync',
   ask: async (run) => {
-    const { recording, begunUs } = await run({ acts: [], switches: [] })
-    const fallUs = begunUs + FALL_AT_MS * 1000
-    const followers = followersIn(recording.pictureAt(fallUs))
-    const done: Interventions = {
-      acts: followers.map((node) => ({ kind: 'kill', node, atMs: FALL_AT_MS })),
-      switches: [],
-    }
-    const shownAtUs = fallUs + ASKED_AFTER_US
-    const { isr } = (await run(done)).recording.pictureAt(shownAtUs)
-    const at = (fallUs / 1_000_000).toFixed(1)
+    const acts = followersIn((await run([])).recording.pictureAt(8_000_000)).map((node) => kill(node, 8000))
+    const shownAtUs = 15_000_000
     return {
       text: inBoth(
-        `Both followers are killed at ${at} s. How many replicas are in sync seven seconds later?`,
-        `두 팔로워가 ${at}초에 강제 종료됩니다. 7초 뒤 동기화된 복제본은 몇 개일까요?`,
+        'Both followers are killed at 8 s. How many replicas are in sync at 15 s?',
+        '8초에 두 팔로워가 모두 강제 종료됩니다. 15초에 동기화된 복제본은 몇 개일까요?',
       ),
-      answer: isr.length,
+      answer: (await run(acts)).recording.pictureAt(shownAtUs).isr.length,
       why: inBoth(
-        'Only the leader. The ISR says who has everything; min.insync.replicas says how small it may get before producers are refused.',
-        '리더뿐입니다. ISR은 모두 가진 복제본을 나타내고, min.insync.replicas는 ISR이 얼마나 작아지면 프로듀서를 거절할지 정합니다.',
+        'Only the leader. That is below min.insync.replicas, so it refuses records.',
+        '리더뿐입니다. min.insync.replicas보다 적으므로 레코드를 거절합니다.',
       ),
-      slips: [
-        {
-          value: 3,
-          says: inBoth(
-            'There are three replicas, and two of them are down. The controller takes them out of the ISR when their sessions end.',
-            '복제본은 셋이지만 둘은 중단되었습니다. 세션이 끝나면 컨트롤러가 그들을 ISR에서 뺍니다.',
-          ),
-        },
-        {
-          value: 2,
-          says: inBoth(
-            'min.insync.replicas is 2, but it keeps nobody in the ISR. It decides what the leader accepts.',
-            'min.insync.replicas는 2이지만 누구도 ISR에 붙잡아 두지 않습니다. 리더가 무엇을 받을지만 정합니다.',
-          ),
-        },
-        {
-          value: 0,
-          says: inBoth(
-            'The leader is up and has everything: it is in sync with itself.',
-            '리더는 살아 있고 모두 가지고 있습니다. 자기 자신과는 동기화되어 있습니다.',
-          ),
-        },
+      mistakes: [
+        mistake(
+          3,
+          'There are three replicas, but the controller removes two from the ISR when their sessions expire.',
+          '복제본은 셋이지만, 세션이 만료되면 컨트롤러가 둘을 ISR에서 뺍니다.',
+        ),
+        mistake(
+          2,
+          'min.insync.replicas keeps nobody in the ISR. It decides what the leader accepts.',
+          'min.insync.replicas는 누구도 ISR에 붙잡아 두지 않습니다. 리더가 무엇을 받을지 정할 뿐입니다.',
+        ),
+        mistake(0, 'The leader counts too.', '리더도 포함됩니다.'),
       ],
-      ...{ done, shownAtUs },
+      acts,
+      shownAtUs,
     }
+  },
+}
+
+const refused: Challenge = {
+  kind: 'challenge',
+  id: 'refused',
+  goal: inBoth(
+    'Make the leader answer NOT_ENOUGH_REPLICAS, without touching it.',
+    '리더는 건드리지 말고, 리더가 NOT_ENOUGH_REPLICAS로 응답하게 하세요.',
+  ),
+  settings: ['min.insync.replicas'],
+  judge: (run) => {
+    if (leadersIn(run).size > 1) return leaderChanged
+    return changesIn(run, 'refused').some(({ error }) => error === 'NOT_ENOUGH_REPLICAS')
+      ? solved(
+          'The ISR is smaller than min.insync.replicas: the leader prefers safety to availability.',
+          'ISR이 min.insync.replicas보다 작습니다. 리더는 가용성보다 안전을 택합니다.',
+        )
+      : missed(
+          'Every request found at least min.insync.replicas in sync.',
+          '모든 요청이 도착했을 때 ISR은 min.insync.replicas 이상이었습니다.',
+        )
+  },
+}
+
+const everybodyLeads: Challenge = {
+  kind: 'challenge',
+  id: 'everybody-leads',
+  goal: inBoth(
+    'Let each broker lead once, and have all three in sync at the end.',
+    '세 브로커가 한 번씩 리더가 되고, 끝에는 모두 동기화되게 하세요.',
+  ),
+  judge: (run) => {
+    const leaders = [...leadersIn(run)]
+    if (leaders.length < 3)
+      return missed(`Only these have led: ${leaders.join(', ')}.`, `지금까지의 리더: ${leaders.join(', ')}.`)
+    return lastPicture(run).isr.length < 3
+      ? missed(
+          'At the end not all are in sync. Start them early enough to catch up.',
+          '끝날 때 모두 동기화되어 있지 않습니다. 따라잡을 수 있게 일찍 시작하세요.',
+        )
+      : solved(
+          'Each broker that came back fetched what it had missed, and rejoined the ISR.',
+          '돌아온 브로커는 놓친 것을 페치하고 ISR에 다시 들어갔습니다.',
+        )
+  },
+}
+
+const acksOne: Challenge = {
+  kind: 'challenge',
+  id: 'acks-one',
+  goal: inBoth(
+    'Set acks=1 and lose acknowledged records, with the switch off.',
+    '스위치는 끈 채 acks=1로 바꾸고, 확인 응답된 레코드를 잃어 보세요.',
+  ),
+  settings: ['acks'],
+  judge: (run, { acts, switches }) => {
+    if (switches.length > 0) return missed('Turn the switch off.', '스위치를 끄세요.')
+    if (!acts.some((act) => act.kind === 'set' && act.value === '1')) {
+      return missed(
+        'Set acks=1 first. With acks=all the leader waits for its followers.',
+        '먼저 acks=1로 바꾸세요. acks=all이면 리더가 팔로워를 기다립니다.',
+      )
+    }
+    if (lostRecords(run, run.endUs) > 0) {
+      return solved(
+        'The leader acknowledged records that only it had. Its successor never saw them.',
+        '리더가 자기만 가진 레코드에 확인 응답했고, 다음 리더는 그것을 본 적이 없습니다.',
+      )
+    }
+    return leadersIn(run).size > 1
+      ? missed(
+          'The followers had copied everything. Isolate the leader shortly before you kill it.',
+          '팔로워가 모두 복사해 갔습니다. 리더를 종료하기 직전에 고립시키세요.',
+        )
+      : missed(
+          'The first leader still has everything. Another broker must take over.',
+          '처음 리더가 여전히 모두 가지고 있습니다. 다른 브로커가 이어받아야 합니다.',
+        )
+  },
+}
+
+const lost: Challenge = {
+  kind: 'challenge',
+  id: 'lost',
+  goal: inBoth(
+    'Let any replica lead, and lose records that were acknowledged with acks=all.',
+    '어느 복제본이든 리더가 될 수 있게 하고, acks=all로 확인 응답된 레코드를 잃어 보세요.',
+  ),
+  judge: (run, { switches }) => {
+    if (!switches.includes(anyReplicaMayLead.id)) {
+      return missed(
+        'Turn the switch on. Without it, a replica that lacks committed records does not lead.',
+        '스위치를 켜세요. 꺼져 있으면 커밋된 레코드가 빠진 복제본은 리더가 되지 않습니다.',
+      )
+    }
+    return lostRecords(run, run.endUs) > 0
+      ? solved(
+          'A replica that had missed records leads. Turn the switch off: the same script leaves no leader, but loses nothing.',
+          '레코드를 놓친 복제본이 리더가 되었습니다. 스위치를 끄면 같은 스크립트에서 리더는 없어도 잃는 것은 없습니다.',
+        )
+      : missed(
+          'Every leader had been in sync. Leave only a replica that has missed records.',
+          '모든 리더가 동기화되어 있었습니다. 레코드를 놓친 복제본만 남겨 보세요.',
+        )
   },
 }
 
 export const inSync: Lesson = {
   id: 'in-sync',
-  name: { en: 'In sync', ko: '동기화' },
-  title: { en: 'In-sync replicas: who must have a record', ko: '동기화된 복제본: 누가 레코드를 가져야 하는가' },
-  intro: {
-    en: 'min.insync.replicas is 2, the producer sends with acks=all. How much can fail before it is refused, and before anything is lost?',
-    ko: 'min.insync.replicas는 2이고 프로듀서는 acks=all로 보냅니다. 얼마나 고장 나야 거절될까요? 레코드를 잃으려면요?',
-  },
+  title: inBoth('In-sync replicas and acks', '동기화된 복제본(ISR)과 acks'),
+  intro: inBoth(
+    'How much can fail before the producer is refused, and before a record is lost?',
+    '얼마나 고장 나야 프로듀서가 거절당하고, 레코드가 유실될까요?',
+  ),
   sceneOf: (seed) => ({
     ...threeBrokers(seed),
-    switches: [
-      {
-        id: ANY_REPLICA,
-        name: {
-          en: 'Any replica may lead, in sync or not: Kafka’s default until version 0.11 (KIP-106)',
-          ko: '동기화되지 않은 복제본도 리더가 될 수 있음: Kafka 0.11 이전의 기본값 (KIP-106)',
-        },
-        change: (plan) => ({ ...plan, mutant: 'jepsen-2013-any-replica-may-lead' }),
-      },
+    switches: [anyReplicaMayLead],
+    knobs: [
+      { target: 'shop', name: 'acks', values: ['all', '1', '0'] },
+      { target: TOPIC, name: 'min.insync.replicas', values: ['1', '2', '3'] },
     ],
   }),
-  tasks: [left, refused, everybodyLeads, lost],
+  metrics: replicationMetrics,
+  tasks: [left, refused, everybodyLeads, acksOne, lost],
 }

@@ -1,18 +1,19 @@
-/** A lesson: a scene to play with, and tasks that one solves by doing or by foretelling. */
+/** A lesson: a scene to experiment with, the metrics to watch, and graded tasks. */
 
 import type { Bilingual } from '../bilingual.ts'
+import type { Metric } from '../metrics/table.ts'
 import type { Scene } from '../scenes/scene.ts'
 import type { Task } from '../tasks/task.ts'
 
 export interface Lesson {
   /** Unique, and part of addresses. */
   readonly id: string
-  /** One or two words, for the list of lessons. */
-  readonly name: Bilingual
   readonly title: Bilingual
-  /** What one sees, and what there is to find out. */
   readonly intro: Bilingual
-  /** Everybody has a scene of their own: the seed says how many records there are, and when what arrives. */
+  /** Each student has a seed of their own. */
   readonly sceneOf: (seed: number) => Scene
+  readonly metrics: readonly Metric[]
   readonly tasks: readonly Task[]
+  /** Offers the chart of the measured benchmark, because virtual time says nothing about throughput. */
+  readonly showsBenchmark?: boolean
 }

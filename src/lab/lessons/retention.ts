@@ -1,152 +1,141 @@
-/** What a log keeps: records go by their age, whether anybody has read them or not. */
+/** What a log keeps: segments are deleted by age, whether or not anybody has read them. */
 
 import { inBoth } from '../bilingual.ts'
-import type { Picture } from '../recording/picture.ts'
-import { oneConsumer } from '../scenes/one-consumer.ts'
-import type { Act, Interventions } from '../scenes/scene.ts'
-import { hasDone, lastPicture, nothingDone } from '../tasks/findings.ts'
-import { type Deed, type Forecast, missed, solved } from '../tasks/task.ts'
+import { groupLag, metrics } from '../metrics/table.ts'
+import { leadingReplica } from '../recording/picture.ts'
+import type { RecordedScene } from '../recording/recorded-scene.ts'
+import { oneConsumer } from '../scenes/clusters.ts'
+import { TOPIC } from '../scenes/scene.ts'
+import type { Act } from '../script/act.ts'
+import { absencesOf, changesIn, lastPicture, workAfter } from '../tasks/findings.ts'
+import { type Challenge, missed, mistake, type Prediction, solved, type Verdict } from '../tasks/task.ts'
 import type { Lesson } from './lesson.ts'
 
-const RETENTION_MS = 6000
-const FALLS_AT_MS = 9050
-const AWAY_MS = 9000
-/** An absence that counts, in the task to miss nothing. */
-const AWAY_MS_MIN = 3000
+const AWAY_MS_MIN = 10_000
 
-const nobodyFell = missed('The consumer has not been away yet.', '컨슈머가 아직 자리를 비운 적이 없습니다.')
-const nobodyCameBack = missed(
-  'Nobody has come back to miss anything. Start the consumer again.',
-  '돌아와서 놓칠 컨슈머가 없습니다. 컨슈머를 다시 시작하세요.',
-)
-
-const isAway = (act: Act): boolean => act.kind === 'crash'
-const hasComeBack = ({ acts }: Interventions): boolean =>
-  acts.some((act) => isAway(act) && act.untilMs !== undefined && act.untilMs < 28_000)
-
-/** How many records the group has passed that nobody has ever begun to process. */
-function missedIn({ committedOffset = 0, begun }: Picture): number {
-  let count = 0
-  for (let offset = 0; offset < committedOffset; offset++) if ((begun[offset] ?? 0) === 0) count++
-  return count
+/** Records that the group has passed without processing them. */
+function skippedIn(run: RecordedScene): number {
+  return lastPicture(run).begun.filter((times) => times === 0).length
 }
 
-const late: Deed = {
-  kind: 'deed',
-  id: 'late',
-  goal: {
-    en: 'Have the group miss records that nobody has processed.',
-    ko: '아무도 처리하지 않은 레코드를 그룹이 놓치게 하세요.',
-  },
-  judge: ({ recording }, done) => {
-    if (done.acts.length === 0) return nothingDone
-    if (!hasDone(done.acts, 'crash')) return nobodyFell
-    if (!hasComeBack(done)) return nobodyCameBack
-    const count = missedIn(lastPicture(recording))
-    return count > 0
-      ? solved(
-          `${count} records were deleted before the consumer came back. Its committed offset was gone, so it began where the log begins now.`,
-          `컨슈머가 돌아오기 전에 레코드 ${count}개가 삭제되었습니다. 커밋된 오프셋이 사라졌으므로 로그가 지금 시작하는 곳에서 시작했습니다.`,
-        )
-      : missed(
-          'It came back in time: the log still had everything it had not read. retention.ms is 6000 here.',
-          '제때 돌아왔습니다. 읽지 않은 것이 아직 로그에 모두 있었습니다. 여기서는 retention.ms가 6000입니다.',
-        )
-  },
+/** Undefined if the consumer was away and has processed records since. */
+function notBack(run: RecordedScene, acts: readonly Act[]): Verdict | undefined {
+  const absences = absencesOf(run, acts)
+  if (absences.length === 0)
+    return missed('The consumer has not been away yet.', '컨슈머가 아직 자리를 비운 적이 없습니다.')
+  const backUs = 1000 * Math.max(...absences.map(({ untilMs = Number.POSITIVE_INFINITY }) => untilMs))
+  if (changesIn(run, 'processing').some(({ atUs }) => atUs > backUs)) return undefined
+  return missed(
+    'Start the consumer again, early enough to read something.',
+    '무언가 읽을 수 있도록 컨슈머를 늦지 않게 다시 시작하세요.',
+  )
 }
 
-const inTime: Deed = {
-  kind: 'deed',
-  id: 'in-time',
-  goal: {
-    en: 'Keep the consumer away for three seconds or more, and have it miss nothing.',
-    ko: '컨슈머를 3초 이상 자리를 비우게 하되, 아무것도 놓치지 않게 하세요.',
-  },
-  judge: ({ recording }, done) => {
-    if (done.acts.length === 0) return nothingDone
-    if (!hasDone(done.acts, 'crash')) return nobodyFell
-    if (!hasComeBack(done)) return nobodyCameBack
-    if (missedIn(lastPicture(recording)) > 0) {
-      return missed(
-        'It was away for longer than the log keeps records, and some are gone.',
-        '로그가 레코드를 보관하는 시간보다 오래 자리를 비워 일부가 사라졌습니다.',
-      )
-    }
-    const isLong = done.acts.some((act) => isAway(act) && (act.untilMs ?? 0) - act.atMs >= AWAY_MS_MIN)
-    return isLong
-      ? solved(
-          'The log is the buffer between the two: the producer never waited, and the consumer caught up.',
-          '로그가 둘 사이의 버퍼입니다. 프로듀서는 기다린 적이 없고, 컨슈머는 따라잡았습니다.',
-        )
-      : missed('It was away for less than three seconds.', '자리를 비운 시간이 3초보다 짧습니다.')
-  },
-}
-
-const begins: Forecast = {
-  kind: 'forecast',
+const begins: Prediction = {
+  kind: 'prediction',
   id: 'begins',
   ask: async (run) => {
-    const untilMs = FALLS_AT_MS + AWAY_MS
-    const done: Interventions = {
-      acts: [{ kind: 'crash', client: 'billing', atMs: FALLS_AT_MS, untilMs }],
-      switches: [],
-    }
-    const { recording, begunUs } = await run(done)
-    const backUs = begunUs + untilMs * 1000
-    const { committedOffset = 0 } = recording.pictureAt(backUs)
-    const next = recording.steps.find(({ atUs, change }) => atUs > backUs && change.kind === 'processing')
-    if (next?.change.kind !== 'processing') throw new Error('nobody processes anything any more')
-    const at = (us: number): string => (us / 1_000_000).toFixed(1)
-    const end = recording.pictureAt(next.atUs).replicas.get(1)?.endOffset ?? -1
+    const acts: readonly Act[] = [{ kind: 'kill', who: 'billing', atMs: 9000, untilMs: 20_000 }]
+    const late = await run(acts)
+    const next = workAfter(late, 20_000_000)
+    const picture = late.recording.pictureAt(next.atUs)
+    const { committedOffset = 0 } = picture
     return {
       text: inBoth(
-        `The consumer is killed at ${at(begunUs + FALLS_AT_MS * 1000)} s and comes back ${AWAY_MS / 1000} seconds later. By then it had committed ${committedOffset}. Where does the log begin when it goes on? Try it, and give the offset at which it begins to process.`,
-        `컨슈머가 ${at(begunUs + FALLS_AT_MS * 1000)}초에 강제 종료되고 ${AWAY_MS / 1000}초 뒤에 돌아옵니다. 그때까지 ${committedOffset}을(를) 커밋했습니다. 다시 처리하기 시작하는 오프셋은 얼마일까요? 직접 해 보세요.`,
+        `The consumer commits ${committedOffset}, is killed at 9 s and returns at 20 s. Look at the log at 20.5 s. At which offset does it resume?`,
+        `컨슈머가 오프셋 ${committedOffset}까지 커밋하고 9초에 종료되었다가 20초에 돌아옵니다. 20.5초의 로그를 보세요. 어느 오프셋부터 읽을까요?`,
       ),
-      answer: next.change.baseOffset,
+      answer: next.baseOffset,
       why: inBoth(
-        'The log keeps six seconds. What the group had committed is gone, so it begins at the start of what is left.',
-        '로그는 6초만 보관합니다. 커밋한 위치의 레코드가 사라졌으므로 남아 있는 것의 처음부터 시작합니다.',
+        'Its committed offset has been deleted, so it resumes at the log start offset.',
+        '커밋한 오프셋이 삭제되었으므로 로그 시작 오프셋부터 읽습니다.',
       ),
-      slips: [
-        {
-          value: committedOffset,
-          says: inBoth(
-            'It would like to go on there, but the log does not have that offset any more.',
-            '거기서 이어 가고 싶지만 로그에 그 오프셋이 더는 없습니다.',
-          ),
-        },
-        {
-          value: end,
-          says: inBoth(
-            'That is the end of the log. With auto.offset.reset=latest it would begin there; here it is earliest.',
-            '로그의 끝입니다. auto.offset.reset=latest이면 거기서 시작하지만, 여기서는 earliest입니다.',
-          ),
-        },
-        {
-          value: 0,
-          says: inBoth(
-            'Offsets do not begin anew when records are deleted. The log begins later now.',
-            '레코드가 삭제되어도 오프셋은 다시 시작하지 않습니다. 로그의 시작이 뒤로 갔을 뿐입니다.',
-          ),
-        },
+      mistakes: [
+        mistake(
+          committedOffset,
+          'It asks for that offset, but the log no longer has it.',
+          '그 오프셋을 요청하지만 로그에 더는 없습니다.',
+        ),
+        mistake(
+          leadingReplica(picture)!.endOffset,
+          'That would be auto.offset.reset=latest. Here it is earliest.',
+          'auto.offset.reset=latest일 때의 답입니다. 여기서는 earliest입니다.',
+        ),
+        mistake(
+          0,
+          'Offsets are not renumbered when records are deleted.',
+          '레코드가 삭제되어도 오프셋을 다시 매기지 않습니다.',
+        ),
       ],
-      ...{ done, shownAtUs: next.atUs },
+      acts,
+      shownAtUs: next.atUs,
     }
+  },
+}
+
+const late: Challenge = {
+  kind: 'challenge',
+  id: 'late',
+  goal: inBoth('Make the group miss records because they expired.', '레코드가 만료되어 그룹이 그것을 놓치게 하세요.'),
+  settings: ['retention.ms', 'auto.offset.reset'],
+  judge: (run, { acts }) => {
+    const count = skippedIn(run)
+    if (count > 0)
+      return solved(
+        `The group missed ${count} records. Retention does not wait for consumers.`,
+        `그룹이 레코드 ${count}개를 놓쳤습니다. 보존 정책은 컨슈머를 기다리지 않습니다.`,
+      )
+    return (
+      notBack(run, acts) ??
+      missed(
+        'It came back in time: a segment stays until its newest record has expired.',
+        '제때 돌아왔습니다. 세그먼트는 가장 새 레코드가 만료될 때까지 남습니다.',
+      )
+    )
+  },
+}
+
+const inTime: Challenge = {
+  kind: 'challenge',
+  id: 'in-time',
+  goal: inBoth(
+    'Keep the consumer away for ten seconds without letting it miss anything.',
+    '컨슈머가 10초 동안 자리를 비우고도 아무것도 놓치지 않게 하세요.',
+  ),
+  settings: ['retention.ms', 'segment.ms'],
+  judge: (run, { acts }) => {
+    const away = notBack(run, acts)
+    if (away !== undefined) return away
+    if (skippedIn(run) > 0)
+      return missed(
+        'It was away for longer than the log keeps records. Change that first.',
+        '로그의 보존 기간보다 오래 자리를 비웠습니다. 먼저 그것을 바꾸세요.',
+      )
+    return absencesOf(run, acts).some(({ atMs, untilMs = 0 }) => untilMs - atMs >= AWAY_MS_MIN)
+      ? solved(
+          'The log is the buffer: retention must cover the longest outage of any consumer.',
+          '로그가 버퍼입니다. 보존 기간은 컨슈머의 가장 긴 중단보다 길어야 합니다.',
+        )
+      : missed('It was away for less than ten seconds.', '자리를 비운 시간이 10초보다 짧습니다.')
   },
 }
 
 export const retention: Lesson = {
   id: 'retention',
-  name: { en: 'Retention', ko: '보존' },
-  title: { en: 'Retention: the consumer that comes too late', ko: '보존 기간: 너무 늦게 온 컨슈머' },
-  intro: {
-    en: 'The log keeps records for six seconds, read or not. Keep the consumer away for longer.',
-    ko: '로그는 읽혔든 아니든 레코드를 6초 동안 보관합니다. 컨슈머를 더 오래 자리를 비우게 해 보세요.',
-  },
+  title: inBoth('Retention: the late consumer', '보존 기간: 너무 늦게 온 컨슈머'),
+  intro: inBoth(
+    'The log keeps records for four seconds, read or not. Keep the consumer away for longer.',
+    '로그는 읽혔든 아니든 레코드를 4초 동안 보관합니다. 컨슈머를 더 오래 멈춰 보세요.',
+  ),
   sceneOf: (seed) => ({
-    ...oneConsumer(seed, { 'retention.ms': String(RETENTION_MS), 'segment.ms': '1000' }),
-    switches: [],
+    ...oneConsumer(seed),
+    topicSettings: { 'retention.ms': '4000', 'segment.ms': '2500' },
+    view: { kind: 'replicas', showsFiles: true },
+    knobs: [
+      { target: TOPIC, name: 'retention.ms', values: ['1000', '4000', '15000'] },
+      { target: 'billing', name: 'auto.offset.reset', values: ['earliest', 'latest'] },
+    ],
   }),
+  metrics: [metrics.logStart, metrics.acknowledged, metrics.processed, groupLag('billing')],
   tasks: [begins, late, inTime],
 }

@@ -1,4 +1,4 @@
-/** Elements of the page: those of `page.html` by their ids, and new ones. */
+/** Finds, makes and updates elements. Text always goes in as text, never as markup. */
 
 export function elementOf<T extends HTMLElement = HTMLElement>(id: string): T {
   const element = document.getElementById(id)
@@ -6,9 +6,39 @@ export function elementOf<T extends HTMLElement = HTMLElement>(id: string): T {
   return element as T
 }
 
+export function element<Tag extends keyof HTMLElementTagNameMap>(
+  tag: Tag,
+  properties: Partial<Omit<HTMLElementTagNameMap[Tag], 'innerHTML' | 'outerHTML'>> = {},
+  ...children: readonly (Node | string)[]
+): HTMLElementTagNameMap[Tag] {
+  const made = document.createElement(tag)
+  made.append(...children)
+  return Object.assign(made, properties)
+}
+
 /** A button that submits nothing. */
-export function newButton(): HTMLButtonElement {
-  const button = document.createElement('button')
-  button.type = 'button'
-  return button
+export function button(
+  text: string,
+  onClick: (button: HTMLButtonElement) => void,
+  properties: Partial<HTMLButtonElement> = {},
+): HTMLButtonElement {
+  const made = element('button', { type: 'button', ...properties }, text)
+  made.addEventListener('click', () => onClick(made))
+  return made
+}
+
+/** Writes only a change, because a screen reader announces every write to a live region. */
+export function write(place: Element, text: string): void {
+  if (place.textContent !== text) place.textContent = text
+}
+
+/** Replaces the children when `state` has changed. The focus stays on the control at the same position. */
+export function redraw(place: HTMLElement, state: unknown, children: () => readonly (Node | string)[]): void {
+  const text = JSON.stringify(state)
+  if (place.dataset['state'] === text) return
+  place.dataset['state'] = text
+  const controls = () => [...place.querySelectorAll<HTMLElement>('button, input, select')]
+  const focused = controls().indexOf(document.activeElement as HTMLElement)
+  place.replaceChildren(...children())
+  controls()[focused]?.focus()
 }

@@ -1,42 +1,75 @@
-/** What keys do. Those that presentation remotes send are among them: page keys and the full stop. */
+/** Keyboard shortcuts. They include what presentation remotes send: the page keys and the full stop. */
 
-import { brokersOf } from '../scenes/scene.ts'
 import { elementOf } from './elements.ts'
 import type { Lab } from './lab.ts'
 
 const SECOND_US = 1_000_000
 
-interface PageActions {
-  readonly language: () => void
-  readonly present: () => void
+/** Keys that press a button, by its id. */
+const buttons: ReadonlyMap<string, string> = new Map(
+  Object.entries({
+    ' ': 'play',
+    '.': 'play',
+    c: 'compare',
+    d: 'diagram-only',
+    e: 'edit',
+    l: 'language',
+    m: 'pick-message',
+    p: 'present',
+    s: 'share',
+    '?': 'help',
+  }),
+)
+
+export function connectKeys(lab: Lab): void {
+  let isPointing = false
+  document.addEventListener('pointerdown', () => {
+    isPointing = true
+  })
+  document.addEventListener('keydown', (event) => {
+    isPointing = false
+    const action = keyAction(event, lab)
+    if (action === undefined) return
+    event.preventDefault()
+    action()
+  })
+  // A control that was used with the mouse gives the focus back, so that the space bar plays again.
+  for (const [type, controls] of [
+    ['click', 'button'],
+    ['change', 'select, [type="checkbox"]'],
+  ] as const) {
+    document.addEventListener(type, () => {
+      const focused = document.activeElement as HTMLElement | null
+      if (isPointing && focused?.matches(controls) && focused.closest('dialog') === null) focused.blur()
+    })
+  }
 }
 
-/** Undefined where the key is not for the page: keys of controls are theirs. */
-export function keyAction(event: KeyboardEvent, lab: Lab, page: PageActions): (() => void) | undefined {
-  const { target, key, shiftKey } = event
-  const isText = target instanceof HTMLInputElement && target.type !== 'range' && target.type !== 'checkbox'
-  const isOwn = target instanceof HTMLSelectElement || (target instanceof HTMLInputElement && key.startsWith('Arrow'))
-  const isPressed = target instanceof HTMLElement && target.matches('button, input') && (key === ' ' || key === 'Enter')
-  if (isText || isOwn || isPressed || event.ctrlKey || event.metaKey || event.altKey) return undefined
+/** Undefined if the key is no shortcut, or belongs to the control that has the focus. */
+function keyAction(event: KeyboardEvent, lab: Lab): (() => void) | undefined {
+  if (isForControl(event) || event.ctrlKey || event.metaKey || event.altKey) return undefined
   const { player, scene } = lab
-  const direction = key === 'ArrowRight' ? 1 : key === 'ArrowLeft' ? -1 : undefined
-  if (direction !== undefined) {
-    return shiftKey ? () => player.goTo(player.atUs + direction * SECOND_US) : () => lab.step(direction)
-  }
-  const node = brokersOf(scene).find((id) => String(id) === key)
-  if (node !== undefined) return () => lab.strike({ kind: 'kill', node })
-  const client = scene.members[0]
-  const actions: Readonly<Record<string, (() => void) | undefined>> = {
-    ' ': () => player.toggle(),
-    '.': () => player.toggle(),
-    home: () => player.goTo(0),
-    end: () => player.goTo(scene.endMs * 1000),
-    pagedown: () => lab.turnTo(1),
-    pageup: () => lab.turnTo(-1),
-    l: page.language,
-    p: page.present,
-    c: () => elementOf('compare').click(),
-    k: client === undefined ? undefined : () => lab.strike({ kind: 'crash', client }),
-  }
-  return Object.hasOwn(actions, key.toLowerCase()) ? actions[key.toLowerCase()] : undefined
+  // With a Korean layout the letter keys give jamo.
+  const isJamo = /^([ㄱ-ㅣ]|Process)$/.test(event.key)
+  const key = (isJamo ? event.code.replace('Key', '') : event.key).toLowerCase()
+  const id = buttons.get(key)
+  if (id !== undefined) return () => elementOf(id).click()
+  const who = key === 'k' ? scene.consumers[0]?.name : scene.nodes.find((node) => String(node.id) === key)?.id
+  if (who !== undefined) return () => lab.killOrStart(String(who))
+  const move = (by: 1 | -1) => () => (event.shiftKey ? player.goTo(player.atUs + by * SECOND_US) : lab.step(by))
+  return new Map([
+    ['arrowright', move(1)],
+    ['arrowleft', move(-1)],
+    ['home', () => player.goTo(0)],
+    ['end', () => player.goTo(player.endUs)],
+    ['pagedown', () => lab.turnTo(1)],
+    ['pageup', () => lab.turnTo(-1)],
+  ]).get(key)
+}
+
+function isForControl({ target, key }: KeyboardEvent): boolean {
+  if (document.querySelector('dialog[open]') !== null) return true
+  if (!(target instanceof Element)) return false
+  if (target.matches('select, input:not([type="range"], [type="checkbox"])')) return true
+  return key === ' ' && target.matches('button, [type="checkbox"]')
 }

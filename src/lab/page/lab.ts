@@ -1,237 +1,220 @@
-/** What the page is about at the moment, and everything that can be done to it. It draws nothing. */
+/** The state of the lesson page, and everything that a person can do to it. It draws nothing. */
 
 import type { Host } from '../../sim/loop/host.ts'
-import { addressOfText, textOfAddress } from '../lessons/address.ts'
+import { type Bilingual, inBoth, type Language } from '../bilingual.ts'
+import { type StoryEntry, storyOf } from '../explanations/story.ts'
 import type { Lesson } from '../lessons/lesson.ts'
-import { seedOf } from '../lessons/student.ts'
-import { lessons } from '../lessons/table.ts'
-import { type RecordedScene, recordScene } from '../recording/record-scene.ts'
-import { type Act, type Interventions, isSameTarget, type Scene, untouched } from '../scenes/scene.ts'
+import { lessonsAndFreePlay } from '../lessons/table.ts'
+import type { RecordedScene } from '../recording/recorded-scene.ts'
+import { type Scene, switched } from '../scenes/scene.ts'
+import {
+  ACTS_MAX,
+  type Act,
+  type Action,
+  endsProcess,
+  type Interventions,
+  inTimeOrder,
+  isActive,
+  untouched,
+} from '../script/act.ts'
+import { tooManyActs } from '../script/script-text.ts'
+import { valueAfter } from '../script/settings.ts'
+import { type Address, addressOfText, textOfAddress } from '../sharing/address.ts'
+import { seedOf } from '../sharing/student.ts'
+import { changesIn } from '../tasks/findings.ts'
+import { Branches } from './branches.ts'
 import { Player } from './player.ts'
 
-/** Whom something is done to, and what. */
-export type ActTarget =
-  | { readonly kind: 'kill' | 'cut'; readonly node: number }
-  | { readonly kind: 'crash'; readonly client: string }
+/** By then the cluster has something to show. */
+const FIRST_MS = 5400
 
-/** The state of the run that is shown. */
-export type RunState =
-  | { readonly kind: 'running' | 'done' }
-  /** It was shared with the hash of another run. */
-  | { readonly kind: 'other' }
-  | { readonly kind: 'failed'; readonly reason: string }
-
-/** So long after the cluster is there somebody has used it. */
-const FIRST_AFTER_US = 3_000_000
+/** How the page shows the lab. None of it changes the run. */
+export interface Display {
+  readonly language: Language
+  readonly taskId: string | undefined
+  /** The number that was predicted last. */
+  readonly answer: number | undefined
+  /** The index of the partition whose replicas are shown. */
+  readonly partition: number
+  /** Why the last thing that was asked for was not done. */
+  readonly notice: Bilingual | undefined
+}
 
 export class Lab {
   readonly player: Player
-  readonly #host: Host
+  readonly host: Host
+  readonly build: string
   readonly #onChanged: () => void
-  #lesson: Lesson = lessons[0]!
-  #student = ''
-  #scene: Scene = this.#lesson.sceneOf(seedOf(''))
-  #done: Interventions = untouched
-  #taskId = this.#lesson.tasks[0]!.id
-  #answer: number | undefined
-  #recorded: RecordedScene | undefined
-  #before: RecordedScene | undefined
-  #problem: string | undefined
-  #runs = 0
-  /** The hash that the run of a scene from an address is to have. */
-  #promised: string | undefined
+  readonly #stories = new WeakMap<RecordedScene, readonly StoryEntry[]>()
+  #opened: Pick<Address, 'lesson' | 'student'> & Partial<Address> = { lesson: lessonsAndFreePlay[0]!, student: '' }
+  #branches: Branches
+  #display: Display
 
-  /** `onChanged` is called whenever something else is to be seen. */
-  constructor(host: Host, onChanged: () => void) {
-    this.#host = host
+  constructor(host: Host, build: string, language: Language, onChanged: () => void) {
+    this.host = host
+    this.build = build
     this.#onChanged = onChanged
-    this.player = new Player(this.#scene.endMs * 1000, onChanged)
+    this.#display = { language, taskId: undefined, answer: undefined, partition: 0, notice: undefined }
+    this.#branches = new Branches(this.lesson.sceneOf(seedOf('')), host, onChanged)
+    this.player = new Player(0, onChanged)
   }
 
+  /** The text in the page's language. */
+  readonly t = (en: string, ko: string): string => this.say({ en, ko })
+  readonly say = (text: Bilingual): string => text[this.#display.language]
+  readonly seconds = (us: number): string => `${(us / 1_000_000).toFixed(2)}${this.t(' s', '초')}`
+
   get lesson(): Lesson {
-    return this.#lesson
+    return this.#opened.lesson
   }
 
   get student(): string {
-    return this.#student
+    return this.#opened.student
+  }
+
+  get branches(): Branches {
+    return this.#branches
   }
 
   get scene(): Scene {
-    return this.#scene
+    return this.#branches.scene
   }
 
   get done(): Interventions {
-    return this.#done
+    return this.#branches.done
   }
 
-  get taskId(): string {
-    return this.#taskId
+  get display(): Display {
+    return this.#display
   }
 
-  /** What was foretold last; undefined before. */
-  get answer(): number | undefined {
-    return this.#answer
+  /** The cursor, rounded up, so that an act does not undo the event that is shown. */
+  get atMs(): number {
+    return Math.ceil(this.player.atUs / 1000)
   }
 
-  /** The last run that came to its end; undefined before there is one of this scene. */
-  get recorded(): RecordedScene | undefined {
-    return this.#recorded
+  /** The acts that are in effect at the cursor. */
+  get activeActs(): readonly Act[] {
+    return this.done.acts.filter((act) => isActive(act, this.atMs))
   }
 
-  /** The run before the last intervention. */
-  get before(): RecordedScene | undefined {
-    return this.#before
+  get story(): readonly StoryEntry[] {
+    const run = this.#branches.shown
+    if (run === undefined) return []
+    if (!this.#stories.has(run)) this.#stories.set(run, storyOf(run))
+    return this.#stories.get(run)!
   }
 
-  get state(): RunState {
-    if (this.#problem !== undefined) return { kind: 'failed', reason: this.#problem }
-    if (this.#runs > 0) return { kind: 'running' }
-    const isOther = this.#promised !== undefined && this.#promised !== this.#recorded?.hash
-    return { kind: isOther ? 'other' : 'done' }
+  /** The build that made the opened scene, if its run had another hash there. */
+  get otherBuild(): string | undefined {
+    const { hash, build = '?', done } = this.#opened
+    const { complete } = this.#branches
+    return hash !== undefined && complete !== undefined && complete.done === done && complete.run.hash !== hash
+      ? build
+      : undefined
   }
 
-  /** What is seen, as text for the address of the page. */
-  get address(): string {
-    return this.addressAt(this.player.atUs)
-  }
-
-  /** The same at another moment. */
   addressAt(atUs: number): string {
-    return textOfAddress({
-      ...{ lesson: this.#lesson, student: this.#student, task: this.#taskId, answer: this.#answer, done: this.#done },
-      ...{ atMs: Math.round(atUs / 1000), hash: this.#recorded?.hash },
-    })
+    const { lesson, student, done, build } = this
+    const { taskId: task, answer } = this.#display
+    const hash = this.#branches.complete?.run.hash
+    return textOfAddress({ lesson, student, task, answer, done, atMs: Math.ceil(atUs / 1000), build, hash })
   }
 
-  /** What an address says, or the first lesson as it is where nobody touches it. */
+  /** The value of a setting at the cursor, without changes that the cluster refuses. */
+  settingOf(target: string, name: string): string {
+    const failed = changesIn(this.#branches.shown ?? { steps: [] }, 'act-failed').map(({ act }) => act)
+    const acts = this.done.acts.filter((act) => act.atMs <= this.atMs && !failed.includes(act))
+    return valueAfter(switched(this.scene, this.done.switches), acts, target, name)
+  }
+
+  show(change: Partial<Display>): void {
+    this.#display = { ...this.#display, ...change }
+    this.#onChanged()
+  }
+
+  /** Opens a scene. If the text is none, the page says so and keeps what it shows. */
   open(text: string): void {
     const address = addressOfText(text)
-    this.#enter(address?.lesson ?? lessons[0]!, address?.student ?? this.#student)
-    this.#done = address?.done ?? untouched
-    this.#taskId = address?.task ?? this.#taskId
-    this.#answer = address?.answer
-    this.#promised = address?.hash
-    void this.#run().then(() => this.player.goTo(address?.atMs === undefined ? this.#firstUs : address.atMs * 1000))
+    if (address === undefined) {
+      return this.show({
+        notice: inBoth(
+          'That is no scene of this lab. A scene starts with #lesson= and a lesson’s name.',
+          '이 실습의 장면이 아닙니다. 장면은 #lesson=과 레슨 이름으로 시작합니다.',
+        ),
+      })
+    }
+    const { lesson, student, ignored } = address
+    this.begin(lesson, student, address)
+    if (ignored > 0)
+      this.show({
+        notice: inBoth(
+          `Invalid lines left out of this scene: ${ignored}.`,
+          `이 장면에서 잘못된 줄 ${ignored}개를 뺐습니다.`,
+        ),
+      })
   }
 
-  /** Goes to a lesson, or stays there under another name: from the beginning on. */
-  begin(lesson: Lesson, student = this.#student): void {
-    if (lesson === this.#lesson && student === this.#student) return
-    this.#enter(lesson, student)
-    void this.#run().then(() => this.player.goTo(this.#firstUs))
+  begin(lesson: Lesson, student = this.student, address: Partial<Address> = {}): void {
+    const { done = untouched, atMs = FIRST_MS, task: taskId = lesson.tasks[0]?.id, answer } = address
+    this.#opened = { ...address, lesson, student }
+    this.#display = { ...this.#display, taskId, answer, partition: 0, notice: undefined }
+    this.#branches.cancel()
+    this.#branches = new Branches(lesson.sceneOf(seedOf(student)), this.host, this.#onChanged)
+    void this.#branches.fork(done, atMs)
+    this.player.endUs = this.scene.endMs * 1000
+    this.player.goTo(atMs * 1000)
   }
 
-  /** The lesson so many places further on, if there is one. */
-  turnTo(by: number): void {
-    const next = lessons[lessons.indexOf(this.#lesson) + by]
+  /** Goes to the next or the previous lesson, if there is one. */
+  turnTo(by: 1 | -1): void {
+    const next = lessonsAndFreePlay[lessonsAndFreePlay.indexOf(this.lesson) + by]
     if (next !== undefined) this.begin(next)
   }
 
-  workOn(taskId: string): void {
-    this.#taskId = taskId
-    this.#answer = undefined
-    this.#onChanged()
+  /** Forks the run. */
+  change(change: Partial<Interventions>): void {
+    const { acts, switches } = { ...this.done, ...change }
+    if (acts.length > ACTS_MAX) return this.show({ notice: tooManyActs })
+    void this.#branches.fork({ acts: inTimeOrder(acts), switches }, this.atMs)
+    if (!this.player.isPlaying) this.player.goTo(this.atMs * 1000)
+    this.show({ notice: undefined })
   }
 
-  foretell(answer: number): void {
-    this.#answer = answer
-    this.#onChanged()
+  /** Adds a line to the script. A setting replaces another value for it at the same time. */
+  act(action: Action, atMs = this.atMs): void {
+    const isReplaced = (act: Act): boolean =>
+      act.kind === 'set' &&
+      action.kind === 'set' &&
+      act.atMs === atMs &&
+      act.who === action.who &&
+      act.name === action.name
+    this.change({ acts: [...this.done.acts.filter((act) => !isReplaced(act)), { ...action, atMs }] })
   }
 
-  /** Does something at the moment that is shown, or ends it if it is being done already. */
-  strike(target: ActTarget): void {
-    const atMs = Math.max(0, Math.round((this.player.atUs - this.begunUs) / 1000))
-    const { acts } = this.#done
-    const index = this.#indexOfAct(target, atMs)
-    const others = acts.filter((_, at) => at !== index)
-    const act = acts[index]
-    const changed: Act = act === undefined ? { ...target, atMs } : { ...act, untilMs: Math.max(act.atMs + 1, atMs) }
-    this.#change({ acts: [...others, changed].sort((a, b) => a.atMs - b.atMs) })
+  /** Ends acts at the cursor. */
+  end(ended: readonly Act[]): void {
+    const untilMs = Math.max(this.atMs, ...ended.map(({ atMs }) => atMs + 1))
+    if (untilMs > this.atMs) this.player.goTo(untilMs * 1000)
+    this.change({ acts: this.done.acts.map((act) => (ended.includes(act) ? { ...act, untilMs } : act)) })
   }
 
-  /** Whether that is being done at the moment that is shown. */
-  isStruck(target: ActTarget): boolean {
-    return this.#indexOfAct(target, (this.player.atUs - this.begunUs) / 1000) >= 0
+  /** The acts that keep a machine's process down at the cursor. */
+  holdsOn(who: string): readonly Act[] {
+    return this.activeActs.filter((act) => act.who === who && endsProcess(act))
   }
 
-  /** Takes something back that was done. */
-  undo(index: number): void {
-    this.#change({ acts: this.#done.acts.filter((_, at) => at !== index) })
+  killOrStart(who: string): void {
+    const holds = this.holdsOn(who)
+    if (holds.length > 0) this.end(holds)
+    else this.act({ kind: 'kill', who })
   }
 
-  turn(id: string, isOn: boolean): void {
-    const { switches } = this.#done
-    this.#change({ switches: isOn ? [...switches, id] : switches.filter((on) => on !== id) })
-  }
-
-  /** Shows what a question was about, at the time when it is answered. */
-  showAt(done: Interventions, atUs: number): void {
-    this.#change(done)
-    this.player.goTo(atUs)
-  }
-
-  /** Runs the scene once more, with something else done to it; what is shown stays. */
-  readonly tryOut = (done: Interventions): Promise<RecordedScene> => recordScene(this.#scene, done, this.#host)
-
-  /** To the next thing that happened, or the one before. */
+  /** Moves the cursor to the next or the previous event. */
   step(by: 1 | -1): void {
-    const recording = this.#recorded?.recording
-    if (recording === undefined) return
-    const { atUs } = this.player
-    const count = recording.countAt(atUs)
-    const next = by > 0 ? recording.steps[count] : recording.steps.slice(0, count).findLast((step) => step.atUs < atUs)
-    this.player.goTo(next?.atUs ?? (by > 0 ? this.#scene.endMs * 1000 : 0))
-  }
-
-  /** From this time of the run on the times of interventions count. */
-  get begunUs(): number {
-    return this.#recorded?.begunUs ?? 0
-  }
-
-  /** What is seen first: a cluster at work. */
-  get #firstUs(): number {
-    return this.begunUs + FIRST_AFTER_US
-  }
-
-  #enter(lesson: Lesson, student: string): void {
-    this.#lesson = lesson
-    this.#student = student
-    this.#scene = lesson.sceneOf(seedOf(student))
-    this.#taskId = lesson.tasks[0]!.id
-    this.#answer = undefined
-    ;[this.#done, this.#recorded, this.#before, this.#promised] = [untouched, undefined, undefined, undefined]
-  }
-
-  #indexOfAct(target: ActTarget, atMs: number): number {
-    return this.#done.acts.findLastIndex((act) => {
-      const { untilMs = Number.POSITIVE_INFINITY } = act
-      return isSameTarget(act, { ...target, atMs }) && act.atMs <= atMs && atMs < untilMs
-    })
-  }
-
-  #change(change: Partial<Interventions>): void {
-    this.#promised = undefined
-    this.#done = { ...this.#done, ...change }
-    this.#before = this.#recorded
-    void this.#run()
-  }
-
-  /** A run that was overtaken by another one leaves nothing behind. */
-  async #run(): Promise<void> {
-    const run = ++this.#runs
-    const scene = this.#scene
-    const isCurrent = (): boolean => run === this.#runs && scene === this.#scene
-    this.#onChanged()
-    try {
-      const recorded = await recordScene(scene, this.#done, this.#host)
-      if (!isCurrent()) return
-      this.#recorded = recorded
-      this.#problem = undefined
-    } catch (error) {
-      if (!isCurrent()) return
-      this.#problem = error instanceof Error ? error.message : String(error)
-    }
-    this.#runs = 0
-    this.#onChanged()
+    const { atUs, endUs } = this.player
+    const next =
+      by > 0 ? this.story.find((entry) => entry.atUs > atUs) : this.story.findLast((entry) => entry.atUs < atUs)
+    this.player.goTo(next?.atUs ?? (by > 0 ? endUs : 0))
   }
 }

@@ -1,34 +1,82 @@
-/** The page with the lessons: everything is drawn from what the lab is about at the moment, and everything that is done goes to the lab. */
+/** The page with the lessons. Everything is drawn from the lab's recording and cursor, and every input goes to the lab. */
 
-import type { Language } from '../bilingual.ts'
 import { lessons } from '../lessons/table.ts'
+import { CLUSTER } from '../scenes/scene.ts'
 import { browserHost } from './browser-host.ts'
-import { elementOf, newButton } from './elements.ts'
-import { drawFacts } from './facts.ts'
-import { HandIn } from './hand-in.ts'
-import { KeptAttempts } from './kept-attempts.ts'
-import { keyAction } from './keys.ts'
+import { openSettingForm } from './dialogs/act-forms.ts'
+import { openHelp, openLessons, openScriptEditor } from './dialogs/page-dialogs.ts'
+import { acceptScenes, openShare } from './dialogs/sharing.ts'
+import { elementOf, write } from './elements.ts'
+import { connectKeys } from './keys.ts'
 import { Lab } from './lab.ts'
-import { drawMessages, type Lane } from './message-diagram.ts'
+import { HandIn } from './panels/hand-in.ts'
+import { KeptAttempts } from './panels/kept-attempts.ts'
+import { drawScript } from './panels/script-list.ts'
+import { drawStory } from './panels/story-list.ts'
+import { TaskCard } from './panels/task-card.ts'
 import { SPEEDS } from './player.ts'
-import { drawScript } from './script.ts'
-import { Stage, type StageMoment } from './stage.ts'
-import { drawStory } from './story.ts'
-import { drawSwitches } from './switches.ts'
-import { TaskCard } from './task-card.ts'
-import { texts } from './texts.ts'
+import { Stage } from './stage/stage.ts'
 
-const SECOND_US = 1_000_000
+/** Browsers refuse to change the address more than a few times per second. */
+const ADDRESS_DELAY_MS = 350
 
 export class LessonPage {
-  readonly #lab = new Lab(browserHost(), () => this.#draw())
+  readonly #lab = new Lab(
+    browserHost(),
+    elementOf<HTMLMetaElement>('build').content,
+    navigator.language.startsWith('ko') ? 'ko' : 'en',
+    () => this.#draw(),
+  )
   readonly #attempts = new KeptAttempts()
   readonly #task = new TaskCard(this.#lab, this.#attempts, () => this.#draw())
   readonly #handIn = new HandIn(this.#lab, this.#attempts, () => this.#draw())
-  #language: Language = navigator.language.startsWith('ko') ? 'ko' : 'en'
   readonly #stage = new Stage(this.#lab)
+  #addressTimer: number | undefined
 
   constructor() {
+    const lab = this.#lab
+    this.#connectButtons()
+    this.#connectFields()
+    acceptScenes(lab)
+    connectKeys(lab)
+    window.addEventListener('hashchange', ({ newURL }) => lab.open(newURL))
+    window.addEventListener('resize', () => this.#draw())
+    for (const query of ['print', '(prefers-color-scheme: dark)'])
+      matchMedia(query).addEventListener('change', () => this.#draw())
+    lab.begin(lab.lesson)
+    const scene = location.hash.slice(1) || elementOf<HTMLMetaElement>('scene').content
+    if (scene !== '') lab.open(scene)
+  }
+
+  #connectButtons(): void {
+    const lab = this.#lab
+    const toggle = (id: string, look: string): void => {
+      elementOf(id).ariaPressed = String(document.body.classList.toggle(look))
+      this.#draw()
+    }
+    const actions: Readonly<Record<string, () => void>> = {
+      lessons: () => openLessons(lab, this.#attempts),
+      settings: () => openSettingForm(lab, CLUSTER),
+      share: () => openShare(lab),
+      present: () => toggle('present', 'presenting'),
+      'diagram-only': () => toggle('diagram-only', 'diagram-only'),
+      language: () => lab.show({ language: lab.display.language === 'en' ? 'ko' : 'en' }),
+      help: () => openHelp(lab),
+      edit: () => openScriptEditor(lab),
+      clear: () => lab.change({ acts: [], switches: [] }),
+      swap: () => lab.branches.swap(),
+      compare: () => {
+        lab.branches.isComparing = !lab.branches.isComparing
+        this.#draw()
+      },
+      play: () => lab.player.toggle(),
+      back: () => lab.step(-1),
+      forward: () => lab.step(1),
+    }
+    for (const [id, action] of Object.entries(actions)) elementOf(id).addEventListener('click', action)
+  }
+
+  #connectFields(): void {
     const lab = this.#lab
     const seek = elementOf<HTMLInputElement>('seek')
     seek.addEventListener('input', () => lab.player.goTo(Number(seek.value) * 1000))
@@ -39,163 +87,88 @@ export class LessonPage {
     })
     const student = elementOf<HTMLInputElement>('student')
     student.addEventListener('change', () => lab.begin(lab.lesson, student.value.trim()))
-    const buttons = lessons.map((lesson) => {
-      const button = newButton()
-      button.addEventListener('click', () => lab.begin(lesson))
-      return button
-    })
-    elementOf('lessons').replaceChildren(...buttons)
-    for (const [id, act] of [
-      ['play', () => lab.player.toggle()],
-      ['back', () => lab.step(-1)],
-      ['forward', () => lab.step(1)],
-      ['language', () => this.#changeLanguage()],
-      ['present', () => this.#present()],
-    ] as const) {
-      elementOf(id).addEventListener('click', act)
-    }
-    elementOf('compare').addEventListener('change', () => this.#draw())
-    document.addEventListener('keydown', (event) => {
-      const act = keyAction(event, lab, { language: () => this.#changeLanguage(), present: () => this.#present() })
-      if (act === undefined) return
-      event.preventDefault()
-      act()
-    })
-    // After a click with the mouse the space bar plays again; whoever uses the keyboard keeps the focus.
-    document.addEventListener('click', ({ target, detail }) => {
-      if (detail > 0 && target instanceof HTMLButtonElement) target.blur()
-    })
-    window.addEventListener('hashchange', () => lab.open(location.hash))
-    window.addEventListener('resize', () => this.#draw())
-    this.#write()
-    lab.open(location.hash)
   }
 
-  #changeLanguage(): void {
-    this.#language = this.#language === 'en' ? 'ko' : 'en'
-    this.#write()
-    this.#draw()
-  }
-
-  /** For the lecture hall: only the stage, and large. */
-  #present(): void {
-    const isOn = document.body.classList.toggle('presenting')
-    elementOf('present').setAttribute('aria-pressed', String(isOn))
-    this.#draw()
-  }
-
-  /** What changes with the language alone. */
-  #write(): void {
-    const words = texts[this.#language]
-    document.documentElement.lang = this.#language
-    for (const [id, text] of [
-      ['language', words.otherLanguage],
-      ['present', words.present],
-      ['student-name', words.student],
-      ['happened', words.happened],
-      ['script-title', words.script],
-      ['keys', words.keys],
-      ['speed-name', words.speed],
-      ['next-task', words.nextTask],
-      ['hand-in', words.handIn],
-      ['check', words.check],
-      ['answer-name', words.answer],
-      ['show', words.show],
-      ['compare-name', words.compare],
-      ['legend-committed', words.legend.committed],
-      ['legend-uncommitted', words.legend.uncommitted],
-      ['legend-done', words.legend.done],
-      ['legend-again', words.legend.again],
-      ['legend-open', words.legend.open],
-      ['message-produce', words.messages.produce],
-      ['message-copy', words.messages.copy],
-      ['message-read', words.messages.read],
-      ['message-other', words.messages.other],
-    ] as const) {
-      elementOf(id).textContent = text
-    }
-    elementOf('back').setAttribute('aria-label', words.back)
-    elementOf('forward').setAttribute('aria-label', words.forward)
-    elementOf('seek').setAttribute('aria-label', words.time)
-  }
-
+  /** The stage comes last, because it fills the room that the rest leaves. */
   #draw(): void {
     const lab = this.#lab
-    const language = this.#language
-    const words = texts[language]
-    const { atUs, isPlaying } = lab.player
-    this.#drawLesson()
-    const seek = elementOf<HTMLInputElement>('seek')
-    seek.max = String(lab.scene.endMs)
-    seek.value = String(Math.round(atUs / 1000))
-    const seconds = words.seconds((atUs / SECOND_US).toFixed(2))
-    seek.setAttribute('aria-valuetext', seconds)
-    elementOf('time').textContent = seconds
-    elementOf('play').textContent = isPlaying ? words.pause : words.play
-    this.#drawRun()
-    this.#task.draw(language)
-    this.#handIn.draw(words)
-    drawScript(lab, words)
-    drawSwitches(lab, language)
-    const { recorded, before } = lab
-    elementOf('stage').classList.toggle('waiting', recorded === undefined)
-    if (recorded === undefined) return
-    const picture = recorded.recording.pictureAt(atUs)
-    const isCompared = before !== undefined && elementOf<HTMLInputElement>('compare').checked
-    const other = isCompared ? before.recording.pictureAt(atUs) : undefined
-    const moment: StageMoment = { recorded, picture, before: other, atUs, words }
-    drawFacts(moment, lab.scene.shared)
-    this.#stage.draw(moment)
-    const { recording, clients } = recorded
-    drawMessages({ recording, clients, atUs, lanes: this.#lanes(clients), words })
-    drawStory({ recorded, atUs, isPlaying, language })
-    if (!isPlaying && lab.state.kind !== 'running') this.#share()
+    this.#translate()
+    this.#drawHeader()
+    this.#drawFooter()
+    this.#drawNotice()
+    this.#task.draw()
+    this.#handIn.draw()
+    drawScript(lab)
+    drawStory(lab)
+    this.#stage.draw()
+    clearTimeout(this.#addressTimer)
+    if (lab.branches.complete === undefined) return
+    this.#addressTimer = setTimeout(
+      () => history.replaceState(null, '', `#${lab.addressAt(lab.player.atUs)}`),
+      ADDRESS_DELAY_MS,
+    )
   }
 
-  #drawLesson(): void {
-    const { lesson, scene, student } = this.#lab
-    const language = this.#language
-    document.title = `samsa lab: ${lesson.title[language]}`
-    elementOf('title').textContent = lesson.title[language]
-    elementOf('intro').textContent = lesson.intro[language]
-    for (const [index, button] of [...elementOf('lessons').children].entries()) {
-      const each = lessons[index]!
-      button.textContent = `${index + 1}. ${each.name[language]}`
-      button.setAttribute('aria-current', each === lesson ? 'page' : 'false')
+  /** `page.html` has each fixed text in English, and in Korean as `data-other`. A change of language swaps them. */
+  #translate(): void {
+    const { language } = this.#lab.display
+    if (document.documentElement.lang === language) return
+    document.documentElement.lang = language
+    for (const each of document.querySelectorAll<HTMLElement>('[data-other]')) {
+      const property = each.ariaLabel === null ? 'textContent' : 'ariaLabel'
+      const other = each.dataset['other']!
+      each.dataset['other'] = each[property]!
+      each[property] = other
     }
-    if (this.#stage.enter(scene)) elementOf<HTMLInputElement>('student').value = student
   }
 
-  /** The cluster first, then its clients. */
-  #lanes(clients: ReadonlyMap<number, string>): readonly Lane[] {
-    const words = texts[this.#language]
-    const nodes = [...this.#lab.scene.plan.nodes].sort((a, b) => b.id - a.id)
-    return [
-      ...nodes.map(({ id, roles }) => ({
-        machine: id,
-        name: roles.includes('broker') ? words.broker(id) : words.controller(id),
-      })),
-      ...[...clients].sort(([one], [other]) => one - other).map(([machine, name]) => ({ machine, name })),
+  #drawHeader(): void {
+    const { lesson, student, say, t } = this.#lab
+    const number = lessons.indexOf(lesson) + 1
+    document.title = `samsa lab: ${say(lesson.title)}`
+    write(
+      elementOf('lessons'),
+      number > 0 ? `${t('Lesson', '레슨')} ${number}/${lessons.length} ▾` : t('Lessons ▾', '레슨 ▾'),
+    )
+    write(elementOf('title'), say(lesson.title))
+    write(elementOf('intro'), say(lesson.intro))
+    const field = elementOf<HTMLInputElement>('student')
+    field.placeholder = t('Your name', '이름')
+    if (field.defaultValue !== student) Object.assign(field, { defaultValue: student, value: student })
+  }
+
+  #drawFooter(): void {
+    const { player, scene, branches, seconds, t } = this.#lab
+    const time = seconds(player.atUs)
+    Object.assign(elementOf('seek'), { max: scene.endMs, value: this.#lab.atMs, ariaValueText: time })
+    write(elementOf('time'), time)
+    write(elementOf('play'), player.isPlaying ? t('Pause', '일시 정지') : t('Play', '재생'))
+    Object.assign(elementOf('compare'), {
+      disabled: branches.other === undefined,
+      ariaPressed: String(branches.isComparing),
+    })
+    elementOf('swap').hidden = !branches.isComparing
+    const hash = branches.complete?.run.hash
+    const run = t(`seed ${scene.seed}, run ${hash}`, `시드 ${scene.seed}, 실행 ${hash}`)
+    write(elementOf('run'), hash === undefined ? t('The brokers are running …', '브로커를 실행하는 중…') : run)
+  }
+
+  #drawNotice(): void {
+    const { display, branches, otherBuild, build, say, seconds, t } = this.#lab
+    const { problem, endUs = 0 } = branches.complete?.run ?? {}
+    const notices = [
+      display.notice && say(display.notice),
+      problem &&
+        t(
+          `The run stops at ${seconds(endUs)}: ${problem}. Change the script.`,
+          `실행이 ${seconds(endUs)}에 중단됩니다: ${problem}. 스크립트를 바꾸세요.`,
+        ),
+      otherBuild &&
+        t(
+          `This scene was made with build ${otherBuild} and runs differently here, in ${build}.`,
+          `이 장면은 빌드 ${otherBuild}에서 만들어졌으며, 이 빌드(${build})에서는 다르게 실행됩니다.`,
+        ),
     ]
-  }
-
-  #drawRun(): void {
-    const { state, scene, recorded } = this.#lab
-    const words = texts[this.#language]
-    const { seed } = scene.plan
-    const hash = recorded?.hash ?? ''
-    const says = {
-      running: () => words.running,
-      done: () => words.run(seed, hash),
-      other: () => words.otherRun(seed, hash),
-      failed: () => words.failed(state.kind === 'failed' ? state.reason : ''),
-    }
-    elementOf('run').textContent = says[state.kind]()
-  }
-
-  /** Puts what is seen into the address, where it can be copied. */
-  #share(): void {
-    const address = `#${this.#lab.address}`
-    if (location.hash !== address) history.replaceState(null, '', address)
+    write(elementOf('notice'), notices.filter(Boolean).join(' '))
   }
 }

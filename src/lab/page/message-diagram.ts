@@ -1,159 +1,197 @@
 /**
- * Who said what to whom, and when: a lane for each machine, time from left to right, a line for each message from when it was sent to
- * when it arrived. The moment that is shown is at the right edge; what has not arrived by then is on its way.
+ * The space-time diagram: a lane per machine, time from left to right up to the cursor, and a line for each message from
+ * its sending to its arrival. Responses are dashed. A message that never arrives ends in a red cross.
  */
 
 import type { Step } from '../recording/change.ts'
 import type { Message } from '../recording/message.ts'
-import { countUntil, type Recording } from '../recording/recording.ts'
 import { elementOf } from './elements.ts'
-import type { Texts } from './texts.ts'
 
-/** So much time is seen at once, unless something else is asked for. */
-const WINDOW_US = 1_200_000
-/** No message is longer on its way where nothing is in its way. */
-const LONGEST_US = 2_000_000
+/** A message that was sent this shortly before the end of the recording may still arrive. */
+const IN_FLIGHT_US = 200_000
+/** How far from a line a click still hits it, in pixels. */
+const REACH = 8
 
 export interface Lane {
   readonly machine: number
   readonly name: string
+  readonly isClient: boolean
 }
 
-type Kind = 'produce' | 'copy' | 'read' | 'other'
+/** A time in which a machine does not run, or runs with a faulty link or disk. */
+export interface FaultSpan {
+  readonly machine: number
+  readonly fromUs: number
+  readonly untilUs: number
+  readonly isRunning?: boolean
+}
 
 export interface DiagramMoment {
-  readonly recording: Recording
-  /** The names of clients, by their machines. */
-  readonly clients: ReadonlyMap<number, string>
-  readonly atUs: number
-  /** From top to bottom. Messages to and from others are left out. */
+  readonly messages: readonly Message[]
+  readonly faults: readonly FaultSpan[]
+  /** From top to bottom. Messages of other machines are left out. */
   readonly lanes: readonly Lane[]
-  readonly words: Texts
-  readonly windowUs?: number
-  /** Others are grey. Default: none is. */
-  readonly influencing?: ReadonlySet<Message> | undefined
-  /** Writes beside requests what they ask for, where there is room. Default: no. */
+  readonly atUs: number
+  readonly endUs: number
+  readonly windowUs: number
+  /** Fades all other messages. */
+  readonly highlighted?: ReadonlySet<Message> | undefined
+  /** Labels requests where there is room. */
   readonly isNamed?: boolean
 }
 
-export function drawMessages(moment: DiagramMoment): void {
-  const { recording, clients, atUs, lanes, words, windowUs = WINDOW_US, influencing, isNamed = false } = moment
-  const canvas = elementOf<HTMLCanvasElement>('messages')
-  const { width, height } = canvas.getBoundingClientRect()
-  const pixels = window.devicePixelRatio
-  if (canvas.width !== Math.round(width * pixels)) canvas.width = Math.round(width * pixels)
-  if (canvas.height !== Math.round(height * pixels)) canvas.height = Math.round(height * pixels)
-  const context = canvas.getContext('2d')
-  if (context === null || width === 0) return
-  const style = getComputedStyle(canvas)
-  const fault = style.outlineColor
-  const left = Number.parseFloat(style.fontSize) * 7
-  const step = height / lanes.length
-  const x = (us: number): number => left + ((us - atUs + windowUs) / windowUs) * (width - left - 8)
-  const y = (machine: number): number => (lanes.findIndex((lane) => lane.machine === machine) + 0.5) * step
-  const hasLane = (machine: number): boolean => lanes.some((lane) => lane.machine === machine)
-  context.setTransform(pixels, 0, 0, pixels, 0, 0)
-  context.clearRect(0, 0, width, height)
-  context.font = `${style.fontSize} ${style.fontFamily}`
-  context.textBaseline = 'middle'
-  const { steps, messages } = recording
-  for (const { machine, name } of lanes) {
-    const at = y(machine)
-    context.fillStyle = style.color
-    context.fillText(name, 0, at, left - 8)
-    context.strokeStyle = colourOf('other')
-    context.lineWidth = 1
-    line(context, x(atUs - windowUs), at, x(atUs), at)
-    context.strokeStyle = fault
-    context.lineWidth = 5
-    for (const [from, to] of timesDown(steps, machine, atUs, windowUs)) line(context, x(from), at, x(to), at)
+type Point = readonly [x: number, y: number]
+
+interface Drawn {
+  readonly message: Message
+  readonly from: Point
+  readonly to: Point
+}
+
+export class MessageDiagram {
+  readonly canvas = elementOf<HTMLCanvasElement>('messages')
+  readonly #context = this.canvas.getContext('2d')!
+  #drawn: readonly Drawn[] = []
+
+  draw(moment: DiagramMoment): void {
+    const { lanes, atUs, windowUs, faults } = moment
+    const context = this.#context
+    const { width, height } = this.canvas.getBoundingClientRect()
+    if (width === 0) return
+    // Setting the size also clears the canvas and resets its state.
+    this.canvas.width = Math.round(width * devicePixelRatio)
+    this.canvas.height = Math.round(height * devicePixelRatio)
+    context.scale(devicePixelRatio, devicePixelRatio)
+    const style = getComputedStyle(this.canvas)
+    const em = Number.parseFloat(style.fontSize)
+    Object.assign(context, {
+      font: `${style.fontSize} ${style.fontFamily}`,
+      textBaseline: 'middle',
+      fillStyle: style.color,
+    })
+    const left = em + Math.max(...lanes.map(({ name }) => context.measureText(name).width))
+    const x = (us: number): number => left + (1 + (us - atUs) / windowUs) * (width - left - 4)
+    const ys = new Map(lanes.map(({ machine }, index) => [machine, ((index + 0.5) * height) / lanes.length]))
+    for (const { machine, name } of lanes) context.fillText(name, 0, ys.get(machine)!)
+    context.rect(left, 0, width - left, height)
+    context.clip()
+    for (const y of ys.values()) this.#line([left, y], [x(atUs), y], style.borderTopColor, 1)
+    for (const { machine, fromUs, untilUs, isRunning } of faults) {
+      const y = ys.get(machine)
+      if (y === undefined || fromUs > atUs) continue
+      this.#line([x(fromUs), y], [x(Math.min(atUs, untilUs)), y], style.outlineColor, em / 3, isRunning ? [3, 6] : [])
+    }
+    this.#line([x(atUs), 0], [x(atUs), height], style.color, 1)
+    this.#drawn = messagesInView(moment).map((message): Drawn => {
+      const { sentUs, arrivedUs } = message
+      const [from, to] = [ys.get(message.from)!, ys.get(message.to)!]
+      const share = arrivedUs === undefined ? 0.4 : Math.min(1, (atUs - sentUs) / Math.max(1, arrivedUs - sentUs))
+      return {
+        message,
+        from: [x(sentUs), from],
+        to: [x(Math.min(atUs, arrivedUs ?? sentUs + windowUs / 100)), from + (to - from) * share],
+      }
+    })
+    this.#drawMessages(moment, em, style.outlineColor)
+    if (moment.isNamed) this.#drawNames(moment, em, [left, width])
   }
-  context.beginPath()
-  context.rect(left, 0, width - left, height)
-  context.save()
-  context.clip()
-  const seen = messagesAt(messages, atUs, windowUs).filter(({ from, to }) => hasLane(from) && hasLane(to))
-  const names = new Names(context)
-  for (const message of seen) {
-    const isQuiet = influencing !== undefined && !influencing.has(message)
-    const kind = isQuiet ? 'other' : kindOf(message, clients)
-    context.globalAlpha = isQuiet ? 0.35 : 1
-    const { sentUs, arrivedUs = Number.POSITIVE_INFINITY } = message
-    const [from, to] = [y(message.from), y(message.to)]
-    // How far it has come by now; what never arrives is shown at its start.
-    const share = Number.isFinite(arrivedUs) ? Math.min(1, (atUs - sentUs) / Math.max(1, arrivedUs - sentUs)) : 0.2
-    const endUs = Number.isFinite(arrivedUs) ? Math.min(atUs, arrivedUs) : sentUs + windowUs / 60
-    context.strokeStyle = Number.isFinite(arrivedUs) ? colourOf(kind) : fault
-    context.lineWidth = kind === 'other' ? 1 : 2
-    context.setLineDash(message.isResponse ? [4, 3] : [])
-    line(context, x(sentUs), from, x(endUs), from + (to - from) * share)
-    if (isNamed && !message.isResponse && !isQuiet) {
-      context.fillStyle = kind === 'other' ? style.color : colourOf(kind)
-      names.write(message.api, (x(sentUs) + x(endUs)) / 2 + 4, from + ((to - from) * share) / 2)
+
+  /** The message whose line is nearest to the pointer, if one is within reach. */
+  messageAt({ offsetX, offsetY }: MouseEvent): Message | undefined {
+    const near = this.#drawn.map((drawn) => ({ ...drawn, distance: distanceTo([offsetX, offsetY], drawn) }))
+    return near.filter(({ distance }) => distance <= REACH).sort((one, other) => one.distance - other.distance)[0]
+      ?.message
+  }
+
+  #drawMessages({ lanes, highlighted, endUs, windowUs }: DiagramMoment, em: number, faultColour: string): void {
+    // The legend has the colours, so that both follow the theme.
+    const colours = new Map(
+      ['produce', 'copy', 'read', 'other'].map((kind) => [
+        kind,
+        getComputedStyle(elementOf(`colour-${kind}`)).borderTopColor,
+      ]),
+    )
+    for (const { message, from, to } of this.#drawn) {
+      const kind = kindOf(message, lanes)
+      const isLost = message.arrivedUs === undefined && message.sentUs < endUs - IN_FLIGHT_US
+      // A message that a cut link holds back would otherwise look like a lane.
+      const isHeld = (message.arrivedUs ?? 0) - message.sentUs > 2 * windowUs
+      this.#context.globalAlpha = (highlighted === undefined ? isHeld : !highlighted.has(message)) ? 0.2 : 1
+      this.#line(
+        from,
+        to,
+        isLost ? faultColour : colours.get(kind)!,
+        em / (kind === 'other' ? 16 : 6),
+        message.isResponse ? [5, 3] : [],
+      )
+      if (!isLost) continue
+      const [[x, y], arm] = [to, em / 4]
+      for (const side of [-arm, arm]) this.#line([x - arm, y - side], [x + arm, y + side], faultColour, 2)
+    }
+    this.#context.globalAlpha = 1
+  }
+
+  /** Leaves out a name that would overlap another or be clipped. */
+  #drawNames({ highlighted }: DiagramMoment, em: number, [left, right]: readonly [number, number]): void {
+    const context = this.#context
+    const written: { x: number; end: number; y: number }[] = []
+    context.setLineDash([])
+    Object.assign(context, {
+      strokeStyle: getComputedStyle(this.canvas).backgroundColor,
+      lineWidth: 4,
+      lineJoin: 'round',
+    })
+    // The latest first. ApiVersions only opens a connection.
+    for (const { message, from, to } of this.#drawn.toReversed()) {
+      if (message.isResponse || message.api === 'ApiVersions' || highlighted?.has(message) === false) continue
+      const [end, y] = [(from[0] + to[0]) / 2 - 5, (from[1] + to[1]) / 2]
+      const x = end - context.measureText(message.api).width
+      if (
+        x < left ||
+        end > right ||
+        written.some((other) => Math.abs(other.y - y) < em && x < other.end + em && other.x < end + em)
+      )
+        continue
+      context.strokeText(message.api, x, y)
+      context.fillText(message.api, x, y)
+      written.push({ x, end, y })
     }
   }
-  context.globalAlpha = 1
-  context.restore()
-  context.setLineDash([])
-  canvas.setAttribute('aria-label', words.messages.title)
+
+  #line(from: Point, to: Point, strokeStyle: string, lineWidth: number, dash: number[] = []): void {
+    const context = Object.assign(this.#context, { strokeStyle, lineWidth })
+    context.setLineDash(dash)
+    context.beginPath()
+    context.moveTo(...from)
+    context.lineTo(...to)
+    context.stroke()
+  }
 }
 
-/** As the legend has it, so that both follow the theme. */
-function colourOf(kind: Kind): string {
-  return getComputedStyle(elementOf(`colour-${kind}`)).borderTopColor
+export function messagesInView({ messages, lanes, atUs, windowUs }: DiagramMoment): readonly Message[] {
+  const machines = new Set(lanes.map(({ machine }) => machine))
+  return messages.filter(({ from, to, sentUs, arrivedUs = sentUs }) => {
+    return sentUs <= atUs && arrivedUs >= atUs - windowUs && from !== to && machines.has(from) && machines.has(to)
+  })
 }
 
-function kindOf({ api, from, to }: Message, clients: ReadonlyMap<number, string>): Kind {
+/** The times in which nodes were down. */
+export function downTimes(steps: readonly Step[]): readonly FaultSpan[] {
+  const changes = steps.flatMap(({ atUs, change }) => (change.kind === 'node' ? [{ ...change, atUs }] : []))
+  return changes.flatMap(({ node, state, atUs }, index) => {
+    const next = changes.slice(index + 1).find((later) => later.node === node)
+    return state === 'down' ? { machine: node, fromUs: atUs, untilUs: next?.atUs ?? Number.POSITIVE_INFINITY } : []
+  })
+}
+
+function kindOf({ api, from, to, isOfMetadata }: Message, lanes: readonly Lane[]): string {
   if (api === 'Produce') return 'produce'
-  if (api !== 'Fetch') return 'other'
-  return clients.has(from) || clients.has(to) ? 'read' : 'copy'
+  if (api !== 'Fetch' || isOfMetadata) return 'other'
+  return lanes.some(({ machine, isClient }) => isClient && (machine === from || machine === to)) ? 'read' : 'copy'
 }
 
-/** Those of which something is seen at that time. */
-function messagesAt(messages: readonly Message[], atUs: number, windowUs: number): readonly Message[] {
-  const from = countUntil(messages, ({ sentUs }) => sentUs < atUs - windowUs - LONGEST_US)
-  const to = countUntil(messages, ({ sentUs }) => sentUs <= atUs)
-  return messages.slice(from, to)
-}
-
-/** When a machine was down, as far as it is seen. */
-function timesDown(
-  steps: readonly Step[],
-  machine: number,
-  atUs: number,
-  windowUs: number,
-): readonly (readonly [number, number])[] {
-  const times: [number, number][] = []
-  for (const { atUs: stepUs, change } of steps) {
-    if (stepUs > atUs) break
-    if (change.kind !== 'node' || change.node !== machine) continue
-    if (change.state === 'down') times.push([stepUs, atUs])
-    else if (times.at(-1)?.[1] === atUs) times.at(-1)![1] = stepUs
-  }
-  return times.filter(([, to]) => to > atUs - windowUs).map(([from, to]) => [Math.max(from, atUs - windowUs), to])
-}
-
-/** Writes names, and leaves out those that would lie on another. */
-class Names {
-  readonly #context: CanvasRenderingContext2D
-  readonly #written: { readonly from: number; readonly to: number; readonly y: number }[] = []
-
-  constructor(context: CanvasRenderingContext2D) {
-    this.#context = context
-  }
-
-  write(name: string, x: number, y: number): void {
-    const to = x + this.#context.measureText(name).width
-    const isOver = this.#written.some((other) => Math.abs(other.y - y) < 12 && x < other.to + 4 && other.from < to + 4)
-    if (isOver || to > this.#context.canvas.width / window.devicePixelRatio) return
-    this.#context.fillText(name, x, y)
-    this.#written.push({ from: x, to, y })
-  }
-}
-
-function line(context: CanvasRenderingContext2D, fromX: number, fromY: number, toX: number, toY: number): void {
-  context.beginPath()
-  context.moveTo(fromX, fromY)
-  context.lineTo(toX, toY)
-  context.stroke()
+function distanceTo([x, y]: Point, { from, to }: Drawn): number {
+  const [dx, dy] = [to[0] - from[0], to[1] - from[1]]
+  const along = Math.min(1, Math.max(0, ((x - from[0]) * dx + (y - from[1]) * dy) / (dx * dx + dy * dy || 1)))
+  return Math.hypot(x - from[0] - along * dx, y - from[1] - along * dy)
 }

@@ -10,6 +10,10 @@ export interface Shape {
 
 const NAMESPACE = 'http://www.w3.org/2000/svg'
 
+export function newSvg(): SVGSVGElement {
+  return Object.assign(document.createElementNS(NAMESPACE, 'svg'), { role: 'img' })
+}
+
 /** Makes the children of an element these shapes, in this order. */
 export function drawShapes(parent: SVGElement, shapes: readonly Shape[]): void {
   const present = new Map(Array.from(parent.children, (child) => [(child as SVGElement).dataset['key'], child]))

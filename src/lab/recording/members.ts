@@ -7,8 +7,6 @@ import { countUntil } from './recording.ts'
 export interface MembersOptions {
   /** As the history names it: `orders-0`. */
   readonly partition: string
-  /** Whether it is told of all partitions who reads them. Default: of that one. */
-  readonly isShared?: boolean
   /** The name of the client whose process of the history it is; undefined for those that set up and read at the end. */
   readonly clientOf: (process: number) => string | undefined
 }
@@ -62,8 +60,7 @@ function changesOf(operation: Operation, client: string, options: MembersOptions
 }
 
 function newsOf(news: GroupNews | undefined, client: string, options: MembersOptions): readonly Change[] {
-  const { partition, isShared = false } = options
-  const partitions = news?.keys.filter((key) => isShared || key === partition) ?? []
+  const partitions = news?.keys.filter((key) => key === options.partition) ?? []
   if (partitions.length === 0) return []
   return [{ kind: 'member', client, state: news?.what === 'assigned' ? 'reading' : 'idle', partitions }]
 }

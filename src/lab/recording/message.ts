@@ -10,4 +10,11 @@ export interface Message {
   readonly sentUs: number
   /** Undefined where it never arrived. */
   readonly arrivedUs: number | undefined
+  /** The numbers of the events in which it was sent and arrived. */
+  readonly sentIn?: number
+  readonly arrivedIn?: number
+  /** Of a Produce request: its records, and its size on the wire. */
+  readonly produced?: { readonly records: number; readonly bytes: number }
+  /** A Fetch of the metadata log, or its response. */
+  readonly isOfMetadata?: boolean
 }

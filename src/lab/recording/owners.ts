@@ -1,9 +1,9 @@
-/** Who of a group read which partition, and when: from the history of a run, for members learn it in their polls. */
+/** Which member of a group owned which partition, and when, as the members themselves saw it. */
 
-import type { GroupNews, Operation } from '../../workloads/history/operation.ts'
+import type { Step } from './change.ts'
 
 export interface Ownership {
-  /** As the history names it: `orders-0`. */
+  /** Such as `orders-0`. */
   readonly partition: string
   readonly client: string
   readonly fromUs: number
@@ -11,33 +11,29 @@ export interface Ownership {
   readonly untilUs: number
 }
 
-/** `clientOf` gives the name of the client whose process of the history it is. In the order in which they began. */
-export function ownershipsIn(
-  history: readonly Operation[],
-  clientOf: (process: number) => string | undefined,
-): readonly Ownership[] {
+/** In the order in which they began. */
+export function ownershipsIn(steps: readonly Step[]): readonly Ownership[] {
   const all: { -readonly [Field in keyof Ownership]: Ownership[Field] }[] = []
-  const end = (client: string, atUs: number, partitions?: readonly string[]): void => {
+  for (const { atUs, change } of steps) {
+    if (change.kind !== 'member') continue
+    const { client, state, partitions } = change
+    if (state === 'reading') {
+      for (const partition of partitions ?? [])
+        all.push({ partition, client, fromUs: atUs, untilUs: Number.POSITIVE_INFINITY })
+      continue
+    }
     for (const each of all) {
-      const isMeant = each.client === client && each.untilUs === Number.POSITIVE_INFINITY
-      if (isMeant && (partitions === undefined || partitions.includes(each.partition))) each.untilUs = atUs
+      const isEnded = each.client === client && (partitions?.includes(each.partition) ?? true)
+      if (isEnded) each.untilUs = Math.min(each.untilUs, atUs)
     }
   }
-  for (const operation of history) {
-    const { f, type, timeUs } = operation
-    const client = clientOf(operation.process)
-    if (client === undefined) continue
-    const hasFallen = type === 'info' && operation.error === 'crashed'
-    if (hasFallen || (f === 'leave' && type === 'ok')) end(client, timeUs)
-    const news: GroupNews | undefined = f === 'poll' ? operation.news : undefined
-    if (news === undefined) continue
-    if (news.what !== 'assigned') end(client, timeUs, news.keys)
-    else
-      for (const partition of news.keys) {
-        all.push({ partition, client, fromUs: timeUs, untilUs: Number.POSITIVE_INFINITY })
-      }
-  }
   return all
+}
+
+/** The partitions that a member owns at that time. */
+export function ownedBy(ownerships: readonly Ownership[], member: string, atUs: number): readonly string[] {
+  const own = ownerships.filter(({ client }) => client === member)
+  return [...ownersAt(own, atUs).keys()].sort()
 }
 
 /** Who reads each partition at that time; those that nobody reads are left out. */

@@ -3,6 +3,7 @@
  * and who is in sync. A change gives the next picture and leaves the one before as it was.
  */
 
+import type { StoredRecord } from './batch-content.ts'
 import type { Batch, Change, MemberState, NodeState, Role } from './change.ts'
 
 /** What is on the disk of a node stays while the node is down. */
@@ -16,12 +17,17 @@ export interface Replica {
   /** The log end offset: the next record gets it. */
   readonly endOffset: number
   readonly highWatermark: number
+  /** Records from here on are only in the page cache. */
+  readonly flushedEnd: number
+  /** The base offsets of its segment files. */
+  readonly segments: readonly number[]
 }
 
 /** A member of a consumer group. */
 export interface Member {
   readonly client: string
   readonly state: MemberState
+  readonly group?: string | undefined
   /** What it works on, while it does. */
   readonly work: { readonly baseOffset: number; readonly endOffset: number } | undefined
 }
@@ -44,6 +50,8 @@ export interface Picture {
   readonly members: ReadonlyMap<string, Member>
   /** Where the group goes on; undefined where nothing was committed. */
   readonly committedOffset: number | undefined
+  /** The committed offset of each group. */
+  readonly positions: ReadonlyMap<string, number>
   /** How often members began to process each record, and how often they finished, by its offset. */
   readonly begun: readonly number[]
   readonly finished: readonly number[]
@@ -63,6 +71,7 @@ export const emptyPicture: Picture = {
   consumedEnd: 0,
   members: new Map(),
   committedOffset: undefined,
+  positions: new Map(),
   begun: [],
   finished: [],
   isrShrinks: 0,
@@ -70,7 +79,15 @@ export const emptyPicture: Picture = {
 }
 
 const newReplica = (node: number): Replica => ({
-  ...{ node, role: 'none', epoch: -1, batches: [], startOffset: 0, endOffset: 0, highWatermark: 0 },
+  node,
+  role: 'none',
+  epoch: -1,
+  batches: [],
+  startOffset: 0,
+  endOffset: 0,
+  highWatermark: 0,
+  flushedEnd: 0,
+  segments: [0],
 })
 
 /** The picture after a change. */
@@ -90,21 +107,11 @@ export function changed(picture: Picture, change: Change): Picture {
     case 'role':
       return withReplica(picture, change.node, () => ({ role: change.role, epoch: change.epoch }))
     case 'appended':
-      return withReplica(picture, change.node, ({ batches }) => ({
-        // A disk that was replaced had another log.
-        batches: [...batches.filter(({ endOffset }) => endOffset <= change.batch.baseOffset), change.batch],
-        endOffset: change.batch.endOffset,
-      }))
     case 'truncated':
-      return withReplica(picture, change.node, ({ batches, highWatermark }) => ({
-        ...{ batches: batches.filter(({ endOffset }) => endOffset <= change.endOffset), endOffset: change.endOffset },
-        highWatermark: Math.min(highWatermark, change.endOffset),
-      }))
     case 'start-moved':
-      return withReplica(picture, change.node, ({ batches }) => ({
-        ...{ batches: batches.filter(({ endOffset }) => endOffset > change.startOffset) },
-        startOffset: change.startOffset,
-      }))
+    case 'flushed':
+    case 'rolled':
+      return withReplica(picture, change.node, (replica) => changedLog(replica, change))
     case 'watermark':
       return withReplica(picture, change.node, () => ({ highWatermark: change.offset }))
     case 'committed':
@@ -120,7 +127,8 @@ export function changed(picture: Picture, change: Change): Picture {
       return { ...picture, refusals: picture.refusals + 1 }
     case 'member': {
       const { client, state } = change
-      return { ...picture, members: new Map(picture.members).set(client, { client, state, work: undefined }) }
+      const group = change.group ?? picture.members.get(client)?.group
+      return { ...picture, members: new Map(picture.members).set(client, { client, state, group, work: undefined }) }
     }
     case 'processing': {
       const { client, baseOffset, endOffset } = change
@@ -133,9 +141,58 @@ export function changed(picture: Picture, change: Change): Picture {
       return withMember({ ...picture, finished }, change.client, undefined)
     }
     case 'position':
-      return { ...picture, committedOffset: change.offset }
+      return {
+        ...picture,
+        committedOffset: change.offset,
+        positions: new Map(picture.positions).set(change.group ?? '', change.offset),
+      }
     case 'fault':
+    case 'fenced':
+    case 'act':
+    case 'act-failed':
+    case 'send-failed':
+    case 'commit-failed':
       return picture
+  }
+}
+
+/** The log of the leader. A partition with one replica keeps showing it while nobody leads. */
+export function leadingReplica({ leader, replicas }: Picture): Replica | undefined {
+  return replicas.size === 1 ? [...replicas.values()][0] : replicas.get(leader)
+}
+
+export function recordsOf(log: Replica | undefined): readonly StoredRecord[] {
+  return log?.batches.flatMap(({ content }) => content?.records ?? []) ?? []
+}
+
+type LogChange = Extract<Change, { kind: 'appended' | 'truncated' | 'start-moved' | 'flushed' | 'rolled' }>
+
+function changedLog({ batches, highWatermark, flushedEnd, segments }: Replica, change: LogChange): Partial<Replica> {
+  switch (change.kind) {
+    case 'appended':
+      return {
+        // A disk that was replaced had another log.
+        batches: [...batches.filter(({ endOffset }) => endOffset <= change.batch.baseOffset), change.batch],
+        endOffset: change.batch.endOffset,
+      }
+    case 'truncated':
+      return {
+        batches: batches.filter(({ endOffset }) => endOffset <= change.endOffset),
+        endOffset: change.endOffset,
+        highWatermark: Math.min(highWatermark, change.endOffset),
+        flushedEnd: Math.min(flushedEnd, change.endOffset),
+        segments: segments.filter((base) => base <= change.endOffset),
+      }
+    case 'start-moved':
+      return {
+        batches: batches.filter(({ endOffset }) => endOffset > change.startOffset),
+        startOffset: change.startOffset,
+        segments: segments.filter((_, index) => (segments[index + 1] ?? Number.POSITIVE_INFINITY) > change.startOffset),
+      }
+    case 'flushed':
+      return { flushedEnd: change.endOffset }
+    case 'rolled':
+      return { segments: [...segments.filter((base) => base < change.baseOffset), change.baseOffset] }
   }
 }
 

@@ -4,7 +4,7 @@ import type { BrokerEvent } from '../../broker/observe/events.ts'
 import { apis } from '../../protocol/apis.ts'
 import { errorName } from '../../protocol/errors.ts'
 import type { ProduceRequest, ProduceResponse } from '../../protocol/messages/00-produce.ts'
-import type { FetchResponse } from '../../protocol/messages/01-fetch.ts'
+import type { FetchRequest, FetchResponse } from '../../protocol/messages/01-fetch.ts'
 import {
   BATCH_HEADER_BYTES,
   batchBytes,
@@ -12,24 +12,28 @@ import {
   batchLeaderEpoch,
   batchRecordCount,
 } from '../../protocol/record-batch.ts'
-import type { Uuid } from '../../protocol/uuid.ts'
+import { METADATA_TOPIC_ID, type Uuid } from '../../protocol/uuid.ts'
 import type { LastEnd } from '../../sim/invariants/ghost.ts'
 import type { Fault } from '../../sim/plan/plan.ts'
 import type { SeenMessage } from '../../sim/run/arrivals.ts'
 import type { Moment, NamedPartition, Onlooker } from '../../sim/run/onlooker.ts'
 import type { SeenRequest, SeenResponse } from '../../sim/run/wire-tap.ts'
+import { contentOf } from './batch-content.ts'
 import type { Change, Step } from './change.ts'
 import type { Message } from './message.ts'
 
 export interface RecorderOptions {
-  /** The name of the directory of the only partition that is recorded: `orders-0`. Default: all are. */
-  readonly partition?: string
+  /** Records only this topic, and the content of its batches too. Default: all logs, without content. */
+  readonly topic?: string
   /** Nodes of the cluster; others are clients. */
   readonly nodes: ReadonlySet<number>
 }
 
 /** The metadata log, as brokers tell of it. */
 export const METADATA_LOG = '__cluster_metadata-0'
+
+/** What a client learns about a partition when a response arrives. */
+type News = readonly [change: Change, partition: string]
 
 export class Recorder implements Onlooker {
   readonly steps: Step[] = []
@@ -41,7 +45,7 @@ export class Recorder implements Onlooker {
   begunUs = 0
   readonly #options: RecorderOptions
   /** Where those that have not arrived stand in `messages`. */
-  readonly #onTheirWay = new Map<SeenMessage, number>()
+  readonly #onTheirWay = new Map<SeenMessage, { readonly index: number; readonly news: readonly News[] }>()
   readonly #topics = new Map<Uuid, string>()
 
   constructor(options: RecorderOptions) {
@@ -55,67 +59,75 @@ export class Recorder implements Onlooker {
   onBroker(moment: Moment, node: number, event: BrokerEvent): void {
     if (event.type === 'ReplicaRoleChanged') this.#topics.set(event.topicId, event.partition.replace(/-\d+$/, ''))
     const partition = partitionOf(event)
-    for (const change of changesOf(node, event)) this.#add(moment, change, partition)
+    if (partition !== undefined && !this.#isRecorded(partition)) return
+    for (const change of changesOf(node, event, this.#options.topic !== undefined)) this.add(moment, change, partition)
   }
 
   onLifeEnded(moment: Moment, node: number, _how: LastEnd): void {
-    this.#add(moment, { kind: 'node', node, state: 'down' })
+    this.add(moment, { kind: 'node', node, state: 'down' })
   }
 
   onPartitions(moment: Moment, partitions: readonly NamedPartition[]): void {
     for (const { name, partition } of partitions) {
       const { leader, leaderEpoch, isr } = partition
-      this.#add(moment, { kind: 'committed', leader, epoch: leaderEpoch, isr: [...isr] }, name)
+      this.add(moment, { kind: 'committed', leader, epoch: leaderEpoch, isr: [...isr] }, name)
     }
   }
 
-  onRequest({ atUs }: Moment, request: SeenRequest): void {
+  /** `bytes` is its size on the wire, which only scenes measure. */
+  onRequest(moment: Moment, request: SeenRequest, bytes = 0): void {
     const { client, server, api, clientId } = request
     if (!this.#options.nodes.has(client)) this.clients.set(client, clientId ?? '')
-    this.#sent(request, { from: client, to: server, api: api.name, isResponse: false, sentUs: atUs })
-  }
-
-  onArrived({ atUs }: Moment, message: SeenMessage): void {
-    const index = this.#onTheirWay.get(message)
-    if (index === undefined) return
-    this.#onTheirWay.delete(message)
-    this.messages[index] = { ...this.messages[index]!, arrivedUs: atUs }
+    const counts = api === apis.produce ? [...this.#recordsIn(request.body as ProduceRequest).values()] : undefined
+    const size = counts && { produced: { records: counts.reduce((sum, count) => sum + count, 0), bytes } }
+    this.#onTheirWay.set(request, { index: this.messages.length, news: [] })
+    this.messages.push({ ...messageOf(moment, request), from: client, to: server, isResponse: false, ...size })
   }
 
   onResponse(moment: Moment, response: SeenResponse): void {
-    const { request, body } = response
-    const { client, server, api } = request
-    this.#sent(response, { from: server, to: client, api: api.name, isResponse: true, sentUs: moment.atUs })
-    if (this.#options.nodes.has(client)) return
-    const node = server
+    const { client, server } = response.request
+    const news = this.#options.nodes.has(client) ? [] : [...this.#newsIn(response)]
+    this.#onTheirWay.set(response, { index: this.messages.length, news })
+    this.messages.push({ ...messageOf(moment, response.request), from: server, to: client, isResponse: true })
+  }
+
+  onArrived(moment: Moment, message: SeenMessage): void {
+    const sent = this.#onTheirWay.get(message)
+    if (sent === undefined) return
+    this.#onTheirWay.delete(message)
+    this.messages[sent.index] = { ...this.messages[sent.index]!, arrivedUs: moment.atUs, arrivedIn: moment.event }
+    for (const [change, partition] of sent.news) this.add(moment, change, partition)
+  }
+
+  onFault(moment: Moment, { strike }: Fault, isDeclined: boolean, node: number): void {
+    this.add(moment, { kind: 'fault', node, strike, isDeclined })
+  }
+
+  add(moment: Moment, change: Change, partition?: string): void {
+    if (partition === undefined) this.steps.push({ ...moment, change })
+    else if (this.#isRecorded(partition)) this.steps.push({ ...moment, change, partition })
+  }
+
+  *#newsIn({ request, body }: SeenResponse): Generator<News> {
+    const node = request.server
     if (request.api === apis.produce) {
       const counts = this.#recordsIn(request.body as ProduceRequest)
       for (const { name, topicId, partitionResponses } of (body as ProduceResponse).responses) {
         for (const { index, errorCode, baseOffset } of partitionResponses) {
           const partition = this.#nameOf(name, topicId, index)
           const endOffset = baseOffset + (counts.get(partition) ?? 0)
-          if (errorCode !== 0) this.#add(moment, { kind: 'refused', node, error: errorName(errorCode) }, partition)
-          else this.#add(moment, { kind: 'acknowledged', node, endOffset }, partition)
+          if (errorCode !== 0) yield [{ kind: 'refused', node, error: errorName(errorCode) }, partition]
+          else yield [{ kind: 'acknowledged', node, endOffset }, partition]
         }
       }
     } else if (request.api === apis.fetch) {
       for (const { topic, topicId, partitions } of (body as FetchResponse).responses) {
         for (const { partitionIndex, records } of partitions) {
           const endOffset = records === null ? -1 : endOfBatches(records)
-          const partition = this.#nameOf(topic, topicId, partitionIndex)
-          if (endOffset > 0) this.#add(moment, { kind: 'consumed', node, endOffset }, partition)
+          if (endOffset > 0) yield [{ kind: 'consumed', node, endOffset }, this.#nameOf(topic, topicId, partitionIndex)]
         }
       }
     }
-  }
-
-  onFault(moment: Moment, { strike }: Fault, isDeclined: boolean, node: number): void {
-    this.#add(moment, { kind: 'fault', node, strike, isDeclined })
-  }
-
-  #sent(message: SeenMessage, about: Omit<Message, 'arrivedUs'>): void {
-    this.#onTheirWay.set(message, this.messages.length)
-    this.messages.push({ ...about, arrivedUs: undefined })
   }
 
   /** Newer versions of requests have the ids of topics in place of their names. */
@@ -134,10 +146,16 @@ export class Recorder implements Onlooker {
     )
   }
 
-  #add(moment: Moment, change: Change, partition?: string): void {
-    if (partition === undefined) this.steps.push({ ...moment, change })
-    else if ((this.#options.partition ?? partition) === partition) this.steps.push({ ...moment, change, partition })
+  #isRecorded(partition: string): boolean {
+    const { topic } = this.#options
+    return topic === undefined || partition.startsWith(`${topic}-`)
   }
+}
+
+/** What a request and its response have in common. */
+function messageOf({ atUs, event }: Moment, { api, body }: SeenRequest) {
+  const isOfMetadata = api === apis.fetch && (body as FetchRequest).topics[0]?.topicId === METADATA_TOPIC_ID
+  return { api: api.name, sentUs: atUs, sentIn: event, arrivedUs: undefined, isOfMetadata }
 }
 
 function partitionOf(event: BrokerEvent): string | undefined {
@@ -145,7 +163,7 @@ function partitionOf(event: BrokerEvent): string | undefined {
   return event.type === 'QuorumRoleChanged' || event.type === 'MetadataCommitted' ? METADATA_LOG : undefined
 }
 
-function changesOf(node: number, event: BrokerEvent): readonly Change[] {
+function changesOf(node: number, event: BrokerEvent, hasContent: boolean): readonly Change[] {
   switch (event.type) {
     case 'BrokerStarting':
       return [{ kind: 'node', node, state: 'starting' }]
@@ -162,8 +180,13 @@ function changesOf(node: number, event: BrokerEvent): readonly Change[] {
       ]
     case 'BatchAppended': {
       const epoch = batchLeaderEpoch(event.batch, 0)
-      return [{ kind: 'appended', node, batch: { baseOffset: event.baseOffset, endOffset: event.endOffset, epoch } }]
+      const batch = { baseOffset: event.baseOffset, endOffset: event.endOffset, epoch }
+      return [{ kind: 'appended', node, batch: hasContent ? { ...batch, content: contentOf(event.batch) } : batch }]
     }
+    case 'LogFlushed':
+      return [{ kind: 'flushed', node, endOffset: event.endOffset }]
+    case 'SegmentRolled':
+      return [{ kind: 'rolled', node, baseOffset: event.baseOffset }]
     case 'LogTruncated':
       return [{ kind: 'truncated', node, endOffset: event.endOffset }]
     case 'LogBegunAnew':

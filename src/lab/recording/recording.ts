@@ -34,6 +34,11 @@ export class Recording {
     return this.#pictures[count - 1] ?? emptyPicture
   }
 
+  /** The picture just before one of its steps. */
+  pictureBefore(step: Step): Picture {
+    return this.pictureAfter(this.steps.lastIndexOf(step, this.countAt(step.atUs)))
+  }
+
   /** The picture at that time. */
   pictureAt(atUs: number): Picture {
     return this.pictureAfter(this.countAt(atUs))

@@ -1,116 +1,111 @@
-/**
- * A scene: a cluster with those who use it, and what the person at the page does to it. Everything that is done becomes a fault or
- * an operation of the plan, so a scene is a plan, and runs the same way everywhere.
- */
+/** A scene: a cluster, one topic, its clients, and how the page shows them. Times count from the creation of the topic. */
 
-import type { Fault, Plan, Strike } from '../../sim/plan/plan.ts'
-import type { PlannedOperation } from '../../workloads/workload.ts'
+import type { DiskProfile } from '../../sim/devices/sim-disk/disk-profile.ts'
+import type { NetworkProfile } from '../../sim/devices/sim-network/network-profile.ts'
 import type { Bilingual } from '../bilingual.ts'
 
-/** When it begins and ends, in milliseconds of the plan. Without an end it lasts. */
-interface Lasting {
+/** Values by Kafka's names. */
+export type Settings = Readonly<Record<string, string>>
+
+export const TOPIC = 'orders'
+/** The target of a setting that applies to all nodes. */
+export const CLUSTER = 'cluster'
+/** The client that creates the topic and changes settings. */
+export const ADMIN = 'admin'
+
+export interface SceneNode {
+  /** 1 to 9. */
+  readonly id: number
+  readonly roles: readonly ('broker' | 'controller')[]
+}
+
+/** Records that the application passes to its producer at one instant. */
+export interface Send {
   readonly atMs: number
-  readonly untilMs?: number
+  readonly count: number
+  readonly key?: string
 }
 
-/** What can be done to a node: its process is killed, or it is cut off from the other brokers. */
-export interface NodeAct extends Lasting {
-  readonly kind: 'kill' | 'cut'
-  readonly node: number
+export interface SceneProducer {
+  readonly name: string
+  readonly settings: Settings
+  /** In time order. */
+  readonly sends: readonly Send[]
 }
 
-/** A member of a group falls, and another process takes its place at the end. */
-export interface ClientAct extends Lasting {
-  readonly kind: 'crash'
-  readonly client: string
+export interface SceneConsumer {
+  readonly name: string
+  /** Without `group.id` it reads the first partition and commits nothing. */
+  readonly settings: Settings
+  /** How long it processes the records of one poll. */
+  readonly workMs: number
+  readonly commits: 'after' | 'before' | 'by-hand'
 }
 
-export type Act = NodeAct | ClientAct
-
-/** What can be otherwise from the start on: a bug that Kafka had comes back, or a client does things in another way. */
+/** A variation that applies from the start: a bug that Kafka had, or a different client. */
 export interface Switch {
   /** Unique in its scene, and part of addresses. */
   readonly id: string
   readonly name: Bilingual
-  readonly change: (plan: Plan) => Plan
+  readonly change: (scene: Scene) => Scene
 }
+
+/** A setting that has a control of its own on the stage. */
+export interface Knob {
+  readonly target: string
+  readonly name: string
+  readonly values: readonly string[]
+}
+
+export type View =
+  /** One strip per replica of a partition. `offsets` packs that many into view, in place of as many as can be labelled. */
+  | { readonly kind: 'replicas'; readonly showsFiles?: boolean; readonly offsets?: number }
+  /** One strip per partition, with a cell per record. */
+  | { readonly kind: 'partitions'; readonly colourBy: 'key' | 'producer' }
+  /** Which member of a group owns which partition, over time. */
+  | { readonly kind: 'owners' }
 
 export interface Scene {
-  /** What is run where nobody does anything. */
-  readonly plan: Plan
-  /** The name of the partition's directory that is shown. */
-  readonly partition: string
-  /** Virtual time at which it ends, in milliseconds. */
+  readonly seed: number
   readonly endMs: number
-  /** Members of groups, by the names of their clients. */
-  readonly members: readonly string[]
-  /** Partitions of which it is shown who reads them, in place of logs; none where logs are shown. */
-  readonly shared: readonly string[]
+  readonly nodes: readonly SceneNode[]
+  /** Of all nodes. */
+  readonly settings: Settings
+  readonly network: Partial<NetworkProfile>
+  readonly disk: Partial<DiskProfile>
+  /** Names of the historical bugs that the brokers run with. */
+  readonly mutants: readonly string[]
+  readonly partitions: number
+  readonly topicSettings: Settings
+  readonly producers: readonly SceneProducer[]
+  readonly consumers: readonly SceneConsumer[]
+  readonly view: View
   readonly switches: readonly Switch[]
+  readonly knobs: readonly Knob[]
 }
 
-/** What the person at the page does to a scene. */
-export interface Interventions {
-  readonly acts: readonly Act[]
-  /** The ids of the switches that are on. */
-  readonly switches: readonly string[]
+const FIRST_CLIENT_MACHINE = 10
+
+export function nodesIn({ nodes }: Scene, role: 'broker' | 'controller'): readonly number[] {
+  return nodes.filter(({ roles }) => roles.includes(role)).map(({ id }) => id)
 }
 
-export const untouched: Interventions = { acts: [], switches: [] }
-
-/** The nodes of a scene that are brokers. */
-export function brokersOf({ plan }: Scene): readonly number[] {
-  return plan.nodes.filter(({ roles }) => roles.includes('broker')).map(({ id }) => id)
+/** The names of producers, then of consumers. */
+export function clientsOf({ producers, consumers }: Scene): readonly string[] {
+  return [...producers, ...consumers].map(({ name }) => name)
 }
 
-/** The nodes that are controllers and nothing else. */
-export function controllersOf({ plan }: Scene): readonly number[] {
-  return plan.nodes.filter(({ roles }) => !roles.includes('broker')).map(({ id }) => id)
+/** Machine numbers by the names that scripts use: a node's id, or a client's name. */
+export function machinesOf(scene: Scene): ReadonlyMap<string, number> {
+  return new Map([
+    ...scene.nodes.map(({ id }) => [String(id), id] as const),
+    ...[ADMIN, ...clientsOf(scene)].map((name, index) => [name, FIRST_CLIENT_MACHINE + index] as const),
+  ])
 }
 
-/** Whether two acts are about the same node or client, in the same way. */
-export function isSameTarget(one: Act, other: Act): boolean {
-  return one.kind === other.kind && targetOf(one) === targetOf(other)
+/** The scene with these switches on. */
+export function switched(scene: Scene, on: readonly string[]): Scene {
+  return scene.switches.filter(({ id }) => on.includes(id)).reduce((changed, { change }) => change(changed), scene)
 }
 
-/** The node's number, or the client's name. */
-export function targetOf(act: Act): string {
-  return act.kind === 'crash' ? act.client : String(act.node)
-}
-
-/** The plan of a scene, with what was done to it. */
-export function planOf({ plan, endMs, switches }: Scene, { acts, switches: on }: Interventions): Plan {
-  const faults = acts.flatMap((act, index): Fault[] => {
-    if (act.kind === 'crash') return []
-    const { node, atMs, untilMs = 2 * endMs } = act
-    const strike = strikeOf(act, plan, Math.max(1, untilMs - atMs))
-    return [{ id: plan.faults.length + index, trigger: { on: 'time', atMs }, node, strike }]
-  })
-  const crashes = acts.filter((act) => act.kind === 'crash')
-  const done: Plan = { ...plan, faults: [...plan.faults, ...faults], operations: operationsWith(plan, crashes) }
-  return switches.filter(({ id }) => on.includes(id)).reduce<Plan>((changed, { change }) => change(changed), done)
-}
-
-function strikeOf({ kind, node }: NodeAct, { nodes }: Plan, forMs: number): Strike {
-  if (kind === 'kill') return { kind: 'process-kill', downMs: forMs }
-  const others = nodes.filter(({ id, roles }) => id !== node && roles.includes('broker')).map(({ id }) => id)
-  return { kind: 'network-split', a: [node], b: others, direction: 'both', forMs }
-}
-
-/** A member that has fallen does nothing until it is there again. */
-function operationsWith({ operations }: Plan, crashes: readonly ClientAct[]): Plan['operations'] {
-  if (crashes.length === 0) return operations
-  const isDown = (actor: string, time: number): boolean =>
-    crashes.some(({ client, atMs, untilMs = Number.POSITIVE_INFINITY }) => {
-      return client === actor && atMs <= time && time < untilMs
-    })
-  const firstId = Math.max(...operations.map(({ id }) => id)) + 1
-  const changes = crashes.flatMap(({ client, atMs, untilMs }, index): PlannedOperation[] => {
-    const usual = operations.find(({ actor }) => actor === client)
-    if (usual === undefined) return []
-    const falls = { ...usual, id: firstId + 2 * index, atMs, kind: 'crash' }
-    // The next one begins at once, and then goes on with whatever was planned.
-    return untilMs === undefined ? [falls] : [falls, { ...usual, id: firstId + 2 * index + 1, atMs: untilMs }]
-  })
-  return [...operations.filter(({ actor, atMs }) => !isDown(actor, atMs)), ...changes].sort((a, b) => a.atMs - b.atMs)
-}
+export const partitionName = (index: number): string => `${TOPIC}-${index}`

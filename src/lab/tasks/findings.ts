@@ -1,42 +1,51 @@
-/** What tasks look for in a recording. */
+/** What several tasks look for in a run. */
 
-import type { Picture, Replica } from '../recording/picture.ts'
-import type { Recording } from '../recording/recording.ts'
-import type { Act } from '../scenes/scene.ts'
+import type { Change } from '../recording/change.ts'
+import type { Picture } from '../recording/picture.ts'
+import type { RecordedScene } from '../recording/recorded-scene.ts'
+import { type Act, endsProcess } from '../script/act.ts'
 import { missed, type Verdict } from './task.ts'
-
-export const nothingDone: Verdict = missed(
-  'You have not done anything to the cluster yet.',
-  '아직 클러스터에 아무것도 하지 않았습니다.',
-)
 
 export const leaderChanged: Verdict = missed(
   'Another broker leads now. Leave the leader alone.',
   '이제 다른 브로커가 리더입니다. 리더는 그대로 두세요.',
 )
 
-/** The brokers that lead one after the other. */
-export function leadersIn({ steps }: Recording): ReadonlySet<number> {
-  return new Set(
-    steps.flatMap(({ change }) => (change.kind === 'committed' && change.leader >= 0 ? change.leader : [])),
+/** The changes of one kind, each with its time. */
+export function changesIn<Kind extends Change['kind']>({ steps }: Pick<RecordedScene, 'steps'>, kind: Kind) {
+  return steps.flatMap(({ atUs, change }) =>
+    change.kind === kind ? [{ ...(change as Extract<Change, { kind: Kind }>), atUs }] : [],
   )
 }
 
-/** The picture when the run has come to its end. */
-export function lastPicture(recording: Recording): Picture {
-  return recording.pictureAfter(recording.steps.length)
+/** The brokers that have led the first partition. */
+export function leadersIn({ recording }: RecordedScene): ReadonlySet<number> {
+  return new Set(changesIn(recording, 'committed').flatMap(({ leader }) => (leader >= 0 ? leader : [])))
 }
 
-export function leadingReplica({ leader, replicas }: Picture): Replica | undefined {
-  return replicas.get(leader)
+export function lastPicture({ recording, endUs }: RecordedScene): Picture {
+  return recording.pictureAt(endUs)
 }
 
-/** The brokers with a replica that does not lead, in the order of their numbers. */
 export function followersIn({ leader, replicas }: Picture): readonly number[] {
   return [...replicas.keys()].filter((node) => node !== leader).sort()
 }
 
-/** Whether something of that kind was done. */
 export function hasDone(acts: readonly Act[], kind: Act['kind']): boolean {
   return acts.some((act) => act.kind === kind)
 }
+
+/** The acts that take a consumer down or pause it. */
+export function absencesOf({ scene }: RecordedScene, acts: readonly Act[]): readonly Act[] {
+  const isConsumer = (who: string): boolean => scene.consumers.some(({ name }) => name === who)
+  return acts.filter((act) => (endsProcess(act) || act.kind === 'pause') && isConsumer(act.who))
+}
+
+/** The first records that a consumer starts to process after that time. @throws if there are none. */
+export function workAfter(run: RecordedScene, fromUs: number) {
+  const work = changesIn(run, 'processing').find(({ atUs }) => atUs > fromUs)
+  if (work === undefined) throw new Error(`no consumer processes anything after ${fromUs} us`)
+  return work
+}
+
+export const kill = (node: number, atMs: number): Act => ({ kind: 'kill', who: String(node), atMs })

@@ -1,11 +1,12 @@
 /**
- * A task: something to bring about, or a number to foretell. It is judged by what the brokers do, never by what was clicked, and
- * every way to miss it is explained. Texts are in both languages beside the judgement that they explain.
+ * A task: a number to predict, or a state to bring about. The run decides whether it is solved, and every way to miss it
+ * has an explanation in both languages.
  */
 
 import { type Bilingual, inBoth } from '../bilingual.ts'
-import type { RecordedScene } from '../recording/record-scene.ts'
-import type { Interventions } from '../scenes/scene.ts'
+import { type RecordedScene, recordedUntil } from '../recording/recorded-scene.ts'
+import { countUntil } from '../recording/recording.ts'
+import type { Act, Interventions } from '../script/act.ts'
 
 export interface Verdict {
   readonly isSolved: boolean
@@ -16,87 +17,84 @@ export interface Verdict {
 export const solved = (en: string, ko: string): Verdict => ({ isSolved: true, says: inBoth(en, ko) })
 export const missed = (en: string, ko: string): Verdict => ({ isSolved: false, says: inBoth(en, ko) })
 
-/** Something to bring about. */
-export interface Deed {
-  readonly kind: 'deed'
+/** A state to bring about. */
+export interface Challenge {
+  readonly kind: 'challenge'
   /** Unique in its lesson, and part of addresses. */
   readonly id: string
   readonly goal: Bilingual
+  /** The settings that a solution may change. Default: none. */
+  readonly settings?: readonly string[]
+  /** Call `judgeAttempt`, which first applies the rules of all challenges. */
   judge(run: RecordedScene, done: Interventions): Verdict
 }
 
-/** A number that people give for a reason, and why it is another one. */
-export interface Slip {
+/** A typical wrong answer, and why it is wrong. */
+export interface Mistake {
   readonly value: number
   readonly says: Bilingual
 }
 
-/** A question about what follows from something, with the answer that the brokers gave. */
+export const mistake = (value: number, en: string, ko: string): Mistake => ({ value, says: inBoth(en, ko) })
+
+/** A question with the answer that the brokers gave. */
 export interface Question {
   readonly text: Bilingual
   readonly answer: number
-  /** Why it is that number. */
   readonly why: Bilingual
-  /** Those whose value is the answer do not count. */
-  readonly slips: readonly Slip[]
-  /** What the question is about, and when it is answered: to be shown afterwards. */
-  readonly done: Interventions
+  /** One whose value is the answer is ignored. */
+  readonly mistakes: readonly Mistake[]
+  /** The script that the question describes, and the moment that shows the answer. */
+  readonly acts: readonly Act[]
   readonly shownAtUs: number
 }
 
-/** Runs the scene of the lesson with these interventions. */
-export type RunScene = (done: Interventions) => Promise<RecordedScene>
+/** Runs the student's scene with this script. */
+export type RunScene = (acts: readonly Act[]) => Promise<RecordedScene>
 
-/** A number to foretell. */
-export interface Forecast {
-  readonly kind: 'forecast'
+/** A number to predict. */
+export interface Prediction {
+  readonly kind: 'prediction'
   readonly id: string
-  /** Has the brokers give the answer. */
   ask(run: RunScene): Promise<Question>
 }
 
-export type Task = Deed | Forecast
+export type Task = Challenge | Prediction
 
-const unknown = inBoth(
-  'That is another number. Bring it about on the page, and look.',
-  '다른 숫자입니다. 페이지에서 직접 해 보고 확인하세요.',
-)
-
-/** What somebody did for a task, with what the brokers made of it. */
 export type Attempt =
-  | { readonly task: Deed; readonly run: RecordedScene; readonly done: Interventions }
-  | { readonly task: Forecast; readonly question: Question; readonly answer: number }
+  | { readonly task: Challenge; readonly run: RecordedScene; readonly done: Interventions }
+  | { readonly task: Prediction; readonly question: Question; readonly answer: number }
 
-/** Whether an attempt is a solution, and why: the one judgement, of the page and of `samsa grade`. */
+/** The one grader, of the page and of `samsa grade`. */
 export function judgeAttempt(attempt: Attempt): Verdict {
-  return 'run' in attempt
-    ? attempt.task.judge(attempt.run, attempt.done)
-    : judgeAnswer(attempt.question, attempt.answer)
+  if (!('run' in attempt)) return judgeAnswer(attempt.question, attempt.answer)
+  const { task, run, done } = attempt
+  if (done.acts.length === 0) {
+    return missed('You have not done anything to the cluster yet.', '아직 클러스터에 아무것도 하지 않았습니다.')
+  }
+  for (const act of done.acts) {
+    if (act.kind !== 'set' || task.settings?.includes(act.name)) continue
+    return missed(
+      `This task leaves ${act.name} as it is. Remove that line from the script.`,
+      `이 과제에서는 ${act.name} 설정을 바꾸지 않습니다. 스크립트에서 그 줄을 지우세요.`,
+    )
+  }
+  if (run.problem !== undefined)
+    return missed(`The run stopped: ${run.problem}`, `실행이 중단되었습니다: ${run.problem}`)
+  return task.judge(run, done)
 }
 
-export function judgeAnswer({ answer, why, slips }: Question, given: number): Verdict {
+const wrongNumber = inBoth('That is not it. Try it out on the page.', '정답이 아닙니다. 페이지에서 직접 해 보세요.')
+
+export function judgeAnswer({ answer, why, mistakes }: Question, given: number): Verdict {
   if (given === answer) return { isSolved: true, says: why }
-  return { isSolved: false, says: slips.find(({ value }) => value === given)?.says ?? unknown }
+  return { isSolved: false, says: mistakes.find(({ value }) => value === given)?.says ?? wrongNumber }
 }
 
-/** When a run has solved a task, as far as it is told in order: nobody is to see the answer before the brokers have given it. */
-export function solvedAtUs(task: Deed, run: RecordedScene, done: Interventions): number | undefined {
-  const { steps } = run.recording
-  const isSolvedAfter = (count: number): boolean => {
-    const atUs = steps[count - 1]?.atUs ?? 0
-    const { violation } = run
-    const part = {
-      ...{ ...run, recording: run.recording.until(count) },
-      violation: violation !== undefined && violation.atUs <= atUs ? violation : undefined,
-    }
-    return task.judge(part, done).isSolved
-  }
-  if (!isSolvedAfter(steps.length)) return undefined
-  let [low, high] = [0, steps.length]
-  while (low < high) {
-    const middle = (low + high) >>> 1
-    if (isSolvedAfter(middle)) high = middle
-    else low = middle + 1
-  }
-  return steps[low - 1]?.atUs ?? 0
+/** When the run reaches the goal, so that the page does not tell the result before it shows it. Undefined if it never does. */
+export function solvedAtUs(task: Challenge, run: RecordedScene, done: Interventions): number | undefined {
+  if (!judgeAttempt({ task, run, done }).isSolved) return undefined
+  const firstUs = done.acts[0]!.atMs * 1000
+  const times = run.steps.map(({ atUs }) => atUs).filter((atUs) => atUs >= firstUs && atUs <= run.endUs)
+  return times[countUntil(times, (atUs) => !task.judge(recordedUntil(run, atUs), done).isSolved)] ?? run.endUs
 }

@@ -38,7 +38,8 @@ export interface SeenResponse {
 }
 
 export interface WireListener {
-  onRequest(request: SeenRequest): void
+  /** `bytes` is its size on the wire, with the length prefix. */
+  onRequest(request: SeenRequest, bytes: number): void
   onResponse(response: SeenResponse): void
   /** What breaks the protocol; the sentence says how. */
   onBreach(message: string): void
@@ -155,7 +156,7 @@ export class WireTap {
       }
       const isSilent = api.key === apis.produce.key && (body as ProduceRequest).acks === 0
       if (!isSilent) conversation.waiting.push(request)
-      this.#listener.onRequest(request)
+      this.#listener.onRequest(request, 4 + frame.length)
     } catch (error) {
       this.#breach('a request', error)
     }

@@ -1,65 +1,59 @@
+/** Scenes and scripts come from anywhere. */
+
 import fc from 'fast-check'
-import { expect, it } from 'vitest'
-import { type Address, addressOfText, textOfAddress } from '../../../src/lab/lessons/address.ts'
-import { lessonNamed } from '../../../src/lab/lessons/table.ts'
-import type { Act } from '../../../src/lab/scenes/scene.ts'
+import { expect, test } from 'vitest'
+import { readScript } from '../../../src/lab/script/script-text.ts'
+import { addressOfText, textOfAddress } from '../../../src/lab/sharing/address.ts'
+import { sceneOf } from './attempts.ts'
 
-const time = fc.nat({ max: 30_000 })
-
-it('an attempt that was written is read as it was', () => {
-  const act = fc
-    .record({
-      kind: fc.constantFrom('kill', 'cut'),
-      ...{ node: fc.constantFrom(1, 2, 3), atMs: time, forMs: fc.option(fc.integer({ min: 1, max: 30_000 })) },
-    })
-    .map(({ forMs, ...rest }) => ({ ...rest, ...(forMs === null ? {} : { untilMs: rest.atMs + forMs }) }) as Act)
-  const address = fc.record({
-    lesson: fc.constant(lessonNamed('in-sync')!),
-    student: fc.string({ maxLength: 100, unit: 'grapheme' }).filter((text) => text.length <= 100),
-    task: fc.constantFrom(undefined, 'refused', 'lost'),
-    answer: fc.option(fc.integer(), { nil: undefined }),
-    done: fc.record({
-      acts: fc.array(act, { maxLength: 50 }).map((acts) => acts.sort((a, b) => a.atMs - b.atMs)),
-      switches: fc.constantFrom([], ['any-replica-may-lead']),
-    }),
-    atMs: time,
-    hash: fc.constantFrom(undefined, '0b25136bfa361de3'),
-  })
+test('any text gives a bounded scene that is safe in an attribute', () => {
+  const names = ['kill', 'set', 'send', 'at', 'with', 'run', 'build', 'task', 'student', 'answer', '__proto__']
+  const field = fc.tuple(fc.constantFrom(...names), fc.string({ size: 'medium' })).map((pair) => pair.join('='))
   fc.assert(
-    fc.property(address, (written: Address) => {
-      expect(addressOfText(`lab.html#${textOfAddress(written)}`)).toEqual(written)
+    fc.property(fc.array(fc.oneof(field, fc.string())), (fields) => {
+      const address = addressOfText(['lesson=offsets', ...fields].join('&').replaceAll('#', ''))!
+      expect(address.atMs ?? 0).toBeGreaterThanOrEqual(0)
+      expect(address.atMs ?? 0).toBeLessThanOrEqual(30_000)
+      expect(address.student.length).toBeLessThanOrEqual(100)
+      expect(textOfAddress(address)).not.toMatch(/["<>\s]/)
     }),
-  )
-})
-
-it('whatever stands in an address, an attempt within the bounds comes of it, or none', () => {
-  const names = ['kill', 'cut', 'crash', 'at', 'with', 'run', 'task', 'student', 'answer', 'x']
-  const field = fc.tuple(fc.constantFrom(...names), fc.string()).map((pair) => pair.join('='))
-  fc.assert(
-    fc.property(
-      fc.array(
-        fc.oneof(
-          field,
-          fc.string().filter((text) => !text.includes('#')),
-        ),
-      ),
-      (fields) => {
-        const address = addressOfText(['lesson=offsets', ...fields].join('&').replaceAll('#', ''))!
-        expect(address.atMs ?? 0).toBeGreaterThanOrEqual(0)
-        expect(address.atMs ?? 0).toBeLessThanOrEqual(30_000)
-        expect(address.done.acts.length).toBeLessThanOrEqual(50)
-        expect(address.student.length).toBeLessThanOrEqual(100)
-      },
-    ),
   )
   expect(addressOfText('')).toBeUndefined()
   expect(addressOfText('#somewhere')).toBeUndefined()
 })
 
-it('what is done to nobody, and what ends before it begins, is left out', () => {
-  const text = 'lesson=in-sync&kill=9@10&kill=1@500-400&kill=2@7&crash=billing@7&with=toString&at=-5&task=stall'
-  expect(addressOfText(text)).toMatchObject({
-    done: { acts: [{ kind: 'kill', node: 2, atMs: 7 }], switches: [] },
-    ...{ atMs: 0, hash: undefined, task: undefined, answer: undefined },
+test('invalid and surplus acts are left out and counted', () => {
+  const text = 'lesson=in-sync&kill=9@10&kill=1@500-400&kill=2@7&power=billing@7&with=toString&at=-5&task=stall'
+  const done = { acts: [{ kind: 'kill', who: '2', atMs: 7 }], switches: [] }
+  expect(addressOfText(text)).toMatchObject({ done, ignored: 3, atMs: 0, hash: undefined, task: undefined })
+  expect(addressOfText(`lesson=log${'&kill=1@5'.repeat(60)}`)).toMatchObject({ ignored: 10 })
+})
+
+test('a script may have a byte order mark, comments, any line ends and name=value', () => {
+  expect(readScript('\ufeff# mine\r\n9\tset shop acks=1 # fast\r\r 8.25-9 kill 1', sceneOf('log'))).toEqual({
+    acts: [
+      { kind: 'kill', who: '1', atMs: 8250, untilMs: 9000 },
+      { kind: 'set', who: 'shop', name: 'acks', value: '1', atMs: 9000 },
+    ],
+  })
+})
+
+test.for([
+  ['kill 1', /^Line 1: Start with a time/],
+  ['\n8 constructor 1', /^Line 2: Unknown action/],
+  ['8 kill 7', /kill <1\|shop>/],
+  ['8 send shop 1000', /1…20/],
+  ['31 kill 1', /ends at 30 s/],
+  ['8-7 kill 1', /after the start/],
+  ['8-9 send shop 1', /not a range/],
+  ['8 cut 1 1', /two different machines/],
+  ['8 set shop linger.sm 5', /Did you mean linger.ms/],
+  ['8 set shop acks 2', /it takes all, 1, 0/],
+  ['8 set cluster node.id 2', /no setting node.id that the lab can change/],
+  ['0 set cluster offsets.topic.num.partitions 100000', /to 5/],
+  ['1 kill 1\n'.repeat(51), /at most 50 lines/],
+] as const)('bad script %# is refused with its reason', ([text, reason]) => {
+  expect(readScript(text, sceneOf('log'))).toEqual({
+    problem: { en: expect.stringMatching(reason), ko: expect.stringMatching(/[가-힣]/) },
   })
 })

@@ -1,8 +1,13 @@
 import { expect, test } from 'vitest'
 import { nodeHost } from '../../../src/campaign/node-host.ts'
+import {
+  firstDifference,
+  influencedAt,
+  offsetConcerned,
+  partitionConcerned,
+} from '../../../src/lab/explanations/failure.ts'
 import { emptyPicture, type Replica } from '../../../src/lab/recording/picture.ts'
 import { recordRun } from '../../../src/lab/recording/record-run.ts'
-import { firstDifference, influencedAt, offsetConcerned, partitionConcerned } from '../../../src/lab/telling/failure.ts'
 import type { Violation } from '../../../src/sim/run/verdict.ts'
 import { twoRecordsAtOneOffset } from '../../lab/plans.ts'
 
@@ -10,7 +15,16 @@ const violation: Violation = { kind: 'safety', invariant: 'S2', message: '', atU
 const partitions = ['__cluster_metadata-0', 'orders-1', 'orders-0']
 
 const replica = (node: number, ...epochs: readonly number[]): Replica => ({
-  ...{ node, role: 'follower', epoch: 0, startOffset: 0, endOffset: epochs.length, highWatermark: 0 },
+  ...{
+    node,
+    role: 'follower',
+    epoch: 0,
+    startOffset: 0,
+    endOffset: epochs.length,
+    flushedEnd: 0,
+    segments: [0],
+    highWatermark: 0,
+  },
   batches: epochs.map((epoch, offset) => ({ baseOffset: offset, endOffset: offset + 1, epoch })),
 })
 

@@ -3,10 +3,10 @@
 import { expect, test } from 'vitest'
 import { nodeHost } from '../../../src/campaign/node-host.ts'
 import { gradeStudent } from '../../../src/lab/grading/student-grades.ts'
-import { seedOf } from '../../../src/lab/lessons/student.ts'
 import { lessonNamed } from '../../../src/lab/lessons/table.ts'
-import { recordScene } from '../../../src/lab/recording/record-scene.ts'
-import type { Forecast } from '../../../src/lab/tasks/task.ts'
+import { questionRuns } from '../../../src/lab/running/question-runs.ts'
+import { seedOf } from '../../../src/lab/sharing/student.ts'
+import type { Prediction } from '../../../src/lab/tasks/task.ts'
 
 const host = nodeHost()
 const grades = (lesson: string, ...lines: string[]) =>
@@ -17,14 +17,14 @@ const grades = (lesson: string, ...lines: string[]) =>
   )
 
 const never = 'student=Ada&task=never&with=commit-first'
-const gone = 'student=Ada&task=never&crash=billing@9100'
-const idle = `${never}&crash=billing@100-200`
-const solution = `${never}&crash=billing@9100-10000&crash=billing@13100-14000&crash=billing@17400-18000`
+const gone = 'student=Ada&task=never&kill=billing@9100'
+const idle = `${never}&kill=billing@100-200`
+const solution = `${never}&kill=billing@9100-10000&kill=billing@13100-14000&kill=billing@17400-18000`
 
 test('an answer counts for the student whose numbers it is about', async () => {
   const lesson = lessonNamed('offsets')!
   const scene = lesson.sceneOf(seedOf('Ada'))
-  const { answer } = await (lesson.tasks[0] as Forecast).ask((done) => recordScene(scene, done, host))
+  const { answer } = await (lesson.tasks[0] as Prediction).ask(questionRuns(scene, host))
   const handed = (student: string) => grades('offsets', `student=${student}&task=goes-on&answer=${answer}`)
   expect((await handed('Ada'))[0]).toMatchObject({ isSolved: true, line: expect.stringContaining('student=Ada') })
   expect((await handed('Bob'))[0]).toMatchObject({ isSolved: false, line: expect.stringContaining('student=Bob') })
@@ -33,7 +33,7 @@ test('an answer counts for the student whose numbers it is about', async () => {
 test('one attempt that solves a task is enough; where there is none, the last one is explained', async () => {
   const [, , missed] = await grades('offsets', gone, idle)
   expect(missed).toMatchObject({ lesson: 'offsets', task: 'never', isSolved: false, line: `lesson=offsets&${idle}` })
-  expect(missed!.says.en).toMatch(/nothing in hand/)
+  expect(missed!.says.en).toMatch(/was idle/)
   const [, , solved] = await grades('offsets', idle, solution, gone)
   expect(solved).toMatchObject({ isSolved: true, line: `lesson=offsets&${solution}` })
 })
@@ -42,7 +42,7 @@ test('a hash neither helps nor harms; where an attempt fails, it tells of a page
   const run = `&run=${'0'.repeat(16)}`
   const [, , missed] = await grades('offsets', `${idle}${run}`)
   expect(missed).toMatchObject({ isSolved: false, says: { ko: expect.stringContaining('다른 버전') } })
-  expect(missed!.says.en).toMatch(/nothing in hand.* another version of samsa/)
+  expect(missed!.says.en).toMatch(/was idle.* another version of samsa/)
   const [, , solved] = await grades('offsets', `${solution}${run}`)
   expect(solved!.isSolved).toBe(true)
 })

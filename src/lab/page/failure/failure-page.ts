@@ -8,26 +8,27 @@ import { mutantNamed } from '../../../sim/mutants/table.ts'
 import type { Plan } from '../../../sim/plan/plan.ts'
 import { hostNameOf } from '../../../sim/plan/topology.ts'
 import type { TimelineEntry, Violation } from '../../../sim/run/verdict.ts'
+import { influencedAt, offsetConcerned, partitionConcerned } from '../../explanations/failure.ts'
 import { messagesInfluencing } from '../../recording/influence.ts'
 import type { Picture } from '../../recording/picture.ts'
 import { type RecordedRun, recordRun } from '../../recording/record-run.ts'
 import type { Recording } from '../../recording/recording.ts'
-import { influencedAt, offsetConcerned, partitionConcerned } from '../../telling/failure.ts'
 import { browserHost } from '../browser-host.ts'
 import { elementOf } from '../elements.ts'
-import { drawMessages, type Lane } from '../message-diagram.ts'
+import { downTimes, type Lane, MessageDiagram } from '../message-diagram.ts'
 import { Player } from '../player.ts'
 import { drawShapes } from '../svg.ts'
-import { texts } from '../texts.ts'
-import { drawFaultMarks } from './fault-marks.ts'
+import { drawFaultMarks, lastingFaults } from './fault-marks.ts'
 import { logTable, type TableLine, tableHeightOf } from './log-table.ts'
 import { drawEntries, drawSteps } from './run-lists.ts'
 
 const SPEEDS = [0.001, 0.01, 0.1, 1, 5] as const
 /** In milliseconds. */
-const WINDOWS = [5, 20, 100, 500, 2000, 10_000] as const
+const WINDOWS = [1, 5, 20, 100, 500, 2000, 10_000] as const
 /** So many messages can be told apart. */
-const MESSAGES_SEEN_MAX = 40
+const MESSAGES_SEEN_MAX = 60
+/** Messages in the same one of so many columns look like one. */
+const COLUMNS = 100
 /** Clients that have a lane. */
 const CLIENTS_MAX = 6
 const EPOCHS_NAMED_MAX = 6
@@ -46,6 +47,7 @@ interface Shown {
 export class FailurePage {
   readonly #plan: Plan
   readonly #host = browserHost()
+  readonly #diagram = new MessageDiagram()
   readonly #player = new Player(0, () => this.#draw())
   #runs: { readonly failing: RecordedRun; correct?: RecordedRun } | undefined
   #shown: Shown | undefined
@@ -98,7 +100,7 @@ export class FailurePage {
     if (runs === undefined) return
     const isCorrect = elementOf<HTMLInputElement>('correct').checked
     if (isCorrect && runs.correct === undefined) {
-      elementOf('run').textContent = texts.en.running
+      elementOf('run').textContent = 'The brokers are running …'
       runs.correct = await recordRun({ ...this.#plan, mutant: null }, this.#host, runs.failing.endUs)
     }
     // Somebody may have changed back meanwhile.
@@ -113,13 +115,15 @@ export class FailurePage {
     const atEnd = recording.pictureAt(run.endUs)
     const name = (node: number): string => hostNameOf(this.#plan, node)
     const replicas = this.#plan.nodes
-      .filter(({ id }) => atEnd.replicas.has(id))
+      .filter(({ id }) => atEnd.replicas.has(id) || atEnd.isr.includes(id))
       .map(({ id }) => ({ name: name(id), node: id }))
     const members = [...atEnd.members.keys()].map((client) => ({ name: client, client }))
-    const clients = [...run.clients].slice(0, CLIENTS_MAX).map(([machine, client]) => ({ machine, name: client }))
+    const clients = [...run.clients]
+      .slice(0, CLIENTS_MAX)
+      .map(([machine, client]) => ({ machine, name: client, isClient: true }))
     this.#shown = {
       ...{ run, partition, recording, lines: [...replicas, ...members] },
-      lanes: [...this.#plan.nodes.map(({ id }) => ({ machine: id, name: name(id) })), ...clients],
+      lanes: [...this.#plan.nodes.map(({ id }) => ({ machine: id, name: name(id), isClient: false })), ...clients],
       marked: violation && offsetConcerned(violation, partition ?? '', atEnd),
       story: storyOf(run, violation),
     }
@@ -149,7 +153,7 @@ export class FailurePage {
     const mutant = this.#plan.mutant === null ? undefined : mutantNamed(this.#plan.mutant)
     for (const id of ['bug', 'mutant']) elementOf(id).hidden = mutant === undefined
     elementOf('bug-story').textContent = mutant?.story ?? ''
-    elementOf('run').textContent = texts.en.run(run.plan.seed, run.hash)
+    elementOf('run').textContent = `seed ${run.plan.seed}, run ${run.hash}`
     const { recording } = this.#shown!
     drawEpochs(elementOf('epochs'), recording.pictureAt(run.endUs))
     const goTo = (atUs: number): void => this.#player.goTo(atUs)
@@ -165,19 +169,24 @@ export class FailurePage {
     seek.max = String(endUs)
     seek.value = String(Math.round(atUs))
     elementOf('time').textContent = `${(atUs / 1_000_000).toFixed(3)} s`
-    elementOf('play').textContent = isPlaying ? texts.en.pause : texts.en.play
+    elementOf('play').textContent = isPlaying ? 'Pause' : 'Play'
     const logs = document.querySelector<SVGSVGElement>('#logs')!
     logs.style.height = `${tableHeightOf(lines)}px`
     const { width } = logs.getBoundingClientRect()
     drawShapes(logs, logTable({ picture: recording.pictureAt(atUs), lines, marked, width }))
     const { messages } = recording
-    const influencing = elementOf<HTMLInputElement>('influence').checked
+    const highlighted = elementOf<HTMLInputElement>('influence').checked
       ? messagesInfluencing(messages, influencedAt(run, recording, atUs))
       : undefined
     const windowUs = Number(elementOf<HTMLSelectElement>('window').value) * 1000
-    drawMessages({
-      ...{ recording, clients: run.clients, atUs, lanes, words: texts.en, windowUs },
-      influencing,
+    this.#diagram.draw({
+      messages,
+      faults: [...downTimes(recording.steps), ...lastingFaults(recording)],
+      lanes,
+      atUs,
+      endUs,
+      windowUs,
+      highlighted,
       isNamed: true,
     })
     const goTo = (us: number): void => this.#player.goTo(us)
@@ -186,13 +195,16 @@ export class FailurePage {
     drawSteps(elementOf('steps'), { entries: run.timeline, atUs, goTo })
   }
 
-  /** So long that messages can be told apart. */
+  /** The window in which the most messages can be told apart. */
   #chooseWindow(atUs: number): void {
     const { messages } = this.#shown!.recording
-    const fits = WINDOWS.filter((ms) => {
-      return messages.filter(({ sentUs }) => sentUs > atUs - ms * 1000).length <= MESSAGES_SEEN_MAX
+    const scores = WINDOWS.map((ms) => {
+      const columns = messages
+        .map(({ sentUs }) => Math.floor((COLUMNS * (atUs - sentUs)) / (ms * 1000)))
+        .filter((column) => column < COLUMNS)
+      return columns.length > MESSAGES_SEEN_MAX ? 0 : new Set(columns).size ** 2 / (columns.length + 1)
     })
-    elementOf<HTMLSelectElement>('window').value = String(fits.at(-1) ?? WINDOWS[0])
+    elementOf<HTMLSelectElement>('window').selectedIndex = scores.indexOf(Math.max(...scores))
   }
 
   /** To the next thing that happened, or the one before. */

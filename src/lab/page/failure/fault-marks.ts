@@ -3,6 +3,7 @@
 import type { Strike } from '../../../sim/plan/plan.ts'
 import type { TimelineEntry } from '../../../sim/run/verdict.ts'
 import type { Recording } from '../../recording/recording.ts'
+import type { FaultSpan } from '../message-diagram.ts'
 
 export interface MarkedRun {
   readonly recording: Recording
@@ -18,13 +19,23 @@ export function drawFaultMarks(place: HTMLElement, { recording, timeline, endUs,
     const mark = document.createElement('span')
     const words = timeline.find((entry) => entry.event === event && entry.who === 'fault')?.what ?? change.strike.kind
     mark.title = words
-    mark.textContent = String(change.node)
     mark.style.left = `${(atUs / endUs) * 100}%`
     mark.style.width = `${(Math.min(endUs - atUs, lengthUs(change.strike)) / endUs) * 100}%`
     mark.addEventListener('click', () => goTo(atUs))
     return [mark]
   })
   place.replaceChildren(...marks)
+}
+
+/** The faults that leave a process alive, for the lanes of the diagram. A split marks its smaller side. */
+export function lastingFaults({ steps }: Recording): readonly FaultSpan[] {
+  return steps.flatMap(({ atUs, change }) => {
+    if (change.kind !== 'fault' || change.isDeclined || !('forMs' in change.strike)) return []
+    const { strike, node } = change
+    const machines = 'a' in strike ? (strike.a.length <= strike.b.length ? strike.a : strike.b) : [node]
+    const isRunning = strike.kind !== 'pause' && strike.kind !== 'stalled-append'
+    return machines.map((machine) => ({ machine, fromUs: atUs, untilUs: atUs + lengthUs(strike), isRunning }))
+  })
 }
 
 /** How long it lasts; 0 for what is over at once. */

@@ -29,7 +29,7 @@ const OFFSETS_MAX = 40
 const HEAD = 22
 const LINE = { few: 40, many: 27 } as const
 /** Columns: who it is and what part it has; the log; how far it is. */
-const [NAME_WIDTH, ROLE_WIDTH, NUMBERS_WIDTH] = [76, 136, 132] as const
+const [NAME_WIDTH, ROLE_WIDTH, NUMBERS_WIDTH] = [90, 146, 160] as const
 
 export function lineHeightOf(lines: readonly TableLine[]): number {
   return lines.length > 5 ? LINE.many : LINE.few
@@ -57,10 +57,7 @@ export function logTable({ picture, lines, marked, width }: TableMoment): readon
   const height = lineHeightOf(lines)
   const x = (offset: number): number =>
     Math.round((left + (Math.min(end, Math.max(first, offset)) - first) * step) * 10) / 10
-  const shapes: Shape[] = [
-    text('numbers', width, 14, 'committed / log end', 'head right'),
-    text('partition', 0, 14, 'log of', 'head'),
-  ]
+  const shapes: Shape[] = [text('numbers', width, 14, 'watermark / log end', 'head right')]
   for (const [index, line] of lines.entries()) {
     const top = HEAD + index * height
     const at = { top, height, x, step, range: [first, end] as const }
@@ -99,7 +96,7 @@ function ofReplica(key: string, node: number, picture: Picture, place: Place, wi
   for (const { baseOffset, endOffset: behind, epoch } of batches) {
     if (behind <= range[0] || baseOffset >= range[1]) continue
     const [from, to] = [x(baseOffset), x(behind)]
-    const look = `batch epoch-${Math.max(0, epoch) % 4}${behind <= highWatermark ? '' : ' uncommitted'}`
+    const look = `batch colour-${Math.max(0, epoch) % 4}${behind <= highWatermark ? '' : ' uncommitted'}`
     const box = { x: from + 1, y: top + 4, width: Math.max(1, to - from - 2), height: height - 8, rx: 3 }
     shapes.push({ key: `${key} ${baseOffset}`, tag: 'rect', attributes: { ...box, class: look } })
     // Numbers stand where there is room for them.
@@ -117,7 +114,8 @@ function ofReplica(key: string, node: number, picture: Picture, place: Place, wi
 const partNames: Readonly<Record<string, string>> = { leader: 'leads', follower: 'follows', observer: 'follows' }
 
 function partOf(replica: Replica | undefined, state: 'ready' | 'starting'): string {
-  if (replica === undefined || replica.role === 'none') return state === 'starting' ? 'starts' : 'has no part'
+  if (replica === undefined || replica.role === 'none')
+    return state === 'starting' ? 'starting' : replica === undefined ? 'has no log yet' : 'has no role'
   return `${partNames[replica.role] ?? replica.role}, epoch ${replica.epoch}`
 }
 

@@ -3,7 +3,7 @@
 import { instant } from '../../../reporters/figures.ts'
 import { isStrike } from '../../../reporters/story.ts'
 import type { TimelineEntry } from '../../../sim/run/verdict.ts'
-import { newButton } from '../elements.ts'
+import { button } from '../elements.ts'
 
 export interface ListedMoment {
   readonly entries: readonly TimelineEntry[]
@@ -23,7 +23,7 @@ export function drawSteps(list: HTMLElement, { entries, atUs, ...rest }: ListedM
   drawEntries(list, { ...rest, atUs, entries: entries.slice(Math.max(0, count - BEFORE), count + AFTER) })
 }
 
-/** Each with its moment, which a click shows. Written anew only where something is otherwise. */
+/** Each with its moment, which a click shows. Redrawn only after a change. */
 export function drawEntries(list: HTMLElement, { entries, atUs, goTo, last }: ListedMoment): void {
   const current = entries.findLast((entry) => entry.atUs <= atUs)
   const all = last === undefined ? entries : [...entries, last]
@@ -32,15 +32,15 @@ export function drawEntries(list: HTMLElement, { entries, atUs, goTo, last }: Li
   list.dataset['text'] = text
   const items = all.map((entry) => {
     const item = document.createElement('li')
-    const time = newButton()
-    time.textContent = instant(entry.atUs).replace(/\d{3} s$/, '')
-    time.addEventListener('click', () => goTo(entry.atUs))
+    const time = button(instant(entry.atUs).replace(/\d{3} s$/, ''), () => goTo(entry.atUs), { className: 'link' })
     const who = document.createElement('b')
     who.textContent = entry.who
     item.append(time, ' ', who, ` ${entry.what}`)
     const kind = entry === last ? 'violation' : isStrike(entry) ? 'fault' : ''
-    item.className = `${kind}${entry.atUs > atUs ? ' later' : ''}${entry === current ? ' current' : ''}`
+    // The page opens one microsecond before the violation, whose entries must not be faded.
+    item.className = `${kind}${entry.atUs > atUs + 1 ? ' later' : ''}${entry === current ? ' current' : ''}`
     return item
   })
   list.replaceChildren(...items)
+  list.scrollTop = list.scrollHeight
 }

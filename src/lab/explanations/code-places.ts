@@ -1,0 +1,27 @@
+/** Where the source implements the rules that the page explains. `build/lab.mjs` fails if one of them is not there. */
+
+export interface CodePlace {
+  /** From the folder of the project on. */
+  readonly file: string
+  /** A function or method in it. */
+  readonly name: string
+}
+
+export const codePlaces = {
+  appendAsLeader: { file: 'src/broker/replication/partition.ts', name: 'appendAsLeader' },
+  appendAsFollower: { file: 'src/broker/replication/partition.ts', name: 'appendAsFollower' },
+  chooseLeader: { file: 'src/broker/controller/partitions/partition-change.ts', name: 'changeTowards' },
+  truncate: { file: 'src/broker/replication/rules.ts', name: 'truncationEnd' },
+  noteFetch: { file: 'src/broker/replication/partition.ts', name: 'noteFetch' },
+  refuse: { file: 'src/broker/replication/partition.ts', name: 'appendProblem' },
+  acknowledge: { file: 'src/broker/replication/partition.ts', name: 'acknowledgement' },
+  read: { file: 'src/broker/replication/partition.ts', name: 'readableEnd' },
+  fence: { file: 'src/broker/controller/fencing.ts', name: '#fence' },
+  elect: { file: 'src/broker/quorum/raft/step.ts', name: 'step' },
+  recover: { file: 'src/broker/log/log-loader.ts', name: 'loadLog' },
+  roll: { file: 'src/broker/log/roll.ts', name: 'shouldRoll' },
+  flush: { file: 'src/broker/log/log-flusher.ts', name: 'flushTo' },
+  retain: { file: 'src/broker/log/retention.ts', name: 'retainedStart' },
+  commit: { file: 'src/broker/handlers/08-offset-commit.ts', name: 'handleOffsetCommit' },
+  followGroup: { file: 'src/client/group/group-consumer.ts', name: '#followGroup' },
+} as const satisfies Readonly<Record<string, CodePlace>>

@@ -1,0 +1,28 @@
+/** An event in words: what happened, the rule behind it, and where the source implements that rule. */
+
+import { type Bilingual, inBoth } from '../bilingual.ts'
+import { machinesOf, nodesIn, type Scene } from '../scenes/scene.ts'
+import type { CodePlace } from './code-places.ts'
+
+export interface Explanation {
+  readonly what: Bilingual
+  readonly why?: Bilingual
+  readonly code?: CodePlace
+  /** It happens all the time, so the page lists it only while it is the latest event. */
+  readonly isRoutine?: boolean
+  readonly isFault?: boolean
+}
+
+/** `Broker 2`, `Controller 4` or a client's name, for a machine's number or its name in a script. */
+export function machineName(scene: Scene, who: string | number): Bilingual {
+  const id = Number(who)
+  if (nodesIn(scene, 'broker').includes(id)) return inBoth(`Broker ${id}`, `브로커 ${id}`)
+  if (nodesIn(scene, 'controller').includes(id)) return inBoth(`Controller ${id}`, `컨트롤러 ${id}`)
+  const name = [...machinesOf(scene)].find(([, machine]) => machine === id)?.[0] ?? String(who)
+  return inBoth(name, name)
+}
+
+/** A sentence about a machine. Korean sets the name apart, because its particle would depend on how the name is read. */
+export function about(name: Bilingual, en: string, ko: string): Bilingual {
+  return inBoth(`${name.en} ${en}.`, `${name.ko}: ${ko}.`)
+}

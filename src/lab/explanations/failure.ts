@@ -1,0 +1,69 @@
+/** What a run with a broken promise is about: which partition, which offset, which nodes. From the recording alone. */
+
+import type { Violation } from '../../sim/run/verdict.ts'
+import type { Influenced } from '../recording/influence.ts'
+import type { Picture, Replica } from '../recording/picture.ts'
+import type { RecordedRun } from '../recording/record-run.ts'
+import { METADATA_LOG } from '../recording/recorder.ts'
+import type { Recording } from '../recording/recording.ts'
+
+/** The partition that the violation names, else the one of users in which most happened; undefined where there is none. */
+export function partitionConcerned({
+  violation,
+  partitions,
+}: Pick<RecordedRun, 'violation' | 'partitions'>): string | undefined {
+  const { partition, message = '', invariant = '' } = violation ?? {}
+  const named = partitions.find((name) => name === partition) ?? partitions.find((name) => mentions(message, name))
+  if (named !== undefined) return named
+  const isOfQuorum =
+    /\b(metadata|quorum|controller|vote[sd]?|epoch)\b/.test(message) || /\b(metadata|quorum)\b/.test(invariant)
+  const ofUsers = partitions.find((name) => !name.startsWith('__'))
+  return isOfQuorum && partitions.includes(METADATA_LOG) ? METADATA_LOG : (ofUsers ?? partitions[0])
+}
+
+function mentions(message: string, name: string): boolean {
+  return message.split(/[\s,:;]+/).some((word) => word.replace(/\.$/, '') === name)
+}
+
+/** The offset that the violation names, else the first at which two replicas differ; undefined where neither is so. */
+export function offsetConcerned(violation: Violation, partition: string, picture: Picture): number | undefined {
+  if (violation.offset !== undefined && (violation.partition ?? partition) === partition) return violation.offset
+  return firstDifference([...picture.replicas.values()])
+}
+
+/** The first offset at which two logs have records of different leaders. */
+export function firstDifference(replicas: readonly Replica[]): number | undefined {
+  const epochs = new Map<number, number>()
+  let first: number | undefined
+  for (const { baseOffset, endOffset, epoch } of replicas.flatMap(({ batches }) => batches)) {
+    for (let offset = baseOffset; offset < endOffset; offset++) {
+      const other = epochs.get(offset)
+      if (other === undefined) epochs.set(offset, epoch)
+      else if (other !== epoch && offset < (first ?? Number.POSITIVE_INFINITY)) first = offset
+    }
+  }
+  return first
+}
+
+/**
+ * What the messages before a moment are held against. Just before the violation that is the violation, at the nodes that it names; else
+ * the last thing that is seen to have happened, at whoever did it.
+ */
+export function influencedAt(run: RecordedRun, recording: Recording, atUs: number): Influenced {
+  const { violation, plan, clients } = run
+  if (violation !== undefined && atUs >= violation.atUs - 1) {
+    const named = new Set(Array.from(violation.message.matchAll(/\bnode (\d)\b/g), ([, node]) => Number(node)))
+    const machines = plan.nodes.flatMap(({ id }) => (named.has(id) ? [id] : []))
+    const { atUs: brokenUs } = violation
+    return { machines: machines.length > 0 ? machines : lastToAct(recording, brokenUs, clients), atUs: brokenUs }
+  }
+  return { machines: lastToAct(recording, atUs, clients), atUs }
+}
+
+function lastToAct(recording: Recording, atUs: number, clients: RecordedRun['clients']): readonly number[] {
+  const last = recording.steps.slice(0, recording.countAt(atUs)).findLast(({ change }) => change.kind !== 'committed')
+  if (last === undefined) return []
+  const { change } = last
+  if ('node' in change) return [change.node]
+  return 'client' in change ? [...clients].flatMap(([id, name]) => (name === change.client ? [id] : [])) : []
+}

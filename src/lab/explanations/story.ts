@@ -1,0 +1,18 @@
+/** A recorded scene as a list of explained events. */
+
+import type { Step } from '../recording/change.ts'
+import type { RecordedScene } from '../recording/recorded-scene.ts'
+import { explain } from './explain.ts'
+import type { Explanation } from './explanation.ts'
+
+export interface StoryEntry extends Explanation, Step {}
+
+/** In time order. Of the cluster's start only the first leaders remain, at time 0. */
+export function storyOf({ steps, partitions, recording, scene }: RecordedScene): readonly StoryEntry[] {
+  return steps.flatMap((step) => {
+    if (step.atUs < 0 && step.change.kind !== 'committed') return []
+    const before = (partitions.get(step.partition ?? '') ?? recording).pictureBefore(step)
+    const explanation = explain(step.change, before, scene)
+    return explanation === undefined ? [] : { ...step, ...explanation, atUs: Math.max(0, step.atUs) }
+  })
+}

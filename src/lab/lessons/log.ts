@@ -1,0 +1,148 @@
+/** The log: batches with consecutive offsets in segment files, what a power loss takes, and what a retry adds. */
+
+import { inBoth } from '../bilingual.ts'
+import { duplicateRecords, lostRecords } from '../metrics/measures.ts'
+import { metrics } from '../metrics/table.ts'
+import { oneBroker } from '../scenes/clusters.ts'
+import { TOPIC } from '../scenes/scene.ts'
+import { changesIn, hasDone, lastPicture } from '../tasks/findings.ts'
+import { type Challenge, missed, mistake, type Prediction, solved } from '../tasks/task.ts'
+import type { Lesson } from './lesson.ts'
+
+const ASKED_AT_US = 8_500_000
+
+const thirdBatch: Prediction = {
+  kind: 'prediction',
+  id: 'third-batch',
+  ask: async (run) => {
+    const next = changesIn(await run([]), 'appended')
+      .filter(({ atUs }) => atUs > ASKED_AT_US)
+      .slice(0, 3)
+    const counts = next.map(({ batch }) => batch.endOffset - batch.baseOffset).join(', ')
+    const end = next[0]!.batch.baseOffset
+    const { batch, atUs } = next[2]!
+    return {
+      text: inBoth(
+        `At 8.5 s the log end offset is ${end}. The next three batches hold ${counts} records. What is the first offset of the third?`,
+        `8.5초에 로그 끝 오프셋은 ${end}입니다. 다음 세 배치에는 레코드가 각각 ${counts}개 있습니다. 세 번째 배치의 첫 오프셋은?`,
+      ),
+      answer: batch.baseOffset,
+      why: inBoth(
+        'Each record takes one offset, and each batch starts at the log end offset.',
+        '레코드마다 오프셋을 하나씩 받고, 각 배치는 로그 끝 오프셋에서 시작합니다.',
+      ),
+      mistakes: [
+        mistake(end + 2, 'Offsets count records, not batches.', '오프셋은 배치가 아니라 레코드를 셉니다.'),
+        mistake(
+          batch.endOffset,
+          'That is the log end offset after the third batch.',
+          '세 번째 배치를 추가한 뒤의 로그 끝 오프셋입니다.',
+        ),
+        mistake(
+          batch.baseOffset + 1,
+          'The log end offset is still free: the next record gets it.',
+          '로그 끝 오프셋은 아직 비어 있어 다음 레코드가 받습니다.',
+        ),
+        mistake(
+          batch.baseOffset - 1,
+          'That is the last record of the second batch.',
+          '두 번째 배치의 마지막 레코드입니다.',
+        ),
+      ],
+      acts: [],
+      shownAtUs: atUs,
+    }
+  },
+}
+
+const lose: Challenge = {
+  kind: 'challenge',
+  id: 'lose',
+  goal: inBoth(
+    'Make the broker lose records that it has acknowledged.',
+    '브로커가 이미 확인 응답한 레코드를 잃게 하세요.',
+  ),
+  settings: ['flush.messages'],
+  judge: (run, { acts }) => {
+    const count = lostRecords(run, run.endUs)
+    if (count > 0) {
+      return solved(
+        `${count} records were only in the page cache. Kafka acknowledges before it flushes, and relies on replicas.`,
+        `레코드 ${count}개가 페이지 캐시에만 있었습니다. Kafka는 플러시 전에 확인 응답하고 복제본에 의존합니다.`,
+      )
+    }
+    if (!hasDone(acts, 'power')) {
+      return missed(
+        'Nothing is lost: the page cache outlives the process. What does it not outlive?',
+        '잃은 것이 없습니다. 프로세스가 죽어도 페이지 캐시는 남습니다. 언제 사라질까요?',
+      )
+    }
+    if (lastPicture(run).nodes.get(1) !== 'ready') {
+      return missed(
+        'Start the broker again to see what it finds on its disk.',
+        '브로커를 다시 시작해 디스크에 무엇이 남았는지 보세요.',
+      )
+    }
+    return missed(
+      'Everything had reached the disk, by a flush or by luck. Try a moment with unflushed records.',
+      '플러시 덕분이든 우연이든 모두 디스크에 있었습니다. 플러시되지 않은 레코드가 있을 때 해 보세요.',
+    )
+  },
+}
+
+const duplicate: Challenge = {
+  kind: 'challenge',
+  id: 'duplicate',
+  goal: inBoth(
+    'Get one order into the log twice. Click a message in the diagram to drop it.',
+    '같은 주문이 로그에 두 번 들어가게 하세요. 다이어그램의 메시지를 클릭하면 버릴 수 있습니다.',
+  ),
+  settings: ['enable.idempotence', 'acks'],
+  judge: (run, { acts }) => {
+    if (duplicateRecords(run, run.endUs) > 0) {
+      return solved(
+        'The batch was stored but its response was lost, so the producer sent it again. Without sequence numbers the broker cannot tell.',
+        '배치는 저장되었지만 응답이 사라져 프로듀서가 다시 보냈습니다. 순번이 없으면 브로커는 이를 알 수 없습니다.',
+      )
+    }
+    const drops = acts.filter((act) => act.kind === 'drop' && act.api === 'Produce')
+    if (drops.length === 0) {
+      return missed(
+        'The producer has no reason to retry a stored batch. Drop a Produce message.',
+        '프로듀서가 저장된 배치를 다시 보낼 이유가 없습니다. Produce 메시지를 버려 보세요.',
+      )
+    }
+    if (drops.every(({ who }) => who === 'shop')) {
+      return missed(
+        'The request never arrived, so the retry is the only copy. Drop the response.',
+        '요청이 도착하지 않았으므로 재시도가 유일한 사본입니다. 응답을 버려 보세요.',
+      )
+    }
+    return missed(
+      'The broker recognised the retry by its sequence number (KIP-98). Turn idempotence off before the drop.',
+      '브로커가 순번으로 재시도를 알아챘습니다 (KIP-98). 버리기 전에 멱등성을 끄세요.',
+    )
+  },
+}
+
+export const log: Lesson = {
+  id: 'log',
+  title: inBoth('The log: batches in files', '로그: 파일 속의 배치'),
+  intro: inBoth(
+    'The broker appends each batch to a segment file. Click a batch to look inside.',
+    '브로커는 배치를 세그먼트 파일 끝에 추가합니다. 배치를 클릭해 안을 보세요.',
+  ),
+  sceneOf: (seed) => ({
+    ...oneBroker(seed, { everyMs: 1000, counts: [2, 4] }),
+    // Slow enough to click a request and its response apart.
+    network: { latencyMinUs: 50_000, latencyMeanUs: 52_000 },
+    topicSettings: { 'segment.ms': '9500' },
+    view: { kind: 'replicas', showsFiles: true },
+    knobs: [
+      { target: 'shop', name: 'enable.idempotence', values: ['true', 'false'] },
+      { target: TOPIC, name: 'flush.messages', values: ['9223372036854775807', '10', '1'] },
+    ],
+  }),
+  metrics: [metrics.acknowledged, metrics.unflushed, metrics.lost, metrics.duplicates],
+  tasks: [thirdBatch, lose, duplicate],
+}

@@ -1,0 +1,89 @@
+/** Numbers read from a recorded scene at one moment. The metrics on the page and the tasks use the same ones. */
+
+import { leadingReplica, type Picture, recordsOf } from '../recording/picture.ts'
+import { picturesAt, type RecordedScene } from '../recording/recorded-scene.ts'
+
+/** Rates and averages cover this much time before the moment. */
+export const WINDOW_US = 3_000_000
+
+export function sumOverPartitions(
+  run: RecordedScene,
+  atUs: number,
+  count: (picture: Picture, name: string) => number,
+): number {
+  return sum([...picturesAt(run, atUs)].map(([name, picture]) => count(picture, name)))
+}
+
+/** Acknowledged records that the leader does not have, unless retention deleted them. With acks=0 nothing is acknowledged. */
+export function lostRecords(run: RecordedScene, atUs: number): number {
+  return sumOverPartitions(run, atUs, (picture, name) => {
+    const log = leadingReplica(picture)
+    if (log === undefined) return 0
+    const stored = new Set(recordsOf(log).map(({ value }) => value))
+    return run.deliveries.filter(({ partition, acknowledgedUs, offset = -1, value }) => {
+      return partition === name && acknowledgedUs <= atUs && offset >= log.startOffset && !stored.has(value)
+    }).length
+  })
+}
+
+/** Records in a leader's log that repeat an earlier one. */
+export function duplicateRecords(run: RecordedScene, atUs: number): number {
+  return sumOverPartitions(run, atUs, (picture) => {
+    const values = recordsOf(leadingReplica(picture)).map(({ value }) => value)
+    return values.length - new Set(values).size
+  })
+}
+
+/** Keys whose records went to more than one partition. */
+export function splitKeys({ deliveries }: RecordedScene, atUs: number): readonly string[] {
+  const first = new Map<string, string>()
+  const split = new Set<string>()
+  for (const { key, partition, acknowledgedUs } of deliveries) {
+    if (key === undefined || acknowledgedUs > atUs) continue
+    if (!first.has(key)) first.set(key, partition)
+    if (first.get(key) !== partition) split.add(key)
+  }
+  return [...split].sort()
+}
+
+/** Committed records beyond a group's committed offsets. Without a group: beyond what consumers have fetched. */
+export function lagOf(run: RecordedScene, atUs: number, group: string | undefined): number {
+  return sumOverPartitions(run, atUs, ({ replicas, positions, consumedEnd }) => {
+    const end = Math.max(0, ...Array.from(replicas.values(), ({ highWatermark }) => highWatermark))
+    return Math.max(0, end - (group === undefined ? consumedEnd : (positions.get(group) ?? 0)))
+  })
+}
+
+/** How many times consumers finished processing a record. */
+export function processedRecords(run: RecordedScene, atUs: number): number {
+  return sumOverPartitions(run, atUs, ({ finished }) => sum(finished))
+}
+
+export interface ProducerCost {
+  readonly records: number
+  readonly requestsPerSecond: number
+  readonly recordsPerRequest: number
+  /** Of whole Produce requests, without TCP and IP headers. */
+  readonly bytesPerRecord: number
+  /** Mean time from `send` to the acknowledgement. */
+  readonly waitMs: number
+}
+
+/** Over the window that ends at that time. */
+export function producerCost({ messages, deliveries }: RecordedScene, atUs: number): ProducerCost {
+  const isRecent = (us: number): boolean => us > atUs - WINDOW_US && us <= atUs
+  const requests = messages.flatMap(({ produced, sentUs }) => (produced && isRecent(sentUs) ? [produced] : []))
+  const acknowledged = deliveries.filter(({ acknowledgedUs }) => isRecent(acknowledgedUs))
+  const records = sum(requests.map((request) => request.records))
+  const waitUs = sum(acknowledged.map(({ sentUs, acknowledgedUs }) => acknowledgedUs - sentUs))
+  return {
+    records: acknowledged.length,
+    requestsPerSecond: ratio(requests.length, Math.min(WINDOW_US, atUs) / 1_000_000),
+    recordsPerRequest: ratio(records, requests.length),
+    bytesPerRecord: ratio(sum(requests.map(({ bytes }) => bytes)), records),
+    waitMs: ratio(waitUs / 1000, acknowledged.length),
+  }
+}
+
+const sum = (numbers: readonly number[]): number => numbers.reduce((total, each) => total + each, 0)
+const ratio = (amount: number, per: number): number => (per === 0 ? 0 : Math.round(amount / per))

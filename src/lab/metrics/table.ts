@@ -1,0 +1,130 @@
+/** The metrics that lessons show above the stage. */
+
+import { type Bilingual, inBoth } from '../bilingual.ts'
+import { ownersAt } from '../recording/owners.ts'
+import { leadingReplica, type Picture, type Replica } from '../recording/picture.ts'
+import { picturesAt, type RecordedScene } from '../recording/recorded-scene.ts'
+import { countUntil } from '../recording/recording.ts'
+import {
+  duplicateRecords,
+  lagOf,
+  lostRecords,
+  type ProducerCost,
+  processedRecords,
+  producerCost,
+  splitKeys,
+  sumOverPartitions,
+} from './measures.ts'
+
+export interface Metric {
+  readonly name: Bilingual
+  /** The metric of Apache Kafka that an operator would watch for this. */
+  readonly inKafka?: string
+  readonly at: (run: RecordedScene, atUs: number) => number
+  readonly isAlarming?: (value: number) => boolean
+}
+
+const isAlarming = (value: number): boolean => value > 0
+
+function summed(count: (picture: Picture) => number): Metric['at'] {
+  return (run, atUs) => sumOverPartitions(run, atUs, count)
+}
+
+function ofLeaders(count: (log: Replica) => number): Metric['at'] {
+  return summed((picture) => {
+    const log = leadingReplica(picture)
+    return log === undefined ? 0 : count(log)
+  })
+}
+
+function cost(field: keyof ProducerCost): Metric['at'] {
+  return (run, atUs) => producerCost(run, atUs)[field]
+}
+
+export function groupLag(group: string): Metric {
+  return { name: inBoth(`Lag of ${group}`, `${group}의 랙`), at: (run, atUs) => lagOf(run, atUs, group) }
+}
+
+export const metrics = {
+  activeControllers: {
+    name: inBoth('Active controller', '활성 컨트롤러 수'),
+    inKafka: 'ActiveControllerCount',
+    at: ({ recording }, atUs) => (recording.pictureAt(atUs).controller < 0 ? 0 : 1),
+    isAlarming: (value) => value === 0,
+  },
+  underReplicated: {
+    name: inBoth('Under-replicated', '복제 부족 파티션'),
+    inKafka: 'UnderReplicatedPartitions',
+    at: summed(({ isr, replicas }) => (isr.length < replicas.size ? 1 : 0)),
+    isAlarming,
+  },
+  isrShrinks: {
+    name: inBoth('ISR shrinks', 'ISR 축소'),
+    inKafka: 'IsrShrinksPerSec',
+    at: summed(({ isrShrinks }) => isrShrinks),
+  },
+  failedRequests: {
+    name: inBoth('Failed requests', '실패한 요청'),
+    inKafka: 'ErrorsPerSec, request=Produce',
+    at: summed(({ refusals }) => refusals),
+    isAlarming,
+  },
+  acknowledged: {
+    name: inBoth('Acknowledged', '확인 응답됨'),
+    at: ({ deliveries }, atUs) => countUntil(deliveries, ({ acknowledgedUs }) => acknowledgedUs <= atUs),
+  },
+  lost: { name: inBoth('Lost records', '유실된 레코드'), at: lostRecords, isAlarming },
+  duplicates: { name: inBoth('Duplicates', '중복 레코드'), at: duplicateRecords, isAlarming },
+  unflushed: {
+    name: inBoth('Not flushed', '플러시 안 됨'),
+    at: ofLeaders(({ endOffset, flushedEnd }) => endOffset - flushedEnd),
+  },
+  logStart: {
+    name: inBoth('Log start offset', '로그 시작 오프셋'),
+    inKafka: 'LogStartOffset',
+    at: ofLeaders(({ startOffset }) => startOffset),
+  },
+  lag: {
+    name: inBoth('Consumer lag', '컨슈머 랙'),
+    inKafka: 'records-lag',
+    at: (run, atUs) => lagOf(run, atUs, undefined),
+  },
+  processed: { name: inBoth('Processed', '처리됨'), at: processedRecords },
+  repeated: {
+    name: inBoth('Delivered again', '다시 전달됨'),
+    at: summed(({ begun }) => begun.filter((times) => times > 1).length),
+    isAlarming,
+  },
+  unowned: {
+    name: inBoth('Partitions without owner', '소유자 없는 파티션'),
+    at: (run, atUs) => picturesAt(run, atUs).size - ownersAt(run.ownerships, atUs).size,
+    isAlarming,
+  },
+  partitions: { name: inBoth('Partitions', '파티션'), inKafka: 'PartitionCount', at: summed(() => 1) },
+  splitKeys: {
+    name: inBoth('Keys in several partitions', '여러 파티션에 걸친 키'),
+    at: (run, atUs) => splitKeys(run, atUs).length,
+    isAlarming,
+  },
+  requestRate: {
+    name: inBoth('Requests per second', '초당 요청'),
+    inKafka: 'request-rate',
+    at: cost('requestsPerSecond'),
+  },
+  recordsPerRequest: {
+    name: inBoth('Records per request', '요청당 레코드'),
+    inKafka: 'records-per-request-avg',
+    at: cost('recordsPerRequest'),
+  },
+  bytesPerRecord: { name: inBoth('Wire bytes per record', '레코드당 전송 바이트'), at: cost('bytesPerRecord') },
+  wait: { name: inBoth('Wait per record, ms', '레코드당 대기 (ms)'), at: cost('waitMs') },
+} as const satisfies Readonly<Record<string, Metric>>
+
+export const replicationMetrics: readonly Metric[] = [
+  metrics.underReplicated,
+  metrics.isrShrinks,
+  metrics.failedRequests,
+  metrics.acknowledged,
+  metrics.lost,
+  metrics.lag,
+]

@@ -1,0 +1,103 @@
+/** What a click on a node, a client or a message offers. Each choice writes a line of the script. */
+
+import { messageName } from '../../explanations/explain-act.ts'
+import { machineName } from '../../explanations/explanation.ts'
+import type { Message } from '../../recording/message.ts'
+import { CLUSTER, clientsOf, machinesOf, nodesIn } from '../../scenes/scene.ts'
+import { type Act, type Action, endsProcess } from '../../script/act.ts'
+import { wordsOf } from '../../script/act-words.ts'
+import type { Lab } from '../lab.ts'
+import { openClockForm, openLinkForm, openSendForm, openSettingForm } from './act-forms.ts'
+import { type MenuItem, openMenu } from './dialog.ts'
+
+const DELAY_MS = 500
+const LISTED_MAX = 40
+
+export function openMachineMenu(lab: Lab, who: string, anchor: Element): void {
+  const { t, scene } = lab
+  const isClient = clientsOf(scene).includes(who)
+  const active = lab.activeActs.filter((act) => act.who === who || ('to' in act && act.to === who))
+  const running: readonly MenuItem[] = [
+    ...(isClient ? clientItems(lab, who) : nodeItems(lab, who)),
+    item(lab, { kind: 'kill', who }, t('Kill the process', '프로세스 강제 종료')),
+    item(lab, { kind: 'pause', who }, t('Pause the process', '프로세스 일시 정지')),
+  ]
+  const items: readonly MenuItem[] = [
+    ...active.map((act) => ending(lab, act)),
+    ...(lab.holdsOn(who).length > 0 ? [] : running.filter(([name]) => !active.some(({ kind }) => kind === name))),
+    ['link', t('Cut or delay a link …', '링크 끊기 또는 지연…'), () => openLinkForm(lab, who)],
+    ['clock', t('Move its clock …', '시계 옮기기…'), () => openClockForm(lab, who)],
+    ['set', t('Change a setting …', '설정 바꾸기…'), () => openSettingForm(lab, isClient ? who : CLUSTER)],
+  ]
+  openMenu(
+    lab,
+    `${lab.say(machineName(scene, who))} · ${lab.seconds(lab.player.atUs)}`,
+    items,
+    anchor.getBoundingClientRect(),
+  )
+}
+
+function nodeItems(lab: Lab, who: string): readonly MenuItem[] {
+  const { t, scene } = lab
+  const isBroker = nodesIn(scene, 'broker').includes(Number(who))
+  const hasPeers = nodesIn(scene, isBroker ? 'broker' : 'controller').length > 1
+  const isolate = isBroker
+    ? t('Isolate from the other brokers', '다른 브로커들로부터 고립')
+    : t('Isolate from the other controllers', '다른 컨트롤러들로부터 고립')
+  return [
+    ...(hasPeers ? [item(lab, { kind: 'isolate', who }, isolate)] : []),
+    item(lab, { kind: 'power', who }, t('Cut the power', '전원 차단')),
+    item(lab, { kind: 'stop', who }, t('Shut down cleanly', '정상 종료')),
+  ]
+}
+
+function clientItems(lab: Lab, who: string): readonly MenuItem[] {
+  const { t, scene } = lab
+  if (scene.producers.some(({ name }) => name === who))
+    return [['send', t('Send records …', '레코드 보내기…'), () => openSendForm(lab, who)]]
+  if (lab.settingOf(who, 'group.id') === '') return []
+  return [
+    item(lab, { kind: 'commit', who }, t('Commit now', '지금 커밋')),
+    item(lab, { kind: 'stop', who }, t('Leave the group', '그룹 떠나기')),
+  ]
+}
+
+/** The faults start when the message is sent, which forks the past. */
+export function openMessageMenu(lab: Lab, message: Message, anchor?: DOMRect): void {
+  const { t, scene } = lab
+  const nameOf = (machine: number): string => [...machinesOf(scene)].find(([, each]) => each === machine)![0]
+  const link = { who: nameOf(message.from), to: nameOf(message.to) }
+  const atMs = Math.max(0, Math.floor(message.sentUs / 1000))
+  const items = [
+    item(lab, { kind: 'drop', ...link, api: message.api }, t('Drop this message', '이 메시지 버리기'), atMs),
+    item(
+      lab,
+      { kind: 'delay', ...link, byMs: DELAY_MS },
+      t(`Delay this direction by ${DELAY_MS} ms`, `이 방향을 ${DELAY_MS} ms 지연`),
+      atMs,
+    ),
+    item(lab, { kind: 'block', ...link }, t('Cut this direction', '이 방향 끊기'), atMs),
+    item(lab, { kind: 'cut', ...link }, t('Cut both directions', '양방향 끊기'), atMs),
+  ]
+  openMenu(lab, lab.say(messageName(message, scene)), items, anchor)
+}
+
+/** The diagram for the keyboard and for screen readers: its messages, newest first. */
+export function openMessageList(lab: Lab, messages: readonly Message[]): void {
+  const itemOf = (message: Message): MenuItem => [
+    message.api,
+    `${lab.seconds(message.sentUs)} · ${lab.say(messageName(message, lab.scene))}`,
+    () => openMessageMenu(lab, message),
+  ]
+  openMenu(lab, lab.t('Latest messages', '최근 메시지'), messages.slice(-LISTED_MAX).reverse().map(itemOf))
+}
+
+function item(lab: Lab, action: Action, text: string, atMs?: number): MenuItem {
+  return [action.kind, text, () => lab.act(action, atMs)]
+}
+
+function ending(lab: Lab, act: Act): MenuItem {
+  const { t } = lab
+  const ofRunning = act.kind === 'pause' ? t('Resume', '재개') : `${t('Repair', '복구')}: ${wordsOf(act).join(' ')}`
+  return ['end', endsProcess(act) ? t('Start again', '다시 시작') : ofRunning, () => lab.end([act])]
+}

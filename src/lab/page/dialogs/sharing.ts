@@ -1,0 +1,48 @@
+/** Scenes out of the page and into it. Nothing here needs the clipboard API, which pages served over plain HTTP lack. */
+
+import { attemptLinesIn } from '../../grading/hand-in-text.ts'
+import { element } from '../elements.ts'
+import type { Lab } from '../lab.ts'
+import { closeDialog, openDialog } from './dialog.ts'
+
+/** Of a dropped file or a pasted text only this much is searched for a scene. */
+const TEXT_MAX = 100_000
+
+export function openShare(lab: Lab): void {
+  const { t } = lab
+  // The path of a file means nothing on another machine.
+  const page = location.protocol === 'file:' ? '' : location.href.split('#')[0]
+  const title = t('Share this scene', '이 장면 공유')
+  const text = element('textarea', { value: `${page}#${lab.addressAt(lab.player.atUs)}`, rows: 4, ariaLabel: title })
+  const hint = t(
+    'Copy this text. Paste or drop it on any copy of the page to get the same picture.',
+    '이 텍스트를 복사하세요. 어느 실습 페이지에든 붙여 넣거나 끌어다 놓으면 같은 화면이 나옵니다.',
+  )
+  openDialog(lab, title, text, element('p', {}, hint))
+  text.select()
+}
+
+/** Opens the first scene in a text or file that is pasted or dropped on the page. */
+export function acceptScenes(lab: Lab): void {
+  const take = async (event: Event, data: DataTransfer | null): Promise<void> => {
+    const [file] = data?.files ?? []
+    const plain = data?.getData('text/plain').slice(0, TEXT_MAX) ?? ''
+    const isForField = event.target instanceof Element && event.target.matches('input, textarea')
+    if (isForField && file === undefined && !plain.includes('lesson=')) return
+    event.preventDefault()
+    // A dropped folder cannot be read.
+    const text =
+      file === undefined
+        ? plain
+        : await file
+            .slice(0, TEXT_MAX)
+            .text()
+            .catch(() => '')
+    const [scene] = attemptLinesIn(text)
+    if (scene !== undefined) closeDialog()
+    lab.open(scene ?? '')
+  }
+  document.addEventListener('paste', (event) => void take(event, event.clipboardData))
+  document.addEventListener('drop', (event) => void take(event, event.dataTransfer))
+  document.addEventListener('dragover', (event) => event.preventDefault())
+}

@@ -1,0 +1,44 @@
+/** The fault script: a line for each act, and a mark for each on the timeline. */
+
+import { explainAct } from '../../explanations/explain-act.ts'
+import { type Act, lasts } from '../../script/act.ts'
+import { lineOf } from '../../script/script-text.ts'
+import { button, element, elementOf, redraw } from '../elements.ts'
+import type { Lab } from '../lab.ts'
+
+export function drawScript(lab: Lab): void {
+  const {
+    done: { acts, switches },
+    scene,
+    display,
+    t,
+  } = lab
+  const state = [display.language, lab.lesson.id, acts]
+  const empty = t(
+    'Empty. What you do to a node, client or message appears here.',
+    '비어 있습니다. 노드, 클라이언트, 메시지에 한 일이 여기에 적힙니다.',
+  )
+  redraw(elementOf('script'), state, () =>
+    acts.length === 0
+      ? [element('li', { className: 'quiet' }, empty)]
+      : acts.map((act, index) => itemOf(lab, act, index)),
+  )
+  elementOf<HTMLButtonElement>('clear').disabled = acts.length + switches.length === 0
+  redraw(elementOf('flags'), state, () =>
+    acts.map((act) => {
+      const untilMs = lasts(act) ? Math.min(scene.endMs, act.untilMs ?? scene.endMs) : act.atMs
+      const mark = element('span', { title: lineOf(act) })
+      mark.style.left = `${(100 * act.atMs) / scene.endMs}%`
+      mark.style.width = `${(100 * (untilMs - act.atMs)) / scene.endMs}%`
+      return mark
+    }),
+  )
+}
+
+function itemOf(lab: Lab, act: Act, index: number): HTMLElement {
+  const line = lineOf(act)
+  const remove = button('×', () => lab.change({ acts: lab.done.acts.toSpliced(index, 1) }), {
+    ariaLabel: `${lab.t('Remove', '삭제')}: ${line}`,
+  })
+  return element('li', { title: lab.say(explainAct(act, false, lab.scene).what) }, element('code', {}, line), remove)
+}

@@ -1,0 +1,53 @@
+/** What happened up to the cursor, newest first. The first entry also says why, what caused it, and where the code is. */
+
+import { explainCause } from '../../explanations/explain-act.ts'
+import type { StoryEntry } from '../../explanations/story.ts'
+import { causesOf } from '../../recording/causes.ts'
+import { button, element, elementOf, redraw, write } from '../elements.ts'
+import type { Lab } from '../lab.ts'
+
+const ENTRIES_MAX = 20
+const CAUSES_MAX = 3
+
+export function drawStory(lab: Lab): void {
+  const { atUs, isPlaying } = lab.player
+  const past = lab.story.filter((entry) => entry.atUs <= atUs)
+  const news = past.filter(({ isRoutine }) => !isRoutine)
+  const distinct = news.filter(
+    ({ what, partition }, index) => what.en !== news[index + 1]?.what.en || partition !== news[index + 1]?.partition,
+  )
+  const now = past.filter((entry) => entry.atUs === atUs && !isPlaying)
+  // Routine events appear only when the cursor stands on them, and after any news of the same instant.
+  const entries = [
+    ...distinct.filter((entry) => !now.includes(entry)),
+    ...now.filter(({ isRoutine }) => isRoutine).reverse(),
+    ...now.filter(({ isRoutine }) => !isRoutine),
+  ]
+    .slice(-ENTRIES_MAX)
+    .reverse()
+  const state = entries.map((entry) => [entry.event, entry.atUs, lab.say(entry.what)])
+  redraw(elementOf('story'), state, () => entries.map((entry, index) => itemOf(lab, entry, index === 0)))
+  write(elementOf('announcement'), entries[0] === undefined ? '' : lab.say(entries[0].what))
+}
+
+function itemOf(lab: Lab, entry: StoryEntry, isFirst: boolean): HTMLElement {
+  const { atUs, what, why, code, partition, isFault, event, change } = entry
+  const run = lab.branches.shown!
+  const link = (text: string, us: number) => button(text, () => lab.player.goTo(us), { className: 'link' })
+  const where = partition !== undefined && run.partitions.size > 1 ? `[${partition}] ` : ''
+  const item = element(
+    'li',
+    { className: isFault ? 'fault' : '' },
+    element('p', {}, link(lab.seconds(atUs), atUs), ` ${where}${lab.say(what)}`),
+  )
+  if (!isFirst) return item
+  if (why !== undefined) item.append(element('p', { className: 'why' }, lab.say(why)))
+  const causes = change.kind === 'act' ? [] : causesOf(event, run, CAUSES_MAX)
+  if (causes.length > 0) {
+    const links = causes.map((cause) => link(`↳ ${lab.say(explainCause(cause, run.scene))}`, cause.atUs))
+    item.append(element('p', { className: 'causes' }, lab.t('Caused by', '원인'), ...links))
+  }
+  if (code !== undefined)
+    item.append(element('code', { title: code.file }, `${code.file.split('/').at(-1)}: ${code.name}`))
+  return item
+}

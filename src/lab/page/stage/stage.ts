@@ -1,0 +1,90 @@
+/** The stage, from top to bottom: metrics, machines without a log, the logs, the lesson's controls, and the messages. */
+
+import { machineName } from '../../explanations/explanation.ts'
+import { clientsOf, type Scene } from '../../scenes/scene.ts'
+import { openMachineMenu } from '../dialogs/act-menus.ts'
+import { button, element, elementOf, redraw } from '../elements.ts'
+import type { Lab } from '../lab.ts'
+import { drawKnobs } from './knobs.ts'
+import { statusOf } from './machine-status.ts'
+import { MetricTile } from './metric-tile.ts'
+import { ownerRows, recordRows } from './partition-rows.ts'
+import { replicaRows } from './replica-rows.ts'
+import { Row, type RowContent, type StageMoment } from './row.ts'
+import { SceneDiagram } from './scene-diagram.ts'
+
+export class Stage {
+  readonly #lab: Lab
+  readonly #diagram: SceneDiagram
+  readonly #rows: Row[] = []
+  #tiles: readonly MetricTile[] = []
+  #scene: Scene | undefined
+
+  constructor(lab: Lab) {
+    this.#lab = lab
+    this.#diagram = new SceneDiagram(lab)
+  }
+
+  draw(): void {
+    const lab = this.#lab
+    const { shown: run, other, isComparing } = lab.branches
+    // Until the new scene has a picture, the stage shows the machines of the old one.
+    elementOf('stage').inert = run === undefined
+    if (run === undefined) return
+    if (lab.scene !== this.#scene) this.#enter()
+    const moment = { lab, run, other: isComparing ? other?.run : undefined, atUs: lab.player.atUs }
+    const contents = rowsOf(moment)
+    this.#keepRows(contents.length)
+    for (const tile of this.#tiles) tile.draw(moment)
+    drawChips(moment, contents)
+    drawKnobs(moment)
+    for (const [index, row] of this.#rows.entries()) row.drawCard(contents[index]!)
+    for (const row of this.#rows) row.drawStrip()
+    this.#diagram.draw(run)
+  }
+
+  #enter(): void {
+    const { scene, lesson } = this.#lab
+    this.#scene = scene
+    this.#tiles = lesson.metrics.map((metric) => new MetricTile(metric))
+    elementOf('metrics').replaceChildren(...this.#tiles.map((tile) => tile.element))
+    elementOf('rows').className = scene.view.kind
+    this.#diagram.enter()
+  }
+
+  #keepRows(count: number): void {
+    for (const row of this.#rows.splice(count)) row.element.remove()
+    while (this.#rows.length < count) {
+      const row = new Row(this.#lab)
+      this.#rows.push(row)
+      elementOf('rows').append(row.element)
+    }
+    elementOf('rows').style.setProperty('--rows', String(count))
+  }
+}
+
+function rowsOf(moment: StageMoment): readonly RowContent[] {
+  const { view } = moment.run.scene
+  if (view.kind === 'replicas') return replicaRows(moment, view)
+  return view.kind === 'partitions' ? recordRows(moment, view.colourBy) : ownerRows(moment)
+}
+
+/** A button for each machine that has no row. */
+function drawChips(moment: StageMoment, rows: readonly RowContent[]): void {
+  const { lab, run, atUs } = moment
+  const picture = run.recording.pictureAt(atUs)
+  const chips = [...run.scene.nodes.map(({ id }) => String(id)), ...clientsOf(run.scene)]
+    .filter((who) => !rows.some((row) => row.who === who))
+    .map((who) => ({ who, name: lab.say(machineName(run.scene, who)), ...statusOf(moment, who, picture) }))
+  redraw(elementOf('machines'), chips, () =>
+    chips.map(({ who, name, status, look }) => {
+      const chip = button('', () => openMachineMenu(lab, who, chip), {
+        className: look,
+        name: who,
+        ariaHasPopup: 'dialog',
+      })
+      chip.append(element('b', {}, name), ' ', element('span', { className: 'status' }, status), ' ▾')
+      return chip
+    }),
+  )
+}

@@ -1,0 +1,46 @@
+/** The orders that the producers of a scene write, and what the page reads back from the bytes of a batch. */
+
+import { type BatchHeader, readBatchHeader } from '../../protocol/record-batch.ts'
+import { decompressBatch } from '../../protocol/record-batch-compression.ts'
+import { decodeRecords } from '../../protocol/records.ts'
+import { decodeUtf8 } from '../../protocol/utf8.ts'
+import { simCodecs } from '../../sim/devices/sim-codecs.ts'
+
+export interface StoredRecord {
+  readonly offset: number
+  readonly key: string | undefined
+  /** Unique per order. */
+  readonly value: string
+}
+
+export interface BatchContent {
+  readonly header: BatchHeader
+  readonly records: readonly StoredRecord[]
+}
+
+const ITEMS = ['green tea', 'notebook', 'desk lamp', 'umbrella', 'headphones', 'backpack', 'rice cooker']
+
+/** JSON of about 90 bytes, whose field names repeat from record to record as in real events. */
+export function orderText(producer: string, order: number): string {
+  const item = ITEMS[order % ITEMS.length]
+  return JSON.stringify({ order, from: producer, item, price: (order * 7919) % 99_991, currency: 'KRW', paid: true })
+}
+
+export function orderOf({ value }: StoredRecord): { readonly order: number; readonly from: string } {
+  return JSON.parse(value)
+}
+
+/** Keeps no reference to the bytes. */
+export function contentOf(batch: Uint8Array): BatchContent {
+  const plain = decompressBatch(batch, 0, simCodecs)
+  if (plain instanceof Error) throw plain
+  const text = (bytes: Uint8Array | null) => (bytes === null ? undefined : decodeUtf8(bytes, 0, bytes.length))
+  return {
+    header: readBatchHeader(batch, 0),
+    records: Array.from(decodeRecords(plain, 0), ({ offset, key, value }) => ({
+      offset,
+      key: text(key),
+      value: text(value)!,
+    })),
+  }
+}

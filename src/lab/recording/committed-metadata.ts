@@ -1,0 +1,36 @@
+/** Follows the metadata log through the events of the nodes, to learn each partition's leader and ISR when they are committed. */
+
+import { METADATA_DIRECTORY } from '../../broker/log/log-directory.ts'
+import type { BrokerEvent } from '../../broker/observe/events.ts'
+import { readBatchHeader } from '../../protocol/record-batch.ts'
+import { ClusterState } from '../../sim/invariants/cluster/cluster-state.ts'
+import { changedPartitions } from '../../sim/run/metadata-words.ts'
+import type { NamedPartition } from '../../sim/run/onlooker.ts'
+
+export class CommittedMetadata {
+  readonly #state = new ClusterState()
+  /** The batch that each node appended last at each offset, by `node/offset`. */
+  readonly #appended = new Map<string, Uint8Array>()
+  #endOffset = 0
+
+  /** The brokers that are registered and not fenced. */
+  get unfenced(): readonly number[] {
+    return [...this.#state.brokers].flatMap(([id, { isFenced }]) => (isFenced ? [] : id))
+  }
+
+  /** The partitions that this event commits a change to. */
+  onEvent(node: number, event: BrokerEvent): readonly NamedPartition[] {
+    if (event.type === 'BatchAppended' && event.partition === METADATA_DIRECTORY) {
+      this.#appended.set(`${node}/${event.baseOffset}`, event.batch.slice())
+    }
+    const changed: NamedPartition[] = []
+    while (event.type === 'MetadataCommitted' && this.#endOffset < event.endOffset) {
+      // The first node to commit a batch is the leader, which has it in its log.
+      const bytes = this.#appended.get(`${node}/${this.#endOffset}`)!
+      const header = readBatchHeader(bytes, 0)
+      this.#endOffset = header.lastOffset + 1
+      changed.push(...changedPartitions(this.#state, this.#state.apply({ header, bytes })))
+    }
+    return changed
+  }
+}

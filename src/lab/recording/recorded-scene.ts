@@ -1,0 +1,64 @@
+/** Everything that happened in a scene. Times are scene times: the start of the cluster lies before 0. */
+
+import type { Scene } from '../scenes/scene.ts'
+import type { PastEvent } from './causes.ts'
+import type { Step } from './change.ts'
+import type { Message } from './message.ts'
+import { type Ownership, ownershipsIn } from './owners.ts'
+import type { Picture } from './picture.ts'
+import type { Recording } from './recording.ts'
+
+/** A record that its producer counts as stored. */
+export interface Delivery {
+  readonly value: string
+  readonly key: string | undefined
+  /** When the application passed it to the producer. */
+  readonly sentUs: number
+  readonly acknowledgedUs: number
+  readonly partition: string
+  /** Undefined with acks=0. */
+  readonly offset: number | undefined
+}
+
+export interface RecordedScene {
+  /** With its switches applied. */
+  readonly scene: Scene
+  /** How far it ran. */
+  readonly endUs: number
+  /** Of all events so far: the same on every machine. */
+  readonly hash: string
+  /** Why it ended early, such as settings that a broker cannot start with. */
+  readonly problem: string | undefined
+  readonly steps: readonly Step[]
+  readonly messages: readonly Message[]
+  readonly events: readonly PastEvent[]
+  /** In the order of their acknowledgements. */
+  readonly deliveries: readonly Delivery[]
+  readonly ownerships: readonly Ownership[]
+  /** By name, including those that are added later. */
+  readonly partitions: ReadonlyMap<string, Recording>
+  /** Of the first partition. */
+  readonly recording: Recording
+}
+
+/** The run as far as it was known at that time. */
+export function recordedUntil(run: RecordedScene, endUs: number): RecordedScene {
+  const steps = run.steps.filter(({ atUs }) => atUs <= endUs)
+  const cut = (recording: Recording): Recording => recording.until(recording.countAt(endUs))
+  return {
+    ...run,
+    endUs,
+    steps,
+    messages: run.messages.filter(({ sentUs }) => sentUs <= endUs),
+    deliveries: run.deliveries.filter(({ acknowledgedUs }) => acknowledgedUs <= endUs),
+    ownerships: ownershipsIn(steps),
+    partitions: new Map([...run.partitions].map(([name, recording]) => [name, cut(recording)])),
+    recording: cut(run.recording),
+  }
+}
+
+/** The partitions that exist at that time, by name. */
+export function picturesAt({ partitions }: RecordedScene, atUs: number): ReadonlyMap<string, Picture> {
+  const pictures = [...partitions].map(([name, recording]) => [name, recording.pictureAt(atUs)] as const)
+  return new Map(pictures.filter(([, { leaderEpoch }]) => leaderEpoch >= 0))
+}

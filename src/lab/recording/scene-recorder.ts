@@ -1,0 +1,131 @@
+/** Connects a recorder to the machines of a scene, adds what its clients report, and converts to scene time. */
+
+import type { BrokerEvent } from '../../broker/observe/events.ts'
+import type { Flow } from '../../sim/devices/sim-network/network-judge.ts'
+import type { EventLoop } from '../../sim/loop/event-loop.ts'
+import { Arrivals } from '../../sim/run/arrivals.ts'
+import type { Moment } from '../../sim/run/onlooker.ts'
+import { type WireListener, WireTap } from '../../sim/run/wire-tap.ts'
+import { partitionName, type Scene, TOPIC } from '../scenes/scene.ts'
+import type { Act } from '../script/act.ts'
+import type { PastEvent } from './causes.ts'
+import type { Change } from './change.ts'
+import { CommittedMetadata } from './committed-metadata.ts'
+import { ownershipsIn } from './owners.ts'
+import type { Delivery, RecordedScene } from './recorded-scene.ts'
+import { Recorder } from './recorder.ts'
+import { Recording } from './recording.ts'
+
+export class SceneRecorder {
+  readonly #scene: Scene
+  readonly #loop: EventLoop
+  readonly #recorder: Recorder
+  readonly #tap: WireTap
+  readonly #arrivals = new Arrivals((message) => this.#recorder.onArrived(this.#moment, message))
+  readonly #metadata = new CommittedMetadata()
+  readonly #events: PastEvent[] = []
+  readonly #deliveries: Delivery[] = []
+  /** The act of the current event. */
+  #act: Act | undefined
+  #begunUs: number | undefined
+
+  constructor(scene: Scene, loop: EventLoop) {
+    this.#scene = scene
+    this.#loop = loop
+    this.#recorder = new Recorder({ topic: TOPIC, nodes: new Set(scene.nodes.map(({ id }) => id)) })
+    const listener: WireListener = {
+      onRequest: (request, bytes) => {
+        this.#recorder.onRequest(this.#moment, request, bytes)
+        this.#arrivals.announce(request)
+      },
+      onResponse: (response) => {
+        this.#recorder.onResponse(this.#moment, response)
+        this.#arrivals.announce(response)
+      },
+      onBreach: (message) => {
+        throw new Error(message)
+      },
+    }
+    this.#tap = new WireTap(listener, () => loop.nowUs)
+  }
+
+  /** Scene time; 0 while the cluster starts. */
+  get nowUs(): number {
+    return this.#begunUs === undefined ? 0 : this.#loop.nowUs - this.#begunUs
+  }
+
+  begin(): void {
+    this.#begunUs = this.#loop.nowUs
+  }
+
+  onBroker(node: number, event: BrokerEvent): void {
+    this.#recorder.onBroker(this.#moment, node, event)
+    const unfenced = event.type === 'MetadataCommitted' ? this.#metadata.unfenced : []
+    const partitions = this.#metadata.onEvent(node, event)
+    for (const id of unfenced) if (!this.#metadata.unfenced.includes(id)) this.note({ kind: 'fenced', node: id })
+    this.#recorder.onPartitions(this.#moment, partitions)
+  }
+
+  /** Returns the API names of the messages that these bytes complete. */
+  onSend(flow: Flow, parts: readonly Uint8Array[]): readonly string[] {
+    const { messages } = this.#recorder
+    const count = messages.length
+    this.#tap.onSend(flow, parts)
+    this.#arrivals.onSend(flow, parts)
+    return messages.slice(count).map(({ api }) => api)
+  }
+
+  onDelivered(flow: Flow): void {
+    this.#arrivals.onDelivered(flow)
+  }
+
+  note(change: Change, partition?: string): void {
+    this.#recorder.add(this.#moment, change, partition)
+  }
+
+  noteAct(act: Act, isOver: boolean): void {
+    this.#act = act
+    this.note({ kind: 'act', act, isOver })
+  }
+
+  noteDelivery(delivery: Delivery): void {
+    this.#deliveries.push(delivery)
+  }
+
+  afterEvent(): void {
+    const { kind, owner, scheduledBy } = this.#loop.current!
+    this.#events.push({ atUs: this.#loop.nowUs, kind, machine: owner.node, scheduledBy, act: this.#act })
+    this.#act = undefined
+  }
+
+  /** A copy that later events do not change. */
+  recorded(endUs: number, problem: string | undefined): RecordedScene {
+    const zeroUs = this.#begunUs ?? this.#loop.nowUs
+    const steps = this.#recorder.steps.map((step) => ({ ...step, atUs: step.atUs - zeroUs }))
+    const messages = this.#recorder.messages.map((message) => ({
+      ...message,
+      sentUs: message.sentUs - zeroUs,
+      arrivedUs: message.arrivedUs === undefined ? undefined : message.arrivedUs - zeroUs,
+    }))
+    const names = new Set([partitionName(0), ...steps.flatMap(({ partition }) => partition ?? [])])
+    const stepsOf = (name: string) => steps.filter(({ partition = name }) => partition === name)
+    const partitions = new Map([...names].sort().map((name) => [name, new Recording(stepsOf(name), messages)]))
+    return {
+      scene: this.#scene,
+      endUs,
+      hash: this.#loop.hash.digest,
+      problem,
+      steps,
+      messages,
+      events: this.#events.map((event) => ({ ...event, atUs: event.atUs - zeroUs })),
+      deliveries: [...this.#deliveries],
+      ownerships: ownershipsIn(steps),
+      partitions,
+      recording: partitions.get(partitionName(0))!,
+    }
+  }
+
+  get #moment(): Moment {
+    return { atUs: this.#loop.nowUs, event: this.#loop.events }
+  }
+}

@@ -1,0 +1,72 @@
+/** The administrator of a scene: creates the topic, adds partitions and changes dynamic settings, all over the wire. */
+
+import { createTopics } from '../../client/admin.ts'
+import { callApi } from '../../client/api-call.ts'
+import { clientSettings } from '../../client/options.ts'
+import { clientRules } from '../../client/rules.ts'
+import { openServices, type Services } from '../../client/services.ts'
+import { type Api, apis } from '../../protocol/apis.ts'
+import { errorCode, errorName } from '../../protocol/errors.ts'
+import type { Decoded, Encodable, Message } from '../../protocol/schema.ts'
+import { promised } from '../../world/promises.ts'
+import type { World } from '../../world/world.ts'
+import { ADMIN, type Scene, TOPIC } from '../scenes/scene.ts'
+import { clientOptionsOf, type Surroundings } from './surroundings.ts'
+
+const TIMEOUT_MS = 10_000
+/** Kafka's numbers of the resource types and of the operation. */
+const [TOPIC_RESOURCE, BROKER_RESOURCE, SET] = [2, 4, 0]
+
+interface Result {
+  readonly errorCode: number
+  readonly errorMessage: string | null
+}
+
+export class Admin {
+  readonly #services: Services
+
+  constructor(world: World, around: Surroundings) {
+    this.#services = openServices(world, clientSettings(clientOptionsOf(ADMIN, around)), clientRules)
+  }
+
+  /** Rejects if the cluster refuses. */
+  async createTopic({ partitions, topicSettings }: Scene): Promise<void> {
+    const topic = { name: TOPIC, numPartitions: partitions, configs: topicSettings }
+    const [outcome] = await createTopics(this.#services, [topic], {})
+    if (outcome?.kind === 'failed') throw new Error(outcome.message)
+  }
+
+  /** Resolves with the reason if the cluster refuses. */
+  growTopic(count: number): Promise<string | undefined> {
+    const body = { topics: [{ name: TOPIC, count, assignments: null }], timeoutMs: TIMEOUT_MS, validateOnly: false }
+    return this.#call(apis.createPartitions, body, ({ results }) => results[0]!)
+  }
+
+  /** Changes a setting of the topic or of all brokers. Resolves with the reason if the cluster refuses. */
+  set(target: string, name: string, value: string): Promise<string | undefined> {
+    const [resourceType, resourceName] = target === TOPIC ? [TOPIC_RESOURCE, TOPIC] : [BROKER_RESOURCE, '']
+    const resources = [{ resourceType, resourceName, configs: [{ name, configOperation: SET, value }] }]
+    return this.#call(
+      apis.incrementalAlterConfigs,
+      { resources, validateOnly: false },
+      ({ responses }) => responses[0]!,
+    )
+  }
+
+  #call<Request extends Message, Response extends Message>(
+    api: Api<Request, Response>,
+    body: Encodable<Request>,
+    resultOf: (response: Decoded<Response>) => Result,
+  ): Promise<string | undefined> {
+    const { connections, world } = this.#services
+    const isFinal = (response: Decoded<Response>): boolean => resultOf(response).errorCode !== errorCode.NOT_CONTROLLER
+    const call = { api, body, isFinal, pickNode: () => connections.pickNode(), timeoutMs: TIMEOUT_MS }
+    return promised(world.promises, (done) =>
+      callApi(this.#services, call, (failure, response) => {
+        if (response === undefined) return done(undefined, failure!.message)
+        const { errorCode: code, errorMessage } = resultOf(response)
+        done(undefined, code === errorCode.NONE ? undefined : (errorMessage ?? errorName(code)))
+      }),
+    )
+  }
+}

@@ -1,0 +1,130 @@
+/** An application that polls, processes and commits, and reports each of these: none of it is visible on the wire. */
+
+import { Client } from '../../client/client.ts'
+import type { Consumer } from '../../client/consumer.ts'
+import type { ConsumedRecord } from '../../client/fetched-records.ts'
+import type { GroupConsumer } from '../../client/group/group-consumer.ts'
+import type { World } from '../../world/world.ts'
+import { consumerOptionsOf, memberOptionsOf } from '../scenes/client-settings.ts'
+import { partitionName, type SceneConsumer, TOPIC } from '../scenes/scene.ts'
+import type { Program } from './process.ts'
+import { clientOptionsOf, type Surroundings, sleep } from './surroundings.ts'
+
+const POLL_MS = 500
+const RETRY_MS = 200
+
+/** One life in a group. */
+interface Member {
+  readonly world: World
+  readonly consumer: GroupConsumer
+  readonly group: string
+  /** Settles when the records of the last poll are processed and committed. */
+  work: Promise<void>
+  /** The partitions of the records that it is processing. */
+  busyWith: readonly string[]
+  isStopping: boolean
+}
+
+export class ConsumerProgram implements Program {
+  readonly #planned: SceneConsumer
+  readonly #around: Surroundings
+  #member: Member | undefined
+
+  constructor(planned: SceneConsumer, around: Surroundings) {
+    this.#planned = planned
+    this.#around = around
+  }
+
+  async start(world: World): Promise<() => Promise<void>> {
+    const { name } = this.#planned
+    const { settingsOf, note, fail } = this.#around
+    const settings = settingsOf(name)
+    const client = new Client(world, clientOptionsOf(name, this.#around))
+    const group = settings['group.id']
+    if (group === undefined) {
+      const options = consumerOptionsOf(settings)
+      const consumer = client.consumer(options)
+      consumer.assign([{ topic: TOPIC, partition: 0, from: options.autoOffsetReset }])
+      readAlone(world, consumer).catch(fail)
+      return async () => client.close()
+    }
+    const consumer = client.groupConsumer({ ...memberOptionsOf(settings), topics: [TOPIC] })
+    const member: Member = { world, consumer, group, work: Promise.resolve(), busyWith: [], isStopping: false }
+    this.#member = member
+    note({ kind: 'member', client: name, state: 'joining', group })
+    this.#poll(member).catch(fail)
+    return async () => {
+      member.isStopping = true
+      await member.work
+      await consumer.leave()
+    }
+  }
+
+  onEnded(isClean: boolean): void {
+    if (this.#member === undefined) return
+    this.#finish(this.#member, false)
+    this.#member = undefined
+    this.#around.note({ kind: 'member', client: this.#planned.name, state: 'gone', hasLeft: isClean })
+  }
+
+  /** Commits the position after the last poll, as Kafka's `commitSync()` does. False without a running group member. */
+  commit(): boolean {
+    if (this.#member !== undefined) this.#commit(this.#member).catch(this.#around.fail)
+    return this.#member !== undefined
+  }
+
+  async #poll(member: Member): Promise<void> {
+    while (!member.isStopping) {
+      const outcome = await member.consumer.poll(POLL_MS)
+      if (member.isStopping) return
+      if (outcome.kind === 'failed') await sleep(member.world, RETRY_MS)
+      else if (outcome.kind !== 'records') {
+        const partitions = outcome.partitions.map(({ partition }) => partitionName(partition))
+        const state = outcome.kind === 'assigned' ? 'reading' : 'idle'
+        this.#around.note({ kind: 'member', client: this.#planned.name, state, partitions })
+      } else if (outcome.records.length > 0) {
+        member.work = this.#process(member, outcome.records)
+        await member.work
+      }
+    }
+  }
+
+  async #process(member: Member, records: readonly ConsumedRecord[]): Promise<void> {
+    const { name: client, commits, workMs } = this.#planned
+    if (commits === 'before' && !(await this.#commit(member))) return
+    member.busyWith = [...new Set(records.map(({ partition }) => partitionName(partition)))]
+    for (const name of member.busyWith) {
+      const offsets = records.filter(({ partition }) => partitionName(partition) === name).map(({ offset }) => offset)
+      this.#around.note({ kind: 'processing', client, baseOffset: offsets[0]!, endOffset: offsets.at(-1)! + 1 }, name)
+    }
+    await sleep(member.world, workMs)
+    this.#finish(member, true)
+    if (commits === 'after') await this.#commit(member)
+  }
+
+  #finish(member: Member, isWhole: boolean): void {
+    for (const name of member.busyWith)
+      this.#around.note({ kind: 'processed', client: this.#planned.name, isWhole }, name)
+    member.busyWith = []
+  }
+
+  async #commit({ consumer, group }: Member): Promise<boolean> {
+    const { note } = this.#around
+    const client = this.#planned.name
+    const outcome = await consumer.commit()
+    if (outcome.kind === 'failed') {
+      note({ kind: 'commit-failed', client, error: outcome.error })
+      return false
+    }
+    for (const { partition, offset } of outcome.value) {
+      note({ kind: 'position', client, group, offset }, partitionName(partition))
+    }
+    return true
+  }
+}
+
+async function readAlone(world: World, consumer: Consumer): Promise<void> {
+  while (!consumer.isClosed) {
+    if ((await consumer.poll(POLL_MS)).kind === 'failed') await sleep(world, RETRY_MS)
+  }
+}

@@ -1,0 +1,36 @@
+/** The unchanged broker or controller as a program of a scene, with the scene's historical bugs put back. */
+
+import { Broker } from '../../broker/broker.ts'
+import { allRules } from '../../sim/mutants/rules.ts'
+import { mutantNamed } from '../../sim/mutants/table.ts'
+import { BROKER_PORT, CONTROLLER_PORT } from '../../sim/plan/topology.ts'
+import { CLUSTER, nodesIn, type SceneNode } from '../scenes/scene.ts'
+import type { Program } from './process.ts'
+import { hostNameOf, type Surroundings } from './surroundings.ts'
+
+const CLUSTER_ID = 'c2ltdWxhdGVkLWNsdXN0ZQ'
+
+export function nodeProgram({ id, roles }: SceneNode, { scene, settingsOf, note }: Surroundings): Program {
+  const host = hostNameOf(id)
+  const voters = nodesIn(scene, 'controller').map((voter) => `${voter}@${hostNameOf(voter)}:${CONTROLLER_PORT}`)
+  return {
+    start: async (world) => {
+      const broker = await Broker.start(world, {
+        listen: { host, port: BROKER_PORT },
+        controllerListen: { host, port: CONTROLLER_PORT },
+        clusterId: CLUSTER_ID,
+        rules: scene.mutants.reduce((rules, name) => mutantNamed(name)!.replace(rules), allRules),
+        settings: {
+          ...settingsOf(CLUSTER),
+          'node.id': String(id),
+          'process.roles': roles.join(','),
+          'controller.quorum.voters': voters.join(','),
+          // A scene writes little, and a small reserve is quicker to simulate.
+          'internal.disk.reserve.bytes': '16384',
+        },
+      })
+      return () => broker.stop()
+    },
+    onEnded: () => note({ kind: 'node', node: id, state: 'down' }),
+  }
+}

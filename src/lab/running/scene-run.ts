@@ -1,0 +1,118 @@
+/**
+ * A scene on the simulator's machines. It advances to a given time and stops there; stopping does not change the run.
+ *
+ * Unlike `simulate`, it neither heals, nor declines a fault, nor judges. The invariants assume fixed settings and a loss
+ * budget, and a student may break both. The page shows what is lost instead.
+ */
+
+import type { BrokerEvent } from '../../broker/observe/events.ts'
+import { createSimulatedMachines, type SimulatedMachines } from '../../sim/devices/simulated-machines.ts'
+import { EventKind } from '../../sim/loop/event-kinds.ts'
+import { nobody } from '../../sim/loop/event-queue.ts'
+import type { Host } from '../../sim/loop/host.ts'
+import type { RecordedScene } from '../recording/recorded-scene.ts'
+import { SceneRecorder } from '../recording/scene-recorder.ts'
+import { type Scene, switched } from '../scenes/scene.ts'
+import type { Act, Interventions } from '../script/act.ts'
+import { effectOf, settingsAfter } from '../script/settings.ts'
+import { Cast } from './cast.ts'
+
+/** Several times what the busiest lesson needs. A script from a stranger cannot cost more. */
+const EVENTS_MAX = 60_000
+
+export class SceneRun {
+  readonly #scene: Scene
+  readonly #acts: readonly Act[]
+  readonly #machines: SimulatedMachines
+  readonly #recorder: SceneRecorder
+  readonly #cast: Cast
+  #problem: string | undefined
+  #isCancelled = false
+
+  constructor(plain: Scene, { acts, switches }: Interventions) {
+    const scene = switched(plain, switches)
+    this.#scene = scene
+    this.#acts = acts
+    this.#machines = createSimulatedMachines({
+      seed: scene.seed,
+      network: scene.network,
+      onNodeError: (_node, error) => this.#fail(error),
+      onHalt: (_node, reason) => this.#fail(reason),
+      onTrace: (node, _life, event) => this.#recorder.onBroker(node, event as BrokerEvent),
+    })
+    const { loop, network } = this.#machines
+    const recorder = new SceneRecorder(scene, loop)
+    this.#recorder = recorder
+    this.#cast = new Cast(this.#machines, {
+      scene,
+      nowUs: () => recorder.nowUs,
+      settingsOf: (target) => settingsAfter(scene, this.#staticChanges(), target),
+      note: (change, partition) => recorder.note(change, partition),
+      noteDelivery: (delivery) => recorder.noteDelivery(delivery),
+      fail: (error) => this.#fail(error),
+    })
+    network.judge = {
+      onSend: (flow, parts) => this.#cast.links.verdictOn(flow, recorder.onSend(flow, parts), loop.nowUs),
+      onDelivered: (flow) => recorder.onDelivered(flow),
+    }
+    loop.afterEvent = () => recorder.afterEvent()
+    this.#after(0, () => this.#begin().catch((error: unknown) => this.#fail(error)))
+  }
+
+  /** Runs up to that scene time and returns everything so far. Never rejects: see `RecordedScene.problem`. */
+  async advanceTo(atMs: number, host: Host): Promise<RecordedScene> {
+    const { loop } = this.#machines
+    const untilUs = Math.min(atMs, this.#scene.endMs) * 1000
+    const isThere = (): boolean => {
+      if (loop.events > EVENTS_MAX) this.#fail(`the scene needs more than ${EVENTS_MAX} events`)
+      return this.#isCancelled || this.#problem !== undefined || this.#recorder.nowUs > untilUs
+    }
+    await loop.runUntil(isThere, host).catch((error: unknown) => this.#fail(error))
+    return this.#recorder.recorded(Math.min(untilUs, this.#recorder.nowUs), this.#problem)
+  }
+
+  /** Makes `advanceTo` return early. */
+  cancel(): void {
+    this.#isCancelled = true
+  }
+
+  async #begin(): Promise<void> {
+    await this.#cast.startCluster()
+    this.#recorder.begin()
+    for (const act of this.#acts) {
+      this.#after(act.atMs, () => {
+        this.#recorder.noteAct(act, false)
+        this.#cast.begin(act)
+      })
+      if (act.untilMs === undefined) continue
+      this.#after(act.untilMs, () => {
+        this.#recorder.noteAct(act, true)
+        this.#cast.end(act)
+      })
+    }
+    this.#cast.startClients()
+  }
+
+  /** The changes so far that a process reads at its start. Dynamic settings live in the metadata log. */
+  #staticChanges(): readonly Act[] {
+    const { nowUs } = this.#recorder
+    return this.#acts.filter((act) => act.kind === 'set' && act.atMs * 1000 <= nowUs && effectOf(act) !== 'dynamic')
+  }
+
+  #after(ms: number, fire: () => void): void {
+    const { loop } = this.#machines
+    loop.schedule(ms * 1000, EventKind.fault, nobody, () => {
+      loop.mark()
+      fire()
+    })
+  }
+
+  #fail(error: unknown): void {
+    this.#problem ??= error instanceof Error ? error.message : String(error)
+  }
+}
+
+/** Runs a scene to its end. */
+export function recordScene(scene: Scene, done: Interventions, host: Host): Promise<RecordedScene> {
+  return new SceneRun(scene, done).advanceTo(scene.endMs, host)
+}

@@ -1,0 +1,36 @@
+/** What the programs of a running scene share: where the cluster is, the current settings, and where they report. */
+
+import type { ClientOptions } from '../../client/options.ts'
+import { BROKER_PORT } from '../../sim/plan/topology.ts'
+import { promised } from '../../world/promises.ts'
+import type { World } from '../../world/world.ts'
+import type { Change } from '../recording/change.ts'
+import type { Delivery } from '../recording/recorded-scene.ts'
+import { connectionOptionsOf } from '../scenes/client-settings.ts'
+import { nodesIn, type Scene, type Settings } from '../scenes/scene.ts'
+
+export interface Surroundings {
+  readonly scene: Scene
+  /** Scene time. */
+  nowUs(): number
+  /** What the cluster or a client would be started with now. */
+  settingsOf(target: string): Settings
+  note(change: Change, partition?: string): void
+  noteDelivery(delivery: Delivery): void
+  /** Ends the run. */
+  fail(error: unknown): void
+}
+
+export const hostNameOf = (node: number): string => `node-${node}`
+
+export function clientOptionsOf(name: string, { scene, settingsOf }: Surroundings): ClientOptions {
+  const bootstrap = nodesIn(scene, 'broker').map((id) => ({ host: hostNameOf(id), port: BROKER_PORT }))
+  return { ...connectionOptionsOf(settingsOf(name)), bootstrap, clientId: name }
+}
+
+/** Never resolves if the process ends first. */
+export function sleep({ promises, clock }: World, ms: number): Promise<void> {
+  return promised(promises, (done) => {
+    clock.setTimer(ms * 1000, () => done(undefined, undefined))
+  })
+}

@@ -1,0 +1,96 @@
+/** The clusters and clients that lessons build their scenes from. The seed draws the record counts and network delays. */
+
+import { KeyedDraws } from '../../sim/draws/keyed-draws.ts'
+import type { Scene, SceneConsumer, Send } from './scene.ts'
+
+const END_MS = 30_000
+
+/** Kafka's timeouts, shortened so that a class does not wait 9 s for a leader or 45 s for a rebalance. */
+const shortTimeouts = {
+  'broker.session.timeout.ms': '3000',
+  'broker.heartbeat.interval.ms': '500',
+  'replica.lag.time.max.ms': '5000',
+  'log.retention.check.interval.ms': '500',
+  'group.initial.rebalance.delay.ms': '300',
+  'group.min.session.timeout.ms': '1000',
+  'group.consumer.min.session.timeout.ms': '1000',
+  'group.consumer.session.timeout.ms': '3000',
+  'group.consumer.min.heartbeat.interval.ms': '500',
+  'group.consumer.heartbeat.interval.ms': '500',
+}
+
+export interface Traffic {
+  readonly everyMs: number
+  /** Records per send, both inclusive. Default: one. */
+  readonly counts?: readonly [min: number, max: number]
+  /** Each send draws one of these. Default: no key. */
+  readonly keys?: readonly string[]
+  /** Exclusive. Default: 30 s. */
+  readonly untilMs?: number
+}
+
+export function sendsOf(seed: number, traffic: Traffic): readonly Send[] {
+  const { everyMs, counts: [min, max] = [1, 1], keys, untilMs = END_MS } = traffic
+  const draws = new KeyedDraws(seed)
+  const [counts, choices] = [draws.of('lab.records', 0, everyMs), draws.of('lab.keys', 0, everyMs)]
+  return Array.from({ length: Math.ceil(untilMs / everyMs) }, (_, index) => ({
+    atMs: index * everyMs,
+    count: counts.between(min, max, index),
+    ...(keys === undefined ? {} : { key: keys[choices.below(keys.length, index)]! }),
+  }))
+}
+
+export function memberOf(group: string, name: string): SceneConsumer {
+  return { name, settings: { 'group.id': group }, workMs: 50, commits: 'after' }
+}
+
+/** One node, one partition and a producer. */
+export function oneBroker(seed: number, traffic: Traffic): Scene {
+  return {
+    seed,
+    endMs: END_MS,
+    nodes: [{ id: 1, roles: ['broker', 'controller'] }],
+    settings: { ...shortTimeouts, 'offsets.topic.num.partitions': '1', 'offsets.topic.replication.factor': '1' },
+    network: { latencyMinUs: 10_000, latencyMeanUs: 12_000 },
+    // Most power losses take everything that was not flushed.
+    disk: { pageKeptPerMillion: 0, pageTornPerMillion: 0 },
+    mutants: [],
+    partitions: 1,
+    topicSettings: {},
+    producers: [{ name: 'shop', settings: {}, sends: sendsOf(seed, traffic) }],
+    consumers: [],
+    view: { kind: 'replicas' },
+    switches: [],
+    knobs: [],
+  }
+}
+
+/** One node, and one group member that is slow enough to be killed while it processes records. */
+export function oneConsumer(seed: number): Scene {
+  const settings = { 'group.id': 'billing', 'session.timeout.ms': '2000' }
+  return {
+    ...oneBroker(seed, { everyMs: 1000, counts: [2, 4] }),
+    consumers: [{ name: 'billing', settings, workMs: 600, commits: 'after' }],
+  }
+}
+
+/** Brokers 1 to 3 with one replica each, dedicated controllers, a producer with acks=all and a consumer. */
+export function threeBrokers(seed: number, controllers: readonly number[] = [4]): Scene {
+  const scene = oneBroker(seed, { everyMs: 500, counts: [1, 3] })
+  return {
+    ...scene,
+    nodes: [
+      ...[1, 2, 3].map((id) => ({ id, roles: ['broker'] as const })),
+      ...controllers.map((id) => ({ id, roles: ['controller'] as const })),
+    ],
+    settings: {
+      ...scene.settings,
+      'default.replication.factor': '3',
+      'offsets.topic.replication.factor': '3',
+      'min.insync.replicas': '2',
+    },
+    // Slow enough to see the followers fetch.
+    network: { latencyMinUs: 20_000, latencyMeanUs: 30_000 },
+    consumers: [{ name: 'billing', settings: {}, workMs: 0, commits: 'by-hand' }],
+  }
+}

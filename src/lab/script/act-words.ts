@@ -1,0 +1,127 @@
+/**
+ * An action as words, and back: `delay 1 2 500`. The script and the address of a scene both use this grammar. The words
+ * come from anywhere, so each is checked against the scene and bounded.
+ */
+
+import { apis } from '../../protocol/apis.ts'
+import { type Bilingual, inBoth } from '../bilingual.ts'
+import { CLUSTER, clientsOf, type Scene, TOPIC } from '../scenes/scene.ts'
+import { type Act, type Action, lasts, PARTITIONS_MAX } from './act.ts'
+import { settingProblem } from './settings.ts'
+
+interface Parameter {
+  readonly field: string
+  /** What it takes, for messages. */
+  readonly takes: (scene: Scene) => string
+  readonly read: (word: string, scene: Scene) => string | number | undefined
+  readonly isOptional?: boolean
+}
+
+function oneOf(field: string, choices: (scene: Scene) => readonly string[]): Parameter {
+  return {
+    field,
+    takes: (scene) => choices(scene).join('|'),
+    read: (word, scene) => choices(scene).find((choice) => choice === word),
+  }
+}
+
+function integer(field: string, min: number, max: number): Parameter {
+  const isValid = (word: string): boolean => /^[+-]?\d{1,10}$/.test(word) && Number(word) >= min && Number(word) <= max
+  return { field, takes: () => `${min}…${max}`, read: (word) => (isValid(word) ? Number(word) : undefined) }
+}
+
+function text(field: string, pattern: RegExp): Parameter {
+  return { field, takes: () => field, read: (word) => (pattern.test(word) ? word : undefined) }
+}
+
+const MONTH_MS = 2_592_000_000
+const nodeNames = ({ nodes }: Scene): readonly string[] => nodes.map(({ id }) => String(id))
+const node = oneOf('who', nodeNames)
+const machine = oneOf('who', (scene) => [...nodeNames(scene), ...clientsOf(scene)])
+const link = [machine, { ...machine, field: 'to' }]
+
+const grammar: Readonly<Record<Action['kind'], readonly Parameter[]>> = {
+  kill: [machine],
+  stop: [machine],
+  pause: [machine],
+  power: [node],
+  isolate: [node],
+  clock: [machine, integer('byMs', -MONTH_MS, MONTH_MS)],
+  cut: link,
+  block: link,
+  delay: [...link, integer('byMs', 1, 10_000)],
+  drop: [
+    ...link,
+    { ...oneOf('api', () => Object.values(apis).map(({ name }) => name)), takes: () => 'Produce|Fetch|…' },
+  ],
+  send: [
+    oneOf('who', ({ producers }) => producers.map(({ name }) => name)),
+    integer('count', 1, 20),
+    { ...text('key', /^[\p{L}\p{N}_-]{1,12}$/u), isOptional: true },
+  ],
+  commit: [oneOf('who', ({ consumers }) => consumers.map(({ name }) => name))],
+  set: [
+    oneOf('who', (scene) => [CLUSTER, TOPIC, ...clientsOf(scene)]),
+    text('name', /^[\w.]{1,80}$/),
+    text('value', /^[\w.,:*+-]{1,40}$/),
+  ],
+  partitions: [oneOf('who', () => [TOPIC]), integer('count', 1, PARTITIONS_MAX)],
+}
+
+export function isActKind(word: string): word is Action['kind'] {
+  return Object.hasOwn(grammar, word)
+}
+
+/** The kind, then its parameters. */
+export function wordsOf(action: Action): readonly string[] {
+  const fields: Readonly<Record<string, string | number | undefined>> = action
+  return [action.kind, ...grammar[action.kind].flatMap(({ field }) => fields[field]?.toString() ?? [])]
+}
+
+/** How each action that the scene allows is written. */
+export function usagesIn(scene: Scene): readonly string[] {
+  return Object.keys(grammar)
+    .filter(isActKind)
+    .filter((kind) => grammar[kind].every(({ takes }) => takes(scene) !== ''))
+    .map((kind) => usageOf(kind, scene))
+}
+
+function usageOf(kind: Action['kind'], scene: Scene): string {
+  const parameters = grammar[kind].map(({ takes, isOptional }) =>
+    isOptional ? `[${takes(scene)}]` : `<${takes(scene)}>`,
+  )
+  return [kind, ...parameters].join(' ')
+}
+
+export type ReadAct = { readonly act: Act } | { readonly problem: Bilingual }
+
+export function readAct(words: readonly string[], scene: Scene, atMs: number, untilMs?: number): ReadAct {
+  const [kind = '', ...rest] = words
+  if (!isActKind(kind)) {
+    const kinds = Object.keys(grammar).join(', ')
+    return { problem: inBoth(`Unknown action. Use one of: ${kinds}.`, `알 수 없는 동작입니다. 가능한 동작: ${kinds}.`) }
+  }
+  const parameters = grammar[kind].filter(({ isOptional }, index) => !isOptional || index < rest.length)
+  const fields = parameters.map(({ field, read }, index) => [field, read(rest[index] ?? '', scene)])
+  if (rest.length !== parameters.length || fields.some(([, value]) => value === undefined)) {
+    return { problem: inBoth(`Write: ${usageOf(kind, scene)}`, `형식: ${usageOf(kind, scene)}`) }
+  }
+  const act: Act = { kind, ...Object.fromEntries(fields), atMs, ...(untilMs === undefined ? {} : { untilMs }) }
+  const problem = problemOf(act, scene)
+  return problem === undefined ? { act } : { problem }
+}
+
+function problemOf(act: Act, scene: Scene): Bilingual | undefined {
+  const end = scene.endMs / 1000
+  if (act.atMs > scene.endMs) return inBoth(`The scene ends at ${end} s.`, `장면은 ${end}초에 끝납니다.`)
+  if (act.untilMs !== undefined && !lasts(act)) {
+    return inBoth(`${act.kind} takes one time, not a range.`, `${act.kind}에는 구간이 아닌 시각 하나를 씁니다.`)
+  }
+  if (act.untilMs !== undefined && act.untilMs <= act.atMs) {
+    return inBoth('The end must come after the start.', '끝은 시작보다 뒤여야 합니다.')
+  }
+  if ('to' in act && act.to === act.who) {
+    return inBoth('A link needs two different machines.', '링크에는 서로 다른 두 머신이 필요합니다.')
+  }
+  return act.kind === 'set' ? settingProblem(scene, act.who, act.name, act.value) : undefined
+}

@@ -1,0 +1,95 @@
+/** Every lesson in the browser: the same run as in Node, quick to seek in, and readable. `test:thorough` takes every scene and look. */
+
+import { describe, expect, test } from 'vitest'
+import { nodeHost } from '../../src/campaign/node-host.ts'
+import { lessonsAndFreePlay } from '../../src/lab/lessons/table.ts'
+import { recordScene } from '../../src/lab/running/scene-run.ts'
+import { textOfAddress } from '../../src/lab/sharing/address.ts'
+import { amount } from '../amount.ts'
+import { sceneOf, scripted, solutions } from '../unit/lab/attempts.ts'
+import { badTexts } from './bad-texts.ts'
+import type { Look, Page } from './chromium.ts'
+import { labInTests, projector } from './lab-page.ts'
+
+let page: Page
+const { textOf, open } = labInTests((opened) => {
+  page = opened
+})
+
+const looks: readonly Look[] = [projector, { width: 1920, height: 1080 }].flatMap((size) => [
+  size,
+  { ...size, scheme: 'dark' },
+])
+
+const moreScenes = [
+  ['keys', 'which-partition', '8 partitions orders 5'],
+  ['free-play', undefined, '4 power 1; 6 pause ann; 7 delay 2 3 100; 9 isolate 4; +ignore-epochs'],
+] as const
+
+/** The median over a jump to each of nine places, with layout. Each is the best of three: the machine may be busy. */
+const seekMs = `(() => {
+  const seek = document.querySelector('#seek')
+  const tookMs = (tenths) => {
+    const startedMs = performance.now()
+    seek.value = (seek.max * tenths) / 10
+    seek.dispatchEvent(new Event('input'))
+    document.body.offsetHeight
+    return performance.now() - startedMs
+  }
+  const rounds = [0, 1, 2].map(() => [2, 8, 4, 9, 1, 6, 3, 7, 5].map(tookMs))
+  return rounds[0].map((_, index) => Math.min(...rounds.map((round) => round[index]))).sort((a, b) => a - b)[4]
+})()`
+
+describe.each(lessonsAndFreePlay)('$id', (lesson) => {
+  const scenes = [...solutions, ...moreScenes, [lesson.id, undefined, ''] as const].filter(([id]) => id === lesson.id)
+
+  test.for(scenes.slice(0, amount(scenes.length, 1)))(
+    '%s, %s, "%s" runs as in Node and can be read',
+    async ([id, task, script]) => {
+      const done = scripted(sceneOf(id), script)
+      const atMs = sceneOf(id).endMs * 0.8
+      const hash = await open(
+        textOfAddress({ lesson, student: '', task, answer: undefined, done, atMs, build: undefined, hash: undefined }),
+      )
+      expect(hash).toBe((await recordScene(sceneOf(id), done, nodeHost())).hash)
+      expect(await textOf('#title')).toBe(lesson.title.en)
+      expect(await page.read(`document.querySelectorAll('#rows .batch').length`)).toBeGreaterThan(2)
+      for (const look of looks.slice(0, amount(looks.length, 1))) {
+        await page.look(look)
+        for (const [key, mode] of [
+          ['p', 'presenting'],
+          ['l', 'presenting, Korean'],
+          ['p', 'Korean'],
+          ['l', 'English'],
+        ] as const) {
+          await page.press(key)
+          expect.soft(await page.read(badTexts), `${JSON.stringify(look)}, ${mode}`).toEqual([])
+        }
+      }
+      expect(await page.read(seekMs)).toBeLessThanOrEqual(100)
+    },
+  )
+})
+
+test('Korean letters are letters', async () => {
+  const differ = await page.read<boolean>(`(() => {
+    const drawn = ['가', '힣'].map((letter) => {
+      const canvas = document.createElement('canvas')
+      const context = canvas.getContext('2d')
+      context.font = '40px ' + getComputedStyle(document.documentElement).fontFamily
+      context.fillText(letter, 20, 60)
+      return canvas.toDataURL()
+    })
+    return drawn[0] !== drawn[1]
+  })()`)
+  expect(differ, 'no font here has Korean letters; Debian has them in fonts-nanum').toBe(true)
+})
+
+test('the check finds text that is planted small, clipped and overlapping', async () => {
+  await page.press('p')
+  await page.read(
+    `document.querySelector('#title').style = 'font-size: 19px; flex: none; width: 9px; white-space: nowrap'`,
+  )
+  const kinds = (await page.read<string[]>(badTexts)).map((problem) => problem.split(':')[0])
+  expect(new Set(kinds)).toEqual(new Set(['small', 'cut off', 'overlap']))
+})
