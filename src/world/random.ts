@@ -4,12 +4,14 @@ export interface Random {
   u32(): number
 }
 
-/** A uniformly drawn integer in `[0, below)`; `below` is in [1, 2^32]. */
+/** A uniformly drawn integer in `[0, below)`; `below` is in [1, 2^53). */
 export function drawBelow(random: Random, below: number): number {
   // Rejection keeps every value equally likely; the loop ends after two rounds on average at worst.
-  const limit = 0x1_0000_0000 - (0x1_0000_0000 % below)
+  const isWide = below > 2 ** 32
+  const range = isWide ? 2 ** 53 : 2 ** 32
+  const limit = range - (range % below)
   for (;;) {
-    const drawn = random.u32()
+    const drawn = isWide ? (random.u32() >>> 11) * 2 ** 32 + random.u32() : random.u32()
     if (drawn < limit) return drawn % below
   }
 }
