@@ -49,7 +49,7 @@ beforeEach(() => {
   for (const opener of ['xdg-open', 'open']) writeFileSync(join(folder, 'bin', opener), '#!/bin/sh\n', { mode: 0o755 })
   writeFileSync(join(folder, 'plan.json'), JSON.stringify(generatePlan(7)))
   mkdirSync(join(folder, 'submissions'))
-  writeFileSync(join(folder, 'submissions', 'ada.txt'), 'lesson=offsets&student=Ada&task=twice&crash=billing@100\n')
+  writeFileSync(join(folder, 'submissions', 'ada.txt'), 'lesson=offsets&student=Ada&task=twice&kill=billing@100\n')
 })
 afterEach(async () => {
   for (const child of running.splice(0)) {

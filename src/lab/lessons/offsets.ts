@@ -2,6 +2,7 @@
 
 import { inBoth } from '../bilingual.ts'
 import { groupLag, metrics } from '../metrics/table.ts'
+import { skippedOffsets } from '../recording/picture.ts'
 import type { RecordedScene } from '../recording/recorded-scene.ts'
 import { oneConsumer } from '../scenes/clusters.ts'
 import { commitByHand, commitFirst } from '../scenes/switches.ts'
@@ -96,9 +97,7 @@ const never: Challenge = {
     '그룹이 레코드를 건너뛰게 하세요. 커밋은 되었지만 끝까지 처리되지 않아야 합니다.',
   ),
   judge: (run, { acts, switches }) => {
-    const { committedOffset = 0, finished, members } = lastPicture(run)
-    const passed = Math.min(committedOffset, members.get('billing')?.work?.baseOffset ?? committedOffset)
-    if (Array.from({ length: passed }, (_, offset) => finished[offset] ?? 0).includes(0)) {
+    if (skippedOffsets(lastPicture(run)).length > 0) {
       return solved(
         'It committed and then went down before it finished, so the group resumes after the record. That is “at most once”.',
         '커밋한 뒤 처리를 마치기 전에 종료되어, 그룹은 그 레코드 다음부터 이어 갑니다. 이것이 “최대 한 번”입니다.',
@@ -120,6 +119,6 @@ export const offsets: Lesson = {
     '컨슈머가 주문을 읽고 처리한 뒤 오프셋을 커밋합니다. 곤란한 순간에 종료해 보세요.',
   ),
   sceneOf: (seed) => ({ ...oneConsumer(seed), switches: [commitFirst, commitByHand] }),
-  metrics: [metrics.acknowledged, metrics.processed, metrics.repeated, groupLag('billing')],
+  metrics: [metrics.acknowledged, metrics.processed, metrics.repeated, metrics.skipped, groupLag('billing')],
   tasks: [resumes, twice, never],
 }

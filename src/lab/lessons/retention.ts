@@ -2,7 +2,7 @@
 
 import { inBoth } from '../bilingual.ts'
 import { groupLag, metrics } from '../metrics/table.ts'
-import { leadingReplica } from '../recording/picture.ts'
+import { leadingReplica, skippedOffsets } from '../recording/picture.ts'
 import type { RecordedScene } from '../recording/recorded-scene.ts'
 import { oneConsumer } from '../scenes/clusters.ts'
 import { TOPIC } from '../scenes/scene.ts'
@@ -12,11 +12,6 @@ import { type Challenge, missed, mistake, type Prediction, solved, type Verdict 
 import type { Lesson } from './lesson.ts'
 
 const AWAY_MS_MIN = 10_000
-
-/** Records that the group has passed without processing them. */
-function skippedIn(run: RecordedScene): number {
-  return lastPicture(run).begun.filter((times) => times === 0).length
-}
 
 /** Undefined if the consumer was away and has processed records since. */
 function notBack(run: RecordedScene, acts: readonly Act[]): Verdict | undefined {
@@ -77,9 +72,9 @@ const late: Challenge = {
   kind: 'challenge',
   id: 'late',
   goal: inBoth('Make the group miss records because they expired.', '레코드가 만료되어 그룹이 그것을 놓치게 하세요.'),
-  settings: ['retention.ms', 'auto.offset.reset'],
+  settings: ['retention.ms'],
   judge: (run, { acts }) => {
-    const count = skippedIn(run)
+    const count = skippedOffsets(lastPicture(run)).length
     if (count > 0)
       return solved(
         `The group missed ${count} records. Retention does not wait for consumers.`,
@@ -106,7 +101,7 @@ const inTime: Challenge = {
   judge: (run, { acts }) => {
     const away = notBack(run, acts)
     if (away !== undefined) return away
-    if (skippedIn(run) > 0)
+    if (skippedOffsets(lastPicture(run)).length > 0)
       return missed(
         'It was away for longer than the log keeps records. Change that first.',
         '로그의 보존 기간보다 오래 자리를 비웠습니다. 먼저 그것을 바꾸세요.',
@@ -136,6 +131,6 @@ export const retention: Lesson = {
       { target: 'billing', name: 'auto.offset.reset', values: ['earliest', 'latest'] },
     ],
   }),
-  metrics: [metrics.logStart, metrics.acknowledged, metrics.processed, groupLag('billing')],
+  metrics: [metrics.logStart, metrics.acknowledged, metrics.processed, metrics.skipped, groupLag('billing')],
   tasks: [begins, late, inTime],
 }

@@ -2,7 +2,7 @@
 
 import { type Bilingual, inBoth } from '../bilingual.ts'
 import { ownersAt } from '../recording/owners.ts'
-import { leadingReplica, type Picture, type Replica } from '../recording/picture.ts'
+import { leadingReplica, type Picture, type Replica, skippedOffsets } from '../recording/picture.ts'
 import { picturesAt, type RecordedScene } from '../recording/recorded-scene.ts'
 import { countUntil } from '../recording/recording.ts'
 import {
@@ -95,6 +95,7 @@ export const metrics = {
     at: summed(({ begun }) => begun.filter((times) => times > 1).length),
     isAlarming,
   },
+  skipped: { name: inBoth('Skipped', '건너뜀'), at: summed((picture) => skippedOffsets(picture).length), isAlarming },
   unowned: {
     name: inBoth('Partitions without owner', '소유자 없는 파티션'),
     at: (run, atUs) => picturesAt(run, atUs).size - ownersAt(run.ownerships, atUs).size,

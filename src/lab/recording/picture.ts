@@ -165,6 +165,13 @@ export function recordsOf(log: Replica | undefined): readonly StoredRecord[] {
   return log?.batches.flatMap(({ content }) => content?.records ?? []) ?? []
 }
 
+/** Offsets that the group has passed, and that no member has finished or is processing. */
+export function skippedOffsets({ committedOffset = 0, finished, members }: Picture): readonly number[] {
+  const inWork = [...members.values()].flatMap(({ work }) => work?.baseOffset ?? [])
+  const passed = inWork.length > 0 ? Math.min(...inWork) : committedOffset
+  return Array.from({ length: passed }, (_, offset) => offset).filter((offset) => !finished[offset])
+}
+
 type LogChange = Extract<Change, { kind: 'appended' | 'truncated' | 'start-moved' | 'flushed' | 'rolled' }>
 
 function changedLog({ batches, highWatermark, flushedEnd, segments }: Replica, change: LogChange): Partial<Replica> {

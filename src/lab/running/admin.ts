@@ -5,9 +5,10 @@ import { callApi } from '../../client/api-call.ts'
 import { clientSettings } from '../../client/options.ts'
 import { clientRules } from '../../client/rules.ts'
 import { openServices, type Services } from '../../client/services.ts'
-import { type Api, apis } from '../../protocol/apis.ts'
+import { createPartitions } from '../../client/topic-changes.ts'
+import { apis } from '../../protocol/apis.ts'
 import { errorCode, errorName } from '../../protocol/errors.ts'
-import type { Decoded, Encodable, Message } from '../../protocol/schema.ts'
+import type { IncrementalAlterConfigsResponse } from '../../protocol/messages/44-incremental-alter-configs.ts'
 import { promised } from '../../world/promises.ts'
 import type { World } from '../../world/world.ts'
 import { ADMIN, type Scene, TOPIC } from '../scenes/scene.ts'
@@ -16,11 +17,6 @@ import { clientOptionsOf, type Surroundings } from './surroundings.ts'
 const TIMEOUT_MS = 10_000
 /** Kafka's numbers of the resource types and of the operation. */
 const [TOPIC_RESOURCE, BROKER_RESOURCE, SET] = [2, 4, 0]
-
-interface Result {
-  readonly errorCode: number
-  readonly errorMessage: string | null
-}
 
 export class Admin {
   readonly #services: Services
@@ -37,34 +33,27 @@ export class Admin {
   }
 
   /** Resolves with the reason if the cluster refuses. */
-  growTopic(count: number): Promise<string | undefined> {
-    const body = { topics: [{ name: TOPIC, count, assignments: null }], timeoutMs: TIMEOUT_MS, validateOnly: false }
-    return this.#call(apis.createPartitions, body, ({ results }) => results[0]!)
+  async growTopic(count: number): Promise<string | undefined> {
+    const outcome = await createPartitions(this.#services, TOPIC, count)
+    return outcome.kind === 'failed' ? outcome.message : undefined
   }
 
   /** Changes a setting of the topic or of all brokers. Resolves with the reason if the cluster refuses. */
   set(target: string, name: string, value: string): Promise<string | undefined> {
+    const { connections, world } = this.#services
     const [resourceType, resourceName] = target === TOPIC ? [TOPIC_RESOURCE, TOPIC] : [BROKER_RESOURCE, '']
     const resources = [{ resourceType, resourceName, configs: [{ name, configOperation: SET, value }] }]
-    return this.#call(
-      apis.incrementalAlterConfigs,
-      { resources, validateOnly: false },
-      ({ responses }) => responses[0]!,
-    )
-  }
-
-  #call<Request extends Message, Response extends Message>(
-    api: Api<Request, Response>,
-    body: Encodable<Request>,
-    resultOf: (response: Decoded<Response>) => Result,
-  ): Promise<string | undefined> {
-    const { connections, world } = this.#services
-    const isFinal = (response: Decoded<Response>): boolean => resultOf(response).errorCode !== errorCode.NOT_CONTROLLER
-    const call = { api, body, isFinal, pickNode: () => connections.pickNode(), timeoutMs: TIMEOUT_MS }
+    const call = {
+      api: apis.incrementalAlterConfigs,
+      body: { resources, validateOnly: false },
+      isFinal: ({ responses }: IncrementalAlterConfigsResponse) => responses[0]!.errorCode !== errorCode.NOT_CONTROLLER,
+      pickNode: () => connections.pickNode(),
+      timeoutMs: TIMEOUT_MS,
+    }
     return promised(world.promises, (done) =>
       callApi(this.#services, call, (failure, response) => {
         if (response === undefined) return done(undefined, failure!.message)
-        const { errorCode: code, errorMessage } = resultOf(response)
+        const { errorCode: code, errorMessage } = response.responses[0]!
         done(undefined, code === errorCode.NONE ? undefined : (errorMessage ?? errorName(code)))
       }),
     )

@@ -42,7 +42,7 @@ function itemOf(lab: Lab, entry: StoryEntry, isFirst: boolean): HTMLElement {
   )
   if (!isFirst) return item
   if (why !== undefined) item.append(element('p', { className: 'why' }, lab.say(why)))
-  const causes = change.kind === 'act' ? [] : causesOf(event, run, CAUSES_MAX)
+  const causes = change.kind === 'act' ? [] : causesOf(event, run, CAUSES_MAX).filter((cause) => cause.atUs >= 0)
   if (causes.length > 0) {
     const links = causes.map((cause) => link(`↳ ${lab.say(explainCause(cause, run.scene))}`, cause.atUs))
     item.append(element('p', { className: 'causes' }, lab.t('Caused by', '원인'), ...links))

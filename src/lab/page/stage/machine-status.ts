@@ -19,8 +19,8 @@ const faultNames: readonly (readonly [Act['kind'], Bilingual])[] = [
 ]
 
 export function statusOf(moment: StageMoment, who: string, picture: Picture): Pick<RowContent, 'status' | 'look'> {
-  const { say, activeActs } = moment.lab
-  const usual = picture.nodes.has(Number(who))
+  const { say, activeActs, scene } = moment.lab
+  const usual = scene.nodes.some(({ id }) => String(id) === who)
     ? ofNode(moment, Number(who), picture)
     : { status: ofClient(moment, who, picture), look: '' }
   const fault = faultNames.find(([kind]) => activeActs.some((act) => act.who === who && act.kind === kind))

@@ -5,7 +5,7 @@
 
 import { machineName } from '../../explanations/explanation.ts'
 import { firstDifference } from '../../explanations/failure.ts'
-import type { Picture, Replica } from '../../recording/picture.ts'
+import { type Picture, type Replica, skippedOffsets } from '../../recording/picture.ts'
 import { nodesIn, partitionName, type View } from '../../scenes/scene.ts'
 import type { Lab } from '../lab.ts'
 import { statusOf } from './machine-status.ts'
@@ -26,6 +26,7 @@ export function replicaRows(moment: StageMoment, view: Extract<View, { kind: 're
   const offsets = [
     ...[...logs, ...(compared?.replicas.values() ?? [])].map(({ endOffset }) => endOffset),
     ...picture.positions.values(),
+    ...skippedOffsets(picture).slice(-1),
     ...(diverged === undefined ? [] : [diverged]),
   ]
   const ofBrokers = brokers.map((node): RowContent => {
@@ -75,6 +76,8 @@ function paintLog(strip: Strip, log: Replica, compared: Replica | undefined, { t
   const watermark = `${t('high watermark', '하이 워터마크')} ${highWatermark}`
   const end = `${t('log end', '로그 끝')} ${log.endOffset}`
   strip.marker(log.endOffset, 'end', end, 'below')
+  if (log.startOffset > 0)
+    strip.marker(log.startOffset, 'end', `${t('log start', '로그 시작')} ${log.startOffset}`, 'below')
   // With one replica, epochs and the high watermark teach nothing.
   if (nodesIn(scene, 'broker').length === 1) return end
   strip.marker(highWatermark, 'watermark', watermark, 'above')

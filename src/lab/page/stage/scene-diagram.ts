@@ -17,8 +17,8 @@ import {
   messagesInView,
 } from '../message-diagram.ts'
 
-/** With more lanes there is no room to label messages, unless the diagram has the whole stage. */
-const NAMED_LANES_MAX = 3
+/** With more messages in view, labels would hide the lines. */
+const NAMED_MAX = 32
 
 export class SceneDiagram {
   readonly #lab: Lab
@@ -48,15 +48,15 @@ export class SceneDiagram {
 
   draw({ messages, steps, endUs }: RecordedScene): void {
     const lanes = this.#lanes()
-    this.#moment = {
+    const moment = {
       messages,
       faults: [...downTimes(steps), ...this.#faults()],
       lanes,
       atUs: this.#lab.player.atUs,
       endUs,
       windowUs: Number(elementOf<HTMLSelectElement>('window').value) * 1000,
-      isNamed: lanes.length <= NAMED_LANES_MAX || document.body.classList.contains('diagram-only'),
     }
+    this.#moment = { ...moment, isNamed: messagesInView(moment).length <= NAMED_MAX }
     this.#diagram.draw(this.#moment)
   }
 
