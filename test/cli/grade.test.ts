@@ -66,7 +66,7 @@ test('what cannot be graded is named with the reason, and Gradescope has its res
   expect(stderr).toMatch(/old\.txt: this version of samsa has no such lesson: lesson=magic&task=x/)
   const { output, tests } = JSON.parse(readFileSync(path('results.json'), 'utf8'))
   expect(output).toContain('there is no attempt in it')
-  expect(tests.map(({ score }: { score: number }) => score)).toEqual([0, 0, 0, 0])
+  expect(tests.map(({ score }: { score: number }) => score)).toEqual([0, 0, 0, 0, 0])
 })
 
 test.each([

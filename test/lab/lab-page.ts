@@ -3,7 +3,7 @@
 import { afterAll, afterEach, beforeAll, beforeEach, expect } from 'vitest'
 import { Page, whyNoChromium } from './chromium.ts'
 
-export const labUrl = new URL('../../dist/lab/lab.html', import.meta.url).href
+const labUrl = new URL('../../dist/lab/lab.html', import.meta.url).href
 export const projector = { width: 1280, height: 720 }
 
 export function labInTests(onOpened: (page: Page) => void) {

@@ -34,15 +34,13 @@ export function connectKeys(lab: Lab): void {
     action()
   })
   // A control that was used with the mouse gives the focus back, so that the space bar plays again.
-  for (const [type, controls] of [
-    ['click', 'button'],
-    ['change', 'select, [type="checkbox"]'],
-  ] as const) {
-    document.addEventListener(type, () => {
-      const focused = document.activeElement as HTMLElement | null
-      if (isPointing && focused?.matches(controls) && focused.closest('dialog') === null) focused.blur()
-    })
+  const release = (controls: string) => () => {
+    const focused = document.activeElement as HTMLElement | null
+    if (isPointing && focused?.matches(controls) && focused.closest('dialog') === null) focused.blur()
   }
+  // Before the button acts: a dialog that it opens would return the focus to it.
+  document.addEventListener('click', release('button'), { capture: true })
+  document.addEventListener('change', release('select, [type="checkbox"]'))
 }
 
 /** Undefined if the key is no shortcut, or belongs to the control that has the focus. */

@@ -11,7 +11,7 @@ export function runPage(lab: string, plan: Plan): string {
 }
 
 /** JSON that nothing in it can end, or turn into something else, where it stands in a script element. */
-export function scriptJson(value: unknown): string {
+function scriptJson(value: unknown): string {
   return JSON.stringify(value).replace(/[<>&\u2028\u2029]/g, (letter) => {
     return `\\u${letter.charCodeAt(0).toString(16).padStart(4, '0')}`
   })

@@ -31,7 +31,7 @@ const LINE = { few: 40, many: 27 } as const
 /** Columns: who it is and what part it has; the log; how far it is. */
 const [NAME_WIDTH, ROLE_WIDTH, NUMBERS_WIDTH] = [90, 146, 160] as const
 
-export function lineHeightOf(lines: readonly TableLine[]): number {
+function lineHeightOf(lines: readonly TableLine[]): number {
   return lines.length > 5 ? LINE.many : LINE.few
 }
 
@@ -40,7 +40,7 @@ export function tableHeightOf(lines: readonly TableLine[]): number {
 }
 
 /** Offsets `[first, end)`: the ends of the logs, or what lies around the marked offset where that is farther back. */
-export function offsetsSeen({ replicas }: Picture, marked: number | undefined): readonly [first: number, end: number] {
+function offsetsSeen({ replicas }: Picture, marked: number | undefined): readonly [first: number, end: number] {
   const logs = [...replicas.values()]
   const end = Math.max(0, ...logs.map(({ endOffset }) => endOffset), (marked ?? -1) + 1) + 1
   const start = Math.min(...logs.flatMap(({ batches }) => batches.slice(0, 1).map(({ baseOffset }) => baseOffset)), end)

@@ -3,7 +3,7 @@
 import type { GroupRecordInput } from '../../../../../src/protocol/group-records/table.ts'
 import { ordersId } from './groups-judge.ts'
 
-export const groupId = 'billing'
+const groupId = 'billing'
 const version = { version: 0 }
 
 /** A member as it is put on record; partitions are those of `orders`. */
