@@ -39,7 +39,7 @@ test('the package has what it runs from, and nothing of how it is made', () => {
   ])
     expect(paths).toContain(path)
   expect(
-    paths.filter((path) => !/^(bin|dist)\/|^(README|CHANGELOG)\.md$|^LICENSE$|^package\.json$/.test(path)),
+    paths.filter((path) => !/^(bin|dist)\/|^(README|README\.ko|CHANGELOG)\.md$|^LICENSE$|^package\.json$/.test(path)),
   ).toEqual([])
   expect(paths.filter((path) => /tsbuildinfo|\.test\.|(?<!\.d)\.ts$/.test(path))).toEqual([])
 })
