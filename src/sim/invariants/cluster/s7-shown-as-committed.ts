@@ -81,10 +81,15 @@ function wrongSettings({ state }: ClusterJudged, { request, body }: SeenResponse
     )!
     const committed = state.configsOf(topic)
     const own = configs.filter(({ configSource }) => configSource === DYNAMIC_TOPIC)
-    const odd = own.find(({ name, value }) => committed.get(name) !== value)
+    const odd = own.find(({ name, value }) => !isSameValue(committed.get(name), value))
     if (odd !== undefined) return `${odd.name} of topic ${topic} as ${odd.value}, not ${committed.get(odd.name)}`
     const expected = [...committed.keys()].filter((name) => keys === null || keys.includes(name))
     if (own.length !== expected.length) return `${own.length} settings of topic ${topic}, not ${expected.join(', ')}`
   }
   return undefined
+}
+
+/** Kafka shows a ratio of 0 or 1 as Java prints it: `0.0`. */
+function isSameValue(committed: string | undefined, shown: string | null): boolean {
+  return shown === committed || shown === `${committed}.0`
 }

@@ -156,6 +156,7 @@ describe('S7: what a node shows that knows all that is committed', () => {
     }
     expect(of(null, '17')).toEqual([])
     expect(of(['segment.ms'])).toEqual([])
+    expect(of(null, '17.0')).toEqual([])
     expect(of(null, '18')).toEqual(['retention.ms of topic orders as 18, not 17'])
     expect(of(['retention.ms'])).toEqual(['0 settings of topic orders, not retention.ms'])
   })
