@@ -22,6 +22,10 @@ export class AssignedPartition {
   lookingUpSinceUs = 0
   /** Leader epoch of the last batch handed out; -1 before that, and after a seek (KIP-320). */
   lastEpoch = -1
+  /** Leader epoch of the last record before the position, as it was read or committed; -1 where unknown. */
+  readEpoch = -1
+  /** A leader has served this assignment. Until then a deposed one may be asked, which lacks the position (KIP-320). */
+  wasServed = false
   fetched: FetchedRecords | undefined
   problem: Failure | undefined
   /** Errors in a row that passed; for the back-off. */
@@ -31,11 +35,12 @@ export class AssignedPartition {
   /** False once another assignment has replaced this one: late answers are dropped. */
   isAssigned = true
 
-  constructor(topic: string, partition: number, from: StartingPoint) {
+  constructor(topic: string, partition: number, from: StartingPoint, readEpoch = -1) {
     this.topic = topic
     this.partition = partition
     this.seek = from
     if (typeof from === 'number') this.moveTo(from)
+    this.readEpoch = readEpoch
   }
 
   /** The next record to hand out is the first at or after this offset. */
@@ -43,6 +48,7 @@ export class AssignedPartition {
     this.offset = offset
     this.seek = undefined
     this.lastEpoch = -1
+    this.readEpoch = -1
     this.fetched = undefined
   }
 }

@@ -23,6 +23,8 @@ export interface Assignment {
   readonly topic: string
   readonly partition: number
   readonly from: StartingPoint
+  /** Leader epoch of the record before that offset, where known: no leader of an earlier epoch can put it out of range. */
+  readonly leaderEpoch?: number
 }
 
 export interface TopicPartition {
@@ -69,7 +71,9 @@ export class Consumer {
       partition.isAssigned = false
       this.#services.metadata.release(partition.topic, untilUs)
     }
-    this.#partitions = assignments.map(({ topic, partition, from }) => new AssignedPartition(topic, partition, from))
+    this.#partitions = assignments.map(
+      ({ topic, partition, from, leaderEpoch }) => new AssignedPartition(topic, partition, from, leaderEpoch),
+    )
     this.#byName = new Map(this.#partitions.map((each) => [`${each.topic}/${each.partition}`, each]))
     for (const { topic } of assignments) this.#services.metadata.want(topic)
     this.#progressed()
@@ -96,6 +100,11 @@ export class Consumer {
   position(topic: string, partition: number): number | undefined {
     const assigned = this.#byName.get(`${topic}/${partition}`)
     return assigned?.seek === undefined ? assigned?.offset : undefined
+  }
+
+  /** Leader epoch of the last record before the position; -1 where unknown. */
+  leaderEpoch(topic: string, partition: number): number {
+    return this.#byName.get(`${topic}/${partition}`)?.readEpoch ?? -1
   }
 
   /** What a poll would fail with once no other partition has records. Until it is taken, its broker gets no fetch. */

@@ -119,6 +119,7 @@ export class FetchedRecords {
     }
     const plain = decompressBatch(bytes, at, this.#decompressor)
     if (plain instanceof CompressionError) return unreadable(partition, errorCode.INVALID_RECORD, plain.message)
+    partition.readEpoch = batchLeaderEpoch(bytes, at)
     this.#cursor = new RecordCursor(plain, 0)
     return 'begun'
   }

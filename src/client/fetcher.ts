@@ -165,17 +165,20 @@ export class Fetcher {
       }
     }
     for (const [index, partition] of group.entries()) {
-      const { topic, topicId, offset } = positions[index]!
+      const { topic, topicId, offset, currentLeaderEpoch } = positions[index]!
       const answer = answers.get(`${topic}/${partition.partition}`) ?? answers.get(`${topicId}/${partition.partition}`)
       // In a session the answer leaves out what has no news; and a partition may have been assigned anew meanwhile.
       if (answer === undefined || !partition.isAssigned || partition.offset !== offset) continue
+      const isDeposed = !partition.wasServed && currentLeaderEpoch >= 0 && currentLeaderEpoch < partition.readEpoch
       if (answer.errorCode === errorCode.NONE) this.#accept(partition, answer)
+      else if (isDeposed && answer.errorCode === errorCode.OFFSET_OUT_OF_RANGE) this.#pause([partition])
       else this.#refused(partition, answer, response)
     }
   }
 
   #accept(partition: AssignedPartition, answer: PartitionAnswer): void {
     partition.failures = 0
+    partition.wasServed = true
     const { epoch, endOffset } = answer.divergingEpoch
     if (epoch >= 0) {
       const { topic, partition: number, offset } = partition

@@ -11,6 +11,8 @@ import type { CoordinatorCalls } from './coordinator-calls.ts'
 export interface CommittedOffset extends EndOffset {
   /** What the application stored with it; absent where that is nothing. */
   readonly metadata?: string
+  /** Leader epoch of the record before it (KIP-320). Members commit and use it themselves. */
+  readonly leaderEpoch?: number
 }
 
 /** As who is committed; a group without members has neither id nor generation. */
@@ -37,11 +39,11 @@ export function commitOffsets(
     name,
     partitions: offsets
       .filter(({ topic }) => topic === name)
-      .map(({ partition, offset, metadata = '' }) => ({
+      .map(({ partition, offset, metadata = '', leaderEpoch = NO_EPOCH }) => ({
         ...{
           partitionIndex: partition,
           committedOffset: offset,
-          committedLeaderEpoch: NO_EPOCH,
+          committedLeaderEpoch: leaderEpoch,
           committedMetadata: metadata,
         },
       })),
@@ -87,9 +89,10 @@ export function fetchOffsets(
     const value = groupIn(response).topics.flatMap(({ name, partitions: answers }) =>
       answers
         .filter(({ committedOffset }) => committedOffset >= 0)
-        .map(({ partitionIndex, committedOffset, metadata }) => ({
+        .map(({ partitionIndex, committedOffset, committedLeaderEpoch, metadata }) => ({
           ...{ topic: name, partition: partitionIndex, offset: committedOffset },
           ...(metadata ? { metadata } : {}),
+          ...(partitions === 'all' ? {} : { leaderEpoch: committedLeaderEpoch }),
         })),
     )
     done({ kind: 'ok', value })

@@ -142,7 +142,12 @@ export class GroupConsumer {
     const { groupId, groupInstanceId } = this.#settings
     const committer = { groupId, groupInstanceId, ...this.#membership.identity }
     const { defaultApiTimeoutMs } = this.#services.settings
-    commitOffsets(this.#calls, committer, offsets, defaultApiTimeoutMs, (outcome, code) => {
+    const withEpochs = offsets.map((at) => {
+      const isPosition = at.offset === this.#consumer.position(at.topic, at.partition)
+      return isPosition ? { leaderEpoch: this.#consumer.leaderEpoch(at.topic, at.partition), ...at } : at
+    })
+    commitOffsets(this.#calls, committer, withEpochs, defaultApiTimeoutMs, (answer, code) => {
+      const outcome = answer.kind === 'ok' ? { ...answer, value: offsets } : answer
       this.#membership.committed(code, committer.generation, (mayRepeat) => done(outcome, mayRepeat))
     })
   }
@@ -208,7 +213,8 @@ export class GroupConsumer {
     this.#consumer.assign(
       this.#owned.map(({ topic, partition }) => {
         const given = added.find((one) => one.topic === topic && one.partition === partition)
-        return given ?? { topic, partition, from: this.#consumer.position(topic, partition) ?? this.#settings.startAt }
+        const from = this.#consumer.position(topic, partition) ?? this.#settings.startAt
+        return given ?? { topic, partition, from, leaderEpoch: this.#consumer.leaderEpoch(topic, partition) }
       }),
     )
   }
@@ -231,7 +237,7 @@ export class GroupConsumer {
         if (committed.kind === 'ok') {
           this.#news = {
             dropped,
-            added: added.map((one) => ({ ...one, from: offsetIn(committed.value, one) ?? startAt })),
+            added: added.map((one) => resumed(committed.value, one) ?? { ...one, from: startAt }),
           }
           return ended(undefined)
         }
@@ -274,8 +280,9 @@ function isAmong(partitions: readonly TopicPartition[], { topic, partition }: To
   return partitions.some((one) => one.topic === topic && one.partition === partition)
 }
 
-function offsetIn(offsets: readonly CommittedOffset[], { topic, partition }: TopicPartition): number | undefined {
-  return offsets.find((one) => one.topic === topic && one.partition === partition)?.offset
+function resumed(offsets: readonly CommittedOffset[], { topic, partition }: TopicPartition): Assignment | undefined {
+  const at = offsets.find((one) => one.topic === topic && one.partition === partition)
+  return at && { topic, partition, from: at.offset, leaderEpoch: at.leaderEpoch ?? -1 }
 }
 
 /** Without an id it would be taken for somebody who commits on behalf of the whole group. */
