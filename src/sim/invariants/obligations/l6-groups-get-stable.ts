@@ -8,6 +8,7 @@
 import { type Api, apis } from '../../../protocol/apis.ts'
 import { errorCode } from '../../../protocol/errors.ts'
 import type { JoinGroupRequest, JoinGroupResponse } from '../../../protocol/messages/11-join-group.ts'
+import type { SyncGroupRequest, SyncGroupResponse } from '../../../protocol/messages/14-sync-group.ts'
 import type { SeenResponse } from '../../run/wire-tap.ts'
 import type { Obligation, Obliged } from './obligation.ts'
 
@@ -16,6 +17,9 @@ const REPETITIONS_MAX = 20
 
 /** What a coordinator answers when others have done their part. */
 const waits: ReadonlyMap<number, Api> = new Map([apis.joinGroup, apis.syncGroup].map((api) => [api.key, api]))
+
+/** The assignment was not stored, on a full disk or with too few replicas: the next generation has a reason. */
+const cannotStore: ReadonlySet<number> = new Set([errorCode.NOT_COORDINATOR, errorCode.COORDINATOR_NOT_AVAILABLE])
 
 interface Waiting {
   readonly api: Api
@@ -61,6 +65,9 @@ export function groupsGetStable(): Obligation {
     },
     onResponse(obliged, response) {
       if (response.request.api === apis.joinGroup) noteGeneration(obliged, groups, response)
+      if (response.request.api === apis.syncGroup && cannotStore.has((response.body as SyncGroupResponse).errorCode)) {
+        groups.delete((response.request.body as SyncGroupRequest).groupId)
+      }
     },
     check(obliged) {
       if (longestMs === undefined) return
