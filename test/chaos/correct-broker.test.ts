@@ -50,3 +50,10 @@ test.each([
   expect(mustStrike.filter((kind) => !report.struck.get(kind))).toEqual([])
   expect([...mustBeSeen, ...seen].filter((type) => !report.coverage.get(type))).toEqual([])
 })
+
+test('groups form where the delay of their first rebalance is negative', async () => {
+  const plan = generatePlan(7)
+  expect(plan.workload).toBe('order-processing')
+  const settings = { ...plan.settings, 'group.initial.rebalance.delay.ms': '-1' }
+  expect((await alone.run({ ...plan, settings, faults: [] })).violations).toEqual([])
+})

@@ -225,7 +225,7 @@ export class ClassicGroups implements GroupMembers {
     const { world, settings, rules } = this.#options
     return {
       ...{ rules, nowMs: world.clock.wallMs(), sizeMax: settings.value('group.max.size') },
-      initialDelayMs: settings.value('group.initial.rebalance.delay.ms'),
+      initialDelayMs: Math.max(0, settings.value('group.initial.rebalance.delay.ms')),
     }
   }
 
