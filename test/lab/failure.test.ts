@@ -7,6 +7,7 @@ import { pathToFileURL } from 'node:url'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { nodeHost } from '../../src/campaign/node-host.ts'
 import { writeRunPage } from '../../src/reporters/write-report.ts'
+import { generatePlan } from '../../src/sim/plan/generate.ts'
 import { simulate } from '../../src/sim/run/simulate.ts'
 import { badTexts } from './bad-texts.ts'
 import { Page, whyNoChromium } from './chromium.ts'
@@ -62,4 +63,18 @@ test('the correct broker keeps the promise with the same plan', async ({ skip })
   await page.click('#correct')
   await page.until(`document.querySelector('#title').className === 'broken'`)
   expect(page.errors).toEqual([])
+})
+
+test('only a run with groups has a chart of who owned each partition', async ({ skip, onTestFinished }) => {
+  skip(whyNoChromium !== undefined, whyNoChromium)
+  expect(await page.read(`document.querySelector('#owners').hidden`)).toBe(true)
+  const path = join(folder, 'groups.html')
+  writeRunPage(path, generatePlan(7))
+  const groups = await Page.open(pathToFileURL(path).href, { width: 1280, height: 720 })
+  onTestFinished(() => groups.close())
+  await groups.until(`document.querySelector('#owners i') !== null`)
+  expect(await groups.read(`document.querySelector('#owners i').title`)).toMatch(
+    /^\S+ owns orders-0 from [\d.]+ s to [\d.]+ s$/,
+  )
+  expect(groups.errors).toEqual([])
 })

@@ -6,6 +6,7 @@ import { actorOf, actorsOf } from '../../sim/run/clients.ts'
 import { simulate } from '../../sim/run/simulate.ts'
 import type { TimelineEntry, Violation } from '../../sim/run/verdict.ts'
 import { mergedSteps, stepsOfMembers } from './members.ts'
+import { type Ownership, ownershipsIn } from './owners.ts'
 import { Recorder } from './recorder.ts'
 import { Recording } from './recording.ts'
 
@@ -23,6 +24,8 @@ export interface RecordedRun {
   readonly clients: ReadonlyMap<number, string>
   /** The names of their directories, those first in which most happened. */
   readonly partitions: readonly string[]
+  /** Which member of a group read which partition, and when. */
+  readonly ownerships: readonly Ownership[]
   /** What happened to one of them, and to nodes and clients. */
   readonly recordingOf: (partition: string) => Recording
 }
@@ -41,14 +44,16 @@ export async function recordRun(plan: Plan, host: Host, untilUs = Number.MAX_SAF
   for (const { partition } of steps) {
     if (partition !== undefined) counts.set(partition, (counts.get(partition) ?? 0) + 1)
   }
+  const membersAt = (partition: string) =>
+    stepsOfMembers(history, { partition, clientOf: (process) => actorOf(process, actors) })
   return {
     ...{ plan, hash, clients, violation: violations[0], endUs: violations[0]?.atUs ?? Math.min(untilUs, virtualUs) },
     timeline: timeline.filter(({ who }) => who !== 'verdict'),
     partitions: [...counts].sort(([, one], [, other]) => other - one).map(([name]) => name),
+    ownerships: [...counts.keys()].sort().flatMap((partition) => ownershipsIn(membersAt(partition))),
     recordingOf: (partition) => {
       const ofPartition = steps.filter((step) => (step.partition ?? partition) === partition)
-      const ofMembers = stepsOfMembers(history, { partition, clientOf: (process) => actorOf(process, actors) })
-      return new Recording(mergedSteps(ofPartition, ofMembers), messages)
+      return new Recording(mergedSteps(ofPartition, membersAt(partition)), messages)
     },
   }
 }

@@ -20,6 +20,7 @@ import { Player } from '../player.ts'
 import { drawShapes } from '../svg.ts'
 import { drawFaultMarks, lastingFaults } from './fault-marks.ts'
 import { logTable, type TableLine, tableHeightOf } from './log-table.ts'
+import { drawOwners } from './owners-chart.ts'
 import { drawEntries, drawSteps } from './run-lists.ts'
 
 const SPEEDS = [0.001, 0.01, 0.1, 1, 5] as const
@@ -155,6 +156,7 @@ export class FailurePage {
     elementOf('bug-story').textContent = mutant?.story ?? ''
     elementOf('run').textContent = `seed ${run.plan.seed}, run ${run.hash}`
     const { recording } = this.#shown!
+    drawOwners(elementOf('owners'), run)
     drawEpochs(elementOf('epochs'), recording.pictureAt(run.endUs))
     const goTo = (atUs: number): void => this.#player.goTo(atUs)
     drawFaultMarks(elementOf('flags'), { recording, timeline: run.timeline, endUs: run.endUs, goTo })
@@ -166,6 +168,7 @@ export class FailurePage {
     const { run, recording, lines, lanes, marked, story } = shown
     const { atUs, endUs, isPlaying } = this.#player
     const seek = elementOf<HTMLInputElement>('seek')
+    elementOf('owners').style.setProperty('--at', `${(100 * atUs) / endUs}%`)
     seek.max = String(endUs)
     seek.value = String(Math.round(atUs))
     elementOf('time').textContent = `${(atUs / 1_000_000).toFixed(3)} s`
