@@ -5,7 +5,7 @@ export default defineConfig({
   test: {
     maxWorkers: 2,
     include: ['test/chaos/mutants.test.ts'],
-    env: { SAMSA_MUTANTS: 'all' },
+    env: { SAMSA_MUTANTS: process.env['SAMSA_MUTANTS'] ?? '.' },
     testTimeout: 900_000,
   },
 })

@@ -1,6 +1,7 @@
 /**
  * What the simulator can see: every historical bug that is put back is found, and what is told of it is small. `npm test` hunts
- * a few that are found soon, one of each kind of judge; `npm run test:mutants` hunts all of them.
+ * a few that are found soon, one of each kind of judge; `npm run test:mutants` hunts all of them, or those whose names match
+ * the pattern in SAMSA_MUTANTS.
  */
 
 import { availableParallelism } from 'node:os'
@@ -20,12 +21,15 @@ const sample: readonly string[] = [
   'kafka-14618-snapshot-named-after-its-last-record',
   'kip-32-append-time-told-and-not-given',
 ]
-const areAllHunted = process.env['SAMSA_MUTANTS'] === 'all'
-const hunted = areAllHunted ? mutants : mutants.filter(({ name }) => sample.includes(name))
+const pattern = process.env['SAMSA_MUTANTS']
+const hunted = mutants.filter(({ name }) =>
+  pattern === undefined ? sample.includes(name) : new RegExp(pattern).test(name),
+)
 
 /** All mutants are hunted on all cores, which the built package can; a few in this thread. */
 const built = new URL('../../dist/campaign/open-work-pool.js', import.meta.url).href
-const pool: WorkPool = areAllHunted ? (await import(built)).openWorkPool(availableParallelism()) : openWorkPool(1)
+const pool: WorkPool =
+  pattern !== undefined ? (await import(built)).openWorkPool(availableParallelism()) : openWorkPool(1)
 const simulator = realSimulator()
 const hunts = new Map(
   hunted.map(({ name, topology }) => {
@@ -38,12 +42,14 @@ afterAll(() => pool.close())
 
 describe.each(hunted)('the mutant $name', (mutant) => {
   test(`is caught within ${seedsMax} seeds by a promise it names, and its smallest plan shows it every time`, async () => {
-    const { caught, totals } = await hunts.get(mutant.name)!
+    const { caught, totals, effort } = await hunts.get(mutant.name)!
     expect(caught, `it survived ${totals.seeds} seeds`).toBeDefined()
     const { seed, investigation } = caught!
     const { violation, after, plan, hash, reproduced, isMinimal } = investigation
     const size = `${counted(after.faults, 'fault')} and ${counted(after.operations, 'operation')}`
-    process.stdout.write(`${mutant.name}: seed ${seed}, ${size}: ${violation.invariant}: ${violation.message}\n`)
+    process.stdout.write(
+      `${mutant.name}: seen after ${effort.seeds}; seed ${seed}, ${size}: ${violation.invariant}: ${violation.message}\n`,
+    )
     expect(violation.kind).not.toBe('simulator')
     expect(mutant.invariants).toContain(violation.invariant)
     expect(isMinimal).toBe(true)
