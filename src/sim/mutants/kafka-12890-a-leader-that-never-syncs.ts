@@ -8,6 +8,7 @@ export const aLeaderThatNeverSyncs: Mutant = {
     'The member that is to share the partitions out is told so, and never answers. Nobody else has anything to read for as long as its session lasts.',
   source: 'KAFKA-12890',
   fault: 'a leader that falls, or is held up, between two requests',
+  topology: { controllers: 1, brokers: 1, workloads: ['order-processing'] },
   invariants: ['L6 groups get stable'],
   replace: (rules) => ({ ...rules, groups: { ...rules.groups, removesWhoNeverSyncs: false } }),
 }

@@ -24,7 +24,7 @@ import {
 import { cleanerBlows } from './generate-cleaner-blows.ts'
 import { generateClusterFaults } from './generate-cluster-faults.ts'
 import { fullDisks } from './generate-full-disks.ts'
-import { groupChains } from './generate-group-chains.ts'
+import { groupChains, manyAbsences } from './generate-group-chains.ts'
 import { apisAskedFor, generateGroupSettings, isForGroups, topicsToStrike } from './generate-groups.ts'
 import { hasEligibleLeaders, maintenance } from './generate-maintenance.ts'
 import { drawReplication, replicaTimesOf } from './generate-replication.ts'
@@ -77,6 +77,7 @@ export function generateClusterPlan(seed: number, topology: Topology, options: G
       }),
       ...(workload === changingTables ? cleanerBlows(draw) : []),
       ...groupChains(draw, operations, lastMs),
+      ...(topology.workloads === undefined ? [] : manyAbsences(draw, operations)),
       ...fullDisks(
         draw,
         nodes.map(({ id }) => id),

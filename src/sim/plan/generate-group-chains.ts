@@ -17,6 +17,8 @@ import type { Fault, Strike, Trigger } from './plan.ts'
 /** Ids of the first fault, above those of all other faults. */
 const FIRST_OF_GROUPS = 129
 const FAULTS_OF_ROUND = 2
+const FIRST_OF_ABSENCES = 400
+const ABSENCES_MAX = 20
 
 /** What members ask while they come, stay and go on; commits most of all. */
 const asked: Readonly<Record<GroupProtocol, readonly Api[]>> = {
@@ -43,6 +45,18 @@ export function groupChains(draw: PlanDraw, operations: readonly PlannedOperatio
     const client = trigger.on === 'time' ? actor : 'asker'
     return [{ id, trigger, client, strike: drawAbsence(draw, round, member) }]
   }).flat()
+}
+
+/** For plans that are drawn for their workload: members are held up at many of their requests, not at one or two. */
+export function manyAbsences(draw: PlanDraw, operations: readonly PlannedOperation[]): readonly Fault[] {
+  const members = operations.flatMap(({ member }) => member ?? [])
+  return Array.from({ length: members.length === 0 ? 0 : draw('absences', 0, ABSENCES_MAX + 1) }, (_, index) => {
+    const id = FIRST_OF_ABSENCES + index
+    const member = oneOf(draw, 'absences.member', members, index)
+    const api = oneOf(draw, 'absences.api', asked[member.protocol ?? 'classic'], index).key
+    const trigger = { on: 'event', type: 'RequestAnswered', api, nth: 1 + draw('absences.nth', index, 8) } as const
+    return { id, trigger, client: 'asker', strike: drawAbsence(draw, id, member) }
+  })
 }
 
 function drawTrigger(draw: PlanDraw, round: number, ofMember: readonly Api[], lastMs: number): Trigger {

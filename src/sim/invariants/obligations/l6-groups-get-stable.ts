@@ -11,6 +11,7 @@ import type { JoinGroupRequest, JoinGroupResponse } from '../../../protocol/mess
 import type { SyncGroupRequest, SyncGroupResponse } from '../../../protocol/messages/14-sync-group.ts'
 import type { SeenResponse } from '../../run/wire-tap.ts'
 import type { Obligation, Obliged } from './obligation.ts'
+import { SilentLeaders } from './silent-leaders.ts'
 
 /** Generations with the same members. Two belong to each change where members keep their partitions; members may come back, too. */
 const REPETITIONS_MAX = 20
@@ -37,6 +38,7 @@ interface Led {
 export function groupsGetStable(): Obligation {
   /** By API, client and correlation id. */
   const waiting = new Map<string, Waiting>()
+  const silentLeaders = new SilentLeaders()
   const groups = new Map<string, Led>()
   /**
    * The most that a member of any group may take to rebalance, in milliseconds; undefined before one has said, to this
@@ -46,7 +48,8 @@ export function groupsGetStable(): Obligation {
   return {
     name: 'L6 groups get stable',
     source: 'KIP-62; KAFKA-12890',
-    onEvent({ nowUs }, event) {
+    onEvent(obliged, event) {
+      silentLeaders.onEvent(obliged, event)
       if (event.type === 'BrokerStarting') {
         waiting.clear()
         groups.clear()
@@ -55,15 +58,18 @@ export function groupsGetStable(): Obligation {
         if (api === undefined) return
         const key = `${event.api}/${event.clientId}/${event.correlationId}`
         if (event.type === 'RequestAnswered') waiting.delete(key)
-        else waiting.set(key, { api, who: event.clientId, sinceUs: nowUs() })
+        else waiting.set(key, { api, who: event.clientId, sinceUs: obliged.nowUs() })
       }
     },
-    onRequest(_obliged, { api, body }) {
+    onRequest(_obliged, request) {
+      const { api, body } = request
+      silentLeaders.onRequest(request)
       if (api !== apis.joinGroup) return
       const { rebalanceTimeoutMs } = body as JoinGroupRequest
       longestMs = Math.max(longestMs ?? 0, rebalanceTimeoutMs)
     },
     onResponse(obliged, response) {
+      silentLeaders.onResponse(obliged, response, longestMs ?? 0)
       if (response.request.api === apis.joinGroup) noteGeneration(obliged, groups, response)
       if (response.request.api === apis.syncGroup && cannotStore.has((response.body as SyncGroupResponse).errorCode)) {
         groups.delete((response.request.body as SyncGroupRequest).groupId)

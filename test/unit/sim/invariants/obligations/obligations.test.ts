@@ -137,6 +137,17 @@ describe('L6: a group', () => {
     expect(broker.broken[0]).toContain('members may take 6000 ms')
   })
 
+  test.each([
+    [100, 0],
+    [request.rebalanceTimeoutMs + 500, 1],
+  ])('takes the assignment of its leader after %i ms: %i complaints', (afterMs, complaints) => {
+    const broker = new ObligedBroker(settings)
+    broker.asked(apis.joinGroup, request)(generation(1, 'a'))
+    broker.pass(afterMs)
+    broker.asked(apis.syncGroup, { ...request, generationId: 1 })({ errorCode: 0 })
+    expect(broker.broken).toEqual(Array(complaints).fill(expect.stringContaining('sent no assignment within')))
+  })
+
   test('does not begin one generation after the other with the same members', () => {
     const broker = new ObligedBroker(settings)
     const begin = (generationId: number, ...members: readonly string[]) =>
