@@ -40,7 +40,7 @@ test.each([
   [
     'in clusters, and alone in one plan of four',
     realSimulator(),
-    amount(100, 18),
+    amount(100, 30),
     ['ReplicaRoleChanged', 'ControllerElected'],
   ],
 ] as const)('%s the correct broker keeps every promise', async (_where, simulator, count, seen) => {

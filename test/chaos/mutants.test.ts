@@ -21,6 +21,17 @@ const sample: readonly string[] = [
   'kafka-14618-snapshot-named-after-its-last-record',
   'kip-32-append-time-told-and-not-given',
 ]
+/**
+ * Where the slowest hunts begin; they end at the same seed as all others. Delete an entry when its mutant survives after a change of the
+ * plans. `samsa mutants` says how many seeds each needs from the start.
+ */
+const firstSeeds: Readonly<Record<string, number>> = {
+  'kafka-7692-sequences-do-not-wrap': 101,
+  'kafka-12520-swapped-in-no-order': 420,
+  'kafka-12890-a-leader-that-never-syncs': 74,
+  'kafka-14275-goes-on-after-a-failed-apply': 192,
+  'raft-takes-answers-to-an-earlier-role': 95,
+}
 const pattern = process.env['SAMSA_MUTANTS']
 const hunted = mutants.filter(({ name }) =>
   pattern === undefined ? sample.includes(name) : new RegExp(pattern).test(name),
@@ -33,7 +44,8 @@ const pool: WorkPool =
 const simulator = realSimulator()
 const hunts = new Map(
   hunted.map(({ name, topology }) => {
-    const outcome = pool.hunt({ mutant: name, from: 0, seeds: seedsMax, topology })
+    const from = firstSeeds[name] ?? 0
+    const outcome = pool.hunt({ mutant: name, from, seeds: seedsMax - from, topology })
     outcome.catch(() => undefined)
     return [name, outcome]
   }),
@@ -42,14 +54,12 @@ afterAll(() => pool.close())
 
 describe.each(hunted)('the mutant $name', (mutant) => {
   test(`is caught within ${seedsMax} seeds by a promise it names, and its smallest plan shows it every time`, async () => {
-    const { caught, totals, effort } = await hunts.get(mutant.name)!
+    const { caught, totals } = await hunts.get(mutant.name)!
     expect(caught, `it survived ${totals.seeds} seeds`).toBeDefined()
     const { seed, investigation } = caught!
     const { violation, after, plan, hash, reproduced, isMinimal } = investigation
     const size = `${counted(after.faults, 'fault')} and ${counted(after.operations, 'operation')}`
-    process.stdout.write(
-      `${mutant.name}: seen after ${effort.seeds}; seed ${seed}, ${size}: ${violation.invariant}: ${violation.message}\n`,
-    )
+    process.stdout.write(`${mutant.name}: seed ${seed}, ${size}: ${violation.invariant}: ${violation.message}\n`)
     expect(violation.kind).not.toBe('simulator')
     expect(mutant.invariants).toContain(violation.invariant)
     expect(isMinimal).toBe(true)

@@ -31,8 +31,8 @@ test('the hash of a campaign does not depend on the number of jobs, nor on runni
 })
 
 test('a broken promise is told as a story with one command, which shows it again', async () => {
-  const mutant = 'kafka-1112-torn-tail-trusted'
-  const { code, stdout } = await run('chaos', '--seeds', '30', '--mutant', mutant, '--json', 'out.json')
+  const mutant = 'redpanda-3077-only-the-last-batch-is-remembered'
+  const { code, stdout } = await run('chaos', '--seeds', '6', '--mutant', mutant, '--json', 'out.json')
   expect(code).toBe(10)
   const story = stdout.slice(stdout.indexOf('A PROMISE IS BROKEN')).split('\n\n')[0]!
   expect(story.trimEnd().split('\n').length).toBeLessThanOrEqual(12)

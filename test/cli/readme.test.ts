@@ -87,6 +87,7 @@ async function untilReady(line: string): Promise<void> {
 const short = commands.filter(({ line }) => SHORTER.some(([pattern]) => pattern.test(line)))
 
 test.for(short.map(({ line }) => line))('%s', async (line) => {
+  if (line.startsWith('npx samsa info')) await toItsEnd(ofSamsa('format')[0]!.line)
   const [, options, codes] = SHORTER.find(([pattern]) => pattern.test(line))!
   const { code, said } = await toItsEnd(`${line} ${options}`)
   expect(codes, said).toContain(code)
