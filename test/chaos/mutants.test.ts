@@ -26,10 +26,14 @@ const sample: readonly string[] = [
  * plans. `samsa mutants` says how many seeds each needs from the start.
  */
 const firstSeeds: Readonly<Record<string, number>> = {
+  'kafka-5600-served-before-loaded': 96,
+  'kafka-7164-the-same-leader-again': 27,
   'kafka-7692-sequences-do-not-wrap': 101,
   'kafka-12520-swapped-in-no-order': 420,
-  'kafka-12890-a-leader-that-never-syncs': 74,
+  'kafka-12890-a-leader-that-never-syncs': 188,
   'kafka-14275-goes-on-after-a-failed-apply': 192,
+  'kafka-15586-an-unclean-stop-taken-for-clean': 65,
+  'kafka-16952-registered-anew-with-every-request': 9,
   'raft-takes-answers-to-an-earlier-role': 95,
 }
 const pattern = process.env['SAMSA_MUTANTS']
