@@ -46,7 +46,8 @@ export class Operator {
 
   turnOffEligibleLeaders(): void {
     const featureUpdates = [{ feature: ELR_FEATURE, maxVersionLevel: 0, upgradeType: DOWNGRADE }]
-    this.#ask(apis.updateFeatures, { timeoutMs: TIMEOUT_MS, featureUpdates })
+    // It is refused until every controller has registered.
+    this.#ask(apis.updateFeatures, { timeoutMs: TIMEOUT_MS, featureUpdates }, (code) => code === errorCode.NONE)
   }
 
   /** Gives up what is unanswered. */
@@ -54,14 +55,18 @@ export class Operator {
     this.#services?.connections.close()
   }
 
-  #ask<Request extends Message>(api: Api<Request, Message>, body: Encodable<Request>): void {
+  #ask<Request extends Message>(
+    api: Api<Request, Message>,
+    body: Encodable<Request>,
+    isLast = (code: unknown): boolean => code !== errorCode.NOT_CONTROLLER,
+  ): void {
     this.#services ??= openServices(
       this.#machines.addNode(OPERATOR).startLife(),
       clientSettings(clientOptionsOf(this.#plan, OPERATOR.hostName, 0)),
       clientRules,
     )
     const { connections } = this.#services
-    const isFinal = (response: Readonly<Record<string, unknown>>) => response['errorCode'] !== errorCode.NOT_CONTROLLER
+    const isFinal = (response: Readonly<Record<string, unknown>>) => isLast(response['errorCode'])
     const call = { api, body, isFinal, pickNode: () => connections.pickNode(), timeoutMs: 2 * TIMEOUT_MS }
     callApi(this.#services, call, () => undefined)
   }
