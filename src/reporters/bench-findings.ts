@@ -122,7 +122,9 @@ function tailLatencyFinding(latency: readonly LatencyResult[], first: string, se
   if (ratios.length === 0) return []
   const span = spanText(ratios)
   const doubt = 'tails vary much from run to run, so repeat before you quote it'
-  return [`End to end p99 of ${first} is ${span} times that of ${second}, at the loads that both kept up with; ${doubt}.`]
+  return [
+    `End to end p99 of ${first} is ${span} times that of ${second}, at the loads that both kept up with; ${doubt}.`,
+  ]
 }
 
 /** `0.66 to 2.38`, or one figure where both ends are the same. */

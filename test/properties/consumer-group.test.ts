@@ -39,6 +39,29 @@ describe('a group of the new protocol, whatever its members do', () => {
     )
   })
 
+  it('gives others the partitions of a member whose new pattern matches nothing', () => {
+    const acts = [
+      ['subscribe', 1, 1],
+      ['subscribe', 0, 56],
+      ['lostAnswer', 0, 0],
+      ['look', 0, 0],
+      ['heartbeat', 0, 0],
+      ['subscribe', 0, 84],
+      ['lostAnswer', 1, 0],
+      ['lostAnswer', 0, 0],
+      ['failOver', 0, 0],
+      ['lostAnswer', 0, 0],
+      ['heartbeat', 1, 0],
+      ['heartbeat', 0, 0],
+    ] as const
+    const model = run(
+      2,
+      acts.map(([kind, which, how]) => ({ kind, which, how })),
+    )
+    model.settle(30)
+    expect(model.problems()).toEqual([])
+  })
+
   it('would not without its rules', () => {
     const mutants = {
       isFree: { ...groupRules, isFree: () => true },

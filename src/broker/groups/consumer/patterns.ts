@@ -79,10 +79,20 @@ export function onMatched(
     records.push(patternRecord(group.id, pattern, names, looked))
     matches.set(pattern, names)
     readsOthers ||= names.length > 0 || (before !== undefined && before.length > 0)
+    readsOthers ||= hasUnreadTarget(group, pattern, topics)
   }
   const hash = hashOf(topicsReadBy(group.members.values(), matches), topics)
   if (!readsOthers && hash === group.topicsHash) return records
   return [...records, groupRecord(group.id, group.epoch + 1, hash)]
+}
+
+/** A member that changed to a pattern without matches may still be the target of partitions, which nobody would read then. */
+function hasUnreadTarget(group: ConsumerGroup, pattern: string, topics: TopicsOfCluster): boolean {
+  return [...group.members.values()].some((member) => {
+    if (member.pattern !== pattern) return false
+    const named = new Set(member.topics.map((name) => topics.topic(name)?.id))
+    return [...group.targetOf(member.id).keys()].some((topicId) => !named.has(topicId))
+  })
 }
 
 /** Characters of a pattern, as many times as `{n}` repeats them. */
