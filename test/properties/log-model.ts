@@ -51,11 +51,11 @@ export class LogModel {
     return (this.batches.findLast(({ header }) => header.lastOffset < offset)?.header.lastOffset ?? -1) + 1
   }
 
-  /** Nothing at or above `end` is left, nor anything below it where the log `isEmpty`. */
+  /** Nothing at or above `end` is left, nor anything below it where the log `isEmpty` after a cut within a batch. */
   cutTo(start: number, end: number, isEmpty: boolean): void {
+    const isWithinBatch = this.batches.some(({ header }) => header.baseOffset < end && header.lastOffset >= end)
     this.batches = this.batches.filter(({ header }) => header.lastOffset < end)
-    const left = (this.batches.at(-1)?.header.lastOffset ?? -1) + 1
-    if (isEmpty && left !== end) {
+    if (isEmpty && isWithinBatch) {
       this.batches = []
       this.wasEmptied = true
     }

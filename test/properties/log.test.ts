@@ -49,6 +49,22 @@ const forgottenProducer: [number, LogConfig, Operation[]] = [
   ],
 ]
 
+const aborted = { kind: 'end-transaction', producer: 2, type: 'ABORT' } as const
+const plain = { ...sent, producer: 0 } as const
+
+/** A compacted log is cut in a gap and holds no batch any more. Its snapshot still remembers a producer of deleted batches. */
+const emptiedInGap: [number, LogConfig, Operation[]] = [
+  0,
+  { ...forgottenProducer[1], retentionBytes: -1, cleanupPolicy: 'compact' },
+  [
+    ...[{ ...sent, records: [{ bytes: 0, timestamp: -1 }] }, plain, aborted, { ...plain, gap: 3 }],
+    { kind: 'move-start', at: 429, emptied: 'roll' },
+    ...[plain, aborted],
+    { kind: 'truncate', at: 167 },
+    { ...sent, gap: 1 },
+  ],
+]
+
 it('a log is the array of its batches, whatever is done to it and however its lives end', async () => {
   await fc.assert(
     fc.asyncProperty(fc.nat(), anyConfigs, operations, async (seed, config, planned) => {
@@ -57,7 +73,7 @@ it('a log is the array of its batches, whatever is done to it and however its li
       for (const operation of planned) await run.perform(operation)
       await run.finish()
     }),
-    { numRuns: amount(200, 80), examples: [forgottenProducer] },
+    { numRuns: amount(200, 80), examples: [forgottenProducer, emptiedInGap] },
   )
 })
 
