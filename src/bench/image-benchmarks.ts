@@ -114,7 +114,14 @@ async function measureImage(partitions: number): Promise<ImageCost> {
   file.close()
   const removeMs = fold(image, removal(image), turns)
   return {
-    ...{ partitions, bytesPerPartition, foldMs, freezeMs, snapshotMs, snapshotBytes, loadMs, removeMs },
+    partitions,
+    bytesPerPartition,
+    foldMs,
+    freezeMs,
+    snapshotMs,
+    snapshotBytes,
+    loadMs,
+    removeMs,
     longestTurnMs: turns.longestMs,
   }
 }
@@ -152,7 +159,9 @@ function fold(image: MetadataImage, batches: readonly (readonly Uint8Array[])[],
     const baseOffset = image.endOffset
     ms += turns.time(() =>
       image.apply({
-        ...{ baseOffset, endOffset: baseOffset + batch.length, epoch: 1 },
+        baseOffset,
+        endOffset: baseOffset + batch.length,
+        epoch: 1,
         records: batch.map(decodeMetadataRecord),
       }),
     )
@@ -171,8 +180,17 @@ function topicRecords(number: number): readonly MetadataRecordInput[] {
   for (let partitionId = 0; partitionId < PARTITIONS_PER_TOPIC; partitionId++) {
     const replicas = [0, 1, 2].map((replica) => 1 + ((number + partitionId + replica) % BROKERS))
     records.push({
-      ...{ type: 'PartitionRecord', version: 2, partitionId, topicId, replicas, isr: replicas },
-      ...{ removingReplicas: [], addingReplicas: [], leader: replicas[0]!, leaderEpoch: 0, partitionEpoch: 0 },
+      type: 'PartitionRecord',
+      version: 2,
+      partitionId,
+      topicId,
+      replicas,
+      isr: replicas,
+      removingReplicas: [],
+      addingReplicas: [],
+      leader: replicas[0]!,
+      leaderEpoch: 0,
+      partitionEpoch: 0,
       directories: replicas.map((id) => uuidOf(1_000_000 + id)),
     })
   }

@@ -32,11 +32,15 @@ function produceBenchmarks(): readonly Benchmark[] {
   const response = { responses: [{ name: 'orders', partitionResponses }] }
   return [
     {
-      ...{ name: `decode a Produce request of ${PARTITIONS} partitions`, unit: 'messages', unitsPerRun: 1 },
+      name: `decode a Produce request of ${PARTITIONS} partitions`,
+      unit: 'messages',
+      unitsPerRun: 1,
       run: (keep) => keep(decodeMessage(apis.produce.request, PRODUCE_VERSION, bytes)),
     },
     {
-      ...{ name: `encode a Produce response of ${PARTITIONS} partitions`, unit: 'messages', unitsPerRun: 1 },
+      name: `encode a Produce response of ${PARTITIONS} partitions`,
+      unit: 'messages',
+      unitsPerRun: 1,
       run: (keep) => keep(encodeMessage(apis.produce.response, PRODUCE_VERSION, response)),
     },
   ]
@@ -48,7 +52,9 @@ function checksumBenchmarks(): readonly Benchmark[] {
     [100, 16_384, 1_048_576].map((size): Benchmark => {
       const bytes = pattern(size, 1)
       return {
-        ...{ name: `CRC-32C of ${size.toLocaleString('en')} bytes, ${name}`, unit: 'bytes', unitsPerRun: size },
+        name: `CRC-32C of ${size.toLocaleString('en')} bytes, ${name}`,
+        unit: 'bytes',
+        unitsPerRun: size,
         run: (keep) => keep(checksum(bytes, 0, size)),
       }
     }),
@@ -64,11 +70,15 @@ function codecBenchmarks(): readonly Benchmark[] {
     const size = `${BATCH_BYTES / 1_024} KiB of JSON, ${(plain.length / compressed.length).toFixed(1)} times smaller`
     return [
       {
-        ...{ name: `${codec}: compress ${size}`, unit: 'bytes', unitsPerRun: plain.length },
+        name: `${codec}: compress ${size}`,
+        unit: 'bytes',
+        unitsPerRun: plain.length,
         run: (keep) => keep(nativeCodecs.compress(codec, plain)),
       },
       {
-        ...{ name: `${codec}: decompress it`, unit: 'bytes', unitsPerRun: plain.length },
+        name: `${codec}: decompress it`,
+        unit: 'bytes',
+        unitsPerRun: plain.length,
         run: (keep) => keep(nativeCodecs.decompress(codec, compressed, BATCH_BYTES)),
       },
     ]
@@ -78,7 +88,9 @@ function codecBenchmarks(): readonly Benchmark[] {
 function validationBenchmark(): Benchmark {
   const batch = exampleBatch(RECORDS, nativeCodecs.crc32c)
   return {
-    ...{ name: `validate a batch of ${RECORDS} records in place`, unit: 'records', unitsPerRun: RECORDS },
+    name: `validate a batch of ${RECORDS} records in place`,
+    unit: 'records',
+    unitsPerRun: RECORDS,
     run: (keep) => keep(validateBatch(batch, 0, batch.length, nativeCodecs.crc32c, { isFromClient: true })),
   }
 }

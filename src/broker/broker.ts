@@ -131,7 +131,12 @@ export class Broker {
     const { nodeId } = place
     const { clusterId, logDirectoryPath = '/', beforeApply = () => undefined, intercept } = options
     const directory = await LogDirectory.open({
-      ...{ world, observer, room, rules: rules.log, nodeId, mayFound: place.voters.size === 1 && place.isController },
+      world,
+      observer,
+      room,
+      rules: rules.log,
+      nodeId,
+      mayFound: place.voters.size === 1 && place.isController,
       ...(clusterId === undefined ? {} : { clusterId }),
     })
     // Judged before anything is written.
@@ -252,7 +257,13 @@ export class Broker {
     const voters = [...place.voters.keys()]
     if (voters.length > 1) quorum.listen(new LeaderLines({ clock: world.clock, observer, voters }))
     this.#snapshots = new SnapshotKeeper({
-      ...{ world, observer, settings, rules: rules.snapshots, directory, quorum, image },
+      world,
+      observer,
+      settings,
+      rules: rules.snapshots,
+      directory,
+      quorum,
+      image,
     })
     image.onPublished(() => lifecycle.applied())
     await quorum.start()

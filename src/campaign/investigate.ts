@@ -49,7 +49,7 @@ export async function investigate(
     if (isSame) atUs = violations[0]!.atUs
     return isSame
   }
-  const shrunk = await shrink(plan, { ...{ runsMax: 600, ...options }, fails })
+  const shrunk = await shrink(plan, { runsMax: 600, ...options, fails })
   const correct = { ...shrunk.plan, mutant: null }
   const smallest = shrunk.plan.mutant !== null && (await fails(correct)) ? correct : shrunk.plan
   const once = await simulator.run(smallest, { record: true })
@@ -57,8 +57,13 @@ export async function investigate(
   const same = (run: RunResult) => run.hash === once.hash && breaksSamePromise(run.violations, promise)
   const violation = once.violations.find((one) => breaksSamePromise([one], promise)) ?? promise
   return {
-    ...{ ...shrunk, plan: smallest },
-    ...{ violation, timeline: once.timeline, hash: once.hash, virtualUs: once.virtualUs, events: once.events },
+    ...shrunk,
+    plan: smallest,
+    violation,
+    timeline: once.timeline,
+    hash: once.hash,
+    virtualUs: once.virtualUs,
+    events: once.events,
     reproduced: [once, again].filter(same).length,
   }
 }

@@ -27,7 +27,12 @@ export const CRASHED = 'the simulator completes every run'
 export function crashedOutcome(seed: number, error: unknown): SeedOutcome {
   const violation: Violation = { kind: 'simulator', invariant: CRASHED, message: describe(error), atUs: 0, event: 0 }
   return {
-    ...{ seed, hash: 'crashed', events: 0, virtualUs: 0, struck: new Map(), coverage: new Map() },
+    seed,
+    hash: 'crashed',
+    events: 0,
+    virtualUs: 0,
+    struck: new Map(),
+    coverage: new Map(),
     failure: { seed, violations: [violation] },
   }
 }

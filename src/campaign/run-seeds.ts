@@ -38,8 +38,12 @@ async function runSeed(seed: number, batch: SeedBatch, simulator: Simulator): Pr
     const result = await simulator.run(plan)
     const difference = batch.twice ? await compareWithSecondRun(plan, result, simulator) : undefined
     return {
-      ...{ seed, hash: result.hash, events: result.events, virtualUs: result.virtualUs },
-      ...{ struck: result.struck, coverage: result.coverage },
+      seed,
+      hash: result.hash,
+      events: result.events,
+      virtualUs: result.virtualUs,
+      struck: result.struck,
+      coverage: result.coverage,
       ...(result.violations.length > 0 && { failure: { seed, violations: result.violations } }),
       ...(difference && { difference }),
     }

@@ -141,7 +141,13 @@ async function runSeeds(bounds: Bounds, mutant: string | null, interruption: Int
   const progress = startProgress({ seeds, stream: process.stderr, nowMs })
   try {
     return await runCampaign({
-      ...{ from, seeds: seeds ?? Number.MAX_SAFE_INTEGER, mutant, topology, twice, pool, nowMs },
+      from,
+      seeds: seeds ?? Number.MAX_SAFE_INTEGER,
+      mutant,
+      topology,
+      twice,
+      pool,
+      nowMs,
       shouldStop: () => interruption.wasAsked || nowMs() >= deadlineMs,
       onProgress: (state) => progress.update(state),
     })

@@ -51,8 +51,14 @@ async function huntReport(mutant: Mutant, provenance: Provenance): Promise<Chaos
   const startedMs = performance.now()
   const { totals, caught } = await hunt(mutant)
   return chaosReport({
-    ...{ totals, mutant: mutant.name, from: FIRST_SEED, twice: false, wasInterrupted: false, provenance },
-    ...{ wallMs: performance.now() - startedMs, simulator: realSimulator() },
+    totals,
+    mutant: mutant.name,
+    from: FIRST_SEED,
+    twice: false,
+    wasInterrupted: false,
+    provenance,
+    wallMs: performance.now() - startedMs,
+    simulator: realSimulator(),
     told: caught && toldFailure(caught.seed, caught.investigation, FOLDER),
   })
 }

@@ -23,7 +23,9 @@ const PLANS = 10
 /** Nothing but the queue, the hash and the call: what an event costs before anything happens in it. */
 function bareLoop(): Benchmark {
   return {
-    ...{ name: `simulator, bare loop with ${TIMERS} timers`, unit: 'events', unitsPerRun: LOOP_EVENTS },
+    name: `simulator, bare loop with ${TIMERS} timers`,
+    unit: 'events',
+    unitsPerRun: LOOP_EVENTS,
     run(keep) {
       const loop = new EventLoop()
       const arm = (timer: number): void => {
@@ -43,7 +45,9 @@ async function defaultPlans(): Promise<Benchmark> {
   let events = 0
   for (const plan of plans) events += (await simulator.run(plan)).events
   return {
-    ...{ name: `simulator, default plans of seeds 0 to ${PLANS - 1}`, unit: 'events', unitsPerRun: events },
+    name: `simulator, default plans of seeds 0 to ${PLANS - 1}`,
+    unit: 'events',
+    unitsPerRun: events,
     async run(keep) {
       for (const plan of plans) keep(await simulator.run(plan))
     },

@@ -137,8 +137,20 @@ function resultJson({ mutant, outcome, error }: Hunted): object {
   if (caught === undefined) return { ...about, caught: false, ...effort }
   const { violation, after, before, plan, hash, runs, reproduced, isMinimal } = caught.investigation
   return {
-    ...{ ...about, caught: true, invariant: violation.invariant, kind: violation.kind, message: violation.message },
-    ...{ ...effort, seed: caught.seed, faults: after.faults, operations: after.operations, before },
-    ...{ shrinkRuns: runs, isMinimal, reproduced, hash, plan },
+    ...about,
+    caught: true,
+    invariant: violation.invariant,
+    kind: violation.kind,
+    message: violation.message,
+    ...effort,
+    seed: caught.seed,
+    faults: after.faults,
+    operations: after.operations,
+    before,
+    shrinkRuns: runs,
+    isMinimal,
+    reproduced,
+    hash,
+    plan,
   }
 }

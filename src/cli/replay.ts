@@ -82,8 +82,12 @@ function violationLine({ kind, invariant, message, atUs, event }: Violation): st
 
 function resultJson(plan: Plan, result: RunResult): object {
   return {
-    ...{ seed: plan.seed, mutant: plan.mutant, hash: result.hash, violations: result.violations },
-    ...{ events: result.events, virtualMs: Math.round(result.virtualUs / 1_000) },
+    seed: plan.seed,
+    mutant: plan.mutant,
+    hash: result.hash,
+    violations: result.violations,
+    events: result.events,
+    virtualMs: Math.round(result.virtualUs / 1_000),
     struck: Object.fromEntries(result.struck),
     coverage: Object.fromEntries(result.coverage),
   }

@@ -55,7 +55,10 @@ async function create(client: Client, { topics, areBrokersToCome }: TopicsStart)
 /** What one of them lacks, if that is brokers. */
 async function createWherePossible(client: Client, topics: StartingTopics): Promise<string | undefined> {
   const wanted = Object.entries(topics).map(([name, { partitions = -1, replicationFactor = -1, configs = {} }]) => ({
-    ...{ name, numPartitions: partitions, replicationFactor, configs },
+    name,
+    numPartitions: partitions,
+    replicationFactor,
+    configs,
   }))
   const outcomes = await client.createTopics(wanted)
   return outcomes.flatMap((outcome) =>

@@ -128,7 +128,9 @@ async function startBroker(world: RealWorld, options: UpOptions): Promise<Broker
   const { host, port, clusterId, dir } = options
   try {
     return await Broker.start(world, {
-      ...{ listen: { host, port }, logDirectoryPath: resolve(dir), settings: options.set },
+      listen: { host, port },
+      logDirectoryPath: resolve(dir),
+      settings: options.set,
       ...(clusterId === undefined ? {} : { clusterId }),
       onLogLine: sayLogLine,
     })

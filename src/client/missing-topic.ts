@@ -30,8 +30,11 @@ export function whyMissing(services: Services, topic: string, done: (absence: Ab
   const trial = { name: topic, numPartitions: -1, replicationFactor: -1 }
   const isFinal = ({ topics }: CreateTopicsResponse): boolean => topics[0]?.errorCode !== errorCode.NOT_CONTROLLER
   const call = {
-    ...{ api: apis.createTopics, body: { topics: [trial], timeoutMs: LOOK_MS, validateOnly: true } },
-    ...{ pickNode: () => connections.pickNode(), isFinal, timeoutMs: LOOK_MS },
+    api: apis.createTopics,
+    body: { topics: [trial], timeoutMs: LOOK_MS, validateOnly: true },
+    pickNode: () => connections.pickNode(),
+    isFinal,
+    timeoutMs: LOOK_MS,
   }
   callApi(services, call, (_failure, response) => {
     const answer = response?.topics[0]
@@ -52,8 +55,11 @@ function askWhetherCreated(services: Services, topic: string, done: (absence: Ab
   if (node === undefined) return void services.world.clock.setTimer(0, () => done(open))
   const resource = { resourceType: BROKER, resourceName: String(node), configurationKeys: [SETTING] }
   const call = {
-    ...{ api: apis.describeConfigs, body: { resources: [resource] } },
-    ...{ pickNode: () => node, isFinal: () => true, timeoutMs: LOOK_MS },
+    api: apis.describeConfigs,
+    body: { resources: [resource] },
+    pickNode: () => node,
+    isFinal: () => true,
+    timeoutMs: LOOK_MS,
   }
   callApi(services, call, (_failure, response) => {
     const setting = response?.results[0]?.configs.find(({ name }) => name === SETTING)

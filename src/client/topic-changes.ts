@@ -76,7 +76,9 @@ export function setTopicConfigs(
 ): Promise<ChangeOutcome> {
   const { connections, settings, world } = services
   const changes = Object.entries(configs).map(([config, value]) => ({
-    ...{ name: config, configOperation: value === null ? DELETE : SET, value },
+    name: config,
+    configOperation: value === null ? DELETE : SET,
+    value,
   }))
   const body = {
     resources: [{ resourceType: TOPIC, resourceName: name, configs: changes }],
@@ -114,7 +116,8 @@ export function describeTopicConfigs(services: Services, names: readonly string[
         return done(undefined, failureOfCode(failed.errorCode, what, failed.errorMessage))
       }
       const value = response.results.map(({ resourceName, configs }) => ({
-        ...{ name: resourceName, configs: new Map(configs.map((config) => [config.name, config.value])) },
+        name: resourceName,
+        configs: new Map(configs.map((config) => [config.name, config.value])),
         own: configs.filter(({ configSource }) => configSource === OWN).map(({ name }) => name),
       }))
       done(undefined, { kind: 'ok', value })

@@ -43,7 +43,9 @@ export async function produceRecords(client: Client, topic: string, records: rea
     const outcomes = await Promise.all(
       records.map(({ key = null, value = null, headers = {}, partition, timestampMs }) =>
         producer.send({
-          ...{ topic, key: bytesOf(key), value: bytesOf(value) },
+          topic,
+          key: bytesOf(key),
+          value: bytesOf(value),
           headers: Object.entries(headers).map(([name, content]) => ({ key: name, value: bytesOf(content) })),
           ...(partition === undefined ? {} : { partition }),
           ...(timestampMs === undefined ? {} : { timestampMs }),

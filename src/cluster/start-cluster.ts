@@ -107,7 +107,11 @@ export async function startCluster(options: ClusterOptions = {}): Promise<Cluste
             controller: quorum?.controllerOf(id),
           })
     return new ClusterBroker({
-      ...{ id, shift, cuts, clusterId: quorum?.clusterId, listen: { host, port } },
+      id,
+      shift,
+      cuts,
+      clusterId: quorum?.clusterId,
+      listen: { host, port },
       directory: directories[index] ?? new MemoryStorage(),
       settings: { ...clusterDefaults(count), ...quorum?.settingsOf(id), ...listeners, ...options.settings },
       intercept: (request) => scripts.intercept(request),

@@ -128,11 +128,15 @@ interface TableKind {
 }
 
 const literalKind: TableKind = {
-  ...{ predefined: fseTable(LITERAL_SHARES, 6), symbolMax: LITERAL_BITS.length - 1, logMax: 9 },
+  predefined: fseTable(LITERAL_SHARES, 6),
+  symbolMax: LITERAL_BITS.length - 1,
+  logMax: 9,
 }
 const offsetKind: TableKind = { predefined: fseTable(OFFSET_SHARES, 5), symbolMax: OFFSET_CODE_MAX, logMax: 8 }
 const matchKind: TableKind = {
-  ...{ predefined: fseTable(MATCH_SHARES, 6), symbolMax: MATCH_BITS.length - 1, logMax: 9 },
+  predefined: fseTable(MATCH_SHARES, 6),
+  symbolMax: MATCH_BITS.length - 1,
+  logMax: 9,
 }
 
 /** The offset that a value stands for; `recent` is brought up to date. */

@@ -86,7 +86,8 @@ export const samsaMatchers = {
       return {
         pass: compared.isAsExpected,
         message: () => `the topic ${topic} ${wasExpected(this)} these ${expected.length} records; ${compared.sight}`,
-        ...{ actual: compared.actual, expected: compared.expected },
+        actual: compared.actual,
+        expected: compared.expected,
       }
     })
   },
@@ -134,7 +135,8 @@ export const samsaMatchers = {
         pass: equals(actual, offsets),
         message: () =>
           `the group ${group} ${wasExpected(this)} ${shownOffsets(offsets)} committed in ${topic}; it has ${shownOffsets(actual)}`,
-        ...{ actual, expected: offsets },
+        actual,
+        expected: offsets,
       }
     })
   },

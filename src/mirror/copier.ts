@@ -79,8 +79,12 @@ export class Copier {
       maxPollRecords: ROUND_RECORDS_MAX,
     })
     this.#producer = context.target.producer({
-      ...{ compression, batchBytes, deliveryTimeoutMs, failsInOrder: true },
-      ...{ maxRequestBytes: REQUEST_BYTES_MAX, bufferBytes: Number.MAX_SAFE_INTEGER },
+      compression,
+      batchBytes,
+      deliveryTimeoutMs,
+      failsInOrder: true,
+      maxRequestBytes: REQUEST_BYTES_MAX,
+      bufferBytes: Number.MAX_SAFE_INTEGER,
     })
   }
 

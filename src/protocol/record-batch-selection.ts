@@ -92,8 +92,12 @@ function isTold({ timestampMin, timestampMax }: Kept, horizon: number): boolean 
 function keptRecords(bytes: Uint8Array, at: number, records: Uint8Array | undefined, selection: Selection): Kept {
   const cursor = new RecordCursor(bytes, at, records)
   const kept: Kept = {
-    ...{ count: 0, isWhole: true, hasTombstone: false, ranges: [] },
-    ...{ timestampMin: Number.MAX_SAFE_INTEGER, timestampMax: Number.MIN_SAFE_INTEGER },
+    count: 0,
+    isWhole: true,
+    hasTombstone: false,
+    ranges: [],
+    timestampMin: Number.MAX_SAFE_INTEGER,
+    timestampMax: Number.MIN_SAFE_INTEGER,
   }
   while (cursor.next()) {
     if (!selection.keeps(cursor, records ?? bytes)) {

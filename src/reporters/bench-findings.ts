@@ -57,7 +57,8 @@ function headline(
 
 /** What a reader has to know of a comparison before quoting it. */
 const DOUBTS: Readonly<Record<Difference, string>> = {
-  ...{ faster: '', slower: '' },
+  faster: '',
+  slower: '',
   'no difference': ', but single runs vary by as much',
   'too few runs': '; too few runs to be sure',
 }

@@ -28,7 +28,12 @@ export function startBenchProgress(options: BenchProgressOptions): BenchProgress
 function startBar({ stream }: BenchProgressOptions): BenchProgress {
   const bar = new SingleBar({
     format: '{bar} {value}/{total} runs  {label}',
-    ...{ stream, barsize: 30, hideCursor: true, clearOnComplete: true, stopOnComplete: false, fps: 8 },
+    stream,
+    barsize: 30,
+    hideCursor: true,
+    clearOnComplete: true,
+    stopOnComplete: false,
+    fps: 8,
   })
   bar.start(1, 0, { label: 'starting' })
   return {

@@ -39,7 +39,12 @@ function startBar({ seeds, stream, nowMs }: ProgressOptions): Progress {
   const startedMs = nowMs()
   const bar = new SingleBar({
     format: '{bar} {value}/{total} seeds  {tally}',
-    ...{ stream, barsize: 30, hideCursor: true, clearOnComplete: true, stopOnComplete: false, fps: 8 },
+    stream,
+    barsize: 30,
+    hideCursor: true,
+    clearOnComplete: true,
+    stopOnComplete: false,
+    fps: 8,
   })
   bar.start(seeds ?? 0, 0, { tally: '' })
   return {

@@ -105,7 +105,9 @@ export class ServerConnection implements ConnectionOwner {
     assert(this.#bounds.pipelinedRequestsMax >= 1, 'one request at least may be unanswered')
     const { frameBytesMax, buffers, pieceBytes, reads } = this.#bounds
     this.#outbox = new Outbox(connection, {
-      ...{ buffers, pieceBytes, reads },
+      buffers,
+      pieceBytes,
+      reads,
       moved: () => (this.#isClosing ? this.#tellWhatIsHeld() : this.#advance()),
       failed: (error) => {
         this.#reason = unsent('ANSWER_LOST', `an answer cannot be sent to its end: ${error.message}`, error)

@@ -84,7 +84,9 @@ class Tracking {
     }
     const timestampMs = this.#actor.nowMs()
     const records = Array.from({ length: count }, (_, index) => ({
-      ...{ value: recordValue(id, index), timestampMs, key: `${actor}/${userOf(id, index)}` },
+      value: recordValue(id, index),
+      timestampMs,
+      key: `${actor}/${userOf(id, index)}`,
     }))
     await this.#actor.send(producer, { topic, partition, ...style, records })
   }

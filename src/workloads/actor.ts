@@ -109,12 +109,13 @@ export class Actor {
     const value = records.map((record) => ({ key: keyOf(about), value: record.value }))
     const token = history.invoke(this.#process, 'send', { value, acks: 'all', idempotent: true })
     const inputs = records.map((content) => ({
-      ...{ timestamp: content.timestampMs, key: encodeKey(content.key) },
+      timestamp: content.timestampMs,
+      key: encodeKey(content.key),
       ...encodeRecord(content),
     }))
     const batch = (producerId: number): Uint8Array =>
       encodeBatch(
-        { ...{ baseOffset: 0, producerId, producerEpoch: 0, baseSequence: 0 }, isTransactional: true, records: inputs },
+        { baseOffset: 0, producerId, producerEpoch: 0, baseSequence: 0, isTransactional: true, records: inputs },
         world.codecs.crc32c,
       )
     await transactions({ ...about, batch })

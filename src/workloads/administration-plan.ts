@@ -34,7 +34,9 @@ export function planAdministration(
   // Few names where many are deleted or wanted twice, many where most are created once.
   const names = [4, size >> 1, size][choose('names', 0, 3)]!
   const topics = Array.from({ length: choose('topics', 0, 3) }, (_, ordinal) => ({
-    ...{ name: nameOf(ordinal), partitions: 1 + choose('partitions', ordinal, partitionsMax), settings: {} },
+    name: nameOf(ordinal),
+    partitions: 1 + choose('partitions', ordinal, partitionsMax),
+    settings: {},
   }))
   const drafts = Array.from({ length: size }, (_, ordinal): Draft => {
     const kind = kinds[choose('kind', ordinal, kinds.length)]!

@@ -38,7 +38,9 @@ export function planChangingTables(
   for (const [actor, kind, count] of readers) {
     for (let ordinal = 0; ordinal < count; ordinal++) {
       drafts.push({
-        ...{ atMs: choose(`${kind}-when`, ordinal, spanMs), actor, kind },
+        atMs: choose(`${kind}-when`, ordinal, spanMs),
+        actor,
+        kind,
         ...choosePartition(topics, (below) => choose(`${kind}-where`, ordinal, below)),
         count: 1 + choose(`${kind}-count`, ordinal, pollsMax),
       })
@@ -51,8 +53,10 @@ export function planChangingTables(
     const { lead, afterMs } = rushOf(choose, ordinal)
     const place = choose('where', lead, all.length)
     drafts.push({
-      ...{ atMs: Math.min(spanMs, choose('when', lead, spanMs) + afterMs), actor: `writer-${place % writers}` },
-      ...{ kind: 'send', ...all[place]! },
+      atMs: Math.min(spanMs, choose('when', lead, spanMs) + afterMs),
+      actor: `writer-${place % writers}`,
+      kind: 'send',
+      ...all[place]!,
       ...chooseCompression(choose, place % writers),
       count: 1 + choose('count', ordinal, burstMax),
     })

@@ -123,7 +123,9 @@ class Changes {
     const records = Array.from({ length: count }, (_, index) => this.#change(id, index, 0))
     const drawn = mix(id)
     await this.#actor.transact(transactions, {
-      ...{ topic, partition, records },
+      topic,
+      partition,
+      records,
       type: drawn % 2 === 0 ? 'COMMIT' : 'ABORT',
       openMs: (drawn >>> 1) % openMsMax,
     })

@@ -98,7 +98,9 @@ class Expiring {
     this.#producer ??= client.producer({ ...style, ...bounds, ...producerOptions, compression })
     const timestampMs = this.#actor.nowMs()
     const records = Array.from({ length: count }, (_, index) => ({
-      ...{ value: recordValue(id, index), timestampMs, key: `${actor}/event-${index}` },
+      value: recordValue(id, index),
+      timestampMs,
+      key: `${actor}/event-${index}`,
     }))
     await this.#actor.send(this.#producer, { topic, partition, ...style, records })
   }

@@ -213,7 +213,9 @@ export class GroupWorker {
       groupId: group,
       ...protocolOf(this.#profile),
       ...(instance === undefined ? {} : { groupInstanceId: instance }),
-      ...{ maxPollIntervalMs: pollMs, maxPollRecords: 20, autoOffsetReset: 'earliest' },
+      maxPollIntervalMs: pollMs,
+      maxPollRecords: 20,
+      autoOffsetReset: 'earliest',
     })
     history.ok(token)
     return this.#consumer

@@ -34,7 +34,8 @@ export function judgeHistory(
   const deleted = workload.keepsEverything ? undefined : deletedBelow(operations, restored)
   const { rowChangeOf } = workload
   const options = {
-    ...{ excuses: lost, copies },
+    excuses: lost,
+    copies,
     ...(deleted === undefined ? {} : { deletedBelow: deleted }),
     ...(rowChangeOf === undefined ? {} : { rowChangeOf }),
   }

@@ -50,11 +50,9 @@ export function planMessaging(
     const { lead, afterMs } = rushOf(choose, ordinal)
     const place = choose('where', lead, all.length)
     drafts.push({
-      ...{
-        atMs: Math.min(spanMs, choose('when', lead, spanMs) + afterMs),
-        actor: `writer-${place % writers}`,
-        kind: 'send',
-      },
+      atMs: Math.min(spanMs, choose('when', lead, spanMs) + afterMs),
+      actor: `writer-${place % writers}`,
+      kind: 'send',
       ...all[place]!,
       ...chooseCompression(choose, place % writers),
       count: 1 + choose('count', ordinal, burstMax),

@@ -89,7 +89,9 @@ class Messenger {
       if (attempt > 0) await this.#actor.pause(firstPauseMs << (attempt - 1))
       const timestampMs = this.#actor.nowMs()
       const records = indexes.map((index) => ({
-        ...{ value: recordValue(id, index, { attempt, timestampMs }), timestampMs, key: `${actor}/message-${id}` },
+        value: recordValue(id, index, { attempt, timestampMs }),
+        timestampMs,
+        key: `${actor}/message-${id}`,
       }))
       const burst = { topic, partition, acks: 'all', idempotent: true, records } as const
       const outcomes = await this.#actor.send(this.#producer, burst)

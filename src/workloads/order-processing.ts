@@ -117,7 +117,9 @@ class Processing {
     this.#producer ??= this.#session.client.producer({ ...bounds, ...this.#session.producerOptions, compression })
     const timestampMs = this.#actor.nowMs()
     const records = Array.from({ length: count }, (_, index) => ({
-      ...{ value: recordValue(id, index), timestampMs, key: `${actor}/order-${id}` },
+      value: recordValue(id, index),
+      timestampMs,
+      key: `${actor}/order-${id}`,
     }))
     await this.#actor.send(this.#producer, { topic, partition, acks: 'all', idempotent: true, records })
   }

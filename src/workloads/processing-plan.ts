@@ -42,7 +42,8 @@ export function planProcessing(
     .flatMap((group, ordinal) => chooseMembers(choose, ordinal, group, chooseMoves(choose, ordinal, spanMs)))
     .map((each) => (isByPattern ? { ...each, member: { ...each.member, pattern: ordersPattern } } : each))
   const drafts: Draft[] = members.map((member, ordinal) => ({
-    ...{ ...ofMember(member, choose('first-when', ordinal, spanMs >> 1)), kind: 'work' },
+    ...ofMember(member, choose('first-when', ordinal, spanMs >> 1)),
+    kind: 'work',
     count: 1 + choose('first-polls', ordinal, pollsMax),
   }))
   const shifts = Math.max(0, (size >> 1) - drafts.length)
@@ -60,7 +61,9 @@ export function planProcessing(
     const { lead, afterMs } = rushOf(choose, ordinal)
     const shop = choose('who', lead, shops)
     drafts.push({
-      ...{ atMs: Math.min(spanMs, choose('when', lead, spanMs) + afterMs), actor: `shop-${shop}`, kind: 'send' },
+      atMs: Math.min(spanMs, choose('when', lead, spanMs) + afterMs),
+      actor: `shop-${shop}`,
+      kind: 'send',
       ...choosePartition(topics, (below) => choose('where', lead, below)),
       ...chooseCompression(choose, shop),
       count: 1 + choose('count', ordinal, burstMax),
@@ -113,7 +116,8 @@ function chooseMembers(
   return Array.from({ length: count }, (_, index) => {
     const instance = `desk-${isDoubled && index === count - 1 ? 0 : index}`
     return {
-      ...{ actor: `${group}-${index}`, member: isStatic ? { ...ofGroup, instance } : ofGroup },
+      actor: `${group}-${index}`,
+      member: isStatic ? { ...ofGroup, instance } : ofGroup,
       movesMs: movesOfMember(choose, ordinal, index, moves),
     }
   })

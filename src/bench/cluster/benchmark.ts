@@ -62,7 +62,10 @@ export async function benchmark(options: BenchmarkOptions = {}): Promise<Cluster
   const settings = checkedOptions(checked.settings ?? {}, 'what settings of benchmark takes', settingFields)
   return runClusterBenchmark({
     settings: { ...usualSettings, ...settings },
-    ...{ bootstrap, against, againstName, command: 'benchmark()' },
+    bootstrap,
+    against,
+    againstName,
+    command: 'benchmark()',
     watcher: { progress: onProgress, isInterrupted: () => signal?.aborted === true },
   })
 }

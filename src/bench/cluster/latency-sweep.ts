@@ -96,7 +96,12 @@ function resultOf(
   const unsent = runs.reduce((sum, { outcome }) => sum + outcome.unsent, 0)
   return [
     {
-      ...{ target: target.name, shape, acks, percent, offeredPerSecond: offered, answeredPerSecond: answered },
+      target: target.name,
+      shape,
+      acks,
+      percent,
+      offeredPerSecond: offered,
+      answeredPerSecond: answered,
       keptUp: unsent === 0 && drainUs <= DRAIN_US_MAX,
       publish: figuresOf(runs.map(({ outcome }) => outcome.publish)),
       endToEnd: figuresOf(runs.map(({ outcome }) => outcome.endToEnd)),

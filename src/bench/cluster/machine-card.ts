@@ -13,7 +13,10 @@ export function machineCard(loadBefore: number, disk: DiskProbe): MachineCard {
   const model = cpus()[0]?.model.trim() ?? 'unknown processor'
   return {
     machine: `${model}, ${availableParallelism()} cores, ${platform()} ${release()}`,
-    ...{ memoryBytes: totalmem(), node: process.version, disk },
-    ...{ loadBefore, loadAfter: loadAverage() },
+    memoryBytes: totalmem(),
+    node: process.version,
+    disk,
+    loadBefore,
+    loadAfter: loadAverage(),
   }
 }

@@ -42,11 +42,18 @@ async function measure(
   const latency = await sweepLatency(session)
   const [one, other] = targets
   return {
-    ...{ version: 1, command, startedMs, tookMs: Date.now() - startedMs, wasInterrupted: watcher.isInterrupted() },
+    version: 1,
+    command,
+    startedMs,
+    tookMs: Date.now() - startedMs,
+    wasInterrupted: watcher.isInterrupted(),
     machine: machine(),
     settings,
     targets: targets.map(({ name }) => name),
-    ...{ throughput: results, tail, latency, failures: session.failures },
+    throughput: results,
+    tail,
+    latency,
+    failures: session.failures,
     ratios: one !== undefined && other !== undefined ? compareTargets(rates, one.name, other.name) : [],
   }
 }

@@ -58,7 +58,8 @@ function resultOf(all: readonly TailRun[], target: Target, point: SweepPoint): r
   if (runs.length === 0) return []
   return [
     {
-      ...{ target: target.name, ...point },
+      target: target.name,
+      ...point,
       records: summaryOf(runs.map(({ measured: { records, us } }) => (records * US_PER_S) / us)),
       bytes: summaryOf(runs.map(({ measured: { bytes, us } }) => (bytes * US_PER_S) / us)),
     },

@@ -70,7 +70,15 @@ async function measurePoint(
   const { shape, producers } = point
   return await session.withTopic(target, point, label, async (place) => {
     const produced = await session.run<ProduceOutcome>(target, {
-      ...{ kind: 'produce', ...place, shape, producers, tails: false, inFlight, warmUpMs, measureMs, bytesMax },
+      kind: 'produce',
+      ...place,
+      shape,
+      producers,
+      tails: false,
+      inFlight,
+      warmUpMs,
+      measureMs,
+      bytesMax,
     })
     if (produced.outcome.measured.us === 0) throw new Error('nothing was acknowledged in the measured time')
     if (!reads) return { target, point, produced, read: undefined }
@@ -108,7 +116,9 @@ function resultOf(all: readonly PointRun[], target: Target, point: SweepPoint): 
   )
   return [
     {
-      ...{ target: target.name, ...point, recordsPerBatch: recordsPerBatch(point.shape) },
+      target: target.name,
+      ...point,
+      recordsPerBatch: recordsPerBatch(point.shape),
       compressionRatio: runs[0]!.produced.outcome.compressionRatio,
       produceRecords: summaryOf(
         runs.map(({ produced: { outcome } }) => perSecond(outcome.measured.records, outcome.measured.us)),

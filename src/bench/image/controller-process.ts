@@ -68,7 +68,8 @@ async function start({ directory, port, roles }: NodeOptions): Promise<Controlle
     },
   })
   const settings = {
-    ...{ 'process.roles': roles, 'controller.quorum.voters': `1@${HOST}:${port}` },
+    'process.roles': roles,
+    'controller.quorum.voters': `1@${HOST}:${port}`,
     'broker.session.timeout.ms': '600000',
   }
   const from = performance.now()

@@ -26,7 +26,11 @@ export class ControllerRequests {
   /** Creates topics of so many partitions each. */
   async create(names: readonly string[], numPartitions: number, replicationFactor: number): Promise<void> {
     const topics = names.map((name) => ({
-      ...{ name, numPartitions, replicationFactor, assignments: [], configs: [] },
+      name,
+      numPartitions,
+      replicationFactor,
+      assignments: [],
+      configs: [],
     }))
     const answer = await this.#ask(apis.createTopics, { topics, timeoutMs: TIMEOUT_MS })
     for (const topic of answer.topics) check(topic.errorCode, `${topic.name} was created`)
@@ -48,7 +52,10 @@ export class ControllerRequests {
   /** Registers a broker, which is nowhere, and has it unfenced. */
   async register(brokerId: number): Promise<void> {
     const registered = await this.#ask(apis.brokerRegistration, {
-      ...{ brokerId, clusterId: CLUSTER_ID, incarnationId: uuidOf(brokerId), rack: null },
+      brokerId,
+      clusterId: CLUSTER_ID,
+      incarnationId: uuidOf(brokerId),
+      rack: null,
       listeners: [{ name: 'PLAINTEXT', host: '127.0.0.1', port: brokerId, securityProtocol: 0 }],
       features: REGISTERED_FEATURES,
       logDirs: [uuidOf(100 + brokerId)],
@@ -56,7 +63,11 @@ export class ControllerRequests {
     check(registered.errorCode, `broker ${brokerId} was registered`)
     const { brokerEpoch } = registered
     const beaten = await this.#ask(apis.brokerHeartbeat, {
-      ...{ brokerId, brokerEpoch, currentMetadataOffset: brokerEpoch, wantFence: false, wantShutDown: false },
+      brokerId,
+      brokerEpoch,
+      currentMetadataOffset: brokerEpoch,
+      wantFence: false,
+      wantShutDown: false,
       offlineLogDirs: [],
     })
     check(beaten.isFenced ? errorCode.UNKNOWN_SERVER_ERROR : beaten.errorCode, `broker ${brokerId} was unfenced`)

@@ -81,8 +81,15 @@ async function measure(
     }
   }
   return {
-    ...{ version: 1, command, startedMs, tookMs: Date.now() - startedMs, wasInterrupted: watcher.isInterrupted() },
-    ...{ machine: machineCard(before, disk), settings, setups: imageSetups, failures },
+    version: 1,
+    command,
+    startedMs,
+    tookMs: Date.now() - startedMs,
+    wasInterrupted: watcher.isInterrupted(),
+    machine: machineCard(before, disk),
+    settings,
+    setups: imageSetups,
+    failures,
     results: points.filter(({ runs }) => runs.length > 0).map(resultOf),
     growth: imageSetups.flatMap((setup) => growthOf(points.filter((point) => point.setup === setup))),
   }
@@ -91,7 +98,8 @@ async function measure(
 function resultOf({ setup, partitions, runs }: Point): ImageResult {
   const each = (of: (run: ImageRun) => number) => summaryOf(runs.map((run) => of(run) / partitions))
   return {
-    ...{ setup: setup.name, partitions },
+    setup: setup.name,
+    partitions,
     steps: {
       create: figuresOf(runs, 'create'),
       snapshot: figuresOf(runs, 'snapshot'),

@@ -66,8 +66,12 @@ export class LoadConnection {
         },
       }
       new ClientConnection(handler, {
-        ...{ network: world.network, clock: world.clock, address: place.leaders[partitions[0]!] as Address },
-        ...{ clientId: 'samsa-bench', requestsInFlightMax: inFlight, requestsQueuedMax: queued },
+        network: world.network,
+        clock: world.clock,
+        address: place.leaders[partitions[0]!] as Address,
+        clientId: 'samsa-bench',
+        requestsInFlightMax: inFlight,
+        requestsQueuedMax: queued,
       })
     })
   }

@@ -140,14 +140,16 @@ class OpenLoop {
     const drainUs = Math.max(0, this.#lastAnswerUs - this.#beganUs - scheduleUs)
     this.#finish({
       kind: 'offered',
-      ...{ tally: this.#acknowledged.tally(), read: this.#read.tally() },
-      ...{ publish: this.#publish.data(), endToEnd: this.#endToEnd.data(), delay: this.#delay.data() },
-      ...{
-        due: this.#batches,
-        unsent: this.#unsent,
-        answeredPerSecond: (batches * 1_000_000) / (scheduleUs + drainUs),
-        drainUs,
-      },
+      tally: this.#acknowledged.tally(),
+      read: this.#read.tally(),
+      publish: this.#publish.data(),
+      endToEnd: this.#endToEnd.data(),
+      delay: this.#delay.data(),
+
+      due: this.#batches,
+      unsent: this.#unsent,
+      answeredPerSecond: (batches * 1_000_000) / (scheduleUs + drainUs),
+      drainUs,
     })
   }
 }

@@ -124,8 +124,11 @@ class Loop {
     )
     const tail = { tally: this.#read.tally.tally(), measured: this.#read.measured() }
     this.#finish({
-      ...{ kind: 'produced', tally: this.#produced.tally.tally(), measured: this.#produced.measured() },
-      ...{ compressionRatio: plain / travelling, tail: this.#job.tails ? tail : undefined },
+      kind: 'produced',
+      tally: this.#produced.tally.tally(),
+      measured: this.#produced.measured(),
+      compressionRatio: plain / travelling,
+      tail: this.#job.tails ? tail : undefined,
     })
     return true
   }

@@ -80,12 +80,12 @@ export class TrafficRun {
     await Promise.all([this.#produce(), ...Array.from({ length: this.#job.profile.readers }, () => this.#read())])
     const { delay, acknowledged, endToEnd } = this.#latency
     return {
-      ...{
-        records: delay.count,
-        bytes: this.#bytes,
-        tookMs: Math.max(this.#job.measureMs, this.#lastReceiptUs / 1000),
-      },
-      ...{ delay: delay.percentiles(), acknowledged: acknowledged.percentiles(), endToEnd: endToEnd.percentiles() },
+      records: delay.count,
+      bytes: this.#bytes,
+      tookMs: Math.max(this.#job.measureMs, this.#lastReceiptUs / 1000),
+      delay: delay.percentiles(),
+      acknowledged: acknowledged.percentiles(),
+      endToEnd: endToEnd.percentiles(),
     }
   }
 

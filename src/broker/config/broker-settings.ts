@@ -142,7 +142,9 @@ export const brokerSettings = define({
     doc: 'Default of file.delete.delay.ms.',
   },
   'log.cleanup.policy': {
-    ...{ type: 'list', default: 'delete', oneOf: ['', 'delete', 'compact'] },
+    type: 'list',
+    default: 'delete',
+    oneOf: ['', 'delete', 'compact'],
     doc: 'Default of cleanup.policy.',
   },
   ...cleanerSettings,

@@ -21,14 +21,20 @@ export interface GroupResourceSetting extends Setting {
 
 const table = {
   'consumer.session.timeout.ms': {
-    ...{ name: 'consumer.session.timeout.ms', type: 'int', default: 45_000, min: 1 },
+    name: 'consumer.session.timeout.ms',
+    type: 'int',
+    default: 45_000,
+    min: 1,
     synonym: 'group.consumer.session.timeout.ms',
     atLeast: 'group.consumer.min.session.timeout.ms',
     atMost: 'group.consumer.max.session.timeout.ms',
     doc: 'How long a member of this group may be silent before it is removed.',
   },
   'consumer.heartbeat.interval.ms': {
-    ...{ name: 'consumer.heartbeat.interval.ms', type: 'int', default: 5000, min: 1 },
+    name: 'consumer.heartbeat.interval.ms',
+    type: 'int',
+    default: 5000,
+    min: 1,
     synonym: 'group.consumer.heartbeat.interval.ms',
     atLeast: 'group.consumer.min.heartbeat.interval.ms',
     atMost: 'group.consumer.max.heartbeat.interval.ms',

@@ -138,7 +138,8 @@ export const refusedSettings: readonly UnservedSettings[] = [
     because: 'groups have the classic protocol and that of consumers, and no other',
     settings: {
       'group.coordinator.rebalance.protocols': {
-        ...{ type: 'list', default: 'classic,consumer,streams' },
+        type: 'list',
+        default: 'classic,consumer,streams',
         alsoTaken: ['classic,consumer'],
       },
       'group.share.enable': { type: 'boolean', default: false },

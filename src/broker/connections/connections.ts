@@ -119,7 +119,9 @@ export class Connections {
         },
       },
       {
-        ...{ frameBytesMax: settings.value('socket.request.max.bytes'), buffers, reads: fetchBytes },
+        frameBytesMax: settings.value('socket.request.max.bytes'),
+        buffers,
+        reads: fetchBytes,
         pieceBytes: settings.value('internal.fetch.piece.bytes'),
       },
     )

@@ -82,8 +82,13 @@ export function registerController(
 ): void {
   const { controllerId, incarnationId, listeners: endPoints, features } = request
   const record = {
-    ...{ type: 'RegisterControllerRecord' as const, version: 0, controllerId, incarnationId },
-    ...{ zkMigrationReady: false, endPoints, features },
+    type: 'RegisterControllerRecord' as const,
+    version: 0,
+    controllerId,
+    incarnationId,
+    zkMigrationReady: false,
+    endPoints,
+    features,
   }
   controller.perform(() => controller.decide([record], done))
 }

@@ -71,7 +71,8 @@ export function alterConfigs(
   done: (outcomes: readonly ConfigOutcome[]) => void,
 ): void {
   const alterations = resources.map(({ resourceType, resourceName, configs }) => ({
-    ...{ resourceType, resourceName },
+    resourceType,
+    resourceName,
     changes: configs.map(({ name, value }) => ({ name, value, operation: SET })),
   }))
   const whole = (alteration: Alteration) => recordsOf(controller, withDeletions(controller, alteration))
@@ -204,7 +205,8 @@ function invalid(why: string): Refusal {
 
 function outcomeOf({ resourceType, resourceName }: ConfigResource, refusal: Refusal | undefined): ConfigOutcome {
   return {
-    ...{ resourceType, resourceName },
+    resourceType,
+    resourceName,
     errorCode: refusal?.errorCode ?? errorCode.NONE,
     errorMessage: refusal?.errorMessage ?? null,
   }

@@ -158,7 +158,8 @@ export class Controller {
       return
     }
     const options = {
-      ...{ ...this.#slices(term), batchRecords },
+      ...this.#slices(term),
+      batchRecords,
       append: (batch: readonly MetadataRecord[], told: Decided | undefined) => this.#append(batch, told),
       ended: () => {
         this.#underWay = undefined

@@ -56,7 +56,10 @@ function updateNow(
       return done(new Refusal(errorCode.INVALID_UPDATE_VERSION, why))
     }
     records.push({
-      ...{ type: 'FeatureLevelRecord', version: 0, name: update.feature, featureLevel: update.maxVersionLevel },
+      type: 'FeatureLevelRecord',
+      version: 0,
+      name: update.feature,
+      featureLevel: update.maxVersionLevel,
     })
   }
   const isTracked = records.some((record) => record.type === 'FeatureLevelRecord' && begins(record))

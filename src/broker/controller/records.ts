@@ -83,8 +83,14 @@ export function registrationChange(
 ): MetadataRecord {
   const version = change.logDirs !== undefined ? 2 : change.inControlledShutdown !== undefined ? 1 : 0
   return {
-    ...{ type: 'BrokerRegistrationChangeRecord', version, brokerId, brokerEpoch },
-    ...{ fenced: 0, inControlledShutdown: 0, logDirs: [], ...change },
+    type: 'BrokerRegistrationChangeRecord',
+    version,
+    brokerId,
+    brokerEpoch,
+    fenced: 0,
+    inControlledShutdown: 0,
+    logDirs: [],
+    ...change,
   }
 }
 

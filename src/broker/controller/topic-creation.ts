@@ -122,8 +122,13 @@ class Batch {
       yield
     }
     return {
-      ...{ name, errorCode: errorCode.NONE, errorMessage: null, topicId, configs },
-      ...{ numPartitions: assignments.length, replicationFactor: assignments[0]!.replicas.length },
+      name,
+      errorCode: errorCode.NONE,
+      errorMessage: null,
+      topicId,
+      configs,
+      numPartitions: assignments.length,
+      replicationFactor: assignments[0]!.replicas.length,
     }
   }
 
@@ -210,8 +215,13 @@ function* assignByHand(controller: Controller, topic: NewTopic): Generator<void,
 
 function refused(name: string, { errorCode: code, errorMessage }: Refusal): TopicOutcome {
   return {
-    ...{ name, errorCode: code, errorMessage, topicId: ZERO_UUID },
-    ...{ numPartitions: -1, replicationFactor: -1, configs: new Map() },
+    name,
+    errorCode: code,
+    errorMessage,
+    topicId: ZERO_UUID,
+    numPartitions: -1,
+    replicationFactor: -1,
+    configs: new Map(),
   }
 }
 

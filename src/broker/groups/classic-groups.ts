@@ -224,7 +224,9 @@ export class ClassicGroups implements GroupMembers {
   #around(): Surroundings {
     const { world, settings, rules } = this.#options
     return {
-      ...{ rules, nowMs: world.clock.wallMs(), sizeMax: settings.value('group.max.size') },
+      rules,
+      nowMs: world.clock.wallMs(),
+      sizeMax: settings.value('group.max.size'),
       initialDelayMs: Math.max(0, settings.value('group.initial.rebalance.delay.ms')),
     }
   }

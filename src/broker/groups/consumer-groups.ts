@@ -233,11 +233,15 @@ export class ConsumerGroups implements GroupMembers {
     const { world, settings, rules, image } = this.#options
     const own = image.settings(GROUP_RESOURCE, groupId)
     return {
-      ...{ rules, topics: image, patterns: world.patterns, sizeMax: settings.value('group.consumer.max.size') },
+      rules,
+      topics: image,
+      patterns: world.patterns,
+      sizeMax: settings.value('group.consumer.max.size'),
       assignors: servedAssignors(settings),
       heartbeatIntervalMs: groupResourceValue(settings, own, 'consumer.heartbeat.interval.ms'),
       sessionTimeoutMs: groupResourceValue(settings, own, 'consumer.session.timeout.ms'),
-      ...{ migration: migrationIn(settings), nowMs: world.clock.wallMs() },
+      migration: migrationIn(settings),
+      nowMs: world.clock.wallMs(),
     }
   }
 

@@ -41,12 +41,15 @@ export class Groups {
     const { rules, image, settings } = options
     this.topic = new OffsetsTopic(options)
     const shardOptions: GroupShardOptions = {
-      ...{ ...options, rules: rules.offsets },
+      ...options,
+      rules: rules.offsets,
       newMembers: (log, hasOffsets) => new ClassicGroups({ ...options, rules: rules.groups, log, hasOffsets }),
       newConsumers: (log, becameClassic) => new ConsumerGroups({ ...options, rules: rules.groups, log, becameClassic }),
     }
     this.#coordinator = new Coordinator({
-      ...{ ...options, rules: rules.coordinator, topic: OFFSETS_TOPIC },
+      ...options,
+      rules: rules.coordinator,
+      topic: OFFSETS_TOPIC,
       commitTimeoutMs: () => settings.value('offsets.commit.timeout.ms'),
       newShard: (log) => new GroupShard(shardOptions, log),
     })

@@ -273,7 +273,8 @@ function refuseAll(
   code: ErrorCode,
 ): ProduceResponseInput {
   const topics = mergedTopics(request).map(({ name, topicId, partitionData }) => ({
-    ...{ name, topicId },
+    name,
+    topicId,
     partitions: partitionData.map(({ index }) => failure(index, code)),
   }))
   return respond(services, context, topics)

@@ -145,7 +145,11 @@ function autoCreate({ channel, groups }: Services, names: readonly string[]): vo
   const creatable = names.filter((name) => topicNameProblem(name) === undefined && name !== OFFSETS_TOPIC)
   if (creatable.length === 0 || channel.pending >= AUTO_CREATIONS_MAX) return
   const topics = creatable.map((name) => ({
-    ...{ name, numPartitions: -1, replicationFactor: -1, assignments: [], configs: [] },
+    name,
+    numPartitions: -1,
+    replicationFactor: -1,
+    assignments: [],
+    configs: [],
   }))
   channel.request(
     apis.createTopics,

@@ -34,7 +34,8 @@ export const handleOffsetCommit = handler(apis.offsetCommit, (services, { apiVer
   const respond = (): void =>
     answer({
       topics: topics.map(({ asked: { name, topicId }, partitions }) => ({
-        ...{ name, topicId },
+        name,
+        topicId,
         partitions: partitions.map(({ partitionIndex, errorCode }) => ({ partitionIndex, errorCode })),
       })),
     })

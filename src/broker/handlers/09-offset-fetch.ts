@@ -71,10 +71,13 @@ function groupsAsked({ image }: Services, apiVersion: number, request: OffsetFet
     return [{ groupId: request.groupId, topics, memberId: null, memberEpoch: -1 }]
   }
   return request.groups.map(({ groupId, topics, memberId, memberEpoch }) => ({
-    ...{ groupId, memberId, memberEpoch },
+    groupId,
+    memberId,
+    memberEpoch,
     topics:
       topics?.map(({ name, topicId, partitionIndexes }) => ({
-        ...{ topicId, partitionIndexes },
+        topicId,
+        partitionIndexes,
         name: apiVersion < TOPIC_IDS_SINCE ? name : image.topicById(topicId)?.name,
       })) ?? null,
   }))
@@ -96,13 +99,15 @@ function answerGroup(
     committed(offsets, requireStable, { group: groupId, topic, partition })
   const found: TopicAnswer[] =
     topics?.map(({ name, topicId, partitionIndexes }) => ({
-      ...{ name: name ?? '', topicId },
+      name: name ?? '',
+      topicId,
       partitions: partitionIndexes.map((index) =>
         name === undefined ? nothing(index, errorCode.UNKNOWN_TOPIC_ID) : partitionOf(name, index),
       ),
     })) ??
     [...(offsets.of(groupId) ?? [])].map(([name, partitions]) => ({
-      ...{ name, topicId: image.topic(name)?.id ?? ZERO_UUID },
+      name,
+      topicId: image.topic(name)?.id ?? ZERO_UUID,
       partitions: [...partitions.keys()].map((index) => partitionOf(name, index)),
     }))
   log.whenCommitted((error) => {
@@ -128,7 +133,8 @@ function nothing(partitionIndex: number, code: ErrorCode = errorCode.NONE): Part
 function failure(apiVersion: number, { groupId, topics }: AskedGroup, code: ErrorCode): GroupAnswer {
   if (apiVersion >= GROUP_ERRORS_SINCE) return { groupId, topics: [], errorCode: code }
   const each = (topics ?? []).map(({ name = '', topicId, partitionIndexes }) => ({
-    ...{ name, topicId },
+    name,
+    topicId,
     partitions: partitionIndexes.map((index) => nothing(index, code)),
   }))
   return { groupId, topics: each, errorCode: code }

@@ -29,11 +29,17 @@ export const handleJoinGroup = handler(apis.joinGroup, (services, context, reque
   if (typeof shard === 'number') return refuse(shard, '')
   takeJoin(shard, groupId, joining(services, context, request), (joined) => {
     answer({
-      ...{ errorCode: joined.error, generationId: joined.generation, protocolType: joined.protocolType },
-      ...{ protocolName: joined.protocol ?? noProtocol, leader: joined.leaderId },
-      ...{ skipAssignment: joined.skipAssignment, memberId: joined.memberId },
+      errorCode: joined.error,
+      generationId: joined.generation,
+      protocolType: joined.protocolType,
+      protocolName: joined.protocol ?? noProtocol,
+      leader: joined.leaderId,
+      skipAssignment: joined.skipAssignment,
+      memberId: joined.memberId,
       members: joined.members.map(({ memberId: id, instanceId, metadata }) => ({
-        ...{ memberId: id, groupInstanceId: instanceId, metadata },
+        memberId: id,
+        groupInstanceId: instanceId,
+        metadata,
       })),
     })
   })
@@ -49,7 +55,13 @@ function joining({ world }: Services, context: RequestContext, request: JoinGrou
   const { memberId, groupInstanceId: instanceId, sessionTimeoutMs, protocolType, protocols } = request
   const clientId = context.clientId ?? ''
   return {
-    ...{ memberId, instanceId, clientId, clientHost: `/${remote.host}`, sessionTimeoutMs, protocolType, protocols },
+    memberId,
+    instanceId,
+    clientId,
+    clientHost: `/${remote.host}`,
+    sessionTimeoutMs,
+    protocolType,
+    protocols,
     rebalanceTimeoutMs: apiVersion < REBALANCE_TIMEOUT_SINCE ? sessionTimeoutMs : request.rebalanceTimeoutMs,
     freshId: memberId === '' ? newMemberId(world.random, instanceId ?? clientId) : '',
     canJoinAgain: apiVersion >= JOINS_AGAIN_SINCE,

@@ -27,7 +27,9 @@ export const handleLeaveGroup = handler(apis.leaveGroup, ({ groups }, { apiVersi
     answer({
       errorCode: error,
       members: members.map(({ memberId: id, instanceId, error: code }) => ({
-        ...{ memberId: id, groupInstanceId: instanceId, errorCode: code },
+        memberId: id,
+        groupInstanceId: instanceId,
+        errorCode: code,
       })),
     })
   }

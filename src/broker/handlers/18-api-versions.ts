@@ -25,7 +25,9 @@ export function apiVersionsHandler(servedApis: () => readonly Api[]): Handler {
       errorCode: errorCode.NONE,
       apiKeys: servedApis().map(range),
       supportedFeatures: SERVED_FEATURES.filter(({ min }) => min > 0 || apiVersion >= 4).map(({ name, min, max }) => ({
-        ...{ name, minVersion: min, maxVersion: max },
+        name,
+        minVersion: min,
+        maxVersion: max,
       })),
       finalizedFeaturesEpoch: services.image.endOffset - 1,
       finalizedFeatures: [...services.image.features()]

@@ -25,18 +25,22 @@ export const handleCreateTopics = handler(apis.createTopics, (services, _context
 function respond({ settings }: Services, outcome: TopicOutcome): CreateTopicsResponseInput['topics'][number] {
   const { name, topicId, errorCode: code, errorMessage, numPartitions, replicationFactor, configs } = outcome
   return {
-    ...{ name, topicId, errorCode: code, errorMessage, numPartitions, replicationFactor },
+    name,
+    topicId,
+    errorCode: code,
+    errorMessage,
+    numPartitions,
+    replicationFactor,
     configs:
       code !== errorCode.NONE
         ? []
         : describeTopic(settings, configs).map((setting) => ({
             // As it was written: ` 7` and `+7` are told as they are until somebody asks for the topic's settings.
-            ...{
-              name: setting.name,
-              value: configs.get(setting.name) ?? setting.value,
-              readOnly: false,
-              isSensitive: false,
-            },
+
+            name: setting.name,
+            value: configs.get(setting.name) ?? setting.value,
+            readOnly: false,
+            isSensitive: false,
             configSource: setting.source,
           })),
   }

@@ -65,9 +65,16 @@ function resultOf(request: DescribeConfigsRequest, resource: Resource, described
   if (!isListed(described)) return { ...named, errorCode: described.code, errorMessage: described.message, configs: [] }
   const asked = keys === null || keys.length === 0 ? described : described.filter(({ name }) => keys.includes(name))
   return {
-    ...{ ...named, errorCode: errorCode.NONE, errorMessage: '' },
+    ...named,
+    errorCode: errorCode.NONE,
+    errorMessage: '',
     configs: asked.map(({ name, value, source, isReadOnly, synonyms, type, doc }) => ({
-      ...{ name, value, configSource: source, readOnly: isReadOnly, isSensitive: false, configType: type },
+      name,
+      value,
+      configSource: source,
+      readOnly: isReadOnly,
+      isSensitive: false,
+      configType: type,
       synonyms: request.includeSynonyms ? synonyms : [],
       documentation: request.includeDocumentation ? doc : null,
     })),

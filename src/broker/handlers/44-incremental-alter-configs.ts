@@ -11,7 +11,8 @@ export const handleIncrementalAlterConfigs = handler(
   (services, context, request, answer) => {
     const alter: Alter<IncrementalAlterConfigsRequest> = ({ resources, validateOnly }, done) => {
       const alterations = resources.map(({ resourceType, resourceName, configs }) => ({
-        ...{ resourceType, resourceName },
+        resourceType,
+        resourceName,
         changes: configs.map(({ name, configOperation: operation, value }) => ({ name, operation, value })),
       }))
       incrementalAlterConfigs(services.controller, alterations, validateOnly, done)

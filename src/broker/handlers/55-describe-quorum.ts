@@ -38,7 +38,10 @@ export const handleDescribeQuorum = handler(apis.describeQuorum, (services, { ap
   const describeVoter = (id: number) => ({ ...describe(services, role, id), replicaDirectoryId: ZERO_UUID })
   const describeObserver = (id: number) => (apiVersion < 2 ? describeVoter(id) : describe(services, role, id))
   const partition = {
-    ...{ partitionIndex: 0, errorCode: errorCode.NONE, leaderId: services.nodeId, leaderEpoch: state.election.epoch },
+    partitionIndex: 0,
+    errorCode: errorCode.NONE,
+    leaderId: services.nodeId,
+    leaderEpoch: state.election.epoch,
     highWatermark: state.highWatermark,
     currentVoters: quorum.voters.map(describeVoter),
     observers: observersOf(services, role).map(describeObserver),
@@ -61,7 +64,10 @@ function unknownTopic({ topicName, partitions }: DescribeQuorumRequest['topics']
   return {
     topicName,
     partitions: partitions.map(({ partitionIndex }) => ({
-      ...{ partitionIndex, ...unknown, currentVoters: [], observers: [] },
+      partitionIndex,
+      ...unknown,
+      currentVoters: [],
+      observers: [],
       errorMessage: errorMessage(unknown.errorCode),
     })),
   }
@@ -78,12 +84,11 @@ function describe(services: Services, { replicas }: Leader, id: number) {
   const at = (us: number | undefined): number =>
     us === undefined || us < 0 ? -1 : nowMs - Math.floor((world.clock.monotonicUs() - us) / 1000)
   return {
-    ...{
-      replicaId: id,
-      replicaDirectoryId: progress?.directoryId ?? ZERO_UUID,
-      logEndOffset: progress?.endOffset ?? -1,
-    },
-    ...{ lastFetchTimestamp: at(progress?.lastFetchUs), lastCaughtUpTimestamp: at(progress?.lastCaughtUpUs) },
+    replicaId: id,
+    replicaDirectoryId: progress?.directoryId ?? ZERO_UUID,
+    logEndOffset: progress?.endOffset ?? -1,
+    lastFetchTimestamp: at(progress?.lastFetchUs),
+    lastCaughtUpTimestamp: at(progress?.lastCaughtUpUs),
   }
 }
 

@@ -17,7 +17,8 @@ export const handleUpdateFeatures = handler(
   apis.updateFeatures,
   ({ controller }, { apiVersion }, { featureUpdates, validateOnly }, answer) => {
     const updates = featureUpdates.map(({ feature, maxVersionLevel, allowDowngrade, upgradeType }) => ({
-      ...{ feature, maxVersionLevel },
+      feature,
+      maxVersionLevel,
       upgradeType: apiVersion > 0 ? upgradeType : allowDowngrade ? SAFE_DOWNGRADE : UPGRADE,
     }))
     updateFeatures(controller, updates, validateOnly, (refusal) => {

@@ -25,8 +25,13 @@ export const handleFetchSnapshot = handler(apis.fetchSnapshot, (services, _conte
   const { leaderId, epoch: leaderEpoch } = quorum.leader
   const reply = (code: ErrorCode, size = 0, unalignedRecords: Uint8Array = new Uint8Array(0)): void => {
     const piece = {
-      ...{ index: 0, errorCode: code, snapshotId, currentLeader: { leaderId, leaderEpoch } },
-      ...{ size, position, unalignedRecords },
+      index: 0,
+      errorCode: code,
+      snapshotId,
+      currentLeader: { leaderId, leaderEpoch },
+      size,
+      position,
+      unalignedRecords,
     }
     answer({ errorCode: errorCode.NONE, topics: [{ name: METADATA_TOPIC, partitions: [piece] }] })
   }

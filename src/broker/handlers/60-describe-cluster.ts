@@ -35,7 +35,10 @@ export function describeClusterHandler(kind: typeof BROKERS | typeof CONTROLLERS
     }
     const { includeFencedBrokers, includeClusterAuthorizedOperations: asksOperations } = request
     answer({
-      ...{ errorCode: errorCode.NONE, errorMessage: null, clusterId, endpointType: kind },
+      errorCode: errorCode.NONE,
+      errorMessage: null,
+      clusterId,
+      endpointType: kind,
       brokers: kind === BROKERS ? brokers(image, context, includeFencedBrokers) : controllers(image, context),
       clusterAuthorizedOperations: asksOperations ? ALL_CLUSTER_OPERATIONS : NO_AUTHORIZED_OPERATIONS,
       // Clients cannot reach controllers at a broker's listener, and send there what is for the controller.

@@ -40,8 +40,11 @@ function describe(services: Services, topic: string, index: number): Answered {
 /** A producer of which a coordinator's marker is all there is has no sequence number. */
 function activeProducer(entry: ProducerEntry): Answered['activeProducers'][number] {
   return {
-    ...{ producerId: entry.producerId, producerEpoch: entry.epoch, coordinatorEpoch: entry.coordinatorEpoch },
-    ...{ lastSequence: entry.batches.at(-1)?.lastSequence ?? -1, lastTimestamp: entry.lastTimestamp },
+    producerId: entry.producerId,
+    producerEpoch: entry.epoch,
+    coordinatorEpoch: entry.coordinatorEpoch,
+    lastSequence: entry.batches.at(-1)?.lastSequence ?? -1,
+    lastTimestamp: entry.lastTimestamp,
     currentTxnStartOffset: entry.currentTransactionFirstOffset,
   }
 }

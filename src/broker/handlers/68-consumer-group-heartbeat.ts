@@ -32,14 +32,24 @@ export const handleConsumerGroupHeartbeat = handler(
     if (typeof shard === 'number') return refuse(shard)
     const memberId = request.memberId === '' ? uuidFromBytes(drawBytes(world.random, 16)) : request.memberId
     const heartbeat = {
-      ...{ memberId, memberEpoch, instanceId, rackId, rebalanceTimeoutMs },
-      ...{ clientId: clientId ?? '', clientHost: `/${remote.host}` },
-      ...{ topics: request.subscribedTopicNames, pattern: request.subscribedTopicRegex },
-      ...{ assignor: request.serverAssignor, owned: request.topicPartitions },
+      memberId,
+      memberEpoch,
+      instanceId,
+      rackId,
+      rebalanceTimeoutMs,
+      clientId: clientId ?? '',
+      clientHost: `/${remote.host}`,
+      topics: request.subscribedTopicNames,
+      pattern: request.subscribedTopicRegex,
+      assignor: request.serverAssignor,
+      owned: request.topicPartitions,
     }
     takeHeartbeat(shard, groupId, heartbeat, ({ error, message, assignment, ...told }) => {
       answer({
-        ...{ ...told, throttleTimeMs: 0, errorCode: error, errorMessage: message },
+        ...told,
+        throttleTimeMs: 0,
+        errorCode: error,
+        errorMessage: message,
         assignment: assignment === undefined ? null : { topicPartitions: listed(assignment) },
       })
     })

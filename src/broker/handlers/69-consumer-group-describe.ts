@@ -48,8 +48,12 @@ function describe({ groups, image, settings }: Services, groupId: string): Descr
 function describeGroup(group: ConsumerGroup, image: MetadataImage, assignors: readonly string[]): Described {
   const members = [...group.members.values()]
   return {
-    ...{ groupId: group.id, errorCode: errorCode.NONE, groupState: stateOf(group), groupEpoch: group.epoch },
-    ...{ assignmentEpoch: group.targetEpoch, assignorName: assignorOf(members, assignors) },
+    groupId: group.id,
+    errorCode: errorCode.NONE,
+    groupState: stateOf(group),
+    groupEpoch: group.epoch,
+    assignmentEpoch: group.targetEpoch,
+    assignorName: assignorOf(members, assignors),
     members: members.map((member) => describeMember(member, group.targetOf(member.id), image)),
   }
 }
@@ -57,10 +61,17 @@ function describeGroup(group: ConsumerGroup, image: MetadataImage, assignors: re
 function describeMember(member: ConsumerMember, target: Assignment, image: MetadataImage) {
   const { id: memberId, instanceId, rackId, epoch: memberEpoch, clientId, clientHost } = member
   return {
-    ...{ memberId, instanceId, rackId, memberEpoch, clientId, clientHost },
+    memberId,
+    instanceId,
+    rackId,
+    memberEpoch,
+    clientId,
+    clientHost,
     memberType: member.classic === null ? memberType.consumer : memberType.classic,
-    ...{ subscribedTopicNames: member.topics, subscribedTopicRegex: member.pattern },
-    ...{ assignment: named(member.assigned, image), targetAssignment: named(target, image) },
+    subscribedTopicNames: member.topics,
+    subscribedTopicRegex: member.pattern,
+    assignment: named(member.assigned, image),
+    targetAssignment: named(target, image),
   }
 }
 

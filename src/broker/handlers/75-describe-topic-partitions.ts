@@ -76,7 +76,10 @@ function pageOf(view: View, { topics, cursor, responsePartitionLimit }: Describe
 function known(view: View, topic: TopicImage, first: number, end: number): TopicAnswer {
   const { name, id, partitions } = topic
   return {
-    ...{ errorCode: errorCode.NONE, name, topicId: id, isInternal: isInternalTopic(name) },
+    errorCode: errorCode.NONE,
+    name,
+    topicId: id,
+    isInternal: isInternalTopic(name),
     topicAuthorizedOperations: ALL_TOPIC_OPERATIONS,
     partitions: partitions.slice(first, end).map((partition) => describe(view, partition)),
   }
@@ -89,9 +92,15 @@ function describe({ image, listener }: View, partition: PartitionImage): TopicAn
     return broker?.fenced !== false || endpointAt(broker, listener) === undefined
   }
   return {
-    ...{ errorCode: errorCode.NONE, partitionIndex: index, leaderEpoch, replicaNodes: replicas, isrNodes: isr },
+    errorCode: errorCode.NONE,
+    partitionIndex: index,
+    leaderEpoch,
+    replicaNodes: replicas,
+    isrNodes: isr,
     leaderId: isOffline(leader) ? -1 : leader,
-    ...{ eligibleLeaderReplicas, lastKnownElr, offlineReplicas: replicas.filter(isOffline) },
+    eligibleLeaderReplicas,
+    lastKnownElr,
+    offlineReplicas: replicas.filter(isOffline),
   }
 }
 
@@ -102,7 +111,11 @@ function unknown(name: string): TopicAnswer {
 
 function failure(code: ErrorCode, name: string): TopicAnswer {
   return {
-    ...{ errorCode: code, name, topicId: ZERO_UUID, isInternal: isInternalTopic(name), partitions: [] },
+    errorCode: code,
+    name,
+    topicId: ZERO_UUID,
+    isInternal: isInternalTopic(name),
+    partitions: [],
     topicAuthorizedOperations: ALL_TOPIC_OPERATIONS,
   }
 }

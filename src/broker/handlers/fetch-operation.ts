@@ -334,7 +334,11 @@ export class FetchOperation implements DelayedOperation {
   #fetchedFrom(target: FetchTarget, partition: Partition, records: Fetched['records']): Fetched {
     const { highWatermark, log } = partition
     return {
-      ...{ target, errorCode: errorCode.NONE, highWatermark, logStartOffset: log.startOffset, records },
+      target,
+      errorCode: errorCode.NONE,
+      highWatermark,
+      logStartOffset: log.startOffset,
+      records,
       lastStableOffset: partition.readableEnd('committed'),
       readableEnd: partition.readableEnd(this.#limits.reader),
     }

@@ -119,7 +119,11 @@ export class FetchSessions {
     if (this.#partitions + targets.size > this.#partitionsMax) return undefined
     if (!this.#makeRoom(isFollower)) return undefined
     const session: FetchSession = {
-      ...{ id: this.#newId(), usesTopicIds, isFollower, epoch: 1, lastUsedUs: this.#clock.monotonicUs() },
+      id: this.#newId(),
+      usesTopicIds,
+      isFollower,
+      epoch: 1,
+      lastUsedUs: this.#clock.monotonicUs(),
       partitions: new Map(),
     }
     for (const [key, target] of targets) session.partitions.set(key, unanswered(target))

@@ -159,7 +159,11 @@ export class LogDirectory {
     const isMetadata = directory === METADATA_DIRECTORY
     const recoveryPoint = this.#knownRecoveryPoints.get(directory) ?? (this.#hasRecord ? 0 : undefined)
     const log = await loadLog({
-      ...{ world, observer, rules, directory, config },
+      world,
+      observer,
+      rules,
+      directory,
+      config,
       onFailed: (error) => this.fail(error),
       checkpoint: (done) => this.checkpoint(done),
       recoveryPoint: isMetadata ? 0 : recoveryPoint,
@@ -185,7 +189,11 @@ export class LogDirectory {
     world.disk.makeDirectory(directory)
     const metadata = writeTopicId(world, directory, topicId)
     const log = new PartitionLog({
-      ...{ world, observer, rules, directory, config },
+      world,
+      observer,
+      rules,
+      directory,
+      config,
       segments: [new Segment(world, directory, 0, config.indexIntervalBytes)],
       startOffset: 0,
       cleanedTo: 0,

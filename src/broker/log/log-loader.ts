@@ -86,15 +86,27 @@ class LogLoader {
     await this.#indexTransactions()
     const isWalked = this.#recoveredFrom <= this.#segments[0]!.baseOffset
     const { producers, removedSnapshots, snapshotOffset } = await recoverProducers({
-      ...{ world, rules, directory, segments: this.#segments, endOffset },
-      ...{ snapshots: this.#snapshots, walked: isWalked ? this.#foundProducers : undefined },
+      world,
+      rules,
+      directory,
+      segments: this.#segments,
+      endOffset,
+      snapshots: this.#snapshots,
+      walked: isWalked ? this.#foundProducers : undefined,
       areSnapshotsWhole: isClean,
     })
     const isSnapshotDue = producers.size > 0 && this.#mayForget(snapshotOffset)
     const newestSnapshot = isSnapshotDue && this.#takeSnapshot(endOffset, producers) ? endOffset : snapshotOffset
     const { epochs, isWritten, isStale } = await recoverEpochs({
-      ...{ world, rules, directory, segments: this.#segments, startOffset, endOffset, checkpointed },
-      ...{ found: this.#foundEpochs, recoveredFrom: this.#recoveredFrom },
+      world,
+      rules,
+      directory,
+      segments: this.#segments,
+      startOffset,
+      endOffset,
+      checkpointed,
+      found: this.#foundEpochs,
+      recoveredFrom: this.#recoveredFrom,
     })
     const isChanged = this.#changed.size > 0 || removedSnapshots || isSnapshotDue || isWritten
     if (!isClean || isChanged) await this.#makeDurable(newestSnapshot !== undefined)
@@ -109,7 +121,17 @@ class LogLoader {
     const segments = this.#segments
     const cleanedTo = Math.min(this.#options.cleanedTo, endOffset)
     return new PartitionLog({
-      ...{ world, observer, rules, directory, config, segments, startOffset, producers, epochs, onFailed, checkpoint },
+      world,
+      observer,
+      rules,
+      directory,
+      config,
+      segments,
+      startOffset,
+      producers,
+      epochs,
+      onFailed,
+      checkpoint,
       cleanedTo,
       isDurable: true,
       areEpochsStale: isStale,

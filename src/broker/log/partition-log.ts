@@ -336,7 +336,7 @@ export class PartitionLog {
     }
     try {
       const checkpoint = () => this.#checkpointed()
-      await swapSegments({ ...{ world, cleaned, checkpoint, setOldAside }, steps: rules.swapSteps })
+      await swapSegments({ world, cleaned, checkpoint, setOldAside, steps: rules.swapSteps })
     } catch (error) {
       if (isSetAside || asDiskError(error).code !== 'FULL') throw this.#failedWith(error, 'for good')
       throw error

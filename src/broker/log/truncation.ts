@@ -92,7 +92,11 @@ export function cutSegments(truncated: Truncated, { endOffset, kept }: Cut): voi
 export async function settleCut(truncated: Truncated, { endOffset }: Cut): Promise<void> {
   const { world, rules, directory, segments, epochs, producers } = truncated
   const recovered = await recoverProducers({
-    ...{ world, rules, directory, segments, endOffset },
+    world,
+    rules,
+    directory,
+    segments,
+    endOffset,
     areSnapshotsWhole: true,
   })
   producers.restore(recovered.producers.entries(), endOffset)

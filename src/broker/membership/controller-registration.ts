@@ -70,7 +70,9 @@ export class ControllerRegistration {
     const { channel, nodeId, listeners, observer, world } = this.#options
     this.#state = 'asking'
     const body = {
-      ...{ controllerId: nodeId, incarnationId: this.#incarnationId, zkMigrationReady: false },
+      controllerId: nodeId,
+      incarnationId: this.#incarnationId,
+      zkMigrationReady: false,
       listeners: registeredListeners(listeners),
       features: REGISTERED_FEATURES,
     }

@@ -127,12 +127,10 @@ export class BrokerLifecycle {
   #register(): void {
     const { channel, clusterId, nodeId, directoryId, listeners, settings, previousEpoch } = this.#options
     const body = {
-      ...{
-        brokerId: nodeId,
-        clusterId,
-        incarnationId: this.#incarnationId,
-        rack: settings.value('broker.rack') || null,
-      },
+      brokerId: nodeId,
+      clusterId,
+      incarnationId: this.#incarnationId,
+      rack: settings.value('broker.rack') || null,
       listeners: registeredListeners(listeners),
       features: REGISTERED_FEATURES,
       logDirs: [directoryId],
@@ -176,8 +174,12 @@ export class BrokerLifecycle {
     const sentAt = appliedEnd()
     const wasReady = this.#isReady
     const body = {
-      ...{ brokerId: nodeId, brokerEpoch: this.#epoch, currentMetadataOffset: sentAt - 1 },
-      ...{ wantFence: !this.#isReady, wantShutDown: this.#isShuttingDown, offlineLogDirs: [] },
+      brokerId: nodeId,
+      brokerEpoch: this.#epoch,
+      currentMetadataOffset: sentAt - 1,
+      wantFence: !this.#isReady,
+      wantShutDown: this.#isShuttingDown,
+      offlineLogDirs: [],
     }
     channel.request(apis.brokerHeartbeat, body, settings.value('broker.session.timeout.ms'), (response) => {
       this.#isBeating = false

@@ -37,7 +37,9 @@ export const SUPPORTED_FEATURES: readonly Feature[] = [
 
 /** The same, as registrations of brokers and controllers carry it. */
 export const REGISTERED_FEATURES = SUPPORTED_FEATURES.map(({ name, min, max }) => ({
-  ...{ name, minSupportedVersion: min, maxSupportedVersion: max },
+  name,
+  minSupportedVersion: min,
+  maxSupportedVersion: max,
 }))
 
 /** What clients are told of, and can have finalized. */

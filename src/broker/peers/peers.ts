@@ -142,8 +142,13 @@ class Peer {
     this.#connection = new ClientConnection(
       { ready: (connection) => this.#opened(connection), closed: (error) => this.#ended(error) },
       {
-        ...{ network: world.network, clock: world.clock, address: this.#address, clientId, setupTimeoutMs },
-        ...{ requestsInFlightMax: REQUESTS_MAX, requestsQueuedMax: REQUESTS_MAX },
+        network: world.network,
+        clock: world.clock,
+        address: this.#address,
+        clientId,
+        setupTimeoutMs,
+        requestsInFlightMax: REQUESTS_MAX,
+        requestsQueuedMax: REQUESTS_MAX,
         ...(buffers === undefined ? {} : { buffers }),
       },
     )

@@ -15,8 +15,11 @@ export function committedIn(bytes: Uint8Array, at: number): CommittedBatch {
   const header = readBatchHeader(bytes, at)
   const { baseOffset, isControl } = header
   const committed = {
-    ...{ baseOffset, endOffset: header.lastOffset + 1, epoch: header.leaderEpoch },
-    ...{ timestamp: header.maxTimestamp, bytes: batchBytes(bytes, at) },
+    baseOffset,
+    endOffset: header.lastOffset + 1,
+    epoch: header.leaderEpoch,
+    timestamp: header.maxTimestamp,
+    bytes: batchBytes(bytes, at),
   }
   try {
     if (isControl) {

@@ -69,7 +69,9 @@ async function endOfSegment(world: World, base: number): Promise<number> {
     await promised<number>(world.promises, (done) =>
       scanBatches(
         {
-          ...{ source: { file }, from: 0, until: file.size },
+          source: { file },
+          from: 0,
+          until: file.size,
           visit: (bytes, at) => {
             const { baseOffset, lastOffset } = readBatchHeader(bytes, at)
             if (baseOffset !== end) return false

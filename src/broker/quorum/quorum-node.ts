@@ -97,8 +97,12 @@ export class QuorumNode implements Quorum {
     this.#log = log
     log.onFlushed(() => this.#queue.post({ type: 'log-moved' }))
     this.#runner = new StepRunner({
-      ...{ node: this.#options, log, queue: this.#queue, desk: this.#desk },
-      ...{ leadership: this.#leadership, listeners: this.#listeners },
+      node: this.#options,
+      log,
+      queue: this.#queue,
+      desk: this.#desk,
+      leadership: this.#leadership,
+      listeners: this.#listeners,
     })
     const saved = await readQuorumState(world)
     // The log has synced the directory: what a life wrote that was killed is durable now.

@@ -47,7 +47,11 @@ export function writeQuorumState(
   done: (error: DiskError | undefined) => void,
 ): void {
   const state = {
-    ...{ clusterId, leaderId, leaderEpoch: epoch, votedId: votedFor?.id ?? -1, appliedOffset: 0 },
+    clusterId,
+    leaderId,
+    leaderEpoch: epoch,
+    votedId: votedFor?.id ?? -1,
+    appliedOffset: 0,
     currentVoters: voters.map((voterId) => ({ voterId })),
     data_version: 0,
   }

@@ -63,9 +63,14 @@ export function sendToVoter(
     case 'vote': {
       const { epoch, candidate, voter, lastEpoch, lastOffset, isPreVote } = request
       const partition = {
-        ...{ partitionIndex: 0, replicaEpoch: epoch, replicaId: candidate.id },
-        ...{ replicaDirectoryId: candidate.directoryId, voterDirectoryId: voter.directoryId },
-        ...{ lastOffsetEpoch: lastEpoch, lastOffset, preVote: isPreVote },
+        partitionIndex: 0,
+        replicaEpoch: epoch,
+        replicaId: candidate.id,
+        replicaDirectoryId: candidate.directoryId,
+        voterDirectoryId: voter.directoryId,
+        lastOffsetEpoch: lastEpoch,
+        lastOffset,
+        preVote: isPreVote,
       }
       const body = { clusterId, voterId: voter.id, topics: topics(partition) }
       return ask(address, apis.vote, () => body, timeoutMs, answered(done))
@@ -80,7 +85,11 @@ export function sendToVoter(
       const { epoch: leaderEpoch, leaderId, successors } = request
       const preferredCandidates = successors.map((candidateId) => ({ candidateId, candidateDirectoryId: ZERO_UUID }))
       const partition = {
-        ...{ partitionIndex: 0, leaderId, leaderEpoch, preferredSuccessors: [...successors], preferredCandidates },
+        partitionIndex: 0,
+        leaderId,
+        leaderEpoch,
+        preferredSuccessors: [...successors],
+        preferredCandidates,
       }
       const body = { clusterId, topics: topics(partition), leaderEndpoints: [] }
       return ask(address, apis.endQuorumEpoch, () => body, timeoutMs, answered(done))
@@ -99,9 +108,13 @@ export function understandVote(message: VoteMessage, clusterId: string): Underst
   const { replicaEpoch, replicaId, replicaDirectoryId, voterDirectoryId, lastOffsetEpoch, lastOffset, preVote } =
     partition
   const request: PeerRequest = {
-    ...{ kind: 'vote', epoch: replicaEpoch, candidate: { id: replicaId, directoryId: replicaDirectoryId } },
+    kind: 'vote',
+    epoch: replicaEpoch,
+    candidate: { id: replicaId, directoryId: replicaDirectoryId },
     voter: { id: message.voterId, directoryId: voterDirectoryId },
-    ...{ lastEpoch: lastOffsetEpoch, lastOffset, isPreVote: preVote },
+    lastEpoch: lastOffsetEpoch,
+    lastOffset,
+    isPreVote: preVote,
   }
   return { request }
 }
@@ -137,8 +150,11 @@ export function understandFetch(message: FetchMessage, version: number, clusterI
   }
   const id = version >= 15 ? message.replicaState.replicaId : message.replicaId
   const request: PeerRequest = {
-    ...{ kind: 'fetch', replica: { id, directoryId: partition.replicaDirectoryId } },
-    ...{ epoch: partition.currentLeaderEpoch, offset: partition.fetchOffset, lastEpoch: partition.lastFetchedEpoch },
+    kind: 'fetch',
+    replica: { id, directoryId: partition.replicaDirectoryId },
+    epoch: partition.currentLeaderEpoch,
+    offset: partition.fetchOffset,
+    lastEpoch: partition.lastFetchedEpoch,
     highWatermark: partition.highWatermark,
   }
   return { request }
@@ -148,8 +164,12 @@ export function understandFetch(message: FetchMessage, version: number, clusterI
 export function fetchResponse(answer: PeerAnswer, endpoints: FetchResponseInput['nodeEndpoints']): FetchResponseInput {
   const { error, leaderId, epoch, fetched } = answer
   const partition = {
-    ...{ partitionIndex: 0, errorCode: error, highWatermark: fetched?.highWatermark ?? -1, lastStableOffset: -1 },
-    ...{ logStartOffset: fetched?.logStartOffset ?? -1, currentLeader: { leaderId, leaderEpoch: epoch } },
+    partitionIndex: 0,
+    errorCode: error,
+    highWatermark: fetched?.highWatermark ?? -1,
+    lastStableOffset: -1,
+    logStartOffset: fetched?.logStartOffset ?? -1,
+    currentLeader: { leaderId, leaderEpoch: epoch },
     ...(fetched?.diverging === undefined ? {} : { divergingEpoch: fetched.diverging }),
     ...(fetched?.snapshot === undefined ? {} : { snapshotId: fetched.snapshot }),
     abortedTransactions: null,
@@ -165,11 +185,19 @@ export function fetchResponse(answer: PeerAnswer, endpoints: FetchResponseInput[
 function fetchMessage(request: Extract<PeerRequest, { kind: 'fetch' }>, clusterId: string, version: number) {
   const { replica, epoch, offset, lastEpoch, highWatermark } = request
   const partition = {
-    ...{ partition: 0, currentLeaderEpoch: epoch, fetchOffset: offset, lastFetchedEpoch: lastEpoch },
-    ...{ partitionMaxBytes: METADATA_READ_BYTES, replicaDirectoryId: replica.directoryId, highWatermark },
+    partition: 0,
+    currentLeaderEpoch: epoch,
+    fetchOffset: offset,
+    lastFetchedEpoch: lastEpoch,
+    partitionMaxBytes: METADATA_READ_BYTES,
+    replicaDirectoryId: replica.directoryId,
+    highWatermark,
   }
   return {
-    ...{ clusterId, maxWaitMs: FETCH_WAIT_MS, minBytes: 0, maxBytes: METADATA_READ_BYTES },
+    clusterId,
+    maxWaitMs: FETCH_WAIT_MS,
+    minBytes: 0,
+    maxBytes: METADATA_READ_BYTES,
     ...(version >= 15 ? { replicaState: { replicaId: replica.id, replicaEpoch: -1 } } : { replicaId: replica.id }),
     topics: [{ topic: METADATA_TOPIC, topicId: METADATA_TOPIC_ID, partitions: [partition] }],
   }
@@ -212,7 +240,9 @@ function fetchAnswer(error: WireError | undefined, response: FetchResponse | und
         ? { diverging: divergingEpoch }
         : {}
   return {
-    ...{ error: code, leaderId, epoch },
+    error: code,
+    leaderId,
+    epoch,
     fetched: { highWatermark, logStartOffset, ...elsewhere, records: records ?? new Uint8Array(0) },
   }
 }
@@ -244,10 +274,16 @@ export function askForPiece(
   done: (piece: SnapshotPiece) => void,
 ): void {
   const partition = {
-    ...{ partition: 0, currentLeaderEpoch: epoch, snapshotId: id, position, replicaDirectoryId: replica.directoryId },
+    partition: 0,
+    currentLeaderEpoch: epoch,
+    snapshotId: id,
+    position,
+    replicaDirectoryId: replica.directoryId,
   }
   const body = {
-    ...{ clusterId, replicaId: replica.id, maxBytes: PIECE_BYTES },
+    clusterId,
+    replicaId: replica.id,
+    maxBytes: PIECE_BYTES,
     topics: [{ name: METADATA_TOPIC, partitions: [partition] }],
   }
   peers.request(

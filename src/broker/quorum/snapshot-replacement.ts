@@ -64,7 +64,8 @@ export class SnapshotReplacement {
     if (this.#isDownloading) return queue.post({ type: 'snapshot-given-up', turn })
     this.#isDownloading = true
     downloadSnapshot({
-      ...{ id, place: { world, rules, directory: METADATA_DIRECTORY, name: snapshotFileName(id), isDownloaded: true } },
+      id,
+      place: { world, rules, directory: METADATA_DIRECTORY, name: snapshotFileName(id), isDownloaded: true },
       ask: (asked, position, done) => askForPiece(from, { id: asked, position, epoch, replica: self }, done),
       isWanted: () => state().turn === turn && !queue.isClosed,
       onPiece: () => queue.post({ type: 'snapshot-goes-on', turn }),

@@ -58,14 +58,19 @@ export class StepRunner {
     this.#self = { id: directory.meta.nodeId, directoryId: directory.meta.directoryId }
     this.#effects = new LogEffects({ world, observer, directory, log, voters })
     const delivery = new Delivery({
-      ...{ clock: world.clock, log, observer, listeners: options.listeners },
+      clock: world.clock,
+      log,
+      observer,
+      listeners: options.listeners,
       onDelivered: () => this.#onDelivered(),
       onFailed: (error) => this.#fail(error),
     })
     this.#delivery = delivery
     this.#delivered = { end: () => delivery.end, epochAt: (offset) => log.epochAt(offset) }
     this.#outbox = new Outbox({
-      ...{ clock: world.clock, send, post: (event) => queue.post(event) },
+      clock: world.clock,
+      send,
+      post: (event) => queue.post(event),
       isTurn: (turn) => this.#state?.turn === turn,
     })
     this.#deadline = new RoleDeadline(world.clock, () => queue.post({ type: 'deadline' }))
@@ -209,7 +214,13 @@ export class StepRunner {
     const { node, log, queue } = this.#options
     const { world, observer, directory, askForPiece, snapshotRules } = node
     return new SnapshotReplacement({
-      ...{ world, observer, directory, self: this.#self, rules: snapshotRules, askForPiece, queue },
+      world,
+      observer,
+      directory,
+      self: this.#self,
+      rules: snapshotRules,
+      askForPiece,
+      queue,
       delivery: this.#delivery,
       state: () => this.#state!,
       replaceBy: async (id) => {
@@ -223,7 +234,12 @@ export class StepRunner {
   #surroundings(): Surroundings {
     const { world, rules, timeouts, voters } = this.#options.node
     return {
-      ...{ self: this.#self, voters, timeouts, rules, log: this.#options.log, nowUs: world.clock.monotonicUs() },
+      self: this.#self,
+      voters,
+      timeouts,
+      rules,
+      log: this.#options.log,
+      nowUs: world.clock.monotonicUs(),
       draw: (below) => drawBelow(world.random, below),
     }
   }

@@ -151,7 +151,10 @@ function byTopic(waiting: readonly Waiting[]) {
   return [...topics].map(([topicId, changes]) => ({
     topicId,
     partitions: changes.map(({ index, leaderEpoch, partitionEpoch, isr }) => ({
-      ...{ partitionIndex: index, leaderEpoch, partitionEpoch, newIsrWithEpochs: isr },
+      partitionIndex: index,
+      leaderEpoch,
+      partitionEpoch,
+      newIsrWithEpochs: isr,
     })),
   }))
 }

@@ -244,8 +244,13 @@ export class LeaderFetcher {
   #targetOf({ followed: { partition }, position }: Asked): SessionTarget {
     const { topic, topicId, index, log } = partition
     return {
-      ...{ topic, topicId, partition: index, currentLeaderEpoch: position.leaderEpoch, fetchOffset: position.offset },
-      ...{ lastFetchedEpoch: log.epochs.latest ?? -1, logStartOffset: log.startOffset },
+      topic,
+      topicId,
+      partition: index,
+      currentLeaderEpoch: position.leaderEpoch,
+      fetchOffset: position.offset,
+      lastFetchedEpoch: log.epochs.latest ?? -1,
+      logStartOffset: log.startOffset,
       partitionMaxBytes: this.#options.settings.value('replica.fetch.max.bytes'),
     }
   }
@@ -262,7 +267,9 @@ export class LeaderFetcher {
     const replica = { replicaId: nodeId, replicaEpoch: brokerEpoch() }
     const body = (version: number) => ({
       ...(version >= 15 ? { replicaState: replica } : { replicaId: nodeId }),
-      ...{ maxWaitMs, sessionId, sessionEpoch },
+      maxWaitMs,
+      sessionId,
+      sessionEpoch,
       minBytes: settings.value('replica.fetch.min.bytes'),
       maxBytes: settings.value('replica.fetch.response.max.bytes'),
       topics: byTopic(targets, (target) => target),

@@ -471,7 +471,10 @@ export class Partition {
     role.ask(isr)
     const { nodeId, brokerEpoch, askForIsr } = this.#around
     const change: IsrChange = {
-      ...{ topicId: this.topicId, index: this.index, leaderEpoch: role.epoch, partitionEpoch: this.#partitionEpoch },
+      topicId: this.topicId,
+      index: this.index,
+      leaderEpoch: role.epoch,
+      partitionEpoch: this.#partitionEpoch,
       isr: isr.asked.map((id) => ({
         brokerId: id,
         brokerEpoch: id === nodeId ? brokerEpoch() : (role.followers.get(id)?.brokerEpoch ?? -1),

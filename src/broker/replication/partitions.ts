@@ -106,21 +106,25 @@ export class Partitions {
     this.leaderThrottle = throttleOf('leader')
     this.#followers = new Followers({
       throttle: throttleOf('follower'),
-      ...{
-        world,
-        observer,
-        settings,
-        rules,
-        nodeId,
-        brokerEpoch,
-        peers: options.peers,
-        peersBeside: options.peersBeside,
-      },
+
+      world,
+      observer,
+      settings,
+      rules,
+      nodeId,
+      brokerEpoch,
+      peers: options.peers,
+      peersBeside: options.peersBeside,
       addressOf: (id) => endpointAt(image.broker(id), options.interBrokerListener ?? 'PLAINTEXT'),
       settled: () => this.completeWaiting(),
     })
     this.#around = {
-      ...{ nodeId, clock: world.clock, promises: world.promises, rules, observer, brokerEpoch },
+      nodeId,
+      clock: world.clock,
+      promises: world.promises,
+      rules,
+      observer,
+      brokerEpoch,
       lagMaxUs: () => settings.value('replica.lag.time.max.ms') * 1000,
       broker: (id) => image.broker(id),
       askForIsr: (change, done) =>
@@ -134,7 +138,10 @@ export class Partitions {
     this.#housekeeping = new Housekeeping({ ...options, partitions: this })
     this.#cleaner = options.directory.newCleaner(settings, () => this.all())
     this.#leadershipLines = new LeadershipLines({
-      ...{ clock: world.clock, observer, partitions: () => this.all(), brokers: () => image.brokers() },
+      clock: world.clock,
+      observer,
+      partitions: () => this.all(),
+      brokers: () => image.brokers(),
     })
     this.#follower = new ImageFollower({ clock: options.world.clock, follow: (delta) => this.#follow(delta) })
   }

@@ -51,7 +51,9 @@ export function configured(flags: UpFlags, variables: NodeJS.ProcessEnv): UpOpti
   }
   const clusterId = typed.clusterId ?? image.clusterId
   return {
-    ...{ ...UP_DEFAULTS, ...typed, topic },
+    ...UP_DEFAULTS,
+    ...typed,
+    topic,
     ...(dir === undefined ? {} : { dir }),
     ...(clusterId === undefined ? {} : { clusterId }),
     set: valuesOf(rest),

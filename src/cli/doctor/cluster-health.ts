@@ -47,7 +47,9 @@ function controllerOfMetadata({ controllerId }: MetadataResponse): Finding {
 
 function withoutController(why: string): Finding {
   return {
-    ...{ check: 'controller', result: 'wrong', message: `the cluster has no active controller (${why})` },
+    check: 'controller',
+    result: 'wrong',
+    message: `the cluster has no active controller (${why})`,
     next: 'nothing can be created or changed, and no new leader elected; start more of the nodes in controller.quorum.voters: a majority must run',
   }
 }

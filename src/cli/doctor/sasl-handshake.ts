@@ -19,6 +19,11 @@ const response = message(
 const versions = request.versions
 
 export const saslHandshake: Api<typeof request, typeof response> = {
-  ...{ key: 17, name: 'SaslHandshake', request, response, versions, advertised: versions },
+  key: 17,
+  name: 'SaslHandshake',
+  request,
+  response,
+  versions,
+  advertised: versions,
   flexibleFrom: ANY_LATER + 1,
 }

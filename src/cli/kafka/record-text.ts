@@ -44,7 +44,8 @@ export function recordIn(line: Uint8Array): RecordContent | string {
     return '`timestamp` is in milliseconds since 1970'
   }
   return {
-    ...{ key: bytesOf(key), value: bytesOf(value) },
+    key: bytesOf(key),
+    value: bytesOf(value),
     headers: headers.map(([name, content]) => ({ key: name, value: bytesOf(content) })),
     ...(timestamp === undefined ? {} : { timestampMs: timestamp as number }),
   }

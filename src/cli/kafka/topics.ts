@@ -53,7 +53,8 @@ export function createTopic(name: string, options: CreateTopicOptions): Promise<
   return withClient(options, async (client) => {
     const { partitions, replicas, set } = options
     const topic = {
-      ...{ name, configs: set },
+      name,
+      configs: set,
       ...(partitions === undefined ? {} : { numPartitions: partitions }),
       ...(replicas === undefined ? {} : { replicationFactor: replicas }),
     }

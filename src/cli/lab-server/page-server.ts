@@ -20,7 +20,9 @@ export function pageServer(html: string): Server {
     }
     const isPacked = /\bgzip\b/.test(String(request.headers['accept-encoding']))
     answer(request, response, 200, isPacked ? packed : plain, {
-      ...{ 'content-type': 'text/html; charset=utf-8', 'content-security-policy': POLICY, vary: 'accept-encoding' },
+      'content-type': 'text/html; charset=utf-8',
+      'content-security-policy': POLICY,
+      vary: 'accept-encoding',
       ...(isPacked ? { 'content-encoding': 'gzip' } : {}),
     })
   })
@@ -34,8 +36,11 @@ function answer(
   headers: Readonly<Record<string, string>> = {},
 ): void {
   response.writeHead(status, {
-    ...{ 'content-type': 'text/plain; charset=utf-8', 'content-length': body.length },
-    ...{ 'cache-control': 'no-cache', 'x-content-type-options': 'nosniff', 'referrer-policy': 'no-referrer' },
+    'content-type': 'text/plain; charset=utf-8',
+    'content-length': body.length,
+    'cache-control': 'no-cache',
+    'x-content-type-options': 'nosniff',
+    'referrer-policy': 'no-referrer',
     ...headers,
   })
   response.end(method === 'HEAD' ? undefined : body)

@@ -22,7 +22,10 @@ export interface ClusterView {
 /** The brokers as they are now, with what was seen of their cluster. */
 export function viewOf(brokers: readonly LocalBroker[], picture: ClusterPicture): ClusterView {
   const shown = brokers.map(({ id, address, process: { state, isPaused, failure } }) => ({
-    ...{ id, endpoint: endpointOf(address), state: isPaused ? ('paused' as const) : state, failure },
+    id,
+    endpoint: endpointOf(address),
+    state: isPaused ? ('paused' as const) : state,
+    failure,
   }))
   return { brokers: shown, picture }
 }

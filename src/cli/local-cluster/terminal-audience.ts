@@ -27,7 +27,8 @@ export class TerminalAudience implements Audience {
     this.#onQuit = onQuit
     cluster.hasTerminal = true
     this.#terminal = new Terminal({
-      ...{ input: process.stdin, output: process.stdout },
+      input: process.stdin,
+      output: process.stdout,
       onKey: (key) => this.#pressed(key),
       onResize: () => this.#draw(),
     })

@@ -24,7 +24,12 @@ export const httpForward: Forward = ({ host, port }, { method, path, query, body
     }
     const text = JSON.stringify(body) ?? ''
     const request = httpRequest({
-      ...{ host, port, method, agent: false, signal, timeout: CONNECT_MS },
+      host,
+      port,
+      method,
+      agent: false,
+      signal,
+      timeout: CONNECT_MS,
       path: `/${path.map(encodeURIComponent).join('/')}?${new URLSearchParams([...query])}`,
       headers: {
         'content-type': CONTENT_TYPE,

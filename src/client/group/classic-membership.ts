@@ -168,7 +168,11 @@ export class ClassicMembership implements Membership {
     this.#toldTopics = this.#topics.names
     const metadata = subscriptionOf(this.#toldTopics, this.#owned, this.#generation)
     const body = {
-      ...{ groupId, groupInstanceId, sessionTimeoutMs, memberId: this.#memberId, protocolType: PROTOCOL_TYPE },
+      groupId,
+      groupInstanceId,
+      sessionTimeoutMs,
+      memberId: this.#memberId,
+      protocolType: PROTOCOL_TYPE,
       rebalanceTimeoutMs: maxPollIntervalMs,
       protocols: names.map((name) => ({ name, metadata })),
     }

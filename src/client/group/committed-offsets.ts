@@ -40,12 +40,10 @@ export function commitOffsets(
     partitions: offsets
       .filter(({ topic }) => topic === name)
       .map(({ partition, offset, metadata = '', leaderEpoch = NO_EPOCH }) => ({
-        ...{
-          partitionIndex: partition,
-          committedOffset: offset,
-          committedLeaderEpoch: leaderEpoch,
-          committedMetadata: metadata,
-        },
+        partitionIndex: partition,
+        committedOffset: offset,
+        committedLeaderEpoch: leaderEpoch,
+        committedMetadata: metadata,
       })),
   }))
   const body = { ...who, generationIdOrMemberEpoch: generation, topics }
@@ -90,7 +88,9 @@ export function fetchOffsets(
       answers
         .filter(({ committedOffset }) => committedOffset >= 0)
         .map(({ partitionIndex, committedOffset, committedLeaderEpoch, metadata }) => ({
-          ...{ topic: name, partition: partitionIndex, offset: committedOffset },
+          topic: name,
+          partition: partitionIndex,
+          offset: committedOffset,
           ...(metadata ? { metadata } : {}),
           ...(partitions === 'all' ? {} : { leaderEpoch: committedLeaderEpoch }),
         })),
@@ -101,7 +101,8 @@ export function fetchOffsets(
 
 function indexesByTopic(partitions: readonly TopicPartition[]) {
   return [...new Set(partitions.map(({ topic }) => topic))].map((name) => ({
-    ...{ name, partitionIndexes: partitions.filter(({ topic }) => topic === name).map(({ partition }) => partition) },
+    name,
+    partitionIndexes: partitions.filter(({ topic }) => topic === name).map(({ partition }) => partition),
   }))
 }
 

@@ -296,7 +296,8 @@ export class ConsumerMembership implements Membership {
   #byId(partitions: readonly TopicPartition[]): Assigned {
     return [...this.#ids]
       .map(([name, topicId]) => ({
-        ...{ topicId, partitions: partitions.filter(({ topic }) => topic === name).map(({ partition }) => partition) },
+        topicId,
+        partitions: partitions.filter(({ topic }) => topic === name).map(({ partition }) => partition),
       }))
       .filter((topic) => topic.partitions.length > 0)
   }

@@ -87,8 +87,10 @@ export function describeGroup(services: Services, groupId: string): Promise<Outc
         return done(undefined, failureOfCode(code, `describing the group ${groupId}`, errorMessage))
       }
       const members = group.members.map((member) => ({
-        ...{ memberId: member.memberId, instanceId: member.groupInstanceId },
-        ...{ clientId: member.clientId, clientHost: member.clientHost },
+        memberId: member.memberId,
+        instanceId: member.groupInstanceId,
+        clientId: member.clientId,
+        clientHost: member.clientHost,
         partitions: partitionsIn(member.memberAssignment) ?? [],
       }))
       const value = { groupId, state, assignor, members }
@@ -106,7 +108,8 @@ function describeNewGroup(
   done: (group: GroupDescription | undefined) => void,
 ): void {
   const call = {
-    ...{ api: apis.consumerGroupDescribe, body: { groupIds: [groupId], includeAuthorizedOperations: false } },
+    api: apis.consumerGroupDescribe,
+    body: { groupIds: [groupId], includeAuthorizedOperations: false },
     timeoutMs: services.settings.defaultApiTimeoutMs,
     codesOf: ({ groups }: ConsumerGroupDescribeResponse) => groups.map((group) => group.errorCode),
   }
@@ -115,7 +118,10 @@ function describeNewGroup(
     if (group?.errorCode !== errorCode.NONE) return done(undefined)
     const { groupState: state, assignorName: assignor } = group
     const members = group.members.map(({ memberId, instanceId, clientId, clientHost, assignment }) => ({
-      ...{ memberId, instanceId, clientId, clientHost },
+      memberId,
+      instanceId,
+      clientId,
+      clientHost,
       partitions: assignment.topicPartitions.flatMap(({ topicName: topic, partitions }) =>
         partitions.map((partition) => ({ topic, partition })),
       ),
@@ -151,7 +157,9 @@ export function setCommittedOffsets(
 export function deleteGroup(services: Services, groupId: string): Promise<Outcome<undefined>> {
   const { world, settings } = services
   const call = {
-    ...{ api: apis.deleteGroups, body: { groupsNames: [groupId] }, timeoutMs: settings.defaultApiTimeoutMs },
+    api: apis.deleteGroups,
+    body: { groupsNames: [groupId] },
+    timeoutMs: settings.defaultApiTimeoutMs,
     codesOf: ({ results }: { readonly results: readonly { readonly errorCode: number }[] }) =>
       results.map((result) => result.errorCode),
   }

@@ -78,8 +78,16 @@ export function groupSettings(options: GroupConsumerOptions): GroupSettings {
   assert(assignors.length > 0, 'partitions are shared out in at least one way')
   assert(heartbeatIntervalMs < sessionTimeoutMs, 'a member makes itself heard more often than it must')
   return {
-    ...{ groupId, topics: [...new Set(topics)], pattern, groupInstanceId },
-    ...{ protocol, assignors, remoteAssignor },
-    ...{ sessionTimeoutMs, heartbeatIntervalMs, maxPollIntervalMs, startAt: options.startAt ?? 'earliest' },
+    groupId,
+    topics: [...new Set(topics)],
+    pattern,
+    groupInstanceId,
+    protocol,
+    assignors,
+    remoteAssignor,
+    sessionTimeoutMs,
+    heartbeatIntervalMs,
+    maxPollIntervalMs,
+    startAt: options.startAt ?? 'earliest',
   }
 }

@@ -116,7 +116,10 @@ export function changed(picture: Picture, change: Change): Picture {
       return withReplica(picture, change.node, () => ({ highWatermark: change.offset }))
     case 'committed':
       return {
-        ...{ ...picture, leader: change.leader, leaderEpoch: change.epoch, isr: change.isr },
+        ...picture,
+        leader: change.leader,
+        leaderEpoch: change.epoch,
+        isr: change.isr,
         isrShrinks: picture.isrShrinks + (change.isr.length < picture.isr.length ? 1 : 0),
       }
     case 'acknowledged':

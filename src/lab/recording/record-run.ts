@@ -47,7 +47,11 @@ export async function recordRun(plan: Plan, host: Host, untilUs = Number.MAX_SAF
   const membersAt = (partition: string) =>
     stepsOfMembers(history, { partition, clientOf: (process) => actorOf(process, actors) })
   return {
-    ...{ plan, hash, clients, violation: violations[0], endUs: violations[0]?.atUs ?? Math.min(untilUs, virtualUs) },
+    plan,
+    hash,
+    clients,
+    violation: violations[0],
+    endUs: violations[0]?.atUs ?? Math.min(untilUs, virtualUs),
     timeline: timeline.filter(({ who }) => who !== 'verdict'),
     partitions: [...counts].sort(([, one], [, other]) => other - one).map(([name]) => name),
     ownerships: [...counts.keys()].sort().flatMap((partition) => ownershipsIn(membersAt(partition))),

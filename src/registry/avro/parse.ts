@@ -147,8 +147,13 @@ class Parser {
       throw new SchemaError(`the field ${name} ${where} has an "order" that is none of ${ORDERS.join(', ')}`)
     }
     const field: Field = {
-      ...{ name, type, order, doc: textOf(json, 'doc'), default: json.get('default') },
-      ...{ aliases: textsOf(json, 'aliases'), properties: others(json, RESERVED_OF_FIELDS) },
+      name,
+      type,
+      order,
+      doc: textOf(json, 'doc'),
+      default: json.get('default'),
+      aliases: textsOf(json, 'aliases'),
+      properties: others(json, RESERVED_OF_FIELDS),
     }
     if (this.#checkDefaults) this.#defaults.check(field, where)
     return field
@@ -167,7 +172,11 @@ class Parser {
       throw new SchemaError(`${what} has the default ${fallback}, which is none of its symbols`)
     }
     const type: EnumType = {
-      ...{ kind: 'enum', ...head, symbols, default: fallback, properties: others(json, RESERVED_OF_ENUMS) },
+      kind: 'enum',
+      ...head,
+      symbols,
+      default: fallback,
+      properties: others(json, RESERVED_OF_ENUMS),
     }
     this.#declare(type)
     return type

@@ -28,8 +28,11 @@ export function register(state: RegistryState, request: Parameters): Answer | Ch
     )
   }
   const schema: StoredSchema = {
-    ...{ subject, version: versionFor(state, subject, given, isImport), id: idFor(state, given) },
-    ...{ ...given.content, isDeleted: false },
+    subject,
+    version: versionFor(state, subject, given, isImport),
+    id: idFor(state, given),
+    ...given.content,
+    isDeleted: false,
   }
   // Deleted versions with the same schema are not needed any more to find it by its id.
   const needless = state

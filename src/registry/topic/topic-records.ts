@@ -80,10 +80,15 @@ function keyText(keytype: string, subject: string | null): string {
 /** Avro and what is empty are not named. */
 function schemaText({ subject, version, id, type, references, metadata, ruleSet, ...rest }: StoredSchema): string {
   return JSON.stringify({
-    ...{ subject, version, id },
+    subject,
+    version,
+    id,
     ...(type === 'AVRO' ? {} : { schemaType: type }),
     ...(references.length === 0 ? {} : { references }),
-    ...{ metadata, ruleSet, schema: rest.schema, deleted: rest.isDeleted },
+    metadata,
+    ruleSet,
+    schema: rest.schema,
+    deleted: rest.isDeleted,
   })
 }
 
@@ -132,7 +137,13 @@ function parseSchema(subject: string, version: number, content: StoredSettings):
   const listed = parseReferences(references)
   if (listed === undefined) return 'its schema has references without a name, subject and version'
   return {
-    ...{ subject, version, id, type, schema, references: listed, isDeleted: deleted === true },
+    subject,
+    version,
+    id,
+    type,
+    schema,
+    references: listed,
+    isDeleted: deleted === true,
     ...(isAbsent(metadata) ? {} : { metadata }),
     ...(isAbsent(ruleSet) ? {} : { ruleSet }),
   }

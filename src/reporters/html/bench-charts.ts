@@ -40,8 +40,11 @@ export function furtherCharts(benchmark: ClusterBenchmark): readonly BenchChart[
       return sweepChart(benchmark, ofCodec(benchmark, codec), `Records written with ${codec}`, inThousands(produced))
     }),
     sweepChart(benchmark, plain, 'Processor time for a gigabyte written', {
-      ...{ yLabel: 'seconds, in powers of ten', isLogarithmic: true, figureOf: (one) => one.cpuSecondsPerGigabyte },
-      ...{ inWords: (value) => String(Number(value.toPrecision(2))), unit: ' seconds' },
+      yLabel: 'seconds, in powers of ten',
+      isLogarithmic: true,
+      figureOf: (one) => one.cpuSecondsPerGigabyte,
+      inWords: (value) => String(Number(value.toPrecision(2))),
+      unit: ' seconds',
     }),
     ...latencyCharts(benchmark).slice(1),
   ])
@@ -82,8 +85,12 @@ function codecChart(benchmark: ClusterBenchmark): BenchChart {
   return {
     title: 'Records written, by compression',
     chart: {
-      ...{ alt: alt.join(' '), xLabel: `compression of batches of ${size}`, yLabel: 'thousand records a second' },
-      ...{ places: settings.codecs, hasBars: true, series: settings.codecs.length > 1 ? series : [] },
+      alt: alt.join(' '),
+      xLabel: `compression of batches of ${size}`,
+      yLabel: 'thousand records a second',
+      places: settings.codecs,
+      hasBars: true,
+      series: settings.codecs.length > 1 ? series : [],
     },
   }
 }
@@ -137,7 +144,11 @@ function sweepChart(
   return {
     title,
     chart: {
-      ...{ alt: alt.join(' '), xLabel: 'size of a batch', yLabel, isLogarithmic, series },
+      alt: alt.join(' '),
+      xLabel: 'size of a batch',
+      yLabel,
+      isLogarithmic,
+      series,
       places: places.map(sizeName),
     },
   }
@@ -171,7 +182,10 @@ function latencyChart({ latency, targets }: ClusterBenchmark, name: keyof typeof
   return {
     title,
     chart: {
-      ...{ alt: alt.join(' '), xLabel: 'thousand records sent a second', isLogarithmic: true, series },
+      alt: alt.join(' '),
+      xLabel: 'thousand records sent a second',
+      isLogarithmic: true,
+      series,
       yLabel: `milliseconds for ${share}`,
     },
   }

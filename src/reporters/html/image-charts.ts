@@ -24,7 +24,9 @@ function holdChart(benchmark: ImageBenchmark): BenchChart {
     title: 'How long the event loop was held',
     chart: {
       alt: `The longest stretch in any step, of any run, is ${digits(most)} ms of processor time, ${where} the ${HOLD_MS_MAX} ms that are allowed (dotted).`,
-      ...{ xLabel: 'partitions', yLabel: 'milliseconds of processor time', series },
+      xLabel: 'partitions',
+      yLabel: 'milliseconds of processor time',
+      series,
       reference: HOLD_MS_MAX,
     },
   }
@@ -52,7 +54,9 @@ function timeChart(benchmark: ImageBenchmark): BenchChart {
         ...series.map((each) => rangeSentence(each, 'µs a partition')),
         'A line that does not rise is linear growth.',
       ].join(' '),
-      ...{ xLabel: 'partitions', yLabel: 'microseconds a partition', series },
+      xLabel: 'partitions',
+      yLabel: 'microseconds a partition',
+      series,
     },
   }
 }
@@ -63,7 +67,9 @@ function memoryChart(benchmark: ImageBenchmark): BenchChart {
     title: 'Memory of an image for each partition',
     chart: {
       alt: series.map((each) => rangeSentence(each, 'bytes a partition')).join(' '),
-      ...{ xLabel: 'partitions', yLabel: 'bytes a partition', series },
+      xLabel: 'partitions',
+      yLabel: 'bytes a partition',
+      series,
     },
   }
 }

@@ -28,19 +28,25 @@ export function answerChains(
   return Array.from({ length: 1 + draw('answered.count', 0, 3) }, (_, round): readonly Fault[] => {
     const id = FIRST_ANSWERED + FAULTS_OF_ROUND * round
     const slow: Fault = {
-      ...{ id, trigger: slowTrigger(draw, round, topics) },
+      id,
+      trigger: slowTrigger(draw, round, topics),
       strike: { kind: 'slow-operation', byMs: oneOf(draw, 'answered.slow', [300, 1500, 4000], round) },
       ...(round === 0 ? {} : { after: id - 1 }),
     }
     const loss: Fault = {
-      ...{ id: id + 1, after: id, node: 'same' },
+      id: id + 1,
+      after: id,
+      node: 'same',
       trigger: { on: 'time', atMs: draw('answered.loss', round, 1 << (1 + draw('answered.loss-scale', round, 6))) },
       strike: { kind: 'reset-connections' },
     }
     const isAskedAgain = draw('answered.again', round, 2) === 0
     const fall: Fault = {
-      ...{ id: id + 2, after: isAskedAgain ? id + 1 : id, node: 'same' },
-      ...{ trigger: fallTrigger(draw, round, lastMs), strike: drawFall(draw, round) },
+      id: id + 2,
+      after: isAskedAgain ? id + 1 : id,
+      node: 'same',
+      trigger: fallTrigger(draw, round, lastMs),
+      strike: drawFall(draw, round),
     }
     return isAskedAgain ? [slow, loss, fall] : [slow, fall]
   }).flat()

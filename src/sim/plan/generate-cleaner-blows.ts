@@ -30,7 +30,9 @@ export function cleanerBlows(draw: PlanDraw): readonly Fault[] {
     const step = oneOf(draw, 'cleaned.step', steps, index)
     const nth = 1 + draw('cleaned.nth', index, 1 << (1 + draw('cleaned.scale', index, 5)))
     return {
-      ...{ id, trigger: { ...step, nth }, strike: drawEnd(draw, index, step) },
+      id,
+      trigger: { ...step, nth },
+      strike: drawEnd(draw, index, step),
       ...(index === 0 ? {} : { after: id - 1 }),
     }
   })

@@ -70,7 +70,10 @@ export function generateClusterPlan(seed: number, topology: Topology, options: G
     operations,
     faults: [
       ...generateClusterFaults(draw, {
-        ...{ profile, topics: topicsToStrike(topics, ofGroups), lastMs, nodes: nodes.map(({ id }) => id) },
+        profile,
+        topics: topicsToStrike(topics, ofGroups),
+        lastMs,
+        nodes: nodes.map(({ id }) => id),
         asked: apisAskedFor(operations),
         fetchTimeoutMs: fetchTimeoutMs(quorumSettings),
         replicaTimes: replicaTimesOf(replication),

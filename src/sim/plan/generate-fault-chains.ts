@@ -61,7 +61,9 @@ function fallenLeaders(draw: PlanDraw, { nodes, lastMs }: ChainScope): readonly 
     const isFirst = index === 0
     const trigger: Trigger = isFirst ? { on: 'time', atMs: draw('fallen.time', 0, lastMs) } : usualTrigger
     return {
-      ...{ id, trigger, strike: drawFall(draw, index, nodes) },
+      id,
+      trigger,
+      strike: drawFall(draw, index, nodes),
       ...(isFirst ? { node: 'leader' as const } : { after: id - 1 }),
     }
   })
@@ -103,16 +105,16 @@ function overtakenLeaders(draw: PlanDraw, { nodes, lastMs, fetchTimeoutMs }: Cha
     const byMs = oneOf(draw, 'overtaken.by', [300, 1500, 4000, 10_000], round)
     return [
       {
-        ...{
-          id,
-          trigger: { on: 'time', atMs },
-          node: 'leader',
-          strike: drawSeparation(draw, round, { nodes, fetchTimeoutMs }),
-        },
+        id,
+        trigger: { on: 'time', atMs },
+        node: 'leader',
+        strike: drawSeparation(draw, round, { nodes, fetchTimeoutMs }),
         ...(round === 0 ? {} : { after: id - 1 }),
       },
       {
-        ...{ id: id + 1, after: id, strike: { kind: 'slow-operation', byMs } },
+        id: id + 1,
+        after: id,
+        strike: { kind: 'slow-operation', byMs },
         trigger: { on: 'disk', operation, nth, node: 'same', ...(path === undefined ? {} : { path }) },
       },
     ]
@@ -166,11 +168,16 @@ function unansweredRequests(draw: PlanDraw, { nodes, lastMs }: ChainScope): read
     const nth = 1 + draw('unanswered.nth', round, 3)
     return [
       {
-        ...{ id, trigger: { on: 'time', atMs }, node: oneOf(draw, 'unanswered.node', nodes, round) },
-        ...{ strike: { kind, downMs }, ...(round === 0 ? {} : { after: id - 1 }) },
+        id,
+        trigger: { on: 'time', atMs },
+        node: oneOf(draw, 'unanswered.node', nodes, round),
+        strike: { kind, downMs },
+        ...(round === 0 ? {} : { after: id - 1 }),
       },
       {
-        ...{ id: id + 1, after: id, trigger: { on: 'event', type, nth, api } },
+        id: id + 1,
+        after: id,
+        trigger: { on: 'event', type, nth, api },
         strike: drawLostAnswer(draw, round),
       },
     ]
@@ -202,11 +209,16 @@ function nodesLeftBehind(draw: PlanDraw, { nodes, lastMs }: ChainScope): readonl
     const nth = 1 + draw('left-behind.nth', round, 1 << (1 + draw('left-behind.scale', round, 4)))
     return [
       {
-        ...{ id, trigger: { on: 'time', atMs }, node: oneOf(draw, 'left-behind.node', nodes, round) },
+        id,
+        trigger: { on: 'time', atMs },
+        node: oneOf(draw, 'left-behind.node', nodes, round),
         strike: failedApply(draw, 100 + round),
       },
       {
-        ...{ id: id + 1, after: id, node: 'leader', trigger: { on: 'event', type: 'MetadataCommitted', nth } },
+        id: id + 1,
+        after: id,
+        node: 'leader',
+        trigger: { on: 'event', type: 'MetadataCommitted', nth },
         strike: drawFall(draw, 50 + round, nodes),
       },
     ]
@@ -220,7 +232,8 @@ function nodesLeftBehind(draw: PlanDraw, { nodes, lastMs }: ChainScope): readonl
 function lateAnswers(draw: PlanDraw, { lastMs, fetchTimeoutMs }: ChainScope): readonly Fault[] {
   const lateByMs = (round: number) => fetchTimeoutMs + oneOf(draw, 'late.by', [100, 300, 600, 1500], round)
   return Array.from({ length: 2 + draw('late.count', 0, 3) }, (_, round) => ({
-    ...{ id: FIRST_LATE + round, node: 'leader' as const },
+    id: FIRST_LATE + round,
+    node: 'leader' as const,
     ...(round === 0 ? {} : { after: FIRST_LATE + round - 1 }),
     trigger:
       round === 0 ? { on: 'time', atMs: draw('late.time', 0, lastMs) } : lateTrigger(draw, round, lateByMs(round - 1)),

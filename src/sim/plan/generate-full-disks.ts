@@ -24,7 +24,9 @@ export function fullDisks(draw: PlanDraw, nodes: readonly number[], lastMs: numb
   })
   const leftBytes = oneOf(draw, 'full.left', [0, 0, 500, 20_000])
   const first: Fault = {
-    ...{ id: FIRST_FULL, node, trigger: { on: 'time', atMs: draw('full.at', 0, Math.max(1, lastMs)) } },
+    id: FIRST_FULL,
+    node,
+    trigger: { on: 'time', atMs: draw('full.at', 0, Math.max(1, lastMs)) },
     strike: { kind: 'full-disk', leftBytes, forMs },
   }
   return [first, ...blows]

@@ -102,7 +102,9 @@ function fallOfCoordinator(draw: PlanDraw, round: number, id: number, trigger: T
   return [
     { id, trigger, strike: { kind, downMs } },
     {
-      ...{ id: id + 1, after: id, strike: { kind: 'slow-operation', byMs } },
+      id: id + 1,
+      after: id,
+      strike: { kind: 'slow-operation', byMs },
       trigger: { on: 'disk', operation: 'read', nth, path: '__consumer_offsets' },
     },
   ]

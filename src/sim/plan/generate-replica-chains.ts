@@ -60,7 +60,9 @@ export function replicaChains(draw: PlanDraw, scope: ReplicaChainScope): readonl
         : drawLink(draw, index, partition)
     const isAnybody = trigger.on === 'time' || (!isOfLeaders && draw('replicas.anybody', index, 4) === 0)
     return {
-      ...{ id, trigger, strike },
+      id,
+      trigger,
+      strike,
       ...(isAnybody ? { node: oneOf(draw, 'replicas.node', nodes, index) } : {}),
       ...(index === 0 ? {} : { after: id - 1 }),
     }

@@ -36,21 +36,32 @@ export function generateServicePlan(
   const lastMs = Math.max(1000, ...services.flatMap(({ operations }) => operations.map(({ atMs }) => atMs)))
   const replication = drawReplication(draw, nodes)
   const ofCluster = generateClusterFaults(draw, {
-    ...{ profile: head.profile, lastMs, nodes: nodes.map(({ id }) => id), asked: kinds.flatMap(({ asks }) => asks) },
+    profile: head.profile,
+    lastMs,
+    nodes: nodes.map(({ id }) => id),
+    asked: kinds.flatMap(({ asks }) => asks),
     topics: [...services.flatMap(({ topics }) => topics), { name: '__consumer_offsets', partitions: 1, settings: {} }],
-    ...{ fetchTimeoutMs: fetchTimeoutMs({}), replicaTimes: replicaTimesOf(replication) },
+    fetchTimeoutMs: fetchTimeoutMs({}),
+    replicaTimes: replicaTimesOf(replication),
   })
   // A cluster that is down for most of the run lets no service do anything: plans keep all, a few or none of its faults.
   const keptOneIn = oneOf(draw, 'services.cluster-faults', [1, 4, 4, 1000])
   return {
-    ...{ version: SERVICES_PLAN_VERSION, ...head, nodes },
+    version: SERVICES_PLAN_VERSION,
+    ...head,
+    nodes,
     settings: {
       'metadata.max.idle.interval.ms': '0',
       'log.cleaner.backoff.ms': String(oneOf(draw, 'services.cleaner-backoff', [200, 15_000])),
       ...replication,
     },
-    ...{ network: generateNetwork(draw), disk: generateDisk(draw), clock: drawLateness(draw) },
-    ...{ workload: messaging.name, topics: [], operations: [], services },
+    network: generateNetwork(draw),
+    disk: generateDisk(draw),
+    clock: drawLateness(draw),
+    workload: messaging.name,
+    topics: [],
+    operations: [],
+    services,
     ...(secondCluster === undefined ? {} : { secondCluster }),
     faults: [
       ...ofCluster.filter(({ id }) => draw('services.cluster-fault', id, keptOneIn) === 0),

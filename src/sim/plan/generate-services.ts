@@ -35,7 +35,9 @@ export function serviceFaults(outer: PlanDraw, service: PlannedService, lastMs: 
       draw('by-time', ordinal, 3) === 0
         ? { on: 'time', atMs: draw('time', ordinal, lastMs + 1) }
         : {
-            ...{ on: 'event', client, type: oneOf(draw, 'event', ['RequestStarted', 'RequestAnswered'], ordinal) },
+            on: 'event',
+            client,
+            type: oneOf(draw, 'event', ['RequestStarted', 'RequestAnswered'], ordinal),
             api: oneOf(draw, 'api', serviceNamed(service.kind)!.asks, ordinal).key,
             nth: 1 + draw('nth', ordinal, 2 << draw('scale', ordinal, 4)),
           }
@@ -56,7 +58,8 @@ export function zombieFaults(outer: PlanDraw, service: PlannedService): readonly
       { kind: 'stall', direction: 'requests', forMs },
     ]
     return {
-      ...{ id: firstIdOf(service.kind) + FIRST_OF_ZOMBIES + ordinal, client },
+      id: firstIdOf(service.kind) + FIRST_OF_ZOMBIES + ordinal,
+      client,
       trigger: {
         on: 'event',
         client,

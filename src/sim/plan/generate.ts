@@ -69,7 +69,11 @@ export function generatePlan(seed: number, given: GenerateOptions = {}): Plan {
     operations,
     faults: [
       ...generateFaults(draw, {
-        ...{ profile, topics: struck, lastMs, deletes: !workload.keepsEverything, asked: apisAskedFor(operations) },
+        profile,
+        topics: struck,
+        lastMs,
+        deletes: !workload.keepsEverything,
+        asked: apisAskedFor(operations),
         isImpatient: producers?.deliveryTimeoutMs !== undefined,
       }),
       ...answerChains(draw, { topics: struck, lastMs }),

@@ -88,7 +88,8 @@ export function operationOf(allowed: readonly string[]): Check {
     actor: must('the name of a client', (value) => typeof value === 'string' && value !== ''),
     kind: oneOf(...allowed),
     topic: must("a topic's name, or empty", (value) => value === '' || isTopicName(value)),
-    ...{ partition: integer(0), count: integer(0) },
+    partition: integer(0),
+    count: integer(0),
     compression: optional(oneOf(...COMPRESSIONS)),
     member: optional(member),
   })

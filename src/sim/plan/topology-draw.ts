@@ -31,7 +31,8 @@ export function drawNodes(draw: PlanDraw, topology: Topology): readonly PlannedN
     const isBroker = !isController || index < combined
     const roles = [...(isController ? (['controller'] as const) : []), ...(isBroker ? (['broker'] as const) : [])]
     return {
-      ...{ id: index + 1, roles },
+      id: index + 1,
+      roles,
       ...(racks === 0 ? {} : { rack: `rack-${index % racks}` }),
       ...drawMachine(draw, index),
     }

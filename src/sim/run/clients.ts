@@ -76,7 +76,13 @@ export class Clients {
     this.#open.push(client)
     const { topics, producers } = this.#plan
     return {
-      ...{ world, client, connect, history, process: slot, topics, startUs: world.clock.monotonicUs() },
+      world,
+      client,
+      connect,
+      history,
+      process: slot,
+      topics,
+      startUs: world.clock.monotonicUs(),
       transactions: this.#transactions,
       ...(producers === undefined ? {} : { producerOptions: producers }),
     }

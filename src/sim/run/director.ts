@@ -234,7 +234,9 @@ export class Director {
     const { client } = clients.session('first-topics', this.#actors.length, this.history)
     if (plan.topics.length === 0) return
     const topics = plan.topics.map(({ name, partitions, settings }) => ({
-      ...{ name, numPartitions: partitions, configs: settings },
+      name,
+      numPartitions: partitions,
+      configs: settings,
     }))
     const outcomes = await this.#within(this.#readyUs, client.createTopics(topics), 'the first topics are not created')
     for (const outcome of outcomes) {

@@ -39,7 +39,8 @@ export class Operator {
     }
     const partitions = [{ partitionIndex: strike.partition, replicas: strike.nodes ?? null }]
     this.#ask(apis.alterPartitionReassignments, {
-      ...{ timeoutMs: TIMEOUT_MS, allowReplicationFactorChange: false },
+      timeoutMs: TIMEOUT_MS,
+      allowReplicationFactorChange: false,
       topics: [{ name: strike.topic, partitions }],
     })
   }

@@ -56,7 +56,9 @@ export class Run implements RunContext {
       this.#arrivals = new Arrivals((message) => onlooker.onArrived(this.moment, message))
     }
     this.machines = createSimulatedMachines({
-      ...{ seed: plan.seed, network: plan.network, eventsMax: EVENTS_MAX },
+      seed: plan.seed,
+      network: plan.network,
+      eventsMax: EVENTS_MAX,
       onNodeError: (node, error) => this.#nodeFailed(node, error),
       onHalt: (node, reason) => this.#halted(node, reason),
       onTrace: (node, _life, event) => this.#traced(node, event),
@@ -74,7 +76,10 @@ export class Run implements RunContext {
     this.services = new ServiceMachines(this, this.sites, rules)
     this.operator = new Operator(this.machines, plan)
     this.faults = new FaultEngine({
-      ...{ plan, machines: this.machines, services: this.services, operator: this.operator },
+      plan,
+      machines: this.machines,
+      services: this.services,
+      operator: this.operator,
       victims: new Map(this.servers.map((server) => [server.id, server.process])),
       leader: () => site.cluster.leader ?? plan.nodes[0]!.id,
       mayLose: (nodes, taker) => this.sites.every(({ partitions }) => partitions.mayLose(nodes, taker)),

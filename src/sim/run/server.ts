@@ -92,16 +92,23 @@ export class Server {
     this.planned = planned
     this.name = hostNameOf(plan, id)
     this.node = machines.addNode({
-      ...{ id, hostName: this.name, clock: { ...plan.clock, ...planned.clock } },
+      id,
+      hostName: this.name,
+      clock: { ...plan.clock, ...planned.clock },
       disk: { ...plan.disk, ...planned.disk },
     })
     const { node } = this
     const isReplicated = isCluster(plan)
     this.ghost = new Ghost((partition) => isFlushedBeforeAnswer(configOf(partition), partition), {
-      ...{ isReplicated, onLoss: options.onLoss },
+      isReplicated,
+      onLoss: options.onLoss,
     })
     this.process = new BrokerProcess({
-      ...{ machines, node, plan, planned, rules },
+      machines,
+      node,
+      plan,
+      planned,
+      rules,
       onReady: () => this.#ready(),
       onEnded: (how) => {
         this.ghost.lifeEnded(how, loop.nowUs)
@@ -123,9 +130,11 @@ export class Server {
       isServing: () => this.process.isReady && node.life !== undefined,
       wallMs: () => node.clock.wallMs(node.life === undefined ? loop.nowUs : loop.nowOf(node.life)),
       wallAtEventMs: () => node.clock.wallMs(loop.nowUs),
-      ...{ retentionOf: configOf, compactionOf: configOf },
+      retentionOf: configOf,
+      compactionOf: configOf,
       timestampTypeOf: (partition) => options.timestampTypes.of(partition),
-      ...{ hasReplica: options.hasReplica, deletedBelow: options.deletedBelow },
+      hasReplica: options.hasReplica,
+      deletedBelow: options.deletedBelow,
       disk: () => this.disk(),
       broken: (name) => (message, where) => broken(name, message, where),
       excused,
@@ -141,10 +150,15 @@ export class Server {
     const { disk, clock } = this.node
     const syncUs = Math.max(disk.profile.syncMinUs, disk.profile.syncMeanUs)
     return {
-      ...{ ghost: this.ghost, nowUs: () => loop.nowUs, wallMs: () => clock.wallMs(loop.nowUs), configOf },
-      ...{ quietSinceUs, quietButForRoomSinceUs },
+      ghost: this.ghost,
+      nowUs: () => loop.nowUs,
+      wallMs: () => clock.wallMs(loop.nowUs),
+      configOf,
+      quietSinceUs,
+      quietButForRoomSinceUs,
       setting: (name) => Number(settings.value(name as Parameters<typeof settings.value>[0])),
-      ...{ momentUs: MOMENT_US + LATE_TIMERS * clock.timersLateUs, syncUs },
+      momentUs: MOMENT_US + LATE_TIMERS * clock.timersLateUs,
+      syncUs,
       slackUs: SLACK_US + SYNCS * syncUs + LATE_TIMERS * clock.timersLateUs,
       disk: () => this.disk(),
       isServing: () => this.process.isReady && this.node.life !== undefined,

@@ -110,7 +110,10 @@ export class ServiceMachines implements ServiceVictims {
       else run.violated(kind, invariant, message, where)
     }
     return {
-      ...{ planned, rules: this.#rules, broken: report('safety'), late: report('liveness') },
+      planned,
+      rules: this.#rules,
+      broken: report('safety'),
+      late: report('liveness'),
       nowUs: () => run.machines.loop.nowUs,
       covered: (what) => run.covered(what),
     }
@@ -152,7 +155,9 @@ export class ServiceMachines implements ServiceVictims {
     const world = node.startLife()
     const name = node.hostName
     return {
-      ...{ name, world, sleep: (ms) => sleep(world, ms) },
+      name,
+      world,
+      sleep: (ms) => sleep(world, ms),
       client: (cluster = 0, options = {}) => {
         const usual = clientOptionsOf(this.#sites[cluster]!.plan, name, node.id)
         return new Client(world, { ...usual, ...options }, this.#rules.client)

@@ -73,9 +73,15 @@ export async function simulate(plan: Plan, host: Host, given: SimulateOptions = 
   }
   return {
     violations: run.violations,
-    ...{ hash: hash.digest, chain: hash.chain(), events: loop.events, virtualUs: loop.nowUs },
-    ...{ struck: run.struck, coverage: run.coverage },
-    ...{ timeline: run.timeline?.entries ?? [], recordedEvents: hash.recorded, history: director.history.operations },
+    hash: hash.digest,
+    chain: hash.chain(),
+    events: loop.events,
+    virtualUs: loop.nowUs,
+    struck: run.struck,
+    coverage: run.coverage,
+    timeline: run.timeline?.entries ?? [],
+    recordedEvents: hash.recorded,
+    history: director.history.operations,
   }
 }
 

@@ -108,7 +108,8 @@ export class Site {
   excuses(): Required<Excuses> {
     const ghosts = this.servers.map(({ ghost }) => ghost)
     return {
-      ...{ lost: this.partitions.lost, forsaken: this.partitions.forsaken() },
+      lost: this.partitions.lost,
+      forsaken: this.partitions.forsaken(),
       restored: [...ghosts.flatMap(({ restored }) => restored), ...this.partitions.restored],
       copies: this.#copies.copies,
     }
@@ -175,7 +176,12 @@ export class Site {
     const { id } = planned
     const who = isCluster(plan) ? `node ${id}: ` : ''
     const server: Server = new Server({
-      ...{ machines, plan, planned, rules, configOf: this.#configOf, timestampTypes: this.#timestampTypes },
+      machines,
+      plan,
+      planned,
+      rules,
+      configOf: this.#configOf,
+      timestampTypes: this.#timestampTypes,
       broken: (name, message, where) => this.#broken(name, `${who}${message}`, where),
       late: (name, message, where) => this.#late(name, `${who}${message}`, where),
       quietSinceUs: () => this.disturbances.quietSinceUs(id),

@@ -14,7 +14,10 @@ export const planStreamProcessing: Workload['generate'] = (choose, size) => {
   const partitions = 1 + choose('partitions', 0, 3)
   const spanMs = 3000 + choose('span', 0, 7001)
   const member: MemberProfile = {
-    ...{ group: GROUP, commits: 'after', sessionMs: 1000 + 500 * choose('session', 0, 3), pollMs: 20_000 },
+    group: GROUP,
+    commits: 'after',
+    sessionMs: 1000 + 500 * choose('session', 0, 3),
+    pollMs: 20_000,
     ...(choose('protocol', 0, 2) === 0
       ? { assignor: 'cooperative-sticky' }
       : { protocol: 'consumer', assignor: 'uniform' }),
@@ -33,8 +36,12 @@ export const planStreamProcessing: Workload['generate'] = (choose, size) => {
   for (let ordinal = Math.max(size >> 1, size - drafts.length) - 1; ordinal >= 0; ordinal--) {
     const { lead, afterMs } = rushOf(choose, ordinal)
     drafts.push({
-      ...{ atMs: choose('when', lead, spanMs) + afterMs, actor: `source-${choose('who', ordinal, 2)}`, kind: 'send' },
-      ...{ topic: INPUT, partition: choose('where', lead, partitions), count: 1 + choose('count', ordinal, 5) },
+      atMs: choose('when', lead, spanMs) + afterMs,
+      actor: `source-${choose('who', ordinal, 2)}`,
+      kind: 'send',
+      topic: INPUT,
+      partition: choose('where', lead, partitions),
+      count: 1 + choose('count', ordinal, 5),
     })
   }
   const topics = [

@@ -73,8 +73,14 @@ export interface ClassicGroup {
 /** A group that nobody has joined. */
 export function emptyGroup(nowMs: number): ClassicGroup {
   return {
-    ...{ phase: { kind: 'empty' }, generation: 0, protocolType: null, protocol: null, leaderId: null },
-    ...{ sinceMs: nowMs, members: new Map(), expected: new Set() },
+    phase: { kind: 'empty' },
+    generation: 0,
+    protocolType: null,
+    protocol: null,
+    leaderId: null,
+    sinceMs: nowMs,
+    members: new Map(),
+    expected: new Set(),
   }
 }
 

@@ -21,14 +21,15 @@ export function describeGroup(group: ClassicGroup) {
   const { phase, protocolType, protocol, members } = group
   const isStable = phase.kind === 'stable'
   return {
-    ...{
-      groupState: stateNames[phase.kind],
-      protocolType: protocolType ?? '',
-      protocolData: (isStable ? protocol : null) ?? '',
-    },
+    groupState: stateNames[phase.kind],
+    protocolType: protocolType ?? '',
+    protocolData: (isStable ? protocol : null) ?? '',
     members: [...members.values()].map((member) => ({
-      ...{ memberId: member.id, groupInstanceId: member.instanceId },
-      ...{ clientId: member.clientId, clientHost: member.clientHost, memberAssignment: member.assignment },
+      memberId: member.id,
+      groupInstanceId: member.instanceId,
+      clientId: member.clientId,
+      clientHost: member.clientHost,
+      memberAssignment: member.assignment,
       memberMetadata: (isStable ? metadataOf(member, protocol) : undefined) ?? NO_ASSIGNMENT,
     })),
   }

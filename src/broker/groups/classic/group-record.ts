@@ -17,16 +17,24 @@ const VERSION = 3
 export function metadataToWrite(group: ClassicGroup, assignments: ReadonlyMap<string, Uint8Array>): GroupMetadata {
   const { protocol, protocolType, generation, leaderId, sinceMs, members } = group
   return {
-    ...{ version: VERSION, protocolType: protocolType ?? '', generation, protocol, leader: leaderId },
+    version: VERSION,
+    protocolType: protocolType ?? '',
+    generation,
+    protocol,
+    leader: leaderId,
     currentStateTimestamp: sinceMs,
     members: [...members.values()].map((member) => {
       const subscription = metadataOf(member, protocol)
       assert(subscription !== undefined, 'every member speaks the protocol of its group')
       return {
-        ...{ memberId: member.id, groupInstanceId: member.instanceId },
-        ...{ clientId: member.clientId, clientHost: member.clientHost },
-        ...{ rebalanceTimeout: member.rebalanceTimeoutMs, sessionTimeout: member.sessionTimeoutMs },
-        ...{ subscription, assignment: assignments.get(member.id) ?? NO_ASSIGNMENT },
+        memberId: member.id,
+        groupInstanceId: member.instanceId,
+        clientId: member.clientId,
+        clientHost: member.clientHost,
+        rebalanceTimeout: member.rebalanceTimeoutMs,
+        sessionTimeout: member.sessionTimeoutMs,
+        subscription,
+        assignment: assignments.get(member.id) ?? NO_ASSIGNMENT,
       }
     }),
   }
@@ -38,17 +46,28 @@ export function groupFrom(metadata: LoadedMetadata): ClassicGroup {
   const members = metadata.members.map((member): readonly [string, ClassicMember] => [
     member.memberId,
     {
-      ...{ id: member.memberId, instanceId: member.groupInstanceId },
-      ...{ clientId: member.clientId, clientHost: member.clientHost, sessionTimeoutMs: member.sessionTimeout },
+      id: member.memberId,
+      instanceId: member.groupInstanceId,
+      clientId: member.clientId,
+      clientHost: member.clientHost,
+      sessionTimeoutMs: member.sessionTimeout,
       rebalanceTimeoutMs: member.rebalanceTimeout === -1 ? member.sessionTimeout : member.rebalanceTimeout,
       protocols: [{ name: protocol ?? '', metadata: member.subscription.slice() }],
       assignment: member.assignment.slice(),
-      ...{ joining: undefined, syncing: undefined, isNew: false, owesSync: false },
+      joining: undefined,
+      syncing: undefined,
+      isNew: false,
+      owesSync: false,
     },
   ])
   return {
     phase: { kind: members.length === 0 ? 'empty' : 'stable' },
-    ...{ generation, protocol, protocolType: protocolType === '' ? null : protocolType },
-    ...{ leaderId: leader, sinceMs: currentStateTimestamp, members: new Map(members), expected: new Set() },
+    generation,
+    protocol,
+    protocolType: protocolType === '' ? null : protocolType,
+    leaderId: leader,
+    sinceMs: currentStateTimestamp,
+    members: new Map(members),
+    expected: new Set(),
   }
 }

@@ -49,8 +49,15 @@ export function refusedJoin(token: number, error: ErrorCode, memberId = ''): Gro
 
 export function failedJoin(error: ErrorCode, memberId = ''): JoinAnswer {
   return {
-    ...{ kind: 'join', error, memberId, generation: -1, protocolType: null, protocol: null },
-    ...{ leaderId: '', skipAssignment: false, members: [] },
+    kind: 'join',
+    error,
+    memberId,
+    generation: -1,
+    protocolType: null,
+    protocol: null,
+    leaderId: '',
+    skipAssignment: false,
+    members: [],
   }
 }
 

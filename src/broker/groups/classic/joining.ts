@@ -91,8 +91,16 @@ function addMember(group: ClassicGroup, id: string, token: number, request: Join
   const { instanceId, clientId, clientHost, protocolType } = request
   const { phase } = group
   const member: ClassicMember = {
-    ...{ id, instanceId, clientId, clientHost, ...saidBy(request), assignment: NO_ASSIGNMENT },
-    ...{ joining: token, syncing: undefined, isNew: true, owesSync: false },
+    id,
+    instanceId,
+    clientId,
+    clientHost,
+    ...saidBy(request),
+    assignment: NO_ASSIGNMENT,
+    joining: token,
+    syncing: undefined,
+    isNew: true,
+    owesSync: false,
   }
   const expected = new Set(group.expected)
   expected.delete(id)

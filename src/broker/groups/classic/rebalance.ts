@@ -129,7 +129,9 @@ function beginGeneration(group: ClassicGroup, around: Surroundings): Step {
   ])
   const told = withEachMember(chosen, (member) => ({ ...member, joining: undefined, isNew: false, owesSync: true }))
   return unchanged(enter(told, around, { kind: 'completing', isAssigning: false }), ...effects, {
-    ...{ type: 'set-timer', timer: 'sync', delayMs: rebalanceTimeoutMs(told) },
+    type: 'set-timer',
+    timer: 'sync',
+    delayMs: rebalanceTimeoutMs(told),
   })
 }
 
@@ -137,15 +139,23 @@ function beginGeneration(group: ClassicGroup, around: Surroundings): Step {
 export function joinedAnswer(group: ClassicGroup, { id }: ClassicMember): JoinAnswer {
   const { generation, protocolType, protocol, leaderId } = group
   return {
-    ...{ kind: 'join', error: errorCode.NONE, memberId: id, generation, protocolType, protocol },
-    ...{ leaderId: leaderId ?? '', skipAssignment: false, members: id === leaderId ? joinedMembers(group) : [] },
+    kind: 'join',
+    error: errorCode.NONE,
+    memberId: id,
+    generation,
+    protocolType,
+    protocol,
+    leaderId: leaderId ?? '',
+    skipAssignment: false,
+    members: id === leaderId ? joinedMembers(group) : [],
   }
 }
 
 /** Everybody, for whoever assigns. */
 export function joinedMembers({ members, protocol }: ClassicGroup): readonly JoinedMember[] {
   return [...members.values()].map((member) => ({
-    ...{ memberId: member.id, instanceId: member.instanceId },
+    memberId: member.id,
+    instanceId: member.instanceId,
     metadata: metadataOf(member, protocol) ?? NO_ASSIGNMENT,
   }))
 }

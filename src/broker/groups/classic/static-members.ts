@@ -26,8 +26,14 @@ export function replaceStaticMember(
   const previous = group.members.get(previousId)!
   const { freshId, protocols, rebalanceTimeoutMs, sessionTimeoutMs, canSkipAssignment } = request
   const member = {
-    ...{ ...previous, id: freshId, protocols, rebalanceTimeoutMs, sessionTimeoutMs },
-    ...{ joining: token, syncing: undefined, isNew: false },
+    ...previous,
+    id: freshId,
+    protocols,
+    rebalanceTimeoutMs,
+    sessionTimeoutMs,
+    joining: token,
+    syncing: undefined,
+    isNew: false,
   }
   const replaced = unchanged(
     inPlaceOf(group, previousId, member),

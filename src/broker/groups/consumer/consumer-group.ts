@@ -74,7 +74,11 @@ export interface ConsumerMember extends Subscriber, Holding {}
 
 function newHolding(): Holding {
   return {
-    ...{ epoch: 0, previousEpoch: 0, state: memberState.stable, assigned: nothing(), revoking: nothing() },
+    epoch: 0,
+    previousEpoch: 0,
+    state: memberState.stable,
+    assigned: nothing(),
+    revoking: nothing(),
   }
 }
 

@@ -55,7 +55,8 @@ export function onHeartbeat(
   const saysWhatItReads = heartbeat.topics !== null || heartbeat.pattern !== null
   const isFull = memberEpoch === 0 || (heartbeat.rebalanceTimeoutMs !== -1 && saysWhatItReads && owned !== null)
   return {
-    ...{ records, timers },
+    records,
+    timers,
     answer: {
       ...accepted(memberId, after.epoch),
       heartbeatIntervalMs: around.heartbeatIntervalMs,
@@ -97,7 +98,11 @@ export function advanced(
     !reads.isNew && isReconciled(said, targetEpoch)
       ? said
       : reconciled(said, {
-          ...{ rules: around.rules, targetEpoch, target: target.ofMember, owned, hasNewTopics: reads.isNew },
+          rules: around.rules,
+          targetEpoch,
+          target: target.ofMember,
+          owned,
+          hasNewTopics: reads.isNew,
           topicIds: idsOf(topicsReadBy([said], group.matches), around.topics),
           ownerOf: (topicId, partition) => group.ownerOf(topicId, partition),
         })
@@ -140,7 +145,9 @@ function rebalanceOf({ id: memberId, revoking, rebalanceTimeoutMs, classic }: Co
 function updated(member: ConsumerMember, heartbeat: Heartbeat): ConsumerMember {
   const { instanceId, rackId, clientId, clientHost, rebalanceTimeoutMs, topics, pattern, assignor } = heartbeat
   return {
-    ...{ ...member, clientId, clientHost },
+    ...member,
+    clientId,
+    clientHost,
     instanceId: instanceId ?? member.instanceId,
     rackId: rackId ?? member.rackId,
     rebalanceTimeoutMs: rebalanceTimeoutMs === -1 ? member.rebalanceTimeoutMs : rebalanceTimeoutMs,

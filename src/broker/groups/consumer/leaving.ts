@@ -91,7 +91,8 @@ export function onTimeout(
   const isOver = {
     session: true,
     rebalance: !isClassic && (member?.revoking.size ?? 0) > 0,
-    ...{ join: isClassic, sync: isClassic },
+    join: isClassic,
+    sync: isClassic,
   }
   return member !== undefined && isOver[kind] ? removed(group, new Set([memberId]), around) : { records: [] }
 }

@@ -32,9 +32,14 @@ export function downgrade(
   const classicMembers = members.map((member) => classicFrom(member, targetOf(member.id), topics))
   if (!classicMembers.every((member) => member !== undefined)) return undefined
   const unnamed: ClassicGroup = {
-    ...{ phase: { kind: 'stable' }, generation: group.epoch, protocolType: CONSUMERS, protocol: null },
+    phase: { kind: 'stable' },
+    generation: group.epoch,
+    protocolType: CONSUMERS,
+    protocol: null,
     // Without a leader its members join again, also where the next coordinator takes it over first.
-    ...{ leaderId: isSettled ? members[0]!.id : null, sinceMs: nowMs, expected: new Set() },
+    leaderId: isSettled ? members[0]!.id : null,
+    sinceMs: nowMs,
+    expected: new Set(),
     members: new Map(classicMembers.map((member) => [member.id, member])),
   }
   const classic = { ...unnamed, protocol: chooseProtocol(unnamed) }
@@ -51,8 +56,16 @@ function classicFrom(member: ConsumerMember, target: Assignment, topics: TopicsO
   const { id, instanceId, clientId, clientHost, rebalanceTimeoutMs, classic } = member
   if (classic === null) return undefined
   return {
-    ...{ id, instanceId, clientId, clientHost, rebalanceTimeoutMs, ...classic },
+    id,
+    instanceId,
+    clientId,
+    clientHost,
+    rebalanceTimeoutMs,
+    ...classic,
     assignment: assignmentFor(classic, target, topics),
-    ...{ joining: undefined, syncing: undefined, isNew: false, owesSync: false },
+    joining: undefined,
+    syncing: undefined,
+    isNew: false,
+    owesSync: false,
   }
 }

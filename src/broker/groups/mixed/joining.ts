@@ -39,8 +39,15 @@ export function onJoin(
   const next = advanced(group, identified, news, around)
   if (next === undefined) return refuse(errorCode.UNKNOWN_SERVER_ERROR)
   const joined = (generation: number): JoinAnswer => ({
-    ...{ kind: 'join', error: errorCode.NONE, memberId: next.member.id, generation, protocolType: CONSUMERS },
-    ...{ protocol: protocols[0]!.name, leaderId: '', skipAssignment: false, members: [] },
+    kind: 'join',
+    error: errorCode.NONE,
+    memberId: next.member.id,
+    generation,
+    protocolType: CONSUMERS,
+    protocol: protocols[0]!.name,
+    leaderId: '',
+    skipAssignment: false,
+    members: [],
   })
   const isLast = instanceId !== null && group.memberOfInstance(instanceId)?.classic === null
   const remaining = remainingWith(group, identified, next.member)
@@ -82,8 +89,14 @@ function identify(group: ConsumerGroup, { memberId, instanceId, freshId }: JoinR
 function updated(member: ConsumerMember, request: JoinRequest, { topics, rackId }: Subscription): ConsumerMember {
   const { instanceId, clientId, clientHost, rebalanceTimeoutMs, sessionTimeoutMs, protocols } = request
   return {
-    ...{ ...member, clientId, clientHost, rebalanceTimeoutMs, topics: sorted(topics), pattern: '' },
-    ...{ instanceId: instanceId ?? member.instanceId, rackId: rackId ?? member.rackId },
+    ...member,
+    clientId,
+    clientHost,
+    rebalanceTimeoutMs,
+    topics: sorted(topics),
+    pattern: '',
+    instanceId: instanceId ?? member.instanceId,
+    rackId: rackId ?? member.rackId,
     classic: { sessionTimeoutMs, protocols },
   }
 }

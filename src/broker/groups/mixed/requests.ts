@@ -21,7 +21,9 @@ type ClassicConsumer = ConsumerMember & { readonly classic: ClassicSide }
 /** A member asks for its assignment. */
 export function onSync(group: ConsumerGroup, request: SyncRequest, around: Surroundings): Step<SyncAnswer> {
   const refuse = (error: ErrorCode, ...timers: readonly GroupTimer[]) => ({
-    ...{ records: [], timers, answer: failedSync(error) },
+    records: [],
+    timers,
+    answer: failedSync(error),
   })
   const member = memberOf(group, request, around.rules)
   if (typeof member === 'number') return refuse(member)

@@ -74,8 +74,17 @@ function memberFrom(member: ClassicMember, group: ClassicGroup, topics: TopicsOf
   const assigned = assignmentFrom(given === undefined ? unassigned : withIds(given.assignedPartitions, topics))
   const epoch = group.generation
   return {
-    ...{ ...newMember(id), instanceId, clientId, clientHost, rebalanceTimeoutMs, rackId: subscription.rackId },
-    ...{ topics: sorted(subscription.topics), classic: { sessionTimeoutMs, protocols } },
-    ...{ epoch, previousEpoch: epoch, state: memberState.stable, assigned },
+    ...newMember(id),
+    instanceId,
+    clientId,
+    clientHost,
+    rebalanceTimeoutMs,
+    rackId: subscription.rackId,
+    topics: sorted(subscription.topics),
+    classic: { sessionTimeoutMs, protocols },
+    epoch,
+    previousEpoch: epoch,
+    state: memberState.stable,
+    assigned,
   }
 }

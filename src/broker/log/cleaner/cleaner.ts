@@ -128,7 +128,10 @@ export class Cleaner {
     }
     const threads = settings.value('log.cleaner.threads')
     const round = new CleaningRound({
-      ...{ world, rules, log, dirtiness },
+      world,
+      rules,
+      log,
+      dirtiness,
       mapBytesMax: Math.max(MAP_BYTES_MIN, Math.floor(settings.value('log.cleaner.dedupe.buffer.size') / threads)),
       mapLoadFactor: settings.value('log.cleaner.io.buffer.load.factor'),
       bufferBytes: Math.floor(settings.value('log.cleaner.io.buffer.size') / threads / 2),

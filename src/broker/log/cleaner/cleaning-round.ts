@@ -167,8 +167,12 @@ export class CleaningRound {
   async #copy(group: readonly Segment[], cleaned: Segment, known: Known): Promise<boolean> {
     const { world, rules, log } = this.#options
     const filter = new BatchFilter({
-      ...{ rules, codecs: world.codecs, producers: log.producers.entries(), ...known },
-      ...{ nowMs: this.#nowMs, deleteRetentionMs: log.config.deleteRetentionMs },
+      rules,
+      codecs: world.codecs,
+      producers: log.producers.entries(),
+      ...known,
+      nowMs: this.#nowMs,
+      deleteRetentionMs: log.config.deleteRetentionMs,
       segmentEnd: Math.max(...group.map(({ batchesEnd }) => batchesEnd)),
       indexAborted: (entry) => cleaned.transactions.append(entry),
     })

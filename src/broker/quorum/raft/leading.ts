@@ -121,7 +121,9 @@ function withProgress(role: Leader, { log, nowUs }: Surroundings, { replica, off
   const known = role.replicas.get(replica.id)
   const isCaughtUp = offset >= log.endOffset
   const progress = {
-    ...{ directoryId: replica.directoryId, endOffset: offset, lastFetchUs: nowUs },
+    directoryId: replica.directoryId,
+    endOffset: offset,
+    lastFetchUs: nowUs,
     lastCaughtUpUs: isCaughtUp ? nowUs : (known?.lastCaughtUpUs ?? -1),
   }
   return { ...role, replicas: new Map(role.replicas).set(replica.id, progress) }

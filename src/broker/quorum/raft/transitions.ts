@@ -45,8 +45,11 @@ export function becomeFollower(state: RaftState, around: Surroundings, epoch: nu
     state,
     { epoch, leaderId, votedFor },
     {
-      ...{ kind: 'follower', deadlineUs: around.nowUs + around.timeouts.fetchUs },
-      ...{ isFetching: false, hasFetched: false, leaderHighWatermark: 0 },
+      kind: 'follower',
+      deadlineUs: around.nowUs + around.timeouts.fetchUs,
+      isFetching: false,
+      hasFetched: false,
+      leaderHighWatermark: 0,
     },
   )
   return andThen(step, (next) => sendFetch(next, around, 0))
@@ -72,8 +75,11 @@ function becomeLeader(state: RaftState, around: Surroundings, granted: readonly 
     state,
     { epoch, leaderId: self.id, votedFor: self },
     {
-      ...{ kind: 'leader', deadlineUs: checkQuorumDeadline(around), epochStart: log.endOffset },
-      ...{ replicas: new Map(), heard: [] },
+      kind: 'leader',
+      deadlineUs: checkQuorumDeadline(around),
+      epochStart: log.endOffset,
+      replicas: new Map(),
+      heard: [],
     },
   )
   const begins = otherVoters(around).map((id) => sendTo(step.state, id, beginEpoch(epoch, self.id, id)))
@@ -116,8 +122,12 @@ export function sendFetch(state: RaftState, around: Surroundings, delayUs: numbe
   // What is not durable yet must not be claimed: the fetch follows the flush.
   if (role.kind === 'follower' && log.heldEnd < log.endOffset) return unchanged(state)
   const request: PeerRequest = {
-    ...{ kind: 'fetch', replica: self, epoch: election.epoch, offset: log.endOffset },
-    ...{ lastEpoch: log.lastEpoch, highWatermark: state.highWatermark },
+    kind: 'fetch',
+    replica: self,
+    epoch: election.epoch,
+    offset: log.endOffset,
+    lastEpoch: log.lastEpoch,
+    highWatermark: state.highWatermark,
   }
   const next = role.kind === 'follower' ? { ...state, role: { ...role, isFetching: true } } : state
   return { state: next, effects: [sendTo(state, to, request, delayUs)] }
@@ -153,8 +163,13 @@ function stand(
 /** What a candidate, or who only asks, asks of a voter. */
 export function voteRequest({ election, role }: RaftState, { self, log }: Surroundings, voterId: number): PeerRequest {
   return {
-    ...{ kind: 'vote', epoch: election.epoch, candidate: self, voter: named(voterId, ZERO_UUID) },
-    ...{ lastEpoch: log.lastEpoch, lastOffset: log.endOffset, isPreVote: role.kind === 'prospective' },
+    kind: 'vote',
+    epoch: election.epoch,
+    candidate: self,
+    voter: named(voterId, ZERO_UUID),
+    lastEpoch: log.lastEpoch,
+    lastOffset: log.endOffset,
+    isPreVote: role.kind === 'prospective',
   }
 }
 

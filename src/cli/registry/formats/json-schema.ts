@@ -13,7 +13,11 @@ import { withTimeLimit } from './time-limit.ts'
 
 /** Unknown keywords and `format` are annotations. */
 const options: Options = {
-  ...{ strict: false, validateFormats: false, validateSchema: false, ownProperties: true, logger: false },
+  strict: false,
+  validateFormats: false,
+  validateSchema: false,
+  ownProperties: true,
+  logger: false,
   code: { regExp: Object.assign((pattern: string) => compilePattern(pattern), { code: 'compilePattern' }) },
 }
 const validators = { 7: Ajv, 2019: Ajv2019, 2020: Ajv2020 } as const

@@ -123,7 +123,10 @@ export class FailurePage {
       .slice(0, CLIENTS_MAX)
       .map(([machine, client]) => ({ machine, name: client, isClient: true }))
     this.#shown = {
-      ...{ run, partition, recording, lines: [...replicas, ...members] },
+      run,
+      partition,
+      recording,
+      lines: [...replicas, ...members],
       lanes: [...this.#plan.nodes.map(({ id }) => ({ machine: id, name: name(id), isClient: false })), ...clients],
       marked: violation && offsetConcerned(violation, partition ?? '', atEnd),
       story: storyOf(run, violation),

@@ -144,8 +144,15 @@ export class ClusterState {
       case 'PartitionRecord': {
         const { topicId, partitionId: index, replicas, isr, leader, leaderEpoch, partitionEpoch } = record
         this.partitions.set(`${topicId}/${index}`, {
-          ...{ topicId, index, replicas, isr, leader, leaderEpoch, partitionEpoch },
-          ...{ adding: record.addingReplicas, elr: record.eligibleLeaderReplicas ?? [] },
+          topicId,
+          index,
+          replicas,
+          isr,
+          leader,
+          leaderEpoch,
+          partitionEpoch,
+          adding: record.addingReplicas,
+          elr: record.eligibleLeaderReplicas ?? [],
           leaders: new Map([[leaderEpoch, leader]]),
         })
         return
@@ -217,8 +224,11 @@ export class ClusterState {
     if (before === undefined) return
     const changed = {
       ...before,
-      ...{ isr: isr ?? before.isr, replicas: replicas ?? before.replicas, adding: addingReplicas ?? before.adding },
-      ...{ elr: eligibleLeaderReplicas ?? before.elr, partitionEpoch: before.partitionEpoch + 1 },
+      isr: isr ?? before.isr,
+      replicas: replicas ?? before.replicas,
+      adding: addingReplicas ?? before.adding,
+      elr: eligibleLeaderReplicas ?? before.elr,
+      partitionEpoch: before.partitionEpoch + 1,
     }
     const leaderEpoch = before.leaderEpoch + 1
     const leaders = leader === -2 ? before.leaders : new Map(before.leaders).set(leaderEpoch, leader)

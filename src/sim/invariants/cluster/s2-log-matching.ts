@@ -39,7 +39,8 @@ function checkCut(judged: ClusterJudged, node: number, endOffset: number): void 
   const committed = judged.quorum.committedAt(node)
   if (endOffset >= committed) return
   judged.broken(`node ${node} cut its metadata log at ${endOffset}, and had told ${committed} committed`, {
-    ...{ partition: METADATA_DIRECTORY, offset: endOffset },
+    partition: METADATA_DIRECTORY,
+    offset: endOffset,
   })
 }
 

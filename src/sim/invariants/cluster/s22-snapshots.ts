@@ -40,7 +40,8 @@ function checkStart(judged: ClusterJudged, node: number, startOffset: number): v
   judged.broken(
     `the metadata log of node ${node} begins at ${startOffset}, and no snapshot of what lies below is there`,
     {
-      ...{ partition: METADATA_DIRECTORY, offset: startOffset },
+      partition: METADATA_DIRECTORY,
+      offset: startOffset,
     },
   )
 }
@@ -50,7 +51,8 @@ function checkBegunAnew(judged: ClusterJudged, node: number, offset: number): vo
   checkStart(judged, node, offset)
   if (offset <= committed) return
   judged.broken(`the metadata log of node ${node} begins anew at ${offset}, and ${committed} is committed`, {
-    ...{ partition: METADATA_DIRECTORY, offset },
+    partition: METADATA_DIRECTORY,
+    offset,
   })
 }
 

@@ -33,9 +33,15 @@ export interface AssignedGroup {
 
 const nobody: AssignedGroup = { epoch: 0, targetEpoch: 0, members: new Map() }
 const unknown: AssignedMember = {
-  ...{ instanceId: null, topics: [], rebalanceTimeoutMs: 0, sessionTimeoutMs: undefined, isClassic: false },
-  ...{ epoch: 0, previousEpoch: 0 },
-  ...{ assigned: new Set(), revoking: new Set() },
+  instanceId: null,
+  topics: [],
+  rebalanceTimeoutMs: 0,
+  sessionTimeoutMs: undefined,
+  isClassic: false,
+  epoch: 0,
+  previousEpoch: 0,
+  assigned: new Set(),
+  revoking: new Set(),
 }
 
 /** The group with one more record; undefined where it is gone, or the record is of something else. */

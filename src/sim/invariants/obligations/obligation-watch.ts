@@ -36,7 +36,8 @@ export class ObligationWatch {
       obliged: {
         ...base,
         ...(obligation.needsNoRoom === true ? { quietSinceUs: () => base.quietButForRoomSinceUs() } : {}),
-        ...{ logsSyncedUs: () => this.#logsSyncedUs, broken: base.broken(obligation.name) },
+        logsSyncedUs: () => this.#logsSyncedUs,
+        broken: base.broken(obligation.name),
       },
     }))
   }

@@ -53,7 +53,9 @@ export class AcknowledgedAlone {
       const plain = decompressBatch(batch.bytes, 0, simCodecs)
       if (plain instanceof CompressionError) return []
       return decodeRecords(plain, 0).map(({ offset, key, value, timestamp: timestampMs }) => ({
-        ...{ key: log.name, offset, value: decodeContent({ key, value, timestampMs, timestampType }) },
+        key: log.name,
+        offset,
+        value: decodeContent({ key, value, timestampMs, timestampType }),
       }))
     })
   }

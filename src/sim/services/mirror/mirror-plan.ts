@@ -28,7 +28,9 @@ export const settingChecks: Readonly<Record<string, Check>> = {
   batchBytes: integer(1),
   deliveryTimeoutMs: integer(100, 120_000),
   heartbeatIntervalMs: integer(0, 5000),
-  ...{ refreshIntervalMs: interval, checkpointIntervalMs: interval, saveIntervalMs: interval },
+  refreshIntervalMs: interval,
+  checkpointIntervalMs: interval,
+  saveIntervalMs: interval,
 }
 
 /** Machines are named for the cluster that they stand beside; a mirror stands beside its target. */

@@ -11,7 +11,11 @@ import { ALIASES, GROUP, generateMirror, homeOf, operationKinds, settingChecks, 
 import { Users } from './users.ts'
 
 export const mirrorService: ServiceKind = {
-  ...{ name: 'mirror', slot: 2, needsSecondCluster: true, operationKinds, settings: settingChecks },
+  name: 'mirror',
+  slot: 2,
+  needsSecondCluster: true,
+  operationKinds,
+  settings: settingChecks,
   asks: [apis.produce, apis.produce, apis.produce, apis.fetch, apis.listOffsets, apis.offsetFetch, apis.offsetCommit],
   generate: generateMirror,
   problem({ nodes, topics }, at) {
@@ -38,17 +42,25 @@ function settingsOf({ planned }: Stage, target: ClusterIndex): MirrorSettings {
   return {
     ...mirrorDefaults,
     ...planned.settings,
-    ...{ sourceAlias: ALIASES[1 - target]!, targetAlias: ALIASES[target], syncGroups: true, failback: target === 0 },
+    sourceAlias: ALIASES[1 - target]!,
+    targetAlias: ALIASES[target],
+    syncGroups: true,
+    failback: target === 0,
     // Copies match too, so that only the mirror's own rules keep records from going round.
-    ...{ topics: `.*(${TOPICS.join('|')})`, groups: GROUP },
+    topics: `.*(${TOPICS.join('|')})`,
+    groups: GROUP,
   }
 }
 
 async function runMirror(stage: Stage, node: Machine): Promise<void> {
   const home = homeOf(node.name)
   const mirror = new Mirror({
-    ...{ world: node.world, source: node.client(home === 0 ? 1 : 0), target: node.client(home) },
-    ...{ settings: settingsOf(stage, home), rules: stage.rules.mirror, log: (_level, message) => node.say(message) },
+    world: node.world,
+    source: node.client(home === 0 ? 1 : 0),
+    target: node.client(home),
+    settings: settingsOf(stage, home),
+    rules: stage.rules.mirror,
+    log: (_level, message) => node.say(message),
   })
   const failure = await failureOf(mirror.start())
   if (failure === undefined) await mirror.failed

@@ -59,7 +59,9 @@ const GRACE_MS = 200
 /** Collects each key's offsets in hopping windows. The model looks at one window at a time, as a batch job would. */
 const windows: Application = {
   process: windowed<number[]>({
-    ...{ sizeMs: SIZE_MS, advanceMs: ADVANCE_MS, graceMs: GRACE_MS },
+    sizeMs: SIZE_MS,
+    advanceMs: ADVANCE_MS,
+    graceMs: GRACE_MS,
     keyOf: (record) => eventOf(record).key,
     timeOf: (record) => eventOf(record).timeMs,
     aggregate: (offsets, { offset }) => [...(offsets ?? []), offset],

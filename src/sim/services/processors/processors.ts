@@ -36,8 +36,12 @@ export const processors: ServiceKind = {
     const partitions = 1 + draw('partitions', 0, 3)
     const spanMs = oneOf(draw, 'span', [1500, 3000, 5000])
     const sends = Array.from({ length: 8 + draw('sends', 0, 20) }, (_, ordinal) => ({
-      ...{ atMs: draw('when', ordinal, spanMs), actor: `stream-user-${draw('who', ordinal, 2)}`, kind: 'send' },
-      ...{ topic: INPUT, partition: draw('where', ordinal, partitions), count: 1 + draw('count', ordinal, 5) },
+      atMs: draw('when', ordinal, spanMs),
+      actor: `stream-user-${draw('who', ordinal, 2)}`,
+      kind: 'send',
+      topic: INPUT,
+      partition: draw('where', ordinal, partitions),
+      count: 1 + draw('count', ordinal, 5),
     }))
     const settings = {
       application: oneOf(draw, 'application', ['sessions', 'windows'] as const),

@@ -46,10 +46,15 @@ export class RunningProcessors implements RunningService {
     const { application, assignor, sessionMs, batchRecords, tombstoneMs, redeployMs } = this.#settings
     const host = { world: node.world, connect: () => node.client(), rules: this.#stage.rules.streams }
     const processor: Processor = new Processor(host, {
-      ...{ applicationId: APPLICATION_ID, input: INPUT, process: applications[application].process },
+      applicationId: APPLICATION_ID,
+      input: INPUT,
+      process: applications[application].process,
       consumer: {
-        ...{ assignors: [assignor], maxPollRecords: batchRecords, maxPollIntervalMs: 20_000 },
-        ...{ sessionTimeoutMs: sessionMs, heartbeatIntervalMs: Math.floor(sessionMs / 3) },
+        assignors: [assignor],
+        maxPollRecords: batchRecords,
+        maxPollIntervalMs: 20_000,
+        sessionTimeoutMs: sessionMs,
+        heartbeatIntervalMs: Math.floor(sessionMs / 3),
       },
       changelogConfigs: {
         'segment.ms': '500',

@@ -16,7 +16,9 @@ export async function runInstance(node: Machine, stage: Stage): Promise<void> {
   const { settings } = stage.planned
   const address = addressOf(node.name)
   const started = await Registry.start(world, node.client(), {
-    ...{ address, formats: coreFormats, rules: stage.rules.registry },
+    address,
+    formats: coreFormats,
+    rules: stage.rules.registry,
     ...(settings['groups'] === 'separate' ? { group: node.name } : {}),
     sessionTimeoutMs: Number(settings['sessionTimeoutMs']),
     changeTimeoutMs: Number(settings['changeTimeoutMs']),

@@ -75,7 +75,9 @@ function receiver(deliver: (message: unknown) => void): ConnectionOwner {
   const bytes: number[] = []
   const ignore = (): void => undefined
   return {
-    ...{ connected: ignore, writable: ignore, closed: ignore },
+    connected: ignore,
+    writable: ignore,
+    closed: ignore,
     receiveBuffer: () => buffer,
     received: (count) => void bytes.push(...buffer.subarray(0, count)),
     ended: () => deliver(parsedObject(textOf(Uint8Array.from(bytes)))),
