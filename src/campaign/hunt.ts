@@ -23,6 +23,8 @@ export interface HuntTask {
   readonly seeds: number
   /** Of clusters, where given. */
   readonly topology?: Topology | undefined
+  /** False: the hunt ends at the first seed that catches the mutant, and that plan stays whole. Default: true. */
+  readonly shrinks?: boolean
 }
 
 export interface HuntOutcome {
@@ -32,7 +34,12 @@ export interface HuntOutcome {
   /** The smallest catch; undefined when the mutant survived. */
   readonly caught: Catch | undefined
   /** What it took to see it: of the seeds up to the first that caught it, or of all where none did. */
-  readonly effort: CampaignTotals
+  readonly effort: Effort
+}
+
+interface Effort extends CampaignTotals {
+  /** Real time in one thread, without shrinking. */
+  readonly wallMs: number
 }
 
 interface Catch {
@@ -48,23 +55,25 @@ const CATCHES_MAX = 8
 
 /** Hunts one mutant. */
 export async function hunt(task: HuntTask, simulator: Simulator): Promise<HuntOutcome> {
-  const { mutant, from, seeds, topology } = task
+  const { mutant, from, seeds, topology, shrinks = true } = task
   const fold = new CampaignFold(from)
+  const startedMs = performance.now()
+  const effortSoFar = (): Effort => ({ ...fold.totals(), wallMs: Math.round(performance.now() - startedMs) })
   let caught: Catch | undefined
   let catches = 0
-  let effort: CampaignTotals | undefined
+  let effort: Effort | undefined
   for (let seed = from; seed < from + seeds; seed++) {
     const [outcome] = await runSeeds({ from: seed, count: 1, mutant, topology, twice: false }, simulator)
     fold.add(outcome!)
     const promise = outcome!.failure?.violations[0]
     if (promise === undefined || promise.kind === 'simulator') continue
-    effort ??= fold.totals()
-    const investigation = await investigate(simulator.plan(seed, mutant, topology), promise, simulator)
+    effort ??= effortSoFar()
+    const plan = simulator.plan(seed, mutant, topology)
+    const investigation = await investigate(plan, promise, simulator, shrinks ? {} : { runsMax: 0 })
     if (caught === undefined || sizeOf({ investigation }) < sizeOf(caught)) caught = { seed, investigation }
-    if (isTellable(caught.investigation.after) || ++catches === CATCHES_MAX) break
+    if (!shrinks || isTellable(caught.investigation.after) || ++catches === CATCHES_MAX) break
   }
-  const totals = fold.totals()
-  return { mutant, totals, caught, effort: effort ?? totals }
+  return { mutant, totals: fold.totals(), caught, effort: effort ?? effortSoFar() }
 }
 
 function isTellable({ faults, operations }: PlanSize): boolean {

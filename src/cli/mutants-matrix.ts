@@ -1,7 +1,8 @@
-/** Which mutants were caught, by what, and how small the plan is that shows it: a line for each. */
+/** Which mutants were caught, by what, how soon, and how small the plan is that shows it: a line for each. */
 
+import { medianOf } from '../bench/figures/statistics.ts'
 import type { HuntOutcome } from '../campaign/hunt.ts'
-import { counted } from '../reporters/figures.ts'
+import { counted, duration } from '../reporters/figures.ts'
 
 /** A mutant and what became of it; without an outcome or an error it was not hunted to its end. */
 export interface MatrixRow {
@@ -10,10 +11,18 @@ export interface MatrixRow {
   readonly error?: string
 }
 
-/** The matrix, in the given order. */
+/** The matrix, in the given order, and the medians of those that were caught. */
 export function matrixLines(rows: readonly MatrixRow[]): readonly string[] {
   const width = Math.max(...rows.map(({ mutant }) => mutant.name.length))
-  return rows.map((row) => `${row.mutant.name.padEnd(width)}  ${became(row)}`)
+  return [...rows.map((row) => `${row.mutant.name.padEnd(width)}  ${became(row)}`), ...medianLines(rows)]
+}
+
+function medianLines(rows: readonly MatrixRow[]): readonly string[] {
+  const efforts = rows.flatMap(({ outcome }) => (outcome?.caught === undefined ? [] : [outcome.effort]))
+  if (efforts.length === 0) return []
+  const seeds = Math.ceil(medianOf(efforts.map((effort) => effort.seeds)))
+  const wallMs = medianOf(efforts.map((effort) => effort.wallMs))
+  return ['', `Median of those caught: first seen after ${counted(seeds, 'seed')}, ${duration(wallMs)} of one job.`]
 }
 
 function became({ outcome, error }: MatrixRow): string {
@@ -23,5 +32,6 @@ function became({ outcome, error }: MatrixRow): string {
   const { seed, investigation } = outcome.caught
   const { after, violation } = investigation
   const size = `${counted(after.faults, 'fault')}, ${counted(after.operations, 'operation')}`
-  return `caught    ${violation.invariant} (seed ${seed}; ${size})`
+  const effort = `${counted(outcome.effort.seeds, 'seed')}, ${duration(outcome.effort.wallMs)}`
+  return `caught    ${violation.invariant} (seed ${seed}; ${size}), first seen after ${effort}`
 }

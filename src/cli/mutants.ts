@@ -9,7 +9,7 @@ import { openWorkPool } from '../campaign/open-work-pool.ts'
 import type { WorkPool } from '../campaign/work-pool.ts'
 import { makeDirectories } from '../real/make-directories.ts'
 import type { Provenance } from '../reporters/chaos-report.ts'
-import { counted } from '../reporters/figures.ts'
+import { counted, duration } from '../reporters/figures.ts'
 import { writeJson, writePlan } from '../reporters/write-report.ts'
 import type { Mutant } from '../sim/mutants/mutant.ts'
 import { mutants as allMutants } from '../sim/mutants/table.ts'
@@ -25,13 +25,14 @@ export interface MutantsOptions {
   /** Tried at most for each mutant, from seed 1 on. */
   readonly seeds: number
   readonly jobs: number
+  readonly shrink: boolean
   readonly only?: string
   readonly json?: string
 }
 
 const FIRST_SEED = 1
 /** What a hunt takes of one core, on average over all mutants. */
-const HUNT_SECONDS = 45
+const HUNT_SECONDS = { shrunk: 45, whole: 15 }
 
 /** A mutant and what became of it: `error` where the hunt itself broke down, neither where it was interrupted. */
 interface Hunted {
@@ -46,7 +47,7 @@ export async function mutants(options: MutantsOptions, provenance: Provenance): 
   if (options.json !== undefined) checkWritable(options.json)
   const startedMs = performance.now()
   const interruption = new Interruption('the mutants that were caught until now follow')
-  print(expectation(hunted.length, options.jobs))
+  print(expectation(hunted.length, options))
   try {
     const results = await huntAll(hunted, options, interruption)
     const wallMs = Math.round(performance.now() - startedMs)
@@ -66,22 +67,22 @@ export async function mutants(options: MutantsOptions, provenance: Provenance): 
 }
 
 /** How long it takes, before anybody waits for it. */
-function expectation(count: number, jobs: number): string {
+function expectation(count: number, { jobs, shrink }: MutantsOptions): string {
   const together = Math.min(count, jobs, availableParallelism())
-  const minutes = Math.ceil((count * HUNT_SECONDS) / together / 60)
+  const minutes = Math.ceil((count * HUNT_SECONDS[shrink ? 'shrunk' : 'whole']) / together / 60)
   return `${counted(count, 'mutant')}, ${together} at a time: about ${minutes} min. Ctrl-C shows what was caught until then.`
 }
 
 /** In the order of the table, whichever ends first. Those that an interruption leaves behind have no outcome. */
 async function huntAll(
   hunted: readonly Mutant[],
-  { jobs, seeds }: MutantsOptions,
+  options: MutantsOptions,
   interruption: Interruption,
 ): Promise<readonly Hunted[]> {
-  const pool = openWorkPool(Math.min(jobs, hunted.length))
+  const pool = openWorkPool(Math.min(options.jobs, hunted.length))
   const results = new Map<Mutant, Hunted>()
   const hunts = hunted.map(async (mutant) => {
-    const result = await huntOne(mutant, seeds, pool)
+    const result = await huntOne(mutant, options, pool)
     // What ends because its worker was ended has not been hunted.
     if (interruption.wasAsked) return
     results.set(mutant, result)
@@ -92,9 +93,10 @@ async function huntAll(
   return hunted.map((mutant) => results.get(mutant) ?? { mutant })
 }
 
-async function huntOne(mutant: Mutant, seeds: number, pool: WorkPool): Promise<Hunted> {
+async function huntOne(mutant: Mutant, { seeds, shrink }: MutantsOptions, pool: WorkPool): Promise<Hunted> {
+  const { name, topology } = mutant
   try {
-    const outcome = await pool.hunt({ mutant: mutant.name, from: FIRST_SEED, seeds, topology: mutant.topology })
+    const outcome = await pool.hunt({ mutant: name, from: FIRST_SEED, seeds, topology, shrinks: shrink })
     return { mutant, outcome }
   } catch (error) {
     return { mutant, error: messageOf(error) }
@@ -113,7 +115,7 @@ function writeCaughtPlan({ mutant, caught }: HuntOutcome): string | undefined {
 function outcomeLines({ mutant, outcome, error }: Hunted): readonly string[] {
   if (outcome === undefined) return [`ERROR     ${mutant.name}: the hunt broke down: ${error}`]
   const { caught, effort: took } = outcome
-  const effort = `${counted(took.seeds, 'seed')}, ${(took.virtualUs / 1_000_000).toFixed(1)} s of virtual time`
+  const effort = `${counted(took.seeds, 'seed')}, ${(took.virtualUs / 1_000_000).toFixed(1)} s of virtual time in ${duration(took.wallMs)}`
   if (caught === undefined) return [`SURVIVED  ${mutant.name}: nothing was seen in ${effort}`]
   const { violation, after, before } = caught.investigation
   const from = `seed ${caught.seed}, from ${before.faults} and ${before.operations}`
@@ -133,7 +135,12 @@ function resultJson({ mutant, outcome, error }: Hunted): object {
   const about = { name, story, source, expected: invariants }
   if (outcome === undefined) return { ...about, caught: false, ...(error === undefined ? { tried: false } : { error }) }
   const { effort: took, caught } = outcome
-  const effort = { seeds: took.seeds, virtualMs: Math.round(took.virtualUs / 1_000), events: took.events }
+  const effort = {
+    seeds: took.seeds,
+    virtualMs: Math.round(took.virtualUs / 1_000),
+    events: took.events,
+    wallMs: took.wallMs,
+  }
   if (caught === undefined) return { ...about, caught: false, ...effort }
   const { violation, after, before, plan, hash, runs, reproduced, isMinimal } = caught.investigation
   return {

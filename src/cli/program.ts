@@ -120,6 +120,7 @@ function addMutants(program: Command, argv: readonly string[], done: (code: Exit
     .option('--seeds <n>', 'try at most this many seeds on each', count, 500)
     .option('--jobs <n>', 'number of mutants tested in parallel', jobs, availableParallelism())
     .option('--only <name>', 'test only this mutant')
+    .option('--no-shrink', 'stop at the first seed that catches a mutant, and keep its plan whole')
     .option('--json <file>', 'write the result as JSON')
     .action(async (options: MutantsOptions) => {
       const { mutants } = await import('./mutants.ts')

@@ -74,7 +74,10 @@ function startLines({ seeds, stream, nowMs }: ProgressOptions): Progress {
 }
 
 function tally({ seeds, events, failures, firstFailure, differences }: ProgressState, elapsedMs: number): string {
-  const perSecond = (count: number) => grouped(elapsedMs > 0 ? (count * 1_000) / elapsedMs : 0)
+  const perSecond = (count: number): string => {
+    const rate = elapsedMs > 0 ? (count * 1_000) / elapsedMs : 0
+    return rate < 10 ? String(Math.round(rate * 10) / 10) : grouped(rate)
+  }
   const differing = differences > 0 ? `, ${counted(differences, 'difference')}` : ''
   const where = firstFailure === undefined ? '' : ` (seed ${firstFailure}${failures > 1 ? ', …' : ''})`
   return `${perSecond(seeds)} seeds/s, ${perSecond(events)} events/s, ${grouped(failures)} broken${where}${differing}`

@@ -1,4 +1,5 @@
-import { expect, test } from 'vitest'
+import FakeTimers from '@sinonjs/fake-timers'
+import { expect, onTestFinished, test } from 'vitest'
 import { hunt } from '../../../src/campaign/hunt.ts'
 import { investigate } from '../../../src/campaign/investigate.ts'
 import type { Plan } from '../../../src/sim/plan/plan.ts'
@@ -10,7 +11,7 @@ test('a mutant is caught by the first seed that breaks a promise, and its plan i
   const simulator = madeUpSimulator(({ seed, mutant }) => seed >= 14 && mutant === 'marker-left-behind')
   const outcome = await hunt(task, simulator)
   expect(outcome.totals).toMatchObject({ seeds: 5, virtualUs: 5_000_060 })
-  expect(outcome.effort).toEqual(outcome.totals)
+  expect(outcome.effort).toEqual({ ...outcome.totals, wallMs: expect.any(Number) })
   expect(outcome.caught?.seed).toBe(14)
   const { plan, violation, reproduced, before, after } = outcome.caught!.investigation
   expect(plan.faults.map(({ id }) => id)).toEqual([2])
@@ -33,6 +34,24 @@ test('a plan that stays large is told only where no later seed gives a smaller o
   const alwaysLarge = madeUpSimulator((plan) => plan.seed >= 15 && plan.faults.length === 4)
   const large = await hunt(task, alwaysLarge)
   expect([large.totals.seeds, large.caught?.seed, large.caught?.investigation.after.faults]).toEqual([13, 15, 4])
+})
+
+test('without shrinking a hunt ends at the first catch, however large its plan is', async () => {
+  const simulator = madeUpSimulator(({ seed, mutant }) => seed >= 14 && mutant !== null)
+  const { totals, caught } = await hunt({ ...task, shrinks: false }, simulator)
+  expect(totals.seeds).toBe(5)
+  expect(caught?.investigation).toMatchObject({ runs: 0, isMinimal: false, reproduced: 2, after: { faults: 4 } })
+})
+
+test('the time until a mutant is seen leaves out the shrinking', async () => {
+  const clock = FakeTimers.install({ toFake: ['performance'] })
+  onTestFinished(() => void clock.uninstall())
+  const fast = madeUpSimulator(({ seed }) => seed >= 14)
+  const run = (plan: Plan) => {
+    clock.tick(100)
+    return fast.run(plan)
+  }
+  expect((await hunt(task, { ...fast, run })).effort.wallMs).toBe(500)
 })
 
 test('a mutant that no seed sees survives', async () => {
