@@ -2,6 +2,9 @@
  * A classic group with members becomes one of the new protocol: everybody keeps what the leader has assigned last, in the epoch that has
  * the number of the generation. Who joins raises the epoch, and with that has the others join again.
  *
+ * A static member that only takes its own place raises no epoch. Unlike in Kafka, a group that was rebalancing gets a new target all the
+ * same: its last assignment may leave partitions without an owner.
+ *
  * Source: Kafka's `GroupMetadataManager` (`validateOnlineUpgrade`) and `ConsumerGroup.fromClassicGroup`.
  */
 
@@ -46,7 +49,8 @@ export function upgraded(
     for (const [topicId, partitions] of assigned) for (const each of partitions) taken.add(keyOf(topicId, each))
     members.push({ ...member, assigned })
   }
-  const names = new Set(members.flatMap((member) => member.topics))
+  // A target that was made for no topics is out of date at the next heartbeat.
+  const names = new Set(group.phase.kind === 'stable' ? members.flatMap((member) => member.topics) : [])
   return [
     ...members.map((member) => subscriberRecord(groupId, member)),
     groupRecord(groupId, group.generation, hashOf(names, topics)),

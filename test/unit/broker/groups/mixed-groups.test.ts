@@ -47,6 +47,18 @@ describe('a classic group that a member of the new protocol joins', () => {
     expect(errorName((await broker.topic.machine.run(first)).errorCode)).toBe('REBALANCE_IN_PROGRESS')
   })
 
+  it('keeps its assignment when a static member only changes its protocol', async () => {
+    const broker = await startMixed()
+    await aloneWithAll(broker, { groupInstanceId: 'i' })
+    expect(await beat(broker, 'n', 0, { instanceId: 'i' })).toBe('1 [0,1]')
+  })
+
+  it('assigns anew when that breaks off a rebalance', async () => {
+    const broker = await startMixed()
+    await broker.join({ protocols: says(), groupInstanceId: 'i' })
+    expect(await beat(broker, 'n', 0, { instanceId: 'i' })).toBe('2 [0,1]')
+  })
+
   it('goes on with another coordinator', async () => {
     const { broker, classic } = await sharing()
     await broker.topic.restart()
