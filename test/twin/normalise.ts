@@ -78,7 +78,7 @@ const OFFSETS_TOPIC = '__consumer_offsets'
 function isOurs({ prefix }: Known): (element: unknown) => boolean {
   return (element) => {
     if (element === null || typeof element !== 'object') return true
-    const { name, topic = name, resourceName = topic } = element as Readonly<Record<string, unknown>>
+    const { groupId, name = groupId, topic = name, resourceName = topic } = element as Readonly<Record<string, unknown>>
     if (typeof resourceName !== 'string') return true
     if (resourceName === OFFSETS_TOPIC) return false
     return !SEQUENCE_NAME.test(resourceName) || resourceName.startsWith(prefix)

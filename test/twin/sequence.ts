@@ -5,6 +5,7 @@ import { apis } from '../../src/protocol/apis.ts'
 import type { ApiName, Damage, Drawn, DrawnRequest } from './request.ts'
 import { administrationRequests } from './requests/administration.ts'
 import { clusterRequests } from './requests/cluster.ts'
+import { groupRequests } from './requests/groups.ts'
 import { offsetRequests } from './requests/offsets.ts'
 import { recordRequests } from './requests/records.ts'
 import { settingsRequests } from './requests/settings.ts'
@@ -42,6 +43,7 @@ const bodies: Partial<Record<ApiName, (version: number) => fc.Arbitrary<Drawn>>>
   ...topicRequests,
   ...ofAnyVersion(recordRequests),
   ...ofAnyVersion(offsetRequests),
+  ...ofAnyVersion(groupRequests),
   ...ofAnyVersion(administrationRequests),
   ...ofAnyVersion(settingsRequests),
   ...ofAnyVersion(clusterRequests),

@@ -17,7 +17,7 @@ import { storyOf } from './story.ts'
 /** Apache Kafka's start, twice: it formats its directory in a process of its own. */
 const START_MS = 300_000
 const SEQUENCES = 80
-const GROUPS = Number(process.env['SAMSA_TWIN_GROUPS'] ?? 12)
+const GROUPS = 12
 /** The same in every run: `npm run test:twin` draws others. */
 const SEED = 1
 

@@ -72,10 +72,11 @@ function problemOf(
 /** What is wrong with the request, whatever its group is like. */
 function wordOf(request: ConsumerGroupHeartbeatRequest, apiVersion: number): string | undefined {
   const { groupId, memberId, memberEpoch, instanceId, rackId, topicPartitions } = request
-  if (groupId === '') return "GroupId can't be empty."
-  if (instanceId === '') return "InstanceId can't be empty."
-  if (rackId === '') return "RackId can't be empty."
-  if (memberId === '' && (apiVersion >= OWN_IDS_SINCE || memberEpoch !== 0)) return "MemberId can't be empty."
+  const needsMemberId = apiVersion >= OWN_IDS_SINCE || memberEpoch > 0 || memberEpoch === -1
+  if (needsMemberId && isBlank(memberId)) return "MemberId can't be empty."
+  if (isBlank(groupId)) return "GroupId can't be empty."
+  if (isBlank(instanceId)) return "InstanceId can't be empty."
+  if (isBlank(rackId)) return "RackId can't be empty."
   if (memberEpoch < -2) return 'MemberEpoch is invalid.'
   if (memberEpoch === -2 && instanceId === null) return "InstanceId can't be null."
   if (memberEpoch !== 0) return undefined
@@ -83,4 +84,8 @@ function wordOf(request: ConsumerGroupHeartbeatRequest, apiVersion: number): str
   if (topicPartitions?.length !== 0) return 'TopicPartitions must be empty when (re-)joining.'
   if (request.subscribedTopicNames !== null || request.subscribedTopicRegex !== null) return undefined
   return 'Either SubscribedTopicNames or SubscribedTopicRegex must be non-null when (re-)joining.'
+}
+
+function isBlank(text: string | null): boolean {
+  return text?.trim() === ''
 }

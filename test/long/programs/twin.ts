@@ -2,6 +2,7 @@
  * `npm run test:twin -- [--sequences 20000] [--seed 1] [--lanes 6] [--only produce fetch]`: drawn sequences of requests,
  * to samsa and to Apache Kafka beside it, whose answers must be the same. Prints what was covered, the accepted
  * differences that were met, and each other one as the shortest sequence that shows it; ends with 1 where there is one.
+ * `--members N` adds N sequences of members that join and leave a group, for each protocol and for both in one group.
  * Needs `SAMSA_APACHE_KAFKA`. 20 000 sequences take an hour or more on two cores.
  */
 
@@ -14,10 +15,11 @@ import { SingleBar } from 'cli-progress'
 import { Option } from 'commander'
 import { integerIn } from '../../../src/cli/option-values.ts'
 import { apis } from '../../../src/protocol/apis.ts'
-import { duration, grouped } from '../../../src/reporters/figures.ts'
+import { counted, duration, grouped } from '../../../src/reporters/figures.ts'
 import { apacheKafka } from '../../compatibility/commands.ts'
 import { startApache } from '../../twin/apache.ts'
 import { type CampaignReport, runCampaign } from '../../twin/campaign.ts'
+import { runMembersCampaign } from '../../twin/members/campaign.ts'
 import { acceptedTable, coverageTable } from '../../twin/report.ts'
 import type { ApiName } from '../../twin/request.ts'
 import { startSamsa } from '../../twin/samsa.ts'
@@ -28,6 +30,7 @@ interface Options {
   readonly sequences: number
   readonly seed: number
   readonly lanes: number
+  readonly members: number
   readonly only?: readonly ApiName[]
 }
 
@@ -38,6 +41,8 @@ const asked = program(
   .option('--sequences <n>', 'how many', count, 20_000)
   .option('--seed <seed>', 'what they are drawn from', seed, 1)
   .option('--lanes <n>', 'how many at a time', integerIn(1, 64), 6)
+  // Their topics are not deleted, and each partition holds files open.
+  .option('--members <n>', 'how many sequences of members of a group, of each of three kinds', integerIn(0, 500), 0)
   .addOption(new Option('--only <api...>', 'draw these APIs alone').choices(Object.keys(apis)))
   .parse()
   .opts<Options>()
@@ -63,7 +68,8 @@ try {
   const startedMs = performance.now()
   const report = await campaign(asked.sequences)
   tell(report, performance.now() - startedMs)
-  process.exitCode = report.findings.length === 0 ? 0 : 1
+  const ofMembers = asked.members === 0 ? 0 : await members(asked.members)
+  process.exitCode = report.findings.length + ofMembers === 0 ? 0 : 1
 } finally {
   await end()
 }
@@ -81,6 +87,16 @@ async function campaign(sequences: number): Promise<CampaignReport> {
   } finally {
     progress.stop()
   }
+}
+
+/** Prints the differences and returns their number. */
+async function members(sequences: number): Promise<number> {
+  const stories = await runMembersCampaign({ samsa, apache, sequences, seed: asked.seed }, asked.lanes)
+  for (const story of stories) print(`\n${story}`)
+  print(
+    `\n${grouped(sequences)} sequences of members of each of three kinds: ${counted(stories.length, 'difference')}.`,
+  )
+  return stories.length
 }
 
 function bar(sequences: number) {

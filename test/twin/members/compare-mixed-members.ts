@@ -7,6 +7,7 @@
 
 import { setTimeout as pause } from 'node:timers/promises'
 import fc from 'fast-check'
+import { errorCode } from '../../../src/protocol/errors.ts'
 import type { MembersOptions } from './compare-members.ts'
 import { actsOfMixedGroup, type MixedAct } from './mixed-act.ts'
 import { MixedArm } from './mixed-arm.ts'
@@ -42,6 +43,7 @@ async function partingOf(samsa: MixedArm, apache: MixedArm, acts: readonly Mixed
     const looks = await settled(samsa, apache)
     const [ours, theirs] = [samsa.answers, apache.answers]
     if (leadersOf(ours) !== leadersOf(theirs)) return undefined
+    if (ours === theirs && isStaleJoinOfEmptyGroup(story.at(-1)!, ours, before)) return undefined
     story.push(`   ${ours}`)
     if (ours !== theirs || looks.samsa !== looks.apache) {
       if (isBetter(looks, before)) return undefined
@@ -52,19 +54,29 @@ async function partingOf(samsa: MixedArm, apache: MixedArm, acts: readonly Mixed
   return undefined
 }
 
+/** Kafka refuses it as samsa does, but then no longer finds the group. */
+function isStaleJoinOfEmptyGroup(request: string, answers: string, before: string): boolean {
+  const isRefused = answers.includes(`"errorCode":${errorCode.UNKNOWN_MEMBER_ID},`)
+  return isRefused && request.includes(': JoinGroup ') && before.includes('"groupState":"Empty"')
+}
+
 interface Looks {
   readonly samsa: string
   readonly apache: string
 }
 
 /**
- * Whether the members join again though Kafka leaves them with what they have; or a member keeps what Kafka has forgotten, in a group that
- * was rebalancing when it changed its protocol.
+ * Whether the members join again though Kafka leaves them with what they have; or, in a group that was rebalancing when it changed its
+ * protocol, a member keeps what Kafka has forgotten, or partitions are assigned anew where Kafka drops the rebalance.
  */
 function isBetter({ samsa, apache }: Looks, before: string): boolean {
   if (samsa.startsWith('PreparingRebalance') && apache.startsWith('Stable')) return true
   const untilTarget = (text: string): string => text.replaceAll(/"assignment":.*?"targetAssignment"/g, '')
-  return /^(Preparing|Completing)Rebalance/.test(before) && untilTarget(samsa) === untilTarget(apache)
+  const epochOf = (text: string): number => Number(/"groupEpoch":(\d+)/.exec(text)?.[1])
+  const isAssignedAnew = apache.includes('"groupState":"Stable"') && epochOf(samsa) === epochOf(apache) + 1
+  return (
+    /^(Preparing|Completing)Rebalance/.test(before) && (isAssignedAnew || untilTarget(samsa) === untilTarget(apache))
+  )
 }
 
 /** Waits until both groups look the same, and the same consumers were answered; or for as long as that may take. */

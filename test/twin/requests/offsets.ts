@@ -4,12 +4,12 @@ import fc from 'fast-check'
 import type { ApiName, Drawn } from '../request.ts'
 import { body, flag, leaderEpoch, of, oneOf, partitionIndex, some, topicId, topicName } from './pools.ts'
 
-const group = oneOf([8, of('~g')], [2, of('~h')])
+export const group = oneOf([8, of('~g')], [2, of('~h')])
 /** The group without a name is everybody's: it is asked for, and nothing is done to it. */
-const groupAskedFor = oneOf([10, group], [1, of('')])
+export const groupAskedFor = oneOf([10, group], [1, of('')])
 
 /** Nobody is a member of a group; some say that they are. */
-const member = {
+export const member = {
   memberId: oneOf([8, of('')], [1, of('somebody')]),
   groupInstanceId: oneOf([8, of(null)], [1, of('one')]),
 }
