@@ -20,7 +20,7 @@ import { consumed, judged } from './kill-judge.ts'
 import { addressesOf, type Load, type LoadName, startLoad } from './kill-loads.ts'
 import { differentReplicas } from './replica-bytes.ts'
 
-const TOPIC = 'load'
+export const TOPIC = 'load'
 const LOOK_AGAIN_MS = 50
 /** Longer than a cluster needs to be whole again, on however busy a machine. */
 const WHOLE_TIMEOUT_MS = 180_000
@@ -244,7 +244,8 @@ function stuckText({ controller, partitions }: ClusterPicture, loads: ReadonlyMa
   return [`the active controller is ${controller}`, ...broken.slice(0, 5), ...waiting].join('\n')
 }
 
-async function createTopic(bootstrap: string, partitions: number): Promise<void> {
+/** `TOPIC`, with the cluster's default factor. */
+export async function createTopic(bootstrap: string, partitions: number): Promise<void> {
   const world = createRealWorld({ directory: 'memory', onHalt: () => undefined })
   const client = new Client(world, { bootstrap: addressesOf(bootstrap), clientId: 'kills' })
   const [outcome] = await client.createTopics([{ name: TOPIC, numPartitions: partitions }])

@@ -114,9 +114,19 @@ export class Arm {
     if (api === 'fetch' && sessionId! > 0 && !this.#sessionIds.includes(sessionId!)) this.#sessionIds.push(sessionId!)
     const body = request.body as { readonly validateOnly?: boolean; readonly allowAutoTopicCreation?: boolean }
     if (CHANGES.includes(api) && body.validateOnly !== true) await this.#applied()
+    if (api === 'offsetCommit') await this.#groupShown(answer as Decoded<typeof apis.offsetCommit.response>)
     if (api === 'metadata' && (request.version < 4 || body.allowAutoTopicCreation === true)) {
       await this.#created(answer as Decoded<typeof apis.metadata.response>)
     }
+  }
+
+  /** A commit whose metadata is too large creates its group without a record. Kafka shows it after the next record of any group. */
+  async #groupShown({ topics }: Decoded<typeof apis.offsetCommit.response>): Promise<void> {
+    const codes = topics.flatMap(({ partitions }) => partitions.map(({ errorCode: code }) => code))
+    if (!codes.includes(errorCode.OFFSET_METADATA_TOO_LARGE)) return
+    const partitions = [{ partitionIndex: 0, committedOffset: 0, committedMetadata: '' }]
+    const committed = [{ name: (await this.topics())[0]!.name!, partitions }]
+    await this.ask(apis.offsetCommit, 8, { groupId: `${this.known.prefix}other`, memberId: '', topics: committed })
   }
 
   async #applied(): Promise<void> {
