@@ -30,6 +30,8 @@ export interface TopicMatchingOptions {
 interface Look {
   readonly atUs: number
   readonly creations: number
+  /** What was found may not be on record: the look is repeated. */
+  readonly hasFailed?: true
 }
 
 export class TopicMatching {
@@ -71,6 +73,7 @@ export class TopicMatching {
     // Who has loaded the group does not know what topics there were before.
     if (last === undefined) return true
     if (this.#options.world.clock.monotonicUs() - last.atUs <= INTERVAL_US) return false
+    if (last.hasFailed) return true
     return last.creations < this.#creations || [...patterns.keys()].some((pattern) => !matches.has(pattern))
   }
 
@@ -93,15 +96,17 @@ export class TopicMatching {
       this.#waiting.delete(groupId)
       const group = groupOf(groupId)
       if (group === undefined) this.#looks.delete(groupId)
-      else write(groupId, onMatched(group, found, looked, image), (error) => this.#tell(groupId, error))
+      else write(groupId, onMatched(group, found, looked, image), (error) => this.#written(groupId, error))
       if (this.#waiting.size > 0) this.#goOn()
     })
   }
 
-  #tell(groupId: string, error: ErrorCode): void {
-    if (error !== errorCode.UNKNOWN_SERVER_ERROR) return
-    this.#options.observer.warn(
-      `the patterns of group ${groupId} match more topics than fit a batch: it does not get them`,
-    )
+  #written(groupId: string, error: ErrorCode): void {
+    const last = this.#looks.get(groupId)
+    if (error === errorCode.UNKNOWN_SERVER_ERROR) {
+      this.#options.observer.warn(
+        `the patterns of group ${groupId} match more topics than fit a batch: it does not get them`,
+      )
+    } else if (error !== errorCode.NONE && last !== undefined) this.#looks.set(groupId, { ...last, hasFailed: true })
   }
 }
