@@ -21,6 +21,9 @@ export function assignedPartitionsHaveOneOwner(): GroupInvariant {
     onRequest(request) {
       statements.note(request)
     },
+    onResponse(_judged, response) {
+      statements.noteResponse(response)
+    },
     onAssigned(judged, name, { before, after, classic }, where) {
       if (after === undefined) return
       const broken = (what: string): void => judged.broken(`in the group ${name} ${what}`, where)
@@ -82,7 +85,10 @@ function checkTakenOver(
     if (now === undefined || assignment.length === 0) continue
     const kept = heldBy(now).map((partition) => namedPartition(judged, partition).name)
     const taken = partitionsIn(assignment).find(
-      (name) => !kept.includes(name) && !statements.hasGivenUp(memberId, epochs, { key: name, name }),
+      (name) =>
+        !kept.includes(name) &&
+        !statements.hasNeverHad(memberId, classic.generation, name) &&
+        !statements.hasGivenUp(memberId, epochs, { key: name, name }),
     )
     if (taken !== undefined) broken(takenFrom(memberId, taken))
   }

@@ -7,9 +7,11 @@
 
 import { apis } from '../../../protocol/apis.ts'
 import { consumerProtocolSubscription, decodeConsumerProtocol } from '../../../protocol/consumer-protocol.ts'
-import type { JoinGroupRequest } from '../../../protocol/messages/11-join-group.ts'
+import { errorCode } from '../../../protocol/errors.ts'
+import type { JoinGroupRequest, JoinGroupResponse } from '../../../protocol/messages/11-join-group.ts'
+import type { SyncGroupRequest, SyncGroupResponse } from '../../../protocol/messages/14-sync-group.ts'
 import type { ConsumerGroupHeartbeatRequest } from '../../../protocol/messages/68-consumer-group-heartbeat.ts'
-import type { SeenRequest } from '../../run/wire-tap.ts'
+import type { SeenRequest, SeenResponse } from '../../run/wire-tap.ts'
 import { type AssignedMember, keysOf } from './assigned-group.ts'
 import type { NamedPartition } from './named-partition.ts'
 
@@ -24,6 +26,9 @@ interface Statement {
 export class Statements {
   /** By member id. */
   readonly #said = new Map<string, Statement[]>()
+  /** What a classic member had when it joined a generation, and who has received its assignment; by `member/generation`. */
+  readonly #joinedWith = new Map<string, ReadonlySet<string>>()
+  readonly #synced = new Set<string>()
 
   note(request: SeenRequest): void {
     const statement = statementIn(request)
@@ -33,6 +38,23 @@ export class Statements {
     if (known !== undefined) known.push(statement)
     // Who joins for the first time says nothing of what it is given later.
     else this.#said.set(memberId, statement.epoch <= 0 ? [] : [statement])
+  }
+
+  noteResponse({ request, body }: SeenResponse): void {
+    if (request.api === apis.joinGroup) {
+      const { errorCode: code, memberId, generationId } = body as JoinGroupResponse
+      const owned = code === errorCode.NONE ? ownedIn(request.body as JoinGroupRequest)?.owned : undefined
+      if (owned !== undefined) this.#joinedWith.set(`${memberId}/${generationId}`, owned)
+    } else if (request.api === apis.syncGroup && (body as SyncGroupResponse).errorCode === errorCode.NONE) {
+      const { memberId, generationId } = request.body as SyncGroupRequest
+      this.#synced.add(`${memberId}/${generationId}`)
+    }
+  }
+
+  /** Whether a classic member joined the generation without the partition, and was never told its assignment. */
+  hasNeverHad(memberId: string, generation: number, partition: string): boolean {
+    const key = `${memberId}/${generation}`
+    return !this.#synced.has(key) && this.#joinedWith.get(key)?.has(partition) === false
   }
 
   /** Whether a member may have lost the partition, which it had been given in its epoch or the one before. */
@@ -57,9 +79,13 @@ function statementIn({ api, body }: SeenRequest): Statement | undefined {
     return topicPartitions === null ? undefined : { epoch, owned: keysOf(topicPartitions) }
   }
   if (api !== apis.joinGroup) return undefined
-  const { memberId, protocolType, protocols } = body as JoinGroupRequest
+  const join = body as JoinGroupRequest
   // Who has no id yet joins once more with the one that it is given.
-  if (memberId === '' || protocolType !== 'consumer' || protocols[0] === undefined) return undefined
+  return join.memberId === '' ? undefined : ownedIn(join)
+}
+
+function ownedIn({ protocolType, protocols }: JoinGroupRequest): Statement | undefined {
+  if (protocolType !== 'consumer' || protocols[0] === undefined) return undefined
   const { ownedPartitions, generationId: epoch } = decodeConsumerProtocol(
     consumerProtocolSubscription,
     protocols[0].metadata,

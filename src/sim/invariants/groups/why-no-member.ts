@@ -2,6 +2,7 @@
 
 import type { AssignedGroup } from './assigned-group.ts'
 import type { Known } from './group-invariant.ts'
+import type { RecordedGroup } from './group-records.ts'
 
 /** As who somebody asks. The generation is a member's epoch where the coordinator assigns. */
 export interface Asking {
@@ -15,11 +16,18 @@ export function whyNoMember({ records, from }: Known, group: string, asking: Ask
   if (!assigned.includes(undefined)) return whyNotInEpoch(assigned as readonly AssignedGroup[], asking)
   const recorded = records.groupAt(group, from)
   if (recorded === undefined || asking.generationId < 0) return undefined
-  const { generation, members } = recorded
+  // A group that has had the other protocol since counts its generations anew.
+  const hasChangedProtocol = assigned.some((each) => each !== undefined)
+  if (hasChangedProtocol && records.groupsSince(group, from).some((each) => isIn(each, asking))) return undefined
+  const { generation } = recorded
   if (generation > asking.generationId)
     return `that asked in generation ${asking.generationId}, with ${generation} on record`
-  const isMember = members.some(({ memberId }) => memberId === asking.memberId)
-  return generation < asking.generationId || isMember ? undefined : `generation ${generation} is on record without it`
+  const mayBeMember = generation < asking.generationId || isIn(recorded, asking)
+  return mayBeMember ? undefined : `generation ${generation} is on record without it`
+}
+
+function isIn({ generation, members }: RecordedGroup, asking: Asking): boolean {
+  return generation === asking.generationId && members.some(({ memberId }) => memberId === asking.memberId)
 }
 
 /** Each of its states counts in which the group may have been when it was asked for something. */
