@@ -9,6 +9,8 @@
  * - A batch that is sent again goes out only as the oldest of all that hold sequence numbers.
  * - The first of an id and epoch flies alone until it is in the log: a leader that knows nothing of a producer takes any
  *   number, so that a later one, sent behind one that came too early for the leader, would lie before it.
+ * - No batch is numbered that would push an unsettled one out of the five that a broker remembers. A new leader may acknowledge
+ *   later batches while an earlier one still waits for the old leader's answer.
  * - A batch that is too large for the topic is split; its parts share its numbers, and so keep its place.
  * - Sequence numbers are given up only by a batch that certainly is not in the log. If it was the youngest, they are used
  *   again; otherwise, and whenever the fate of a failed batch is unknown, there is a *gap*: nothing new is sent until every
@@ -21,6 +23,9 @@ import { nextSequence } from '../protocol/record-batch.ts'
 import { assert } from '../world/assert.ts'
 import type { ProducerBatch } from './producer-batch.ts'
 import { type ClientRules, clientRules } from './rules.ts'
+
+/** How many of a producer's last batches a broker recognises when they are sent again. */
+const REMEMBERED_BATCHES = 5
 
 /** A producer id and epoch. */
 export interface ProducerIdAndEpoch {
@@ -106,6 +111,7 @@ export class PartitionQueue {
     if (batch.isSequenced) return isBefore(batch, this.inFlight[0]) ? 'sendable' : 'blocked'
     if (identity === undefined) return 'sendable'
     if (this.#sequenced > 0) {
+      if (this.#sequenced + (this.inFlight[0]?.overtakenBy ?? 0) >= REMEMBERED_BATCHES) return 'blocked'
       return this.#isEstablished && !this.#gap && isSame(this.#identity, identity) ? 'sendable' : 'blocked'
     }
     const isSpent = this.#gap && isSame(this.#identity, identity)
@@ -133,6 +139,7 @@ export class PartitionQueue {
     if (!batch.isSequenced) return
     this.#sequenced--
     this.#isEstablished = true
+    for (const other of [...this.inFlight, ...this.#retried()]) if (other.ordinal < batch.ordinal) other.overtakenBy++
   }
 
   /** The batch in flight is to be sent again, as it is. */
@@ -175,6 +182,12 @@ export class PartitionQueue {
       if (batch.ordinal < 0) return undefined
     }
     return undefined
+  }
+
+  /** Those that were sent before, and wait at the front. */
+  #retried(): readonly ProducerBatch[] {
+    const count = this.waiting.findIndex(({ ordinal }) => ordinal < 0)
+    return count < 0 ? this.waiting : this.waiting.slice(0, count)
   }
 
   #land(batch: ProducerBatch): void {

@@ -58,6 +58,8 @@ export class ProducerBatch {
   retryAtUs = 0
   /** How many records of the partition were first sent before it; -1 until it is sent. */
   ordinal = -1
+  /** How many later batches of its partition were acknowledged before it. */
+  overtakenBy = 0
   /** The producer id, epoch and first sequence it was last encoded under; -1 where it has none. */
   producerId = -1
   producerEpoch = -1

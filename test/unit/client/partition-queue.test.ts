@@ -38,6 +38,23 @@ test('no more batches fly than allowed', () => {
   expect(queue.readiness(identity, 3)).toBe('sendable')
 })
 
+test('a batch that waits for an old leader stays among the five that the new one remembers', () => {
+  const queue = queueOf(Array(10).fill(1))
+  queue.acknowledged(queue.take(identity))
+  const stuck = queue.take(identity)
+  for (let later = 0; later < 4; later++) {
+    expect(queue.readiness(identity, 5)).toBe('sendable')
+    queue.acknowledged(queue.take(identity))
+  }
+  expect(queue.readiness(identity, 5)).toBe('blocked')
+  queue.retry(stuck)
+  expect(queue.readiness(identity, 5)).toBe('sendable')
+  expect(queue.take(identity)).toBe(stuck)
+  expect(queue.readiness(identity, 5)).toBe('blocked')
+  queue.acknowledged(stuck)
+  expect(queue.readiness(identity, 5)).toBe('sendable')
+})
+
 test('the first of an id and epoch flies alone, for a leader that has nothing of them would take any number', () => {
   const queue = queueOf([1, 1, 1, 1])
   const first = queue.take(identity)
