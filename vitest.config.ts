@@ -1,14 +1,15 @@
 import { defineConfig } from 'vitest/config'
-import { withApache } from './vitest.thorough.config.ts'
+import { thoroughOnly } from './vitest.thorough.config.ts'
 
 interface Options {
   readonly isolate?: boolean
   readonly globalSetup?: string[]
-  readonly exclude?: string[]
 }
 
+const exclude = ['**/node_modules/**', ...thoroughOnly]
+
 const project = (name: string, include: readonly string[], testTimeout = 30_000, options: Options = {}) => ({
-  test: { name, include: [...include], testTimeout, hookTimeout: testTimeout, ...options },
+  test: { name, include: [...include], exclude, testTimeout, hookTimeout: testTimeout, ...options },
 })
 
 /**
@@ -28,11 +29,7 @@ export default defineConfig({
       project('conformance', ['test/conformance/**/*.test.ts']),
       project('properties', ['test/properties/**/*.test.ts'], 120_000, shared),
       project('chaos', ['test/chaos/**/*.test.ts'], 300_000, shared),
-      project('compatibility', ['test/compatibility/**/*.test.ts'], 120_000, {
-        ...shared,
-        ...quickJava,
-        exclude: ['**/node_modules/**', ...withApache],
-      }),
+      project('compatibility', ['test/compatibility/**/*.test.ts'], 120_000, { ...shared, ...quickJava }),
       project('twin', ['test/twin/**/*.test.ts'], 300_000, quickJava),
       project('cli', ['test/cli/**/*.test.ts'], 180_000, shared),
       project('package', ['test/package/*.test.ts'], 300_000),
