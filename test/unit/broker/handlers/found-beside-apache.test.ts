@@ -361,10 +361,10 @@ describe('texts', () => {
   })
 
   it('are not given with some refusals', async () => {
-    const more = { topics: [{ name: 'nowhere', count: 2, assignments: null }], timeoutMs: 1, validateOnly: false }
+    const more = { topics: [{ name: 'nowhere', count: 2, assignments: null }], timeoutMs: 5000, validateOnly: false }
     const { results } = await ask(apis.createPartitions, 3, more)
     const moved = [{ name: 'a', partitions: [{ partitionIndex: 0, replicas: null }] }]
-    const { responses } = await ask(apis.alterPartitionReassignments, 0, { topics: moved, timeoutMs: 1 })
+    const { responses } = await ask(apis.alterPartitionReassignments, 0, { topics: moved, timeoutMs: 5000 })
     expect([results[0], responses[0]!.partitions[0]]).toMatchObject([
       { errorCode: 3, errorMessage: null },
       { errorCode: 85, errorMessage: null },
