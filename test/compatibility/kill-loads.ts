@@ -179,6 +179,8 @@ async function startLibrdkafka({ bootstrap, topic, partitions, requestTimeoutMs 
     await told((done) => producer.flush(DELIVERY_TIMEOUT_MS, done))
     // Reports come with the next poll.
     while (underWay > 0) await pause(TICK.ms)
+    // node-rdkafka polls without a lock, and frees the client in another thread.
+    producer.setPollInterval(0)
     await told((done) => producer.disconnect(done))
     return wrong
   }
