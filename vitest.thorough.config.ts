@@ -12,8 +12,9 @@ const withApache: readonly string[] = [
 /** What `npm test` leaves out: those, and tests that start one process after the other. */
 export const thoroughOnly: readonly string[] = [
   ...withApache,
-  'test/cli/bench.test.ts',
-  'test/cli/readme.test.ts',
+  ...['bench', 'chaos', 'readme', 'replay', 'up-cluster'].map((name) => `test/cli/${name}.test.ts`),
+  'test/compatibility/cluster.test.ts',
+  'test/examples/bug-your-users-will-find.test.ts',
   'test/examples/examples.test.ts',
   'test/package/types.test.ts',
 ]
