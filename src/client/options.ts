@@ -3,7 +3,7 @@
  * default that differs from Kafka's says so.
  */
 
-import type { Compression } from '../protocol/record-batch.ts'
+import { type Compression, REMEMBERED_BATCHES } from '../protocol/record-batch.ts'
 import { assert } from '../world/assert.ts'
 import type { Address } from '../world/network.ts'
 
@@ -133,7 +133,7 @@ export function producerSettings(options: ProducerOptions): ProducerSettings {
     lingerMs: 5,
     batchBytes: 16_384,
     deliveryTimeoutMs: 120_000,
-    maxInFlight: idempotent ? 5 : 1,
+    maxInFlight: idempotent ? REMEMBERED_BATCHES : 1,
     bufferBytes: 33_554_432,
     maxRequestBytes: 1_048_576,
     maxBlockMs: 60_000,
@@ -146,7 +146,10 @@ export function producerSettings(options: ProducerOptions): ProducerSettings {
   }
   assert(!idempotent || acks === 'all', "an idempotent producer has acks 'all'")
   assert(settings.maxInFlight >= 1, 'at least one request may be in flight')
-  assert(!idempotent || settings.maxInFlight <= 5, 'an idempotent producer has at most 5 requests in flight')
+  assert(
+    !idempotent || settings.maxInFlight <= REMEMBERED_BATCHES,
+    `an idempotent producer has at most ${REMEMBERED_BATCHES} requests in flight`,
+  )
   return settings
 }
 

@@ -19,13 +19,10 @@
  * Not here: which error means what (`sender.ts`), and where ids and epochs come from (`producer-identity.ts`).
  */
 
-import { nextSequence } from '../protocol/record-batch.ts'
+import { nextSequence, REMEMBERED_BATCHES } from '../protocol/record-batch.ts'
 import { assert } from '../world/assert.ts'
 import type { ProducerBatch } from './producer-batch.ts'
 import { type ClientRules, clientRules } from './rules.ts'
-
-/** How many of a producer's last batches a broker recognises when they are sent again. */
-const REMEMBERED_BATCHES = 5
 
 /** A producer id and epoch. */
 export interface ProducerIdAndEpoch {
@@ -139,7 +136,8 @@ export class PartitionQueue {
     if (!batch.isSequenced) return
     this.#sequenced--
     this.#isEstablished = true
-    for (const other of [...this.inFlight, ...this.#retried()]) if (other.ordinal < batch.ordinal) other.overtakenBy++
+    countOvertaking(this.inFlight, batch)
+    countOvertaking(this.waiting, batch)
   }
 
   /** The batch in flight is to be sent again, as it is. */
@@ -182,12 +180,6 @@ export class PartitionQueue {
       if (batch.ordinal < 0) return undefined
     }
     return undefined
-  }
-
-  /** Those that were sent before, and wait at the front. */
-  #retried(): readonly ProducerBatch[] {
-    const count = this.waiting.findIndex(({ ordinal }) => ordinal < 0)
-    return count < 0 ? this.waiting : this.waiting.slice(0, count)
   }
 
   #land(batch: ProducerBatch): void {
@@ -235,4 +227,12 @@ function insertInOrder(batches: ProducerBatch[], batch: ProducerBatch): void {
   let at = batches.length
   while (at > 0 && (batches[at - 1]!.ordinal < 0 || batches[at - 1]!.ordinal > batch.ordinal)) at--
   batches.splice(at, 0, batch)
+}
+
+/** Batches that were first sent before the acknowledged one are overtaken once more. Those never sent come last. */
+function countOvertaking(batches: readonly ProducerBatch[], acknowledged: ProducerBatch): void {
+  for (const batch of batches) {
+    if (batch.ordinal < 0) return
+    if (batch.ordinal < acknowledged.ordinal) batch.overtakenBy++
+  }
 }

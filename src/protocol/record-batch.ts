@@ -226,3 +226,6 @@ function readInt32(bytes: Uint8Array, at: number): number {
 function readInt64(bytes: Uint8Array, at: number): number {
   return readInt32(bytes, at) * 0x1_0000_0000 + (readInt32(bytes, at + 4) >>> 0)
 }
+
+/** How many of a producer's last batches a broker recognises when they are sent again. KAFKA-5494. */
+export const REMEMBERED_BATCHES = 5

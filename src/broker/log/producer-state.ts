@@ -11,13 +11,10 @@
  */
 
 import type { EndTxnMarker } from '../../protocol/control-records.ts'
-import { type BatchHeader, NONE } from '../../protocol/record-batch.ts'
+import { type BatchHeader, NONE, REMEMBERED_BATCHES } from '../../protocol/record-batch.ts'
 import { OpenTransactions } from './open-transactions.ts'
 import type { LogRules, SequenceRange } from './rules.ts'
 import type { TransactionEntry } from './transaction-index.ts'
-
-/** How many batches of a producer are remembered. */
-const REMEMBERED_BATCHES = 5
 
 export interface BatchMetadata extends SequenceRange {
   readonly lastOffset: number
