@@ -10,7 +10,7 @@ import { promised } from '../../../world/promises.ts'
 import type { World } from '../../../world/world.ts'
 import type { Segment } from '../segment.ts'
 
-/** A log that cannot be cleaned, and is left as it is; the message says why. */
+/** A log that cannot be cleaned, and is left as it is; the message says why. If a read failed, its error is the cause. */
 export class UncleanableError extends Error {
   override readonly name = 'UncleanableError'
 }

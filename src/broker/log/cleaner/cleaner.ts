@@ -4,7 +4,7 @@
  * thread: a small one need not wait until a large one is done. They share the memory and the rate that are allowed.
  *
  * A log that cannot be cleaned (it is damaged) is named in one line and left whole, until the next start. Where the disk is
- * full the log is left until the next pause is over. Source: Kafka's `LogCleaner`, `LogCleanerManager`.
+ * full, or a read fails, the log is left until the next pause is over. Source: Kafka's `LogCleaner`, `LogCleanerManager`.
  */
 
 import { DiskError } from '../../../world/disk.ts'
@@ -38,6 +38,8 @@ interface DirtyLog {
 const WAIT_MIN_US = 1000
 /** Without room for a few keys nothing would ever be cleaned. */
 const MAP_BYTES_MIN = 96
+/** A read may fail once and work the next time. After this many failed rounds in a row the log counts as damaged. */
+const FAILED_READS_MAX = 10
 
 export class Cleaner {
   readonly #options: CleanerOptions
@@ -45,6 +47,8 @@ export class Cleaner {
   #isPausing = false
   readonly #inWork = new Set<PartitionLog>()
   readonly #uncleanable = new WeakSet<PartitionLog>()
+  /** Rounds in a row that a failed read ended. */
+  readonly #failedReads = new WeakMap<PartitionLog, number>()
   /** Given up since the last pause. */
   #left = new WeakSet<PartitionLog>()
   /** For how long what was read and written takes at the rate that is allowed, beyond what has passed, in microseconds. */
@@ -138,18 +142,27 @@ export class Cleaner {
       pauseAfter: (bytes) => this.#pauseAfter(bytes),
       isStopped: () => this.#isStopped,
     })
-    if (!(await round.clean())) this.#left.add(log)
+    if (await round.clean()) this.#failedReads.delete(log)
+    else this.#left.add(log)
   }
 
   #failed(log: PartitionLog, error: unknown): void {
-    const { observer, tolerate } = this.#options
-    if (error instanceof UncleanableError) {
-      this.#uncleanable.add(log)
-      observer.warn(`${log.directory} is not compacted any more, for a part of it cannot be read: ${error.message}`)
-    } else if (error instanceof DiskError) {
-      this.#left.add(log)
-      tolerate(error)
-    } else throw error
+    this.#left.add(log)
+    if (error instanceof UncleanableError) this.#couldNotRead(log, error)
+    else if (error instanceof DiskError) this.#options.tolerate(error)
+    else throw error
+  }
+
+  #couldNotRead(log: PartitionLog, error: UncleanableError): void {
+    const { observer } = this.#options
+    const failures = (this.#failedReads.get(log) ?? 0) + 1
+    if (error.cause instanceof DiskError && failures < FAILED_READS_MAX) {
+      this.#failedReads.set(log, failures)
+      if (failures === 1) observer.warn(`the cleaner cannot read ${log.directory} and will try again: ${error.message}`)
+      return
+    }
+    this.#uncleanable.add(log)
+    observer.warn(`${log.directory} is not compacted any more, for a part of it cannot be read: ${error.message}`)
   }
 
   /** How long to wait until so many bytes more are what `log.cleaner.io.max.bytes.per.second` allows, in microseconds. */

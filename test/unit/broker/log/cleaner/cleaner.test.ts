@@ -102,6 +102,35 @@ describe('the cleaner', () => {
     expect(failures).toEqual([])
   })
 
+  it('tries again after a pause if a read failed, however often that happens between successes', async () => {
+    log.configure({ ...log.config, minCleanableDirtyRatio: 0 })
+    startCleaner({ 'log.cleaner.backoff.ms': '1000' })
+    for (let round = 1; round <= 4; round++) {
+      appendKeyed(log, ['a=1', 'a=2', 'a=3', 'a=4'])
+      machine.node.disk.judge = ({ kind }) => (kind === 'read' ? { kind: 'error' } : undefined)
+      await pass(5000)
+      machine.node.disk.judge = undefined
+      await pass(2000)
+      expect(log.cleanedTo).toBe(4 * round - 1)
+    }
+    expect(lines).toEqual(Array(4).fill(expect.stringMatching(/^the cleaner cannot read orders-0 and will try again/)))
+    expect(failures).toEqual([])
+  })
+
+  it('gives a log up when reads have failed in ten rounds in a row', async () => {
+    startCleaner({ 'log.cleaner.backoff.ms': '1000' })
+    appendKeyed(log, ['a=1', 'a=2', 'b=1'])
+    let reads = 0
+    machine.node.disk.judge = ({ kind }) => {
+      if (kind !== 'read') return undefined
+      reads++
+      return { kind: 'error' }
+    }
+    await pass(60_000)
+    expect(reads).toBe(10)
+    expect(lines.at(-1)).toMatch(/^orders-0 is not compacted any more, .*the disk reports an error/)
+  })
+
   it('tries again after a pause where the disk was full', async () => {
     startCleaner()
     appendKeyed(log, ['a=1', 'a=2', 'b=1'])
