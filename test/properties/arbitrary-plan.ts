@@ -10,6 +10,7 @@ import fc from 'fast-check'
 import { replayCommand } from '../../src/fast-check/plans.ts'
 import { generatePlan } from '../../src/sim/plan/generate.ts'
 import type { Fault, Plan, Strike, Trigger } from '../../src/sim/plan/plan.ts'
+import { optionalSettings } from '../../src/sim/shrink/families.ts'
 import { topicKinds } from '../../src/workloads/topic-choices.ts'
 import type { PlannedOperation, PlannedTopic } from '../../src/workloads/workload.ts'
 
@@ -107,8 +108,9 @@ const settingValues = {
 function brokerSettings(settings: Plan['settings']): fc.Arbitrary<Plan['settings']> {
   const values = Object.entries(settingValues).map(([name, texts]) => [name, fc.constantFrom(...texts)] as const)
   const changed = fc.record(Object.fromEntries(values), { requiredKeys: [] })
-  return fc.tuple(fc.subarray(Object.entries(settings)), changed).map(([kept, others]) => ({
-    ...Object.fromEntries(kept),
+  const optional = [...optionalSettings({ settings })]
+  return fc.tuple(fc.subarray(optional), changed).map(([kept, others]) => ({
+    ...Object.fromEntries(Object.entries(settings).filter(([name]) => kept.includes(name) || !optional.includes(name))),
     ...others,
     // Clocks of machines differ by more than the default allows.
     'log.message.timestamp.after.max.ms': '9000000000',

@@ -277,10 +277,22 @@ export class BrokerSettings {
     }
     this.#static = values
     this.withoutEffect = withoutEffect
+    this.#checkTogether()
+  }
+
+  /** @throws {SettingError} if values are valid alone and contradict each other. */
+  #checkTogether(): void {
     const [queued, longest] = [this.value('queued.max.request.bytes'), this.value('socket.request.max.bytes')]
     if (queued > 0 && queued < longest) {
       throw new SettingError(
         `queued.max.request.bytes=${queued} is less than socket.request.max.bytes=${longest}: a request must fit into it`,
+      )
+    }
+    const [interval, session] = ['group.consumer.heartbeat.interval.ms', 'group.consumer.session.timeout.ms'] as const
+    if (this.value(interval) >= this.value(session)) {
+      throw new SettingError(
+        `${interval}=${this.value(interval)} must be less than ${session}=${this.value(session)}: ` +
+          'members would be removed between two heartbeats',
       )
     }
   }
@@ -324,6 +336,17 @@ export class BrokerSettings {
     })
     const { defaultIsUntold, default: value } = brokerSetting(name)!
     return defaultIsUntold === true ? layers : [...layers, { source: 5, value }]
+  }
+}
+
+/** Why a broker would not start with these settings; undefined if it would. */
+export function settingsRefusal(set: Readonly<Record<string, string>>): string | undefined {
+  try {
+    new BrokerSettings(set)
+    return undefined
+  } catch (error) {
+    if (error instanceof SettingError) return error.message
+    throw error
   }
 }
 

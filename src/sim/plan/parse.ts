@@ -3,8 +3,7 @@
  * with a clear error or with a plan that means what it says.
  */
 
-import { BrokerSettings } from '../../broker/config/broker-settings.ts'
-import { SettingError } from '../../broker/config/setting.ts'
+import { settingsRefusal } from '../../broker/config/broker-settings.ts'
 import { workloads } from '../../workloads/table.ts'
 import { mutantNamed } from '../mutants/table.ts'
 import type { Json, JsonPath, Problem } from './checks.ts'
@@ -99,20 +98,11 @@ function strangerProblem(id: number, ids: readonly number[], at: JsonPath): Prob
 
 /** Names the setting where a single one is at fault. */
 function settingsProblem(settings: Json, path: JsonPath): Problem | undefined {
-  return (
-    first(Object.entries(settings), ([name, value]) => {
-      const at = [...path, name]
-      return text(value, at) ?? refusal({ [name]: value as string }, at)
-    }) ?? refusal(settings as Record<string, string>, path)
-  )
-}
-
-function refusal(settings: Readonly<Record<string, string>>, at: JsonPath): Problem | undefined {
-  try {
-    new BrokerSettings(settings)
-    return undefined
-  } catch (error) {
-    if (error instanceof SettingError) return { at, problem: error.message }
-    throw error
-  }
+  const notText = first(Object.entries(settings), ([name, value]) => text(value, [...path, name]))
+  if (notText !== undefined) return notText
+  const texts = settings as Readonly<Record<string, string>>
+  const problem = settingsRefusal(texts)
+  if (problem === undefined) return undefined
+  const alone = Object.entries(texts).find(([name, value]) => settingsRefusal({ [name]: value }) === problem)
+  return { at: alone === undefined ? path : [...path, alone[0]], problem }
 }

@@ -4,6 +4,7 @@
  * its item; that is what lets items be tried one at a time.
  */
 
+import { settingsRefusal } from '../../broker/config/broker-settings.ts'
 import { allOperations, withOperations } from '../plan/all-operations.ts'
 import type { Plan } from '../plan/plan.ts'
 
@@ -34,7 +35,7 @@ export const families: readonly Family[] = [
     without: (plan, keys) => ({ ...plan, topics: plan.topics.filter(({ name }) => !keys.has(name)) }),
   },
   {
-    keys: (plan) => Object.keys(plan.settings),
+    keys: optionalSettings,
     without: (plan, keys) => ({ ...plan, settings: omit(plan.settings, keys) }),
   },
   {
@@ -54,6 +55,11 @@ export const families: readonly Family[] = [
     without: (plan, keys) => ({ ...plan, clock: omit(plan.clock, keys) }),
   },
 ]
+
+/** The settings that a broker starts without. A short session, for one, needs its short heartbeat interval. */
+export function optionalSettings({ settings }: Pick<Plan, 'settings'>): readonly string[] {
+  return Object.keys(settings).filter((name) => settingsRefusal(omit(settings, new Set([name]))) === undefined)
+}
 
 /** At least one topic stays: a workload reads its topics at the end. */
 function unusedTopics(plan: Plan): readonly string[] {

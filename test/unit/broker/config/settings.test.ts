@@ -77,6 +77,12 @@ describe('a value in text form', () => {
 })
 
 describe('settings of a broker', () => {
+  it('rejects a session of members that ends before their next heartbeat', () => {
+    const session = (ms: number) => () => new BrokerSettings({ 'group.consumer.session.timeout.ms': String(ms) })
+    expect(session(5000)).toThrow(/heartbeat.interval.ms=5000 must be less than group.consumer.session.timeout.ms=5000/)
+    expect(session(5001)).not.toThrow()
+  })
+
   it('have Kafka’s defaults', () => {
     const settings = new BrokerSettings()
     expect(settings.value('log.segment.bytes')).toBe(1_073_741_824)

@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest'
+import { parsePlan } from '../../../../src/sim/plan/parse.ts'
 import type { Fault, Plan } from '../../../../src/sim/plan/plan.ts'
 import type { Violation } from '../../../../src/sim/run/verdict.ts'
 import { families } from '../../../../src/sim/shrink/families.ts'
@@ -61,6 +62,15 @@ describe('shrinking', () => {
     expect(result.before).toEqual({ faults: 34, operations: 50, steps: 400, settings: 7 })
     expect(result.after).toEqual({ faults: 2, operations: 3, steps: 6, settings: 0 })
     expect(result.isMinimal).toBe(true)
+  })
+
+  test('keeps a setting as long as another one needs it, so that the plan can be read again', async () => {
+    const session = 'group.consumer.session.timeout.ms'
+    const settings = { 'group.consumer.heartbeat.interval.ms': '100', [session]: '600' }
+    const needed = await shrink({ ...plan, settings }, { fails: async (candidate) => session in candidate.settings })
+    expect(parsePlan(needed.plan)).toMatchObject({ plan: { settings } })
+    const needless = await shrink({ ...plan, settings }, { fails: async () => true })
+    expect(needless.plan.settings).toEqual({})
   })
 
   test('ends with a plan from which no single item can be left out, also where items stand in for one another', async () => {
