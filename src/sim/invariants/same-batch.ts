@@ -23,7 +23,7 @@ export function sameBatch(one: Uint8Array, other: Uint8Array): boolean {
   const records = recordsOf(one)
   for (const [offset, record] of recordsOf(other)) {
     const known = records.get(offset)
-    if (known !== undefined && known !== record) return false
+    if (known !== undefined && !sameRecord(known, record)) return false
   }
   return true
 }
@@ -41,22 +41,27 @@ function isCleaned(batch: Uint8Array): boolean {
   return hasHorizon || batchRecordCount(batch, 0) <= batchLastOffsetDelta(batch, 0)
 }
 
-/** Each record of a whole batch by its offset, as a text of timestamp, key and all that follows. */
-function recordsOf(batch: Uint8Array): ReadonlyMap<number, string> {
+interface RecordContent {
+  readonly timestamp: number
+  /** Tells a key without bytes from none. */
+  readonly keyLength: number
+  /** The key and all that follows. */
+  readonly rest: Uint8Array
+}
+
+/** Each record of a whole batch by its offset. */
+function recordsOf(batch: Uint8Array): ReadonlyMap<number, RecordContent> {
   const plain = plainRecords(batch, 0, simCodecs)
   const cursor = new RecordCursor(batch, 0, plain)
   const bytes = plain ?? batch
-  const records = new Map<number, string>()
+  const records = new Map<number, RecordContent>()
   while (cursor.next()) {
     const { offset, timestamp, keyStart, keyLength, end } = cursor
-    // A key without bytes is told from none by the length before it, which stands before `keyStart`.
-    records.set(offset, `${timestamp} ${keyLength} ${hexadecimal(bytes.subarray(keyStart, end))}`)
+    records.set(offset, { timestamp, keyLength, rest: bytes.subarray(keyStart, end) })
   }
   return records
 }
 
-function hexadecimal(bytes: Uint8Array): string {
-  let text = ''
-  for (const byte of bytes) text += byte.toString(16).padStart(2, '0')
-  return text
+function sameRecord(one: RecordContent, other: RecordContent): boolean {
+  return one.timestamp === other.timestamp && one.keyLength === other.keyLength && sameBytes(one.rest, other.rest)
 }

@@ -149,13 +149,15 @@ export class CleaningRound {
     try {
       const isChanged = await this.#copy(group, cleaned, known)
       const isOver = this.#isOver
-      if (!isOver && (isChanged || group.length > 1)) {
-        cleaned.endAt(group.at(-1)!.endOffset)
-        cleaned.finish()
-        if (await log.replaceSegments(group, cleaned)) return true
+      if (isOver || (!isChanged && group.length === 1)) {
+        cleaned.remove(world.disk)
+        return !isOver
       }
+      cleaned.endAt(group.at(-1)!.endOffset)
+      cleaned.finish()
+      if (await log.replaceSegments(group, cleaned)) return true
       discardCleaned(world.disk, cleaned)
-      return !isOver && !isChanged && group.length === 1
+      return false
     } catch (error) {
       // After any other failure nothing is certain, and this life is over.
       if (error instanceof UncleanableError || asDiskError(error).code === 'FULL') discardCleaned(world.disk, cleaned)

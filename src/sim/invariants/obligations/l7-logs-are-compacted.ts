@@ -72,9 +72,10 @@ function cleanableEnd(
     const next = segments[index + 1]?.offset ?? Infinity
     if (next > stable) break
     const isDirty = next > Math.max(cleanedTo, ghost.startOffset)
-    const newestMs = ghost.batches.findLast(({ header }) => header.baseOffset < next && header.baseOffset >= offset)
-      ?.header.maxTimestamp
-    if (isDirty && (newestMs === undefined || newestMs > wallMs() - minCompactionLagMs)) break
+    if (isDirty) {
+      const last = ghost.batches.findLast(({ header }) => header.baseOffset < next && header.baseOffset >= offset)
+      if (last === undefined || last.header.maxTimestamp > wallMs() - minCompactionLagMs) break
+    }
     const size = disk.read(ghost.name, name)?.length ?? 0
     bytes += size
     if (isDirty) dirtyBytes += size
