@@ -29,6 +29,9 @@ import type { Shard } from './shard.ts'
 const PIECE_BYTES = 256 * 1024
 /** Records applied in one event: about two milliseconds. */
 const EVENT_RECORDS = 1000
+/** A read may fail once and work the next time: it is tried this often, with pauses, before the log counts as damaged. */
+const READ_ATTEMPTS = 10
+const READ_PAUSE_US = 200_000
 
 export interface Replay {
   readonly world: Pick<World, 'clock' | 'codecs'>
@@ -43,7 +46,7 @@ export function replayLog(replay: Replay, done: (problem: string | undefined) =>
   replayFrom(replay, replay.log.startOffset, done)
 }
 
-function replayFrom(replay: Replay, from: number, done: (problem: string | undefined) => void): void {
+function replayFrom(replay: Replay, from: number, done: (problem: string | undefined) => void, attempt = 1): void {
   const { world, log, goesOn } = replay
   const upTo = log.endOffset
   // Records may be deleted meanwhile.
@@ -51,7 +54,12 @@ function replayFrom(replay: Replay, from: number, done: (problem: string | undef
   if (offset >= upTo) return done(undefined)
   log.read({ offset, upTo, maxBytes: PIECE_BYTES, atLeastOne: true }, (error, batches) => {
     if (!goesOn()) return
-    if (error !== undefined) return done(error.message)
+    if (error !== undefined) {
+      if (attempt === READ_ATTEMPTS) return done(error.message)
+      return void world.clock.setTimer(READ_PAUSE_US, () => {
+        if (goesOn()) replayFrom(replay, offset, done, attempt + 1)
+      })
+    }
     if (batches.length === 0) return done(hasBatchAt(log, offset) ? unreadable(offset) : undefined)
     const slices = { clock: world.clock, stepsMax: EVENT_RECORDS, goesOn }
     inSlices(slices, applyBatches(replay, batches, offset), (end) =>

@@ -23,6 +23,7 @@ import {
 } from './generate.ts'
 import { cleanerBlows } from './generate-cleaner-blows.ts'
 import { generateClusterFaults } from './generate-cluster-faults.ts'
+import { failedReads } from './generate-failed-reads.ts'
 import { fullDisks } from './generate-full-disks.ts'
 import { groupChains, manyAbsences } from './generate-group-chains.ts'
 import { apisAskedFor, generateGroupSettings, isForGroups, topicsToStrike } from './generate-groups.ts'
@@ -80,7 +81,9 @@ export function generateClusterPlan(seed: number, topology: Topology, options: G
       }),
       ...(workload === changingTables ? cleanerBlows(draw) : []),
       ...groupChains(draw, operations, lastMs),
-      ...(topology.workloads === undefined ? [] : manyAbsences(draw, operations)),
+      ...(topology.workloads === undefined
+        ? []
+        : [...manyAbsences(draw, operations), ...failedReads(draw, topicsToStrike(topics, ofGroups))]),
       ...fullDisks(
         draw,
         nodes.map(({ id }) => id),

@@ -261,6 +261,23 @@ describe('loading', () => {
   })
 
   it.each([
+    [9, expect.objectContaining({ state: 'started' })],
+    [10, errorCode.NOT_COORDINATOR],
+  ])('tries a read ten times: %i fail', async (failures, outcome) => {
+    const topic = await start()
+    write({ a: '1' })
+    await topic.pass()
+    let left = failures
+    topic.machine.node.disk.judge = ({ kind }) => (kind === 'read' && left-- > 0 ? { kind: 'error' } : undefined)
+    topic.elect(2)
+    topic.elect(1)
+    await topic.pass()
+    expect(coordinator.shardOf('group')).toBe(errorCode.COORDINATOR_LOAD_IN_PROGRESS)
+    await topic.pass(5000)
+    expect(coordinator.shardOf('group')).toEqual(outcome)
+  })
+
+  it.each([
     ['the length', 8, 'its length cannot be right'],
     ['a record', 65, 'the checksum of the record batch is'],
   ])('fails where %s of a batch was damaged on the disk, rather than end there', async (_what, at, problem) => {
