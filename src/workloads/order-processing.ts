@@ -83,7 +83,7 @@ class Processing {
     if (this.#worker?.speaksAs(member) === false) await this.#worker.leave()
     const worker = this.#workerAs(member)
     if (kind === 'work') await worker.work(count)
-    else if (kind === 'linger') await worker.work(count, member.sessionMs + member.pollMs)
+    else if (kind === 'linger') await worker.work(count, lingerMs(member))
     else throw new UnknownOperationKind(name, kind)
   }
 
@@ -160,4 +160,18 @@ async function workOff(session: ActorSession, profile: MemberProfile): Promise<n
   reader.close()
   await worker.leave()
   return worker.process
+}
+
+/** Longer than the member's group waits for it. */
+function lingerMs({ sessionMs, pollMs }: MemberProfile): number {
+  return sessionMs + pollMs
+}
+
+/** The most time that one member lingers in these operations. No broker can shorten it. */
+export function longestLingeringMs(operations: readonly PlannedOperation[]): number {
+  const sums = new Map<string, number>()
+  for (const { actor, kind, count, member } of operations) {
+    if (kind === 'linger' && member !== undefined) sums.set(actor, (sums.get(actor) ?? 0) + count * lingerMs(member))
+  }
+  return Math.max(0, ...sums.values())
 }

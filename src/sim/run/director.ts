@@ -10,6 +10,7 @@
 
 import { History } from '../../workloads/history/history.ts'
 import { judgeHistory } from '../../workloads/judge-history.ts'
+import { longestLingeringMs } from '../../workloads/order-processing.ts'
 import { workloadNamed } from '../../workloads/table.ts'
 import type { ActorSession, Workload } from '../../workloads/workload.ts'
 import { WorkloadStuck } from '../../workloads/workload-errors.ts'
@@ -132,7 +133,8 @@ export class Director {
     if (using !== undefined) await this.#finishServices(using)
     if (isCluster(plan)) await this.#settle(core)
     else if (!this.#hasBrokers) await this.#sleep(slownessUs(this.#run, core))
-    await this.#within(FINISH_US, acting, 'operations have not ended though nothing is in their way')
+    const finishUs = FINISH_US + longestLingeringMs(plan.operations) * 1000
+    await this.#within(finishUs, acting, 'operations have not ended though nothing is in their way')
     await this.#catchUp(this.#site, core)
     // Services read and judge their own topics.
     if (this.#hasBrokers && using === undefined) {
