@@ -51,14 +51,16 @@ export function compressLz4(input: Uint8Array): Uint8Array {
 
 /** What the frames hold. Throws `CompressionError`. */
 export function decompressLz4(input: Uint8Array, outputLimit: number): Uint8Array {
-  return readLz4Frames(input, new Output(outputLimit, input.length * 3), decompressLz4Block)
+  const output = new Output(outputLimit, input.length * 3)
+  readLz4Frames(input, output, decompressLz4Block)
+  return output.finish()
 }
 
 /** Adds what a block holds, and throws what is wrong with it, as `decompressLz4Block` does. */
 export type Lz4BlockDecoder = typeof decompressLz4Block
 
-/** What the frames hold, in the empty output's array where that fits; blocks are left to `decodeBlock`. Throws `CompressionError`. */
-export function readLz4Frames(input: Uint8Array, output: Output, decodeBlock: Lz4BlockDecoder): Uint8Array {
+/** Adds what the frames hold; blocks are left to `decodeBlock`. Throws `CompressionError`. */
+export function readLz4Frames(input: Uint8Array, output: Output, decodeBlock: Lz4BlockDecoder): void {
   let at = 0
   do {
     const magic = readUint32(input, at)
@@ -68,7 +70,6 @@ export function readLz4Frames(input: Uint8Array, output: Output, decodeBlock: Lz
     } else if (magic === MAGIC) at = readFrame(input, at, output, decodeBlock)
     else throw malformed('the bytes do not begin an LZ4 frame')
   } while (at < input.length)
-  return output.finish()
 }
 
 /** Adds what the frame at `start` holds; returns where it ends. */

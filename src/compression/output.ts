@@ -73,6 +73,12 @@ export class Output {
     this.length = bytes.length
   }
 
+  /** Writes into `room` for as long as that is enough: nothing was added before. */
+  writeInto(room: Uint8Array): void {
+    assert(this.length === 0, 'an output is given room before it begins')
+    this.bytes = room.subarray(0, this.limit)
+  }
+
   /** Adds `count` times `byte`. Throws `TOO_LARGE`. */
   fill(byte: number, count: number): void {
     this.reserve(count)

@@ -41,23 +41,23 @@ export function decompressBatch(
   outputLimit = DECOMPRESSED_BYTES_MAX,
 ): Uint8Array | CompressionError {
   if (batchCompression(bytes, at) === 'none') return bytes.subarray(at, at + batchBytes(bytes, at))
-  const records = decompressRecords(bytes, at, codecs, outputLimit)
+  const records = decompressRecords(bytes, at, codecs, { outputLimit, isBorrowed: true })
   return records instanceof CompressionError ? records : withRecords(bytes, at, records, 'none')
 }
 
-/** The records alone of the compressed whole batch at `at`, in an array of their own. Errors: as `decompressBatch`. */
+/** The records alone of the compressed whole batch at `at`. `isBorrowed`: see `Codecs`. Errors: as `decompressBatch`. */
 export function decompressRecords(
   bytes: Uint8Array,
   at: number,
   codecs: Decompressor,
-  outputLimit = DECOMPRESSED_BYTES_MAX,
+  { outputLimit = DECOMPRESSED_BYTES_MAX, isBorrowed = false } = {},
 ): Uint8Array | CompressionError {
   const compression = batchCompression(bytes, at)
   assert(compression !== 'none', 'only what is compressed is decompressed')
   if (compression === undefined)
     return new CompressionError('MALFORMED', 'the records are compressed in an unknown way')
   const end = at + batchBytes(bytes, at)
-  return codecs.decompress(compression, bytes.subarray(at + BATCH_HEADER_BYTES, end), outputLimit)
+  return codecs.decompress(compression, bytes.subarray(at + BATCH_HEADER_BYTES, end), outputLimit, isBorrowed)
 }
 
 /**

@@ -192,7 +192,7 @@ function checkFields(bytes: Uint8Array, at: number): BatchProblem | undefined {
 function checkPlainOrCompressed(bytes: Uint8Array, at: number, limits: BatchLimits): BatchProblem | undefined {
   if (batchCompression(bytes, at) === 'none') return checkRecords(bytes, at, limits)
   if (limits.decompressor === undefined) return undefined
-  const records = decompressRecords(bytes, at, limits.decompressor)
+  const records = decompressRecords(bytes, at, limits.decompressor, { isBorrowed: true })
   if (records instanceof CompressionError) {
     const kind = records.code === 'TOO_LARGE' ? 'TOO_LARGE' : 'INVALID_RECORD'
     return problem(kind, records.message, at + BATCH_HEADER_BYTES)

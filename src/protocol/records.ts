@@ -26,6 +26,7 @@ import {
   batchTimestampType,
   MAGIC,
 } from './record-batch.ts'
+import { numberOf, shortVarint, sizeOf, TOO_LONG } from './short-varint.ts'
 import { decodeUtf8 } from './utf8.ts'
 
 /** A record header: a note beside key and value. */
@@ -114,6 +115,8 @@ export class RecordCursor implements RecordPlace {
   private position: number
   /** End of the record that is being read, exclusive. */
   private limit: number
+  /** Whether `readSimple` has taken every record so far; those of one batch tend to be alike. */
+  private isSimple = true
 
   /**
    * Places the cursor before the first record of the batch at `at`. `records`: those of the batch, all of that array, where
@@ -159,21 +162,9 @@ export class RecordCursor implements RecordPlace {
     }
     this.index++
     this.start = this.position
-    this.limit = this.recordsEnd
-    const length = this.varint()
-    const start = this.position
-    if (this.problem !== undefined) return false
-    const left = this.recordsEnd - start
-    if (length < 0 || length > left) {
-      return this.stop('MALFORMED', `a record's length is ${length} and ${left} bytes of the batch are left`)
-    }
-    this.limit = start + length
-    this.readBody()
-    if (this.problem !== undefined) return false
-    if (this.position !== this.limit) {
-      return this.stop('MALFORMED', `a record's length is ${length} and its fields take ${this.position - start} bytes`)
-    }
-    return true
+    if (this.isSimple && this.readSimple()) return true
+    this.isSimple = false
+    return this.readAny()
   }
 
   /** The present record as an object; its byte fields are views. Errors: `ProtocolError` for a key that is not UTF-8. */
@@ -192,6 +183,64 @@ export class RecordCursor implements RecordPlace {
     if (this.problem === undefined) return
     const error = new ProtocolError(this.problemCode, this.problemPosition, this.problem)
     throw this.index < 0 ? error : error.within(`records[${this.index}]`)
+  }
+
+  /**
+   * Reads a valid record without headers whose varints are short, as most are, faster than `readAny`. Returns false
+   * and changes nothing for any other.
+   */
+  private readSimple(): boolean {
+    const { bytes, position } = this
+    const length = shortVarint(bytes, position)
+    const attributesAt = position + sizeOf(length)
+    const limit = attributesAt + numberOf(length)
+    const time = shortVarint(bytes, attributesAt + 1)
+    const deltaAt = attributesAt + 1 + sizeOf(time)
+    const delta = shortVarint(bytes, deltaAt)
+    const key = shortVarint(bytes, deltaAt + sizeOf(delta))
+    const keyStart = deltaAt + sizeOf(delta) + sizeOf(key)
+    const keyEnd = keyStart + Math.max(numberOf(key), 0)
+    const value = shortVarint(bytes, keyEnd)
+    const valueStart = keyEnd + sizeOf(value)
+    const valueEnd = valueStart + Math.max(numberOf(value), 0)
+    // Positions only ascend, so this also shows that everything was read within the record.
+    if (valueEnd + 1 !== limit || limit > this.recordsEnd || bytes[valueEnd] !== 0) return false
+    const offsetDelta = numberOf(delta)
+    if (offsetDelta <= this.offsetDelta || offsetDelta > this.lastOffsetDelta) return false
+    if (time === TOO_LONG || numberOf(key) < -1 || numberOf(value) < -1) return false
+    const timestamp = this.baseTimestamp + numberOf(time)
+    if (!Number.isSafeInteger(timestamp)) return false
+    // Not `??`, for which the engine would put each timestamp on the heap.
+    if (this.appendTime === undefined) this.timestamp = timestamp
+    else this.timestamp = this.appendTime
+    this.offsetDelta = offsetDelta
+    this.offset = this.baseOffset + offsetDelta
+    this.keyStart = keyStart
+    this.keyLength = numberOf(key)
+    this.valueStart = valueStart
+    this.valueLength = numberOf(value)
+    this.headersStart = limit
+    this.position = limit
+    this.limit = limit
+    return true
+  }
+
+  private readAny(): boolean {
+    this.limit = this.recordsEnd
+    const length = this.varint()
+    const start = this.position
+    if (this.problem !== undefined) return false
+    const left = this.recordsEnd - start
+    if (length < 0 || length > left) {
+      return this.stop('MALFORMED', `a record's length is ${length} and ${left} bytes of the batch are left`)
+    }
+    this.limit = start + length
+    this.readBody()
+    if (this.problem !== undefined) return false
+    if (this.position !== this.limit) {
+      return this.stop('MALFORMED', `a record's length is ${length} and its fields take ${this.position - start} bytes`)
+    }
+    return true
   }
 
   private readBody(): void {

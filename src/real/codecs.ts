@@ -24,7 +24,7 @@ interface NativeZstd {
 const nativeZstd = findNativeZstd()
 const decompressLz4 = loadLz4Decompressor()
 
-/** Stateless; one serves all worlds. */
+/** One serves all worlds: no result depends on an earlier call. */
 export const nativeCodecs: Codecs = {
   crc32c: (bytes, start, end) => crc32c(bytes.subarray(start, end)),
   compress(codec, bytes, level) {
@@ -34,9 +34,9 @@ export const nativeCodecs: Codecs = {
     }
     return compressPortably(codec, bytes)
   },
-  decompress(codec, bytes, outputLimit) {
+  decompress(codec, bytes, outputLimit, isBorrowed) {
     if (codec === 'gzip') return gunzip(bytes, outputLimit)
-    if (codec === 'lz4') return decompressLz4(bytes, outputLimit)
+    if (codec === 'lz4') return decompressLz4(bytes, outputLimit, isBorrowed)
     return decompressPortably(codec, bytes, outputLimit)
   },
 }

@@ -21,18 +21,30 @@ interface NativeBlocks {
 }
 
 /** Decompresses as `Codecs.decompress` does. */
-export type Lz4Decompressor = (bytes: Uint8Array, outputLimit: number) => Uint8Array | CompressionError
+export type Lz4Decompressor = (
+  bytes: Uint8Array,
+  outputLimit: number,
+  isBorrowed?: boolean,
+) => Uint8Array | CompressionError
 
 const SIZE_BYTES = 4
 /** For a block below this a call costs more than it saves. */
 const NATIVE_BYTES_MIN = 512
 /** A byte of a block stands for no more bytes of its content than this. */
 const EXPANSION_MAX = 255
-/** Room that is given at first: the package clears it all, so that much more than is needed costs time. */
-const FIRST_ROOM = 65_536
+/**
+ * The package clears all the room it is given, so much more than is needed costs time; too little costs a second call. A block
+ * gets room for the largest recent expansion, times a margin. With each block that memory fades a little.
+ */
+const MARGIN = 1.25
+const FADING = 0.995
 const FIRST_EXPANSION = 8
 const GROWTH = 8
 const SCRATCH_BYTES = 131_072
+/** For borrowed results; a longer one gets an array of its own. */
+const LENT_BYTES = 2_097_152
+/** What may follow the last block of a frame: its checksum, the end mark, the frame's checksum. */
+const TRAILER_BYTES_MAX = 12
 const ROOM_SHARE = 1.06
 const EXPECTED_EXPANSION_MAX = 16
 
@@ -46,9 +58,13 @@ export function loadLz4Decompressor(load: () => unknown = loadPackage): Lz4Decom
     return (bytes, outputLimit) => decompressPortably('lz4', bytes, outputLimit)
   }
   const decodeBlock = blockDecoder(native)
-  return (bytes, outputLimit) => {
+  const lent = new Uint8Array(LENT_BYTES)
+  return (bytes, outputLimit, isBorrowed = false) => {
+    const output = new Output(outputLimit, 0)
+    if (isBorrowed) output.writeInto(lent)
     try {
-      return readLz4Frames(bytes, new Output(outputLimit, 0), decodeBlock)
+      readLz4Frames(bytes, output, decodeBlock)
+      return isBorrowed ? output.bytes.subarray(0, output.length) : output.finish()
     } catch (error) {
       if (error instanceof CompressionError) return error
       throw error
@@ -65,6 +81,7 @@ function loadPackage(): unknown {
 function blockDecoder(native: NativeBlocks): Lz4BlockDecoder {
   // The package takes block and size as one array: each call puts them together here, unless they are long.
   const scratch = Buffer.allocUnsafeSlow(SCRATCH_BYTES)
+  let expansion = FIRST_EXPANSION
   return (input, start, end, output, countMax) => {
     const size = end - start
     const bound = Math.min(countMax, size * EXPANSION_MAX, output.limit - output.length)
@@ -72,10 +89,13 @@ function blockDecoder(native: NativeBlocks): Lz4BlockDecoder {
     const sizedBytes = SIZE_BYTES + size
     const sized = sizedBytes <= SCRATCH_BYTES ? scratch.subarray(0, sizedBytes) : Buffer.allocUnsafe(sizedBytes)
     sized.set(input.subarray(start, end), SIZE_BYTES)
-    for (let room = Math.max(FIRST_ROOM, size * FIRST_EXPANSION); ; room *= GROWTH) {
+    for (let room = Math.ceil(size * expansion * MARGIN); ; room *= GROWTH) {
       sized.writeUInt32LE(Math.min(room, bound))
       const content = contentOf(native, sized)
-      if (content !== undefined) return add(output, content, end, input.length)
+      if (content !== undefined) {
+        expansion = Math.max(content.length / size, expansion * FADING, 1)
+        return add(output, content, end, input.length)
+      }
       if (room >= bound) return decompressLz4Block(input, start, end, output, countMax)
     }
   }
@@ -93,7 +113,7 @@ function contentOf(native: NativeBlocks, sizedBlock: Uint8Array): Uint8Array | u
 
 /** Adds the content of a block that ends at `end` of `inputBytes`. */
 function add(output: Output, content: Uint8Array, end: number, inputBytes: number): void {
-  if (output.length === 0) return output.adopt(content)
+  if (output.length === 0 && inputBytes - end <= TRAILER_BYTES_MAX) return output.adopt(content)
   if (output.length + content.length > output.bytes.length) {
     // Room for all that follows, if it is like what is there, and a little more; not much on the word of a first block.
     const filled = output.length + content.length

@@ -34,7 +34,12 @@ export interface Codecs {
   compress(codec: CompressionCodec, bytes: Uint8Array, level?: number): Uint8Array
   /**
    * What the bytes decode to, in an array of its own of at most `outputLimit` bytes, or why not. Never allocates much more
-   * than that limit (twice, and some tables), whatever the bytes claim.
+   * than that limit (twice, and some tables), whatever the bytes claim. With `isBorrowed` the array may be overwritten by the next call.
    */
-  decompress(codec: CompressionCodec, bytes: Uint8Array, outputLimit: number): Uint8Array | CompressionError
+  decompress(
+    codec: CompressionCodec,
+    bytes: Uint8Array,
+    outputLimit: number,
+    isBorrowed?: boolean,
+  ): Uint8Array | CompressionError
 }

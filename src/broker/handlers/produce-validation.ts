@@ -177,10 +177,12 @@ function segmentProblem({ segmentBytes }: LogConfig, records: Uint8Array): Produ
 }
 
 function limits(config: LogConfig, nowMs: number, decompressor: Codecs): BatchLimits {
-  const always = { isFromClient: true, requiresKeys: isCompacted(config), decompressor }
-  if (config.timestampType === 'LogAppendTime') return always
+  const requiresKeys = isCompacted(config)
+  if (config.timestampType === 'LogAppendTime') return { isFromClient: true, requiresKeys, decompressor }
   return {
-    ...always,
+    isFromClient: true,
+    requiresKeys,
+    decompressor,
     timestampMin: Math.max(nowMs - config.timestampBeforeMaxMs, Number.MIN_SAFE_INTEGER),
     timestampMax: Math.min(nowMs + config.timestampAfterMaxMs, Number.MAX_SAFE_INTEGER),
   }

@@ -26,6 +26,25 @@ describe('the decompressor of LZ4', () => {
     expect(bounds.length).toBe(3)
   })
 
+  it('lends results of any size, within the limit, and leaves alone those that it gave away', () => {
+    const decompress = loadLz4Decompressor()
+    const kept = decompress(compressed, lines.length) as Uint8Array
+    const many = Buffer.concat(Array(20).fill(lines))
+    for (const plain of [many.subarray(1, 200), many.subarray(2, 9000), many.subarray(3, 200_000), many]) {
+      const bytes = compressPortably('lz4', plain)
+      expect(Buffer.compare(decompress(bytes, plain.length, true) as Uint8Array, plain)).toBe(0)
+      expect(decompress(bytes, plain.length - 1, true)).toMatchObject({ code: 'TOO_LARGE' })
+    }
+    expect(Buffer.compare(kept, lines)).toBe(0)
+  })
+
+  it('takes a block that expands far more than those before it', () => {
+    const decompress = loadLz4Decompressor()
+    for (let round = 0; round < 100; round++) decompress(compressed, lines.length)
+    const plain = Buffer.concat([lines.subarray(0, 1500), Buffer.alloc(60_000)])
+    expect(Buffer.compare(decompress(compressPortably('lz4', plain), plain.length) as Uint8Array, plain)).toBe(0)
+  })
+
   it('does without the package where there is no binary of it for the system', () => {
     const decompress = loadLz4Decompressor(() => {
       throw new Error('Cannot find native binding')
