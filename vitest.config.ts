@@ -1,4 +1,5 @@
 import { defineConfig } from 'vitest/config'
+import { builtModules } from './test/built-modules.ts'
 import { thoroughOnly } from './vitest.thorough.config.ts'
 
 interface Options {
@@ -20,7 +21,7 @@ const shared: Options = { isolate: false }
 /** For projects that run Apache Kafka. */
 const quickJava: Options = { globalSetup: ['test/compatibility/quick-java.ts'] }
 
-export default defineConfig({
+export default defineConfig(({ mode }) => ({
   test: {
     // Of two cores vitest would use one.
     maxWorkers: 3,
@@ -36,6 +37,6 @@ export default defineConfig({
       project('lab', ['test/lab/**/*.test.ts'], 120_000),
       project('released', ['test/released/*.test.ts'], 120_000),
       project('examples', ['test/examples/**/*.test.ts', 'examples/**/*.test.ts'], 120_000),
-    ],
+    ].map((each) => ({ ...each, plugins: builtModules(mode) })),
   },
-})
+}))

@@ -1,4 +1,5 @@
 import { defineConfig } from 'vitest/config'
+import { builtModules } from './test/built-modules.ts'
 
 /** What takes long because it starts Apache Kafka or other large programs; `npm test` has other tests with them. */
 const withApache: readonly string[] = [
@@ -20,7 +21,8 @@ export const thoroughOnly: readonly string[] = [
 ]
 
 /** Tests that draw or simulate much, with all of what `npm test` takes a share of (`test/amount.ts`), and those above. */
-export default defineConfig({
+export default defineConfig(({ mode }) => ({
+  plugins: builtModules(mode),
   test: {
     maxWorkers: 2,
     include: [
@@ -35,4 +37,4 @@ export default defineConfig({
     testTimeout: 600_000,
     hookTimeout: 120_000,
   },
-})
+}))
