@@ -50,7 +50,7 @@ const PLACES = ['Seoul', 'Busan', 'Prague', 'Lisbon', 'Nairobi', 'Toronto', 'Lim
 const encoder = new TextEncoder()
 
 /** Events of a shop as lines of JSON, each of exactly the length that is asked for. */
-class ExampleEvents {
+export class ExampleEvents {
   #state = 0x2545_f491
   #number = 0
 

@@ -8,14 +8,12 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
 /**
- * Reads a topic to its end with the Java client: {@code TOPIC ROUNDS PARTITION_BYTES ADDRESS…}, from each address in turn. 0 bytes
- * leave the client's default. Each line of the output is an address, the bytes of the values that came, and microseconds.
+ * Reads a topic to its end with the Java client: {@code TOPIC PARTITION_BYTES ADDRESS…}, from each address in turn. 0 bytes
+ * leave the client's default. Each line of the output is the bytes of the values that came, and microseconds.
  */
 public class Consume {
     public static void main(String[] args) {
-        for (int round = 0; round < Integer.parseInt(args[1]); round++) {
-            for (int at = 3; at < args.length; at++) read(args[at], args[0], args[2]);
-        }
+        for (int at = 2; at < args.length; at++) read(args[at], args[0], args[1]);
     }
 
     private static void read(String address, String topic, String partitionBytes) {
@@ -37,7 +35,7 @@ public class Consume {
                     left--;
                 }
             }
-            System.out.println(address + " " + size + " " + (System.nanoTime() - from) / 1000);
+            System.out.println(size + " " + (System.nanoTime() - from) / 1000);
         }
     }
 }

@@ -7,15 +7,11 @@
  * Needs SAMSA_APACHE_KAFKA; franz-go needs Go and its module proxy. About three minutes with what is said by default.
  */
 
-import { spawn, spawnSync } from 'node:child_process'
-import { join } from 'node:path'
-import { createInterface } from 'node:readline'
-import { fileURLToPath } from 'node:url'
-import { processUsage } from '../../../src/bench/targets/process-usage.ts'
+import { integerIn } from '../../../src/cli/option-values.ts'
 import { Client } from '../../../src/client/client.ts'
 import { createRealWorld } from '../../../src/real/world.ts'
-import { apacheKafka, isInstalled } from '../../compatibility/commands.ts'
-import { count, median, print, program } from './program.ts'
+import { compareClients, type Job } from './client-rates.ts'
+import { count, print, program, requireApache } from './program.ts'
 import { type ComparedBroker, startSideBySide } from './side-by-side.ts'
 
 const TOPIC = 'read-again'
@@ -24,24 +20,15 @@ const RECORD_BYTES = 1000
 /** Records that wait for their acknowledgement while the topics are filled. */
 const IN_FLIGHT = 10_000
 const LARGE_PARTITION_BYTES = 4 * 1024 * 1024
-const at = (path: string): string => fileURLToPath(new URL(path, import.meta.url))
-
-/** One topic read to its end. */
-interface Pass {
-  readonly address: string
-  readonly bytes: number
-  readonly us: number
-}
-
-/** A client that reads from each address in turn; `partitionBytes` 0 leaves its default. */
-interface Reader {
-  readonly name: string
-  read(addresses: readonly string[], partitionBytes: number): AsyncIterable<Pass>
-}
 
 const options = program('test:consume', 'Has other people’s consumers read from samsa and from Apache Kafka, in turns.')
   .option('--megabytes <n>', 'how much is read each time', count, 400)
-  .option('--rounds <n>', 'how often each client reads it from each broker, the first time for warming up', count, 6)
+  .option(
+    '--rounds <n>',
+    'how often each client reads it from each broker, the first time for warming up',
+    integerIn(2, 1000),
+    6,
+  )
   .option('--batch-bytes <n>', 'how large the batches are that are read', count, 1_000_000)
   .option('--minutes <n>', 'end after so many minutes, whatever is done by then', count, 10)
   .parse()
@@ -53,16 +40,11 @@ const options = program('test:consume', 'Has other people’s consumers read fro
   }>()
 const { megabytes, rounds, batchBytes, minutes } = options
 
-if (apacheKafka === undefined) {
-  print('nothing to compare with: set SAMSA_APACHE_KAFKA to the script that runs Apache Kafka')
-  process.exit(69)
-}
-const { brokers, directory, children } = await startSideBySide(minutes)
-for (const broker of brokers) await fill(broker)
+requireApache()
+const sides = await startSideBySide(minutes)
+for (const broker of sides.brokers) await fill(broker)
 print(`${megabytes} MB in ${PARTITIONS} partitions, in batches of ${batchBytes} bytes; medians of ${rounds - 1} rounds`)
-for (const reader of readers()) {
-  for (const partitionBytes of [0, LARGE_PARTITION_BYTES]) await compare(reader, partitionBytes)
-}
+await compareClients(sides, [0, LARGE_PARTITION_BYTES].map(job), rounds)
 process.exit(0)
 
 async function fill({ address, port }: ComparedBroker): Promise<void> {
@@ -83,76 +65,14 @@ async function fill({ address, port }: ComparedBroker): Promise<void> {
   world.close()
 }
 
-async function compare(reader: Reader, partitionBytes: number): Promise<void> {
-  const rates = new Map(brokers.map(({ address }) => [address, [] as number[]]))
-  const cpu = new Map(brokers.map(({ address }) => [address, 0]))
-  const read = new Map(brokers.map(({ address }) => [address, 0]))
-  let before = brokers.map(({ pid }) => processUsage(pid)?.cpuMs ?? 0)
-  for await (const { address, bytes, us } of reader.read(
-    brokers.map((broker) => broker.address),
-    partitionBytes,
-  )) {
-    rates.get(address)!.push(bytes / us)
-    const now = brokers.map(({ pid }) => processUsage(pid)?.cpuMs ?? 0)
-    const of = brokers.findIndex((broker) => broker.address === address)
-    if (rates.get(address)!.length > 1) {
-      cpu.set(address, cpu.get(address)! + now[of]! - before[of]!)
-      read.set(address, read.get(address)! + bytes)
-    }
-    before = now
-  }
-  const figures = brokers.map(({ name, address }) => {
-    const rate = median(rates.get(address)!.slice(1))
-    const ms = (cpu.get(address)! / read.get(address)!) * 1e6
-    return { rate, text: `${name} ${rate.toFixed(0)} MB/s, ${ms.toFixed(2)} ms of processor per MB` }
-  })
-  const asked = partitionBytes === 0 ? 'as it comes' : `${partitionBytes / 1024 / 1024} MiB of each partition`
-  const ratio = (figures[0]!.rate / figures[1]!.rate).toFixed(2)
-  print(`${reader.name}, ${asked}: ${ratio} times as fast (${figures.map(({ text }) => text).join('; ')})`)
-}
-
-function readers(): readonly Reader[] {
-  const java = at('../../compatibility/programs/Consume.java')
-  const found: Reader[] = [{ name: 'Java client', read: (to, bytes) => passes(apacheKafka!, ['run', java], to, bytes) }]
-  if (isInstalled('kcat')) found.push({ name: 'kcat', read: kcatPasses })
-  else print('without kcat, which is not installed')
-  const go = join(directory, 'franz-go')
-  const built = spawnSync('go', ['build', '-o', go, '.'], { cwd: at('../../compatibility/programs/franz-go') })
-  if (built.status === 0) found.push({ name: 'franz-go', read: (to, bytes) => passes(go, [], to, bytes) })
-  else print('without franz-go, for which Go and its modules are needed')
-  return found
-}
-
-/** What a program says that reads from each address in turn, a line for each time. */
-async function* passes(
-  command: string,
-  args: readonly string[],
-  addresses: readonly string[],
-  partitionBytes: number,
-): AsyncIterable<Pass> {
-  const all = [...args, TOPIC, String(rounds), String(partitionBytes), ...addresses]
-  const child = spawn(command, all, { stdio: ['ignore', 'pipe', 'inherit'] })
-  children.add(child)
-  for await (const line of createInterface({ input: child.stdout })) {
-    const [address = '', bytes, us] = line.split(' ')
-    yield { address, bytes: Number(bytes), us: Number(us) }
-  }
-  children.delete(child)
-}
-
-/** Its start counts, which takes some tens of milliseconds. */
-async function* kcatPasses(addresses: readonly string[], partitionBytes: number): AsyncIterable<Pass> {
+/** `partitionBytes` 0 leaves the client's default. */
+function job(partitionBytes: number): Job {
   const limit = partitionBytes === 0 ? [] : ['-X', `fetch.message.max.bytes=${partitionBytes}`]
-  for (let round = 0; round < rounds; round++) {
-    for (const address of addresses) {
-      const args = ['-C', '-b', address, '-t', TOPIC, '-o', 'beginning', '-e', '-q', '-f', '', ...limit]
-      const from = performance.now()
-      const child = spawn('kcat', args, { stdio: ['ignore', 'ignore', 'inherit'] })
-      children.add(child)
-      const code = await new Promise((resolve) => child.once('exit', resolve))
-      children.delete(child)
-      if (code !== 0) throw new Error(`kcat ended with ${code}`)
-      yield { address, bytes: megabytes * 1_000_000, us: (performance.now() - from) * 1000 }
-    }
+  return {
+    name: partitionBytes === 0 ? 'at its defaults' : `${partitionBytes / 1024 / 1024} MiB of each partition`,
+    kind: 'Consume',
+    args: [TOPIC, String(partitionBytes)],
+    kcatArgs: ['-C', '-t', TOPIC, '-o', 'beginning', '-e', '-q', '-f', '', ...limit],
+    bytes: megabytes * 1_000_000,
   }
 }

@@ -15,12 +15,12 @@ import { apis } from '../../../src/protocol/apis.ts'
 import { decodeResponse, encodeRequest } from '../../../src/protocol/headers.ts'
 import type { Acknowledgements } from '../../compatibility/acknowledgements.ts'
 import { createTopic, TOPIC } from '../../compatibility/cluster-kills.ts'
-import { apacheKafka, ended, started } from '../../compatibility/commands.ts'
+import { ended, started } from '../../compatibility/commands.ts'
 import { consumed, judged } from '../../compatibility/kill-judge.ts'
 import { addressesOf, type LoadName, loadsHere, startLoad } from '../../compatibility/kill-loads.ts'
 import { portWithPlaceAbove } from '../../twin/broker.ts'
 import { TwinConnection } from '../../twin/connection.ts'
-import { count, median, print, program } from './program.ts'
+import { count, median, print, program, requireApache } from './program.ts'
 
 const IDS = [1, 2, 3]
 const PARTITIONS = 12
@@ -43,10 +43,7 @@ const { rounds, client } = program('test:failover', 'Measures the gap in acknowl
   .parse()
   .opts<{ readonly rounds: number; readonly client: LoadName }>()
 
-if (apacheKafka === undefined) {
-  print('There is no Apache Kafka to compare with: SAMSA_APACHE_KAFKA is not set.')
-  process.exit(69)
-}
+const apacheKafka = requireApache()
 const makes = [
   { name: 'samsa', start: startSamsa, gapsMs: [] as number[] },
   { name: 'Apache Kafka', start: startApache, gapsMs: [] as number[] },
@@ -126,7 +123,7 @@ async function startSamsa(dir: string): Promise<Cluster> {
 async function startApache(folder: string): Promise<Cluster> {
   const port = await portWithPlaceAbove()
   const options = ['--port', String(port), '--set', 'min.insync.replicas=2']
-  const script = await started(apacheKafka!, ['cluster', folder, String(IDS.length), ...options], /^ready /m)
+  const script = await started(apacheKafka, ['cluster', folder, String(IDS.length), ...options], /^ready /m)
   const alive = new Set(IDS)
   const kill = (id: number): void => {
     if (alive.delete(id)) process.kill(Number(readFileSync(join(folder, `broker-${id}`, 'pid'), 'utf8')), 'SIGKILL')

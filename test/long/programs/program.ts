@@ -5,6 +5,7 @@
 
 import { Command } from 'commander'
 import { integerIn } from '../../../src/cli/option-values.ts'
+import { apacheKafka } from '../../compatibility/commands.ts'
 
 /** From 1 to more than anybody waits for. */
 export const count = integerIn(1, 1_000_000_000)
@@ -19,6 +20,13 @@ export function program(name: string, described: string): Command {
 /** Ends this process at once when it is interrupted, so that what it does on its exit is done. */
 export function endWhenInterrupted(): void {
   for (const signal of ['SIGTERM', 'SIGINT'] as const) process.once(signal, () => process.exit(130))
+}
+
+/** The script that runs Apache Kafka. Without one, the program exits with 69. */
+export function requireApache(): string {
+  if (apacheKafka !== undefined) return apacheKafka
+  print('There is no Apache Kafka to compare with: set SAMSA_APACHE_KAFKA to the script that runs it.')
+  process.exit(69)
 }
 
 /** The upper median. */

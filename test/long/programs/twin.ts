@@ -16,7 +16,6 @@ import { Option } from 'commander'
 import { integerIn } from '../../../src/cli/option-values.ts'
 import { apis } from '../../../src/protocol/apis.ts'
 import { counted, duration, grouped } from '../../../src/reporters/figures.ts'
-import { apacheKafka } from '../../compatibility/commands.ts'
 import { startApache } from '../../twin/apache.ts'
 import { type CampaignReport, runCampaign } from '../../twin/campaign.ts'
 import { runMembersCampaign } from '../../twin/members/campaign.ts'
@@ -24,7 +23,7 @@ import { acceptedTable, coverageTable } from '../../twin/report.ts'
 import type { ApiName } from '../../twin/request.ts'
 import { startSamsa } from '../../twin/samsa.ts'
 import { storyOf } from '../../twin/story.ts'
-import { count, print, program, seed } from './program.ts'
+import { count, print, program, requireApache, seed } from './program.ts'
 
 interface Options {
   readonly sequences: number
@@ -49,10 +48,7 @@ const asked = program(
 const LINE_EVERY_MS = 10_000
 const FINDINGS_MAX = 20
 
-if (apacheKafka === undefined) {
-  print('There is no Apache Kafka to compare with: SAMSA_APACHE_KAFKA is not set.')
-  process.exit(69)
-}
+const apacheKafka = requireApache()
 const folder = mkdtempSync(join(tmpdir(), 'samsa-twin-'))
 const apache = await startApache(apacheKafka, folder)
 const samsa = await startSamsa()

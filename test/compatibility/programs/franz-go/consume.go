@@ -1,27 +1,15 @@
-// Reads a topic to its end with franz-go: TOPIC ROUNDS PARTITION_BYTES ADDRESS…, from each address in turn. 0 bytes leave the
-// client's default. Each line of the output is an address, the bytes of the values that came, and microseconds.
 package main
 
 import (
 	"context"
 	"fmt"
-	"os"
-	"strconv"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
-func main() {
-	rounds, partitionBytes := number(os.Args[2]), number(os.Args[3])
-	for round := 0; round < rounds; round++ {
-		for _, address := range os.Args[4:] {
-			read(address, os.Args[1], partitionBytes)
-		}
-	}
-}
-
+// Reads a topic to its end. 0 bytes leave the client's default.
 func read(address, topic string, partitionBytes int) {
 	ctx := context.Background()
 	options := []kgo.Opt{
@@ -46,18 +34,5 @@ func read(address, topic string, partitionBytes int) {
 			left--
 		})
 	}
-	fmt.Println(address, size, time.Since(from).Microseconds())
-}
-
-func number(text string) int {
-	value, err := strconv.Atoi(text)
-	check(err)
-	return value
-}
-
-func check(err error) {
-	if err != nil {
-		fmt.Fprintln(os.Stderr, err)
-		os.Exit(1)
-	}
+	fmt.Println(size, time.Since(from).Microseconds())
 }
