@@ -110,7 +110,8 @@ export interface LogRules {
   deleteHorizon(nowMs: number, deleteRetentionMs: number): number
   /**
    * How segments are replaced, so that a crash at any point leaves the old ones or the new one: what is on record says first that
-   * gaps there are no loss; no old one loses its name before the new one is whole, under a name that a start takes for it;
+   * gaps there are no loss; all new files have durable names before one is renamed, so that a start sees which are not yet;
+   * no old one loses its name before the new one is whole, under a name that a start takes for it;
    * and the new one does not get its own while a crash could bring an old one back beside it. KAFKA-6264, KAFKA-12520.
    */
   readonly swapSteps: readonly SwapStep[]
@@ -146,7 +147,7 @@ export const logRules: LogRules = {
   isCompactedByKey: (isControl) => !isControl,
   deleteHorizon: (nowMs, deleteRetentionMs) => Math.min(nowMs + deleteRetentionMs, DELETE_HORIZON_MAX),
   swapSteps: [
-    ...(['checkpoint', 'sync-cleaned', 'name-as-swap', 'sync-names'] as const),
+    ...(['checkpoint', 'sync-cleaned', 'sync-names', 'name-as-swap', 'sync-names'] as const),
     ...(['set-old-aside', 'sync-names', 'name-as-segment', 'sync-names'] as const),
   ],
 }

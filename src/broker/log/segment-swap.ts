@@ -9,11 +9,11 @@
  * step, whatever the files are called then. Source: Kafka's `LocalLog.replaceSegments`.
  */
 
-import type { Disk } from '../../world/disk.ts'
 import type { World } from '../../world/world.ts'
-import { joinPath, offsetFileName, syncDirectory, syncFile } from './files.ts'
+import { offsetFileName, syncDirectory, syncFile } from './files.ts'
 import type { SwapStep } from './rules.ts'
 import type { Segment } from './segment.ts'
+import { removeUnfinished } from './swap-recovery.ts'
 
 export interface SegmentSwap {
   readonly world: World
@@ -32,12 +32,11 @@ export async function swapSegments(swap: SegmentSwap): Promise<void> {
 }
 
 /** Removes a cleaned segment that has replaced nothing; some of its files may have another name already. @throws {DiskError} */
-export function discardCleaned(disk: Disk, cleaned: Segment): void {
+export function discardCleaned(world: World, cleaned: Segment): Promise<void> {
   cleaned.close()
   const base = offsetFileName(cleaned.baseOffset, 'log').replace('log', '')
-  for (const { name } of disk.list(cleaned.directory)) {
-    if (name.startsWith(base) && /\.(cleaned|swap)$/.test(name)) disk.remove(joinPath(cleaned.directory, name))
-  }
+  const names = world.disk.list(cleaned.directory).flatMap(({ name }) => (name.startsWith(base) ? [name] : []))
+  return removeUnfinished(world, cleaned.directory, names)
 }
 
 async function takeStep({ world, cleaned, checkpoint, setOldAside }: SegmentSwap, step: SwapStep): Promise<void> {

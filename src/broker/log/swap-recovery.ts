@@ -1,5 +1,5 @@
 /**
- * Finishes what a cleaner of Apache Kafka was about when its broker ended: it replaces segments by one that is compacted.
+ * Finishes what a cleaner, ours or Apache Kafka's, was about when its broker ended: it replaces segments by one that is compacted.
  *
  * ```
  * write N.log.cleaned, sync │ rename to N.log.swap │ rename the old ones to .deleted │ rename to N.log, sync directory
@@ -45,14 +45,15 @@ export async function finishSwap(world: World, directory: string, names: readonl
     offset >= unfinishedFrom ||
     (segments.get(offset)?.isWhole === false && names.includes(offsetFileName(offset, 'log')))
   const replacing = swapped.filter((file) => !isUnfinished(file))
-  for (const { name } of [...cleaned, ...swapped.filter(isUnfinished)]) remove(name)
+  const unfinished = [...cleaned, ...swapped.filter(isUnfinished)].map(({ name }) => name)
+  await removeUnfinished(world, directory, unfinished)
   const bases = replacing.filter(({ kind }) => kind === 'log').map(({ offset }) => offset)
   const from = Math.min(...bases)
   const until = Math.max(...bases.map((offset) => segments.get(offset)!.endOffset))
   for (const name of names) {
     const file = parseOffsetFileName(name)
     const isReplaced = file !== undefined && file.kind !== 'snapshot' && file.offset >= from && file.offset < until
-    if (isReplaced) remove(name)
+    if (isReplaced && !isNewIndex(name, file.offset, names)) remove(name)
   }
   await syncDirectory(world, directory)
   for (const { name, finalName } of replacing) {
@@ -62,6 +63,24 @@ export async function finishSwap(world: World, directory: string, names: readonl
   if (bases.length === 0) return 0
   const behind = names.map(parseOffsetFileName).filter((file) => file?.kind === 'log' && file.offset >= until)
   return Math.min(...behind.map((file) => file!.offset))
+}
+
+/**
+ * Removes `.cleaned` and `.swap` files that replace nothing. What shows a start that the others are unfinished goes last: a
+ * damaged `.log.swap`, and every `.cleaned`. @throws {DiskError}
+ */
+export async function removeUnfinished(world: World, directory: string, names: readonly string[]): Promise<void> {
+  for (const ending of ['index.swap', '.snapshot.swap', '.log.swap', '.cleaned']) {
+    const files = names.filter((name) => name.endsWith(ending))
+    for (const name of files) world.disk.remove(joinPath(directory, name))
+    if (files.length > 0 && ending !== '.cleaned') await syncDirectory(world, directory)
+  }
+}
+
+/** Whether an index got its name before its segment did: the old segment is gone, and no other index waits for the name. */
+function isNewIndex(name: string, offset: number, names: readonly string[]): boolean {
+  const log = offsetFileName(offset, 'log')
+  return names.includes(`${log}.swap`) && !names.includes(log) && !names.includes(`${name}.swap`)
 }
 
 function coming(names: readonly string[], suffix: string): Coming[] {

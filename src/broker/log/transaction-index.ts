@@ -68,6 +68,12 @@ export class TransactionIndex {
     this.#file = this.#disk.open(this.#path, { create: false })
   }
 
+  /** Returns the file, a new one if there was none. @throws {DiskError} */
+  create(): DiskFile {
+    this.#file ??= this.#disk.open(this.#path, { create: true })
+    return this.#file
+  }
+
   /** Has another path from now on; `file`: what was there, opened anew under it, if there is a file. */
   renamed(path: string, file: DiskFile | undefined): void {
     this.#path = path
@@ -77,8 +83,7 @@ export class TransactionIndex {
   /** Appends an entry, into the page cache; what is returned takes it back. @throws {DiskError} with nothing changed. */
   append(entry: TransactionEntry): () => void {
     assert(entry.lastOffset > this.#lastOffset, 'transactions are indexed in the order of their markers')
-    this.#file ??= this.#disk.open(this.#path, { create: true })
-    const file = this.#file
+    const file = this.create()
     const size = file.size
     file.append([encodeEntry(entry)])
     const last = this.#blocks.at(-1)

@@ -155,12 +155,14 @@ export class CleaningRound {
       }
       cleaned.endAt(group.at(-1)!.endOffset)
       cleaned.finish()
+      // After a crash, an old index that nothing replaces would pass for the new one.
+      if ((group[0]!.transactions.file?.size ?? 0) > 0) cleaned.transactions.create()
       if (await log.replaceSegments(group, cleaned)) return true
-      discardCleaned(world.disk, cleaned)
+      cleaned.remove(world.disk)
       return false
     } catch (error) {
       // After any other failure nothing is certain, and this life is over.
-      if (error instanceof UncleanableError || asDiskError(error).code === 'FULL') discardCleaned(world.disk, cleaned)
+      if (error instanceof UncleanableError || asDiskError(error).code === 'FULL') await discardCleaned(world, cleaned)
       throw error
     }
   }
