@@ -76,7 +76,7 @@ export interface KeyEvidence {
   readonly losses: readonly LostSuffix[]
   /** Retention may have deleted what lies below this offset, at any time. */
   readonly deletedBelow: number
-  /** Values that compaction may have taken: something was sent later of their row, they delete it, or were aborted. */
+  /** Values that compaction may have taken: something of their row may lie behind them, they delete it, or were aborted. */
   readonly replaced: ReadonlySet<Value>
 }
 
@@ -119,14 +119,23 @@ function replacedOf(
 ): ReadonlySet<Value> {
   const replaced = new Set<Value>()
   const changedLater = new Set<string>()
-  for (const { value, outcome, completion } of [...attempts.values()].reverse()) {
+  const inDoubt = [...attempts.values()].filter(({ outcome }) => outcome === 'info')
+  for (const { value, outcome, invocation, completion } of [...attempts.values()].reverse()) {
     const change = rowChangeOf(value)
     if (change === undefined) continue
     const mayBeAborted = completion?.error === inTransaction
     if (change.isDeletion || mayBeAborted || changedLater.has(change.row)) replaced.add(value)
+    else if (inDoubt.some((other) => isUnderWay(other, invocation) && rowChangeOf(other.value)?.row === change.row)) {
+      replaced.add(value)
+    }
     if (outcome !== 'fail') changedLater.add(change.row)
   }
   return replaced
+}
+
+/** Whether it had begun and not ended at that operation: it may land behind what is sent then. */
+function isUnderWay({ invocation, completion }: Attempt, { index }: Operation): boolean {
+  return invocation.index < index && index < (completion?.index ?? Infinity)
 }
 
 /** The completion of each invocation that has one. */

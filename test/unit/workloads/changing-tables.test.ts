@@ -45,6 +45,18 @@ describe('a table that is read at the end', () => {
     expect(anomaliesOf([[1, second]])).toEqual([])
   })
 
+  it.each([
+    ['ends after it', true, false],
+    ['had ended before it', false, true],
+  ])('has a record replaced by a transaction that began earlier and %s: %s', (_when, isOpen, isLost) => {
+    const { history } = scenario
+    const token = history.invoke(transactor, 'send', { value: [{ key, value: first }], acks: 'all', idempotent: true })
+    if (!isOpen) history.info(token, inTransaction)
+    send([second])
+    if (isOpen) history.info(token, inTransaction)
+    expect(anomaliesOf([[1, first]]).includes('lost-write')).toBe(isLost)
+  })
+
   it('is not whole without the last record of a row', () => {
     send([first, second])
     expect(anomaliesOf([])).toContain('row-missing')
