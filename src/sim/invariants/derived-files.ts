@@ -122,8 +122,7 @@ export function epochCheckpointProblem(disk: DiskView, ghost: GhostPartition): s
     // appended there, and a start drops it.
     if (ghost.isCut && (startOffset! >= ghost.endOffset || ghost.batches.length === 0)) continue
     const first = begins.get(epoch!)
-    // A leader that wrote nothing left it; a start looks at the records themselves here, and the next flush writes the file.
-    if (first === undefined && ghost.epochsLed.has(epoch!) && startOffset! >= ghost.flushedEnd) continue
+    if (first === undefined && isLeftOver(ghost, epoch!, startOffset!)) continue
     const highest = Math.max(first ?? 0, Math.min(ghost.startOffset, ghost.endOffset))
     const isRight =
       first === undefined
@@ -139,6 +138,18 @@ export function epochCheckpointProblem(disk: DiskView, ghost: GhostPartition): s
     noted.add(epoch!)
   }
   return missingEpochProblem(ghost, noted)
+}
+
+/**
+ * Whether the entry of an epoch without batches is left from a leader that wrote nothing, or from batches that a crash took. Above
+ * the flushed end that is harmless: a start looks at the records themselves there, and the next flush writes the file.
+ */
+function isLeftOver(
+  { epochsLed, epochsLost, flushedEnd }: GhostPartition,
+  epoch: number,
+  startOffset: number,
+): boolean {
+  return (epochsLed.has(epoch) || epochsLost.has(epoch)) && startOffset >= flushedEnd
 }
 
 /** Whether an epoch without batches may begin there: behind those of every earlier epoch, before those of every later one. */

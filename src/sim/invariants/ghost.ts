@@ -30,6 +30,8 @@ export interface GhostPartition {
   leaderEpoch: number
   /** Epochs in which the node led, over all of its lives: it notes each before it has appended anything. */
   readonly epochsLed: Set<number>
+  /** Epochs of which a crash took batches. */
+  readonly epochsLost: Set<number>
   /** The batches of the log, ascending, with those that retention has deleted. */
   batches: GhostBatch[]
   startOffset: number
@@ -156,6 +158,7 @@ export class Ghost {
         topicId: undefined,
         role: 'none',
         epochsLed: new Set(),
+        epochsLost: new Set(),
         producers: new Map(),
         headersOf: new Map(),
         isFlushedBeforeAnswer: () => this.#isFlushedBeforeAnswer(name),
@@ -327,6 +330,9 @@ export class Ghost {
       const lost = { fromOffset: endOffset, endOffset: partition.endOffset, atUs: this.#lastEndUs }
       const loss = { partition: partition.name, ...lost }
       this.losses.push(loss)
+      for (const { header } of partition.batches) {
+        if (header.lastOffset >= endOffset) partition.epochsLost.add(header.leaderEpoch)
+      }
       partition.batches = partition.batches.filter(({ header }) => header.lastOffset < endOffset)
       this.#onLoss(loss)
     }
