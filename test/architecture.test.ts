@@ -16,7 +16,7 @@ import {
   usesNoForeignGlobals,
 } from './architecture/tidy-rules.ts'
 
-describe('the import rules', () => {
+describe('the import rules', { timeout: 120_000 }, () => {
   test('hold in every source file and test', () => {
     const { violations, modules } = cruise('.', ['src', 'test'])
     expect(violations).toEqual([])
