@@ -15,6 +15,9 @@ import { copyBytes, malformed, type Output, repeatBytes } from './output.ts'
 const LAST_LITERALS = 5
 const MATCH_MARGIN = 12
 const OFFSET_MAX = 0xffff
+/** More than a short sequence reads and writes, with the bytes that a copy by words takes along. */
+const SHORT_INPUT_BYTES = 288
+const SHORT_OUTPUT_BYTES = 576
 
 /** The most bytes that a block of `length` bytes takes. */
 export function lz4BlockBound(length: number): number {
@@ -55,12 +58,14 @@ export function decompressLz4Block(
   output: Output,
   countMax: number,
 ): void {
-  // Sequences are short: what is kept between them stays out of the output until its array must grow.
-  let bytes = output.bytes
-  let to = output.length
-  const from = to
+  const from = output.length
   let at = start
   for (;;) {
+    const toMax = Math.min(output.bytes.length, from + countMax) - SHORT_OUTPUT_BYTES
+    if (at < end - SHORT_INPUT_BYTES && output.length < toMax) {
+      at = addShortSequences(input.subarray(0, end), at, output, { from, toMax })
+    }
+    let { bytes, length: to } = output
     if (at >= end) throw malformed('an LZ4 block ends without its last literals')
     const token = input[at++]!
     let literals = token >>> 4
@@ -75,7 +80,8 @@ export function decompressLz4Block(
     copyBytes(input, at, at + literals, bytes, to)
     at += literals
     to += literals
-    if (at === end) break
+    output.length = to
+    if (at === end) return
     if (end - at < 2) throw malformed('an LZ4 block is cut short')
     const distance = input[at]! | (input[at + 1]! << 8)
     at += 2
@@ -91,9 +97,57 @@ export function decompressLz4Block(
     }
     if (to + length > bytes.length) bytes = withRoom(output, to, length)
     repeatBytes(bytes, to, distance, length)
-    to += length
+    output.length = to + length
+  }
+}
+
+/**
+ * Adds the sequences from `start` on whose lengths need at most one more byte, while the ends of input and output are far.
+ * They are copied by words of four bytes, beyond their ends; the next sequence overwrites the excess. Returns where the first
+ * other sequence begins, which may be a wrong one. The block's content begins at `from`; no sequence begins from `toMax` on.
+ */
+function addShortSequences(
+  input: Uint8Array,
+  start: number,
+  output: Output,
+  { from, toMax }: { readonly from: number; readonly toMax: number },
+): number {
+  const { bytes } = output
+  const source = new DataView(input.buffer, input.byteOffset, input.length)
+  const target = new DataView(bytes.buffer, bytes.byteOffset, bytes.length)
+  const atMax = input.length - SHORT_INPUT_BYTES
+  let at = start
+  let to = output.length
+  while (at < atMax && to < toMax) {
+    const token = source.getUint8(at)
+    let next = at + 1
+    let literals = token >>> 4
+    if (literals === 15) literals += source.getUint8(next++)
+    copyByWords(source, next, target, to, literals)
+    next += literals
+    const match = to + literals
+    const distance = source.getUint16(next, true)
+    next += 2
+    let length = (token & 15) + 4
+    if (length === 19) length += source.getUint8(next++)
+    if (literals === 15 + 255 || length === 19 + 255 || distance < 1 || distance > match - from) break
+    if (distance < 4) repeatBytes(bytes, match, distance, length)
+    else copyByWords(target, match - distance, target, match, length)
+    at = next
+    to = match + length
   }
   output.length = to
+  return at
+}
+
+/** Copies `count` bytes, and up to eight more. */
+function copyByWords(source: DataView, from: number, target: DataView, to: number, count: number): void {
+  let done = 0
+  do {
+    target.setInt32(to + done, source.getInt32(from + done, true), true)
+    target.setInt32(to + done + 4, source.getInt32(from + done + 4, true), true)
+    done += 8
+  } while (done < count)
 }
 
 /** The array of an output that ends at `length`, with room for `count` more. Throws `TOO_LARGE`. */

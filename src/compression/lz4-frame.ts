@@ -49,31 +49,23 @@ export function compressLz4(input: Uint8Array): Uint8Array {
   return output.finish()
 }
 
-/** What the frames hold. Throws `CompressionError`. */
-export function decompressLz4(input: Uint8Array, outputLimit: number): Uint8Array {
-  const output = new Output(outputLimit, input.length * 3)
-  readLz4Frames(input, output, decompressLz4Block)
-  return output.finish()
-}
-
-/** Adds what a block holds, and throws what is wrong with it, as `decompressLz4Block` does. */
-export type Lz4BlockDecoder = typeof decompressLz4Block
-
-/** Adds what the frames hold; blocks are left to `decodeBlock`. Throws `CompressionError`. */
-export function readLz4Frames(input: Uint8Array, output: Output, decodeBlock: Lz4BlockDecoder): void {
+/** What the frames hold: in `room`, where that is given and large enough. Throws `CompressionError`. */
+export function decompressLz4(input: Uint8Array, outputLimit: number, room?: Uint8Array): Uint8Array {
+  const output = new Output(outputLimit, room ?? input.length * 3)
   let at = 0
   do {
     const magic = readUint32(input, at)
     if (magic >= SKIPPABLE_MAGIC && magic < SKIPPABLE_MAGIC + 16) {
       at += 8 + readUint32(input, at + 4)
       if (at > input.length) throw malformed('a skippable LZ4 frame is cut short')
-    } else if (magic === MAGIC) at = readFrame(input, at, output, decodeBlock)
+    } else if (magic === MAGIC) at = readFrame(input, at, output)
     else throw malformed('the bytes do not begin an LZ4 frame')
   } while (at < input.length)
+  return room === undefined ? output.finish() : output.bytes.subarray(0, output.length)
 }
 
 /** Adds what the frame at `start` holds; returns where it ends. */
-function readFrame(input: Uint8Array, start: number, output: Output, decodeBlock: Lz4BlockDecoder): number {
+function readFrame(input: Uint8Array, start: number, output: Output): number {
   if (input.length - start < 7) throw malformed('an LZ4 frame is cut short')
   const flags = input[start + 4]!
   const blockBytesMax = blockSize(input[start + 5]!)
@@ -95,7 +87,7 @@ function readFrame(input: Uint8Array, start: number, output: Output, decodeBlock
     if (end - at > blockBytesMax || end > input.length) throw malformed('an LZ4 block is cut short')
     if ((flags & FLAG.blockChecksum) !== 0) checkHash(input, at, end, readUint32(input, end))
     if (isStored) output.append(input, at, end)
-    else decodeBlock(input, at, end, output, blockBytesMax)
+    else decompressLz4Block(input, at, end, output, blockBytesMax)
     at = end + ((flags & FLAG.blockChecksum) !== 0 ? 4 : 0)
   }
   const length = output.length - from

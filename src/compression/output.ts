@@ -42,11 +42,12 @@ export class Output {
   length = 0
   readonly limit: number
 
-  /** Makes room for `expected` bytes at first, or for the limit where that is less. */
-  constructor(limit: number, expected: number) {
+  /** Begins with `room`: an array, or so many bytes of a new one, within the limit. */
+  constructor(limit: number, room: number | Uint8Array) {
     assert(limit >= 0, 'an output limit is 0 or more')
     this.limit = limit
-    this.bytes = new Uint8Array(Math.min(limit, Math.max(expected, 64)))
+    this.bytes =
+      typeof room === 'number' ? new Uint8Array(Math.min(limit, Math.max(room, 64))) : room.subarray(0, limit)
   }
 
   /** Makes room for `count` further bytes. Throws `TOO_LARGE`. */
@@ -64,19 +65,6 @@ export class Output {
     this.reserve(end - start)
     copyBytes(source, start, end, this.bytes, this.length)
     this.length += end - start
-  }
-
-  /** Begins with `bytes`, at most the limit, which are the output's from now on: nothing was added before. */
-  adopt(bytes: Uint8Array): void {
-    assert(this.length === 0 && bytes.length <= this.limit, 'an output begins with what it adopts')
-    this.bytes = bytes
-    this.length = bytes.length
-  }
-
-  /** Writes into `room` for as long as that is enough: nothing was added before. */
-  writeInto(room: Uint8Array): void {
-    assert(this.length === 0, 'an output is given room before it begins')
-    this.bytes = room.subarray(0, this.limit)
   }
 
   /** Adds `count` times `byte`. Throws `TOO_LARGE`. */

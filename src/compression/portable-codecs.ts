@@ -30,14 +30,15 @@ export function compressPortably(codec: CompressionCodec, bytes: Uint8Array): Ui
   return compressors[codec](bytes)
 }
 
-/** See `Codecs.decompress`. */
+/** See `Codecs.decompress`. LZ4 is written into `room`, where that is given and large enough. */
 export function decompressPortably(
   codec: CompressionCodec,
   bytes: Uint8Array,
   outputLimit: number,
+  room?: Uint8Array,
 ): Uint8Array | CompressionError {
   try {
-    return decompressors[codec](bytes, outputLimit)
+    return decompressors[codec](bytes, outputLimit, room)
   } catch (error) {
     if (error instanceof CompressionError) return error
     throw error

@@ -3,8 +3,7 @@
  *
  * CRC-32C uses the processor's own instruction: a call costs about a quarter of a microsecond whatever its length, and then
  * a fifth of a nanosecond per byte. gzip is zlib's; zstd is Node's own from release 22.15 on, and portable code before it.
- * LZ4 is decompressed by a package where that has a binary for this system. Snappy, and compressing LZ4, are portable code:
- * Node has neither, and what packages offer for snappy decompresses without a limit.
+ * Snappy and LZ4 are portable code: Node has neither, and packages decompress without a limit or allocate for every block.
  */
 
 import * as zlib from 'node:zlib'
@@ -12,7 +11,6 @@ import { constants, gunzipSync, gzipSync } from 'node:zlib'
 import { crc32c } from '@node-rs/crc32'
 import { compressPortably, decompressPortably } from '../compression/portable-codecs.ts'
 import { type Codecs, CompressionError } from '../world/codecs.ts'
-import { loadLz4Decompressor } from './native-lz4.ts'
 
 /** Node's zstd, which releases before 22.15 do not have. */
 interface NativeZstd {
@@ -22,7 +20,8 @@ interface NativeZstd {
 }
 
 const nativeZstd = findNativeZstd()
-const decompressLz4 = loadLz4Decompressor()
+/** Borrowed results are written here, so that checking a batch allocates nothing. A longer one gets an array of its own. */
+const lent = new Uint8Array(2_097_152)
 
 /** One serves all worlds: no result depends on an earlier call. */
 export const nativeCodecs: Codecs = {
@@ -36,8 +35,7 @@ export const nativeCodecs: Codecs = {
   },
   decompress(codec, bytes, outputLimit, isBorrowed) {
     if (codec === 'gzip') return gunzip(bytes, outputLimit)
-    if (codec === 'lz4') return decompressLz4(bytes, outputLimit, isBorrowed)
-    return decompressPortably(codec, bytes, outputLimit)
+    return decompressPortably(codec, bytes, outputLimit, isBorrowed === true ? lent : undefined)
   },
 }
 

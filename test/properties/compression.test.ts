@@ -60,7 +60,7 @@ describe.each(codecs)('%s', (codec) => {
   })
 })
 
-/** Contents whose blocks are long enough for native code, of noise, repetition and what is between. */
+/** Contents whose blocks are long enough to be copied by words, of noise, repetition and what is between. */
 const longContents = fc
   .array(
     fc.oneof(
@@ -89,10 +89,30 @@ function frameOf(block: Uint8Array): Uint8Array {
   return Uint8Array.from([...header, ...block, 0, 0, 0, 0])
 }
 
-describe('LZ4 by native code', () => {
+/** What a block holds, read byte by byte as its format says; undefined where it is no block. */
+function contentOf(block: Uint8Array): Uint8Array | undefined {
+  const content: number[] = []
+  let at = 0
+  const lengthOf = (nibble: number): number => {
+    let length = nibble
+    for (let more = nibble === 15 ? 255 : 0; more === 255; length += more) more = block[at++] ?? 0
+    return length
+  }
+  while (at < block.length) {
+    const token = block[at++]!
+    for (let left = lengthOf(token >> 4); left > 0; left--) content.push(block[at++]!)
+    if (at === block.length) return Uint8Array.from(content)
+    const distance = block[at++]! + 256 * block[at++]!
+    if (!(distance >= 1 && distance <= content.length)) return undefined
+    for (let left = lengthOf(token & 15) + 4; left > 0; left--) content.push(content.at(-distance)!)
+  }
+  return undefined
+}
+
+describe('LZ4 into a borrowed array', () => {
   const changes = fc.array(fc.tuple(fc.nat(), fc.nat(255)), { maxLength: 3 })
 
-  it('finds the bytes and the errors that portable code finds, whatever was changed and whatever the limit', () => {
+  it('finds the bytes and the errors that an array of its own gets, whatever was changed and whatever the limit', () => {
     let accepted = 0
     let refused = 0
     fc.assert(
@@ -100,7 +120,7 @@ describe('LZ4 by native code', () => {
         const compressed = simCodecs.compress('lz4', bytes)
         for (const [at, value] of changed) compressed[at % compressed.length] = value
         const outputLimit = less === 3 ? bytes.length - 1 : bytes.length + less
-        const found = nativeCodecs.decompress('lz4', compressed, outputLimit)
+        const found = nativeCodecs.decompress('lz4', compressed, outputLimit, true)
         const expected = simCodecs.decompress('lz4', compressed, outputLimit)
         if (expected instanceof CompressionError) {
           refused++
@@ -115,7 +135,7 @@ describe('LZ4 by native code', () => {
     expect(Math.min(accepted, refused)).toBeGreaterThan(20)
   })
 
-  it('agrees with portable code on blocks that hold anything', () => {
+  it('agrees with a reading byte by byte on blocks that hold anything', () => {
     const token = fc
       .tuple(fc.nat(255), fc.uint8Array({ maxLength: 14 }), fc.nat(80))
       .map(([byte, literals, distance]) => {
@@ -134,10 +154,14 @@ describe('LZ4 by native code', () => {
     fc.assert(
       fc.property(blocks, fc.integer({ min: 0, max: 20_000 }), (block, outputLimit) => {
         const frame = frameOf(block)
-        const found = nativeCodecs.decompress('lz4', frame, outputLimit)
+        const found = nativeCodecs.decompress('lz4', frame, outputLimit, true)
         if (found instanceof CompressionError) refused++
         else accepted++
         expect(found).toEqual(simCodecs.decompress('lz4', frame, outputLimit))
+        const content = contentOf(block)
+        expect(found).toEqual(
+          content !== undefined && content.length <= outputLimit ? content : expect.any(CompressionError),
+        )
       }),
       { numRuns: 300 },
     )

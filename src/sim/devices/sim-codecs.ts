@@ -8,4 +8,8 @@ import { crc32c } from '../../protocol/crc32c.ts'
 import type { Codecs } from '../../world/codecs.ts'
 
 /** Stateless; one serves all nodes. */
-export const simCodecs: Codecs = { crc32c, compress: compressPortably, decompress: decompressPortably }
+export const simCodecs: Codecs = {
+  crc32c,
+  compress: compressPortably,
+  decompress: (codec, bytes, outputLimit) => decompressPortably(codec, bytes, outputLimit),
+}
