@@ -19,7 +19,7 @@ import { families } from '../sim/shrink/families.ts'
 
 /** Which plans are drawn. */
 export interface PlanOptions {
-  /** How many brokers, 0 to 4. Default: drawn; three plans of four are clusters, one is a broker alone. */
+  /** How many brokers, 0 to 5. Default: drawn; three plans of four are clusters, one is a broker alone. */
   readonly brokers?: number
   /** How many controllers, 1 to 5. Default: drawn. */
   readonly controllers?: number

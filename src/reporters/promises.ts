@@ -30,6 +30,7 @@ export const promises: Readonly<Record<string, Readonly<Record<string, string>>>
     'S6 partition leaders are as committed': 'A partition has one leader at a time: the one that the controller chose.',
     'S8 monotone epochs': 'The leader epochs of a partition never go back.',
     'S8 other leader epochs are refused': 'A reader who follows another leader is told so.',
+    'S8 earlier lives are refused': 'What a broker asked before its restart changes nothing afterwards.',
     'S9 watermarks': 'The high watermark never goes back, and never passes the end of the log.',
     'S9 shown is committed': 'Consumers see committed records only.',
   },
@@ -51,6 +52,8 @@ export const promises: Readonly<Record<string, Readonly<Record<string, string>>>
     'S21 registration answers': 'A broker that registers again is told what it was told before.',
     'S21 topics': 'A name belongs to one topic, and its partitions are numbered without a gap.',
     'S21 eligible leaders': 'The list of brokers that may lead next names only those that can.',
+    'S21 ISRs grow as asked': 'A follower counts as in sync only on the current word of its leader.',
+    'S23 unclean stops exclude': 'A broker that may have lost records cannot lead before it has caught up.',
     'S22 snapshots': 'A snapshot of the metadata holds all that was deleted from the log before it.',
   },
   'Consumer groups': {

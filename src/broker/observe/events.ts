@@ -64,6 +64,16 @@ export type BrokerEvent =
       /** As it is then; no other event tells where it begins in a life. */
       readonly highWatermark: number
     }
+  /** This broker leads a partition and asks the controller for another ISR, provided that the partition still has these epochs. */
+  | {
+      readonly type: 'IsrChangeAsked'
+      readonly partition: string
+      readonly topicId: Uuid
+      readonly leaderEpoch: number
+      readonly partitionEpoch: number
+      /** Each with the epoch of its broker; −1 where it is not known. */
+      readonly isr: readonly { readonly brokerId: number; readonly brokerEpoch: number }[]
+    }
   /** Committed records below `endOffset` were delivered to this node. */
   | { readonly type: 'MetadataCommitted'; readonly endOffset: number }
   /** The image holds exactly the committed records below `endOffset`; `hash` is its incremental hash then. */

@@ -469,7 +469,7 @@ export class Partition {
 
   #askForIsr(role: LeaderRole, isr: Isr): void {
     role.ask(isr)
-    const { nodeId, brokerEpoch, askForIsr } = this.#around
+    const { nodeId, brokerEpoch, askForIsr, observer } = this.#around
     const change: IsrChange = {
       topicId: this.topicId,
       index: this.index,
@@ -480,6 +480,7 @@ export class Partition {
         brokerEpoch: id === nodeId ? brokerEpoch() : (role.followers.get(id)?.brokerEpoch ?? -1),
       })),
     }
+    if (observer.watching) observer.tell({ type: 'IsrChangeAsked', partition: this.log.directory, ...change })
     askForIsr(change, (answer) => this.#isrAnswered(role, change, answer))
   }
 

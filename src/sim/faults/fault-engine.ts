@@ -1,7 +1,7 @@
 /**
  * Strikes as the plan says: at its time, or at the n-th occurrence of what it names.
  *
- * A fault on a disk operation is a verdict on that operation; every other strikes between two events. What the promise
+ * A fault on a disk operation, or one that delays a message, is a verdict on it; every other strikes between two events. What the promise
  * does not cover is declined in the default profile; a declined fault is counted, traced and hashed like one that
  * struck. Nothing new strikes after `disarm`.
  */
@@ -17,7 +17,7 @@ import type { Fault, NodeTarget, Plan, Strike, StrikeKind } from '../plan/plan.t
 import { nodesIn } from '../plan/topology.ts'
 import { LossBudget } from './loss-budget.ts'
 import { Strikes, type StrikesOptions } from './strikes.ts'
-import { Triggers } from './triggers.ts'
+import { type SentMessage, Triggers } from './triggers.ts'
 
 export interface FaultEngineOptions extends StrikesOptions {
   readonly plan: Plan
@@ -99,6 +99,18 @@ export class FaultEngine {
       }
     }
     return given
+  }
+
+  /** A message is sent. Returns how much later it is to arrive, in microseconds. */
+  onMessage(message: SentMessage): number {
+    let lateUs = 0
+    for (const fault of this.#triggers.onMessage(message)) {
+      if (fault.strike.kind === 'late-message') {
+        lateUs += fault.strike.byMs * 1000
+        this.#struck(fault, false, message.node)
+      } else this.#due.push({ fault, metAt: message.node })
+    }
+    return lateUs
   }
 
   /** Somebody connects to a broker. */

@@ -120,7 +120,8 @@ export class Strikes {
       case 'disk-error':
       case 'torn-append':
       case 'slow-operation':
-        // Without an operation to fail there is nothing to do.
+      case 'late-message':
+        // Without an operation or a message there is nothing to do.
         return
       default:
         return this.#cut(strike, on, untilUs)

@@ -4,6 +4,14 @@ import type { BrokerEvent } from '../../broker/observe/events.ts'
 import type { DiskOperation } from '../devices/sim-disk/disk-judge.ts'
 import type { Fault, NodeTarget } from '../plan/plan.ts'
 
+/** A request or a response as it is sent. */
+export interface SentMessage {
+  readonly kind: 'request' | 'response'
+  readonly api: number
+  /** The node that sends it, or that a client sends it to. */
+  readonly node: number
+}
+
 interface Armed {
   readonly fault: Fault
   seen: number
@@ -49,6 +57,15 @@ export class Triggers {
       if (trigger.on !== 'disk' || trigger.operation !== operation.kind) return false
       if (trigger.node !== undefined && !this.#isMeant(trigger.node, operation.node, fault)) return false
       return trigger.path === undefined || operation.path.includes(trigger.path)
+    })
+  }
+
+  onMessage({ kind, api, node }: SentMessage): readonly Fault[] {
+    if (this.#armed.length === 0) return []
+    return this.#count((fault) => {
+      const { trigger } = fault
+      if (trigger.on !== kind || trigger.api !== api) return false
+      return trigger.node === undefined || this.#isMeant(trigger.node, node, fault)
     })
   }
 

@@ -9,6 +9,10 @@ export const anUncleanStopTakenForClean: Mutant = {
   source: 'KAFKA-15586',
   fault: 'a broker loses power',
   topology: { controllers: 1, brokers: 3 },
-  invariants: ['S3 in-sync replicas have what is committed', 'S1 leaders have what is committed'],
+  invariants: [
+    'S23 unclean stops exclude',
+    'S3 in-sync replicas have what is committed',
+    'S1 leaders have what is committed',
+  ],
   replace: (rules) => ({ ...rules, controller: { ...rules.controller, wasStoppedCleanly: () => true } }),
 }

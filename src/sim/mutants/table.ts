@@ -7,7 +7,9 @@ import { directoryNotSynced } from './kafka-3919-directory-not-synced.ts'
 import { servedBeforeLoaded } from './kafka-5600-served-before-loaded.ts'
 import { decidesAfterItWasDeposed } from './kafka-6082-decides-after-it-was-deposed.ts'
 import { followsADeposedLeader } from './kafka-6082-follows-a-deposed-leader.ts'
+import { joinsAtALaggingWatermark } from './kafka-7128-joins-at-a-lagging-watermark.ts'
 import { theSameLeaderAgain } from './kafka-7164-the-same-leader-again.ts'
+import { aRequestOfAnEarlierLife } from './kafka-7235-a-request-of-an-earlier-life.ts'
 import { sequencesDoNotWrap } from './kafka-7692-sequences-do-not-wrap.ts'
 import { twoMembersOfOneName } from './kafka-8225-two-members-of-one-name.ts'
 import { sizeAskedASecondTime } from './kafka-9835-size-asked-a-second-time.ts'
@@ -39,10 +41,12 @@ import { cutToTheHighWatermark } from './kip-101-cut-to-the-high-watermark.ts'
 import { epochsOutliveTheirRecords } from './kip-101-epochs-outlive-their-records.ts'
 import { oneOffsetTwoRecords } from './kip-101-one-offset-two-records.ts'
 import { deletionAnsweredBeforeItIsOnRecord } from './kip-107-deletion-answered-before-it-is-on-record.ts'
+import { anEndWithoutItsEpoch } from './kip-279-an-end-without-its-epoch.ts'
 import { anybodyMayAskADeposedLeader } from './kip-320-anybody-may-ask-a-deposed-leader.ts'
 import { numbersUsedTwice } from './kip-360-numbers-used-twice.ts'
 import { resumedByCounting } from './kip-382-resumed-by-counting.ts'
 import { translatedOneTooFar } from './kip-382-translated-one-too-far.ts'
+import { aChangeOfAnOlderState } from './kip-497-a-change-of-an-older-state.ts'
 import { tombstonesGoneAtOnce } from './kip-534-tombstones-gone-at-once.ts'
 import { aCommitOfAnEpochThatIsOver } from './kip-848-a-commit-of-an-epoch-that-is-over.ts'
 import { aNameTakenFromWhoIsThere } from './kip-848-a-name-taken-from-who-is-there.ts'
@@ -50,6 +54,8 @@ import { givenBeforeItIsGivenBack } from './kip-848-given-before-it-is-given-bac
 import { nobodyInherits } from './kip-848-nobody-inherits.ts'
 import { silenceTakenForConsent } from './kip-848-silence-taken-for-consent.ts'
 import { goesOnInATransactionOfAnother } from './kip-868-goes-on-in-a-transaction-of-another.ts'
+import { inSyncByAnEarlierLife } from './kip-903-in-sync-by-an-earlier-life.ts'
+import { theLastReplicaStanding } from './kip-966-the-last-replica-standing.ts'
 import { epochsWithoutEnd } from './kip-996-epochs-without-end.ts'
 import type { Mutant } from './mutant.ts'
 import { answersBeforeItPersists } from './raft-answers-before-it-persists.ts'
@@ -107,6 +113,12 @@ export const mutants: readonly Mutant[] = [
   anyReplicaMayLead,
   acknowledgedAlone,
   nobodyNoticedTheRestart,
+  aRequestOfAnEarlierLife,
+  theLastReplicaStanding,
+  inSyncByAnEarlierLife,
+  aChangeOfAnOlderState,
+  joinsAtALaggingWatermark,
+  anEndWithoutItsEpoch,
   markersCompactedByKey,
   tombstonesGoneAtOnce,
   swappedInNoOrder,

@@ -23,11 +23,14 @@ import {
   usual,
   weighted,
 } from './generate-faults.ts'
-import { type ReplicaTimes, replicaChains } from './generate-replica-chains.ts'
+import { lateMessages } from './generate-late-messages.ts'
+import { handovers, type ReplicaTimes, replicaChains } from './generate-replica-chains.ts'
 import type { ClusterStrikeKind, Fault, NodeTarget, Strike, Trigger } from './plan.ts'
 
 interface ClusterScope extends FaultScope {
   readonly nodes: readonly number[]
+  /** Of the nodes, those that are brokers. */
+  readonly brokers: readonly number[]
   readonly fetchTimeoutMs: number
   readonly replicaTimes?: ReplicaTimes | undefined
 }
@@ -95,6 +98,8 @@ export function generateClusterFaults(draw: PlanDraw, scope: ClusterScope): read
     ...(isPair ? faultChains(draw, scope) : []),
     ...answerChains(draw, scope),
     ...replicaChains(draw, scope),
+    ...handovers(draw, scope),
+    ...lateMessages(draw, scope),
   ]
 }
 

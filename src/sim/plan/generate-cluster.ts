@@ -31,7 +31,7 @@ import { hasEligibleLeaders, maintenance } from './generate-maintenance.ts'
 import { drawReplication, replicaTimesOf } from './generate-replication.ts'
 import { generateServicePlan } from './generate-service-plan.ts'
 import { type LeftBroken, PLAN_VERSION, type Plan, type PlannedNode } from './plan.ts'
-import { fetchTimeoutMs } from './topology.ts'
+import { fetchTimeoutMs, nodesIn } from './topology.ts'
 import { drawNodes, type Topology } from './topology-draw.ts'
 
 /** How long faults have where nobody acts. */
@@ -45,9 +45,9 @@ export function generateClusterPlan(seed: number, topology: Topology, options: G
   const { profile = 'default', mutant = null } = options
   if (topology.services !== undefined) return generateServicePlan(draw, topology, { seed, profile, mutant })
   const nodes = drawNodes(draw, topology)
-  const brokers = nodes.filter(({ roles }) => roles.includes('broker')).length
-  const hasBrokers = brokers > 0
-  const workload = hasBrokers ? chooseWorkload(draw, brokers, topology) : topicAdministration
+  const brokers = nodesIn({ nodes }, 'broker')
+  const hasBrokers = brokers.length > 0
+  const workload = hasBrokers ? chooseWorkload(draw, brokers.length, topology) : topicAdministration
   const drawn = workload.generate(choose, 20 + draw('size', 0, 40))
   // Controllers alone have nobody to place a topic on.
   const { topics, operations } = hasBrokers ? drawn : { topics: [], operations: [] }
@@ -75,6 +75,7 @@ export function generateClusterPlan(seed: number, topology: Topology, options: G
         topics: topicsToStrike(topics, ofGroups),
         lastMs,
         nodes: nodes.map(({ id }) => id),
+        brokers,
         asked: apisAskedFor(operations),
         fetchTimeoutMs: fetchTimeoutMs(quorumSettings),
         replicaTimes: replicaTimesOf(replication),

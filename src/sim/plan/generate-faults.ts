@@ -27,7 +27,7 @@ export interface FaultScope {
 }
 
 /** Kinds that strike one node. */
-export type NodeStrikeKind = Exclude<StrikeKind, ClusterStrikeKind | MaintenanceKind | 'cluster-cut'>
+export type NodeStrikeKind = Exclude<StrikeKind, 'late-message' | ClusterStrikeKind | MaintenanceKind | 'cluster-cut'>
 
 /** How far ahead a trigger lies: occurrences up to 2^scales, or milliseconds; and what it waits for. */
 export interface Reach {

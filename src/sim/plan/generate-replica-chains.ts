@@ -22,6 +22,8 @@ export interface ReplicaTimes {
 
 export interface ReplicaChainScope {
   readonly nodes: readonly number[]
+  /** Of the nodes, those that are brokers. */
+  readonly brokers: readonly number[]
   readonly topics: readonly PlannedTopic[]
   readonly lastMs: number
   /** Absent where partitions have one replica. */
@@ -30,6 +32,7 @@ export interface ReplicaChainScope {
 
 /** Ids of the first fault of the first chain, above those of all other faults. */
 const FIRST_OF_REPLICAS = 97
+const FIRST_OF_HANDOVERS = 480
 const LINKS_MAX = 6
 
 const eventsOfReplicas = [
@@ -38,6 +41,7 @@ const eventsOfReplicas = [
   'HighWatermarkMoved',
   'ReplicaRoleChanged',
   'ReplicaRoleChanged',
+  'IsrChangeAsked',
   'LogFlushed',
   'LogTruncated',
 ] as const
@@ -67,6 +71,31 @@ export function replicaChains(draw: PlanDraw, scope: ReplicaChainScope): readonl
       ...(index === 0 ? {} : { after: id - 1 }),
     }
   })
+}
+
+/**
+ * In one of three plans where partitions have several replicas: some brokers cannot reach the others, while controllers and
+ * clients reach all. Then one leader after the other hands over as it takes records, so that each leaves records that its
+ * successor lacks.
+ */
+export function handovers(draw: PlanDraw, { brokers, replicaTimes }: ReplicaChainScope): readonly Fault[] {
+  if (replicaTimes === undefined || draw('handovers', 0, 3) !== 0) return []
+  const forMs = oneOf(draw, 'handovers.for', [1500, 4000, 10_000])
+  const split: Fault = {
+    id: FIRST_OF_HANDOVERS,
+    trigger: takingRecords(draw, LINKS_MAX),
+    strike: separation('network-split', forMs, () => sidesOf(draw, 400, brokers)),
+  }
+  const stops = Array.from({ length: 2 + draw('handovers.count', 0, 3) }, (_, index): Fault => {
+    const nth = 1 + draw('handovers.nth', index, 3)
+    return {
+      id: split.id + 1 + index,
+      after: split.id + index,
+      trigger: { on: 'event', type: 'RequestStarted', nth, api: apis.produce.key },
+      strike: { kind: 'clean-restart', downMs: oneOf(draw, 'handovers.down', [1, 50, 500], index) },
+    }
+  })
+  return [split, ...stops]
 }
 
 /** Whoever takes records leads; or somebody, at a time. */

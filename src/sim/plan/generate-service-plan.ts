@@ -17,7 +17,7 @@ import {
   zombieFaults,
 } from './generate-services.ts'
 import { type Plan, SERVICES_PLAN_VERSION } from './plan.ts'
-import { fetchTimeoutMs } from './topology.ts'
+import { fetchTimeoutMs, nodesIn } from './topology.ts'
 import { drawNodes, type Topology } from './topology-draw.ts'
 
 /** `topology.services` names the services. */
@@ -39,6 +39,7 @@ export function generateServicePlan(
     profile: head.profile,
     lastMs,
     nodes: nodes.map(({ id }) => id),
+    brokers: nodesIn({ nodes }, 'broker'),
     asked: kinds.flatMap(({ asks }) => asks),
     topics: [...services.flatMap(({ topics }) => topics), { name: '__consumer_offsets', partitions: 1, settings: {} }],
     fetchTimeoutMs: fetchTimeoutMs({}),

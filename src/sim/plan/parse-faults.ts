@@ -45,6 +45,7 @@ const events: Readonly<Record<BrokerEvent['type'], true>> = {
   LogBegunAnew: true,
   HighWatermarkMoved: true,
   ReplicaRoleChanged: true,
+  IsrChangeAsked: true,
   MetadataCommitted: true,
   ImageApplied: true,
   QuorumRoleChanged: true,
@@ -94,6 +95,7 @@ const strikes: { readonly [Kind in StrikeKind]: ChecksOf<Extract<Strike, { kind:
   'torn-append': {},
   'stalled-append': { forMs: milliseconds },
   'slow-operation': { byMs: milliseconds },
+  'late-message': { byMs: milliseconds },
   'clock-jump': { byMs: change },
   'failed-apply': { to: oneOf('controller', 'image'), of: optional(text) },
   rot: { path: text, at: count },
@@ -110,7 +112,9 @@ const strikes: { readonly [Kind in StrikeKind]: ChecksOf<Extract<Strike, { kind:
   'cluster-cut': { forMs: milliseconds },
 }
 
-const triggers: { readonly [On in Trigger['on']]: ChecksOf<Extract<Trigger, { on: On }>> } = {
+const message = { api: count, nth, node: optional(target) }
+
+const triggers: { readonly [On in Trigger['on']]: ChecksOf<Trigger & { on: On }> } = {
   time: { atMs: milliseconds },
   event: {
     type: eventType,
@@ -121,6 +125,8 @@ const triggers: { readonly [On in Trigger['on']]: ChecksOf<Extract<Trigger, { on
     node: optional(target),
   },
   disk: { operation: diskOperation, nth, path: optional(text), node: optional(target) },
+  request: message,
+  response: message,
 }
 
 /** What can befall the machine of a client. */

@@ -137,6 +137,14 @@ export type Trigger =
       /** Whose operations count; default: those of every node. */
       readonly node?: NodeTarget
     }
+  /** A request of an API, or a response to one, is sent. It is met at the node that sends it; that of a client, at its receiver. */
+  | {
+      readonly on: 'request' | 'response'
+      readonly api: number
+      readonly nth: number
+      /** Whose messages count; default: those of every node. */
+      readonly node?: NodeTarget
+    }
 
 export interface Fault {
   readonly id: number
@@ -187,6 +195,11 @@ export type Strike =
   | { readonly kind: 'stalled-append'; readonly forMs: number }
   /** The sync or read that triggers takes so much longer; the process goes on meanwhile. Only for disk triggers. */
   | { readonly kind: 'slow-operation'; readonly byMs: number }
+  /**
+   * The message that triggers arrives so much later, and so does what follows it on its connection. Other connections overtake
+   * it, and it may outlive its sender. Only for triggers on requests and responses.
+   */
+  | { readonly kind: 'late-message'; readonly byMs: number }
   /** Somebody sets the broker's wall clock. */
   | { readonly kind: 'clock-jump'; readonly byMs: number }
   /**

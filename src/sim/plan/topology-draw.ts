@@ -2,12 +2,13 @@
 
 import { oneOf, type PlanDraw } from './draw.ts'
 import type { PlannedNode } from './plan.ts'
+import { NODE_ID_MAX } from './topology.ts'
 
 /** What is fixed in the plans of a cluster; the rest is drawn. */
 export interface Topology {
-  /** 1 to 5. Default: 1, 3 or 5. */
+  /** 1 to 5. Default: any of these, mostly an odd number. */
   readonly controllers?: number
-  /** 0 to 4. Default: any of these. */
+  /** 0 to 5. Default: any of these. */
   readonly brokers?: number
   /** Names of workloads, of which each plan draws one. Default: the usual mix. */
   readonly workloads?: readonly string[]
@@ -16,14 +17,14 @@ export interface Topology {
 }
 
 export const CONTROLLERS_MAX = 5
-export const BROKERS_MAX = 4
+export const BROKERS_MAX = 5
 
 /** Controllers come first. Brokers are nodes of their own, or controllers too as far as there are any. */
 export function drawNodes(draw: PlanDraw, topology: Topology): readonly PlannedNode[] {
-  const controllers = topology.controllers ?? oneOf(draw, 'topology.controllers', [3, 3, 5, 1])
-  const brokerCounts = topology.workloads === undefined ? [0, 1, 2, 3, 4] : [1, 2, 3, 4]
-  const brokers = topology.brokers ?? oneOf(draw, 'topology.brokers', brokerCounts)
-  const combined = draw('topology.combined', 0, 2) === 0 ? Math.min(controllers, brokers) : 0
+  const controllers = topology.controllers ?? drawControllerCount(draw)
+  const brokers = topology.brokers ?? drawBrokerCount(draw, topology)
+  const isCombined = draw('topology.combined', 0, 2) === 0 || controllers + brokers > NODE_ID_MAX
+  const combined = isCombined ? Math.min(controllers, brokers) : 0
   const count = controllers + brokers - combined
   const racks = oneOf(draw, 'topology.racks', [0, 0, 2, 3])
   return Array.from({ length: count }, (_, index) => {
@@ -37,6 +38,17 @@ export function drawNodes(draw: PlanDraw, topology: Topology): readonly PlannedN
       ...drawMachine(draw, index),
     }
   })
+}
+
+/** In one plan of ten the voters are even in number, so that they can split into halves without a majority. */
+function drawControllerCount(draw: PlanDraw): number {
+  return oneOf(draw, 'topology.controllers', draw('topology.even', 0, 10) === 0 ? [2, 4] : [3, 3, 5, 1])
+}
+
+/** The largest clusters cost the most events: four and five brokers share one place in the draw. */
+function drawBrokerCount(draw: PlanDraw, { workloads }: Topology): number {
+  const most = BROKERS_MAX - draw('topology.most-brokers', 0, 2)
+  return oneOf(draw, 'topology.brokers', workloads === undefined ? [0, 1, 2, 3, most] : [1, 2, 3, most])
 }
 
 /** Half of the clusters have clocks that differ; in one of four one node's disk is slow. */

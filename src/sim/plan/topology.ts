@@ -27,7 +27,7 @@ export function isCluster({ nodes, secondCluster }: Plan): boolean {
 }
 
 /** Numbers of the nodes in a role, in the plan's order. */
-export function nodesIn({ nodes }: Plan, role: NodeRole): readonly number[] {
+export function nodesIn({ nodes }: Pick<Plan, 'nodes'>, role: NodeRole): readonly number[] {
   return nodes.filter(({ roles }) => roles.includes(role)).map(({ id }) => id)
 }
 

@@ -17,7 +17,6 @@ import { WorkloadStuck } from '../../workloads/workload-errors.ts'
 import { LEADS } from '../invariants/cluster/l3-leadership.ts'
 import { CONVERGES } from '../invariants/cluster/l4-convergence.ts'
 import { CATCHES_UP } from '../invariants/partitions/l1-replicas-catch-up.ts'
-import { ELR_FEATURE } from '../invariants/partitions/loss-windows.ts'
 import { EventKind } from '../loop/event-kinds.ts'
 import { nobody } from '../loop/event-queue.ts'
 import { allOperations } from '../plan/all-operations.ts'
@@ -224,7 +223,7 @@ export class Director {
     const { state } = this.#site.cluster
     this.#run.operator.turnOffEligibleLeaders()
     return this.#until(this.#readyUs, ANSWERED, () =>
-      state.featureLevel(ELR_FEATURE) === 0 ? undefined : `${ELR_FEATURE} is not lowered`,
+      state.tracksEligibleLeaders ? 'eligible leader replicas are not turned off' : undefined,
     )
   }
 

@@ -1,5 +1,6 @@
 /** What a fault did, as a clause of a run's timeline. */
 
+import { apiByKey } from '../../protocol/apis.ts'
 import type { Fault, Strike } from '../plan/plan.ts'
 
 /** `the power of node-2 fails (at sync 3 of .log)`; `victim` is `the broker` where there is one only. */
@@ -10,6 +11,7 @@ export function faultWords({ trigger, strike }: Fault, victim: string): string {
 function whenWords(trigger: Fault['trigger']): string {
   if (trigger.on === 'time') return ''
   if (trigger.on === 'event') return ` (at ${trigger.type} ${trigger.nth})`
+  if (trigger.on !== 'disk') return ` (at ${apiByKey(trigger.api)?.name ?? trigger.api} ${trigger.on} ${trigger.nth})`
   return ` (at ${trigger.operation} ${trigger.nth}${trigger.path === undefined ? '' : ` of ${trigger.path}`})`
 }
 
@@ -45,6 +47,8 @@ function strikeWords(strike: Strike, victim: string, whose: string): string {
       return `an append holds up ${victim} for ${strike.forMs} ms`
     case 'slow-operation':
       return `a disk operation${whose} takes ${strike.byMs} ms longer`
+    case 'late-message':
+      return `a message on a connection${whose} arrives ${strike.byMs} ms late`
     case 'clock-jump':
       return `the wall clock${whose} is set by ${strike.byMs} ms`
     case 'failed-apply':

@@ -19,6 +19,10 @@ export function quorumWords(event: BrokerEvent): string | undefined {
       return `cuts ${event.partition} at ${event.endOffset}`
     case 'LogBegunAnew':
       return `begins ${event.partition} anew at ${event.offset}, behind a snapshot`
+    case 'IsrChangeAsked': {
+      const isr = event.isr.map(({ brokerId }) => brokerId).join(', ')
+      return `asks for ISR ${isr} of ${event.partition}, in partition epoch ${event.partitionEpoch}`
+    }
     case 'ReplicaRoleChanged': {
       const { partition, role, leaderEpoch } = event
       if (role === 'none') return `has no replica of ${partition} any more`

@@ -48,6 +48,8 @@ export class Run implements RunContext {
   readonly #onlooker: Onlooker | undefined
   readonly #arrivals: Arrivals | undefined
   readonly #byNode = new Map<number, { readonly site: Site; readonly server: Server }>()
+  /** By how much faults delay the messages that are being sent. */
+  #lateUs = 0
 
   constructor(plan: Plan, rules: Rules, record: boolean, onlooker?: Onlooker) {
     this.plan = plan
@@ -97,9 +99,10 @@ export class Run implements RunContext {
       onSend: (flow, parts) => {
         // Services have protocols of their own.
         if (!this.#byNode.has(flow.byOpener ? flow.to : flow.from)) return undefined
+        this.#lateUs = 0
         tap.onSend(flow, parts)
         this.#arrivals?.onSend(flow, parts)
-        return undefined
+        return this.#lateUs === 0 ? undefined : { kind: 'delay', us: this.#lateUs }
       },
       onDelivered: (flow) => this.#arrivals?.onDelivered(flow),
     }
@@ -170,11 +173,15 @@ export class Run implements RunContext {
   #asked(request: SeenRequest): void {
     this.#arrivals?.announce(request)
     this.#byNode.get(request.server)!.site.onRequest(request)
+    const node = this.#byNode.has(request.client) ? request.client : request.server
+    this.#lateUs += this.faults.onMessage({ kind: 'request', api: request.api.key, node })
   }
 
   #answered(response: SeenResponse): void {
     this.#arrivals?.announce(response)
-    this.#byNode.get(response.request.server)!.site.onResponse(response)
+    const { api, server } = response.request
+    this.#byNode.get(server)!.site.onResponse(response)
+    this.#lateUs += this.faults.onMessage({ kind: 'response', api: api.key, node: server })
   }
 
   #traced(node: number, event: TraceEvent): void {

@@ -1,6 +1,7 @@
 /** What an invariant over several nodes is, and what it is shown. */
 
 import type { BrokerEvent } from '../../../broker/observe/events.ts'
+import type { MetadataRecord } from '../../../protocol/metadata-records/table.ts'
 import type { SeenResponse } from '../../run/wire-tap.ts'
 import type { DiskView } from '../disk-view.ts'
 import type { Ghost, GhostBatch } from '../ghost.ts'
@@ -36,8 +37,8 @@ export interface ClusterInvariant {
   readonly source: string
   /** A trace event of a node. */
   onEvent?(judged: ClusterJudged, node: number, event: BrokerEvent): void
-  /** A batch was told committed for the first time, by this node; the state has taken note. */
-  onCommitted?(judged: ClusterJudged, node: number, batch: GhostBatch): void
+  /** A batch was told committed for the first time, by this node; the state has taken note of the records that count now. */
+  onCommitted?(judged: ClusterJudged, node: number, batch: GhostBatch, records: readonly MetadataRecord[]): void
   /** A client was answered, or another node. */
   onResponse?(judged: ClusterJudged, response: SeenResponse): void
 }

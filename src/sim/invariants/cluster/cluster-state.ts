@@ -41,6 +41,8 @@ type PartitionChange = Extract<MetadataRecord, { readonly type: 'PartitionChange
 export const RESOURCE_TOPIC = 2
 const RESOURCE_BROKER = 4
 
+export const ELR_FEATURE = 'eligible.leader.replicas.version'
+
 /** A topic as it was when what created it was complete. */
 export interface CreatedTopic {
   readonly partitions: number
@@ -100,9 +102,9 @@ export class ClusterState {
     return this.partitions.get(`${topicId}/${index}`)?.replicas.includes(node) === true
   }
 
-  /** The finalized level of a feature; 0 where there is none. */
-  featureLevel(name: string): number {
-    return this.#features.get(name) ?? 0
+  /** Whether the feature of KIP-966 is on. */
+  get tracksEligibleLeaders(): boolean {
+    return (this.#features.get(ELR_FEATURE) ?? 0) > 0
   }
 
   /** What the cluster's brokers are all set to; undefined where nobody set it. */

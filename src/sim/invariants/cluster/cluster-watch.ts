@@ -18,6 +18,7 @@ import { CommittedLog } from './committed-log.ts'
 import { highestEpoch, leaderOutside, leaderProblem } from './l3-leadership.ts'
 import { type Convergence, convergenceProblem } from './l4-convergence.ts'
 import { QuorumGhost } from './quorum-ghost.ts'
+import { namesBrokerEpoch } from './s8-earlier-lives-are-refused.ts'
 import { newClusterInvariants } from './table.ts'
 
 export type ClusterWatchOptions = Pick<ClusterJudged, 'voters' | 'ghostOf' | 'disk' | 'nowUs'> & {
@@ -111,7 +112,7 @@ export class ClusterWatch {
   #learn(node: number, endOffset: number): void {
     for (const batch of this.#committed.learn(node, this.#options.ghostOf(node), endOffset)) {
       const records = this.state.apply(batch)
-      for (const { invariant, judged } of this.#watched) invariant.onCommitted?.(judged, node, batch)
+      for (const { invariant, judged } of this.#watched) invariant.onCommitted?.(judged, node, batch, records)
       this.#options.onRecords?.(records)
     }
   }
@@ -121,8 +122,8 @@ function isOfMetadata({ topics }: FetchRequest): boolean {
   return topics[0]?.topicId === METADATA_TOPIC_ID
 }
 
-/** Logs of partitions and single requests, of which most events tell, are for others. */
+/** Logs of partitions and most requests, of which most events tell, are for others. */
 function isOfTheCluster(event: BrokerEvent): boolean {
-  if ('partition' in event) return event.partition === METADATA_DIRECTORY
-  return event.type !== 'RequestStarted' && event.type !== 'RequestAnswered'
+  if ('partition' in event) return event.partition === METADATA_DIRECTORY || event.type === 'IsrChangeAsked'
+  return event.type === 'RequestStarted' ? namesBrokerEpoch(event.api) : event.type !== 'RequestAnswered'
 }

@@ -1,8 +1,9 @@
 /**
  * S21, as far as registrations go, over the committed records: a partition's in-sync replicas are replicas of it, its
- * leader is one of them and not fenced; once the fencing of a broker is committed it is in no ISR but as the last member
- * of a partition without a leader; a broker's epoch is the offset of its registration and rises, and the same incarnation
- * keeps the one it has, unless it was unregistered. Sources: KIP-631, KIP-841; KAFKA-16952 (a registration repeated).
+ * leader is one of them and not fenced; once the fencing of a broker is committed it is in no ISR, except as the last member
+ * where nobody else could lead: with one replica, or without eligible leader replicas; a broker's epoch is the offset of its
+ * registration and rises, and the same incarnation keeps the one it has, unless it was unregistered.
+ * Sources: KIP-631, KIP-841, KIP-966; KAFKA-16952 (a registration repeated).
  */
 
 import type { GhostBatch } from '../ghost.ts'
@@ -60,6 +61,7 @@ function checkPartition(judged: ClusterJudged, { topicId, index, replicas, isr, 
   if (stranger !== undefined) return judged.broken(`${who}: ${stranger} is in sync and no replica`, where)
   if (leader >= 0 && !isr.includes(leader)) return judged.broken(`${who}: the leader is not in sync`, where)
   const fenced = isr.find((id) => judged.state.brokers.get(id)?.wasFencedByDecision)
-  if (fenced === undefined || (leader < 0 && isr.length === 1)) return
+  const mayStay = leader < 0 && isr.length === 1 && (replicas.length === 1 || !judged.state.tracksEligibleLeaders)
+  if (fenced === undefined || mayStay) return
   judged.broken(`${who}: broker ${fenced} is fenced`, where)
 }

@@ -73,8 +73,9 @@ function cleanableEnd(
     if (next > stable) break
     const isDirty = next > Math.max(cleanedTo, ghost.startOffset)
     if (isDirty) {
-      const last = ghost.batches.findLast(({ header }) => header.baseOffset < next && header.baseOffset >= offset)
-      if (last === undefined || last.header.maxTimestamp > wallMs() - minCompactionLagMs) break
+      // Producers have clocks of their own, so the newest record need not be the last.
+      const held = ghost.batches.filter(({ header }) => header.baseOffset < next && header.baseOffset >= offset)
+      if (held.length === 0 || held.some(({ header }) => header.maxTimestamp > wallMs() - minCompactionLagMs)) break
     }
     const size = disk.read(ghost.name, name)?.length ?? 0
     bytes += size

@@ -42,8 +42,6 @@ export interface LossWindowsOptions {
   readonly hasEverything: (node: number, partition: CommittedPartition) => boolean
 }
 
-export const ELR_FEATURE = 'eligible.leader.replicas.version'
-
 export class LossWindows {
   readonly #options: LossWindowsOptions
   /** Who was struck and is not back, by topic id and index: `id/0`. */
@@ -125,7 +123,7 @@ export class LossWindows {
 
   #budgetOf(partition: CommittedPartition): number {
     const { state, minInSync } = this.#options
-    if (state.featureLevel(ELR_FEATURE) === 0) return 0
+    if (!state.tracksEligibleLeaders) return 0
     return Math.min(minInSync(this.#topicOf(partition)), factorOf(partition)) - 1
   }
 

@@ -10,7 +10,13 @@ import type { ReplicatedLog } from './replicated-log.ts'
 export type ReplicaEvent = Extract<
   BrokerEvent,
   {
-    readonly type: 'ReplicaRoleChanged' | 'BatchAppended' | 'HighWatermarkMoved' | 'LogTruncated' | 'LogLoaded'
+    readonly type:
+      | 'ReplicaRoleChanged'
+      | 'BatchAppended'
+      | 'HighWatermarkMoved'
+      | 'LogTruncated'
+      | 'LogLoaded'
+      | 'IsrChangeAsked'
   }
 >
 

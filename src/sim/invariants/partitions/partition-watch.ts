@@ -149,6 +149,7 @@ export class PartitionWatch {
       case 'HighWatermarkMoved':
       case 'LogTruncated':
       case 'LogLoaded':
+      case 'IsrChangeAsked':
         return this.#onReplica(node, event)
       case 'LogStartMoved': {
         const log = this.#replicaOf(node, event.partition)?.log
@@ -197,7 +198,7 @@ export class PartitionWatch {
       log.compared(node, Math.min(ghost.highWatermark, log.endOffset))
       if (event.type === 'HighWatermarkMoved' && !isMore) return
     }
-    if (event.type !== 'BatchAppended') this.#unsettled.add(log)
+    if (event.type !== 'BatchAppended' && event.type !== 'IsrChangeAsked') this.#unsettled.add(log)
   }
 
   /**

@@ -1,6 +1,7 @@
 /**
  * S3 and S23: who may lead has everything that is committed: every replica in the committed ISR, and every eligible leader
- * replica. That is to say of an election to come what the judge of leaders would say once it was held.
+ * replica. That is to say of an election to come what the judge of leaders would say once it was held. The same holds for a follower
+ * from the moment at which its leader asks for it to join: the controller may agree and elect it before it fetches again.
  *
  * Excused is who lost it with its power, within the loss budget, until the controller registers its next life: from then on
  * it must be out, whatever it says of itself. Sources: KAFKA-7128 (an ISR joined at a high watermark that lags), KIP-903 (a
@@ -15,6 +16,17 @@ export function inSyncReplicasHaveWhatIsCommitted(): PartitionInvariant {
   return {
     name: 'S3 in-sync replicas have what is committed',
     source: 'KAFKA-7128; KIP-903; KIP-966',
+    onEvent(judged, { log }, event) {
+      if (event.type !== 'IsrChangeAsked' || log.endOffset === 0) return
+      const { partitions, brokers } = judged.state
+      const partition = partitions.get(log.key)
+      // The controller refuses what names an older state of the partition, or an earlier life of a broker.
+      if (partition?.partitionEpoch !== event.partitionEpoch) return
+      for (const { brokerId, brokerEpoch } of event.isr) {
+        const joins = !partition.isr.includes(brokerId) && brokers.get(brokerId)?.brokerEpoch === brokerEpoch
+        if (joins) checkMember(judged, log, brokerId, 'proposed for the ISR')
+      }
+    },
     onSettled(judged, log, { replicas, isr, elr }) {
       if (replicas.length === 1 || log.endOffset === 0) return
       for (const node of isr) checkMember(judged, log, node, 'in sync')

@@ -64,6 +64,26 @@ function newEngine(faults: readonly Fault[], profile: PlanProfile = 'default', u
 }
 
 describe('when faults strike', () => {
+  test('a late message is the n-th of its API and direction, and delays no other', () => {
+    const trigger: Trigger = { on: 'request', api: 56, nth: 2 }
+    const { engine, struck } = newEngine([{ id: 4, trigger, strike: { kind: 'late-message', byMs: 30 } }])
+    engine.arm()
+    const request = { kind: 'request', api: 56, node: 1 } as const
+    const sent = [request, { ...request, api: 1 }, { ...request, kind: 'response' } as const, request, request]
+    expect(sent.map((message) => engine.onMessage(message))).toEqual([0, 0, 0, 30_000, 0])
+    expect(struck).toEqual(['4 at 0'])
+  })
+
+  test('any other strike that a message sets off hits its node after the event', () => {
+    const trigger: Trigger = { on: 'response', api: 0, nth: 1, node: 2 }
+    const { engine, asked } = newEngine([{ id: 4, trigger, strike: kill }])
+    engine.arm()
+    for (const node of [1, 2]) expect(engine.onMessage({ kind: 'response', api: 0, node })).toBe(0)
+    expect(asked).toEqual([])
+    engine.afterEvent()
+    expect(asked).toEqual([['2: crash', 'process-kill', 70, 4]])
+  })
+
   test('times count from when faults were armed', () => {
     const { engine, asked, struck, at, runOn } = newEngine([{ id: 4, trigger: atMs(30), strike: kill }])
     at(500, () => engine.arm())

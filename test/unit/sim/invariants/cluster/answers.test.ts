@@ -97,10 +97,10 @@ describe('S7: what is answered as done', () => {
   test('producer ids are given away', () => {
     const judge = judgeOf({ type: 'ProducerIdsRecord', version: 0, brokerId: 4, brokerEpoch: 0, nextProducerId: 1000 })
     const block = (producerIdStart: number) => ({ errorCode: 0, producerIdStart, producerIdLen: 1000 })
-    judge.answered(1, apis.allocateProducerIds, {}, block(0))
-    judge.answered(1, apis.allocateProducerIds, {}, { ...block(1000), errorCode: 41 })
+    judge.answered(1, apis.allocateProducerIds, { brokerId: 1, brokerEpoch: 0 }, block(0))
+    judge.answered(1, apis.allocateProducerIds, { brokerId: 1, brokerEpoch: 0 }, { ...block(1000), errorCode: 41 })
     expect(judge.broken).toEqual([])
-    judge.answered(1, apis.allocateProducerIds, {}, block(1000))
+    judge.answered(1, apis.allocateProducerIds, { brokerId: 1, brokerEpoch: 0 }, block(1000))
     expect(judge.broken[0]).toMatch(/gives away producer ids below 1000, not the 1000 from 1000 on/)
   })
 })

@@ -192,3 +192,28 @@ describe('S9: a consumer', () => {
     ])
   })
 })
+
+describe('S3: a follower that its leader proposes for the ISR', () => {
+  /** Node 3 has offsets 0 to 2 and is out of the ISR; the others have committed offset 3. */
+  const found = (partitionEpoch: number, brokerEpoch: number): readonly string[] => {
+    const judge = replicated()
+    judge.register([1, 11], [2, 12], [3, 13])
+    judge.change({ isr: [1, 2] })
+    judge.append([1, 2], { at: 3 })
+    judge.high([1], 4)
+    const about = { partition: 'orders-0', topicId: judge.topicId, leaderEpoch: 0, partitionEpoch }
+    judge.event(1, { type: 'IsrChangeAsked', ...about, isr: [{ brokerId: 3, brokerEpoch }] })
+    return judge.broken
+  }
+
+  test('has everything that is committed', () => {
+    expect(found(1, 13)).toEqual([
+      'S3: node 3 is proposed for the ISR in orders-0 and has it up to 3; everything below 4 is committed, and it may lead next',
+    ])
+  })
+
+  test('need not where the controller will refuse the request', () => {
+    expect(found(0, 13)).toEqual([])
+    expect(found(1, 9)).toEqual([])
+  })
+})

@@ -1,0 +1,17 @@
+/** M07: a follower joins the ISR at the high watermark of a new leader. */
+
+import type { Mutant } from './mutant.ts'
+
+export const joinsAtALaggingWatermark: Mutant = {
+  name: 'kafka-7128-joins-at-a-lagging-watermark',
+  story:
+    'The high watermark of a new leader lags behind what the leader before it had committed. A follower reaches that watermark and joins the ISR without the committed records above it.',
+  source: 'KAFKA-7128',
+  fault: 'a change of leader while a follower is out of sync',
+  topology: { controllers: 1, brokers: 3 },
+  invariants: ['S3 in-sync replicas have what is committed'],
+  replace: (rules) => ({
+    ...rules,
+    replication: { ...rules.replication, mayJoinIsr: (followerEnd, highWatermark) => followerEnd >= highWatermark },
+  }),
+}

@@ -1,0 +1,14 @@
+/** M27: the controller takes requests from an earlier life of a broker. */
+
+import type { Mutant } from './mutant.ts'
+
+export const aRequestOfAnEarlierLife: Mutant = {
+  name: 'kafka-7235-a-request-of-an-earlier-life',
+  story:
+    'A broker restarts while a request of its earlier life is on its way. The controller takes it for one of the new life: it keeps that session alive, or shuts the new process down.',
+  source: 'KAFKA-7235; KIP-380',
+  fault: 'a late heartbeat, and a restart of its sender',
+  topology: { controllers: 1, brokers: 3 },
+  invariants: ['S8 earlier lives are refused'],
+  replace: (rules) => ({ ...rules, controller: { ...rules.controller, isBrokerEpochCurrent: () => true } }),
+}

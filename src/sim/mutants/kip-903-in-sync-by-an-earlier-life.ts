@@ -1,0 +1,18 @@
+/** M11: a replica joins an ISR by what it had before a restart. */
+
+import type { Mutant } from './mutant.ts'
+
+export const inSyncByAnEarlierLife: Mutant = {
+  name: 'kip-903-in-sync-by-an-earlier-life',
+  story:
+    'A follower catches up, and its leader asks for it to join the ISR. It restarts, perhaps on an empty disk, before the request arrives. The controller adds it without looking at its broker epoch.',
+  source: 'KIP-903; KAFKA-14617',
+  fault: 'a follower restarts while AlterPartition is on its way',
+  topology: { controllers: 1, brokers: 3 },
+  invariants: ['S21 ISRs grow as asked'],
+  replace: (rules) => ({
+    ...rules,
+    controller: { ...rules.controller, isReplicaEpochCurrent: () => true },
+    replication: { ...rules.replication, isBrokerEpochCurrent: () => true },
+  }),
+}
