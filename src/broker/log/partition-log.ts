@@ -232,13 +232,12 @@ export class PartitionLog {
   }
 
   /**
-   * Begins anew at `offset`: everything there is goes, for something outside the log, that is durable, stands for it. The
-   * offset lies at or above the end, unless the log is empty: a leader's first batch may begin below its start. Resolves
-   * when nothing of it can come back. @throws {DiskError} as `truncate`.
+   * Begins anew at `offset`: everything there is goes, for something outside the log, that is durable, stands for it. Records
+   * from the offset on are cut off first. Resolves when nothing can come back. @throws {DiskError} as `truncate`.
    */
   async beginAt(offset: number): Promise<void> {
-    const isEmpty = this.#startOffset === this.endOffset
-    assert(offset >= this.endOffset || isEmpty, 'a log that holds records begins anew behind its end')
+    const cutAt = Math.max(offset, this.#startOffset)
+    if (cutAt < this.endOffset) await this.truncate(cutAt)
     assert(this.#closedFor === undefined, 'a log begins anew at rest')
     const isAbove = offset > this.endOffset
     await this.#whileClosed(async () => {

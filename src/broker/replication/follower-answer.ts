@@ -54,6 +54,15 @@ export function takeAnswer(
     truncate(rules, partition, answer.divergingEpoch, answer.logStartOffset)
     return taken
   }
+  // The leader has deleted all that it could compare with, so records of earlier leaders may never have been committed.
+  if (
+    answer.logStartOffset === asked.offset &&
+    asked.lastFetchedEpoch < asked.leaderEpoch &&
+    partition.hasUnmatchedTail
+  ) {
+    partition.cut({ beginAt: asked.offset })
+    return taken
+  }
   const problem = appendAll(codecs, partition, asked, answer.records ?? new Uint8Array(0))
   if (problem !== undefined) return { kind: 'failed', problem }
   if (!partition.isCutting) partition.learnFromLeader(answer.highWatermark, answer.logStartOffset)
@@ -63,7 +72,7 @@ export function takeAnswer(
 function truncate(rules: ReplicationRules, partition: Partition, leader: EpochEnd, leaderStart: number): void {
   const { log, highWatermark } = partition
   // Below its start the leader cannot say whose records were right, and nobody needs them any more.
-  if (leader.endOffset <= leaderStart && log.startOffset < leaderStart) return partition.beginAnew(leaderStart)
+  if (leader.endOffset <= leaderStart && log.startOffset < leaderStart) return partition.cut({ beginAt: leaderStart })
   const own = log.epochs.endOf(leader.epoch, log.endOffset)
   const endOffset = rules.truncationEnd(leader, own, { endOffset: log.endOffset, highWatermark })
   partition.cutTo(endOffset)

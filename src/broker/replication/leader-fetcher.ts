@@ -249,7 +249,7 @@ export class LeaderFetcher {
       partition: index,
       currentLeaderEpoch: position.leaderEpoch,
       fetchOffset: position.offset,
-      lastFetchedEpoch: log.epochs.latest ?? -1,
+      lastFetchedEpoch: position.lastFetchedEpoch,
       logStartOffset: log.startOffset,
       partitionMaxBytes: this.#options.settings.value('replica.fetch.max.bytes'),
     }

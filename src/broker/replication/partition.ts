@@ -48,6 +48,8 @@ interface FollowerRole {
   /** −1: nobody leads. */
   readonly leaderId: number
   readonly epoch: number
+  /** Whether this leader has found the log to match its own. */
+  readonly isMatched?: boolean
 }
 
 /** Who reads, and so up to where: another replica, or a consumer that takes open transactions for what they are or not. */
@@ -301,7 +303,12 @@ export class Partition {
     if (this.leaderToFollow === undefined || this.#isCutting) return undefined
     // An offset that is asked for says that everything below it is vouched for.
     if (this.#around.rules.vouchedEnd(log) < log.endOffset) return undefined
-    return { leaderEpoch: this.#role.epoch, offset: log.endOffset }
+    return { leaderEpoch: this.#role.epoch, offset: log.endOffset, lastFetchedEpoch: log.epochs.latest ?? NO_EPOCH }
+  }
+
+  /** As a follower: whether it has records that are not known to be committed, and that its leader has not compared yet. */
+  get hasUnmatchedTail(): boolean {
+    return this.#role.kind === 'follower' && !this.#role.isMatched && this.#highWatermark < this.log.endOffset
   }
 
   /** As a follower: appends a batch as the leader has it, which goes on where the log ends. */
@@ -316,25 +323,16 @@ export class Partition {
   /** As a follower: the leader has told its high watermark, and where its log begins. */
   learnFromLeader(highWatermark: number, logStartOffset: number): void {
     assert(this.#role.kind === 'follower' && !this.#isCutting, 'only a follower learns from its leader')
+    if (!this.#role.isMatched) this.#role = { ...this.#role, isMatched: true }
     this.#raise(Math.min(highWatermark, this.#around.rules.vouchedEnd(this.log)))
     if (logStartOffset > this.log.startOffset && logStartOffset <= this.#highWatermark) {
       this.log.moveStart(logStartOffset, 'keep')
     }
   }
 
-  /**
-   * As a follower: cuts the log so that it ends at an offset, or as near to it as can be done now: a log that begins above
-   * it is emptied first, and begins anew the next time.
-   */
+  /** As a follower: cuts the log so that it ends at an offset. A log that begins above it begins anew there. */
   cutTo(endOffset: number): void {
-    if (endOffset >= this.log.startOffset) this.cut({ endOffset })
-    else this.beginAnew(endOffset)
-  }
-
-  /** As a follower: everything there is goes, and the log begins at an offset; the next time, where that lies below its end. */
-  beginAnew(offset: number): void {
-    const { startOffset, endOffset } = this.log
-    this.cut(offset >= endOffset || startOffset === endOffset ? { beginAt: offset } : { endOffset: startOffset })
+    this.cut(endOffset >= this.log.startOffset ? { endOffset } : { beginAt: endOffset })
   }
 
   /**

@@ -16,6 +16,8 @@ export interface EpochEnd {
 export interface FetchPosition {
   readonly leaderEpoch: number
   readonly offset: number
+  /** The latest leader epoch in the follower's log; −1 where it has none. */
+  readonly lastFetchedEpoch: number
 }
 
 /** Who leads a partition, and in which epoch. */
@@ -88,7 +90,10 @@ export interface ReplicationRules {
    * never committed. KAFKA-14704.
    */
   readonly learnsWhileParted: boolean
-  /** Whether an answer is to what the follower would ask for now; it may have truncated, or follow another leader. */
+  /**
+   * Whether an answer is to what the follower would ask for now. It may follow another leader, or have cut its log and filled it
+   * up to the same offset with other records.
+   */
   isAnswerTo(asked: FetchPosition, now: FetchPosition): boolean
   /**
    * Where a follower cuts its log after its leader said how far an epoch reaches that both know: at the smaller end of that
@@ -119,7 +124,10 @@ export const replicationRules: ReplicationRules = {
   haveParted: (follower, leader) => leader.epoch < follower.epoch || leader.endOffset < follower.endOffset,
   isNewLeader: (known, told) => told.epoch !== known.epoch,
   learnsWhileParted: false,
-  isAnswerTo: (asked, now) => asked.offset === now.offset && asked.leaderEpoch === now.leaderEpoch,
+  isAnswerTo: (asked, now) =>
+    asked.offset === now.offset &&
+    asked.leaderEpoch === now.leaderEpoch &&
+    asked.lastFetchedEpoch === now.lastFetchedEpoch,
   truncationEnd: (leader, own, { endOffset }) => {
     const ownEnd = own?.endOffset ?? endOffset
     // A leader's epoch that is not known here says nothing of where this log's own smaller one ends there: that is asked next.

@@ -211,7 +211,8 @@ describe('a log that begins anew', () => {
     replicate(log, [{ baseOffset: 100, values: ['a', 'b', 'c', 'd', 'e', 'f', 'g'] }])
     log.moveStart(105)
     expect(await valuesOf(machine, log)).toEqual(['f', 'g'])
-    await expect(log.beginAt(100)).rejects.toThrow('a log that holds records begins anew behind its end')
+    await machine.run(log.beginAt(100))
+    expect([log.startOffset, log.endOffset]).toEqual([100, 100])
   })
 })
 

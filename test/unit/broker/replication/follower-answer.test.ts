@@ -103,6 +103,22 @@ describe('a follower', () => {
     expect(partition.log.epochs.latest).toBe(1)
   })
 
+  it('drops a second answer that the logs part, after it has cut its log and filled it to the same offset', async () => {
+    take({
+      records: joined([
+        { baseOffset: 0, leaderEpoch: 3 },
+        { baseOffset: 1, leaderEpoch: 3 },
+      ]),
+    })
+    const [asked, parted] = [partition.fetchPosition!, { divergingEpoch: { epoch: 3, endOffset: 1 } }]
+    take(parted, asked)
+    await machine.runAll()
+    take({ records: joined([{ baseOffset: 1, leaderEpoch: 4 }]) })
+    take(parted, asked)
+    await machine.runAll()
+    expect(partition.log.endOffset).toBe(2)
+  })
+
   it('begins where the batch does in whose middle the log of its leader begins', async () => {
     partition.cut({ beginAt: 5 })
     await machine.runAll()
@@ -110,29 +126,37 @@ describe('a follower', () => {
     take({ records, highWatermark: 7, logStartOffset: 5 })
     await machine.runAll()
     // Its leader would not give it the batch again from offset 3 on.
-    expect(partition.fetchPosition).toEqual({ leaderEpoch: 4, offset: 7 })
+    expect(partition.fetchPosition).toEqual({ leaderEpoch: 4, offset: 7, lastFetchedEpoch: 4 })
     take({ highWatermark: 7, logStartOffset: 5 })
     expect([partition.log.startOffset, partition.log.endOffset, partition.highWatermark]).toEqual([5, 7, 7])
   })
 
   it('begins anew where the log of its leader begins, if the logs part below that', async () => {
     take({ records: joined([{ baseOffset: 0 }, { baseOffset: 1 }, { baseOffset: 2 }]), highWatermark: 1 })
-    const parted = { divergingEpoch: { epoch: 4, endOffset: 2 }, logStartOffset: 2 }
-    take(parted)
-    await machine.runAll()
-    expect([partition.log.startOffset, partition.log.endOffset]).toEqual([0, 0])
-    take(parted)
+    take({ divergingEpoch: { epoch: 4, endOffset: 2 }, logStartOffset: 2 })
     await machine.runAll()
     expect([partition.log.startOffset, partition.log.endOffset]).toEqual([2, 2])
   })
 
-  it('whose log begins behind the end of its leader’s is emptied, and then begins where that ends', async () => {
+  it('begins anew where its log ends, if its leader has deleted what its last records could be compared with', async () => {
+    partition.appendAsFollower(joined([{ baseOffset: 0, leaderEpoch: 3 }]))
+    take({ highWatermark: 1, logStartOffset: 1 })
+    expect(partition).toMatchObject({ isCutting: true, highWatermark: 0 })
+    await machine.runAll()
+    expect(partition).toMatchObject({ highWatermark: 1, log: { startOffset: 1, endOffset: 1 } })
+  })
+
+  it('only moves its start there, if its leader has compared them before', () => {
+    partition.appendAsFollower(joined([{ baseOffset: 0, leaderEpoch: 3 }]))
+    take({ highWatermark: 0, logStartOffset: 0 })
+    take({ highWatermark: 1, logStartOffset: 1 })
+    expect(partition).toMatchObject({ isCutting: false, highWatermark: 1, log: { startOffset: 1 } })
+  })
+
+  it('whose log begins behind the end of its leader’s begins anew where that ends', async () => {
     partition.cut({ beginAt: 50 })
     await machine.runAll()
     take({ records: joined([{ baseOffset: 50 }]), highWatermark: 51 })
-    partition.cutTo(20)
-    await machine.runAll()
-    expect(partition.log).toMatchObject({ startOffset: 50, endOffset: 50 })
     partition.cutTo(20)
     await machine.runAll()
     expect(partition).toMatchObject({ highWatermark: 20, log: { startOffset: 20, endOffset: 20 } })

@@ -333,7 +333,7 @@ describe('a follower', () => {
   beforeEach(() => start({}, { leader: 2, leaderEpoch: 4 }))
 
   it('goes on where its log ends, and knows as much of the high watermark as it has records', () => {
-    expect(partition.fetchPosition).toEqual({ leaderEpoch: 4, offset: 0 })
+    expect(partition.fetchPosition).toEqual({ leaderEpoch: 4, offset: 0, lastFetchedEpoch: -1 })
     partition.appendAsFollower(batchOf({ leaderEpoch: 4 }))
     partition.learnFromLeader(7, 0)
     expect(partition).toMatchObject({ highWatermark: 1, fetchPosition: { leaderEpoch: 4, offset: 1 } })
