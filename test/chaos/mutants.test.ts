@@ -32,8 +32,10 @@ const firstSeeds: Readonly<Record<string, number>> = {
   'kafka-12520-swapped-in-no-order': 420,
   'kafka-12890-a-leader-that-never-syncs': 188,
   'kafka-14275-goes-on-after-a-failed-apply': 192,
-  'kafka-15586-an-unclean-stop-taken-for-clean': 65,
   'kafka-16952-registered-anew-with-every-request': 9,
+  'kafka-7235-a-request-of-an-earlier-life': 85,
+  'kip-279-an-end-without-its-epoch': 81,
+  'kip-903-in-sync-by-an-earlier-life': 276,
   'raft-takes-answers-to-an-earlier-role': 95,
 }
 const pattern = process.env['SAMSA_MUTANTS']

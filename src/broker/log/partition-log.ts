@@ -244,7 +244,7 @@ export class PartitionLog {
       if (offset < this.endOffset) await this.#lowerRecoveryPoint(offset)
       // Epochs of what is gone say nothing of what comes, which may skip some.
       this.epochs.truncateFromEnd(0)
-      const cut = { endOffset: offset, kept: undefined }
+      const cut = { endOffset: offset, kept: undefined, isAnew: true }
       const told = { type: 'LogBegunAnew', partition: this.directory, offset } as const
       await this.#cutAt({ ...this.#parts, startOffset: offset }, cut, told)
       this.#startOffset = offset

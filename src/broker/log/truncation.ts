@@ -25,6 +25,7 @@ import { recoverProducers } from './producer-recovery.ts'
 import type { ProducerState } from './producer-state.ts'
 import type { LogRules } from './rules.ts'
 import { Segment } from './segment.ts'
+import { listSnapshots, removeSnapshot } from './snapshot-files.ts'
 
 /** The parts of a log that a truncation changes. */
 export interface Truncated {
@@ -48,6 +49,8 @@ export interface Cut {
   readonly endOffset: number
   /** What is the last segment from now on, and where in it; undefined where nothing of the log stays. */
   readonly kept: SegmentCut | undefined
+  /** The log begins anew, and what lay below may be wrong: not even a producer snapshot at the new end stays. */
+  readonly isAnew?: boolean
 }
 
 interface SegmentCut {
@@ -73,8 +76,9 @@ export async function findCut({ world, segments, startOffset }: Truncated, endOf
 }
 
 /** Cuts the segments, in one step, as far as this life is concerned. @throws {DiskError} */
-export function cutSegments(truncated: Truncated, { endOffset, kept }: Cut): void {
+export function cutSegments(truncated: Truncated, { endOffset, kept, isAnew }: Cut): void {
   const { world, directory, segments, config, epochs } = truncated
+  if (isAnew) for (const offset of listSnapshots(world.disk, directory)) removeSnapshot(world.disk, directory, offset)
   const last =
     kept?.segment ??
     segments.find(({ baseOffset }) => baseOffset === endOffset) ??

@@ -9,7 +9,7 @@ export const anEndWithoutItsEpoch: Mutant = {
   source: 'KIP-279; KAFKA-6361',
   fault: 'two changes of leader while a replica cannot copy',
   topology: { controllers: 1, brokers: 3 },
-  invariants: ['S2 committed records stay', 'S3 in-sync replicas have what is committed'],
+  invariants: ['S2 committed records stay', 'S20 storage refinement', 'S3 in-sync replicas have what is committed'],
   replace: (rules) => ({
     ...rules,
     replication: {

@@ -1,5 +1,6 @@
 /** What a node of a cluster tells of its part in the quorum and in partitions, in plain words for the timeline. */
 
+import { METADATA_DIRECTORY } from '../../broker/log/log-directory.ts'
 import type { BrokerEvent } from '../../broker/observe/events.ts'
 
 /** One clause; undefined for what a single node tells too. */
@@ -18,7 +19,7 @@ export function quorumWords(event: BrokerEvent): string | undefined {
     case 'LogTruncated':
       return `cuts ${event.partition} at ${event.endOffset}`
     case 'LogBegunAnew':
-      return `begins ${event.partition} anew at ${event.offset}, behind a snapshot`
+      return `begins ${event.partition} anew at ${event.offset}${event.partition === METADATA_DIRECTORY ? ', behind a snapshot' : ''}`
     case 'IsrChangeAsked': {
       const isr = event.isr.map(({ brokerId }) => brokerId).join(', ')
       return `asks for ISR ${isr} of ${event.partition}, in partition epoch ${event.partitionEpoch}`

@@ -55,6 +55,8 @@ function checkHeld(judged: PartitionJudged, log: ReplicatedLog, { node, baseOffs
   const partition = judged.state.partitions.get(log.key)
   const batch = log.batchAt(baseOffset)
   if (partition === undefined || partition.replicas.length === 1 || batch === undefined) return
+  // A retry is acknowledged with its first offsets, also after retention has deleted them; replicas that joined since never had them.
+  if (endOffset <= log.startOffset) return
   const holders = partition.replicas.filter((replica) => {
     const held = judged.ghostOf(replica).batchAt(log.name, baseOffset)
     return held !== undefined && (held === batch || sameBatch(held.bytes, batch.bytes))

@@ -191,7 +191,10 @@ describe('a log that begins anew', () => {
   it('where its empty last segment begins already keeps the file of that', async () => {
     log.moveStart(10)
     expect(bases()).toEqual([0, 3, 6, 9, 10])
+    await flush(machine, log)
     await machine.run(log.beginAt(10))
+    // The snapshot at that offset told of records that may never have been committed.
+    expect(log.producers.entries()).toEqual([])
     appendAll(log, [{ values: ['x'] }], 3)
     await flush(machine, log)
     const loaded = await killAndLoad(machine, { settings, startOffset: 10 })
