@@ -6,11 +6,13 @@
  * the thread pool gets to use it. Of many open files only some have one at a time (`file-handles.ts`).
  */
 
-import { fdatasync, ftruncateSync, read, writeSync, writevSync } from 'node:fs'
+import { fdatasync, ftruncateSync, read, readSync, writeSync, writevSync } from 'node:fs'
 import { assert } from '../world/assert.ts'
 import { DiskError, type DiskFile } from '../world/disk.ts'
 import type { FileHandle, OpenedFile } from './file-handles.ts'
 import type { Life } from './life.ts'
+import { nativeMonotonicMs } from './native-timers.ts'
+import type { QuickReads } from './quick-reads.ts'
 import { asError, diskError, orDiskError } from './system-errors.ts'
 
 /** One life's view of a file; the end of the life closes it. It takes over the open handle. */
@@ -19,12 +21,14 @@ export class RealFile implements DiskFile {
   readonly modifiedMs: number
   readonly #life: Life
   readonly #handle: FileHandle
+  readonly #quickReads: QuickReads
   #size: number
   #isClosed = false
   /** Why nothing may be written any more: an append failed part-way and could not be undone. */
   #torn: DiskError | undefined
 
-  constructor(life: Life, path: string, { handle, size, modifiedMs }: OpenedFile) {
+  constructor(life: Life, path: string, { handle, size, modifiedMs }: OpenedFile, quickReads: QuickReads) {
+    this.#quickReads = quickReads
     this.#life = life
     this.path = path
     this.modifiedMs = modifiedMs
@@ -54,6 +58,7 @@ export class RealFile implements DiskFile {
     assert(Number.isSafeInteger(position) && position >= 0, 'a position in a file is an integer of at least 0')
     if (this.#life.isOver) return
     if (this.#isClosed) this.#life.later(() => done(this.#closed(), 0))
+    else if (this.#quickReads.allows(into.length, nativeMonotonicMs())) this.#readHere(position, into, done)
     else this.#readFrom(position, into, 0, done)
   }
 
@@ -87,7 +92,22 @@ export class RealFile implements DiskFile {
     this.#handle.close()
   }
 
-  /** Reads on until the buffer is full or the file ends: the system may give less than was asked for. */
+  /** Reads in this thread, and reports as an event. */
+  #readHere(position: number, into: Uint8Array, done: (error: DiskError | undefined, count: number) => void): void {
+    const fd = this.#begin((error) => done(error, 0))
+    if (fd === undefined) return
+    const fromMs = nativeMonotonicMs()
+    try {
+      const count = readAll(fd, into, position)
+      this.#life.later(() => done(undefined, count))
+    } catch (error) {
+      this.#life.later(() => done(diskError(asError(error), this.path), 0))
+    }
+    this.#quickReads.took(into.length, fromMs, nativeMonotonicMs())
+    this.#handle.finish()
+  }
+
+  /** In the thread pool. Reads on until the buffer is full or the file ends: the system may give less than was asked for. */
   #readFrom(
     position: number,
     into: Uint8Array,
@@ -140,6 +160,17 @@ export class RealFile implements DiskFile {
   #closed(): DiskError {
     return new DiskError('CLOSED', this.path, `${this.path} has been closed`)
   }
+}
+
+/** Reads until the buffer is full or the file ends; returns how many bytes. */
+function readAll(fd: number, into: Uint8Array, position: number): number {
+  let filled = 0
+  while (filled < into.length) {
+    const count = readSync(fd, into, filled, into.length - filled, position + filled)
+    if (count === 0) break
+    filled += count
+  }
+  return filled
 }
 
 /** Writes all parts from `position` on. A short write is followed by another, which tells what stood in the way. */

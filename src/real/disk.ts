@@ -2,7 +2,8 @@
  * A directory of the machine's file system as a disk.
  *
  * What changes names and files is synchronous: it reaches the page cache and costs microseconds. What waits for the
- * device (`read`, `sync`, `syncDirectory`) goes through the host's thread pool. One handle at a time may append to a file:
+ * device (`read`, `sync`, `syncDirectory`) goes through the host's thread pool, except reads that have been
+ * quick (`quick-reads.ts`). One handle at a time may append to a file:
  * a second one would not see it grow. Not here: preallocation, memory maps, direct access past the page cache.
  */
 
@@ -34,6 +35,7 @@ import type { Life } from './life.ts'
 import { takeDirectoryLock } from './lock.ts'
 import { makeDirectories } from './make-directories.ts'
 import { pathParts, systemPath } from './paths.ts'
+import { QuickReads } from './quick-reads.ts'
 import { removePath } from './removal.ts'
 import { diskError, orDiskError } from './system-errors.ts'
 
@@ -42,6 +44,7 @@ export class RealDisk implements Disk {
   readonly #life: Life
   readonly #root: string
   readonly #handles: FileHandles
+  readonly #quickReads = new QuickReads()
 
   /** `directory` becomes the root; it is created if it does not exist. `handlesMax`: see `FileHandles`. */
   constructor(life: Life, directory: string, handlesMax: number) {
@@ -70,7 +73,7 @@ export class RealDisk implements Disk {
   open(path: string, options: { readonly create: boolean }): DiskFile {
     if (this.#life.isOver) return inertFile(path)
     return orDiskError(path, () => {
-      return new RealFile(this.#life, path, this.#handles.open(this.#at(path), path, options.create))
+      return new RealFile(this.#life, path, this.#handles.open(this.#at(path), path, options.create), this.#quickReads)
     })
   }
 

@@ -38,7 +38,7 @@ export interface OutboxOptions {
   readonly failed: (error: DiskError) => void
 }
 
-/** More costs memory, fewer cost processor time: each piece goes through a thread of the disk's. */
+/** More costs memory, fewer cost processor time: each piece is a read and a write of its own. */
 export const PIECE_BYTES = 1_048_576
 
 /** For who shares with nobody. */

@@ -41,6 +41,18 @@ describe('a directory as a disk', () => {
     },
   )
 
+  it('reads the same bytes in this thread and, where they are many, in the pool', async () => {
+    const content = Uint8Array.from({ length: 3_000_000 }, (_, at) => at % 251)
+    writeFileSync(join(directory, 'log'), content)
+    const file = world.disk.open('log', { create: false })
+    for (const into of [new Uint8Array(2000), new Uint8Array(4_000_000)]) {
+      const position = Math.max(7, content.length - into.length + 1000)
+      const result = await new Promise((resolve) => file.read(position, into, (...told) => resolve(told)))
+      expect(result).toEqual([undefined, content.length - position])
+      expect(Buffer.compare(into.subarray(0, content.length - position), content.subarray(position))).toBe(0)
+    }
+  })
+
   it('is made with its parents, and cannot be where a file is', () => {
     const deep = join(directory, 'a/b/c')
     const inner = createRealWorld({ directory: deep, onHalt: () => undefined })
