@@ -87,7 +87,7 @@ function mayBeAskedFor(name: string): boolean {
 function partitionsOf({ options }: Controller, topics: readonly NewTopic[]): number {
   const counts = topics.map(({ numPartitions, assignments }) => {
     if (assignments.length > 0) return assignments.length
-    return numPartitions === -1 ? options.settings.value('num.partitions') : numPartitions
+    return numPartitions === -1 ? options.settings.value('num.partitions') : Math.max(numPartitions, 0)
   })
   return counts.reduce((sum, count) => sum + count, 0)
 }
