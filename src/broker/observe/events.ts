@@ -74,7 +74,7 @@ export type BrokerEvent =
       /** Each with the epoch of its broker; −1 where it is not known. */
       readonly isr: readonly { readonly brokerId: number; readonly brokerEpoch: number }[]
     }
-  /** Committed records below `endOffset` were delivered to this node. */
+  /** Committed records below `endOffset` are being delivered to this node. */
   | { readonly type: 'MetadataCommitted'; readonly endOffset: number }
   /** The image holds exactly the committed records below `endOffset`; `hash` is its incremental hash then. */
   | { readonly type: 'ImageApplied'; readonly endOffset: number; readonly hash: string }

@@ -123,8 +123,9 @@ export class Delivery {
     assert(committed.baseOffset === this.#end, 'committed records are delivered once and in order')
     this.#end = committed.endOffset
     const { listeners, observer, onDelivered } = this.#options
-    for (const listener of listeners) listener.committed?.(committed)
+    // First, for a listener may answer what waited for the commit and then end this life.
     if (observer.watching) observer.tell({ type: 'MetadataCommitted', endOffset: committed.endOffset })
+    for (const listener of listeners) listener.committed?.(committed)
     onDelivered()
   }
 
