@@ -34,8 +34,8 @@ const firstSeeds: Readonly<Record<string, number>> = {
   'kafka-14275-goes-on-after-a-failed-apply': 192,
   'kafka-16952-registered-anew-with-every-request': 9,
   'kafka-7235-a-request-of-an-earlier-life': 85,
-  'kip-279-an-end-without-its-epoch': 81,
-  'kip-903-in-sync-by-an-earlier-life': 276,
+  'kip-279-an-end-without-its-epoch': 158,
+  'kip-903-in-sync-by-an-earlier-life': 347,
   'raft-takes-answers-to-an-earlier-role': 95,
 }
 const pattern = process.env['SAMSA_MUTANTS']

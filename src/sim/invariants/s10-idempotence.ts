@@ -40,6 +40,8 @@ export function idempotence(): Invariant {
       // Who copies a compacted log misses some.
       const isCopied = judged.ghost.partition(partition).role === 'follower'
       if (sequence === expected || (isCopied && isCompacted(judged.compactionOf(partition)))) return
+      // A leader whose log began behind the producer's deleted records does not know it, and takes any sequence.
+      if (isCopied && before.lastOffset < judged.deletedBelow(partition)) return
       judged.broken(`${partition} took sequence ${sequence} of producer ${producerId} where ${expected} was next`, {
         partition,
         offset: baseOffset,

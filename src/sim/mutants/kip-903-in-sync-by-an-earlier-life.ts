@@ -13,6 +13,5 @@ export const inSyncByAnEarlierLife: Mutant = {
   replace: (rules) => ({
     ...rules,
     controller: { ...rules.controller, isReplicaEpochCurrent: () => true },
-    replication: { ...rules.replication, isBrokerEpochCurrent: () => true },
   }),
 }

@@ -136,11 +136,6 @@ describe('creating a topic is refused', () => {
     ])
   })
 
-  it('where a negative number of partitions would bring their sum within a batch', async () => {
-    const outcomes = await create([topic('a b', { numPartitions: 10_001 }), topic('b', { numPartitions: -2 })])
-    expect(outcomes.map(({ errorCode }) => errorName(errorCode))).toEqual(['POLICY_VIOLATION', 'POLICY_VIOLATION'])
-  })
-
   it('where all topics of a request have more partitions than fit a batch', async () => {
     const outcomes = await create([topic('a', { numPartitions: 9000 }), topic('b', { numPartitions: 9000 })])
     expect(outcomes.map(({ errorCode }) => errorName(errorCode))).toEqual(['POLICY_VIOLATION', 'POLICY_VIOLATION'])

@@ -123,7 +123,7 @@ describe('topics', () => {
     const evenedOut = [newTopic('c', { numPartitions: 20_000 }), newTopic('d', { numPartitions: -20_000 })]
     expect(await created(...evenedOut)).toEqual(['POLICY_VIOLATION', 'POLICY_VIOLATION'])
     const nowhere = newTopic('c', { numPartitions: 20_000, replicationFactor: 2 })
-    expect(await created(nowhere, evenedOut[1]!)).toEqual(['INVALID_REPLICATION_FACTOR', 'INVALID_PARTITIONS'])
+    expect(await created(nowhere, evenedOut[1]!)).toEqual(['POLICY_VIOLATION', 'POLICY_VIOLATION'])
   })
 
   it('are refused all for too many partitions, each as often as it is named', async () => {

@@ -18,11 +18,12 @@ describe('the plan of a cluster', () => {
     }
   })
 
-  test('has 1, 3 or 5 controllers and 0 to 4 brokers, apart or together, or as many as are asked for', () => {
-    expect(counts((plan) => nodesIn(plan, 'controller').length)).toEqual(new Set([1, 3, 5]))
-    expect(counts((plan) => nodesIn(plan, 'broker').length)).toEqual(new Set([0, 1, 2, 3, 4]))
+  test('has 1 to 5 controllers and 0 to 5 brokers, apart or together, or as many as are asked for', () => {
+    expect(counts((plan) => nodesIn(plan, 'controller').length)).toEqual(new Set([1, 2, 3, 4, 5]))
+    expect(counts((plan) => nodesIn(plan, 'broker').length)).toEqual(new Set([0, 1, 2, 3, 4, 5]))
     expect(plans.some(({ nodes }) => nodes.some(({ roles }) => roles.length === 2))).toBe(true)
     expect(plans.some(({ nodes }) => nodes.length > 3 && nodes.every(({ roles }) => roles.length === 1))).toBe(true)
+    expect(generateClusterPlan(7, { controllers: 5, brokers: 5 }).nodes).toHaveLength(5)
     const fixed = generateClusterPlan(7, { controllers: 3, brokers: 2 })
     expect([nodesIn(fixed, 'controller'), nodesIn(fixed, 'broker').length]).toEqual([[1, 2, 3], 2])
   })
@@ -33,7 +34,7 @@ describe('the plan of a cluster', () => {
     for (const kind of ['network-split', 'deaf', 'mute', 'held-messages', 'power-outage', 'lost-disk', 'power-loss']) {
       expect(kinds).toContain(kind)
     }
-    for (const kind of ['failed-apply', 'slow-operation']) expect(kinds).toContain(kind)
+    for (const kind of ['failed-apply', 'slow-operation', 'late-message']) expect(kinds).toContain(kind)
     expect(new Set(faults.map(({ node }) => typeof node))).toEqual(new Set(['number', 'string', 'undefined']))
     for (const { strike } of faults) {
       if (strike.kind !== 'network-split' && strike.kind !== 'held-messages') continue
@@ -93,7 +94,9 @@ describe('the plan of a cluster', () => {
   })
 
   test('has operators at work in some, and no eligible leader replicas in some', () => {
-    const work = plans.flatMap(({ faults }) => faults.filter(({ id }) => id >= 300).map(({ strike }) => strike.kind))
+    const work = plans.flatMap(({ faults }) =>
+      faults.filter(({ id }) => id >= 300 && id < 400).map(({ strike }) => strike.kind),
+    )
     expect(new Set(work)).toEqual(new Set(['reassignment', 'preferred-election', 'clean-restart', 'replaced-disk']))
     expect(new Set(plans.map(({ eligibleLeaders }) => eligibleLeaders))).toEqual(new Set([undefined, false]))
   })
