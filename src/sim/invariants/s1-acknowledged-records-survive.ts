@@ -19,15 +19,17 @@ import type { InitProducerIdResponse } from '../../protocol/messages/22-init-pro
 import { decodeMetadataRecord } from '../../protocol/metadata-records/table.ts'
 import { BATCH_HEADER_BYTES, batchProducerId, batchRecordCount } from '../../protocol/record-batch.ts'
 import { decompressBatch } from '../../protocol/record-batch-compression.ts'
+import { assignOffsets } from '../../protocol/record-batch-patch.ts'
 import { decodeRecords } from '../../protocol/records.ts'
 import { CompressionError } from '../../world/codecs.ts'
 import { simCodecs } from '../devices/sim-codecs.ts'
 import type { SeenResponse } from '../run/wire-tap.ts'
 import type { DiskView } from './disk-view.ts'
-import type { GhostPartition } from './ghost.ts'
+import type { GhostBatch, GhostPartition } from './ghost.ts'
 import type { Invariant, Judged } from './invariant.ts'
 import { latestSnapshotOn, sameBytes, segmentsOn, snapshotEndsOn } from './log-files.ts'
 import { MetadataTransaction } from './metadata-transaction.ts'
+import { sameBatch } from './same-batch.ts'
 import { topicNameOf } from './topic-names.ts'
 
 export function acknowledgedRecordsSurvive(): Invariant {
@@ -138,11 +140,18 @@ function checkAcknowledged(judged: Judged, { request, body }: SeenResponse): voi
         batch.header.recordCount === batchRecordCount(sent, 0) &&
         batch.header.producerId === batchProducerId(sent, 0) &&
         sameRecords(batch.bytes, sent)
-      if (!isSame)
+      if (!isSame && !isCleanedOf(batch, sent))
         judged.broken(`records were acknowledged at offset ${baseOffset} of ${partition}, where others lie`, where)
       judged.ghost.answered(partition, batch.header.lastOffset + 1)
     })
   })
+}
+
+/** Whether a batch is what a cleaner left of the one that was sent: a retry may reach a replica that copied it so. */
+function isCleanedOf({ header, bytes }: GhostBatch, sent: Uint8Array): boolean {
+  const placed = Uint8Array.from(sent)
+  assignOffsets(placed, 0, header.baseOffset, header.leaderEpoch)
+  return sameBatch(bytes, placed)
 }
 
 /** The same records, byte for byte once decompressed: the topic may keep them in another way than they were sent. */

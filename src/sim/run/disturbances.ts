@@ -11,6 +11,7 @@ const RETRY_MS = 3000
 export class Disturbances {
   readonly #untilUs = new Map<number, number>()
   readonly #untilUsButForRoom = new Map<number, number>()
+  readonly #pausedUntilUs = new Map<number, number>()
 
   /** 0 where nothing ever was; in the future while something still is. */
   quietSinceUs(node: number): number {
@@ -29,7 +30,10 @@ export class Disturbances {
   }
 
   struck(node: number, strike: Strike, nowUs: number): void {
-    const untilUs = nowUs + msInTheWay(strike) * 1000
+    // Simulated transactions are written into a paused broker too; its disk begins with them when the pause is over.
+    const fromUs = strike.kind === 'slow-operation' ? Math.max(nowUs, this.#pausedUntilUs.get(node) ?? 0) : nowUs
+    const untilUs = fromUs + msInTheWay(strike) * 1000
+    if (strike.kind === 'pause') this.#extend(node, untilUs, this.#pausedUntilUs)
     this.#extend(node, untilUs)
     if (strike.kind !== 'full-disk') this.#extend(node, untilUs, this.#untilUsButForRoom)
   }
