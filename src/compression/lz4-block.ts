@@ -76,7 +76,7 @@ export function decompressLz4Block(
     }
     if (literals > end - at) throw malformed('the literals of an LZ4 block are cut short')
     if (to - from + literals > countMax) throw malformed(`an LZ4 block holds more than ${countMax} bytes`)
-    if (to + literals > bytes.length) bytes = withRoom(output, to, literals)
+    if (to + literals > bytes.length) bytes = withRoom(output, literals)
     copyBytes(input, at, at + literals, bytes, to)
     at += literals
     to += literals
@@ -95,7 +95,7 @@ export function decompressLz4Block(
     if (distance < 1 || distance > to - from) {
       throw malformed(`a match ${distance} bytes back, of ${to - from} that are there`)
     }
-    if (to + length > bytes.length) bytes = withRoom(output, to, length)
+    if (to + length > bytes.length) bytes = withRoom(output, length)
     repeatBytes(bytes, to, distance, length)
     output.length = to + length
   }
@@ -150,9 +150,8 @@ function copyByWords(source: DataView, from: number, target: DataView, to: numbe
   } while (done < count)
 }
 
-/** The array of an output that ends at `length`, with room for `count` more. Throws `TOO_LARGE`. */
-function withRoom(output: Output, length: number, count: number): Uint8Array {
-  output.length = length
+/** The array of an output, with room for `count` more. Throws `TOO_LARGE`. */
+function withRoom(output: Output, count: number): Uint8Array {
   output.reserve(count)
   return output.bytes
 }

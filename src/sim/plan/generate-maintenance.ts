@@ -6,6 +6,7 @@
 import type { PlannedTopic } from '../../workloads/workload.ts'
 import { oneOf, type PlanDraw } from './draw.ts'
 import type { Fault, PlannedNode, Trigger } from './plan.ts'
+import { nodesIn } from './topology.ts'
 
 export interface MaintenanceScope {
   readonly nodes: readonly PlannedNode[]
@@ -37,7 +38,7 @@ export function hasEligibleLeaders(draw: PlanDraw, factor: number): boolean {
 /** Each move is followed by its cancellation, another move of the same partition, or an election. */
 function moves(draw: PlanDraw, { nodes, topics, factor, lastMs }: MaintenanceScope): readonly Fault[] {
   const drawReplicas = (ordinal: number): readonly number[] => {
-    const left = nodes.filter(({ roles }) => roles.includes('broker')).map(({ id }) => id)
+    const left = [...nodesIn({ nodes }, 'broker')]
     return Array.from(
       { length: factor },
       (_, at) => left.splice(draw(`moves.replica-${at}`, ordinal, left.length), 1)[0]!,

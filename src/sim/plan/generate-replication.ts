@@ -9,12 +9,13 @@
 import { oneOf, type PlanDraw } from './draw.ts'
 import type { ReplicaTimes } from './generate-replica-chains.ts'
 import type { PlannedNode } from './plan.ts'
+import { nodesIn } from './topology.ts'
 
 const FACTOR_MAX = 3
 
 /** Settings of every node; none where partitions have one replica, as in one of four plans that could have more. */
 export function drawReplication(draw: PlanDraw, nodes: readonly PlannedNode[]): Readonly<Record<string, string>> {
-  const brokers = nodes.filter(({ roles }) => roles.includes('broker')).length
+  const brokers = nodesIn({ nodes }, 'broker').length
   if (brokers < 2 || draw('replicas', 0, 4) === 0) return {}
   const factor = 2 + draw('replicas.factor', 0, Math.min(brokers, FACTOR_MAX) - 1)
   // Two in sync of three: what people who count on their records have.
