@@ -199,11 +199,12 @@ export class Broker {
   }
 
   /**
-   * Does now, by the wall clock as it stands, what is done every `log.retention.check.interval.ms`: flushes what has
-   * expired, deletes it, and forgets producers that are long gone. For whoever has moved that clock.
+   * Runs every periodic task that depends on wall time, for a caller that has moved the clock: the expiry of committed
+   * offsets and unused groups, log retention, the expiry of producer ids, and compaction.
    */
-  retainNow(): Promise<void> {
-    return this.#until((done) => this.#parts.partitions.retainNow(done))
+  async retainNow(): Promise<void> {
+    await this.#until((done) => this.#parts.groups.expireNow(done))
+    await this.#until((done) => this.#parts.partitions.retainNow(done))
   }
 
   /**

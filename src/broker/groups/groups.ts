@@ -32,14 +32,18 @@ export interface GroupsOptions {
   readonly askController: AskController
 }
 
+const LOADING_POLL_US = 1000
+
 export class Groups {
   readonly topic: OffsetsTopic
   readonly #coordinator: Coordinator<GroupShard>
+  readonly #clock: World['clock']
 
   /** To be made before the partitions are loaded. */
   constructor(options: GroupsOptions) {
     const { rules, image, settings } = options
     this.topic = new OffsetsTopic(options)
+    this.#clock = options.world.clock
     const shardOptions: GroupShardOptions = {
       ...options,
       rules: rules.offsets,
@@ -69,6 +73,18 @@ export class Groups {
   /** Every shard that is served here; COORDINATOR_LOAD_IN_PROGRESS while one is still being loaded. */
   shards(): readonly GroupShard[] | ErrorCode {
     return this.#coordinator.isLoading ? errorCode.COORDINATOR_LOAD_IN_PROGRESS : this.#coordinator.shards()
+  }
+
+  /** Deletes expired offsets and unused groups now, after the shards that are still loading have been loaded. */
+  expireNow(done: () => void): void {
+    if (this.#coordinator.isLoading) return void this.#clock.setTimer(LOADING_POLL_US, () => this.expireNow(done))
+    const shards = this.#coordinator.shards()
+    let pending = shards.length + 1
+    const finished = (): void => {
+      if (--pending === 0) done()
+    }
+    for (const { upkeep } of shards) upkeep.expireNow(finished)
+    finished()
   }
 
   /** Before a clean stop. */

@@ -87,7 +87,9 @@ export class Housekeeping {
   retainNow(done: () => void): void {
     const nowMs = this.#options.world.clock.wallMs()
     const undurable = [...this.#options.partitions.all()].filter(
-      ({ log, highWatermark }) => log.retainedStart(nowMs, highWatermark) > log.recoveryPoint,
+      // The cleaner, which runs next, only takes segments that are durable.
+      ({ log, highWatermark }) =>
+        Math.max(log.retainedStart(nowMs, highWatermark), log.segments.at(-1)!.baseOffset) > log.recoveryPoint,
     )
     let flushesDue = undurable.length + 1
     const flushed = (): void => {

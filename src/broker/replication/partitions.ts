@@ -227,9 +227,9 @@ export class Partitions {
     this.#lagTimer = undefined
   }
 
-  /** Applies retention as of now; `done` when it has been. */
+  /** Applies retention and then compaction as of now, and calls `done`. */
   retainNow(done: () => void): void {
-    this.#housekeeping.retainNow(done)
+    this.#housekeeping.retainNow(() => this.#cleaner.cleanNow(done))
   }
 
   /** Puts the high watermarks on record before a clean stop. */

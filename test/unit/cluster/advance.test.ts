@@ -57,6 +57,42 @@ describe("moving the brokers' wall clock", () => {
     expect(await sent).toMatchObject({ kind: 'acknowledged' })
   })
 
+  test.for([1, 3])('expires offsets and deletes their group, with %i brokers', async (brokers) => {
+    const settings = { 'offsets.topic.num.partitions': '2' }
+    await using cluster = await startCluster({ brokers, settings, topics: ['jobs'] })
+    await cluster.produce('jobs', [{ value: 'one' }])
+    const member = cluster.client().groupConsumer({ groupId: 'idle', topics: ['jobs'], startAt: 'earliest' })
+    while (member.position('jobs', 0) !== 1) await member.poll(100)
+    await member.commit()
+    await member.leave()
+    await cluster.advance({ days: 6 })
+    expect(await cluster.groups()).toMatchObject([{ name: 'idle', committed: [{ offset: 1 }] }])
+    await cluster.advance({ days: 2 })
+    expect(await cluster.groups()).toEqual([])
+  })
+
+  test('expires offsets that a restarted broker is still loading', async () => {
+    await using cluster = await startCluster({ topics: ['jobs'] })
+    await cluster.client().setCommittedOffsets('idle', [{ topic: 'jobs', partition: 0, offset: 0 }])
+    cluster.brokers[0]!.kill()
+    await cluster.brokers[0]!.start()
+    await cluster.advance({ days: 8 })
+    expect(await cluster.groups()).toEqual([])
+  })
+
+  test('compacts records that have become older than min.compaction.lag.ms', async () => {
+    const configs = { 'cleanup.policy': 'compact', 'segment.ms': '1000', 'min.compaction.lag.ms': '86400000' }
+    await using cluster = await startCluster({ topics: { prices: { configs } } })
+    await cluster.produce('prices', [{ key: 'a', value: '1' }])
+    await cluster.produce('prices', [{ key: 'a', value: '2' }])
+    await cluster.advance({ hours: 1 })
+    await cluster.produce('prices', [{ key: 'b', value: '3' }])
+    await cluster.advance({ hours: 1 })
+    expect(await cluster.records('prices')).toHaveLength(3)
+    await cluster.advance({ days: 1 })
+    expect((await cluster.records('prices')).map(({ offset }) => offset)).toEqual([1, 2])
+  })
+
   test('throws out no client, for durations stand still', async () => {
     await using cluster = await startCluster({ topics: ['orders'], settings: { 'log.retention.ms': '-1' } })
     const consumer = cluster.client().consumer({ fetchMaxWaitMs: 30_000 })

@@ -37,6 +37,8 @@ export class OffsetUpkeep {
   readonly #options: OffsetUpkeepOptions
   #timer: Timer | undefined
   #isOver = false
+  /** Callers of `expireNow` whose pass has not ended. */
+  readonly #awaited = new Set<() => void>()
 
   constructor(options: OffsetUpkeepOptions) {
     this.#options = options
@@ -51,6 +53,16 @@ export class OffsetUpkeep {
   stop(): void {
     this.#isOver = true
     this.#timer?.cancel()
+    for (const finish of [...this.#awaited]) finish()
+  }
+
+  /** Runs the retention check now. Calls `done` when its tombstones are committed, or this broker stops coordinating. */
+  expireNow(done: () => void): void {
+    const finish = (): void => {
+      if (this.#awaited.delete(finish)) done()
+    }
+    this.#awaited.add(finish)
+    this.#deleteExpired(() => this.#options.log.whenCommitted(finish))
   }
 
   /** Topics are gone; others may have their names already. */
@@ -67,7 +79,7 @@ export class OffsetUpkeep {
     })
   }
 
-  #deleteExpired(): void {
+  #deleteExpired(done: () => void = () => undefined): void {
     const { world, settings, offsets, membersOf, deleteUnused } = this.#options
     const nowMs = world.clock.wallMs()
     const retentionMs = settings.value('offsets.retention.minutes') * MINUTE_MS
@@ -78,7 +90,13 @@ export class OffsetUpkeep {
       if (sinceMs === undefined) return false
       return expiresMs < 0 ? nowMs - sinceMs >= retentionMs : nowMs >= expiresMs
     }
-    this.#deleteWhere((key, offset) => this.#isGone(key) || isExpired(key, offset), deleteUnused)
+    this.#deleteWhere(
+      (key, offset) => this.#isGone(key) || isExpired(key, offset),
+      () => {
+        deleteUnused()
+        done()
+      },
+    )
   }
 
   #isGone({ topic }: OffsetKey): boolean {

@@ -53,6 +53,8 @@ export class Cleaner {
   /** For how long what was read and written takes at the rate that is allowed, beyond what has passed, in microseconds. */
   #aheadUs = 0
   #paceUs = 0
+  /** Callers of `cleanNow`, who wait until no log is being cleaned. */
+  readonly #awaitingIdle: (() => void)[] = []
 
   constructor(options: CleanerOptions) {
     this.#options = options
@@ -66,6 +68,14 @@ export class Cleaner {
   /** Begins nothing any more; what is under way is given up as soon as it comes to look. */
   stop(): void {
     this.#isStopped = true
+  }
+
+  /** Looks for dirty logs without waiting for the backoff. Calls `done` when none is left that is worth cleaning. */
+  cleanNow(done: () => void): void {
+    if (!this.#options.settings.value('log.cleaner.enable')) return done()
+    this.#awaitingIdle.push(done)
+    this.#left = new WeakSet()
+    this.#cleanNext()
   }
 
   /** Looks for dirty logs after a pause. */
@@ -84,13 +94,13 @@ export class Cleaner {
 
   /** Begins with the dirtiest logs, as many as may be cleaned at a time. */
   #cleanNext(): void {
-    if (this.#isStopped) return
-    while (this.#inWork.size < this.#options.settings.value('log.cleaner.threads')) {
+    while (!this.#isStopped && this.#inWork.size < this.#options.settings.value('log.cleaner.threads')) {
       const dirtiest = this.#dirtiest()
       if (dirtiest === undefined) break
       this.#begin(dirtiest)
     }
-    this.#pause()
+    if (this.#inWork.size === 0) for (const done of this.#awaitingIdle.splice(0)) done()
+    if (!this.#isStopped) this.#pause()
   }
 
   #begin(dirty: DirtyLog): void {
