@@ -258,6 +258,7 @@ export class FetchOperation implements DelayedOperation {
       upTo: partition.readableEnd(this.#limits.reader),
       maxBytes,
       atLeastOne: this.#bytes === 0,
+      skipsEmptyBatches: this.#limits.reader !== 'replica',
       buffers: this.#services.buffers,
     }
     partition.log.read(read, (error, records) => {

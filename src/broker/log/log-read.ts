@@ -12,6 +12,7 @@ import {
   batchBytes,
   batchLastOffset,
   batchMaxTimestamp,
+  batchRecordCount,
 } from '../../protocol/record-batch.ts'
 import { type Decompressor, decompressBatch } from '../../protocol/record-batch-compression.ts'
 import { RecordCursor } from '../../protocol/records.ts'
@@ -32,6 +33,12 @@ export interface LogRead {
   readonly maxBytes: number
   /** Return the first batch even where it is larger than `maxBytes`. */
   readonly atLeastOne: boolean
+  /**
+   * If a read finds only batches that compaction has emptied, continue to the next batch that has records. The empty batches
+   * are returned only if no such batch can be. Consumers need this, because some (kafkajs) advance by records alone and
+   * would repeat the same fetch forever. Followers must copy every batch. Default: false.
+   */
+  readonly skipsEmptyBatches?: boolean
   /** Where the buffer comes from in which batches are returned; the reader may give it back. Default: a fresh one. */
   readonly buffers?: BufferPool
 }
@@ -43,7 +50,25 @@ export type ReadDone = (error: DiskError | undefined, batches: Uint8Array) => vo
  * the other.
  */
 export function readLog(rules: LogRules, segments: readonly Segment[], read: LogRead, done: ReadDone): void {
-  readFrom({ rules, segments, segment: segmentOf(segments, read.offset) }, read, done)
+  const readOn = (offset: number, skipped: Uint8Array): void =>
+    readFrom({ rules, segments, segment: segmentOf(segments, offset) }, { ...read, offset }, (error, batches) => {
+      if (error === undefined && batches.length === 0) return done(undefined, skipped)
+      if (skipped.length > 0) read.buffers?.give(skipped)
+      const next = read.skipsEmptyBatches === true ? offsetAfterEmptyBatches(batches) : undefined
+      if (next !== undefined && next < read.upTo) readOn(next, batches)
+      else done(error, batches)
+    })
+  readOn(read.offset, nothing)
+}
+
+/** The offset after the last of the batches; undefined if there are none, or if one of them has records. */
+function offsetAfterEmptyBatches(batches: Uint8Array): number | undefined {
+  let next: number | undefined
+  for (let at = 0; at < batches.length; at += batchBytes(batches, at)) {
+    if (batchRecordCount(batches, at) !== 0) return undefined
+    next = batchLastOffset(batches, at) + 1
+  }
+  return next
 }
 
 interface Place {

@@ -7,6 +7,7 @@
  * something else. Then nothing of them may be sent that has not been.
  */
 
+import { BATCH_HEADER_BYTES, batchRecordCount } from '../../protocol/record-batch.ts'
 import type { BufferPool } from '../../world/buffer-pool.ts'
 import { DiskError } from '../../world/disk.ts'
 import type { StoredBytes } from '../../world/stored-bytes.ts'
@@ -58,8 +59,9 @@ export class StoredBatches implements StoredBytes {
 }
 
 /**
- * Finds them. Undefined where there are too few, or a read has failed in their segment: who reads them at once can tell
- * why. `done` is an event of its own, unless nothing is looked for.
+ * Locates the batches. The result is undefined if there are too few bytes, if they may all be empty, or if a read has failed
+ * in their segment; the caller then uses `readLog`, which skips empty batches and reports errors. `done` is called
+ * asynchronously, unless the segment has failed before.
  */
 export function findBatches(
   rules: LogRules,
@@ -74,8 +76,17 @@ export function findBatches(
   findBatchStart({ segment, offset, buffers }, (start) => {
     if (start === undefined || segment.cuts !== cuts) return done(undefined)
     const end = boundaryBefore(segment, start + bytesMax, rules.shownEnd(upTo, segment.endOffset))
-    done(end.position - start < bytesMin ? undefined : new StoredBatches(segment, start, end))
+    if (end.position - start < bytesMin) return done(undefined)
+    const found = new StoredBatches(segment, start, end)
+    mayLackRecords(found, (mayLack) => done(mayLack ? undefined : found))
   })
+}
+
+/** Whether compaction may have emptied all of the batches. An empty batch is a bare header, so the length usually decides. */
+function mayLackRecords(batches: StoredBatches, done: (mayLack: boolean) => void): void {
+  if (batches.length % BATCH_HEADER_BYTES !== 0) return done(false)
+  const header = new Uint8Array(BATCH_HEADER_BYTES)
+  batches.read(0, header, (error) => done(error !== undefined || batchRecordCount(header, 0) === 0))
 }
 
 /** A position where a batch starts, or the segment ends. */

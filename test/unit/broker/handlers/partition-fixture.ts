@@ -14,6 +14,7 @@ import { replicationRules } from '../../../../src/broker/replication/rules.ts'
 import type { Api } from '../../../../src/protocol/apis.ts'
 import type { MetadataRecord, MetadataRecordInput } from '../../../../src/protocol/metadata-records/table.ts'
 import type { Decoded, Encodable, Message } from '../../../../src/protocol/schema.ts'
+import { ZERO_UUID } from '../../../../src/protocol/uuid.ts'
 import { BufferPool } from '../../../../src/world/buffer-pool.ts'
 import { batchOf, type Sent } from '../log/log-fixture.ts'
 import { configRecords, decoded, partitionRecord, topicIdOf, topicRecord } from '../metadata/records.ts'
@@ -85,6 +86,13 @@ export class PartitionFixture {
   /** The partition has another leader, in the next epoch; −1: none. */
   elect(leader: number): void {
     const change = { type: 'PartitionChangeRecord' as const, version: 2, topicId, partitionId: 0, leader }
+    this.commit(decoded(change as MetadataRecordInput))
+  }
+
+  /** Adds a replica that is not in the ISR. */
+  addFollower(id: number): void {
+    const replicas = { replicas: [1, id], directories: [ZERO_UUID, ZERO_UUID] }
+    const change = { type: 'PartitionChangeRecord' as const, version: 2, topicId, partitionId: 0, ...replicas }
     this.commit(decoded(change as MetadataRecordInput))
   }
 
