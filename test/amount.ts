@@ -1,5 +1,5 @@
 /**
- * How much is drawn and simulated: `npm test` takes a share, so that it stays short; `npm run test:thorough` runs the same tests
+ * How much is drawn and simulated: `npm test` takes a share, so that it stays short; `npm run test:long thorough` runs the same tests
  * with all of it.
  */
 

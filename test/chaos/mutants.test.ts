@@ -1,6 +1,6 @@
 /**
  * What the simulator can see: every historical bug that is put back is found, and what is told of it is small. `npm test` hunts
- * a few that are found soon, one of each kind of judge; `npm run test:mutants` hunts all of them, or those whose names match
+ * a few that are found soon, one of each kind of judge; `npm run test:long mutants` hunts all of them, or those whose names match
  * the pattern in SAMSA_MUTANTS.
  */
 

@@ -1,4 +1,4 @@
-/** The siege of `npm run test:hostile`, as short as it can be. */
+/** The siege of `npm run test:long hostile-frames`, as short as it can be. */
 
 import { expect, test } from 'vitest'
 import { besiege } from '../long/hostile/siege.ts'

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { strikeLeaders } from './leader-blows.ts'
 
-// The long version, with how long each new leader took, is `npm run test:leader-kills`.
+// The long version, with how long each new leader took, is `npm run test:long leader-kills`.
 test('three controllers lose no answered creation while their leaders are killed, or stopped and let go on', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'samsa-leader-blows-'))
   try {

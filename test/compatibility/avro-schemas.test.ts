@@ -1,6 +1,6 @@
 /**
  * Apache Avro judges drawn pairs of schemas as the registry does: which are valid, which reads what the other wrote, and what their one
- * text is. Runs where there is Java, and Maven to fetch Avro once. `npm run test:avro` draws many more.
+ * text is. Runs where there is Java, and Maven to fetch Avro once. `npm run test:long avro` draws many more.
  */
 
 import { expect, it } from 'vitest'

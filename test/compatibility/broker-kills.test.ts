@@ -10,7 +10,7 @@ import { loadNames, loadsHere, loadsThatOutliveTimeouts } from './kill-loads.ts'
 const missing = loadNames.filter((name) => !loadsHere.includes(name))
 const without = missing.length === 0 ? '' : ` (without ${missing.join(', ')}: ${INSTALL})`
 
-// The long versions, with how long everything took, are `npm run test:kills` and `npm run test:kills -- --brokers 3`.
+// The long versions, with how long everything took, are `npm run test:long broker-kills` and `npm run test:long broker-kills -- --brokers 3`.
 it(`a broker that is killed under load loses no acknowledged record and doubles none${without}`, async () => {
   const folder = mkdtempSync(join(tmpdir(), 'samsa-kills-'))
   try {

@@ -1,4 +1,4 @@
-/** Every lesson in the browser: the same run as in Node, quick to seek in, and readable. `test:thorough` takes every scene and look. */
+/** Every lesson in the browser: the same run as in Node, quick to seek in, and readable. `test:long thorough` takes every scene and look. */
 
 import { describe, expect, test } from 'vitest'
 import { nodeHost } from '../../src/campaign/node-host.ts'

@@ -18,7 +18,7 @@ import { storyOf } from './story.ts'
 const START_MS = 300_000
 const SEQUENCES = 80
 const GROUPS = 12
-/** The same in every run: `npm run test:twin` draws others. */
+/** The same in every run: `npm run test:long twin` draws others. */
 const SEED = 1
 
 describe.skipIf(apacheKafka === undefined)('samsa beside Apache Kafka (SAMSA_APACHE_KAFKA)', () => {

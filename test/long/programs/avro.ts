@@ -1,25 +1,23 @@
 /**
- * `npm run test:avro -- [--pairs N] [--seed N]`: has Apache Avro and the registry's own code judge drawn pairs of schemas, and shows where
- * they differ. 10 000 pairs take about a minute.
+ * Compares the registry's verdicts on random pairs of Avro schemas with Apache Avro's.
+ *
+ * Prints the pairs on which they differ. Needs Java and Maven. 10 000 pairs take about a minute.
  */
 
 import { drawnPairs } from '../../compatibility/avro/drawn-schemas.ts'
 import { avroIsMissing, compareWithAvro } from '../../compatibility/avro/oracle.ts'
-import { count, print, program, seed } from './program.ts'
+import { count, print, program, seed, skip } from './program.ts'
 
 const SHOWN_MAX = 10
 
-const { pairs, seed: drawnFrom } = program('test:avro', 'Compares the judgement of Avro schemas with Apache Avro’s.')
+const { pairs, seed: drawnFrom } = program('avro', 'Compares the judgement of Avro schemas with Apache Avro’s.')
   .option('--pairs <n>', 'how many pairs are drawn', count, 10_000)
   .option('--seed <n>', 'another draws others', seed, 1)
   .parse()
   .opts<{ readonly pairs: number; readonly seed: number }>()
 
 const missing = await avroIsMissing()
-if (missing !== undefined) {
-  print(missing)
-  process.exit(1)
-}
+if (missing !== undefined) skip(missing)
 const { counts, differences } = await compareWithAvro(drawnPairs(pairs, drawnFrom))
 for (const difference of differences.slice(0, SHOWN_MAX)) print(difference)
 const { yes, no, refused } = counts

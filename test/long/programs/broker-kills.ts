@@ -1,12 +1,14 @@
 /**
- * `npm run test:kills -- [--kills N] [--client kafkajs …] [--partitions N] [--within MS]`: a broker is killed and started again
- * N times (100 if not said) while clients produce to it; how long each start took. Some minutes.
+ * Kills and restarts brokers while clients produce to them.
  *
- * With `--brokers N`: a cluster, of which one broker at a time is struck, 20 times if not said, the next when every replica is in
- * sync again; how long clients went without an acknowledgement, beside what that may be. `--every S` does not wait for that,
- * and judges records alone; `--pause` stops processes and lets them go on. A quarter of a minute for each blow.
+ * By default one broker is killed 100 times, and the time of each start is reported. Takes a few minutes.
  *
- * Ends with 1 where an acknowledged record was lost, doubled or out of order, or something took too long.
+ * With `--brokers N`, one broker of a cluster is killed at a time, 20 times by default, each time after all replicas
+ * are in sync again. The gap in acknowledgements is reported beside its limit. `--every S` does not wait for the
+ * replicas and checks only the records; `--pause` stops and resumes processes instead of killing them. Each fault takes
+ * about 15 seconds.
+ *
+ * Fails if an acknowledged record is lost, duplicated or out of order, or if a time limit is exceeded.
  */
 
 import { mkdtempSync, rmSync } from 'node:fs'
@@ -30,7 +32,7 @@ interface Options {
   readonly pause?: boolean
 }
 
-const command = program('test:kills', 'Kills a broker again and again while clients produce to it.')
+const command = program('broker-kills', 'Kills a broker again and again while clients produce to it.')
   .option('--kills <n>', 'how often (default: 100, of a cluster 20)', count)
   .addOption(new Option('--client <name...>', 'which clients (default: all that are here)').choices(loadNames))
   .option('--partitions <n>', 'how many (default: 100, of a cluster 12)', count)

@@ -1,8 +1,9 @@
 /**
- * `npm run test:commits -- [--groups N] [--seconds N] [--rounds N]`: how fast a broker takes the offsets of consumer groups, and how soon
- * it answers for them after a crash: the members of 16 groups commit one after the other without a pause; then so many
- * groups have a committed offset, the broker is killed, and what counts is the time from its start until every group is
- * answered. With SAMSA_APACHE_KAFKA the same for Apache Kafka, in turns.
+ * Measures the rate of offset commits, and the time to load them after a crash.
+ *
+ * First the members of 16 groups commit without a pause. Then many groups commit an offset and the broker is killed;
+ * the result is the time from its start until it serves every group. If SAMSA_APACHE_KAFKA is set, Apache Kafka is
+ * measured too, in turns.
  */
 
 import { setTimeout as pause } from 'node:timers/promises'
@@ -19,7 +20,7 @@ const AT_ONCE = 200
 const AGAIN_MS = 10
 
 const { groups, seconds, rounds, minutes } = program(
-  'test:commits',
+  'commits',
   'Measures commits of consumer groups, and how soon a broker has them.',
 )
   .option('--groups <n>', 'how many groups there are when the broker is killed', count, 10_000)

@@ -1,7 +1,8 @@
 /**
- * `npm run test:compaction -- [--megabytes N] [--record-bytes N] [--versions N]`: how long a broker needs to compact a log, and how much
- * memory it holds meanwhile. A topic is filled first and its last segment closed; what counts is the time from the change of its
- * policy to `compact` until the cleaner has noted that everything is clean. With SAMSA_APACHE_KAFKA the same for Apache Kafka.
+ * Measures the time and memory that a broker needs to compact a log.
+ *
+ * A topic is filled and its last segment is closed. The result is the time from the change of its policy to `compact`
+ * until the cleaner's checkpoint covers the whole log. If SAMSA_APACHE_KAFKA is set, Apache Kafka is measured too.
  */
 
 import { readFileSync } from 'node:fs'
@@ -19,7 +20,7 @@ const SEGMENT_BYTES = 100_000_000
 const IN_FLIGHT = 10_000
 const LOOK_MS = 20
 
-const options = program('test:compaction', 'Measures the compaction of a log.')
+const options = program('compaction', 'Measures the compaction of a log.')
   .option('--megabytes <n>', 'how large the log is', count, 1000)
   .option('--record-bytes <n>', 'how large each value is', count, 1000)
   .option('--versions <n>', 'how many values each key has', count, 4)

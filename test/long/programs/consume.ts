@@ -1,10 +1,11 @@
 /**
- * `npm run test:consume -- [--megabytes N] [--rounds N] [--batch-bytes N] [--minutes N]`: how fast other people's consumers read a
- * topic from samsa and from Apache Kafka beside it, in turns: the Java client, kcat (librdkafka) and franz-go, each as it comes
- * and asking 4 MiB of each partition. What counts is the ratio: absolute rates are those of a machine that does other things
- * too. Processor time is the broker's. A client that is not on this machine is left out with a word.
+ * Compares how fast other clients consume from samsa and from Apache Kafka.
  *
- * Needs SAMSA_APACHE_KAFKA; franz-go needs Go and its module proxy. About three minutes with what is said by default.
+ * The Java client, kcat (librdkafka) and franz-go read a topic from both brokers in turns, at their defaults and with 4
+ * MiB for each partition. The ratio is the result, because absolute rates depend on what else the machine is doing. CPU
+ * time is the broker's. A client that is not installed is left out and named.
+ *
+ * Needs SAMSA_APACHE_KAFKA; franz-go needs Go and its module proxy. Takes about three minutes.
  */
 
 import { integerIn } from '../../../src/cli/option-values.ts'
@@ -21,7 +22,7 @@ const RECORD_BYTES = 1000
 const IN_FLIGHT = 10_000
 const LARGE_PARTITION_BYTES = 4 * 1024 * 1024
 
-const options = program('test:consume', 'Has other people’s consumers read from samsa and from Apache Kafka, in turns.')
+const options = program('consume', 'Has other people’s consumers read from samsa and from Apache Kafka, in turns.')
   .option('--megabytes <n>', 'how much is read each time', count, 400)
   .option(
     '--rounds <n>',

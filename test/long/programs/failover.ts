@@ -1,8 +1,10 @@
 /**
- * `npm run test:failover -- [--rounds N] [--client librdkafka]`: how long a producer waits when a leader dies, with samsa and with
- * Apache Kafka in turns. Each round starts three new brokers, and kills one that is not the active controller, for good.
+ * Compares how long a producer waits after a leader dies, on samsa and on Apache Kafka.
  *
- * Needs SAMSA_APACHE_KAFKA. About a minute a round. Ends with 1 where an acknowledged record was lost, doubled or out of order.
+ * Each round starts three new brokers and permanently kills one that is not the active controller. Fails if an
+ * acknowledged record is lost, duplicated or out of order.
+ *
+ * Needs SAMSA_APACHE_KAFKA. A round takes about a minute.
  */
 
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
@@ -37,7 +39,7 @@ interface Cluster {
 
 // kcat does not say when a record is acknowledged.
 const clients = loadsHere.filter((name) => name !== 'kcat')
-const { rounds, client } = program('test:failover', 'Measures the gap in acknowledgements after a leader has died.')
+const { rounds, client } = program('failover', 'Measures the gap in acknowledgements after a leader has died.')
   .option('--rounds <n>', 'how often', count, 3)
   .addOption(new Option('--client <name>', 'who produces').choices(clients).default('samsa'))
   .parse()

@@ -1,7 +1,8 @@
 /**
- * `npm run test:groups -- [--minutes M] [--client kafkajs …]`: members of consumer groups and brokers of a cluster of three are
- * killed by chance while records are written and processed (5 minutes if not said). Ends with 1 where a group misses a record
- * that was acknowledged, or a partition was given to two members.
+ * Kills group members and brokers at random while records are produced and consumed.
+ *
+ * The cluster has three brokers. Fails if a group misses an acknowledged record, or if a partition is assigned to two
+ * members. Runs for 5 minutes by default.
  */
 
 import { mkdtempSync, rmSync } from 'node:fs'
@@ -20,7 +21,7 @@ interface Options {
   readonly partitions: number
 }
 
-const { minutes, client, partitions } = program('test:groups', 'Kills members of consumer groups, and brokers.')
+const { minutes, client, partitions } = program('group-kills', 'Kills members of consumer groups, and brokers.')
   .option('--minutes <n>', 'how long', count, 5)
   .addOption(new Option('--client <name...>', 'which clients (default: all)').choices(memberNames))
   .option('--partitions <n>', 'how many', count, 12)

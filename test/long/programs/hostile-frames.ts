@@ -1,8 +1,9 @@
 /**
- * `npm run test:hostile -- [--frames N] [--seed S] [--minutes M] [--idle N]`: N mutated frames (ten million if not said)
- * are sent to a `samsa up`, beside 5 000 idle connections, half-open ones and readers that do not read, while a healthy
- * client produces and consumes. Ends with 1 where the broker fell, memory or waiting went over their bounds, or the
- * healthy client was not served; after M minutes (30 if not said) with what was done by then. Half an hour.
+ * Sends ten million mutated frames to a broker that also serves a healthy client.
+ *
+ * Meanwhile the broker holds 5 000 idle connections, half-open ones, and clients that do not read. Fails if the broker
+ * crashes, if memory or waiting time exceeds its limit, or if the healthy client is not served. After 30 minutes
+ * (`--minutes`) it stops and reports what it has done.
  */
 
 /// <reference path="../../../src/reporters/cli-progress.d.ts" />
@@ -21,7 +22,7 @@ interface Options {
   readonly idle: number
 }
 
-const options = program('test:hostile', 'Sends mutated frames to a broker that serves a healthy client meanwhile.')
+const options = program('hostile-frames', 'Sends mutated frames to a broker that serves a healthy client meanwhile.')
   .option('--frames <n>', 'how many', count, 10_000_000)
   .option('--seed <seed>', 'what they are drawn from', seed, 1)
   .option('--minutes <m>', 'end after so many minutes, whatever was sent', count, 30)

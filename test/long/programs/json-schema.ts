@@ -1,14 +1,15 @@
 /**
- * `npm run test:json-schema -- FILE…`: compares the registry's verdicts with the test cases of Confluent's registry, which are
- * `json-schema-provider/src/test/resources/diff-*.json` in its repository. Takes seconds.
+ * Compares the registry's verdicts on JSON Schemas with Confluent's test cases.
  *
- * A verdict may differ only with a counterexample: a message that the old schema allows and the new one rejects.
+ * The arguments are the files `json-schema-provider/src/test/resources/diff-*.json` of Confluent's repository. A
+ * verdict may differ only if there is a counterexample: a message that the old schema allows and the new one rejects.
+ * Takes seconds.
  */
 
 import { readFileSync } from 'node:fs'
 import { basename } from 'node:path'
 import { jsonSchemaFormat } from '../../../src/cli/registry/formats/json-schema.ts'
-import { print, program } from './program.ts'
+import { print, program, skip } from './program.ts'
 
 interface Example {
   readonly description: string
@@ -17,12 +18,11 @@ interface Example {
   readonly compatible: boolean
 }
 
-const { args: files } = program(
-  'test:json-schema',
-  'Compares verdicts on JSON Schemas with those of Confluent’s registry.',
-)
-  .argument('<files...>', 'diff-schema-examples.json and the like')
+const { args: files } = program('json-schema', 'Compares verdicts on JSON Schemas with those of Confluent’s registry.')
+  .argument('[files...]', 'diff-schema-examples.json and the like')
   .parse()
+if (files.length === 0)
+  skip('Confluent’s test cases are needed: give the diff-*.json files of its repository as arguments.')
 
 const read = (schema: object) =>
   jsonSchemaFormat.read(JSON.stringify(schema), { dependencies: [], isNew: true, isNormalised: false })

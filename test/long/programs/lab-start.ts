@@ -1,10 +1,13 @@
 /**
- * `npm run test:lab-start`: the time from opening the lab to its first picture, for each lesson, as the median of three
- * fresh browsers. It fails above one second, so it needs a quiet machine. Takes about a minute.
+ * Measures the time from opening the lab to its first picture.
+ *
+ * The result for each lesson is the median of three new browsers. Fails above one second, so it needs a quiet machine.
+ * Takes about a minute.
  */
 
 import { lessonsAndFreePlay } from '../../../src/lab/lessons/table.ts'
 import { Page, whyNoChromium } from '../../lab/chromium.ts'
+import { skip } from './program.ts'
 
 const LIMIT_MS = 1000
 const url = new URL('../../../dist/lab/lab.html', import.meta.url).href
@@ -15,7 +18,7 @@ const firstPictureMs = `new Promise((resolve) => {
   requestAnimationFrame(look)
 })`
 
-if (whyNoChromium !== undefined) throw new Error(whyNoChromium)
+if (whyNoChromium !== undefined) skip(whyNoChromium)
 for (const { id } of lessonsAndFreePlay) {
   const times: number[] = []
   while (times.length < 3) {

@@ -1,7 +1,8 @@
 /**
- * `npm run test:leader-kills -- [--kills N]`: the leader of three controller processes is killed, then stopped and let go on,
- * N times each (50 if not said), while topics are created as fast as they are answered. Prints how long each new
- * leader took; ends with 1 where a creation was lost or doubled, or a leader took too long. A quarter of an hour.
+ * Kills and pauses the leader of three controllers while topics are created.
+ *
+ * Each fault is injected 50 times by default, and the time until there is a new leader is reported. Fails if a topic
+ * creation is lost or duplicated, or if an election takes too long. Takes about a quarter of an hour.
  */
 
 import { mkdtempSync, rmSync } from 'node:fs'
@@ -13,7 +14,7 @@ import { count, endWhenInterrupted, median, print, program } from './program.ts'
 
 const MEDIAN_MS = 3000
 const LONGEST_MS = 5000
-const { kills } = program('test:leader-kills', 'Kills, and stops, the leader of three controllers again and again.')
+const { kills } = program('leader-kills', 'Kills, and stops, the leader of three controllers again and again.')
   .option('--kills <n>', 'how often in each of the two ways', count, 50)
   .parse()
   .opts<{ readonly kills: number }>()

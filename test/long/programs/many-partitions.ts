@@ -1,7 +1,8 @@
 /**
- * `npm run test:partitions -- [--sizes 100,1000,10000] [--rounds N]`: what partitions cost one broker: how long a start takes until
- * every one of them is led, after a clean stop and after SIGKILL, and how much memory is resident then. Where SAMSA_APACHE_KAFKA
- * names the script that runs Apache's broker (`SCRIPT broker DIR --port P --keep`), the same for that one, in turns.
+ * Measures the start time and memory of a broker with up to 10 000 partitions.
+ *
+ * A start is complete when every partition has a leader. It is measured after a clean shutdown and after SIGKILL. If
+ * SAMSA_APACHE_KAFKA is set, Apache Kafka is measured too, in turns.
  */
 
 import { type ChildProcess, spawn } from 'node:child_process'
@@ -47,7 +48,7 @@ const makes: readonly Make[] = [
       ]),
 ]
 
-const { sizes, rounds } = program('test:partitions', 'Measures what partitions cost a broker that starts.')
+const { sizes, rounds } = program('many-partitions', 'Measures what partitions cost a broker that starts.')
   .option('--sizes <list>', 'how many partitions', (text) => text.split(',').map(count), [100, 1000, 10_000])
   .option('--rounds <n>', 'how often each is started', count, 3)
   .parse()

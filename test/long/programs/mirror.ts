@@ -1,6 +1,8 @@
 /**
- * `npm run test:mirror -- [--megabytes N] [--record-bytes N] [--rounds N]`: how fast a mirror copies a topic between two brokers,
- * beside a plain consumer and producer that do the same and keep no offsets, in turns. Under a minute.
+ * Measures how fast the mirror copies a topic between two brokers.
+ *
+ * The baseline is a plain consumer and producer that copy the same records and keep no offsets. Takes less than a
+ * minute.
  */
 
 import { setTimeout as delay } from 'node:timers/promises'
@@ -13,10 +15,7 @@ import { createRealWorld } from '../../../src/real/world.ts'
 import { count, median, print, program } from './program.ts'
 import { startSideBySide } from './side-by-side.ts'
 
-const { megabytes, recordBytes, rounds } = program(
-  'test:mirror',
-  'Measures a mirror beside a plain consumer and producer.',
-)
+const { megabytes, recordBytes, rounds } = program('mirror', 'Measures a mirror beside a plain consumer and producer.')
   .option('--megabytes <n>', 'how much is copied each time', count, 400)
   .option('--record-bytes <n>', 'of one record', count, 1000)
   .option('--rounds <n>', 'how often each copies it', count, 5)

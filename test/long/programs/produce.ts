@@ -1,9 +1,11 @@
 /**
- * `npm run test:produce -- [--megabytes N] [--rounds N] [--minutes N]`: how fast other people's producers write to samsa and to
- * Apache Kafka beside it, in turns. The Java client, kcat (librdkafka) and franz-go send JSON events with acks=all and otherwise
- * at their defaults: small records as they are, small and larger ones with LZ4. Rates count bytes before compression.
+ * Compares how fast other clients produce to samsa and to Apache Kafka.
  *
- * Needs SAMSA_APACHE_KAFKA; franz-go needs Go and its module proxy. About three minutes and 6 GB of disk by default.
+ * The Java client, kcat (librdkafka) and franz-go send JSON events to both brokers in turns, with acks=all and
+ * otherwise at their defaults: small records uncompressed, and small and larger ones with LZ4. Rates count bytes before
+ * compression.
+ *
+ * Needs SAMSA_APACHE_KAFKA; franz-go needs Go and its module proxy. Takes about three minutes and 6 GB of disk.
  */
 
 import { appendFileSync, writeFileSync } from 'node:fs'
@@ -21,7 +23,7 @@ const PARTITIONS = 4
 /** Between the values in a file; no event contains it. */
 const DELIMITER = '|'
 
-const { megabytes, rounds, minutes } = program('test:produce', 'Compares producing to samsa and to Apache Kafka.')
+const { megabytes, rounds, minutes } = program('produce', 'Compares producing to samsa and to Apache Kafka.')
   .option('--megabytes <n>', 'how much is written each time', integerIn(1, 500), 80)
   .option('--rounds <n>', 'how often each client writes it to each broker; the first warms up', integerIn(2, 1000), 6)
   .option('--minutes <n>', 'end after so many minutes, whatever is done by then', count, 10)

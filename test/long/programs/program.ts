@@ -1,32 +1,48 @@
-/**
- * What the long programs share: options with their help and their checks, an end by Ctrl-C, the median, and a line on
- * standard output.
- */
+/** What the long tests share: the command line, skipping, interruption, the median and printing. */
 
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { basename } from 'node:path'
+import { fileURLToPath } from 'node:url'
 import { Command } from 'commander'
 import { integerIn } from '../../../src/cli/option-values.ts'
 import { apacheKafka } from '../../compatibility/commands.ts'
+import { SKIPPED } from '../runner.ts'
 
-/** From 1 to more than anybody waits for. */
+/** Parses a positive count. */
 export const count = integerIn(1, 1_000_000_000)
-/** Of drawn things. */
+/** Parses the seed of a random generator. */
 export const seed = integerIn(0, Number.MAX_SAFE_INTEGER)
 
-/** A program of that name (`npm run NAME -- OPTIONS`); `described` is what its `--help` says first. */
-export function program(name: string, described: string): Command {
-  return new Command(`npm run ${name} --`).description(described)
+/** The command line of the running program; `described` is the first line of its `--help`. */
+export function program(_name: string, described: string): Command {
+  return new Command(`npm run test:long ${basename(process.argv[1]!, '.ts')} --`).description(described)
 }
 
-/** Ends this process at once when it is interrupted, so that what it does on its exit is done. */
+/** Exits at once on SIGINT and SIGTERM, so that the exit handlers of the program run. */
 export function endWhenInterrupted(): void {
   for (const signal of ['SIGTERM', 'SIGINT'] as const) process.once(signal, () => process.exit(130))
 }
 
-/** The script that runs Apache Kafka. Without one, the program exits with 69. */
+/** Ends the program because this machine lacks something that it needs. The runner reports the reason. */
+export function skip(reason: string): never {
+  print(reason)
+  process.exit(SKIPPED)
+}
+
+/** Returns the script that runs Apache Kafka, or skips the program if there is none. */
 export function requireApache(): string {
-  if (apacheKafka !== undefined) return apacheKafka
-  print('There is no Apache Kafka to compare with: set SAMSA_APACHE_KAFKA to the script that runs it.')
-  process.exit(69)
+  return apacheKafka ?? skip('Apache Kafka is needed: set SAMSA_APACHE_KAFKA to the script that runs it.')
+}
+
+/** Runs vitest on the build with a configuration file of the project, and returns its exit code. */
+export async function runVitest(config: string, args: readonly string[] = []): Promise<number> {
+  const cwd = fileURLToPath(new URL('../../..', import.meta.url))
+  const command = ['node_modules/vitest/vitest.mjs', 'run', '--mode', 'built', '--config', config, ...args]
+  const vitest = spawn(process.execPath, command, { cwd, stdio: 'inherit' })
+  for (const signal of ['SIGTERM', 'SIGINT'] as const) process.once(signal, () => vitest.kill(signal))
+  const [code] = (await once(vitest, 'close')) as [number | null]
+  return code ?? 1
 }
 
 /** The upper median. */

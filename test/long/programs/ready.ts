@@ -1,7 +1,8 @@
 /**
- * `npm run test:ready -- [--rounds N]`: from the start of the built `samsa up`, on an empty directory, to its first answer to a
- * Metadata request, beside the same for a bare TCP server of Node, in turns (7 rounds if not said); and the memory that
- * is resident when it has been idle for three seconds. Ends with 1 where the medians are over their bounds.
+ * Measures how long `samsa up` takes to serve its first request, and its idle memory.
+ *
+ * The time runs from the start on an empty directory to the first Metadata response; a bare TCP server in Node is the
+ * baseline. Resident memory is read after three idle seconds. Fails if a median exceeds its limit.
  */
 
 import { type ChildProcess, spawn } from 'node:child_process'
@@ -27,7 +28,7 @@ const request = encodeRequest(apis.metadata, 12, 1, 'ready', { topics: null })
 const bare = (port: number): string =>
   `require('net').createServer((s) => s.once('data', (b) => s.end(b))).listen(${port}, '127.0.0.1')`
 
-const { rounds } = program('test:ready', 'Measures how long a broker takes to be ready, beside a bare server.')
+const { rounds } = program('ready', 'Measures how long a broker takes to be ready, beside a bare server.')
   .option('--rounds <n>', 'how often each of the two is started', count, 7)
   .parse()
   .opts<{ readonly rounds: number }>()

@@ -1,11 +1,13 @@
 /**
- * `npm run test:rebalances -- [--members 4,100] [--modes 'eager,new protocol'] [--restarts N]`: how long a group needs when its members are restarted one after the
- * other, and for how long partitions have no reader meanwhile: the classic protocol with members that give everything up (eager)
- * and with members that keep what they can (cooperative), and the new protocol (KIP-848). The members are samsa's client with its
- * defaults; with SAMSA_APACHE_KAFKA the same for Apache Kafka's broker.
+ * Measures what a rolling restart costs a consumer group.
  *
- * A member is down for a second. Its restart is over when every partition has a reader and the new member has its share. Members start
- * at different times and restarts follow uneven pauses: else every restart would meet the heartbeats in the same phase.
+ * It reports how long the group needs and how long partitions have no consumer, for the classic protocol (eager and
+ * cooperative) and the new protocol (KIP-848). The members are samsa's client at its defaults. If SAMSA_APACHE_KAFKA is
+ * set, Apache Kafka's broker is measured too.
+ *
+ * A member is down for a second. Its restart is complete when every partition has a consumer and the new member has its
+ * share. Members start at different times and the pauses between restarts vary, because otherwise every restart would
+ * meet the heartbeats in the same phase.
  */
 
 import { setTimeout as pause } from 'node:timers/promises'
@@ -41,7 +43,7 @@ const {
   modes: chosen,
   restarts,
   minutes,
-} = program('test:rebalances', 'Measures what a rolling restart costs a group.')
+} = program('rebalances', 'Measures what a rolling restart costs a group.')
   .option('--members <list>', 'how many members a group has', (text) => text.split(',').map(count), [4, 100])
   .option('--modes <list>', 'eager, cooperative, new protocol', (text) => text.split(',') as Mode[], modeNames)
   .option('--restarts <n>', 'how many members are restarted', count, 8)

@@ -1,6 +1,7 @@
 /**
- * `npm run test:registry -- [--schemas N] [--connections N] [--seconds N]`: measures look-ups per second of one `samsa registry`
- * over HTTP, and checks every answer. Each connection has one request in flight. Takes about 20 seconds.
+ * Measures the lookups per second of `samsa registry` over HTTP.
+ *
+ * Every response is checked. Each connection has one request in flight. Takes about 20 seconds.
  */
 
 import assert from 'node:assert/strict'
@@ -14,7 +15,7 @@ import { count, endWhenInterrupted, median, print, program } from './program.ts'
 
 const WARM_UP_MS = 1000
 
-const { schemas, connections, seconds } = program('test:registry', 'Measures look-ups per second of samsa registry.')
+const { schemas, connections, seconds } = program('registry', 'Measures look-ups per second of samsa registry.')
   .option('--schemas <n>', 'how many schemas are registered', count, 1000)
   .option('--connections <n>', 'how many requests are in flight', count, 16)
   .option('--seconds <n>', 'how long each kind of look-up is measured', count, 4)

@@ -1,9 +1,11 @@
 /**
- * `npm run test:runners`: whether the package works in other people's projects: each project of `test/package/fixtures/runners` (jest, mocha,
- * node:test and vitest; `import` and `require`; TypeScript and plain JavaScript) is run with the package installed from its packed
- * file, and from the URL of a git repository, on this Node and on those that SAMSA_NODE_22 and SAMSA_NODE_24 name.
+ * Runs jest, mocha, node:test and vitest projects with the installed package.
  *
- * Needs the npm registry; two minutes.
+ * The projects of `test/package/fixtures/runners` cover `import` and `require`, TypeScript and JavaScript. The package
+ * is installed from its packed file and from a git URL. Each project runs on this Node and on those that SAMSA_NODE_22
+ * and SAMSA_NODE_24 name.
+ *
+ * Needs the npm registry. Takes a few minutes.
  */
 
 import { execFile } from 'node:child_process'
@@ -12,7 +14,7 @@ import { join } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
 import { promisify } from 'node:util'
 import { install, newFolder, pack, root } from '../../package/packed.ts'
-import { endWhenInterrupted, print, program } from './program.ts'
+import { endWhenInterrupted, print, program, skip } from './program.ts'
 
 const projects = fileURLToPath(new URL('../../package/fixtures/runners', import.meta.url))
 const others = [
@@ -27,7 +29,7 @@ const others = [
 ]
 const TEST_MS_MAX = 120_000
 
-program('test:runners', 'Runs other people’s test frameworks with the package installed.').parse()
+program('runners', 'Runs other people’s test frameworks with the package installed.').parse()
 endWhenInterrupted()
 const { folder, remove } = newFolder()
 process.on('exit', remove)
@@ -42,10 +44,8 @@ for (const [name, source] of [
 ] as const) {
   const place = join(folder, name)
   const whyNot = await install([source, ...others], place)
-  if (whyNot !== undefined) {
-    print(`${name}: not run: ${whyNot}`)
-    continue
-  }
+  if (whyNot !== undefined && failures === 0) skip(`The ${name} package was not installed: ${whyNot}`)
+  if (whyNot !== undefined) break
   cpSync(projects, place, { recursive: true })
   for (const project of readdirSync(projects)) for (const node of nodes) await run(name, place, project, node)
 }

@@ -1,9 +1,11 @@
 /**
- * `npm run test:twin -- [--sequences 20000] [--seed 1] [--lanes 6] [--only produce fetch]`: drawn sequences of requests,
- * to samsa and to Apache Kafka beside it, whose answers must be the same. Prints what was covered, the accepted
- * differences that were met, and each other one as the shortest sequence that shows it; ends with 1 where there is one.
- * `--members N` adds N sequences of members that join and leave a group, for each protocol and for both in one group.
- * Needs `SAMSA_APACHE_KAFKA`. 20 000 sequences take an hour or more on two cores.
+ * Sends random request sequences to samsa and Apache Kafka and compares the responses.
+ *
+ * Prints what was covered and which accepted differences occurred. Any other difference fails the test and is printed
+ * as the shortest sequence that shows it. `--members N` adds N sequences of members that join and leave a group, for
+ * each protocol and for both in one group.
+ *
+ * Needs SAMSA_APACHE_KAFKA. 20 000 sequences take an hour or more on two cores.
  */
 
 /// <reference path="../../../src/reporters/cli-progress.d.ts" />
@@ -34,7 +36,7 @@ interface Options {
 }
 
 const asked = program(
-  'test:twin',
+  'twin',
   'Sends drawn sequences of requests to samsa and to Apache Kafka and compares the answers.',
 )
   .option('--sequences <n>', 'how many', count, 20_000)

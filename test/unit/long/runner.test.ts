@@ -1,0 +1,62 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { fileURLToPath } from 'node:url'
+import { afterAll, expect, test } from 'vitest'
+import { longTestsIn } from '../../long/catalog.ts'
+import { runLongTests } from '../../long/runner.ts'
+
+const folder = mkdtempSync(join(tmpdir(), 'samsa-long-'))
+afterAll(() => rmSync(folder, { recursive: true, force: true }))
+for (const [name, text] of Object.entries({
+  'broker-kills': '/**\n * Kills a broker.\n *\n * Takes minutes.\n */\nprocess.exitCode = 3',
+  echo: '/** Prints its arguments. */\nconsole.log(process.argv.slice(2).join())',
+  shared: '/** Shared code. */\nexport const a = 1',
+  twin: '/** Compares. */\nconsole.log("Java is needed.")\nprocess.exitCode = 69',
+}))
+  writeFileSync(join(folder, `${name}.ts`), text)
+
+async function run(...args: readonly string[]) {
+  const lines: string[] = []
+  const code = await runLongTests(longTestsIn(folder), args, { print: (line) => lines.push(line) })
+  return { code, output: lines.join('\n') }
+}
+
+test('without a name all tests run, even after a failure, and the summary says why one was skipped', async () => {
+  const { code, output } = await run()
+  expect(output).toMatch(/^failed +broker-kills: exit code 3 /m)
+  expect(output).toMatch(/^skipped +twin: Java is needed\.$/m)
+  expect(output).toMatch(/\n1 passed, 1 failed, 1 skipped$/)
+  expect(code).toBe(1)
+})
+
+test('a named test gets the remaining arguments', async () => {
+  expect(await run('echo', '--seed', '7')).toEqual({ code: 0, output: '--seed,7' })
+})
+
+test('a named test that is skipped is no success', async () => {
+  expect(await run('twin')).toEqual({ code: 69, output: 'Java is needed.' })
+})
+
+test('the list has one line for each program and leaves out shared code', async () => {
+  const { output } = await run('list')
+  expect(output.split('\n').slice(-3)).toEqual([
+    '  broker-kills  Kills a broker.',
+    '  echo          Prints its arguments.',
+    '  twin          Compares.',
+  ])
+})
+
+test.for([
+  ['tiwn', 'Did you mean twin?'],
+  ['kills', 'Did you mean broker-kills?'],
+  ['nothing', 'These exist:\n  broker-kills'],
+] as const)('the unknown name %s is refused with advice', async ([name, advice]) => {
+  expect(await run(name)).toEqual({ code: 64, output: expect.stringContaining(advice) })
+})
+
+test('every long test of the project has a summary', () => {
+  const tests = longTestsIn(fileURLToPath(new URL('../../long/programs', import.meta.url)))
+  expect(tests.map(({ name }) => name)).toEqual(expect.arrayContaining(['mutants', 'thorough', 'twin']))
+  expect(tests.filter(({ summary }) => summary === '')).toEqual([])
+})
