@@ -12,9 +12,16 @@ import { listenerSettings } from './listener-settings.ts'
 import { membershipSettings } from './membership-settings.ts'
 import { offsetsSettings } from './offsets-settings.ts'
 import { replicationSettings } from './replication-settings.ts'
-import { parseSetting, type Setting, SettingError, type SettingValue } from './setting.ts'
+import {
+  parseSetting,
+  type ReportProblem,
+  type Setting,
+  SettingError,
+  type SettingProblem,
+  type SettingValue,
+} from './setting.ts'
 import { withoutAliases } from './setting-aliases.ts'
-import { isKnownUnserved, nearestSetting, whyWithoutEffect } from './unserved-settings.ts'
+import { isKnownUnserved, judgeUnserved, nearestSetting } from './unserved-settings.ts'
 
 const forever = Number.MAX_SAFE_INTEGER
 const week = 604_800_000
@@ -233,8 +240,7 @@ type ValueOf<N extends BrokerSettingName> = (typeof brokerSettings)[N]['type'] e
 
 /** The broker setting with this name; undefined where none is served. */
 export function brokerSetting(name: string): Setting | undefined {
-  const setting = (brokerSettings as Readonly<Record<string, Omit<Setting, 'name'>>>)[name]
-  return setting === undefined ? undefined : { ...setting, name }
+  return Object.hasOwn(brokerSettings, name) ? { ...brokerSettings[name as BrokerSettingName], name } : undefined
 }
 
 /** Whether neither Kafka nor anybody who is known has a setting with this name, or with one that is like it. */
@@ -260,41 +266,46 @@ export class BrokerSettings {
   /** Those that were set when it started and change nothing, by the reason. */
   readonly withoutEffect: ReadonlyMap<string, readonly string[]>
 
-  /** @throws {SettingError} at the first name that is refused or unknown, or bad value. */
-  constructor(set: Readonly<Record<string, string>> = {}) {
+  /**
+   * With `report`, every problem is passed to it, and settings with a bad value keep their defaults.
+   * @throws {SettingError} with every problem, if there is no `report`.
+   */
+  constructor(set: Readonly<Record<string, string>> = {}, report?: ReportProblem) {
+    const problems: SettingProblem[] = []
     const values = new Map<string, SettingValue>()
     const withoutEffect = new Map<string, string[]>()
-    for (const [name, text] of Object.entries(withoutAliases(set))) {
+    for (const [name, text] of Object.entries(withoutAliases(set, (problem) => problems.push(problem)))) {
       const setting = brokerSetting(name)
       if (setting === undefined) {
-        const because = whyWithoutEffect(name, text, settingNames())
-        if (because !== undefined) withoutEffect.set(because, [...(withoutEffect.get(because) ?? []), name])
+        const verdict = judgeUnserved(name, text, settingNames())
+        if (typeof verdict === 'string') withoutEffect.set(verdict, [...(withoutEffect.get(verdict) ?? []), name])
+        else if (verdict !== undefined) problems.push(verdict)
         continue
       }
       const parsed = parseSetting(setting, text)
-      if (!parsed.ok) throw new SettingError(parsed.problem, name)
-      values.set(name, parsed.value)
+      if (parsed.ok) values.set(name, parsed.value)
+      else problems.push({ kind: 'invalid', setting: name, message: parsed.problem })
     }
     this.#static = values
     this.withoutEffect = withoutEffect
-    this.#checkTogether()
+    problems.push(...this.#conflicts((name) => values.has(name) || set[name] === undefined))
+    if (report !== undefined) for (const problem of problems) report(problem)
+    else if (problems.length > 0) throw new SettingError(problems)
   }
 
-  /** @throws {SettingError} if values are valid alone and contradict each other. */
-  #checkTogether(): void {
-    const [queued, longest] = [this.value('queued.max.request.bytes'), this.value('socket.request.max.bytes')]
-    if (queued > 0 && queued < longest) {
-      throw new SettingError(
-        `queued.max.request.bytes=${queued} is less than socket.request.max.bytes=${longest}: a request must fit into it`,
-      )
+  /** Finds values that contradict each other. Only valid values are compared. */
+  #conflicts(isValid: (name: BrokerSettingName) => boolean): readonly SettingProblem[] {
+    const messages: string[] = []
+    const shown = (name: BrokerSettingName): string => `${name}=${this.value(name)}`
+    const [queued, longest] = ['queued.max.request.bytes', 'socket.request.max.bytes'] as const
+    if (isValid(longest) && this.value(queued) > 0 && this.value(queued) < this.value(longest)) {
+      messages.push(`${shown(queued)} is less than ${shown(longest)}, so the largest request would not fit`)
     }
     const [interval, session] = ['group.consumer.heartbeat.interval.ms', 'group.consumer.session.timeout.ms'] as const
-    if (this.value(interval) >= this.value(session)) {
-      throw new SettingError(
-        `${interval}=${this.value(interval)} must be less than ${session}=${this.value(session)}: ` +
-          'members would be removed between two heartbeats',
-      )
+    if (isValid(interval) && isValid(session) && this.value(interval) >= this.value(session)) {
+      messages.push(`${shown(interval)} must be less than ${shown(session)}, or members expire between two heartbeats`)
     }
+    return messages.map((message) => ({ kind: 'conflict', message }))
   }
 
   /** Whether the value is not just the default. */
@@ -339,15 +350,11 @@ export class BrokerSettings {
   }
 }
 
-/** Why a broker would not start with these settings; undefined if it would. */
+/** The first reason why a broker would not start with these settings, or undefined if it would start. */
 export function settingsRefusal(set: Readonly<Record<string, string>>): string | undefined {
-  try {
-    new BrokerSettings(set)
-    return undefined
-  } catch (error) {
-    if (error instanceof SettingError) return error.message
-    throw error
-  }
+  const problems: SettingProblem[] = []
+  new BrokerSettings(set, (problem) => problems.push(problem))
+  return problems[0]?.message
 }
 
 function parsedOnes(texts: ReadonlyMap<string, string>): ReadonlyMap<string, SettingValue> {

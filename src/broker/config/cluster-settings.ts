@@ -11,8 +11,9 @@ import {
   type NodeListener,
   type NodeListeners,
   nodeListeners,
+  type Roles,
 } from './node-listeners.ts'
-import { SettingError } from './setting.ts'
+import { type ReportProblem, SettingError, type SettingProblem } from './setting.ts'
 
 export interface ClusterPlace {
   readonly nodeId: number
@@ -31,27 +32,36 @@ export interface ListenAddresses {
   readonly controllerListen?: Address | undefined
 }
 
-/** @throws {SettingError} where the settings contradict one another. */
+/** Resolves the roles, listeners and voters of a node. @throws {SettingError} with every conflict among them. */
 export function clusterPlace(settings: BrokerSettings, addresses: ListenAddresses = {}): ClusterPlace {
-  const { listen = { host: '', port: 9092 }, controllerListen } = addresses
+  const problems: SettingProblem[] = []
+  const place = resolvePlace(settings, addresses, (problem) => problems.push(problem))
+  if (place === undefined || problems.length > 0) throw new SettingError(problems)
+  return place
+}
+
+/** The problems for which `clusterPlace` would throw. */
+export function placeProblems(settings: BrokerSettings): readonly SettingProblem[] {
+  const problems: SettingProblem[] = []
+  resolvePlace(settings, {}, (problem) => problems.push(problem))
+  return problems
+}
+
+function resolvePlace(
+  settings: BrokerSettings,
+  { listen = { host: '', port: 9092 }, controllerListen }: ListenAddresses,
+  report: ReportProblem,
+): ClusterPlace | undefined {
   const nodeId = settings.value('node.id')
   const roles = settings.value('process.roles').split(',')
   const place = { nodeId, isController: roles.includes('controller'), isBroker: roles.includes('broker') }
-  const given = nodeListeners(settings, place, listen)
   const text = settings.value('controller.quorum.voters')
-  const voters = text === '' ? ownVoter(settings, nodeId, given) : parseVoters(text)
-  if (place.isController && !voters.has(nodeId)) {
-    throw new SettingError(
-      `node ${nodeId} is a controller, and controller.quorum.voters (${text}) does not name it: add ${nodeId}@HOST:PORT, or leave controller out of process.roles`,
-    )
-  }
-  if (!place.isController && voters.has(nodeId)) {
-    throw new SettingError(
-      text === ''
-        ? 'a broker without a controller in its process needs controller.quorum.voters, to find one'
-        : `node ${nodeId} is a voter in controller.quorum.voters (${text}) and no controller: add controller to process.roles, or use another node.id`,
-    )
-  }
+  const listed = parseVoters(text, report)
+  if (listed !== undefined) checkVoters(listed, place, report)
+  const given = nodeListeners(settings, place, listen, report)
+  if (given === undefined || listed === undefined) return undefined
+  if (listed.size === 0 && place.isController) checkBootstrapServers(settings, given, report)
+  const voters = listed.size > 0 ? listed : new Map([[nodeId, given.controller[0]?.advertised]])
   const address = voters.get(nodeId)
   const controller =
     given.controller.length > 0 || !place.isController
@@ -75,20 +85,30 @@ function unlistedController(
   return listen === undefined ? [] : [{ name, listen, advertised: advertised && { ...advertised } }]
 }
 
-/** The quorum of a node that knows of no other voter: itself, and where its controller listens. */
-function ownVoter(
-  settings: BrokerSettings,
-  nodeId: number,
-  listeners: NodeListeners,
-): Map<number, Address | undefined> {
-  const [controller] = listeners.controller
-  const servers = settings.value('controller.quorum.bootstrap.servers')
-  if (servers !== '' && (controller === undefined || !isOwn(servers, controller, listeners))) {
-    throw new SettingError(
-      `controller.quorum.bootstrap.servers=${servers} does not say which nodes vote, and only a node that is the only voter does without: set controller.quorum.voters to ID@HOST:PORT of each`,
-    )
-  }
-  return new Map([[nodeId, controller?.advertised]])
+/** Checks that exactly the controllers are voters. No voters at all means that this node is the only one. */
+function checkVoters(
+  voters: ReadonlyMap<number, Address>,
+  { nodeId, isController }: Roles & Pick<ClusterPlace, 'nodeId'>,
+  report: ReportProblem,
+): void {
+  const setting = 'controller.quorum.voters'
+  if (isController === (voters.size === 0 || voters.has(nodeId))) return
+  const ids = [...voters.keys()].join(', ')
+  const message = isController
+    ? `node ${nodeId} is a controller, but ${setting} lists only ${ids}; add ${nodeId}@HOST:PORT, or remove controller from process.roles`
+    : voters.size === 0
+      ? `a broker-only node needs ${setting} to find the controllers`
+      : `node ${nodeId} is in ${setting}, but is not a controller; add controller to process.roles, or use another node.id`
+  report({ kind: 'conflict', setting, message })
+}
+
+/** Dynamic quorums are not supported, so the bootstrap servers may only name this node. */
+function checkBootstrapServers(settings: BrokerSettings, listeners: NodeListeners, report: ReportProblem): void {
+  const setting = 'controller.quorum.bootstrap.servers'
+  const [[controller], servers] = [listeners.controller, settings.value(setting)]
+  if (servers === '' || (controller !== undefined && isOwn(servers, controller, listeners))) return
+  const message = `${setting}=${servers} does not say which nodes vote, and dynamic quorums are not supported; set controller.quorum.voters to the ID@HOST:PORT of every controller`
+  report({ kind: 'unsupported', setting, message })
 }
 
 /** Whether the only server of a list in the form `HOST:PORT` is this node's own controller, as far as the settings tell. */
@@ -99,20 +119,18 @@ function isOwn(servers: string, { listen }: NodeListener, { broker, controller }
   return isEveryAddress(host) || /^(localhost|127\..*|::1)$/.test(host) || own.includes(host)
 }
 
-function parseVoters(text: string): Map<number, Address> {
-  const found: [number, Address][] = []
-  for (const part of text.split(',')) {
-    const match = /^\s*(\d{1,9})@\[?([^@\s\]]+?)\]?:(\d{1,5})\s*$/.exec(part)
-    if (match === null || Number(match[3]) > 65_535 || Number(match[3]) === 0) {
-      throw new SettingError(
-        `controller.quorum.voters: ${part.trim() || 'an empty part'} is not of the form ID@HOST:PORT`,
-      )
-    }
-    const id = Number(match[1])
-    if (found.some(([known]) => known === id)) {
-      throw new SettingError(`controller.quorum.voters names node ${id} twice`)
-    }
-    found.push([id, { host: match[2]!, port: Number(match[3]) }])
+/** The voters in ascending order of their ids. Returns undefined after it has reported what is malformed. */
+function parseVoters(text: string, report: ReportProblem): ReadonlyMap<number, Address> | undefined {
+  const setting = 'controller.quorum.voters'
+  const voters = new Map<number, Address>()
+  const messages: string[] = []
+  for (const part of text === '' ? [] : text.split(',')) {
+    const [, id, host, port] = /^\s*(\d{1,9})@\[?([^@\s\]]+?)\]?:(\d{1,5})\s*$/.exec(part) ?? []
+    if (host === undefined || Number(port) > 65_535 || Number(port) === 0) {
+      messages.push(`${setting}: ${part.trim() || 'an empty entry'} is not of the form ID@HOST:PORT`)
+    } else if (voters.has(Number(id))) messages.push(`${setting} names node ${Number(id)} twice`)
+    else voters.set(Number(id), { host, port: Number(port) })
   }
-  return new Map(found.sort(([a], [b]) => a - b))
+  for (const message of messages) report({ kind: 'invalid', setting, message })
+  return messages.length === 0 ? new Map([...voters].sort(([a], [b]) => a - b)) : undefined
 }

@@ -4,7 +4,7 @@
  */
 
 import type { BrokerSettings } from './broker-settings.ts'
-import { SettingError } from './setting.ts'
+import type { ReportProblem } from './setting.ts'
 
 /** Where controllers listen, as far as `controller.listener.names` says nothing; Kafka has no default. */
 export const CONTROLLER_LISTENER = 'CONTROLLER'
@@ -68,26 +68,25 @@ export interface Endpoint {
 /** The form that Kafka takes; brackets around an IPv6 address may be left out. */
 const ENDPOINT = /^([^,\s]+?):\/\/\[?([0-9a-zA-Z\-%._:]*)\]?:(\d{1,5})$/
 
-/** What a setting lists. @throws {SettingError} */
+/** Parses a list of listeners. Returns undefined after it has reported what is malformed. */
 export function endpointsIn(
   settings: BrokerSettings,
   setting: 'listeners' | 'advertised.listeners',
-): readonly Endpoint[] {
-  const endpoints = settings
-    .value(setting)
-    .split(',')
-    .map((text) => {
-      const [, name, host, port] = ENDPOINT.exec(text) ?? []
-      if (name === undefined || host === undefined || Number(port) > 65_535) {
-        throw new SettingError(`${setting}: ${text || 'an empty part'} is not of the form NAME://HOST:PORT`, setting)
-      }
-      return { name: name.toUpperCase(), host, port: Number(port) }
-    })
-  const twice = endpoints.find(({ name }, index) => endpoints.findIndex((other) => other.name === name) < index)
-  if (twice !== undefined) {
-    throw new SettingError(`${setting} has two listeners named ${twice.name}: each needs a name of its own`, setting)
+  report: ReportProblem,
+): readonly Endpoint[] | undefined {
+  const value = settings.value(setting)
+  const messages = value === '' ? [`${setting} is empty; set it to NAME://HOST:PORT,… or remove it`] : []
+  const endpoints = new Map<string, Endpoint>()
+  for (const text of value === '' ? [] : value.split(',')) {
+    const [, written, host, port] = ENDPOINT.exec(text) ?? []
+    const name = written?.toUpperCase()
+    if (name === undefined || host === undefined || Number(port) > 65_535) {
+      messages.push(`${setting}: ${text || 'an empty entry'} is not of the form NAME://HOST:PORT`)
+    } else if (endpoints.has(name)) messages.push(`${setting} has two listeners named ${name}; each needs its own name`)
+    else endpoints.set(name, { name, host, port: Number(port) })
   }
-  return endpoints
+  for (const message of messages) report({ kind: 'invalid', setting, message })
+  return messages.length === 0 ? [...endpoints.values()] : undefined
 }
 
 /** Names of listeners, in capitals. */
@@ -99,27 +98,28 @@ export function namesIn(text: string): readonly string[] {
 }
 
 /**
- * What each listener speaks. Where the map is not set, that of a controller's listener is PLAINTEXT, unless TLS or SASL
- * is among the listeners. @throws {SettingError}
+ * The security protocol of each listener. If the map is not set, controller listeners use PLAINTEXT, unless some listener is named
+ * after TLS or SASL. Returns undefined after it has reported what is malformed.
  */
 export function protocolsOf(
   settings: BrokerSettings,
   controllerNames: readonly string[],
   endpoints: readonly Endpoint[],
-): ReadonlyMap<string, SecurityProtocol> {
+  report: ReportProblem,
+): ReadonlyMap<string, SecurityProtocol> | undefined {
   const setting = 'listener.security.protocol.map'
   const protocols = new Map<string, SecurityProtocol>()
+  const messages: string[] = []
   for (const part of settings.value(setting).split(',')) {
     const colon = part.lastIndexOf(':')
     const [name, written] = [part.slice(0, colon).trim(), part.slice(colon + 1).trim()]
-    if (colon < 1)
-      throw new SettingError(`${setting}: ${part || 'an empty part'} is not of the form NAME:PROTOCOL`, setting)
     const protocol = PROTOCOLS.find((known) => known === written.toUpperCase())
-    if (protocol === undefined) {
-      throw new SettingError(`${setting}: there is no protocol ${written}; only PLAINTEXT is supported`, setting)
-    }
-    protocols.set(name.toUpperCase(), protocol)
+    if (colon < 1) messages.push(`${part || 'an empty entry'} is not of the form NAME:PROTOCOL`)
+    else if (protocol === undefined) messages.push(`there is no protocol ${written}; only PLAINTEXT is supported`)
+    else protocols.set(name.toUpperCase(), protocol)
   }
+  for (const message of messages) report({ kind: 'invalid', setting, message: `${setting}: ${message}` })
+  if (messages.length > 0) return undefined
   const isSecured = [...controllerNames, ...endpoints.map(({ name }) => name)].some((name) =>
     PROTOCOLS.some((protocol) => protocol === name && protocol !== 'PLAINTEXT'),
   )

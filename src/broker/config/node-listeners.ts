@@ -1,9 +1,8 @@
 /**
- * The listeners of a node: what it opens, and what others are told of each. Kafka's rules, with its reasons for refusing.
+ * The listeners of a node: the addresses that it binds, and those that it advertises. The validation follows Kafka's rules.
  *
- * Clients go on with the address that they are told, so each listener has one that whoever uses it can reach. Where none of
- * the settings is there, a broker has one listener, at the address that it was started with. Two differences to Kafka: a node
- * that is alone needs no listener for its controller, and only PLAINTEXT is served.
+ * A broker without `listeners` has one listener, at the address that it was started with. There are two differences from Kafka: a
+ * single node needs no controller listener, and only PLAINTEXT is supported.
  */
 
 import type { Address } from '../../world/network.ts'
@@ -16,25 +15,25 @@ import {
   protocolsOf,
   type SecurityProtocol,
 } from './listener-settings.ts'
-import { SettingError } from './setting.ts'
+import type { ReportProblem, SettingProblem } from './setting.ts'
 
 export interface NodeListener {
   readonly name: string
-  /** An empty host stands for every address of this machine, port 0 for a free one. */
+  /** An empty host means all interfaces, and port 0 a free port. */
   readonly listen: Address
   /**
-   * What others are told; undefined: they are not told of this listener. Until the node has opened it, an empty host stands
-   * for the name of this machine, and port 0 for the port that is taken.
+   * Undefined if the listener is not advertised. Until the node has opened the listener, an empty host stands for the name of this
+   * machine, and port 0 for the port that it gets.
    */
   readonly advertised: { host: string; port: number } | undefined
 }
 
 export interface NodeListeners {
-  /** For clients and other brokers; none where the node is controller only. */
+  /** For clients and other brokers. Empty on a controller-only node. */
   readonly broker: readonly NodeListener[]
-  /** For controllers, and for brokers that ask them; none where `listeners` has none. */
+  /** For controllers, and for the brokers' requests to them. Empty if `listeners` has no controller listener. */
   readonly controller: readonly NodeListener[]
-  /** The name of the listener by which brokers connect to one another. */
+  /** The name of the listener that brokers use to connect to each other. */
   readonly interBroker: string
 }
 
@@ -43,72 +42,73 @@ export interface Roles {
   readonly isController: boolean
 }
 
-/** `listen` is where a broker listens that has no `listeners`. @throws {SettingError} where the settings contradict one another. */
-export function nodeListeners(settings: BrokerSettings, roles: Roles, listen: Address): NodeListeners {
-  refuseEmpty(settings)
+/**
+ * Resolves the listener settings and reports every conflict among them. `listen` is the address of a broker without `listeners`.
+ * Returns undefined if a setting cannot be parsed.
+ */
+export function nodeListeners(
+  settings: BrokerSettings,
+  roles: Roles,
+  listen: Address,
+  report: ReportProblem,
+): NodeListeners | undefined {
   const controllerNames = controllerListenerNames(settings)
-  const isGiven = settings.isSet('listeners')
-  const endpoints = isGiven ? endpointsIn(settings, 'listeners') : roles.isBroker ? [listenerAt(listen)] : []
-  const advertised = settings.isSet('advertised.listeners') ? endpointsIn(settings, 'advertised.listeners') : undefined
-  checkPorts(endpoints)
-  if (roles.isBroker) checkNames(endpoints, advertised ?? [])
-  const protocols = protocolsOf(settings, controllerNames, endpoints)
-  for (const { name } of [...endpoints, ...(advertised ?? [])]) checkProtocol(name, protocols)
+  const [isGiven, isAdvertised] = [settings.isSet('listeners'), settings.isSet('advertised.listeners')]
+  const endpoints = isGiven ? endpointsIn(settings, 'listeners', report) : roles.isBroker ? [listenerAt(listen)] : []
+  const listed = isAdvertised ? endpointsIn(settings, 'advertised.listeners', report) : []
+  const protocols = protocolsOf(settings, controllerNames, endpoints ?? [], report)
+  if (endpoints === undefined || listed === undefined || protocols === undefined) return undefined
+  const advertised = isAdvertised ? listed : undefined
   const isForController = ({ name }: Endpoint): boolean => controllerNames.includes(name)
-  checkRoles(settings, roles, endpoints, controllerNames)
-  checkHosts(
-    advertised,
-    endpoints.filter((endpoint) => !isForController(endpoint)),
-  )
   const withAddress = (endpoint: Endpoint): NodeListener => ({
     name: endpoint.name,
     listen: isGiven ? { host: endpoint.host, port: endpoint.port } : listen,
-    advertised: addressTold(endpoint, advertised, isForController(endpoint)),
+    advertised: advertisedAddress(endpoint, advertised, isForController(endpoint)),
   })
-  const broker = endpoints.filter((endpoint) => !isForController(endpoint)).map(withAddress)
-  const interBroker = interBrokerListener(settings, protocols)
-  if (roles.isBroker) {
-    checkProtocol(interBroker, protocols)
-    checkInterBroker(interBroker, broker)
+  const forClients = endpoints.filter((endpoint) => !isForController(endpoint))
+  const broker = forClients.map(withAddress)
+  checkPorts(endpoints, report)
+  const doNamesMatch = !roles.isBroker || checkNames(endpoints, listed, report)
+  const interBroker = interBrokerListener(settings, protocols, report)
+  const used = [...endpoints, ...listed].map(({ name }) => name)
+  if (roles.isBroker && interBroker !== undefined) used.push(interBroker)
+  const protocolProblems = [...new Set(used)].flatMap((name) => protocolProblem(name, protocols) ?? [])
+  for (const problem of protocolProblems) report(problem)
+  if (isGiven) checkRoles(settings, roles, endpoints, report)
+  checkHosts(advertised, forClients, report)
+  if (interBroker === undefined) return undefined
+  // The fix for a wrong name or protocol usually changes the inter-broker listener too.
+  if (roles.isBroker && doNamesMatch && protocolProblems.every(({ kind }) => kind !== 'protocol')) {
+    checkInterBroker(interBroker, broker, report)
   }
   return { broker, controller: endpoints.filter(isForController).map(withAddress), interBroker }
 }
 
-/** Names of the listeners for controllers; the first is the one that counts where there are several. */
+/** The names of the controller listeners. Nodes use the first one to connect to a controller. */
 export function controllerListenerNames(settings: BrokerSettings): readonly string[] {
   const names = namesIn(settings.value('controller.listener.names'))
   return names.length === 0 ? [CONTROLLER_LISTENER] : names
 }
 
-/** Whether a host stands for every address of the machine, which nobody else can connect to. */
+/** Whether a host is a wildcard address, which a server can bind but a client cannot connect to. */
 export function isEveryAddress(host: string): boolean {
   return host === '' || host === '0.0.0.0' || host === '::'
 }
 
-/** The one listener of a broker without `listeners`. */
+/** The only listener of a broker without `listeners`. */
 function listenerAt({ host, port }: Address): Endpoint {
   return { name: 'PLAINTEXT', host: isEveryAddress(host) ? '' : host, port }
 }
 
-function refuseEmpty(settings: BrokerSettings): void {
-  for (const setting of ['listeners', 'advertised.listeners'] as const) {
-    if (settings.isSet(setting) && settings.value(setting) === '') {
-      throw new SettingError(`${setting} is empty: it takes NAME://HOST:PORT,…, or leave it out`, setting)
-    }
-  }
-}
-
-/** Two listeners may share a port where one is an IPv4 address and the other an IPv6 address. */
-function checkPorts(endpoints: readonly Endpoint[]): void {
-  for (const { port, name } of endpoints) {
+/** Two listeners may share a port if one has an IPv4 address and the other an IPv6 address. */
+function checkPorts(endpoints: readonly Endpoint[], report: ReportProblem): void {
+  for (const port of new Set(endpoints.map((endpoint) => endpoint.port))) {
     const sharing = port === 0 ? [] : endpoints.filter((other) => other.port === port)
     const families = new Set(sharing.map(({ host }) => familyOf(host)))
     if (sharing.length <= 1 || (sharing.length === 2 && families.size === 2 && !families.has('none'))) continue
-    const others = sharing.flatMap((other) => (other.name === name ? [] : [other.name])).join(' and ')
-    throw new SettingError(
-      `listeners: ${name} and ${others} have the same port ${port}: each needs its own, unless one has an IPv4 address and the other an IPv6 address`,
-      'listeners',
-    )
+    const names = sharing.map(({ name }) => name).join(' and ')
+    const message = `listeners: ${names} have the same port ${port}; each needs its own, unless one has an IPv4 address and the other an IPv6 address`
+    report({ kind: 'conflict', setting: 'listeners', message })
   }
 }
 
@@ -117,105 +117,108 @@ function familyOf(host: string): 4 | 6 | 'none' {
   return /^\d{1,3}(\.\d{1,3}){3}$/.test(host) ? 4 : 'none'
 }
 
-function checkProtocol(name: string, protocols: ReadonlyMap<string, SecurityProtocol>): void {
+function protocolProblem(name: string, protocols: ReadonlyMap<string, SecurityProtocol>): SettingProblem | undefined {
   const protocol = protocols.get(name)
+  if (protocol === 'PLAINTEXT') return undefined
   if (protocol === undefined) {
-    throw new SettingError(
-      `listener ${name} has no protocol: add ${name}:PLAINTEXT to listener.security.protocol.map, and every other listener too`,
-    )
+    const setting = 'listener.security.protocol.map'
+    const message = `listener ${name} has no protocol: add ${name}:PLAINTEXT to ${setting}, which must list every listener`
+    return { kind: 'conflict', setting, message }
   }
-  if (protocol === 'PLAINTEXT') return
-  throw new SettingError(
-    `listener ${name} speaks ${protocol}, which is not served: there is no TLS and no authentication yet. Use PLAINTEXT`,
-  )
+  const message = `listener ${name} uses ${protocol}, but samsa supports neither TLS nor authentication; use PLAINTEXT`
+  return { kind: 'protocol', message }
 }
 
-/** Which listeners a node needs, and must not have, for what it is. */
+/** Checks that the node has the listeners that its roles need, and no others. */
 function checkRoles(
   settings: BrokerSettings,
   { isBroker, isController }: Roles,
   endpoints: readonly Endpoint[],
-  controllerNames: readonly string[],
+  report: ReportProblem,
 ): void {
-  if (!settings.isSet('listeners')) return
+  const conflict = (message: string): void => report({ kind: 'conflict', setting: 'listeners', message })
+  const controllerNames = controllerListenerNames(settings)
   const list = controllerNames.join(', ')
   const missing = controllerNames.find((name) => !endpoints.some((endpoint) => endpoint.name === name))
-  const isFound = endpoints.some(({ name }) => controllerNames.includes(name))
-  if (!isController && isFound) {
-    throw new SettingError(
-      `listeners has ${list}, which is for controllers, and this node is a broker only: leave it out, or add controller to process.roles`,
-      'listeners',
+  if (!isController && endpoints.some(({ name }) => controllerNames.includes(name))) {
+    conflict(
+      `listeners has the controller listener ${list}, but this node is only a broker; remove it, or add controller to process.roles`,
     )
   }
   if (!isBroker && endpoints.some(({ name }) => !controllerNames.includes(name))) {
-    throw new SettingError(
-      `a node that is controller only has no other listeners than those of controller.listener.names (${list})`,
-      'listeners',
-    )
+    conflict(`a controller-only node can only have the listeners in controller.listener.names (${list})`)
   }
   const isAlone = settings.value('controller.quorum.voters') === '' && !settings.isSet('controller.listener.names')
   if (isController && missing !== undefined && !isAlone) {
-    throw new SettingError(
-      `listeners has no ${missing}, where controllers listen: add ${missing}://HOST:PORT, or name another listener in controller.listener.names`,
-      'listeners',
+    conflict(
+      `listeners has no ${missing}, the controller listener; add ${missing}://HOST:PORT, or name another listener in controller.listener.names`,
     )
   }
 }
 
-function checkNames(endpoints: readonly Endpoint[], advertised: readonly Endpoint[]): void {
+/** Returns whether every advertised listener exists. */
+function checkNames(endpoints: readonly Endpoint[], advertised: readonly Endpoint[], report: ReportProblem): boolean {
   const names = endpoints.map(({ name }) => name)
-  const stranger = advertised.find(({ name }) => !names.includes(name))
-  if (stranger === undefined) return
-  throw new SettingError(
-    `advertised.listeners has ${stranger.name}, which is not in listeners (${names.join(', ')}): the names must be the same`,
-    'advertised.listeners',
-  )
+  const unknown = advertised.filter(({ name }) => !names.includes(name))
+  for (const { name } of unknown) {
+    const message = `advertised.listeners has ${name}, which is not in listeners (${names.join(', ')}); use the same names in both`
+    report({ kind: 'conflict', setting: 'advertised.listeners', message })
+  }
+  return unknown.length === 0
 }
 
-/** An address that nobody can connect to must not be told. */
-function checkHosts(advertised: readonly Endpoint[] | undefined, listening: readonly Endpoint[]): void {
-  const nowhere = (advertised ?? listening).find(({ host }) => host !== '' && isEveryAddress(host))
-  if (nowhere === undefined) return
-  const { name, host, port } = nowhere
-  throw new SettingError(
-    advertised === undefined
-      ? `clients of ${name} would be told ${host}, which nobody can connect to: set advertised.listeners=${name}://HOST:${port} with a host that they reach`
-      : `advertised.listeners: nobody can connect to ${host}; ${name} needs a host that its clients reach`,
-    advertised === undefined ? 'listeners' : 'advertised.listeners',
-  )
+/** A wildcard address must not be advertised. */
+function checkHosts(
+  advertised: readonly Endpoint[] | undefined,
+  listening: readonly Endpoint[],
+  report: ReportProblem,
+): void {
+  for (const { name, host, port } of advertised ?? listening) {
+    if (host === '' || !isEveryAddress(host)) continue
+    const message =
+      advertised === undefined
+        ? `listener ${name} would advertise ${host}, which clients cannot connect to; set advertised.listeners=${name}://HOST:${port} with a host that they can reach`
+        : `advertised.listeners: clients cannot connect to ${host}; give ${name} a host that they can reach`
+    report({ kind: 'conflict', setting: advertised === undefined ? 'listeners' : 'advertised.listeners', message })
+  }
 }
 
-function addressTold(
+function advertisedAddress(
   { name, host, port }: Endpoint,
   advertised: readonly Endpoint[] | undefined,
   isForController: boolean,
 ): NodeListener['advertised'] {
-  const told = advertised?.find((endpoint) => endpoint.name === name)
-  if (told !== undefined) return { host: told.host, port: told.port === 0 ? port : told.port }
-  // Clients that are not told of a listener find nobody there; controllers are always told of theirs.
+  const listed = advertised?.find((endpoint) => endpoint.name === name)
+  if (listed !== undefined) return { host: listed.host, port: listed.port === 0 ? port : listed.port }
+  // `advertised.listeners` may omit a broker listener. Controller listeners are always advertised.
   if (advertised !== undefined && !isForController) return undefined
   return { host: isEveryAddress(host) ? '' : host, port }
 }
 
-function interBrokerListener(settings: BrokerSettings, protocols: ReadonlyMap<string, SecurityProtocol>): string {
-  const [name] = namesIn(settings.value('inter.broker.listener.name'))
+/** Returns undefined after it has reported a problem. */
+function interBrokerListener(
+  settings: BrokerSettings,
+  protocols: ReadonlyMap<string, SecurityProtocol>,
+  report: ReportProblem,
+): string | undefined {
+  const setting = 'inter.broker.listener.name'
+  const [name] = namesIn(settings.value(setting))
   if (name === undefined) return settings.value('security.inter.broker.protocol')
-  if (settings.isSet('security.inter.broker.protocol')) {
-    throw new SettingError('only one of inter.broker.listener.name and security.inter.broker.protocol can be set')
-  }
-  if (protocols.has(name)) return name
-  throw new SettingError(
-    `inter.broker.listener.name is ${name}, which listener.security.protocol.map does not have`,
-    'inter.broker.listener.name',
-  )
+  const isSetTwice = settings.isSet('security.inter.broker.protocol')
+  if (!isSetTwice && protocols.has(name)) return name
+  const message = isSetTwice
+    ? `only one of ${setting} and security.inter.broker.protocol can be set`
+    : `${setting} is ${name}, which listener.security.protocol.map does not have`
+  report({ kind: 'conflict', setting, message })
+  return undefined
 }
 
-function checkInterBroker(name: string, listeners: readonly NodeListener[]): void {
-  const told = listeners.flatMap((listener) => (listener.advertised === undefined ? [] : [listener.name]))
-  if (told.includes(name)) return
-  throw new SettingError(
-    told.length === 0
-      ? 'a broker needs a listener for clients besides that for controllers, in listeners and in advertised.listeners'
-      : `brokers connect to one another by the listener ${name}, which is not among those that are told (${told.join(', ')}): set inter.broker.listener.name to one of them`,
-  )
+function checkInterBroker(name: string, listeners: readonly NodeListener[], report: ReportProblem): void {
+  const names = listeners.flatMap((listener) => (listener.advertised === undefined ? [] : [listener.name]))
+  if (names.includes(name)) return
+  const message =
+    names.length === 0
+      ? 'a broker needs a listener for clients besides the controller listener, in listeners and in advertised.listeners'
+      : `brokers connect to each other through the listener ${name}, which is not advertised; set inter.broker.listener.name to one of ${names.join(', ')}`
+  report({ kind: 'conflict', message })
 }

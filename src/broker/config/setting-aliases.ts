@@ -3,7 +3,7 @@
  * `log.retention.minutes`, that before `log.retention.hours`. Each is served under the first name.
  */
 
-import { parseSetting, type Setting, SettingError } from './setting.ts'
+import { parseSetting, type ReportProblem, type Setting } from './setting.ts'
 
 export interface SettingAlias extends Setting {
   /** The name under which it is served. */
@@ -65,18 +65,21 @@ export const settingAliases: readonly SettingAlias[] = [
   },
 ]
 
-/** The same settings, each under the name that is served. @throws {SettingError} at the first bad value of an alias. */
-export function withoutAliases(set: Readonly<Record<string, string>>): Readonly<Record<string, string>> {
+/** The same settings, each under its primary name. An alias with a bad value is reported and left out. */
+export function withoutAliases(
+  set: Readonly<Record<string, string>>,
+  report: ReportProblem,
+): Readonly<Record<string, string>> {
   const given = settingAliases.filter(({ name }) => set[name] !== undefined)
   if (given.length === 0) return set
   const served = { ...set }
   for (const alias of given) {
     const parsed = parseSetting(alias, set[alias.name]!)
-    if (!parsed.ok) throw new SettingError(parsed.problem, alias.name)
     delete served[alias.name]
-    served[alias.of] ??= inUnitsOf(alias, Number(parsed.value))
+    if (parsed.ok) served[alias.of] ??= inUnitsOf(alias, Number(parsed.value))
+    else report({ kind: 'invalid', setting: alias.name, message: parsed.problem })
   }
-  checkSameId(set)
+  checkSameId(set, report)
   return served
 }
 
@@ -85,11 +88,11 @@ function inUnitsOf({ factor }: SettingAlias, value: number): string {
   return String(value < 0 && factor > 1 ? -1 : value * factor)
 }
 
-function checkSameId({ 'broker.id': brokerId, 'node.id': nodeId }: Readonly<Record<string, string>>): void {
+function checkSameId(set: Readonly<Record<string, string>>, report: ReportProblem): void {
+  const { 'broker.id': brokerId, 'node.id': nodeId } = set
   if (brokerId === undefined || nodeId === undefined || Number(brokerId) === Number(nodeId)) return
-  throw new SettingError(
-    `broker.id=${brokerId} and node.id=${nodeId} are two names of one setting; leave broker.id out`,
-  )
+  const message = `broker.id=${brokerId} and node.id=${nodeId} are two names of one setting; remove broker.id`
+  report({ kind: 'conflict', setting: 'broker.id', message })
 }
 
 /** The name under which it is served. */

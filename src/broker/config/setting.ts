@@ -111,14 +111,43 @@ function refuse(setting: Setting, text: string, takes: string): Parsed {
   return { ok: false, problem: `Invalid value ${text} for configuration ${setting.name}: ${takes}` }
 }
 
-/** A setting that is unknown or does not take the value given. */
+/**
+ * In the order in which they are reported, because an earlier kind often causes a later one. `protocol`: a listener uses TLS or SASL.
+ * `unsupported`: the setting asks for a missing feature. `invalid`: an unknown name or a bad value. `conflict`: valid values
+ * contradict each other.
+ */
+const PROBLEM_KINDS = ['protocol', 'unsupported', 'invalid', 'conflict'] as const
+
+/** One reason why a node cannot start with its settings. */
+export interface SettingProblem {
+  readonly kind: (typeof PROBLEM_KINDS)[number]
+  readonly message: string
+  /** The name under which the value was set. Absent if no single setting is at fault. */
+  readonly setting?: string
+}
+
+export type ReportProblem = (problem: SettingProblem) => void
+
+/** Sorts problems so that likely causes come before their consequences. */
+export function causesFirst(problems: readonly SettingProblem[]): readonly SettingProblem[] {
+  return PROBLEM_KINDS.flatMap((kind) => problems.filter((problem) => problem.kind === kind))
+}
+
+const LISTED_PROBLEMS_MAX = 50
+
+/** Joins messages: a single one stays as it is, and several get a heading and one line each. */
+export function problemList(messages: readonly string[]): string {
+  if (messages.length === 1) return messages[0]!
+  const omitted = messages.length - LISTED_PROBLEMS_MAX
+  const lines = [...messages.slice(0, LISTED_PROBLEMS_MAX), ...(omitted > 0 ? [`and ${omitted} more`] : [])]
+  return [`the settings have ${messages.length} problems:`, ...lines].join('\n  ')
+}
+
+/** The settings of a node are not valid. The message lists every problem, likely causes first. */
 export class SettingError extends Error {
   override readonly name = 'SettingError'
-  /** The name under which it was set; undefined where several contradict one another. */
-  readonly setting: string | undefined
 
-  constructor(message: string, setting?: string) {
-    super(message)
-    this.setting = setting
+  constructor(problems: readonly SettingProblem[]) {
+    super(problemList(causesFirst(problems).map(({ message }) => message)))
   }
 }

@@ -6,7 +6,7 @@
 import { whyForeign } from './foreign-settings.ts'
 import { nearestName } from './nearest-name.ts'
 import { refusedSettings } from './refused-settings.ts'
-import { parseSetting, type Setting, SettingError, type SettingValue } from './setting.ts'
+import { parseSetting, type Setting, type SettingProblem, type SettingValue } from './setting.ts'
 import { settingAliases } from './setting-aliases.ts'
 import { settingsWithoutEffect } from './settings-without-effect.ts'
 import { topicSetting } from './topic-settings.ts'
@@ -28,29 +28,36 @@ export interface UnservedSettings {
 const OF_LISTENER = /^listener\.name\.[^.]+\./
 
 /**
- * Why a setting that is not served has no effect; undefined where its value is what is done anyway.
- * @throws {SettingError} where it is refused, or nobody knows it.
+ * Decides about a setting that the broker does not apply. Returns the reason why it has no effect, or the problem for which it is
+ * rejected, or undefined if its value asks for what the broker does anyway.
  */
-export function whyWithoutEffect(name: string, text: string, served: readonly string[]): string | undefined {
+export function judgeUnserved(
+  name: string,
+  text: string,
+  served: readonly string[],
+): string | SettingProblem | undefined {
   const ignored = found(settingsWithoutEffect, name)
   if (ignored !== undefined) {
     const { default: value, ...setting } = ignored.setting
     const parsed = parseSetting({ ...setting, name, default: value ?? '', doc: '' }, text)
     if (parsed.ok || text.trim() === '') return ignored.because
-    throw new SettingError(parsed.problem, name)
+    return { kind: 'invalid', setting: name, message: parsed.problem }
   }
+  const unsupported = (why: string): SettingProblem => ({
+    kind: 'unsupported',
+    setting: name,
+    message: `${name} cannot be set: ${why}`,
+  })
   const refused = found(refusedSettings, name.replace(OF_LISTENER, ''))
   if (refused !== undefined) {
-    if (asksForNothing(refused.setting, text)) return undefined
-    throw new SettingError(`${name} cannot be set: ${refused.because}. Leave it out to start without it`, name)
+    return asksForNothing(refused.setting, text) ? undefined : unsupported(`${refused.because}. Remove it`)
   }
-  if (OF_LISTENER.test(name)) {
-    throw new SettingError(`${name} cannot be set: no listener has settings of its own. Set it for all of them`, name)
-  }
+  if (OF_LISTENER.test(name)) return unsupported('per-listener settings are not supported. Set it for all listeners')
   const because = whyForeign(name)
   if (because !== undefined) return because
   const meant = nearestSetting(name, served)
-  throw new SettingError(`unknown setting ${name}${meant === undefined ? '' : `; did you mean ${meant}?`}`, name)
+  const message = `unknown setting ${name}${meant === undefined ? '' : `; did you mean ${meant}?`}`
+  return { kind: 'invalid', setting: name, message }
 }
 
 /** Whether it is a setting of Kafka's that is not served, or one of others that is passed over. */

@@ -4,19 +4,21 @@
  */
 
 import { BrokerSettings, isUnheardOf } from '../../broker/config/broker-settings.ts'
-import { type ClusterPlace, clusterPlace } from '../../broker/config/cluster-settings.ts'
-import { SettingError } from '../../broker/config/setting.ts'
+import { causesFirst, problemList, type SettingProblem } from '../../broker/config/setting.ts'
 import { overlaid } from '../../broker/config/setting-aliases.ts'
+import { PLACE_SETTINGS, settingProblems } from '../../broker/config/setting-problems.ts'
 import type { Address } from '../../world/network.ts'
 import { wrongUsage } from '../command-error.ts'
 import { type LogFormat, say } from '../log-lines.ts'
 import { UP_DEFAULTS } from '../option-values.ts'
+import { printable } from '../printable.ts'
 import type { UpOptions } from '../up.ts'
-import { dataDirectory } from './data-directory.ts'
+import { DIRECTORY_SETTINGS, dataDirectory } from './data-directory.ts'
 import { readImageVariables } from './image-variables.ts'
 import { readPropertiesFile } from './properties-file.ts'
 import type { GivenSetting, GivenSettings } from './source.ts'
 import { withAdvertised, withTypedAddress } from './typed-address.ts'
+import { checkZooKeeper } from './zookeeper.ts'
 
 /** As it was typed, without defaults. */
 export interface UpFlags extends Omit<UpOptions, 'dir' | 'host' | 'port'> {
@@ -34,20 +36,26 @@ export interface UpFlags extends Omit<UpOptions, 'dir' | 'host' | 'port'> {
   readonly log?: LogFormat
 }
 
-/** The options with everything that the other sources say. @throws {CommandError} where a setting is refused, with its place. */
+/** Merges the options with the other sources. @throws {CommandError} with every problem of the settings, and where each was set. */
 export function configured(flags: UpFlags, variables: NodeJS.ProcessEnv): UpOptions {
   const { config, env, dir: named, brokers, log: _log, ...typed } = flags
+  const problems: SettingProblem[] = []
+  const report = (problem: SettingProblem): void => void problems.push(problem)
   const file = config === undefined ? {} : readConfiguration(config)
-  const image = readImageVariables(env === true ? variables : {})
+  const image = readImageVariables(env === true ? variables : {}, report)
   if (image.withoutEffect.length > 0) say(`variables without effect here: ${image.withoutEffect.join(', ')} (for Java)`)
-  const given = withoutStrangers(overlaid(file, image.settings))
-  const placed = withAdvertised(withTypedAddress(given, typed), typed.advertise)
-  const ofFiles = brokers === undefined ? placed : withoutPlace(given)
-  const { dir, rest } = dataDirectory(overlaid(ofFiles, typedSettings(typed)), named)
+  const given = withoutUnknown(overlaid(file, image.settings))
+  const isSingleNode = brokers === undefined
+  const inherited = isSingleNode ? withAdvertised(withTypedAddress(given, typed), typed.advertise) : withoutPlace(given)
+  const all = overlaid(inherited, typedSettings(typed))
+  if (isSingleNode) problems.push(...checkZooKeeper(all))
+  const dir = named ?? dataDirectory(all, report)
+  const set = valuesOf(without(all, DIRECTORY_SETTINGS))
   const topic = { ...image.topics, ...typed.topic }
-  const place = checked(rest, brokers === undefined)
-  if (place?.isBroker === false && Object.keys(topic).length > 0) {
-    throw wrongUsage(`a node that is controller only has no topics; name ${Object.keys(topic).join(', ')} at a broker`)
+  refuse([...problems, ...settingProblems(set, { checksPlace: isSingleNode })], all)
+  const topics = Object.keys(topic)
+  if (isSingleNode && topics.length > 0 && new BrokerSettings(set).value('process.roles') === 'controller') {
+    throw wrongUsage(`a controller-only node cannot create topics; create ${topics.join(', ')} on a broker`)
   }
   const clusterId = typed.clusterId ?? image.clusterId
   return {
@@ -56,7 +64,7 @@ export function configured(flags: UpFlags, variables: NodeJS.ProcessEnv): UpOpti
     topic,
     ...(dir === undefined ? {} : { dir }),
     ...(clusterId === undefined ? {} : { clusterId }),
-    set: valuesOf(rest),
+    set,
   }
 }
 
@@ -83,44 +91,34 @@ function typedSettings({ nodeId, role, controllers, set }: Omit<UpFlags, 'dir'>)
   return overlaid(Object.fromEntries(options), Object.fromEntries(sets))
 }
 
-/** Files have settings for other programs, which Kafka passes over. */
-function withoutStrangers(given: GivenSettings): GivenSettings {
-  const strangers = Object.keys(given).filter(isUnheardOf)
-  if (strangers.length > 0) {
-    const places = strangers.map((name) => `${name} (${given[name]!.at})`)
-    say(`passed over, for no such settings are known: ${places.join(', ')}`)
-  }
-  return without(given, strangers)
+/** Files may contain settings for other programs. Kafka ignores them too. */
+function withoutUnknown(given: GivenSettings): GivenSettings {
+  const unknown = Object.keys(given).filter(isUnheardOf)
+  const places = unknown.map((name) => `${name} (${given[name]!.at})`)
+  if (places.length > 0) say(`ignoring unknown settings: ${places.join(', ')}`)
+  return without(given, unknown)
 }
 
-/** What is about a single node. */
-const PLACE = [
-  ...['node.id', 'broker.id', 'process.roles', 'controller.quorum.voters', 'controller.quorum.bootstrap.servers'],
-  ...['listeners', 'advertised.listeners', 'listener.security.protocol.map'],
-  ...['controller.listener.names', 'inter.broker.listener.name'],
-]
-
-/** The nodes of a cluster that is started in one command get their places from it. */
+/** `--brokers` assigns the ids, roles and addresses itself. */
 function withoutPlace(given: GivenSettings): GivenSettings {
-  const places = PLACE.filter((name) => given[name] !== undefined)
-  if (places.length > 0) say(`passed over, for --brokers says it: ${places.join(', ')}`)
+  const places = PLACE_SETTINGS.filter((name) => given[name] !== undefined)
+  if (places.length > 0) say(`ignoring settings that --brokers assigns itself: ${places.join(', ')}`)
   return without(given, places)
 }
 
 function without(given: GivenSettings, names: readonly string[]): GivenSettings {
-  return Object.fromEntries(Object.entries(given).filter(([name]) => !names.includes(name)))
+  const omitted = new Set(names)
+  return Object.fromEntries(Object.entries(given).filter(([name]) => !omitted.has(name)))
 }
 
-/** What the node is; undefined where that is said later. */
-function checked(given: GivenSettings, isPlaced: boolean): ClusterPlace | undefined {
-  try {
-    const settings = new BrokerSettings(valuesOf(given))
-    return isPlaced ? clusterPlace(settings) : undefined
-  } catch (error) {
-    if (!(error instanceof SettingError)) throw error
-    const at = error.setting === undefined ? undefined : given[error.setting]?.at
-    throw wrongUsage(at === undefined || at.startsWith('--') ? error.message : `${at}: ${error.message}`)
-  }
+/** @throws {CommandError} if there are problems; each is listed with its line or variable. */
+function refuse(problems: readonly SettingProblem[], given: GivenSettings): void {
+  if (problems.length === 0) return
+  const messages = causesFirst(problems).map(({ setting, message }) => {
+    const at = setting === undefined ? undefined : given[setting]?.at
+    return printable(at === undefined || at.startsWith('--') ? message : `${at}: ${message}`)
+  })
+  throw wrongUsage(problemList(messages))
 }
 
 function valuesOf(given: GivenSettings): Readonly<Record<string, string>> {

@@ -1,28 +1,22 @@
-/** Where the data of a node lies: in one directory, which `--dir` names, or else `log.dirs` or `log.dir`. */
+/** The data directory of a node. `--dir` overrides `log.dirs`, which overrides `log.dir`. */
 
 import { resolve } from 'node:path'
-import { wrongUsage } from '../command-error.ts'
+import type { ReportProblem } from '../../broker/config/setting.ts'
 import type { GivenSettings } from './source.ts'
 
-const NAMES = ['log.dirs', 'log.dir', 'metadata.log.dir'] as const
+export const DIRECTORY_SETTINGS: readonly string[] = ['log.dirs', 'log.dir', 'metadata.log.dir']
 
-/** The directory, and the settings that are left. Undefined where nothing names one. @throws {CommandError} */
-export function dataDirectory(
-  settings: GivenSettings,
-  named: string | undefined,
-): { readonly dir: string | undefined; readonly rest: GivenSettings } {
-  const rest = Object.fromEntries(Object.entries(settings).filter(([name]) => !NAMES.some((one) => one === name)))
-  if (named !== undefined) return { dir: named, rest }
-  const [logs, log, metadata] = NAMES.map((name) => directoriesIn(settings, name))
-  const dirs = logs!.length > 0 ? logs! : log!
-  const [dir, ...others] = new Set([...dirs, ...metadata!].map((each) => resolve(each)))
-  if (others.length > 0) {
-    const where = NAMES.flatMap((name) => settings[name]?.at ?? [])[0]
-    throw wrongUsage(
-      `${where}: a node has all of its data in one directory, and these are ${others.length + 1} (${[dir, ...others].join(', ')}); leave one, or say --dir DIR`,
-    )
+/** The directory that the settings name, or undefined if they name none. Reports a problem if they name several. */
+export function dataDirectory(settings: GivenSettings, report: ReportProblem): string | undefined {
+  const [logs, log, metadata] = DIRECTORY_SETTINGS.map((name) => directoriesIn(settings, name))
+  const named = [...(logs!.length > 0 ? logs! : log!), ...metadata!]
+  const distinct = [...new Set(named.map((each) => resolve(each)))]
+  if (distinct.length > 1) {
+    const setting = DIRECTORY_SETTINGS.find((name) => settings[name] !== undefined)!
+    const message = `a node has one data directory, but the settings name ${distinct.length} (${distinct.join(', ')}); keep one, or pass --dir DIR`
+    report({ kind: 'unsupported', setting, message })
   }
-  return { dir: dirs[0] ?? metadata![0], rest }
+  return named[0]
 }
 
 function directoriesIn(settings: GivenSettings, name: string): readonly string[] {

@@ -7,8 +7,9 @@
  * empty directory is formatted for. `KAFKA_CREATE_TOPICS` is that of wurstmeister's.
  */
 
+import type { ReportProblem } from '../../broker/config/setting.ts'
 import type { TopicOptions } from '../../cluster/create-topics.ts'
-import { messageOf, wrongUsage } from '../command-error.ts'
+import { messageOf } from '../command-error.ts'
 import { startingTopic } from '../option-values.ts'
 import type { StartingTopics } from '../starting-topics.ts'
 import type { GivenSetting, GivenSettings } from './source.ts'
@@ -31,7 +32,10 @@ const OF_JAVA = /^KAFKA_(HEAP_OPTS|OPTS|JVM_PERFORMANCE_OPTS|GC_LOG_OPTS|JMX_.*|
 const OF_SURROUNDINGS = /^KAFKA_(VERSION|HOME|ENABLE_KRAFT|SERVICE_HOST|SERVICE_PORT.*|PORT|PORT_\d+_.*)$/
 
 /** What the variables say; none but those of the images is looked at. */
-export function readImageVariables(variables: Readonly<Record<string, string | undefined>>): ImageVariables {
+export function readImageVariables(
+  variables: Readonly<Record<string, string | undefined>>,
+  report: ReportProblem,
+): ImageVariables {
   const settings: Record<string, GivenSetting> = {}
   const withoutEffect: string[] = []
   for (const name of Object.keys(variables).sort()) {
@@ -42,20 +46,21 @@ export function readImageVariables(variables: Readonly<Record<string, string | u
     else settings[settingName(setting)] = { value: variables[name]!, at: name }
   }
   const clusterId = CLUSTER_ID.map((name) => variables[name]).find((id) => id !== undefined && id !== '')
-  const topics = topicsIn(variables[CREATE_TOPICS] ?? '')
+  const topics = topicsIn(variables[CREATE_TOPICS] ?? '', report)
   return { settings, topics, withoutEffect, ...(clusterId === undefined ? {} : { clusterId }) }
 }
 
-/** `NAME:PARTITIONS:REPLICAS[:CLEANUP_POLICY]`, with commas or line ends between. @throws {CommandError} */
-function topicsIn(text: string): StartingTopics {
+/** `NAME:PARTITIONS:REPLICAS[:CLEANUP_POLICY]`, with commas or line ends between. */
+function topicsIn(text: string, report: ReportProblem): StartingTopics {
   const parts = text.split(/[,\s]+/).filter((part) => part !== '')
-  const topics = parts.map((part) => {
+  const topics = parts.flatMap((part) => {
     const [, topic, policy] = /^([^:]+(?::\d+){0,2})(?::([a-z]+))?$/.exec(part) ?? []
     try {
       const [[name, options]] = Object.entries(startingTopic(topic ?? part)) as [[string, TopicOptions]]
-      return [name, policy === undefined ? options : { ...options, configs: { 'cleanup.policy': policy } }] as const
+      return [[name, policy === undefined ? options : { ...options, configs: { 'cleanup.policy': policy } }] as const]
     } catch (error) {
-      throw wrongUsage(`${CREATE_TOPICS}: ${part} is no topic. ${messageOf(error)}`)
+      report({ kind: 'invalid', message: `${CREATE_TOPICS}: ${part} is not a valid topic. ${messageOf(error)}` })
+      return []
     }
   })
   return Object.fromEntries(topics)

@@ -100,11 +100,11 @@ describe('listeners are refused', () => {
     ['with one port twice', { listeners: 'PLAINTEXT://a:1,CONTROLLER://b:1' }, /CONTROLLER have the same port 1/],
     ['without a protocol', { listeners: 'MINE://:1' }, /MINE has no protocol: add MINE:PLAINTEXT to/],
     ['with a protocol that is none', { 'listener.security.protocol.map': 'A:B' }, /there is no protocol B/],
-    ['with TLS', { listeners: 'SSL://:1' }, /SSL speaks SSL, which is not served/],
+    ['with TLS', { listeners: 'SSL://:1' }, /SSL uses SSL, but samsa supports neither/],
     [
       'with authentication',
       { listeners: 'PLAINTEXT://:1,MINE://:2', 'listener.security.protocol.map': 'PLAINTEXT:PLAINTEXT,MINE:SASL_SSL' },
-      /MINE speaks SASL_SSL, which is not served/,
+      /MINE uses SASL_SSL, but samsa supports neither/,
     ],
     [
       'where clients would be told 0.0.0.0',
@@ -114,20 +114,24 @@ describe('listeners are refused', () => {
     [
       'if clients are told 0.0.0.0',
       { 'advertised.listeners': 'PLAINTEXT://0.0.0.0:9' },
-      /nobody can connect to 0\.0\.0\.0/,
+      /clients cannot connect to 0\.0\.0\.0/,
     ],
     ['if a name is told that is not there', { 'advertised.listeners': 'SSL://a:9' }, /SSL, which is not in listeners/],
     ['if none is for clients', { listeners: 'CONTROLLER://:9093' }, /needs a listener for clients/],
-    ['of a controller, on a broker', { ...broker, listeners: 'PLAINTEXT://:1,CONTROLLER://:2' }, /is a broker only/],
-    ['of a broker, on a controller', { ...controller, listeners: 'PLAINTEXT://:1' }, /has no other listeners than/],
+    ['of a controller, on a broker', { ...broker, listeners: 'PLAINTEXT://:1,CONTROLLER://:2' }, /is only a broker/],
+    ['of a broker, on a controller', { ...controller, listeners: 'PLAINTEXT://:1' }, /can only have the listeners in/],
     ['if others expect a controller', { ...container, listeners: 'INTERNAL://:1,EXTERNAL://:2' }, /has no CONTROLLER/],
     [
       'if brokers do not find one another',
       { ...container, 'inter.broker.listener.name': 'CONTROLLER' },
-      /by the listener CONTROLLER/,
+      /through the listener CONTROLLER/,
     ],
     ['if brokers are to use one that is not there', { 'inter.broker.listener.name': 'MINE' }, /map does not have/],
-    ['if brokers are to use TLS', { 'security.inter.broker.protocol': 'SSL' }, /SSL speaks SSL, which is not served/],
+    [
+      'if brokers are to use TLS',
+      { 'security.inter.broker.protocol': 'SSL' },
+      /SSL uses SSL, but samsa supports neither/,
+    ],
     [
       'if brokers are given a name and a protocol',
       { ...container, 'security.inter.broker.protocol': 'PLAINTEXT' },

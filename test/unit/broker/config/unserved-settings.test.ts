@@ -42,7 +42,7 @@ describe('a setting of Kafka’s', () => {
     ['client.quota.callback.class', 'org.example.Quotas', 'classes of Java cannot be loaded'],
     ['remote.log.storage.system.enable', 'true', 'there is no tiered storage'],
     ['group.coordinator.rebalance.protocols', 'classic', 'groups have the classic protocol'],
-    ['listener.name.internal.max.connections', '5', 'no listener has settings of its own'],
+    ['listener.name.internal.max.connections', '5', 'per-listener settings are not supported'],
   ])('somebody would rely on is refused: %s=%s', (name, value, reason) => {
     expect(() => started({ [name]: value })).toThrow(`${name} cannot be set: ${reason}`)
     expect(() => started({ [name]: value })).not.toThrow('secret')

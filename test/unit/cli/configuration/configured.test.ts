@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterAll, describe, expect, it } from 'vitest'
+import { afterAll, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { configured, type UpFlags } from '../../../../src/cli/configuration/configured.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'samsa-configured-'))
@@ -52,6 +52,86 @@ describe('settings of a broker', () => {
   })
 })
 
+/** The lines of the message with which the start fails. */
+function refusal(flags: Partial<UpFlags>, variables: NodeJS.ProcessEnv = {}): readonly unknown[] {
+  try {
+    gathered(flags, variables)
+  } catch (error) {
+    return (error as Error).message.split('\n').map((line) => line.trim())
+  }
+  return []
+}
+
+describe('problems of the settings', () => {
+  it('are all reported at once, with their places and the root cause first', () => {
+    const lines = [
+      ...['num.partitions=many', 'ssl.keystore.location=/k.jks', 'log.retention.hours=week', 'log.dirs=a,b'],
+      ...['listeners=SASL_SSL://:9092', 'num.partions=3', 'controller.quorum.voters=7@a:9093'],
+    ]
+    const starts = [
+      'the settings have 9 problems:',
+      'listener SASL_SSL uses SASL_SSL, but samsa supports neither',
+      'server.properties, line 4: a node has one data directory',
+      'server.properties, line 2: ssl.keystore.location cannot be set',
+      'KAFKA_CREATE_TOPICS: a:0 is not a valid topic',
+      'server.properties, line 3: Invalid value week',
+      'server.properties, line 1: Invalid value many',
+      'server.properties, line 6: unknown setting num.partions',
+      'server.properties, line 7: node 1 is a controller, but controller.quorum.voters lists only 7',
+      'server.properties, line 5: listeners has no CONTROLLER',
+    ]
+    const reported = refusal({ config: file(lines.join('\n')), env: true }, { KAFKA_CREATE_TOPICS: 'a:0' })
+    expect(reported).toEqual(starts.map((start) => expect.stringContaining(start)))
+  })
+
+  it('do not include conflicts with the default of an invalid value', () => {
+    const set = { 'node.id': 'two', 'controller.quorum.voters': '2@a:9093' }
+    expect(refusal({ set })).toEqual([expect.stringMatching(/^Invalid value two/)])
+    const session = { 'group.consumer.session.timeout.ms': '4000', 'group.consumer.heartbeat.interval.ms': '1s' }
+    expect(refusal({ set: session })).toEqual([expect.stringMatching(/^Invalid value 1s/)])
+  })
+
+  it.each(['constructor', 'toString', '__proto__'])('include the unknown name %s', (name) => {
+    expect(refusal({ set: { [name]: '1' } })).toEqual([`unknown setting ${name}`])
+  })
+})
+
+describe('the variables of a broker under ZooKeeper', () => {
+  const variables = {
+    ...{ KAFKA_BROKER_ID: '2', KAFKA_ZOOKEEPER_CONNECT: 'zookeeper:2181' },
+    ...{ KAFKA_LISTENERS: 'PLAINTEXT://:9092', KAFKA_LISTENER_SECURITY_PROTOCOL_MAP: 'PLAINTEXT:PLAINTEXT' },
+  }
+  const replicated = { ...variables, KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR: '3' }
+
+  function logged(flags: Partial<UpFlags>, given: NodeJS.ProcessEnv): string {
+    const write = vi.spyOn(process.stderr, 'write').mockReturnValue(true)
+    onTestFinished(() => write.mockRestore())
+    gathered({ env: true, ...flags }, given)
+    return write.mock.calls.join('')
+  }
+
+  it('start a single broker, with a warning that says how to form a cluster', () => {
+    expect(logged({}, variables)).toMatch(/ warn .*runs as a cluster of its own.*same controller\.quorum\.voters/)
+  })
+
+  it('are refused if they show that other brokers are expected', () => {
+    expect(refusal({ env: true }, replicated)).toEqual([
+      expect.stringMatching(/^KAFKA_ZOOKEEPER_CONNECT: .*offsets\.topic\.replication\.factor=3 needs them\. To form/),
+    ])
+  })
+
+  it('are accepted once that advice is followed', () => {
+    const followed = {
+      ...replicated,
+      KAFKA_CONTROLLER_QUORUM_VOTERS: '1@one:9093,2@two:9093,3@three:9093',
+      KAFKA_LISTENERS: 'PLAINTEXT://:9092,CONTROLLER://:9093',
+      KAFKA_LISTENER_SECURITY_PROTOCOL_MAP: 'PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT',
+    }
+    expect(logged({}, followed)).not.toContain('ZooKeeper')
+    expect(logged({ brokers: 3 }, replicated)).not.toContain('ZooKeeper')
+  })
+})
+
 describe('the directory', () => {
   it.each([
     ['log.dirs=a', undefined, 'a'],
@@ -66,7 +146,7 @@ describe('the directory', () => {
   })
 
   it('is one', () => {
-    const several = /^server\.properties, line 1: a node has all of its data in one directory, and these are 2/
+    const several = /^server\.properties, line 1: a node has one data directory, but the settings name 2/
     expect(() => gathered({ config: file('log.dirs=a,b') })).toThrow(several)
     expect(() => gathered({ config: file('log.dirs=a\nmetadata.log.dir=b') })).toThrow(several)
   })
@@ -102,12 +182,14 @@ describe('topics', () => {
 
   it('are not for a node that is controller only', () => {
     const set = { 'process.roles': 'controller' }
-    expect(() => gathered({ set, topic: { orders: {} } })).toThrow(/controller only has no topics; name orders/)
+    expect(() => gathered({ set, topic: { orders: {} } })).toThrow(
+      /controller-only node cannot create topics; create orders/,
+    )
   })
 
   it('that are none are refused', () => {
     expect(() => gathered({ env: true }, { KAFKA_CREATE_TOPICS: 'orders:0:1' })).toThrow(
-      /^KAFKA_CREATE_TOPICS: orders:0:1 is no topic\. It takes NAME/,
+      /^KAFKA_CREATE_TOPICS: orders:0:1 is not a valid topic\. It takes NAME/,
     )
   })
 })
