@@ -17,14 +17,14 @@ import { type Services, wantedUntilUs } from './services.ts'
 import { type Target, TopicArrivals } from './topic-arrivals.ts'
 
 /** A record to send. */
-export interface ProducerRecord {
+export interface ProducerRecord<Json = never> {
   readonly topic: string
   /** Default: by the key, or where there is none the partition that the topic presently sticks to. */
   readonly partition?: number
-  /** Text is written as UTF-8, here and in the value and the headers. Default null. */
-  readonly key?: Uint8Array | string | null
-  readonly value: Uint8Array | string | null
-  readonly headers?: readonly { readonly key: string; readonly value: Uint8Array | string | null }[]
+  /** Text is written as UTF-8 and an object as JSON, here and in the value and the headers. Default null. */
+  readonly key?: Uint8Array | string | null | Json
+  readonly value: Uint8Array | string | null | Json
+  readonly headers?: readonly { readonly key: string; readonly value: Uint8Array | string | null | Json }[]
   /** Milliseconds since the Unix epoch. Default: now, by the wall clock. */
   readonly timestampMs?: number
 }
@@ -57,7 +57,7 @@ export class Producer {
    * appended in the order of the sends (with `maxInFlight` 1, or idempotence). At once a definite failure: `INVALID_RECORD` for
    * content that is neither text nor bytes, `MESSAGE_TOO_LARGE` beyond `maxRequestBytes`, `BUFFER_EXHAUSTED` beyond `bufferBytes`.
    */
-  send(record: ProducerRecord): Promise<SendOutcome> {
+  send(record: ProducerRecord<object>): Promise<SendOutcome> {
     return promised(this.#services.world.promises, (done) =>
       this.#accept(record, (outcome) => done(undefined, outcome)),
     )
@@ -85,7 +85,7 @@ export class Producer {
     this.#services.connections.close()
   }
 
-  #accept(record: ProducerRecord, settle: Settle): void {
+  #accept(record: ProducerRecord<object>, settle: Settle): void {
     const { topic } = record
     const input = recordToSend(record, record.timestampMs ?? this.#services.world.clock.wallMs())
     if (typeof input === 'string') {

@@ -1,11 +1,11 @@
-/** A record as it is handed to a producer, made into what a batch takes: text becomes UTF-8. */
+/** Converts the record that a producer is given into the input of a batch: text becomes UTF-8, and objects become JSON. */
 
 import type { RecordInput } from '../protocol/record-batch-encode.ts'
 import { utf8Length, writeUtf8 } from '../protocol/utf8.ts'
 import type { ProducerRecord } from './producer.ts'
 
 /** The record, or why it cannot be sent: not every caller is compiled. */
-export function recordToSend(record: ProducerRecord, timestamp: number): RecordInput | string {
+export function recordToSend(record: ProducerRecord<object>, timestamp: number): RecordInput | string {
   const key = bytesOf(record.key ?? null)
   const value = bytesOf(record.value ?? null)
   if (key === undefined) return problemOf('key', record.key)
@@ -21,10 +21,12 @@ export function recordToSend(record: ProducerRecord, timestamp: number): RecordI
   return { timestamp, key, value, headers }
 }
 
-/** Undefined for what is neither text nor bytes nor null. */
+/** Returns undefined if the content cannot be sent. */
 function bytesOf(content: unknown): Uint8Array | null | undefined {
   if (content === null || content instanceof Uint8Array) return content
-  if (typeof content !== 'string') return ArrayBuffer.isView(content) ? (content as Uint8Array) : undefined
+  if (ArrayBuffer.isView(content)) return content as Uint8Array
+  if (typeof content === 'object') return bytesOf(jsonOf(content))
+  if (typeof content !== 'string') return undefined
   const length = utf8Length(content)
   if (length < 0) return undefined
   const bytes = new Uint8Array(length)
@@ -32,7 +34,23 @@ function bytesOf(content: unknown): Uint8Array | null | undefined {
   return bytes
 }
 
+/** Returns undefined if JSON cannot hold the object. A Map or a Promise, for example, would silently become `{}`. */
+function jsonOf(content: object): string | undefined {
+  if (!['Object', 'Array'].includes(classOf(content)) && !('toJSON' in content)) return undefined
+  try {
+    return JSON.stringify(content)
+  } catch {
+    // It has a cycle or a BigInt, or its toJSON threw.
+    return undefined
+  }
+}
+
+function classOf(content: unknown): string {
+  return Object.prototype.toString.call(content).slice('[object '.length, -1)
+}
+
 function problemOf(field: string, content: unknown): string {
+  if (typeof content === 'object') return `its ${field} (${classOf(content)}) cannot be written as JSON`
   const what = typeof content === 'string' ? 'text with half a surrogate pair' : typeof content
-  return `its ${field} is ${what}; text, bytes and null can be sent`
+  return `its ${field} is ${what}; text, bytes, null and objects can be sent`
 }

@@ -44,9 +44,9 @@ export async function produceRecords(client: Client, topic: string, records: rea
       records.map(({ key = null, value = null, headers = {}, partition, timestampMs }) =>
         producer.send({
           topic,
-          key: bytesOf(key),
-          value: bytesOf(value),
-          headers: Object.entries(headers).map(([name, content]) => ({ key: name, value: bytesOf(content) })),
+          key,
+          value,
+          headers: Object.entries(headers).map(([name, content]) => ({ key: name, value: content })),
           ...(partition === undefined ? {} : { partition }),
           ...(timestampMs === undefined ? {} : { timestampMs }),
         }),
@@ -58,10 +58,4 @@ export async function produceRecords(client: Client, topic: string, records: rea
   } finally {
     producer.close()
   }
-}
-
-function bytesOf(content: Content): Uint8Array | null {
-  if (content === null) return null
-  if (ArrayBuffer.isView(content)) return content as Uint8Array
-  return new TextEncoder().encode(typeof content === 'string' ? content : JSON.stringify(content))
 }

@@ -33,6 +33,8 @@ describe('what a caller gets wrong is refused by name', () => {
     ['text', "a record is an object, not 'text'"],
     [{ timestamp: 1 }, 'a record has no field timestamp; it may have: key, value, headers, partition, timestampMs'],
     [{ value: 5 }, 'value of a record is text, bytes, null, or an object to be written as JSON, not 5'],
+    [{ value: new Map([['a', 1]]) }, 'its value (Map) cannot be written as JSON'],
+    [{ value: Promise.resolve('not awaited') }, 'its value (Promise) cannot be written as JSON'],
     [{ headers: { a: undefined } }, 'the header a of a record is text, bytes, null, or an object'],
   ])('produce of %j', async (record, message) => {
     await expect(cluster.produce('orders', [any(record)])).rejects.toThrow(message)
@@ -50,6 +52,17 @@ test('objects are written as JSON, and a topic that is not there is created', as
   await cluster.waitForRecords('new', [{ key: '{"id":7}', value: '{"total":30}' }])
 })
 
+test("the cluster's client writes objects as JSON too", async () => {
+  const producer = cluster.client().producer({ lingerMs: 0 })
+  const headers = [{ key: 'path', value: ['a', 'b'] }]
+  await cluster.createTopics(['objects'])
+  await producer.send({ topic: 'objects', key: { id: 7 }, value: { total: 30 }, headers })
+  await cluster.waitForRecords('objects', [{ key: '{"id":7}', value: '{"total":30}', headers: { path: '["a","b"]' } }])
+  expect(await producer.send({ topic: 'objects', value: { total: 30n } })).toMatchObject({
+    message: 'a record for objects was not sent: its value (Object) cannot be written as JSON',
+  })
+})
+
 test('where topics are not created by themselves, the advice is to create it', async () => {
   await using strict = await startCluster({ settings: { 'auto.create.topics.enable': 'false' } })
   await expect(strict.produce('new', [{ value: 'a' }])).rejects.toThrow(
@@ -62,7 +75,7 @@ test('a producer takes text, and refuses what it cannot send', async () => {
   const headers = [{ key: 'h', value: 'ü' }]
   expect(await producer.send({ topic: 'texts', value: 'no such topic', key: any(7) })).toMatchObject({
     ...{ kind: 'failed', certainty: 'definite', error: 'INVALID_RECORD' },
-    message: 'a record for texts was not sent: its key is number; text, bytes and null can be sent',
+    message: 'a record for texts was not sent: its key is number; text, bytes, null and objects can be sent',
   })
   expect(await producer.send({ topic: 'texts', value: 'x', headers: any({ a: 'b' }) })).toMatchObject({
     error: 'INVALID_RECORD',
