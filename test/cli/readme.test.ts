@@ -153,7 +153,9 @@ test('every other command is an npm script that there is, or npm ci', () => {
   const known = [
     'npm ci',
     'npm pack',
-    'npm install --save-dev ./samsa-0.1.0.tgz vitest fast-check kafkajs',
+    'npm install --save-dev ./samsa-0.1.0.tgz',
+    'npm install --save-dev git+https://HOST/PATH/samsa.git',
+    'npm install --save-dev vitest fast-check kafkajs',
     ...Object.keys(scripts).flatMap((name) => [`npm ${name}`, `npm run ${name}`]),
   ]
   for (const line of [...others, ...inline]) expect(known).toContain(line)

@@ -4,7 +4,7 @@ import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { copyFileSync, readFileSync } from 'node:fs'
 import { createConnection } from 'node:net'
-import { join } from 'node:path'
+import { join, posix } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { startCluster } from '../../src/cluster/start-cluster.ts'
 import { bytesBelow, install, installedPackages, newFolder, pack, printed, root } from './packed.ts'
@@ -28,7 +28,7 @@ beforeAll(async () => {
 }, 300_000)
 afterAll(remove)
 
-test('the package has what it runs from, and nothing of how it is made', () => {
+test('the package contains the build and the manual, and no sources or tests of samsa', () => {
   for (const path of [
     'bin/samsa.js',
     'dist/index.js',
@@ -38,10 +38,20 @@ test('the package has what it runs from, and nothing of how it is made', () => {
     'LICENSE',
   ])
     expect(paths).toContain(path)
-  expect(
-    paths.filter((path) => !/^(bin|dist)\/|^(README|README\.ko|CHANGELOG)\.md$|^LICENSE$|^package\.json$/.test(path)),
-  ).toEqual([])
-  expect(paths.filter((path) => /tsbuildinfo|\.test\.|(?<!\.d)\.ts$/.test(path))).toEqual([])
+  const expected = /^(bin|dist|docs|examples|reports)\/|^[\w.]+\.md$|^LICENSE$|^package\.json$/
+  expect(paths.filter((path) => !expected.test(path))).toEqual([])
+  expect(paths.filter((path) => /^(?!examples\/).*(tsbuildinfo|\.test\.|(?<!\.d)\.ts$)/.test(path))).toEqual([])
+})
+
+test('every link in the packed README and manual leads to a file in the package', () => {
+  const links = paths
+    .filter((path) => path.endsWith('.md'))
+    .flatMap((page) => {
+      const matches = readFileSync(join(root, page), 'utf8').matchAll(/\]\((?!https?:|#)([^)#\s]+)/g)
+      return [...matches].map(([, link]) => ({ page, target: posix.join(posix.dirname(page), link!) }))
+    })
+  expect(links).toContainEqual({ page: 'README.md', target: 'docs/running.md' })
+  expect(links.filter(({ target }) => !paths.includes(target))).toEqual([])
 })
 
 describe('installed into an empty project', () => {
