@@ -1,14 +1,17 @@
 /**
- * Checks of JSON values: each says what a value must be, and the first that is not right is told with its place
- * (`topics[0].name must be …, not ""`). Fields that no check names are passed over.
+ * Checks of JSON values. Each states what a value must be, and reports the first wrong value with its path
+ * (`topics[0].name must be …, not ""`). A field that no check names is an error.
  */
+
+import { nearestName } from '../../broker/config/nearest-name.ts'
+import { planLimits } from './limits.ts'
 
 export type Json = Readonly<Record<string, unknown>>
 
 /** Names and indexes that lead to a value. */
 export type JsonPath = readonly (string | number)[]
 
-/** What is wrong, in a sentence that names the place, and the place. */
+/** The path of a wrong value, and a sentence that names the path and the error. */
 export interface Problem {
   readonly at: JsonPath
   readonly problem: string
@@ -16,53 +19,69 @@ export interface Problem {
 
 export type Check = (value: unknown, at: JsonPath) => Problem | undefined
 
-/** A value that `isRight` takes; `expected` says in words which those are. */
+/** A value that `isRight` accepts; `expected` describes those values. */
 export function must(expected: string, isRight: (value: unknown) => boolean): Check {
   return (value, at) => (isRight(value) ? undefined : wrong(value, at, expected))
 }
 
-/** The problem of a value that should be something else. */
-export function wrong(value: unknown, at: JsonPath, expected: string): Problem {
+/** The problem of a value that should be something else. `meant` lists what the author may have meant. */
+export function wrong(value: unknown, at: JsonPath, expected: string, meant: readonly string[] = []): Problem {
   const place = at.length === 0 ? 'the plan' : pathText(at)
   if (value === undefined) return { at, problem: `${place} is missing; it must be ${expected}` }
-  return { at, problem: `${place} must be ${expected}, not ${shown(value)}` }
+  const hint = meant.length === 0 ? '' : `; did you mean ${meant.join(' or ')}?`
+  return { at, problem: `${place} must be ${expected}, not ${shown(value)}${hint}` }
 }
 
 export function optional(check: Check): Check {
   return (value, at) => (value === undefined ? undefined : check(value, at))
 }
 
-/** An object with these fields. */
+/** For a field that is checked elsewhere. */
+export const checkedElsewhere: Check = () => undefined
+
+/** An object with these fields and no others. Unknown fields are reported first, because they explain missing ones. */
 export function object(checks: Readonly<Record<string, Check>>): Check {
   const entries = Object.entries(checks)
   return (value, at) => {
     if (!isObject(value)) return wrong(value, at, 'an object')
-    return first(entries, ([name, check]) => check(value[name], [...at, name]))
+    return (
+      unknownField(value, Object.keys(checks), at) ??
+      first(entries, ([name, check]) => check(value[name], [...at, name]))
+    )
   }
 }
 
-/** An object whose fields all have a check, and none must be there. */
+/** Like `object`, but every field is optional. */
 export function someOf(checks: Readonly<Record<string, Check>>): Check {
-  const isKnown = (name: string): boolean => Object.hasOwn(checks, name)
-  return (value, at) => {
-    if (!isObject(value)) return wrong(value, at, 'an object')
-    return first(Object.entries(value), ([name, own]) => {
-      const place = [...at, name]
-      if (isKnown(name)) return checks[name]!(own, place)
-      return { at: place, problem: `${pathText(place)} is unknown; there are ${Object.keys(checks).join(', ')}` }
-    })
-  }
+  return object(Object.fromEntries(Object.entries(checks).map(([name, check]) => [name, optional(check)])))
 }
 
-/** A list whose items are all right. */
-export function listOf(check: Check): Check {
+/** The first field of an object that is not among the known ones. */
+export function unknownField(value: Json, known: readonly string[], at: JsonPath): Problem | undefined {
+  const name = Object.keys(value).find((each) => !known.includes(each) && value[each] !== undefined)
+  if (name === undefined) return undefined
+  const [meant] = similar(name, known)
+  const hint = meant === undefined ? `the fields here are ${known.join(', ')}` : `did you mean ${meant}?`
+  return { at: [...at, name], problem: `${pathText([...at, shortened(name)])} is unknown; ${hint}` }
+}
+
+/** A list of at most `lengthMax` valid items. */
+export function listOf(check: Check, lengthMax: number): Check {
   return (value, at) => {
     if (!Array.isArray(value)) return wrong(value, at, 'a list')
-    return first(value as readonly unknown[], (item, index) => check(item, [...at, index]))
+    return (
+      overLimit(value.length, lengthMax, 'items', at) ??
+      first(value as readonly unknown[], (item, index) => check(item, [...at, index]))
+    )
   }
 }
 
-/** The first problem among items; undefined where there is none. */
+/** The problem of a part of the plan that has more than `max` of something; undefined if it is within the limit. */
+export function overLimit(count: number, max: number, things: string, at: JsonPath): Problem | undefined {
+  return count <= max ? undefined : { at, problem: `${pathText(at)} has ${count} ${things}; the limit is ${max}` }
+}
+
+/** The first problem among the items; undefined if there is none. */
 export function first<T>(
   items: readonly T[],
   problemOf: (item: T, index: number) => Problem | undefined,
@@ -80,11 +99,37 @@ export function integer(min: number, max = Number.MAX_SAFE_INTEGER, what = 'a wh
   return must(`${what}, ${range}`, (value) => Number.isSafeInteger(value) && within(value as number, min, max))
 }
 
-export const milliseconds = integer(0, Number.MAX_SAFE_INTEGER, 'a whole number of milliseconds')
-export const text = must('a text', (value) => typeof value === 'string')
+export const MILLISECONDS = 'a whole number of milliseconds'
+
+/** A time or duration within a run. */
+export const milliseconds = integer(0, planLimits.timeMs, MILLISECONDS)
+/** A skew or jump of a wall clock. */
+export const clockOffset = integer(-planLimits.clockOffsetMs, planLimits.clockOffsetMs, MILLISECONDS)
+/** The id of an operation or a fault. */
+export const itemId = integer(0, planLimits.id)
+
+/** A string of any length. */
+export const anyText = must('a string', (value) => typeof value === 'string')
+
+/** A short string, such as a name. */
+export const text: Check = (value, at) =>
+  anyText(value, at) ?? overLimit((value as string).length, planLimits.textLength, 'characters', at)
 
 export function oneOf(...allowed: readonly string[]): Check {
-  return must(`one of ${allowed.join(', ')}`, (value) => allowed.includes(value as string))
+  const expected = `one of ${allowed.join(', ')}`
+  return (value, at) =>
+    allowed.includes(value as string) ? undefined : wrong(value, at, expected, similar(value, allowed))
+}
+
+/** The name that a misspelt one probably stands for, or nothing. Case, `-` and `_` are ignored. */
+export function similar(given: unknown, names: readonly string[]): readonly string[] {
+  if (typeof given !== 'string') return []
+  const folded = (name: string) => name.toLowerCase().replace(/[-_ ]/g, '')
+  const byFolded = new Map(names.map((name) => [folded(name), name]))
+  // A missing unit is more than a typo: `at` for `atMs`.
+  const withUnit = ['ms', 'us'].map((unit) => folded(given) + unit).find((name) => byFolded.has(name))
+  const nearest = withUnit ?? nearestName(folded(given), byFolded.keys())
+  return nearest === undefined ? [] : [byFolded.get(nearest)!]
 }
 
 /** `topics[0].settings["retention.ms"]`. */
@@ -108,7 +153,17 @@ function within(value: number, min: number, max: number): boolean {
 
 const SHOWN_MAX = 60
 
-function shown(value: unknown): string {
-  const json = JSON.stringify(value)
-  return json.length > SHOWN_MAX ? `${json.slice(0, SHOWN_MAX)}…` : json
+/** A value in a message. */
+export function shown(value: unknown): string {
+  if (typeof value === 'number') return String(value)
+  try {
+    return shortened(JSON.stringify(value) ?? `a ${typeof value}`)
+  } catch {
+    // It is nested too deeply, or it is not JSON at all.
+    return Array.isArray(value) ? 'a nested list' : `this ${typeof value}`
+  }
+}
+
+function shortened(whole: string): string {
+  return whole.length > SHOWN_MAX ? `${whole.slice(0, SHOWN_MAX)}…` : whole
 }

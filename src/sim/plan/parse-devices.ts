@@ -1,26 +1,35 @@
-/** Checks of what a plan says of its network, disks and clocks. Every field may be left out; a misspelt one is refused. */
+/** Checks of a plan's network, disks and clocks. Every field is optional. */
 
 import { defaultDiskProfile } from '../devices/sim-disk/disk-profile.ts'
 import { defaultNetworkProfile } from '../devices/sim-network/network-profile.ts'
-import { type Check, integer, someOf } from './checks.ts'
+import { type Check, clockOffset, integer, MILLISECONDS, someOf } from './checks.ts'
+import { planLimits } from './limits.ts'
 
 const MILLION = 1_000_000
 /** A clock may be fast or slow by less than this. */
 const DRIFT_PPM_END = 100_000
+const TIMEOUT_US_MAX = 3600 * MILLION
+const BUFFER_BYTES_MAX = 2 ** 30
+/** Late enough that no skew moves a clock to before 1970. */
+const EPOCH_MS = { min: Date.UTC(1990, 0), max: Date.UTC(2200, 0) }
 
-export const network = someOf(checksFor(defaultNetworkProfile))
-export const disk = someOf(checksFor(defaultDiskProfile))
+const latency = integer(0, planLimits.latencyUs, 'a whole number of microseconds')
+const timeout = integer(1, TIMEOUT_US_MAX, 'a whole number of microseconds')
+
+export const network = someOf({ ...checksFor(defaultNetworkProfile), connectTimeoutUs: timeout, giveUpUs: timeout })
+export const disk = someOf({ ...checksFor(defaultDiskProfile), capacityBytes: integer(0) })
 export const clock = someOf({
-  skewMs: integer(Number.MIN_SAFE_INTEGER),
+  skewMs: clockOffset,
   driftPpm: integer(1 - DRIFT_PPM_END, DRIFT_PPM_END - 1),
-  timersLateUs: integer(0),
-  epochMs: integer(0),
+  timersLateUs: latency,
+  epochMs: integer(EPOCH_MS.min, EPOCH_MS.max, MILLISECONDS),
 })
 
-/** By the unit at the end of each name. */
+/** Chooses each check by the unit at the end of the field's name. */
 function checksFor(defaults: object): Readonly<Record<string, Check>> {
-  const checks = Object.keys(defaults).map((name) => {
-    return [name, name.endsWith('PerMillion') ? integer(0, MILLION) : integer(0)] as const
-  })
-  return Object.fromEntries(checks)
+  const checkOf = (name: string): Check => {
+    if (name.endsWith('PerMillion')) return integer(0, MILLION)
+    return name.endsWith('Us') ? latency : integer(1, BUFFER_BYTES_MAX)
+  }
+  return Object.fromEntries(Object.keys(defaults).map((name) => [name, checkOf(name)]))
 }

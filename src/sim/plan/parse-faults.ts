@@ -4,12 +4,16 @@
  */
 
 import type { BrokerEvent } from '../../broker/observe/events.ts'
+import { apiByKey } from '../../protocol/apis.ts'
 import { diskOperations } from '../devices/sim-disk/disk-judge.ts'
 import type { Check, Json, JsonPath, Problem } from './checks.ts'
 import {
+  checkedElsewhere,
+  clockOffset,
   first,
   integer,
   isObject,
+  itemId,
   listOf,
   milliseconds,
   must,
@@ -18,9 +22,12 @@ import {
   optional,
   pathText,
   text,
+  unknownField,
   wrong,
 } from './checks.ts'
+import { planLimits } from './limits.ts'
 import type { ClientStrikeKind, Fault, Strike, StrikeKind, Trigger } from './plan.ts'
+import { NODE_ID_MAX } from './topology.ts'
 
 /** Every field of `Kind`, so that none is forgotten here. */
 type ChecksOf<Kind> = { readonly [Field in Exclude<keyof Kind, 'kind' | 'on'>]-?: Check }
@@ -68,11 +75,14 @@ const events: Readonly<Record<BrokerEvent['type'], true>> = {
 
 const count = integer(0)
 const nth = integer(1)
-const change = integer(Number.MIN_SAFE_INTEGER, Number.MAX_SAFE_INTEGER, 'a whole number of milliseconds')
+const api = must(
+  'the key of a Kafka API that samsa serves',
+  (key) => typeof key === 'number' && apiByKey(key) !== undefined,
+)
 const eventType = oneOf(...Object.keys(events))
 const diskOperation = oneOf(...Object.keys(diskOperations))
-/** That it is a node of the plan is looked at for all fields together. */
-const nodeSet = listOf(count)
+/** `unknownNodeProblem` checks that the nodes exist. */
+const nodeSet = listOf(count, 2 * NODE_ID_MAX)
 const target = must("a node's number, leader or same", (value) => {
   return value === 'leader' || value === 'same' || Number.isSafeInteger(value)
 })
@@ -96,7 +106,7 @@ const strikes: { readonly [Kind in StrikeKind]: ChecksOf<Extract<Strike, { kind:
   'stalled-append': { forMs: milliseconds },
   'slow-operation': { byMs: milliseconds },
   'late-message': { byMs: milliseconds },
-  'clock-jump': { byMs: change },
+  'clock-jump': { byMs: clockOffset },
   'failed-apply': { to: oneOf('controller', 'image'), of: optional(text) },
   rot: { path: text, at: count },
   'wiped-disk': { downMs: milliseconds },
@@ -107,12 +117,12 @@ const strikes: { readonly [Kind in StrikeKind]: ChecksOf<Extract<Strike, { kind:
   'power-outage': { nodes: nodeSet, downMs: milliseconds },
   'lost-disk': {},
   'replaced-disk': { downMs: milliseconds },
-  reassignment: { topic: text, partition: count, nodes: optional(nodeSet) },
+  reassignment: { topic: text, partition: integer(0, planLimits.partitions - 1), nodes: optional(nodeSet) },
   'preferred-election': {},
   'cluster-cut': { forMs: milliseconds },
 }
 
-const message = { api: count, nth, node: optional(target) }
+const message = { api, nth, node: optional(target) }
 
 const triggers: { readonly [On in Trigger['on']]: ChecksOf<Trigger & { on: On }> } = {
   time: { atMs: milliseconds },
@@ -120,7 +130,7 @@ const triggers: { readonly [On in Trigger['on']]: ChecksOf<Trigger & { on: On }>
     type: eventType,
     nth,
     partition: optional(text),
-    api: optional(count),
+    api: optional(api),
     client: optional(text),
     node: optional(target),
   },
@@ -129,28 +139,28 @@ const triggers: { readonly [On in Trigger['on']]: ChecksOf<Trigger & { on: On }>
   response: message,
 }
 
-/** What can befall the machine of a client. */
+/** Faults that can target the machine of a client. */
 const ofClients: readonly ClientStrikeKind[] = ['pause', 'partition', 'stall', 'reset-connections']
 
 const fault: Check = object({
-  id: count,
-  after: optional(count),
+  id: itemId,
+  after: optional(itemId),
   trigger: oneKindOf('on', triggers),
   node: optional(target),
   client: optional(text),
   strike: oneKindOf('kind', strikes),
 })
 
-/** What is wrong with the faults of a plan that has these nodes; undefined where nothing is. */
+/** What is wrong with the faults of a plan that has these nodes; undefined if nothing is. */
 export function faultsProblem(faults: unknown, nodes: readonly number[], hasServices: boolean): Problem | undefined {
   const ids = new Set<number>()
   return (
-    listOf(fault)(faults, ['faults']) ??
+    listOf(fault, planLimits.faults)(faults, ['faults']) ??
     first(faults as readonly Fault[], (each, index) => {
       const at = ['faults', index]
-      if (ids.has(each.id)) return wrong(each.id, [...at, 'id'], 'a number that no other fault has')
+      if (ids.has(each.id)) return wrong(each.id, [...at, 'id'], 'unique among the faults')
       ids.add(each.id)
-      return clientProblem(each, at, hasServices) ?? strangerProblem(each, at, nodes)
+      return clientProblem(each, at, hasServices) ?? triggerProblem(each, at) ?? unknownNodeProblem(each, at, nodes)
     })
   )
 }
@@ -158,14 +168,32 @@ export function faultsProblem(faults: unknown, nodes: readonly number[], hasServ
 function clientProblem({ client, node, strike }: Fault, at: JsonPath, hasServices: boolean): Problem | undefined {
   if (client === undefined) return undefined
   const place = [...at, 'client']
-  if (node !== undefined) return { at: place, problem: `${pathText(place)} and node cannot both be struck` }
+  if (node !== undefined)
+    return { at: place, problem: `${pathText(place)} and node cannot both be given: a fault has one target` }
   if (hasServices && strike.kind === 'process-kill') return undefined
   if (ofClients.some((kind) => kind === strike.kind)) return undefined
-  return { at: place, problem: `${pathText(place)} can be struck by ${ofClients.join(', ')}, not by ${strike.kind}` }
+  return {
+    at: place,
+    problem: `${pathText(place)} is allowed only with ${ofClients.join(', ')}, not with ${strike.kind}`,
+  }
+}
+
+/** Faults that act on the disk operation or message that triggers them. With another trigger they would do nothing. */
+const triggersNeeded: Readonly<Partial<Record<StrikeKind, readonly Trigger['on'][]>>> = {
+  'disk-error': ['disk'],
+  'torn-append': ['disk'],
+  'slow-operation': ['disk'],
+  'late-message': ['request', 'response'],
+}
+
+function triggerProblem({ trigger, strike }: Fault, at: JsonPath): Problem | undefined {
+  const needed = triggersNeeded[strike.kind]
+  if (needed === undefined || needed.includes(trigger.on)) return undefined
+  return wrong(trigger.on, [...at, 'trigger', 'on'], `${needed.join(' or ')} for ${strike.kind}`)
 }
 
 /** The first node that a fault names and the plan does not have. */
-function strangerProblem(
+function unknownNodeProblem(
   { node, trigger, strike }: Fault,
   at: JsonPath,
   nodes: readonly number[],
@@ -188,9 +216,13 @@ function strangerProblem(
 /** An object whose field `by` says which other fields it has. */
 function oneKindOf(by: string, kinds: Readonly<Record<string, Readonly<Record<string, Check>>>>): Check {
   const known = oneOf(...Object.keys(kinds))
-  const checks = new Map(Object.entries(kinds).map(([kind, fields]) => [kind, object(fields)]))
+  const checks = new Map(
+    Object.entries(kinds).map(([kind, fields]) => [kind, object({ [by]: checkedElsewhere, ...fields })]),
+  )
+  const ofAnyKind = [...new Set([by, ...Object.values(kinds).flatMap(Object.keys)])]
   return (value, at) => {
     if (!isObject(value)) return wrong(value, at, 'an object')
-    return known(value[by], [...at, by]) ?? checks.get(value[by] as string)!(value, at)
+    const misspelt = value[by] === undefined ? unknownField(value, ofAnyKind, at) : undefined
+    return misspelt ?? known(value[by], [...at, by]) ?? checks.get(value[by] as string)!(value, at)
   }
 }

@@ -5,50 +5,71 @@ import { topicNameProblem } from '../../broker/controller/topic-name.ts'
 import { COMPRESSIONS } from '../../protocol/record-batch.ts'
 import type { PlannedOperation, PlannedTopic } from '../../workloads/workload.ts'
 import type { Check, Json, JsonPath, Problem } from './checks.ts'
-import { first, integer, isObject, listOf, milliseconds, must, object, oneOf, optional, text, wrong } from './checks.ts'
-
-const PARTITIONS_MAX = 1000
+import {
+  anyText,
+  first,
+  integer,
+  isObject,
+  itemId,
+  listOf,
+  MILLISECONDS,
+  milliseconds,
+  must,
+  object,
+  oneOf,
+  optional,
+  similar,
+  text,
+  wrong,
+} from './checks.ts'
+import { planLimits } from './limits.ts'
 
 const name = must("a topic's name: 1 to 249 of a-z, A-Z, 0-9, '.', '_' and '-'", isTopicName)
-const topic = object({ name, partitions: integer(1, PARTITIONS_MAX), settings: must('an object', isObject) })
+const topic = object({ name, partitions: integer(1, planLimits.partitions), settings: must('an object', isObject) })
 
-/** What is wrong with the topics of a plan; undefined where nothing is. */
+/** What is wrong with the topics of a plan; undefined if nothing is. */
 export function topicsProblem(topics: unknown, path: JsonPath = ['topics']): Problem | undefined {
-  const problem = listOf(topic)(topics, path)
+  const problem = listOf(topic, planLimits.topics)(topics, path)
   if (problem !== undefined) return problem
   const planned = topics as readonly PlannedTopic[]
   const names = planned.map((each) => each.name)
   return first(planned, ({ settings }, index) => {
     const at = [...path, index]
-    if (names.indexOf(names[index]!) !== index) return wrong(names[index], [...at, 'name'], 'another name: it is taken')
+    if (names.indexOf(names[index]!) !== index) return wrong(names[index], [...at, 'name'], 'unique among the topics')
     return first(Object.entries(settings), ([setting, value]) => {
       const place = [...at, 'settings', setting]
       const refused = typeof value === 'string' ? topicSettingProblem(setting, value) : undefined
-      return refused === undefined ? text(value, place) : { at: place, problem: refused }
+      return refused === undefined ? anyText(value, place) : { at: place, problem: refused }
     })
   })
 }
 
+/** The name of a client, a group or a machine. */
+export const nonEmptyName: Check = (value, at) => (value === '' ? wrong(value, at, 'a name') : text(value, at))
+
+const timeout = integer(1, planLimits.timeMs, MILLISECONDS)
+
 const member = object({
-  group: text,
+  group: nonEmptyName,
   commits: oneOf('before', 'after'),
   protocol: optional(oneOf('consumer')),
   assignor: oneOf('cooperative-sticky', 'range', 'uniform'),
   pattern: optional(text),
-  instance: optional(text),
-  sessionMs: milliseconds,
-  pollMs: milliseconds,
+  instance: optional(nonEmptyName),
+  sessionMs: timeout,
+  pollMs: timeout,
   workMs: optional(milliseconds),
 })
 
 const sends = ['send-none', 'send-leader', 'send-all', 'send-idempotent']
+const ofMembers = ['work', 'linger', 'leave', 'crash']
 const timestamps = ['keep-append-time', 'keep-create-time']
 
 /** What operations of each workload can be. */
 const kinds: Readonly<Record<string, readonly string[]>> = {
   'activity-tracking': [...sends, 'replay', 'read-on', 'create-topic', 'list-topics', ...timestamps],
   messaging: ['send', 'tail', 'look-up', ...timestamps],
-  'order-processing': ['send', 'work', 'linger', 'leave', 'crash', 'create-topic'],
+  'order-processing': ['send', ...ofMembers, 'create-topic'],
   'expiring-events': [...sends, 'tail', 'lag', 'survey', 'go-back', 'delete', 'delete-all', ...timestamps],
   'topic-administration': ['create-topic', 'delete-topic', 'set-config', 'list-topics'],
   'changing-tables': ['send', 'tail', 'load', 'transact'],
@@ -59,40 +80,50 @@ const kinds: Readonly<Record<string, readonly string[]>> = {
 /** Topics that workloads create on the way. Where a plan has shrunk, the operation that does it may be gone. */
 const createdOnTheWay = /^(campaign-\d+-kind-\d+|orders-late-\d+-\d+)$/
 
-/** What is wrong with the operations of a plan whose workload and topics are right; undefined where nothing is. */
+/** What is wrong with the operations of a plan whose workload and topics are right; undefined if nothing is. */
 export function operationsProblem({ workload, topics, operations }: Json): Problem | undefined {
-  const problem = listOf(operationOf(kinds[workload as string]!))(operations, ['operations'])
+  const problem = operationsOf(kinds[workload as string]!)(operations, ['operations'])
   if (problem !== undefined) return problem
   const planned = operations as readonly PlannedOperation[]
   const ids = new Set<number>()
   const partitions = new Map((topics as readonly PlannedTopic[]).map((each) => [each.name, each.partitions]))
   const created = new Set(planned.flatMap((each) => (each.kind === 'create-topic' ? [each.topic] : [])))
-  return first(planned, ({ id, topic: used, partition }, index) => {
+  return first(planned, ({ id, kind, topic: used, partition, member: profile }, index) => {
     const at = ['operations', index]
-    if (ids.has(id)) return wrong(id, [...at, 'id'], 'a number that no other operation has')
+    if (ids.has(id)) return wrong(id, [...at, 'id'], 'unique among the operations')
     ids.add(id)
+    if (workload === 'order-processing' && ofMembers.includes(kind) && profile === undefined) {
+      return wrong(profile, [...at, 'member'], `an object, because ${kind} is an operation of a group member`)
+    }
     // Administrators work on whatever names there are, and choose settings by the number of the partition.
     if (workload === 'topic-administration' || used === '') return undefined
     const count = partitions.get(used)
     if (count !== undefined) return integer(0, count - 1, `a partition of ${used}`)(partition, [...at, 'partition'])
     if (created.has(used) || createdOnTheWay.test(used)) return undefined
-    return wrong(used, [...at, 'topic'], `a topic of the plan (${[...partitions.keys()].join(', ') || 'it has none'})`)
+    const names = [...partitions.keys()]
+    return wrong(
+      used,
+      [...at, 'topic'],
+      `a topic of the plan (${names.join(', ') || 'it has none'})`,
+      similar(used, names),
+    )
   })
 }
 
-/** The shape of an operation of one of these kinds. */
-export function operationOf(allowed: readonly string[]): Check {
-  return object({
-    id: integer(0),
+/** A list of operations of these kinds. */
+export function operationsOf(allowed: readonly string[]): Check {
+  const operation = object({
+    id: itemId,
     atMs: milliseconds,
-    actor: must('the name of a client', (value) => typeof value === 'string' && value !== ''),
+    actor: nonEmptyName,
     kind: oneOf(...allowed),
     topic: must("a topic's name, or empty", (value) => value === '' || isTopicName(value)),
-    partition: integer(0),
-    count: integer(0),
+    partition: integer(0, planLimits.partitions - 1),
+    count: integer(0, planLimits.count),
     compression: optional(oneOf(...COMPRESSIONS)),
     member: optional(member),
   })
+  return listOf(operation, planLimits.operations)
 }
 
 function isTopicName(value: unknown): boolean {

@@ -2,11 +2,12 @@
 
 import { serviceKinds, serviceNamed } from '../services/table.ts'
 import type { JsonPath, Problem } from './checks.ts'
-import { first, listOf, must, object, oneOf, wrong } from './checks.ts'
-import { operationOf, topicsProblem } from './parse-operations.ts'
+import { checkedElsewhere, first, listOf, object, oneOf, wrong } from './checks.ts'
+import { planLimits } from './limits.ts'
+import { nonEmptyName, operationsOf, topicsProblem } from './parse-operations.ts'
 import { type Plan, type PlannedService, SERVICES_PLAN_VERSION } from './plan.ts'
 
-/** What is wrong with the services of a plan whose other parts are right; undefined where nothing is. */
+/** What is wrong with the services of a plan whose other parts are right; undefined if nothing is. */
 export function servicesProblem(plan: Plan): Problem | undefined {
   const { version, services = [], secondCluster } = plan
   if (plan.services === undefined && secondCluster === undefined) return undefined
@@ -16,12 +17,19 @@ export function servicesProblem(plan: Plan): Problem | undefined {
   if (plan.services !== undefined && plan.operations.length > 0) {
     return wrong(plan.operations, ['operations'], 'empty in a plan with services, which have their own')
   }
+  const shape = object({
+    kind: oneOf(...serviceKinds.map(({ name }) => name)),
+    nodes: checkedElsewhere,
+    settings: checkedElsewhere,
+    topics: checkedElsewhere,
+    operations: checkedElsewhere,
+  })
   const clusters = [plan, ...(secondCluster === undefined ? [] : [secondCluster])]
   if (!clusters.every(({ nodes }) => nodes.some(({ roles }) => roles.includes('broker')))) {
     return { at: ['services'], problem: 'services need a broker in every cluster' }
   }
   return (
-    listOf(object({ kind: oneOf(...serviceKinds.map(({ name }) => name)) }))(services, ['services']) ??
+    listOf(shape, planLimits.clients)(services, ['services']) ??
     first(services, (service, index) => serviceProblem(plan, service, ['services', index])) ??
     clashProblem(plan, services)
   )
@@ -30,14 +38,16 @@ export function servicesProblem(plan: Plan): Problem | undefined {
 function serviceProblem(plan: Plan, service: PlannedService, at: JsonPath): Problem | undefined {
   const kind = serviceNamed(service.kind)!
   if (kind.needsSecondCluster === true && plan.secondCluster === undefined) {
-    return wrong(undefined, ['secondCluster'], `there for the service ${kind.name}`)
+    return wrong(undefined, ['secondCluster'], `an object, because the service ${kind.name} needs two clusters`)
   }
-  const nodes = must('a list of one or more names of machines', (names) => {
-    return Array.isArray(names) && names.length > 0 && names.every((name) => typeof name === 'string' && name !== '')
-  })
-  const operations = listOf(operationOf(kind.operationKinds))
+  const operations = operationsOf(kind.operationKinds)
+  const nodes = listOf(nonEmptyName, planLimits.clients)
   return (
-    object({ nodes, operations, settings: object(kind.settings), topics: topicsProblem })(service, at) ??
+    object({ kind: checkedElsewhere, nodes, operations, settings: object(kind.settings), topics: topicsProblem })(
+      service,
+      at,
+    ) ??
+    (service.nodes.length === 0 ? wrong([], [...at, 'nodes'], 'a list of one or more machine names') : undefined) ??
     kind.problem?.(service, at)
   )
 }

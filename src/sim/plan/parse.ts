@@ -1,21 +1,39 @@
 /**
- * Reads a plan that somebody kept as JSON or wrote: checks its version, its shape and what it names, so that a run starts
- * with a clear error or with a plan that means what it says.
+ * Validates a saved or handwritten plan: its version, its fields, its limits and the names that it refers to. An unknown field is
+ * an error, so a new field of `Plan` needs a check here.
  */
 
 import { settingsRefusal } from '../../broker/config/broker-settings.ts'
 import { workloads } from '../../workloads/table.ts'
+import { similarMutants } from '../mutants/similar-mutants.ts'
 import { mutantNamed } from '../mutants/table.ts'
-import type { Json, JsonPath, Problem } from './checks.ts'
-import { first, integer, isObject, listOf, must, object, oneOf, optional, text, wrong } from './checks.ts'
+import type { Check, Json, JsonPath, Problem } from './checks.ts'
+import {
+  anyText,
+  checkedElsewhere,
+  first,
+  integer,
+  isObject,
+  listOf,
+  must,
+  object,
+  oneOf,
+  optional,
+  shown,
+  similar,
+  text,
+  wrong,
+} from './checks.ts'
+import { noteChecks } from './notes.ts'
 import { clock, disk, network } from './parse-devices.ts'
 import { faultsProblem } from './parse-faults.ts'
 import { operationsProblem, topicsProblem } from './parse-operations.ts'
 import { servicesProblem } from './parse-services.ts'
+import { totalsProblem } from './parse-totals.ts'
 import { PLAN_VERSION, type Plan, SERVICES_PLAN_VERSION } from './plan.ts'
 import { NODE_ID_MAX, SECOND_CLUSTER_BASE } from './topology.ts'
 
-/** The plan; or what is wrong, in a sentence, with the place in the JSON value. */
+/** The plan, or the first error with its path in the JSON value. */
 export type ParsedPlan = { readonly plan: Plan } | Problem
 
 const INT_MAX = 2 ** 31 - 1
@@ -32,12 +50,17 @@ const machine = {
 const node = object({ id: nodeId, ...machine })
 const secondNode = object({ id: integer(SECOND_CLUSTER_BASE + 1, SECOND_CLUSTER_BASE + NODE_ID_MAX), ...machine })
 
+const mutant: Check = (name, at) => {
+  const isName = typeof name === 'string'
+  if (name === null || (isName && mutantNamed(name) !== undefined)) return undefined
+  return wrong(name, at, 'null or the name of a mutant (samsa mutants --list)', isName ? similarMutants(name) : [])
+}
+
 const plan = object({
+  version: checkedElsewhere,
   seed: integer(0),
   profile: oneOf('default', 'beyond-the-promise'),
-  mutant: must('null or the name of a mutant', (name) => {
-    return name === null || (typeof name === 'string' && mutantNamed(name) !== undefined)
-  }),
+  mutant,
   workload: oneOf(...workloads.map(({ name }) => name)),
   producers: optional(
     object({
@@ -46,39 +69,48 @@ const plan = object({
       batchBytes: optional(integer(1, INT_MAX, 'a whole number of bytes')),
     }),
   ),
-  nodes: listOf(node),
+  nodes: listOf(node, NODE_ID_MAX),
   settings: must('an object', isObject),
   network,
   disk,
   clock,
   eligibleLeaders: optional(must('true or false', (value) => typeof value === 'boolean')),
-  secondCluster: optional(object({ nodes: listOf(secondNode), settings: must('an object', isObject) })),
-  leftBroken: optional(listOf(object({ node: nodeId, how: oneOf('down', 'deaf', 'mute', 'cut-off') }))),
+  secondCluster: optional(object({ nodes: listOf(secondNode, NODE_ID_MAX), settings: must('an object', isObject) })),
+  leftBroken: optional(listOf(object({ node: nodeId, how: oneOf('down', 'deaf', 'mute', 'cut-off') }), NODE_ID_MAX)),
+  topics: checkedElsewhere,
+  operations: checkedElsewhere,
+  faults: checkedElsewhere,
+  services: checkedElsewhere,
+  ...noteChecks,
 })
 
 /** The plan in a JSON value, or what is wrong with it. */
 export function parsePlan(json: unknown): ParsedPlan {
   if (!isObject(json)) return { at: [], problem: 'a plan is a JSON object' }
   const { version } = json
-  if (version === undefined) return { at: [], problem: `it has no version; the plans that samsa writes have one` }
+  if (version === undefined) {
+    const isMisspelt = Object.keys(json).some((name) => name !== 'version' && similar(name, ['version']).length > 0)
+    return (isMisspelt ? plan(json, []) : undefined) ?? { at: [], problem: 'it has no version' }
+  }
   if (version !== PLAN_VERSION && version !== SERVICES_PLAN_VERSION) {
-    const problem = `it has version ${JSON.stringify(version)}, and this samsa reads versions ${PLAN_VERSION} and ${SERVICES_PLAN_VERSION}`
+    const problem = `it has version ${shown(version)}, and this samsa reads versions ${PLAN_VERSION} and ${SERVICES_PLAN_VERSION}`
     return { at: ['version'], problem }
   }
   return plan(json, []) ?? namesProblem(json) ?? { plan: json as unknown as Plan }
 }
 
-/** What parts of a plan say of one another. */
+/** Checks the parts of a plan that refer to other parts. */
 function namesProblem(json: Json): Problem | undefined {
   const { nodes, settings, leftBroken = [], services, secondCluster } = json as unknown as Plan
   const ids = nodes.map(({ id }) => id)
   return (
     clusterProblem({ nodes, settings }, []) ??
     (secondCluster && clusterProblem(secondCluster, ['secondCluster'])) ??
-    first(leftBroken, ({ node: id }, index) => strangerProblem(id, ids, ['leftBroken', index, 'node'])) ??
+    first(leftBroken, ({ node: id }, index) => unknownNodeProblem(id, ids, ['leftBroken', index, 'node'])) ??
     topicsProblem(json['topics']) ??
     operationsProblem(json) ??
     servicesProblem(json as unknown as Plan) ??
+    totalsProblem(json as unknown as Plan) ??
     faultsProblem(json['faults'], [...ids, ...(secondCluster?.nodes ?? []).map(({ id }) => id)], services !== undefined)
   )
 }
@@ -86,19 +118,19 @@ function namesProblem(json: Json): Problem | undefined {
 function clusterProblem({ nodes, settings }: Pick<Plan, 'nodes' | 'settings'>, at: JsonPath): Problem | undefined {
   const ids = nodes.map(({ id }) => id)
   const twice = ids.findIndex((id, index) => ids.indexOf(id) !== index)
-  if (twice >= 0) return wrong(ids[twice], [...at, 'nodes', twice, 'id'], 'a number that no other node has')
+  if (twice >= 0) return wrong(ids[twice], [...at, 'nodes', twice, 'id'], 'unique among the nodes')
   if (nodes.some(({ roles }) => roles.includes('controller'))) return settingsProblem(settings, [...at, 'settings'])
-  return { at: [...at, 'nodes'], problem: 'nodes must have a controller among them' }
+  return { at: [...at, 'nodes'], problem: 'nodes must include a controller' }
 }
 
 /** A node that a plan names and does not have. */
-function strangerProblem(id: number, ids: readonly number[], at: JsonPath): Problem | undefined {
+function unknownNodeProblem(id: number, ids: readonly number[], at: JsonPath): Problem | undefined {
   return ids.includes(id) ? undefined : wrong(id, at, `a node of the plan (${ids.join(', ')})`)
 }
 
 /** Names the setting where a single one is at fault. */
 function settingsProblem(settings: Json, path: JsonPath): Problem | undefined {
-  const notText = first(Object.entries(settings), ([name, value]) => text(value, [...path, name]))
+  const notText = first(Object.entries(settings), ([name, value]) => anyText(value, [...path, name]))
   if (notText !== undefined) return notText
   const texts = settings as Readonly<Record<string, string>>
   const problem = settingsRefusal(texts)

@@ -11,6 +11,7 @@ import type { PlannedOperation, PlannedTopic } from '../../workloads/workload.ts
 import type { ClockProfile } from '../devices/sim-clock.ts'
 import type { DiskProfile } from '../devices/sim-disk/disk-profile.ts'
 import type { NetworkProfile } from '../devices/sim-network/network-profile.ts'
+import type { PlanNotes } from './notes.ts'
 
 /** The version of plans that have one cluster and no service. */
 export const PLAN_VERSION = 2
@@ -23,7 +24,7 @@ export const SERVICES_PLAN_VERSION = 3
  */
 export type PlanProfile = 'default' | 'beyond-the-promise'
 
-export interface Plan {
+export interface Plan extends PlanNotes {
   readonly version: typeof PLAN_VERSION | typeof SERVICES_PLAN_VERSION
   readonly profile: PlanProfile
   /** A safe integer ≥ 0: keys every draw that is not written down here. */

@@ -10,6 +10,7 @@ import type { Host } from '../loop/host.ts'
 import { SimulatorStuck } from '../loop/simulator-stuck.ts'
 import { allRules } from '../mutants/rules.ts'
 import { mutantNamed } from '../mutants/table.ts'
+import { canonicalPlan } from '../plan/canonical.ts'
 import { parsePlan } from '../plan/parse.ts'
 import type { Plan } from '../plan/plan.ts'
 import { Director } from './director.ts'
@@ -39,11 +40,12 @@ const fields: FieldKinds<SimulateOptions> = {
  * One run and its verdict. Bugs of the simulator are violations of the kind `simulator`, not rejections. Rejects with a `TypeError` what is no
  * plan, no host, or an option that there is not.
  */
-export async function simulate(plan: Plan, host: Host, given: SimulateOptions = {}): Promise<RunResult> {
+export async function simulate(planned: Plan, host: Host, given: SimulateOptions = {}): Promise<RunResult> {
   const options = checkedOptions(given, 'what simulate takes', fields)
-  const parsed = parsePlan(plan)
+  const parsed = parsePlan(planned)
   if ('problem' in parsed) throw new TypeError(`this plan cannot be simulated: ${parsed.problem}`)
   if (typeof host?.drain !== 'function') throw new TypeError('simulate takes a plan and a host; nodeHost() makes one')
+  const plan = canonicalPlan(parsed.plan)
   const mutant = plan.mutant === null ? undefined : mutantNamed(plan.mutant)
   const run = new Run(plan, mutant?.replace(allRules) ?? allRules, options.record ?? false, options.onlooker)
   const { loop, hash } = run.machines

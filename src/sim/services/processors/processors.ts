@@ -22,7 +22,7 @@ export const processors: ServiceKind = {
     assignor: mustBeOneOf('cooperative-sticky', 'range'),
     sessionMs: integer(500, 60_000),
     batchRecords: integer(1),
-    tombstoneMs: milliseconds,
+    tombstoneMs: integer(0),
     redeployMs: milliseconds,
   },
   asks: [apis.produce, apis.produce, apis.produce, apis.fetch, apis.offsetCommit, apis.syncGroup],

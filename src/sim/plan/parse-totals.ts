@@ -1,0 +1,49 @@
+/** Checks that span the workload and all services of a plan: total sizes, and the names of machines. */
+
+import { isOwnName } from '../devices/sim-network/host.ts'
+import { first, type JsonPath, overLimit, type Problem, wrong } from './checks.ts'
+import { planLimits } from './limits.ts'
+import type { Plan } from './plan.ts'
+
+/** Host names that the simulator gives to its own machines. */
+const RESERVED = /^(broker|node-\d+|operator|first-topics|final-reader|asker|(registry|mirror|processors)-judge)$/
+
+/** Returns the first problem of a plan whose parts are valid each by itself; undefined if there is none. */
+export function totalsProblem(plan: Plan): Problem | undefined {
+  const { services = [] } = plan
+  const parts = [plan, ...services]
+  const operations = parts.flatMap((part) => part.operations)
+  const partitions = parts.flatMap((part) => part.topics.map((topic) => topic.partitions))
+  const machines = machinesOf(plan)
+  const at = (field: string): JsonPath => [services.length > 0 ? 'services' : field]
+  return (
+    overLimit(operations.length, planLimits.operations, 'operations', at('operations')) ??
+    overLimit(
+      sum(operations.map(({ count }) => count)),
+      planLimits.countTotal,
+      'as its total count',
+      at('operations'),
+    ) ??
+    overLimit(sum(partitions), planLimits.partitions, 'partitions in total', at('topics')) ??
+    overLimit(new Set(machines.map(([name]) => name)).size, planLimits.clients, 'clients', at('operations')) ??
+    first(machines, ([name, place]) => {
+      const isTaken = RESERVED.test(name) || isOwnName(name)
+      return isTaken ? wrong(name, place, 'a name that the simulator does not use itself') : undefined
+    })
+  )
+}
+
+/** Every mention of a client or a service's machine, with its path. */
+function machinesOf(plan: Plan): readonly (readonly [string, JsonPath])[] {
+  const actors = ({ operations }: Pick<Plan, 'operations'>, at: JsonPath) =>
+    operations.map(({ actor }, index) => [actor, [...at, 'operations', index, 'actor']] as const)
+  const ofServices = (plan.services ?? []).flatMap((service, index) => [
+    ...service.nodes.map((name, node) => [name, ['services', index, 'nodes', node]] as const),
+    ...actors(service, ['services', index]),
+  ])
+  return [...actors(plan, []), ...ofServices]
+}
+
+function sum(values: readonly number[]): number {
+  return values.reduce((total, value) => total + value, 0)
+}
