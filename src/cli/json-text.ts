@@ -33,6 +33,22 @@ export function lineOfValue(text: string, path: JsonPath): number {
   return lineAt(text, nearest.at)
 }
 
+/** The first field that occurs twice in one object of a valid JSON text. `JSON.parse` would silently keep the last value. */
+export function repeatedField(text: string): { readonly path: JsonPath; readonly line: number } | undefined {
+  /** For each depth, the names seen so far in the object that is open there. */
+  const seen: (Set<string> | undefined)[] = []
+  let found: { readonly path: JsonPath; readonly line: number } | undefined
+  walk(text, (path, at) => {
+    seen.length = path.length
+    const name = path.at(-1)
+    if (typeof name !== 'string' || found !== undefined) return
+    const names = seen[path.length - 1] ?? new Set()
+    if (names.has(name)) found = { path: [...path], line: lineAt(text, at) }
+    seen[path.length - 1] = names.add(name)
+  })
+  return found
+}
+
 /** What the whole file is, where that is not JSON. */
 function wholeProblem(text: string): string | undefined {
   const start = text.trimStart()
@@ -79,7 +95,7 @@ type Wanted = 'a value' | 'a name in double quotes' | 'a colon' | 'a comma' | 't
 
 const SPACE = /[ \t\r\n]*/y
 const TOKEN =
-  /[{}[\],:]|"(?:[^"\\\t\r\n]|\\(?:["\\/bfnrt]|u[0-9a-fA-F]{4}))*"|(?:-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?|true|false|null)(?![\w.])/y
+  /[{}[\],:]|"[^"\\\t\r\n]*(?:\\(?:["\\/bfnrt]|u[0-9a-fA-F]{4})[^"\\\t\r\n]*)*"|(?:-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?|true|false|null)(?![\w.])/y
 
 /** Goes through a text and tells of each value where it begins; gives back where the text stops to be JSON. */
 function walk(text: string, onValue: (path: JsonPath, at: number) => void): Stop | undefined {

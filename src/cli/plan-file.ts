@@ -1,12 +1,15 @@
-/** Plans in files, as samsa writes them where a promise breaks. */
+/** Plan files: reading them, and recording a failure in a plan before it is saved. */
 
+import { pathText } from '../sim/plan/checks.ts'
 import { parsePlan } from '../sim/plan/parse.ts'
 import type { Plan } from '../sim/plan/plan.ts'
+import type { Violation } from '../sim/run/verdict.ts'
 import { wrongUsage } from './command-error.ts'
-import { lineOfValue, parseJson } from './json-text.ts'
+import { lineOfValue, parseJson, repeatedField } from './json-text.ts'
+import { packageVersion } from './provenance.ts'
 import { readTextFile } from './text-file.ts'
 
-/** `advice` says what to give where there is no such file; `mutant` takes the place of the plan's own. @throws {CommandError} that names the line. */
+/** `advice` says what to pass instead if the file cannot be read. @throws {CommandError} that names the line. */
 export function planInFile(path: string, advice: string, mutant?: string): Plan {
   const text = readTextFile(path, advice)
   const json = parseJson(text)
@@ -18,6 +21,25 @@ export function planInFile(path: string, advice: string, mutant?: string): Plan 
     }
     throw wrongUsage(`${path} is not a plan: ${parsed.problem}; give a seed, or a plan.json that samsa wrote`)
   }
+  const repeated = repeatedField(text)
+  if (repeated !== undefined) {
+    throw wrongUsage(
+      `${path} is not a plan: line ${repeated.line}: ${pathText(repeated.path)} is given twice; delete one`,
+    )
+  }
   const { plan } = parsed
-  return mutant === undefined ? plan : { ...plan, mutant }
+  if (mutant === undefined || mutant === plan.mutant) return plan
+  // The saved failure was that of another broker.
+  const { failure: _, broke: __, ...rest } = plan
+  return { ...rest, mutant }
+}
+
+/** Returns the plan with the violation and hash of its run, so that a later replay can tell whether it still fails. */
+export function withFailure(
+  plan: Plan,
+  { violation, hash }: { readonly violation: Violation; readonly hash: string },
+): Plan {
+  const { kind, invariant, about, message, atUs } = violation
+  const part = about === undefined ? {} : { about }
+  return { ...plan, failure: { kind, invariant, ...part, message, atUs, hash, samsaVersion: packageVersion() } }
 }

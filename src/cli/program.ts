@@ -3,15 +3,10 @@
  * that a broker starts without the simulator and help comes at once.
  */
 
-import { readFileSync } from 'node:fs'
-import { availableParallelism } from 'node:os'
 import { Command, Option } from 'commander'
-import { BROKERS_MAX, CONTROLLERS_MAX } from '../sim/plan/topology-draw.ts'
 import type { Address } from '../world/network.ts'
 import type { BenchOptions } from './bench.ts'
-import type { ChaosOptions } from './chaos.ts'
 import type { UpFlags } from './configuration/configured.ts'
-import type { DemoOptions } from './demo.ts'
 import type { DoctorOptions } from './doctor/doctor.ts'
 import type { ExitCode } from './exit-codes.ts'
 import { addFormatCommands } from './format-commands.ts'
@@ -20,7 +15,6 @@ import { addKafkaCommands } from './kafka/commands.ts'
 import type { LabOptions } from './lab.ts'
 import { logAs, logFormats } from './log-lines.ts'
 import { addMirror } from './mirror/command.ts'
-import type { MutantsOptions } from './mutants.ts'
 
 import {
   advertisedAddress,
@@ -30,21 +24,15 @@ import {
   integersIn,
   keyValue,
   partitionCounts,
-  positiveMinutes,
   secondsUpTo,
   startingTopic,
   UP_DEFAULTS,
   words,
 } from './option-values.ts'
-
-import { provenanceOf } from './provenance.ts'
+import { packageVersion, provenanceOf } from './provenance.ts'
 import { addRegistry } from './registry/command.ts'
-import type { ReplayOptions } from './replay.ts'
+import { addChaos, addDemo, addMutants, addReplay } from './simulator-commands.ts'
 import { typedOnly } from './typed-options.ts'
-
-const count = integerIn(1, 1_000_000_000)
-const seed = integerIn(0, Number.MAX_SAFE_INTEGER - 1_000_000_000)
-const jobs = integerIn(1, 256)
 
 const EXIT_CODES = `
 Exit codes: 0 nothing found, 10 a promise broken, 11 no progress, 12 two runs differ, 64 wrong usage, 70 a bug of the
@@ -54,7 +42,7 @@ simulator, 130 interrupted, 1 any other failure.`
 export function samsaProgram(argv: readonly string[], done: (code: ExitCode) => void): Command {
   const program = new Command('samsa')
     .description('Kafka rebuilt in TypeScript so that it can be tested to destruction, measured and taught.')
-    .version(version())
+    .version(packageVersion())
     .showHelpAfterError('(add --help to see how it is used)')
     .addHelpText('after', EXIT_CODES)
     .exitOverride()
@@ -72,60 +60,6 @@ export function samsaProgram(argv: readonly string[], done: (code: ExitCode) => 
   addGrade(program, done)
   addDemo(program, argv, done)
   return program
-}
-
-function addChaos(program: Command, argv: readonly string[], done: (code: ExitCode) => void): void {
-  program
-    .command('chaos')
-    .description('run a campaign of seeded runs under faults')
-    .option('--seeds <n>', 'number of seeds (default: 200, or as many as --minutes allow)', count)
-    .option('--from <seed>', 'the first seed', seed, 1)
-    .option('--jobs <n>', 'number of parallel runs', jobs, availableParallelism())
-    .option('--minutes <m>', 'stop after this many minutes', positiveMinutes)
-    .option('--mutant <name>', 'put a historical bug back into the broker')
-    .option('--twice', 'run each seed twice and compare')
-    .option('--controllers <n>', 'only clusters with this many controllers (1 to 5)', integerIn(1, CONTROLLERS_MAX))
-    .option('--brokers <n>', 'only clusters with this many brokers (0 to 5)', integerIn(0, BROKERS_MAX))
-    .option('--workload <names>', 'only clusters that run one of these workloads, separated by commas')
-    .option('--with <services>', 'run these beside the cluster: registry, mirror, processors, separated by commas')
-    .option('--json <file>', 'write the result as JSON')
-    .action(async (options: ChaosOptions) => {
-      const { chaos } = await import('./chaos.ts')
-      done(await chaos(options, provenanceOf(argv)))
-    })
-}
-
-function addReplay(program: Command, done: (code: ExitCode) => void): void {
-  program
-    .command('replay')
-    .description('run one seed or plan and show what happened')
-    .argument('<seed|plan.json>', 'a seed, or the path of a plan')
-    .option('--mutant <name>', 'put a historical bug back into the broker (a plan names its own)')
-    .option('--controllers <n>', 'only clusters with this many controllers (1 to 5)', integerIn(1, CONTROLLERS_MAX))
-    .option('--brokers <n>', 'only clusters with this many brokers (0 to 5)', integerIn(0, BROKERS_MAX))
-    .option('--workload <names>', 'only clusters that run one of these workloads, separated by commas')
-    .option('--with <services>', 'run these beside the cluster: registry, mirror, processors, separated by commas')
-    .option('--json', 'print one JSON object instead')
-    .option('--html <file>', 'write a page that shows the run in a browser, step by step')
-    .action(async (what: string, options: ReplayOptions) => {
-      const { replay } = await import('./replay.ts')
-      done(await replay(what, options))
-    })
-}
-
-function addMutants(program: Command, argv: readonly string[], done: (code: ExitCode) => void): void {
-  program
-    .command('mutants')
-    .description('put historical bugs back, one at a time, and see whether each is caught')
-    .option('--seeds <n>', 'try at most this many seeds on each', count, 500)
-    .option('--jobs <n>', 'number of mutants tested in parallel', jobs, availableParallelism())
-    .option('--only <name>', 'test only this mutant')
-    .option('--no-shrink', 'stop at the first seed that catches a mutant, and keep its plan whole')
-    .option('--json <file>', 'write the result as JSON')
-    .action(async (options: MutantsOptions) => {
-      const { mutants } = await import('./mutants.ts')
-      done(await mutants(options, provenanceOf(argv)))
-    })
 }
 
 function addUp(program: Command, done: (code: ExitCode) => void): void {
@@ -291,22 +225,4 @@ function addGrade(program: Command, done: (code: ExitCode) => void): void {
       const { grade } = await import('./grade/grade.ts')
       done(await grade(paths, options))
     })
-}
-
-function addDemo(program: Command, argv: readonly string[], done: (code: ExitCode) => void): void {
-  program
-    .command('demo')
-    .description('a short tour: the correct broker passes, then a mutant is caught, shrunk and explained')
-    .option('--seeds <n>', 'number of seeds for the correct broker', count, 200)
-    .option('--jobs <n>', 'number of parallel runs', jobs, availableParallelism())
-    .action(async (options: DemoOptions) => {
-      const { demo } = await import('./demo.ts')
-      done(await demo(options, provenanceOf(argv)))
-    })
-}
-
-function version(): string {
-  const manifest: unknown = JSON.parse(readFileSync(new URL('../../package.json', import.meta.url), 'utf8'))
-  const isNamed = typeof manifest === 'object' && manifest !== null && 'version' in manifest
-  return isNamed ? String(manifest.version) : 'unknown'
 }

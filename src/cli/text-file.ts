@@ -3,8 +3,11 @@
  * some editors write the latter. Line ends are left as they are.
  */
 
-import { readFileSync } from 'node:fs'
+import { closeSync, openSync, readSync } from 'node:fs'
 import { messageOf, wrongUsage } from './command-error.ts'
+
+/** Room for a plan at all its limits, indented and in UTF-16. */
+const TEXT_FILE_BYTES_MAX = 8 * 2 ** 20
 
 /**
  * The text of a file, without its byte-order mark. `advice` says what to give instead; `otherwise` is what the file is in where it
@@ -13,9 +16,14 @@ import { messageOf, wrongUsage } from './command-error.ts'
 export function readTextFile(path: string, advice: string, otherwise?: 'latin1'): string {
   let bytes: Uint8Array
   try {
-    bytes = readFileSync(path)
+    bytes = readAtMost(path, TEXT_FILE_BYTES_MAX + 1)
   } catch (error) {
     throw wrongUsage(`cannot read ${path}: ${reasonOf(error)}; ${advice}`)
+  }
+  if (bytes.length > TEXT_FILE_BYTES_MAX) {
+    throw wrongUsage(
+      `cannot read ${path}: it is larger than the limit of ${TEXT_FILE_BYTES_MAX / 2 ** 20} MiB; ${advice}`,
+    )
   }
   const encoding = encodingOf(bytes)
   try {
@@ -25,6 +33,23 @@ export function readTextFile(path: string, advice: string, otherwise?: 'latin1')
     if (otherwise !== undefined && encoding === 'utf-8') return new TextDecoder(otherwise).decode(bytes)
     const where = encoding === 'utf-8' ? ` (line ${lineOfStrangeByte(bytes)} has other bytes)` : ''
     throw wrongUsage(`${path} is not text in UTF-8 or UTF-16${where}; save it as UTF-8`)
+  }
+}
+
+/** Reads until the end or the limit. It does not rely on the file's size, because pipes and devices have none. */
+function readAtMost(path: string, bytesMax: number): Uint8Array {
+  const file = openSync(path, 'r')
+  try {
+    const buffer = Buffer.allocUnsafe(bytesMax)
+    let length = 0
+    while (length < bytesMax) {
+      const count = readSync(file, buffer, length, bytesMax - length, null)
+      if (count === 0) break
+      length += count
+    }
+    return buffer.subarray(0, length)
+  } finally {
+    closeSync(file)
   }
 }
 

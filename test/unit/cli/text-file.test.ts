@@ -38,6 +38,12 @@ test('a file that is not text is refused with the line', () => {
   )
 })
 
+test('a file over the limit is refused, also if it has no end', () => {
+  expect(read(Buffer.alloc(8 * 2 ** 20, 'a'))).toHaveLength(8 * 2 ** 20)
+  expect(() => read(Buffer.alloc(8 * 2 ** 20 + 1, 'a'))).toThrow(/larger than the limit of 8 MiB; give another/)
+  expect(() => readTextFile('/dev/zero', 'give another')).toThrow(/larger than the limit of 8 MiB/)
+})
+
 test('a file that is not there is named, with what to give instead', () => {
   expect(() => readTextFile(join(folder, 'nothing'), 'give another')).toThrow(
     /cannot read .*nothing: there is no such file; give another/,

@@ -1,0 +1,84 @@
+/** The commands and options of the simulator: `chaos`, `replay`, `mutants` and `demo`. Each is loaded when it is run. */
+
+import { availableParallelism } from 'node:os'
+import type { Command } from 'commander'
+import { BROKERS_MAX, CONTROLLERS_MAX } from '../sim/plan/topology-draw.ts'
+import type { ChaosOptions } from './chaos.ts'
+import type { DemoOptions } from './demo.ts'
+import type { ExitCode } from './exit-codes.ts'
+import type { MutantsOptions } from './mutants.ts'
+import { integerIn, positiveMinutes } from './option-values.ts'
+import { provenanceOf } from './provenance.ts'
+import type { ReplayOptions } from './replay.ts'
+
+type Done = (code: ExitCode) => void
+
+const count = integerIn(1, 1_000_000_000)
+const seed = integerIn(0, Number.MAX_SAFE_INTEGER - 1_000_000_000)
+const jobs = integerIn(1, 256)
+
+export function addChaos(program: Command, argv: readonly string[], done: Done): void {
+  program
+    .command('chaos')
+    .description('run a campaign of seeded runs under faults')
+    .option('--seeds <n>', 'number of seeds (default: 200, or as many as --minutes allow)', count)
+    .option('--from <seed>', 'the first seed', seed, 1)
+    .option('--jobs <n>', 'number of parallel runs', jobs, availableParallelism())
+    .option('--minutes <m>', 'stop after this many minutes', positiveMinutes)
+    .option('--mutant <name>', 'put a historical bug back into the broker')
+    .option('--twice', 'run each seed twice and compare')
+    .option('--controllers <n>', 'only clusters with this many controllers (1 to 5)', integerIn(1, CONTROLLERS_MAX))
+    .option('--brokers <n>', 'only clusters with this many brokers (0 to 5)', integerIn(0, BROKERS_MAX))
+    .option('--workload <names>', 'only clusters that run one of these workloads, separated by commas')
+    .option('--with <services>', 'run these beside the cluster: registry, mirror, processors, separated by commas')
+    .option('--json <file>', 'write the result as JSON')
+    .action(async (options: ChaosOptions) => {
+      const { chaos } = await import('./chaos.ts')
+      done(await chaos(options, provenanceOf(argv)))
+    })
+}
+
+export function addReplay(program: Command, done: Done): void {
+  program
+    .command('replay')
+    .description('run one seed or plan and show what happened')
+    .argument('<seed|plan.json>', 'a seed, or the path of a plan')
+    .option('--mutant <name>', 'put a historical bug back into the broker (a plan names its own)')
+    .option('--controllers <n>', 'only clusters with this many controllers (1 to 5)', integerIn(1, CONTROLLERS_MAX))
+    .option('--brokers <n>', 'only clusters with this many brokers (0 to 5)', integerIn(0, BROKERS_MAX))
+    .option('--workload <names>', 'only clusters that run one of these workloads, separated by commas')
+    .option('--with <services>', 'run these beside the cluster: registry, mirror, processors, separated by commas')
+    .option('--json', 'print one JSON object instead')
+    .option('--html <file>', 'write a page that shows the run in a browser, step by step')
+    .action(async (what: string, options: ReplayOptions) => {
+      const { replay } = await import('./replay.ts')
+      done(await replay(what, options))
+    })
+}
+
+export function addMutants(program: Command, argv: readonly string[], done: Done): void {
+  program
+    .command('mutants')
+    .description('put historical bugs back, one at a time, and see whether each is caught')
+    .option('--seeds <n>', 'try at most this many seeds on each', count, 500)
+    .option('--jobs <n>', 'number of mutants tested in parallel', jobs, availableParallelism())
+    .option('--only <name>', 'test only this mutant')
+    .option('--no-shrink', 'stop at the first seed that catches a mutant, and keep its plan whole')
+    .option('--json <file>', 'write the result as JSON')
+    .action(async (options: MutantsOptions) => {
+      const { mutants } = await import('./mutants.ts')
+      done(await mutants(options, provenanceOf(argv)))
+    })
+}
+
+export function addDemo(program: Command, argv: readonly string[], done: Done): void {
+  program
+    .command('demo')
+    .description('a short tour: the correct broker passes, then a mutant is caught, shrunk and explained')
+    .option('--seeds <n>', 'number of seeds for the correct broker', count, 200)
+    .option('--jobs <n>', 'number of parallel runs', jobs, availableParallelism())
+    .action(async (options: DemoOptions) => {
+      const { demo } = await import('./demo.ts')
+      done(await demo(options, provenanceOf(argv)))
+    })
+}
