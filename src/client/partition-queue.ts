@@ -55,6 +55,7 @@ export class PartitionQueue {
   /** Batches that hold sequence numbers, waiting or in flight. */
   #sequenced = 0
   #gap = false
+  #mayGapClose = false
   /** A batch of the present id and epoch is in the log. */
   #isEstablished = false
 
@@ -74,6 +75,11 @@ export class PartitionQueue {
   /** A batch failed whose numbers may not be used again: whatever follows it in the same epoch will be refused. */
   get hasGap(): boolean {
     return this.#gap
+  }
+
+  /** A batch of the current epoch failed with an unknown outcome: it may still be appended, and so may those after it. */
+  get mayGapClose(): boolean {
+    return this.#mayGapClose
   }
 
   /** Nothing waits and nothing flies. */
@@ -153,12 +159,9 @@ export class PartitionQueue {
     if (batch.isSequenced) this.#sequenced++
   }
 
-  /**
-   * The batch in flight is certainly not in the log, and is to be sent again under numbers of a new epoch: its own cannot be
-   * used, for the broker has refused them.
-   */
+  /** The broker has refused the sequence numbers of the batch in flight. It is sent again under a new epoch. */
   renumber(batch: ProducerBatch): void {
-    assert(!batch.isUnknown, 'only a batch of known fate is numbered anew')
+    assert(!(batch.isUnknown && this.#mayGapClose), 'a batch that may still be appended keeps its sequence numbers')
     this.#land(batch)
     this.#gap = true
     this.#giveUpNumbers(batch)
@@ -170,6 +173,7 @@ export class PartitionQueue {
     const at = this.inFlight.indexOf(batch)
     if (at >= 0) this.inFlight.splice(at, 1)
     else this.waiting.splice(this.waiting.indexOf(batch), 1)
+    this.#mayGapClose ||= batch.isSequenced && batch.isUnknown
     this.#giveUpNumbers(batch)
   }
 
@@ -194,6 +198,7 @@ export class PartitionQueue {
       this.#nextSequence = this.#identity === undefined ? this.#firstSequence : 0
       this.#identity = identity
       this.#gap = false
+      this.#mayGapClose = false
       this.#isEstablished = false
     }
     batch.producerId = identity.producerId

@@ -1,15 +1,16 @@
 /**
- * What becomes of a batch after one attempt to produce it. Pure: looks at the batch and its queue, changes nothing.
+ * Decides what happens to a batch after one attempt to produce it. Pure: it reads the batch and its queue.
  *
- * The rules for an idempotent producer's sequence numbers: a batch refused as out of order waits for the older ones that
- * are unsettled. If there are none, either a batch before it has failed, or the broker has lost what it knew of the producer,
- * perhaps with records that it had acknowledged. Then the batch is numbered anew, under a new epoch, if it certainly is not
- * in the log. Where its fate is unknown it must not be sent under other numbers, which would double it, and fails.
+ * A batch of an idempotent producer that is refused as out of order waits for older batches that are unsettled. If there are
+ * none, an earlier batch has failed or the broker has lost records of this producer. As in Java's producer, the batch is then
+ * sent again under a new epoch, even if an earlier attempt got no response: the broker would have recognised that attempt.
  *
- * A batch of several records that is too large for its topic is split, as long as it certainly is not in the log.
+ * One case differs from Java. If an earlier batch has expired with an unknown outcome, both may still be in the network and be
+ * appended in order. New sequence numbers would then duplicate the batch, so it fails as indefinite.
  *
- * Source: KIP-98, KIP-360; Kafka's `Sender.completeBatch` and `TransactionManager.canRetry`, which differs in renumbering
- * batches of unknown fate.
+ * A batch of several records that is too large for its topic is split if it certainly is not in the log.
+ *
+ * Source: KIP-98, KIP-360; Kafka's `Sender.completeBatch` and `TransactionManager.canRetry`.
  */
 
 import { errorCode, isRetriable } from '../protocol/errors.ts'
@@ -33,7 +34,8 @@ export function verdictOn(batch: ProducerBatch, queue: PartitionQueue, code: num
   if (code === errorCode.DUPLICATE_SEQUENCE_NUMBER) return 'acknowledged'
   if (batch.isSequenced && refusesSequence(code)) {
     if (code === errorCode.OUT_OF_ORDER_SEQUENCE_NUMBER && !queue.isOldestSequenced(batch)) return 'retry'
-    return !batch.isUnknown && (queue.hasGap || !refusesEpoch(code)) ? 'renumber' : 'fail'
+    if (refusesEpoch(code)) return !batch.isUnknown && queue.hasGap ? 'renumber' : 'fail'
+    return batch.isUnknown && queue.mayGapClose ? 'fail' : 'renumber'
   }
   if (code === errorCode.MESSAGE_TOO_LARGE && batch.records.length > 1 && !batch.isUnknown) return 'split'
   return isRetriable(code) ? 'retry' : 'fail'

@@ -303,8 +303,7 @@ class LogLoader {
 
   /**
    * Whether retention might delete batches that no snapshot remembers: of segments before the active one, whose own was lost.
-   * Where nothing is due none is taken, for it would cost a start its time, and the next one the batches but the last of
-   * each producer, which may be sent again.
+   * Otherwise no snapshot is taken, because it would slow down the start.
    */
   #mayForget(snapshotOffset = -1): boolean {
     return this.#segments.length > 1 && snapshotOffset < this.#segments.at(-1)!.baseOffset
@@ -312,8 +311,8 @@ class LogLoader {
 
   /** Remembers producers whose batches retention may delete before the next roll does; false where the disk is full. */
   #takeSnapshot(endOffset: number, producers: ProducerState): boolean {
-    const { world, directory, observer } = this.#options
-    const written = tryWriteSnapshot(world, directory, endOffset, producers.entries())
+    const { directory, observer } = this.#options
+    const written = tryWriteSnapshot(this.#options, endOffset, producers.entries())
     written?.close()
     if (written === undefined) observer.warn(`${directory}: no producer snapshot at ${endOffset}, for the disk is full`)
     return written !== undefined

@@ -5,7 +5,7 @@
  * replaces one of them by the bug somebody really shipped.
  */
 
-import { nextSequence, type TimestampType } from '../../protocol/record-batch.ts'
+import { nextSequence, REMEMBERED_BATCHES, type TimestampType } from '../../protocol/record-batch.ts'
 import { DELETE_HORIZON_MAX } from '../../protocol/record-batch-selection.ts'
 import { checkBatchFrame } from '../../protocol/record-batch-validation.ts'
 import type { Codecs } from '../../world/codecs.ts'
@@ -62,6 +62,11 @@ export interface LogRules {
    * gets the offsets of the first attempt, it is never appended again. KIP-98; KAFKA-5494 for the window of five.
    */
   findDuplicate(remembered: readonly BatchMetadata[], batch: SequenceRange): BatchMetadata | undefined
+  /**
+   * How many of each producer's latest batches a snapshot keeps: all that can be in flight. If a retry is not recognised after
+   * a restart, it is refused as out of order, and Java's producer writes it again under a new epoch. KIP-98, KIP-360.
+   */
+  readonly snapshotBatchesMax: number
   /**
    * Whether a batch is of an older epoch than its producer's newest in this log: whoever sent it has gone on since, or was
    * replaced, and what arrives late must not lie behind what was sent later. KIP-98, KIP-360.
@@ -141,6 +146,7 @@ export const logRules: LogRules = {
       (known) => known.firstSequence === batch.firstSequence && known.lastSequence === batch.lastSequence,
     )
   },
+  snapshotBatchesMax: REMEMBERED_BATCHES,
   isFenced: (producerEpoch, newestEpoch) => producerEpoch < newestEpoch,
   sequenceAfter: nextSequence,
   isSnapshotWhole: isWholeSnapshot,

@@ -119,8 +119,8 @@ export class SegmentList {
   }
 
   #takeSnapshot(offset: number): void {
-    const { world, directory, observer, producers } = this.#parts
-    const file = tryWriteSnapshot(world, directory, offset, producers.entries())
+    const { directory, observer, producers } = this.#parts
+    const file = tryWriteSnapshot(this.#parts, offset, producers.entries())
     if (file !== undefined) this.#flusher.snapshotWritten(file)
     else observer.warn(`${directory}: no producer snapshot at ${offset}, for the disk is full`)
   }

@@ -16,23 +16,23 @@ import type { LogRules } from './rules.ts'
  * time: undefined where the disk is full. @throws {DiskError} of other failures.
  */
 export function tryWriteSnapshot(
-  world: World,
-  directory: string,
+  { world, rules, directory }: { readonly world: World; readonly rules: LogRules; readonly directory: string },
   offset: number,
   entries: readonly ProducerEntry[],
 ): DiskFile | undefined {
+  const bytes = encodeProducerSnapshot(entries, world.codecs, rules.snapshotBatchesMax)
   try {
-    return writeSnapshot(world, directory, offset, entries)
+    return writeSnapshot(world, directory, offset, bytes)
   } catch (error) {
     if (error instanceof DiskError && error.code === 'FULL') return undefined
     throw error
   }
 }
 
-function writeSnapshot(world: World, directory: string, offset: number, entries: readonly ProducerEntry[]): DiskFile {
+function writeSnapshot(world: World, directory: string, offset: number, bytes: Uint8Array): DiskFile {
   const path = joinPath(directory, offsetFileName(offset, 'snapshot'))
   try {
-    return writeFile(world.disk, path, encodeProducerSnapshot(entries, world.codecs))
+    return writeFile(world.disk, path, bytes)
   } catch (error) {
     // An empty one would only have to be found out as none later.
     if (listSnapshots(world.disk, directory).includes(offset)) removeSnapshot(world.disk, directory, offset)

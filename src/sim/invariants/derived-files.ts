@@ -56,7 +56,10 @@ export function timeIndexProblem(disk: DiskView, partition: string, segment: Dis
   return undefined
 }
 
-/** Every snapshot: each producer's last batch below its offset. Producers that expired may be absent. */
+/**
+ * Every snapshot: the rows of each producer are batches that it wrote below the snapshot's offset, in their order, and end with
+ * its last one. Producers that expired may be absent.
+ */
 export function snapshotProblem(disk: DiskView, ghost: GhostPartition): string | undefined {
   for (const { offset, name } of disk.numbered(ghost.name, 'snapshot', ghost.verifiedFrom)) {
     const problem = oneSnapshotProblem(disk.read(ghost.name, name)!, ghost, offset)
@@ -69,11 +72,15 @@ function oneSnapshotProblem(bytes: Uint8Array, ghost: GhostPartition, offset: nu
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength)
   if (bytes.length < 10 || view.getUint32(2) !== simCodecs.crc32c(bytes, 6, bytes.length)) return 'is not whole'
   if (offset > ghost.endOffset) return `lies above the end ${ghost.endOffset}`
-  const found = new Set<number>()
-  for (let at = 10; at < bytes.length; at += 46) {
+  /** Rows are read from the end; a producer's next row lies below this offset. */
+  const bounds = new Map<number, number>()
+  for (let at = bytes.length - 46; at >= 10; at -= 46) {
     const producerId = int64At(view, at)
-    const expected = lastBelow(ghost.headersOf.get(producerId), offset)
-    found.add(producerId)
+    const headers = ghost.headersOf.get(producerId)
+    const bound = bounds.get(producerId)
+    // A compacted copy may lack batches between two rows.
+    const expected = lastBelow(headers, bound === undefined ? offset : Math.min(bound, int64At(view, at + 14) + 1))
+    bounds.set(producerId, expected?.baseOffset ?? 0)
     const epoch = view.getInt16(at + 8)
     const lastSequence = view.getInt32(at + 10)
     const lastOffset = int64At(view, at + 14)
@@ -92,7 +99,7 @@ function oneSnapshotProblem(bytes: Uint8Array, ghost: GhostPartition, offset: nu
     }
   }
   for (const [producerId, headers] of ghost.headersOf) {
-    const last = found.has(producerId) ? undefined : lastBelow(headers, offset)
+    const last = bounds.has(producerId) ? undefined : lastBelow(headers, offset)
     if (last !== undefined && last.lastOffset >= ghost.startOffset) return `has nothing of producer ${producerId}`
   }
   return undefined

@@ -285,7 +285,7 @@ export class Ghost {
     const appended = { header, bytes: batch.slice() }
     partition.batches.push(appended)
     partition.isCut = false
-    addToProducers(partition.producers, appended, true)
+    addToProducers(partition.producers, appended)
     addToHeaders(partition.headersOf, header)
     partition.knownEnd = header.lastOffset + 1
     partition.endOffset = Math.max(partition.endOffset, partition.knownEnd)

@@ -21,7 +21,6 @@ export interface GhostSequence {
   readonly lastSequence: number
   readonly recordCount: number
   readonly baseOffset: number
-  readonly isOfThisLife: boolean
 }
 
 /** How many batches of a producer are kept. */
@@ -30,7 +29,7 @@ const RECENT = 8
 /** Producers of a log that is loaded with its start at `startOffset`. */
 export function producersOf(batches: readonly GhostBatch[], startOffset: number): Map<number, GhostProducer> {
   const producers = new Map<number, GhostProducer>()
-  for (const batch of batches) addToProducers(producers, batch, false)
+  for (const batch of batches) addToProducers(producers, batch)
   for (const [producerId, producer] of producers) {
     if (producer.lastOffset < startOffset) producers.set(producerId, { ...producer, mayBeForgotten: true })
   }
@@ -56,16 +55,12 @@ export function lastSequenceOf({ baseSequence, baseOffset, lastOffset }: BatchHe
   return nextSequence(baseSequence, lastOffset - baseOffset)
 }
 
-export function addToProducers(
-  producers: Map<number, GhostProducer>,
-  { header }: GhostBatch,
-  isOfThisLife: boolean,
-): void {
+export function addToProducers(producers: Map<number, GhostProducer>, { header }: GhostBatch): void {
   const { producerId, producerEpoch: epoch, baseSequence, baseOffset, lastOffset, recordCount } = header
   if (producerId < 0 || header.isControl) return
   const before = producers.get(producerId)
   const lastSequence = lastSequenceOf(header)
-  const sequence = { firstSequence: baseSequence, lastSequence, recordCount, baseOffset, isOfThisLife }
+  const sequence = { firstSequence: baseSequence, lastSequence, recordCount, baseOffset }
   const recent = before?.epoch === epoch ? [...before.recent.slice(1 - RECENT), sequence] : [sequence]
   producers.set(producerId, { epoch, lastSequence, lastOffset, mayBeForgotten: false, recent })
 }

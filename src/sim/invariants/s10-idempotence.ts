@@ -1,7 +1,7 @@
 /**
  * S10: in a partition the sequence numbers of a producer at one epoch follow one another without gap or repeat. A retry
- * of a batch that the broker must still remember is answered with that batch's offsets: the producer's last batch
- * always, its last five as long as they were appended in this life (a snapshot keeps one). Sources: KIP-98; KAFKA-5494.
+ * of one of the producer's last five batches is answered with that batch's offsets, also after a restart or a truncation.
+ * Sources: KIP-98; KAFKA-5494.
  */
 
 import { isCompacted } from '../../broker/config/topic-settings.ts'
@@ -71,9 +71,7 @@ function checkRetries(judged: Judged, { request, body }: SeenResponse): void {
       const original = known.recent
         .slice(-REMEMBERED)
         .findLast((batch) => batch.firstSequence === baseSequence && batch.recordCount === recordCount)
-      const mustBeKnown =
-        original !== undefined && (original.lastSequence === known.lastSequence || original.isOfThisLife)
-      if (!mustBeKnown) return
+      if (original === undefined) return
       judged.broken(
         `a retry of the batch at offset ${original.baseOffset} of ${partition} was answered ${errorName(answer.errorCode)} instead of that offset`,
         { partition, offset: original.baseOffset },

@@ -37,6 +37,7 @@ import { registeredAnewWithEveryRequest } from './kafka-16952-registered-anew-wi
 import { appendTimeToldAndNotGiven } from './kip-32-append-time-told-and-not-given.ts'
 import { aSleeperCommits } from './kip-62-a-sleeper-commits.ts'
 import { batchOfAnOlderEpochTaken } from './kip-98-batch-of-an-older-epoch-taken.ts'
+import { snapshotKeepsOneBatch } from './kip-98-snapshot-keeps-one-batch.ts'
 import { cutToTheHighWatermark } from './kip-101-cut-to-the-high-watermark.ts'
 import { epochsOutliveTheirRecords } from './kip-101-epochs-outlive-their-records.ts'
 import { oneOffsetTwoRecords } from './kip-101-one-offset-two-records.ts'
@@ -80,6 +81,7 @@ export const mutants: readonly Mutant[] = [
   answeredBeforeFlushed,
   retryNotRecognised,
   onlyTheLastBatchIsRemembered,
+  snapshotKeepsOneBatch,
   sequencesDoNotWrap,
   numbersUsedTwice,
   tornProducerSnapshotBelieved,

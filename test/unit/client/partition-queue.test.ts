@@ -131,9 +131,11 @@ test('an epoch that another partition brought about begins once nothing of the o
   expect(queue.take(next).baseSequence).toBe(0)
 })
 
-test('a batch of unknown fate is never numbered anew', () => {
-  const queue = queueOf([1])
-  const batch = queue.take(identity)
-  batch.isUnknown = true
-  expect(() => queue.renumber(batch)).toThrow('only a batch of known fate is numbered anew')
+test('a batch that may still be appended never gets new sequence numbers', () => {
+  const queue = queueOf([1, 1])
+  const [lost, younger] = [queue.take(identity), queue.take(identity)]
+  lost.isUnknown = true
+  younger.isUnknown = true
+  queue.failed(lost)
+  expect(() => queue.renumber(younger)).toThrow('a batch that may still be appended keeps its sequence numbers')
 })

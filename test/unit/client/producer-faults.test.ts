@@ -19,7 +19,7 @@ const scripts: readonly ProduceScript[] = [
   { append: false, answer: errorCode.NOT_ENOUGH_REPLICAS },
   { append: false, answer: errorCode.INVALID_RECORD },
   { append: true, answer: errorCode.UNKNOWN_SERVER_ERROR },
-  { append: false, answer: errorCode.OUT_OF_ORDER_SEQUENCE_NUMBER },
+  { append: true, answer: errorCode.NONE, opensGap: true },
   { append: false, answer: errorCode.MESSAGE_TOO_LARGE },
 ]
 

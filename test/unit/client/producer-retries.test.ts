@@ -163,14 +163,20 @@ test('batches behind one that was refused for good are sent under a new epoch, i
   expect(cluster.attempts.at(-1)).toMatchObject({ epoch: 1 })
 })
 
-test('a batch of unknown fate behind a gap is never sent under other numbers', async () => {
+test('a batch with an unknown outcome behind a refused batch is sent again under a new epoch, once', async () => {
   const { cluster, log, producer } = await warm()
   cluster.script(log, refused(errorCode.INVALID_RECORD), refused(errorCode.REQUEST_TIMED_OUT))
   const outcomes = await cluster.until(Promise.all(sendBatches(producer, ['bad', 'unknown', 'c'])))
+  expect(outcomes.map(({ kind }) => kind)).toEqual(['failed', 'acknowledged', 'acknowledged'])
+  expect(log.values).toEqual(['warm', 'unknown', 'c'])
+})
+
+test('a batch with an unknown outcome keeps its sequence numbers behind a batch that may still be appended', async () => {
+  const { cluster, log, producer } = await warm()
+  cluster.script(log, refused(errorCode.UNKNOWN_SERVER_ERROR), refused(errorCode.REQUEST_TIMED_OUT))
+  const outcomes = await cluster.until(Promise.all(sendBatches(producer, ['lost', 'unknown', 'c'])))
   expect(outcomes[1]).toMatchObject({ kind: 'failed', certainty: 'indefinite', error: 'OUT_OF_ORDER_SEQUENCE_NUMBER' })
-  const unknown = cluster.attempts.filter(({ sequence, epoch }) => epoch === 0 && sequence === 2)
-  expect(unknown.length).toBeGreaterThanOrEqual(2)
-  expect(log.values.filter((value) => value === 'unknown')).toEqual([])
+  expect(log.values).toEqual(['warm', 'c'])
 })
 
 test('a batch that is numbered anew keeps its place when it must be sent again', async () => {
@@ -201,13 +207,12 @@ test.each(['OUT_OF_ORDER_SEQUENCE_NUMBER', 'UNKNOWN_PRODUCER_ID'] as const)(
   },
 )
 
-test('unlike the Java client, a record that may be in the log is not sent under a new epoch: it could be doubled', async () => {
+test('as with the Java client, a broker that does not recognise a retry gets the record a second time', async () => {
   const { cluster, log, producer } = await warm()
   cluster.script(log, { append: true, answer: 'lose' }, refused(errorCode.OUT_OF_ORDER_SEQUENCE_NUMBER))
   const [outcome] = await cluster.until(Promise.all(sendBatches(producer, ['x'])))
-  expect(outcome).toMatchObject({ certainty: 'indefinite', error: 'OUT_OF_ORDER_SEQUENCE_NUMBER' })
-  await cluster.until(Promise.all(sendBatches(producer, ['y'])))
-  expect(log.values).toEqual(['warm', 'x', 'y'])
+  expect(outcome).toMatchObject({ kind: 'acknowledged', offset: 2 })
+  expect(log.values).toEqual(['warm', 'x', 'x'])
 })
 
 test('a broker that refuses every epoch is not asked in a hurry, and the record fails definitely in the end', async () => {

@@ -31,6 +31,8 @@ import { ScriptedLog } from './scripted-log.ts'
 export interface ProduceScript {
   readonly append: boolean
   readonly answer: number | 'lose' | 'silence'
+  /** Calls `ScriptedLog.openGap` first. */
+  readonly opensGap?: boolean
   /** Before this is answered (and after it was appended). */
   readonly before?: () => void
 }
@@ -260,6 +262,7 @@ export class ScriptedCluster {
     this.attempts.push({ node, version, topic: topic.name, partition, epoch, sequence })
     if (log.leader !== node) return { code: errorCode.NOT_LEADER_OR_FOLLOWER, baseOffset: -1 }
     const script = this.#scripts.get(log)?.shift()
+    if (script?.opensGap === true) log.openGap(records)
     const appended = script === undefined || script.append ? log.append(records) : { code: 0, baseOffset: -1 }
     script?.before?.()
     if (script === undefined || script.answer === 0) return appended

@@ -29,6 +29,7 @@ export class ScriptedLog {
   /** As the topic's `max.message.bytes`. */
   batchBytesMax = Number.MAX_SAFE_INTEGER
   readonly #producers = new Map<number, KnownBatch[]>()
+  readonly #gaps = new Set<string>()
   readonly waiters: (() => void)[] = []
 
   constructor(leader: number) {
@@ -44,6 +45,11 @@ export class ScriptedLog {
 
   forgetProducers(): void {
     this.#producers.clear()
+  }
+
+  /** From now on this batch's producer has a gap in its epoch: retries are recognised, and new batches are out of order. */
+  openGap(records: Uint8Array): void {
+    this.#gaps.add(`${batchProducerId(records, 0)}/${batchProducerEpoch(records, 0)}`)
   }
 
   append(records: Uint8Array): { code: number; baseOffset: number } {
@@ -95,7 +101,8 @@ export class ScriptedLog {
     const duplicate = known.find((each) => each.epoch === epoch && each.sequence === sequence)
     if (duplicate !== undefined) return { code: errorCode.NONE, baseOffset: duplicate.offset }
     const expected = last === undefined ? sequence : last.epoch === epoch ? last.next : 0
-    if (sequence !== expected) return { code: errorCode.OUT_OF_ORDER_SEQUENCE_NUMBER, baseOffset: -1 }
+    if (sequence !== expected || this.#gaps.has(`${producerId}/${epoch}`))
+      return { code: errorCode.OUT_OF_ORDER_SEQUENCE_NUMBER, baseOffset: -1 }
     const next = nextSequence(sequence, batchRecordCount(bytes, 0))
     this.#producers.set(producerId, [...known, { epoch, sequence, next, offset: this.endOffset }].slice(-5))
     return undefined

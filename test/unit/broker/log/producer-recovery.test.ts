@@ -86,6 +86,33 @@ describe('producers after a restart', () => {
     return reloadAfter(machine, () => undefined, { isClean: true })
   }
 
+  it.each([
+    ['a clean restart', () => stopAndLoad(log)],
+    ['a roll and a kill', () => killAndLoad(machine, { settings })],
+    ['a power loss', () => flush(machine, log).then(() => reloadAfter(machine, () => powerLoss()))],
+    ['a truncation', () => machine.run(log.truncate(16)).then(() => log)],
+    ['the deletion of their segments and a kill', () => deleteAndLoad(15)],
+  ])('have their last five batches recognised after %s', async (_, interrupt) => {
+    const sent = (sequence: number) => ({ ...from(7, sequence), values: [value(10 + sequence)] })
+    appendAll(log, [...[0, 1, 2, 3, 4, 5].map(sent), { values: [value(16)] }])
+    const loaded = await interrupt()
+    const retries = [1, 2, 3, 4, 5].map((sequence) => loaded.append(batchOf(sent(sequence)), 0))
+    expect(retries).toMatchObject(
+      [11, 12, 13, 14, 15].map((lastOffset) => ({ kind: 'duplicate', batch: { lastOffset } })),
+    )
+  })
+
+  function powerLoss(): void {
+    machine.crash('powerLoss')
+    machine.startLife()
+  }
+
+  function deleteAndLoad(startOffset: number): Promise<PartitionLog> {
+    log.moveStart(startOffset)
+    log.removeBelow(startOffset)
+    return killAndLoad(machine, { settings, startOffset })
+  }
+
   it('leave the snapshot of the last stop beside those of the segments, and none of earlier stops', async () => {
     const snapshots = machine.names(DIRECTORY).filter((name) => name.endsWith('.snapshot'))
     appendAll(log, [{ ...from(7, 0), values: ['x'] }])

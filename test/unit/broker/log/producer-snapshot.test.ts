@@ -17,25 +17,34 @@ const producer: ProducerEntry = {
 }
 
 describe('producer snapshots', () => {
-  it('have the layout of Kafka: a version, a checksum, a count, and 46 bytes a producer', () => {
+  it('have the layout of Kafka: a version, a checksum, a count, and 46 bytes a batch', () => {
     const bytes = encodeProducerSnapshot([producer], simCodecs)
     const crc = simCodecs.crc32c(bytes, 6, bytes.length).toString(16).padStart(8, '0')
     expect(hex(bytes)).toBe(
       [
-        `0001${crc}00000001`,
+        `0001${crc}00000002`,
+        '0000000000000fa0' + '0002' + '00000009' + '0000000000000009' + '00000009' + '0000000000000384',
+        'ffffffff' + 'ffffffffffffffff',
         '0000000000000fa0' + '0002' + '0000000e' + '0000000000000077' + '00000004' + '00000000000003e8',
         'ffffffff' + 'ffffffffffffffff',
       ].join(''),
     )
   })
 
-  it('keep of each producer its last batch', () => {
-    const bytes = encodeProducerSnapshot([producer, { ...producer, producerId: 4001 }], simCodecs)
-    const last = [producer.batches[1]!]
-    expect(parseProducerSnapshot(bytes, simCodecs)).toEqual([
-      { ...producer, batches: last },
-      { ...producer, producerId: 4001, batches: last },
-    ])
+  it('keep every remembered batch of each producer', () => {
+    const entries = [producer, { ...producer, producerId: 4001, currentTransactionFirstOffset: 70 }]
+    expect(parseProducerSnapshot(encodeProducerSnapshot(entries, simCodecs), simCodecs)).toEqual(entries)
+  })
+
+  it('are read with one batch for each producer, as Kafka writes them', () => {
+    const bytes = encodeProducerSnapshot([producer], simCodecs, 1)
+    expect(bytes.length).toBe(10 + 46)
+    expect(parseProducerSnapshot(bytes, simCodecs)).toEqual([{ ...producer, batches: [producer.batches[1]] }])
+  })
+
+  it('have no row that expires after the last row of its producer', () => {
+    const bytes = encodeProducerSnapshot([{ ...producer, lastTimestamp: 500 }], simCodecs)
+    expect(parseProducerSnapshot(bytes, simCodecs)![0]!.batches.map(({ timestamp }) => timestamp)).toEqual([500, 500])
   })
 
   it('may be of no producer', () => {

@@ -74,20 +74,6 @@ describe('the ghost of a log', () => {
     expect(judge.ghost.restored).toEqual([{ key: orders, fromOffset: 2, endOffset: 3 }])
   })
 
-  test('does not say of its producers that they wrote in this life what a former life wrote', () => {
-    const judge = written()
-    const recent = () =>
-      judge.ghost
-        .producers(orders)
-        .get(4)!
-        .recent.map(({ isOfThisLife }) => isOfThisLife)
-    expect(recent()).toEqual([true, true])
-    judge.restart('process-kill')
-    judge.loaded(6)
-    judge.append(batch({ at: 6, producer: 4, sequence: 3 }))
-    expect(recent()).toEqual([false, false, true])
-  })
-
   test('takes in from the disk what a crash let into the log without the broker living to tell', () => {
     const judge = written()
     const untold = batch({ at: 6, count: 2, producer: 4, sequence: 3 })

@@ -199,12 +199,12 @@ describe('S10: a retry', () => {
     expect(refused(written(6), 5, errorCode.NOT_LEADER_OR_FOLLOWER)).toEqual([])
   })
 
-  test('after a restart is known for certain of the last batch only', () => {
+  test('of one of the last five batches is not refused after a restart either', () => {
     const judge = written(6)
     judge.restart('process-kill')
     judge.loaded(6)
-    expect(refused(judge, 4)).toEqual([])
-    expect(refused(judge, 5)).toHaveLength(1)
+    expect(refused(judge, 0)).toEqual([])
+    expect(refused(judge, 1)).toHaveLength(1)
   })
 })
 
