@@ -14,7 +14,7 @@ function apis(): string {
       const where = [clients.has(key) ? 'brokers' : '', controllers.has(key) ? 'controllers' : ''].filter(Boolean)
       return [api.name, String(key), min === max ? String(min) : `${min} to ${max}`, where.join(', ')]
     })
-  return markdownTable(['API', 'key', 'versions', 'asked of'], rows)
+  return markdownTable(['API', 'key', 'versions', 'served by'], rows)
 }
 
 it('the page about compatibility has every API, at its versions', () => expectParts('compatibility.md', { apis }))
