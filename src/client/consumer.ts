@@ -7,11 +7,12 @@
  * Not here: groups and committed offsets.
  */
 
+import { type Uuid, ZERO_UUID } from '../protocol/uuid.ts'
 import { assert } from '../world/assert.ts'
 import type { Timer } from '../world/clock.ts'
 import { promised } from '../world/promises.ts'
 import { AssignedPartition, type StartingPoint } from './assigned-partition.ts'
-import type { ConsumedRecord } from './fetched-records.ts'
+import { type ConsumedRecord, PollBuffer } from './fetched-records.ts'
 import { Fetcher } from './fetcher.ts'
 import { lookUpOffsets, OffsetQuery, type OffsetTarget } from './offset-query.ts'
 import { type ConsumerOptions, type ConsumerSettings, consumerSettings } from './options.ts'
@@ -107,6 +108,11 @@ export class Consumer {
     return this.#byName.get(`${topic}/${partition}`)?.readEpoch ?? -1
   }
 
+  /** The id under which the topic is fetched; zero if it is unknown. It changes if the topic is deleted and created again. */
+  topicId(topic: string): Uuid {
+    return this.#services.metadata.topic(topic)?.id ?? ZERO_UUID
+  }
+
   /** What a poll would fail with once no other partition has records. Until it is taken, its broker gets no fetch. */
   takeProblem(): Failure | undefined {
     const failed = this.#partitions.find(({ problem }) => problem !== undefined)
@@ -170,17 +176,17 @@ export class Consumer {
 
   /** Records if there are any, else a problem if there is one. */
   #collect(): PollOutcome | undefined {
-    const records: ConsumedRecord[] = []
+    const buffer = new PollBuffer(this.#settings.maxPollRecords, this.#settings.maxPollBytes)
     for (const partition of [...this.#partitions]) {
-      if (records.length >= this.#settings.maxPollRecords) break
+      if (buffer.isFull) break
       if (partition.fetched === undefined) continue
-      const handout = partition.fetched.handOut(partition, records, this.#settings.maxPollRecords)
+      const handout = partition.fetched.handOut(partition, buffer)
       if (handout === 'more') continue
       partition.fetched = undefined
       if (handout !== 'all') partition.problem = handout
       this.#partitions.push(...this.#partitions.splice(this.#partitions.indexOf(partition), 1))
     }
-    if (records.length > 0) return { kind: 'records', records }
+    if (buffer.records.length > 0) return { kind: 'records', records: buffer.records }
     return this.takeProblem()
   }
 

@@ -41,6 +41,34 @@ export interface ConsumedRecord {
   readonly headers: readonly RecordHeader[]
 }
 
+/** The size of a record's key, value and headers, counting one byte for each character of a header's key. */
+export function contentBytes({ key, value, headers }: ConsumedRecord): number {
+  let bytes = (key?.length ?? 0) + (value?.length ?? 0)
+  for (const header of headers) bytes += header.key.length + (header.value?.length ?? 0)
+  return bytes
+}
+
+/** The records of one poll. It is limited by bytes too, because a small fetch can decompress to a thousand times its size. */
+export class PollBuffer {
+  readonly records: ConsumedRecord[] = []
+  readonly #countMax: number
+  #bytesLeft: number
+
+  constructor(countMax: number, bytesMax: number) {
+    this.#countMax = countMax
+    this.#bytesLeft = Math.max(1, bytesMax)
+  }
+
+  get isFull(): boolean {
+    return this.records.length >= this.#countMax || this.#bytesLeft <= 0
+  }
+
+  add(record: ConsumedRecord): void {
+    this.records.push(record)
+    this.#bytesLeft -= contentBytes(record)
+  }
+}
+
 /** A transaction whose records are left out: all of its producer from this offset to the next abort marker. */
 interface AbortedTransaction {
   readonly producerId: number
@@ -75,10 +103,10 @@ export class FetchedRecords {
     this.#crc32c = crc32c
   }
 
-  /** Adds records to `into` until it holds `countMax` of them, and moves the partition's position past each. */
-  handOut(partition: AssignedPartition, into: ConsumedRecord[], countMax: number): Handout {
+  /** Adds records to `into` until it is full, and moves the partition's position past each. */
+  handOut(partition: AssignedPartition, into: PollBuffer): Handout {
     for (;;) {
-      if (into.length >= countMax) return 'more'
+      if (into.isFull) return 'more'
       if (this.#cursor === undefined) {
         const begun = this.#begin(partition)
         if (begun !== 'begun') return begun
@@ -90,7 +118,7 @@ export class FetchedRecords {
         const { offset, timestamp, key, value, headers } = cursor.record()
         const { topic, partition: number } = partition
         const timestampType = batchTimestampType(this.#bytes, this.#at)
-        into.push({ topic, partition: number, offset, timestampMs: timestamp, timestampType, key, value, headers })
+        into.add({ topic, partition: number, offset, timestampMs: timestamp, timestampType, key, value, headers })
         partition.offset = offset + 1
       } else if (cursor.problem === undefined) this.#finish(partition)
       else return unreadable(partition, errorCode.INVALID_RECORD, cursor.problem)

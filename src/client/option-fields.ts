@@ -61,6 +61,7 @@ export const consumerFields: FieldKinds<ConsumerOptions> = {
   fetchMaxBytes: 'a number',
   maxPartitionFetchBytes: 'a number',
   maxPollRecords: 'a number',
+  maxPollBytes: 'a number',
   fetchSessions: 'true or false',
   autoOffsetReset: ['earliest', 'latest', 'error'],
   checkCrcs: 'true or false',

@@ -86,6 +86,8 @@ export interface ConsumerOptions {
   readonly maxPartitionFetchBytes?: number
   /** The most records one poll returns. Default 500. Since 0.1. */
   readonly maxPollRecords?: number
+  /** A poll returns no further record once its records have this many bytes after decompression. Default 52428800. Since 0.1. */
+  readonly maxPollBytes?: number
   /** Whether fetches name only what changed since the last one (KIP-227). Default true. Since 0.1. */
   readonly fetchSessions?: boolean
   /**
@@ -161,6 +163,7 @@ export function consumerSettings(options: ConsumerOptions): ConsumerSettings {
     fetchMaxBytes: 52_428_800,
     maxPartitionFetchBytes: 1_048_576,
     maxPollRecords: 500,
+    maxPollBytes: 52_428_800,
     fetchSessions: true,
     autoOffsetReset: 'error',
     checkCrcs: true,

@@ -8,18 +8,18 @@
  */
 
 import type { Consumer } from '../client/consumer.ts'
-import type { ConsumedRecord } from '../client/fetched-records.ts'
+import { type ConsumedRecord, contentBytes } from '../client/fetched-records.ts'
 import type { Failure } from '../client/outcomes.ts'
-import type { Producer } from '../client/producer.ts'
 import type { SendOutcome } from '../client/producer-batch.ts'
 import { promised } from '../world/promises.ts'
 import type { MirrorContext } from './context.ts'
+import { type EncodingChoice, Encodings } from './encodings.ts'
 import { failureOf, MirrorError } from './mirror-error.ts'
 import { OffsetMap } from './offset-map.ts'
 import type { OffsetSyncs } from './offset-syncs.ts'
-import { mayBeSameTopics } from './records.ts'
+import { mayBeSameTopic, mayBeSameTopics } from './records.ts'
 import { resume } from './resume.ts'
-import { isHeartbeats, partitionName } from './topic-names.ts'
+import { partitionName } from './topic-names.ts'
 import type { Route } from './topics.ts'
 
 /** How far one partition is. */
@@ -33,7 +33,9 @@ interface Lane {
   readonly route: Route
   state: 'waiting' | 'resuming' | 'reading' | 'writing'
   next: number | undefined
+  /** Whether the consumer's position in the partition continues from `next`. */
   isAssigned: boolean
+  readonly encoding: EncodingChoice
   failures: number
   retryAtUs: number
 }
@@ -43,20 +45,21 @@ const POLL_MS = 500
 const ROUND_MS = 2000
 /** No round begins while so much is unanswered. A round may keep the buffers of one fetch from every broker. */
 const ROUNDS_MAX = 128
-const UNANSWERED_BYTES_MAX = 134_217_728
+const UNANSWERED_BYTES_MAX = 67_108_864
 const FETCH_BYTES = 8_388_608
 const ROUND_RECORDS_MAX = 10_000
+/** After decompression. */
+const ROUND_BYTES_MAX = 8_388_608
 const RESUMING_MAX = 16
 const RETRY_MS = 250
 const RETRY_MAX_MS = 30_000
-/** Only the target may say that a record is too large. */
-const REQUEST_BYTES_MAX = 100_000_000
+const tooLarge: ReadonlySet<string> = new Set(['MESSAGE_TOO_LARGE', 'RECORD_LIST_TOO_LARGE'])
 
 export class Copier {
   readonly #context: MirrorContext
   readonly #syncs: OffsetSyncs
   readonly #consumer: Consumer
-  readonly #producer: Producer
+  readonly #encodings: Encodings
   readonly #rounds = new Set<Promise<unknown>>()
   readonly #onBug: (error: unknown) => void
   readonly #lanes = new Map<string, Lane>()
@@ -69,7 +72,6 @@ export class Copier {
   #copied = 0
 
   constructor(context: MirrorContext, syncs: OffsetSyncs, onBug: (error: unknown) => void) {
-    const { compression, batchBytes, deliveryTimeoutMs } = context.settings
     this.#context = context
     this.#syncs = syncs
     this.#onBug = onBug
@@ -77,15 +79,9 @@ export class Copier {
       isolationLevel: 'read_committed',
       fetchMaxBytes: FETCH_BYTES,
       maxPollRecords: ROUND_RECORDS_MAX,
+      maxPollBytes: ROUND_BYTES_MAX,
     })
-    this.#producer = context.target.producer({
-      compression,
-      batchBytes,
-      deliveryTimeoutMs,
-      failsInOrder: true,
-      maxRequestBytes: REQUEST_BYTES_MAX,
-      bufferBytes: Number.MAX_SAFE_INTEGER,
-    })
+    this.#encodings = new Encodings(context)
   }
 
   get progress(): readonly Progress[] {
@@ -113,7 +109,7 @@ export class Copier {
     const writes = [...this.#byLane(polled.records)].map(([lane, records]) => this.#write(lane, records))
     this.#notePositions()
     if (writes.length === 0) return
-    void this.#producer.flush()
+    this.#encodings.flush()
     const round: Promise<unknown> = Promise.all(writes)
       .catch(this.#onBug)
       .then(() => this.#rounds.delete(round))
@@ -140,7 +136,8 @@ export class Copier {
     }
     for (const [name, route] of wanted) {
       if (this.#lanes.has(name)) continue
-      this.#lanes.set(name, { route, state: 'waiting', next: undefined, isAssigned: false, failures: 0, retryAtUs: 0 })
+      const fresh = { state: 'waiting', next: undefined, isAssigned: false, failures: 0, retryAtUs: 0 } as const
+      this.#lanes.set(name, { ...fresh, route, encoding: this.#encodings.newChoice() })
     }
   }
 
@@ -183,25 +180,53 @@ export class Copier {
       const { topic, partition } = records[from]!
       while (records[to]?.partition === partition && records[to]?.topic === topic) to++
       const lane = this.#lanes.get(partitionName({ topic, partition }))
-      if (lane?.isAssigned === true) yield [lane, records.slice(from, to)]
+      if (lane?.isAssigned !== true) continue
+      if (mayBeSameTopic(this.#consumer.topicId(topic), lane.route.sourceId)) yield [lane, records.slice(from, to)]
+      // The position belongs to the deleted topic. The next refresh brings a route to the new one.
+      else this.#suspend(lane, 'the topic was deleted and created again')
     }
   }
 
-  async #write(lane: Lane, records: readonly ConsumedRecord[]): Promise<void> {
+  /** Writes one round of a partition. If a record is too large, the partition resumes there with the next encoding. */
+  async #write(lane: Lane, round: readonly ConsumedRecord[]): Promise<void> {
     const { remote: topic, partition } = lane.route
-    const bytes = records.reduce((sum, { key, value }) => sum + (key?.length ?? 0) + (value?.length ?? 0), 0)
+    const sizes = round.map(contentBytes)
+    const bytes = sizes.reduce((sum, size) => sum + size, 0)
+    const encoding = lane.encoding.forRound(sizes.reduce((max, size) => Math.max(max, size), 0))
+    const producer = this.#encodings.producerFor(encoding)
     lane.state = 'writing'
     this.#unansweredBytes += bytes
     const outcomes = await Promise.all(
-      records.map(({ key, value, headers, timestampMs }) =>
-        this.#producer.send({ topic, partition, key, value, headers, timestampMs }),
+      round.map(({ key, value, headers, timestampMs }) =>
+        producer.send({ topic, partition, key, value, headers, timestampMs }),
       ),
     )
     this.#unansweredBytes -= bytes
-    this.#noteWritten(lane, records, outcomes)
+    const count = this.#noteWritten(lane, round, outcomes)
+    if (count === undefined)
+      return this.#suspend(lane, 'the target has lost records that it had acknowledged, so the copy starts over')
+    const refused = outcomes[count]
+    if (refused === undefined) {
+      lane.failures = 0
+      lane.state = 'reading'
+      return
+    }
+    if (refused.kind !== 'failed') return this.#suspend(lane, 'the target did not return the offset of a record')
+    if (!tooLarge.has(refused.error)) return this.#suspend(lane, refused.message)
+    const next = lane.encoding.afterRefusal(encoding, sizes[count]!)
+    if (next === undefined) {
+      return this.#suspend(
+        lane,
+        `${refused.message}; no other --compression makes it fit, so raise max.message.bytes of ${topic}`,
+      )
+    }
+    const what = `a record of ${partitionName(lane.route)} is too large with compression ${encoding.compression}`
+    this.#context.log('info', `${what}; trying ${next}`)
+    this.#resumeAfter(lane, 0)
   }
 
-  #noteWritten(lane: Lane, records: readonly ConsumedRecord[], outcomes: readonly SendOutcome[]): void {
+  /** Adds the acknowledged prefix to the offset map and returns its length, or undefined if the target has lost records. */
+  #noteWritten(lane: Lane, records: readonly ConsumedRecord[], outcomes: readonly SendOutcome[]): number | undefined {
     const written = new OffsetMap(this.#context.settings.offsetLagMax)
     let count = 0
     for (const outcome of outcomes) {
@@ -210,17 +235,12 @@ export class Copier {
     }
     if (count > 0 && written.runs[0]!.downstream < (this.#syncs.mapOf(lane.route)?.end?.downstream ?? 0)) {
       this.#syncs.forget(lane.route)
-      return this.#suspend(lane, 'the target has lost records that it had acknowledged, so the copy starts over')
+      return undefined
     }
     this.#syncs.add(lane.route, written.runs)
-    if (!isHeartbeats(lane.route.topic)) this.#copied += count
+    if (!lane.route.isHeartbeats) this.#copied += count
     lane.next = written.end?.upstream ?? lane.next
-    const refused = outcomes[count]
-    if (refused !== undefined) {
-      return this.#suspend(lane, refused.kind === 'failed' ? refused.message : 'the target did not tell its offset')
-    }
-    lane.failures = 0
-    lane.state = 'reading'
+    return count
   }
 
   #readFailed(failure: Failure): void {
@@ -234,11 +254,17 @@ export class Copier {
   }
 
   #suspend(lane: Lane, reason: string): void {
-    const { world, log } = this.#context
-    lane.state = 'waiting'
-    lane.retryAtUs = world.clock.monotonicUs() + Math.min(RETRY_MS * 2 ** lane.failures++, RETRY_MAX_MS) * 1000
+    this.#resumeAfter(lane, Math.min(RETRY_MS * 2 ** lane.failures++, RETRY_MAX_MS))
     const at = lane.next === undefined ? '' : ` at offset ${lane.next}`
-    log('warn', `cannot copy ${partitionName(lane.route)}${at}, and tries again: ${reason}`)
+    this.#context.log('warn', `cannot copy ${partitionName(lane.route)}${at}, and tries again: ${reason}`)
+  }
+
+  #resumeAfter(lane: Lane, delayMs: number): void {
+    lane.state = 'waiting'
+    lane.retryAtUs = this.#context.world.clock.monotonicUs() + delayMs * 1000
+    // The consumer is past the records that failed. It must seek back even if the lane resumes before the next round.
+    this.#mustAssign ||= lane.isAssigned
+    lane.isAssigned = false
   }
 
   /** Transaction markers and aborted records move a position too. Looks once a poll interval: it costs time for each partition. */

@@ -5,7 +5,6 @@
  * One mirror runs for each direction: without transactions nothing fences a second one. Source: KIP-382.
  */
 
-import type { Client } from '../client/client.ts'
 import type { TopicPartition } from '../client/consumer.ts'
 import { ZERO_UUID } from '../protocol/uuid.ts'
 import { Checkpoints } from './checkpoints.ts'
@@ -16,14 +15,14 @@ import { OffsetSyncs } from './offset-syncs.ts'
 import { encodeHeartbeat } from './records.ts'
 import { StateTopic } from './state-topic.ts'
 import { Tasks } from './tasks.ts'
-import { HEARTBEATS, isHeartbeats } from './topic-names.ts'
+import { HEARTBEATS } from './topic-names.ts'
 import { type Survey, Topics } from './topics.ts'
 
 /** How far a mirror is. Heartbeats are left out. */
 export interface MirrorStatus {
   /** Records that this life has copied. */
   readonly copied: number
-  /** Topics that the target does not have yet, or not with all their partitions. */
+  /** Topics that the target does not have yet, or not with all their partitions and settings. */
   readonly pending: readonly string[]
   /** Of the source: everything below `next` is copied; undefined while that is being found out. */
   readonly partitions: readonly (TopicPartition & { readonly next: number | undefined; readonly end: number })[]
@@ -39,7 +38,7 @@ export class Mirror {
   readonly #topics: Topics
   readonly #copier: Copier
   readonly #checkpoints: Checkpoints
-  #survey: Survey = { routes: [], pending: [], sourceTopics: new Map(), targetTopics: new Map() }
+  #survey: Survey = { routes: [], pending: [], sourceTopics: new Map(), targetTopics: new Map(), heartbeatsTakenAt: [] }
 
   /** Connects to nothing yet. The clients stay the caller's, to close after `stop`; they must create no topic by using it. */
   constructor(context: MirrorContext) {
@@ -60,7 +59,7 @@ export class Mirror {
 
   /** Loads what earlier lives saved, and begins. @throws {MirrorError}; nothing runs then */
   async start(): Promise<void> {
-    const { source, target, settings } = this.#context
+    const { settings } = this.#context
     const tasks = this.#tasks
     await this.#syncs.topic.create(settings.replicationFactor)
     await this.#refuseSameCluster()
@@ -85,15 +84,15 @@ export class Mirror {
       () => this.#checkpoints.emit(this.#survey),
     )
     if (settings.heartbeatIntervalMs === 0) return
-    this.#beat(target, settings.sourceAlias, settings.targetAlias)
+    this.#beat('target', settings.sourceAlias, settings.targetAlias)
     // Its copy shows at the target that records get through, and how long they take.
-    this.#beat(source, settings.targetAlias, settings.sourceAlias)
+    this.#beat('source', settings.targetAlias, settings.sourceAlias)
   }
 
   /** Asks the source where its partitions end. @throws {MirrorError} */
   async status(): Promise<MirrorStatus> {
     const { pending } = this.#survey
-    const progress = this.#copier.progress.filter(({ route }) => !isHeartbeats(route.topic))
+    const progress = this.#copier.progress.filter(({ route }) => !route.isHeartbeats)
     const asked = progress.map(({ route: { topic, partition } }) => ({ topic, partition }))
     const ends = asked.length === 0 ? [] : await resultOf(this.#context.source.offsets(asked, 'latest'))
     const partitions = asked.map((place, at) => ({ ...place, next: progress[at]!.next, end: ends[at]!.offset }))
@@ -125,14 +124,17 @@ export class Mirror {
     })
   }
 
-  #beat(client: Client, from: string, to: string): void {
-    const { world, target, settings } = this.#context
-    const topic = new StateTopic(client, HEARTBEATS)
+  #beat(side: 'source' | 'target', from: string, to: string): void {
+    const { world, settings, log } = this.#context
+    const topic = new StateTopic(this.#context[side], HEARTBEATS)
+    const isTaken = () => this.#survey.heartbeatsTakenAt.includes(side)
+    if (isTaken()) log('info', `not writing heartbeats to ${to}: its topic ${HEARTBEATS} holds other records`)
     this.#tasks.repeat(
       `write a heartbeat to ${to}`,
       () => settings.heartbeatIntervalMs,
       async () => {
-        await topic.create(client === target ? settings.replicationFactor : -1)
+        if (isTaken()) return
+        await topic.create(side === 'target' ? settings.replicationFactor : -1)
         await topic.write([encodeHeartbeat(from, to, world.clock.wallMs())])
       },
     )

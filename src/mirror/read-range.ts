@@ -7,6 +7,8 @@ import { MirrorError, resultOf } from './mirror-error.ts'
 import { partitionName } from './topic-names.ts'
 
 const POLL_MS = 500
+/** Many partitions are read at once after a start. */
+const POLL_BYTES_MAX = 1_048_576
 /** Polls in a row without progress after which the reading fails. */
 const IDLE_POLLS_MAX = 30
 
@@ -27,7 +29,7 @@ export async function rangeOf(client: Client, { topic, partition }: TopicPartiti
 export async function* readRange(client: Client, range: Range): AsyncGenerator<ConsumedRecord, undefined> {
   const { topic, partition, start, end } = range
   if (start >= end) return
-  const consumer = client.consumer({ isolationLevel: 'read_committed' })
+  const consumer = client.consumer({ isolationLevel: 'read_committed', maxPollBytes: POLL_BYTES_MAX })
   consumer.assign([{ topic, partition, from: start }])
   try {
     for (let position = start, idlePolls = 0; position < end; ) {

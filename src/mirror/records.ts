@@ -75,6 +75,11 @@ export function encodeHeartbeat(source: string, target: string, timestampMs: num
   return { key, value: encodeMessage(heartbeatValue, 0, { version: 0, timestampMs }), headers: [] }
 }
 
+/** Whether the record has the format of a heartbeat. */
+export function isHeartbeat({ key, value }: RecordContent): boolean {
+  return decoded(heartbeatKey, key) !== undefined && decoded(heartbeatValue, value)?.version === 0
+}
+
 /** The value names the last record of the run. */
 export function encodeOffsetSync(sync: OffsetSync): RecordContent {
   const { upstream, downstream, count } = sync

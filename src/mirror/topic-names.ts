@@ -21,8 +21,8 @@ export function offsetSyncsTopic(sourceAlias: string): string {
 }
 
 /** Heartbeats get the prefix under either policy: their names show which clusters are upstream. */
-export function remoteTopic({ policy, sourceAlias }: Naming, topic: string): string {
-  return policy === 'identity' && !isHeartbeats(topic) ? topic : `${sourceAlias}.${topic}`
+export function remoteTopic({ policy, sourceAlias }: Naming, topic: string, isHeartbeats = false): string {
+  return policy === 'identity' && !isHeartbeats ? topic : `${sourceAlias}.${topic}`
 }
 
 /** The target's topic of which a topic of the source would be the copy, by its name. */
@@ -32,18 +32,20 @@ export function originalTopic({ policy, targetAlias }: Naming, topic: string): s
 }
 
 /** Whether the name of a topic shows that its records have been at the target. */
-export function cameFromTarget(naming: Naming, topic: string): boolean {
-  return remoteTopic(naming, topic) !== topic && topic.split('.').slice(0, -1).includes(naming.targetAlias)
+export function cameFromTarget(naming: Naming, topic: string, isHeartbeats: boolean): boolean {
+  return (
+    remoteTopic(naming, topic, isHeartbeats) !== topic && topic.split('.').slice(0, -1).includes(naming.targetAlias)
+  )
 }
 
-/** The cluster's own heartbeats, or a copy of another's. */
-export function isHeartbeats(topic: string): boolean {
-  return topic === HEARTBEATS || topic.endsWith(`.${HEARTBEATS}`)
+/** Whether MirrorMaker 2 regards the name as internal. Such topics are never copied. */
+export function hasInternalName(topic: string): boolean {
+  return /^(__|\.)/.test(topic) || isMirrorState(topic)
 }
 
-/** Topics of Kafka itself, and of mirrors. */
-export function isInternal(topic: string): boolean {
-  return /^(__|\.|mm2.*\.internal$)|\.checkpoints\.internal$/.test(topic)
+/** Whether a mirror stores its progress in the topic. */
+export function isMirrorState(topic: string): boolean {
+  return /^mm2.*\.internal$|\.checkpoints\.internal$/.test(topic)
 }
 
 /** `orders-0`. */

@@ -7,23 +7,35 @@ import type { TopicDescription } from '../client/admin.ts'
 import type { TopicPartition } from '../client/consumer.ts'
 import type { TopicConfigs } from '../client/topic-changes.ts'
 import { type MirrorContext, nameFilter } from './context.ts'
+import { HeartbeatTopics } from './heartbeat-topics.ts'
 import { allSucceed, failureOf, MirrorError, resultOf } from './mirror-error.ts'
 import type { OffsetSyncs } from './offset-syncs.ts'
 import type { TopicIds } from './records.ts'
-import { cameFromTarget, isHeartbeats, isInternal, remoteTopic } from './topic-names.ts'
+import {
+  cameFromTarget,
+  checkpointsTopic,
+  HEARTBEATS,
+  hasInternalName,
+  isMirrorState,
+  remoteTopic,
+} from './topic-names.ts'
 
 /** A partition of the source, and the topic of the target that has its copy under the same number. */
 export interface Route extends TopicPartition, TopicIds {
   readonly remote: string
+  /** Heartbeats are copied, but not counted or waited for. */
+  readonly isHeartbeats: boolean
 }
 
 /** What one look at both clusters found. */
 export interface Survey {
   readonly routes: readonly Route[]
-  /** Topics of which some partition has no route yet. */
+  /** Topics whose copy lacks a partition or a setting. */
   readonly pending: readonly string[]
   readonly sourceTopics: ReadonlyMap<string, TopicDescription>
   readonly targetTopics: ReadonlyMap<string, TopicDescription>
+  /** The clusters on which the topic `heartbeats` belongs to a user. */
+  readonly heartbeatsTakenAt: readonly ('source' | 'target')[]
 }
 
 /** They are about the source's brokers, or would change or refuse the timestamps of old records. */
@@ -40,6 +52,9 @@ export class Topics {
   readonly #isCopiedSetting: (name: string) => boolean
   /** The settings that this life gave the copy of each topic. Only these are ever removed there. */
   readonly #applied = new Map<string, Settings>()
+  readonly #heartbeats: Readonly<Record<'source' | 'target', HeartbeatTopics>>
+  /** The selected topics that were left out at the last refresh. Each is reported once. */
+  #leftOut: ReadonlySet<string> = new Set()
 
   /** `reverse` belongs to the mirror in the other direction, if there is one. */
   constructor(context: MirrorContext, syncs: OffsetSyncs, reverse: OffsetSyncs) {
@@ -47,6 +62,7 @@ export class Topics {
     this.#context = context
     this.#syncs = syncs
     this.#reverse = reverse
+    this.#heartbeats = { source: new HeartbeatTopics(context.source), target: new HeartbeatTopics(context.target) }
     this.#isSelected = nameFilter(world, settings.topics, settings.excludeTopics)
     this.#isCopiedSetting = nameFilter(world, '.*', settings.excludeSettings)
   }
@@ -56,36 +72,74 @@ export class Topics {
     const { source, target, settings, log } = this.#context
     const sourceTopics = byName(await resultOf(source.describeTopics()))
     let targetTopics = byName(await resultOf(target.describeTopics()))
-    const names = await this.#withoutLoops([...sourceTopics.keys()].filter((name) => this.#isWanted(name)))
-    const copyOf = (name: string) => targetTopics.get(remoteTopic(settings, name))
-    const isPending = (name: string) =>
+    const heartbeats = await this.#heartbeats.source.among(sourceTopics)
+    const names = await this.#withoutLoops(this.#select(sourceTopics, heartbeats), heartbeats)
+    const remoteOf = (name: string) => remoteTopic(settings, name, heartbeats.has(name))
+    const copyOf = (name: string) => targetTopics.get(remoteOf(name))
+    const lacksPartitions = (name: string) =>
       (copyOf(name)?.partitions.length ?? 0) < sourceTopics.get(name)!.partitions.length
+    const unprepared = new Set<string>()
     for (const name of this.#applied.keys()) if (!sourceTopics.has(name)) this.#applied.delete(name)
     for (const configs of names.length === 0 ? [] : await resultOf(source.describeTopicConfigs(names))) {
       const { name } = configs
-      const failure = await failureOf(this.#shape(sourceTopics.get(name)!, copyOf(name), this.#settingsIn(configs)))
-      if (failure !== undefined) log('warn', `cannot prepare the copy of ${name}: ${failure.message}`)
+      const prepared = this.#prepare(sourceTopics.get(name)!, remoteOf(name), copyOf(name), this.#settingsIn(configs))
+      const failure = await failureOf(prepared)
+      if (failure === undefined) continue
+      unprepared.add(name)
+      log('warn', `cannot prepare the copy of ${name}: ${failure.message}`)
     }
-    if (names.some(isPending)) targetTopics = byName(await resultOf(target.describeTopics()))
-    const routes = names.flatMap((name) => routesOf(sourceTopics.get(name)!, copyOf(name)))
-    return { routes, pending: names.filter(isPending), sourceTopics, targetTopics }
+    if (names.some(lacksPartitions)) targetTopics = byName(await resultOf(target.describeTopics()))
+    const routes = names.flatMap((name) => routesOf(sourceTopics.get(name)!, copyOf(name), heartbeats.has(name)))
+    const pending = names.filter((name) => lacksPartitions(name) || unprepared.has(name))
+    const heartbeatsTakenAt = [
+      ...(sourceTopics.has(HEARTBEATS) && !heartbeats.has(HEARTBEATS) ? (['source'] as const) : []),
+      ...((await this.#isTakenAtTarget(targetTopics, routes)) ? (['target'] as const) : []),
+    ]
+    return { routes, pending, sourceTopics, targetTopics, heartbeatsTakenAt }
   }
 
-  #isWanted(name: string): boolean {
-    if (isInternal(name) || cameFromTarget(this.#context.settings, name)) return false
-    return isHeartbeats(name) || this.#isSelected(name)
+  /** Whether the target's `heartbeats` is a user's topic, or the copy of one. */
+  async #isTakenAtTarget(topics: Survey['targetTopics'], routes: readonly Route[]): Promise<boolean> {
+    const topic = topics.get(HEARTBEATS)
+    if (topic === undefined) return false
+    if (routes.some(({ remote }) => remote === HEARTBEATS)) return true
+    return (await this.#heartbeats.target.among(byName([topic]))).size === 0
+  }
+
+  /** The topics to copy. Reports topics that match the patterns but are left out because of their names. */
+  #select(topics: Survey['sourceTopics'], heartbeats: ReadonlySet<string>): readonly string[] {
+    const { settings, log } = this.#context
+    const leftOut = new Set<string>()
+    const selected = [...topics.values()].filter(({ name, isInternal }) => {
+      if (isInternal || isMirrorState(name) || !(heartbeats.has(name) || this.#isSelected(name))) return false
+      if (!hasInternalName(name) && !cameFromTarget(settings, name, heartbeats.has(name))) return true
+      leftOut.add(name)
+      return false
+    })
+    const hasReverseMirror = topics.has(checkpointsTopic(settings.targetAlias))
+    for (const name of leftOut) {
+      if (this.#leftOut.has(name)) continue
+      if (hasInternalName(name)) log('info', `not copying ${name}: names that begin with __ or a dot are internal`)
+      else {
+        const why = `its name marks it as a copy from the cluster "${settings.targetAlias}"`
+        if (hasReverseMirror) log('debug', `not copying ${name}: ${why}`)
+        else log('warn', `not copying ${name}: ${why}; if it is not one, choose another --target-alias`)
+      }
+    }
+    this.#leftOut = leftOut
+    return selected.map(({ name }) => name)
   }
 
   /**
    * Where names stay the same, they do not show where a topic came from. Each mirror claims a topic and then looks for the
    * other's claim, so of two that start at once at least one sees the other.
    */
-  async #withoutLoops(names: readonly string[]): Promise<readonly string[]> {
+  async #withoutLoops(names: readonly string[], heartbeats: ReadonlySet<string>): Promise<readonly string[]> {
     const { settings, log } = this.#context
     if (settings.policy !== 'identity') return names
     const isFree = (name: string): boolean => !this.#reverse.isClaimed(name)
     await this.#reverse.load()
-    const fresh = names.filter((name) => isFree(name) && !isHeartbeats(name) && !this.#syncs.isClaimed(name))
+    const fresh = names.filter((name) => isFree(name) && !heartbeats.has(name) && !this.#syncs.isClaimed(name))
     if (fresh.length > 0) {
       await this.#syncs.claim(fresh)
       await this.#reverse.load()
@@ -97,9 +151,13 @@ export class Topics {
     return names.filter(isFree)
   }
 
-  async #shape(original: TopicDescription, copy: TopicDescription | undefined, configs: Settings): Promise<void> {
+  async #prepare(
+    original: TopicDescription,
+    name: string,
+    copy: TopicDescription | undefined,
+    configs: Settings,
+  ): Promise<void> {
     const { target, settings, log } = this.#context
-    const name = remoteTopic(settings, original.name)
     const numPartitions = original.partitions.length
     if (copy === undefined) {
       const { replicationFactor } = settings
@@ -124,11 +182,15 @@ export class Topics {
   }
 }
 
-function routesOf(original: TopicDescription, copy: TopicDescription | undefined): readonly Route[] {
+function routesOf(
+  original: TopicDescription,
+  copy: TopicDescription | undefined,
+  isHeartbeats: boolean,
+): readonly Route[] {
   if (copy === undefined) return []
   const both = { topic: original.name, remote: copy.name, sourceId: original.topicId, targetId: copy.topicId }
   const length = Math.min(original.partitions.length, copy.partitions.length)
-  return Array.from({ length }, (_, partition) => ({ ...both, partition }))
+  return Array.from({ length }, (_, partition) => ({ ...both, partition, isHeartbeats }))
 }
 
 /** Null removes a setting. */

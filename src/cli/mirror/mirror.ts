@@ -50,8 +50,9 @@ export async function mirror(options: MirrorOptions): Promise<ExitCode> {
     const reached = Promise.all([reach(source, 'source', options), reach(target, 'target', options)])
     const started = reached.then(() => succeed('the mirror cannot start', running.start()))
     if ((await Promise.race([started, signalled])) === 'signal') return interrupted
+    const needsTopics = settings.topics !== mirrorDefaults.topics && !settings.failback
     const end = await Promise.race([
-      watch(running, { ...options, warn: (text) => log('warn', text), signal: watching.signal }),
+      watch(running, { ...options, needsTopics, warn: (text) => log('warn', text), signal: watching.signal }),
       running.failed,
       signalled,
     ])

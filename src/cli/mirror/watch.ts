@@ -11,6 +11,8 @@ import type { LogFormat } from '../log-lines.ts'
 export interface WatchOptions {
   readonly statusIntervalMs: number
   readonly untilEnd?: boolean
+  /** With `untilEnd`, it is a failure if no topic is selected. */
+  readonly needsTopics: boolean
   readonly log: LogFormat
   readonly warn: (message: string) => void
   readonly signal: AbortSignal
@@ -27,6 +29,10 @@ export async function watch(mirror: Mirror, options: WatchOptions): Promise<void
   let printAtMs = 0
   while (!signal.aborted) {
     const status = await statusOf(mirror, options)
+    if (untilEnd && options.needsTopics && status?.partitions.length === 0 && status.pending.length === 0)
+      throw operatingFailure(
+        'nothing was copied, because --topics selects no topic of the source that can be copied; check the patterns',
+      )
     const isAtEnd = untilEnd && goal.isReachedBy(status)
     if (status !== undefined && (isAtEnd || !untilEnd || performance.now() >= printAtMs)) {
       printAtMs = performance.now() + statusIntervalMs

@@ -109,6 +109,16 @@ test('a poll gives no more records than asked for, and the next one goes on', as
   expect(polls).toEqual([['a', 'b'], ['c', 'd'], ['e']])
 })
 
+test('a poll ends with the record that reaches maxPollBytes', async () => {
+  const { cluster, log } = withLog()
+  append(log, ['aa', 'bb', 'ccccc', 'd'])
+  const consumer = cluster.client().consumer({ maxPollBytes: 3 })
+  consumer.assign([fromStart])
+  const polls: string[][] = []
+  for (const _ of [1, 2, 3]) polls.push(texts(await cluster.until(consumer.poll(1000))))
+  expect(polls).toEqual([['aa', 'bb'], ['ccccc'], ['d']])
+})
+
 test('control records are never handed out, and their offsets are passed over', async () => {
   const { cluster, log } = withLog()
   append(log, ['a'])

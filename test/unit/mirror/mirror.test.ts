@@ -1,3 +1,4 @@
+import { randomBytes } from 'node:crypto'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import type { Cluster } from '../../../src/cluster/cluster.ts'
 import { startCluster } from '../../../src/cluster/start-cluster.ts'
@@ -26,16 +27,20 @@ const commit = (cluster: Cluster, topic: string, offset: number) =>
   resultOf(cluster.client().setCommittedOffsets('g', [{ topic, partition: 0, offset, metadata: 'm' }]))
 const committed = (cluster: Cluster) => resultOf(cluster.client().committedOffsets('g'))
 
-async function clusters(): Promise<[Cluster, Cluster]> {
+async function clusters(targetBrokers = 1): Promise<[Cluster, Cluster]> {
   const settings = { 'offsets.topic.num.partitions': '1' }
-  const both = await Promise.all([startCluster({ settings, topics: ['orders'] }), startCluster({ settings })])
+  const both = await Promise.all([
+    startCluster({ settings, topics: ['orders'] }),
+    startCluster({ settings, brokers: targetBrokers }),
+  ])
   onTestFinished(async () => void (await Promise.all(both.map((cluster) => cluster.close()))))
   return both
 }
 
 async function start(from: Cluster, to: Cluster, given: Partial<MirrorSettings> = {}) {
   const world = createRealWorld({ directory: 'memory', onHalt: () => undefined })
-  const [source, target] = [from.client({ allowAutoCreateTopics: false }), to.client({ allowAutoCreateTopics: false })]
+  const options = { allowAutoCreateTopics: false }
+  const [source, target] = [from.client(options), to.client(options)]
   const quick = { refreshIntervalMs: 100, checkpointIntervalMs: 50, heartbeatIntervalMs: 0, syncGroups: true }
   const lines: string[] = []
   const settings = { ...mirrorDefaults, ...quick, ...given }
@@ -98,7 +103,7 @@ test.each([
 test('a record that the target refuses holds up its partition alone, until the target takes it', async () => {
   const [a, b] = await clusters()
   await b.client().createTopics([{ name: 'source.orders', configs: { 'max.message.bytes': '200' } }])
-  const large = 'x'.repeat(500)
+  const large = randomBytes(500).toString('base64')
   await put(a, ['a', large, 'b'])
   const { mirror, says } = await start(a, b)
   await says(/cannot copy orders-0 at offset 1, .*MESSAGE_TOO_LARGE/)
@@ -218,4 +223,90 @@ test('a running mirror starts over when the target acknowledges an offset for th
   await put(a, 'c')
   await says(/the target has lost records/)
   await holds(b, 'cabc')
+})
+
+test('refused records are not skipped if their partition resumes while another is still being written', async () => {
+  const [a, b] = await clusters(3)
+  const topics = ['orders', 'slow', 'failing']
+  await b
+    .client()
+    .createTopics(topics.map((name, at) => ({ name: `source.${name}`, assignments: [[b.brokers[at]!.id]] })))
+  for (const topic of topics) await put(a, 'ab', topic)
+  // The first round fails for `orders` and lasts long for `slow`. Meanwhile `failing` gives its turn to `orders`.
+  const error = 'TOPIC_AUTHORIZATION_FAILED'
+  b.respond('Produce', { topic: 'source.orders', error })
+  b.respond('Produce', { topic: 'source.slow', delayMs: 1500 })
+  b.respond('ListOffsets', { topic: 'source.failing', error, delayMs: 1300, times: Infinity })
+  const { says } = await start(a, b)
+  await says(/cannot copy orders-0 at offset 0/)
+  await put(a, 'c')
+  await holds(b, 'abc')
+})
+
+test('a topic that is created again under a running mirror is copied once, from its start', async () => {
+  const [a, b] = await clusters()
+  await put(a, 'ab')
+  await start(a, b, { refreshIntervalMs: 2500 })
+  await holds(b, 'ab')
+  await a.client().deleteTopics(['orders'])
+  await a.createTopics(['orders'])
+  await put(a, 'wxyz')
+  await holds(b, 'abwxyz')
+})
+
+test.each([
+  ['gzip', 'none', Buffer.alloc(50_000, 'row,'), 1000],
+  ['zstd', 'none', Buffer.alloc(120_000, randomBytes(40_000)), 50_000],
+  ['none', 'gzip', randomBytes(1000), 1075],
+] as const)(
+  'a record that fits only with compression %s is copied by a mirror set to %s',
+  async (fitting, compression, value, limit) => {
+    const [a, b] = await clusters()
+    await a.client().createTopics([{ name: 'reports', configs: { 'max.message.bytes': `${limit}` } }])
+    const producer = a.client().producer({ compression: fitting })
+    const values = [Buffer.from('a'), value, Buffer.from('b')]
+    for (const each of values)
+      expect(await producer.send({ topic: 'reports', value: each })).toMatchObject({ kind: 'acknowledged' })
+    await start(a, b, { compression })
+    const expected = values.map((each) => each.toString('base64'))
+    await soon(async () =>
+      expect((await b.records('source.reports')).map((each) => Buffer.from(each.value!).toString('base64'))).toEqual(
+        expected,
+      ),
+    )
+  },
+)
+
+test('topics of users that are named like heartbeats are counted, keep their names, and get no heartbeats', async () => {
+  const [a, b] = await clusters()
+  for (const topic of ['heartbeats', 'devices.heartbeats', 'unwanted.heartbeats']) await put(a, 'ab', topic)
+  const { mirror } = await start(a, b, {
+    policy: 'identity',
+    excludeTopics: 'unwanted.*|orders',
+    heartbeatIntervalMs: 10,
+  })
+  await soon(async () => expect(await mirror.status()).toMatchObject({ copied: 4, partitions: { length: 2 } }))
+  await mirror.stop()
+  for (const cluster of [a, b])
+    for (const topic of ['heartbeats', 'devices.heartbeats']) await holds(cluster, 'ab', topic)
+  expect((await b.topics()).map(({ name }) => name).join()).not.toContain('unwanted')
+})
+
+test('a selected topic that is left out because of its name is reported', async () => {
+  const [a, b] = await clusters()
+  await a.createTopics(['ads.target.groups', '__mine'])
+  const { says } = await start(a, b)
+  await says(/not copying ads.target.groups: .*choose another --target-alias/)
+  await says(/not copying __mine: .*internal/)
+})
+
+test('a topic is pending while the target refuses its settings', async () => {
+  const [a, b] = await clusters()
+  await b.createTopics(['source.orders'])
+  await a.client().setTopicConfigs('orders', { 'retention.ms': '-1' })
+  const refusal = b.respond('IncrementalAlterConfigs', { error: 'POLICY_VIOLATION', times: Infinity })
+  const { mirror } = await start(a, b)
+  expect((await mirror.status()).pending).toEqual(['orders'])
+  refusal.cancel()
+  await soon(async () => expect((await mirror.status()).pending).toEqual([]))
 })
