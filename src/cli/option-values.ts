@@ -30,9 +30,13 @@ export function partitionCounts(text: string): readonly number[] {
   throw new InvalidArgumentError('It takes multiples of 10.')
 }
 
-/** An address, `HOST:PORT`; an IPv6 address in brackets. */
-export function hostAndPort(text: string): Address {
-  const parts = /^(?:\[([^\]]+)\]|([^:]+)):(\d{1,5})$/.exec(text)
+/** The listener name before an address, as in Kafka's settings: `PLAINTEXT://`. Web addresses are not Kafka's. */
+const LISTENER_PREFIX = /^(?!https?:)([\w-]+):\/\//i
+const SECURE_PROTOCOL = /^(SSL|SASL_SSL|SASL_PLAINTEXT)$/i
+
+/** Parses `[NAME://]HOST:PORT`, whatever protocol the name stands for. An IPv6 address is written in brackets. */
+export function anyListener(text: string): Address {
+  const parts = /^(?:\[([^\]]+)\]|([^:,/]+)):(\d{1,5})$/.exec(text.replace(LISTENER_PREFIX, ''))
   const port = Number(parts?.[3])
   const host = parts?.[1] ?? parts?.[2]
   if (host === undefined || port < 1 || port > 65_535) {
@@ -41,16 +45,27 @@ export function hostAndPort(text: string): Address {
   return { host, port }
 }
 
-/** What clients are to be told: `HOST`, or `HOST:PORT`; port 0 where there is none. */
+/** As `anyListener`, but rejects a listener with TLS or SASL. */
+export function hostAndPort(text: string): Address {
+  return anyListener(withoutListenerName(text))
+}
+
+/** Parses the address to advertise, `[NAME://]HOST[:PORT]`. A missing port becomes 0. */
 export function advertisedAddress(text: string): Address {
-  const address = hostOrEndpoint(text)
+  const address = hostOrEndpoint(withoutListenerName(text))
   if (address !== undefined) return address
   throw new InvalidArgumentError('It takes HOST or HOST:PORT, such as host.docker.internal.')
 }
 
-/** Addresses of a cluster's brokers, with commas between. */
+/** Parses a comma-separated list of broker addresses. */
 export function hostsAndPorts(text: string): readonly Address[] {
-  return text.split(',').map((part) => hostAndPort(part.trim()))
+  return words(text).map(hostAndPort)
+}
+
+function withoutListenerName(text: string): string {
+  const name = LISTENER_PREFIX.exec(text)?.[1] ?? ''
+  if (!SECURE_PROTOCOL.test(name)) return text.replace(LISTENER_PREFIX, '')
+  throw new InvalidArgumentError(`samsa does not support ${name}; use the address of a PLAINTEXT listener.`)
 }
 
 /** Minutes, fractions allowed. */

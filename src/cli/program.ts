@@ -18,6 +18,7 @@ import { addMirror } from './mirror/command.ts'
 
 import {
   advertisedAddress,
+  anyListener,
   codecs,
   hostAndPort,
   integerIn,
@@ -117,7 +118,7 @@ function addDoctor(program: Command, done: (code: ExitCode) => void): void {
   program
     .command('doctor')
     .description('diagnose a Kafka cluster from here, or check that this machine can run samsa up')
-    .argument('[host:port]', 'any Kafka broker; without it this machine is checked', hostAndPort)
+    .argument('[host:port]', 'any Kafka broker; without it this machine is checked', anyListener)
     .option('--dir <dir>', 'for the local check: the data directory', './samsa-data')
     .option('--host <host>', 'for the local check: the address to listen on', '127.0.0.1')
     .option('--port <port>', 'for the local check: the port to listen on', integerIn(0, 65_535), 9092)

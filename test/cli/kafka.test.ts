@@ -50,14 +50,35 @@ describe('produce and consume', () => {
     expect(JSON.parse(second.stdout)).toEqual({ ...(JSON.parse(first.stdout) as object), topic: copy })
   })
 
+  test('send each JSON line to the topic and partition that it names', async () => {
+    const json = ['produce', '--format', 'json', '--bootstrap-server', `PLAINTEXT://${at[1]}`]
+    const input = [1, 0, 1, 2, 0].map(
+      (partition) => `${JSON.stringify({ topic, partition, key: 'k', value: [partition] })}\n`,
+    )
+    const { code, stderr } = await feed(input.join(''), ...json)
+    expect([code, stderr]).toEqual([
+      1,
+      expect.stringMatching(/line 4 was not sent: t\d+ has no partition 2; .*: 3 lines/),
+    ])
+    expect((await run('consume', topic, '--partition', '1', '--until-end', ...at)).stdout).toBe('[1]\n[1]\n')
+    expect((await feed(input[0]!, ...json, 'other')).stderr).toContain(`its \`topic\` is ${topic}, not other`)
+  })
+
+  test('copy a topic into one with fewer partitions, with one warning', async () => {
+    const input = [5, 1, 7, 3].map((partition) => `{"topic":"wide","partition":${partition},"offset":0,"value":"v"}\n`)
+    const { code, stderr } = await feed(input.join(''), 'produce', topic, '--format', 'json', ...at)
+    expect([code, lines(stderr)]).toEqual([0, [expect.stringContaining('are placed by their keys')]])
+    expect((await run('consume', topic, '--until-end', ...at)).stdout).toBe('v\n'.repeat(4))
+  })
+
   test('begin where they are told, and end after so many', async () => {
     await feed('1\n2\n3\n4\n', 'produce', topic, '--partition', '0', ...at)
     const from = async (...options: readonly string[]) =>
       (await run('consume', topic, '--partition', '0', ...options, ...at)).stdout
     expect(await from('--from', '2', '--until-end')).toBe('3\n4\n')
-    expect(await from('--count', '1')).toBe('1\n')
+    expect(await from('--from-beginning', '--max-messages', '1')).toBe('1\n')
     expect(await from('--from', '2001-01-01', '--count', '2')).toBe('1\n2\n')
-    expect(await from('--from', 'end', '--until-end')).toBe('')
+    expect(await from('--from', 'latest', '--until-end')).toBe('')
     expect(await from('--from', '99', '--until-end')).toBe('')
   })
 
@@ -99,10 +120,12 @@ describe('produce and consume', () => {
   })
 
   test('name the line that is wrong, and what was sent before it', async () => {
-    const text = '{"value":"a"}\n{"value":1}\n{"value":"c"}\n'
+    const text = '{"value":"a"}\n{"Key":"k","value":"b"}\n{"value":"c"}\n'
     const { code, stderr } = await feed(text, 'produce', topic, '--format', 'json', ...at)
     expect(code).toBe(1)
-    expect(stderr).toMatch(/^samsa: line 2 was not sent: `key` and `value` are texts.* Acknowledged and kept: 1 line$/m)
+    expect(stderr).toMatch(
+      /^samsa: line 2 was not sent: unknown field `Key`; did you mean `key`\? Acknowledged and kept: 1 line$/m,
+    )
     const keyed = await feed('k=v\nnone\n', 'produce', topic, '--key-separator', '=', ...at)
     expect(keyed.stderr).toMatch(/^samsa: line 2 was not sent: it has no = between key and value/)
   })
@@ -213,7 +236,7 @@ describe('groups', () => {
     await member.says(/^1$/m)
     expect((await run('groups', 'show', group, ...at)).stdout).toMatch(/ samsa +\/?127\.0\.0\.1$/m)
     for (const change of [
-      ['reset', group, '--topic', topic, '--to', 'beginning'],
+      ['reset', group, '--topic', topic, '--to', 'earliest'],
       ['delete', group],
     ]) {
       const { code, stderr } = await run('groups', ...change, ...at)
@@ -234,6 +257,18 @@ test('topics are created with settings, shown and deleted', async () => {
   const { stdout } = await run('topics', ...at)
   expect(stdout).toContain(`${topic} `)
   expect(stdout).not.toContain(name)
+})
+
+test('topics get more partitions and other settings', async () => {
+  const alter = (...options: readonly string[]) => run('topics', 'alter', topic, ...options, ...at)
+  expect((await alter('--partitions', '3', '--set', 'retention.ms=5000', '--config', 'flush.ms=9')).code).toBe(0)
+  expect(await alter('--unset', 'flush.ms', '--partitions', '2')).toMatchObject({
+    code: 1,
+    stderr: expect.stringMatching(/the settings were changed, but .*INVALID_PARTITIONS.* 3 /),
+  })
+  const { stdout } = await run('topics', 'settings', topic, ...at)
+  expect(lines(stdout)[1]).toMatch(/^retention\.ms +5000 +topic$/)
+  expect(stdout).toMatch(/^flush\.ms +9223372036854775807 +default$/m)
 })
 
 test('a partition without a leader hides neither the others nor other groups, in columns or as JSON', async () => {
@@ -268,6 +303,7 @@ test.each([
   ['consume', 'x', '--key-separator', ''],
   ['produce', 'x', '--key-separator', ':', '--format', 'json'],
   ['groups', 'remove', 'g'],
+  ['consume', 'x', '--from-beginning', '--from', 'end'],
   ['consume', 'x', '--from', 'yesterday'],
   ['consume', 'x', '--group', 'g', '--partition', '1'],
   ['consume', 'x', '--protocol', 'consumer'],

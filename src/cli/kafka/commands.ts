@@ -10,7 +10,7 @@ import type { GroupsOptions, ResetGroupOptions } from './groups.ts'
 import type { Place } from './places.ts'
 import type { ProduceOptions } from './produce.ts'
 import type { FormatOptions } from './rows.ts'
-import type { CreateTopicOptions, ListTopicsOptions } from './topics.ts'
+import type { AlterTopicOptions, CreateTopicOptions, ListTopicsOptions } from './topics.ts'
 
 type Done = (code: ExitCode) => void
 
@@ -18,9 +18,12 @@ type Done = (code: ExitCode) => void
 const NAME_BYTES_MAX = 32_767
 
 const partition = integerIn(0, 2_147_483_647)
+const count = integerIn(1, Number.MAX_SAFE_INTEGER)
+
+const PLACES = 'beginning (or earliest), end (or latest), an offset, or a time such as 2026-01-31T12:00Z'
 
 export function addKafkaCommands(program: Command, done: Done): void {
-  addTopics(program.command('topics').description('list, show, create and delete topics'), done)
+  addTopics(program.command('topics').description('list, show, create, alter and delete topics'), done)
   addProduce(program, done)
   addConsume(program, done)
   addGroups(program.command('groups').description('list, show, reset and delete consumer groups'), done)
@@ -36,6 +39,12 @@ function ofBroker(parent: Command, name: string, description: string, isDefault 
         .argParser(hostsAndPorts)
         .default([{ host: '127.0.0.1', port: 9092 }], '127.0.0.1:9092'),
     )
+    .addOption(aliasOf('bootstrap', '--bootstrap-server <host:port,…>').argParser(hostsAndPorts))
+}
+
+/** The name that Kafka's own tools have for an option. It is not shown in the help. */
+function aliasOf(attribute: string, flags: string): Option {
+  return Object.assign(new Option(flags).hideHelp(), { attributeName: () => attribute })
 }
 
 /** A command that prints rows. */
@@ -70,9 +79,12 @@ function addTopics(topics: Command, done: Done): void {
     .option('--partitions <n>', "number of partitions (default: the cluster's)", integerIn(1, 100_000))
     .option('--replicas <n>', "replicas per partition (default: the cluster's)", integerIn(1, 100))
     .option('--set <key=value>', "a topic's setting, by Kafka's name; may be repeated", keyValue)
+    .addOption(aliasOf('set', '--config <key=value>').argParser(keyValue))
+    .addOption(aliasOf('replicas', '--replication-factor <n>').argParser(integerIn(1, 100)))
     .action(async (name: string, options: CreateTopicOptions) =>
       done(await (await import('./topics.ts')).createTopic(name, options)),
     )
+  addTopicChanges(topics, done)
   ofBroker(topics, 'delete', 'delete a topic and its records')
     .addArgument(nameOf('<topic>'))
     .action(async (name: string, options: BootstrapOptions) =>
@@ -80,14 +92,33 @@ function addTopics(topics: Command, done: Done): void {
     )
 }
 
+function addTopicChanges(topics: Command, done: Done): void {
+  withRows(ofBroker(topics, 'settings', 'show the settings of a topic, and whether each is its own or a default'))
+    .aliases(['config', 'configs'])
+    .addArgument(nameOf('<topic>'))
+    .action(async (name: string, options: BootstrapOptions & FormatOptions) =>
+      done(await (await import('./topics.ts')).showTopicSettings(name, options)),
+    )
+  ofBroker(topics, 'alter', 'add partitions to a topic, or change its settings')
+    .addArgument(nameOf('<topic>'))
+    .option('--partitions <n>', 'the new total; keys may then map to other partitions', integerIn(1, 100_000))
+    .option('--set <key=value>', "change a setting, by Kafka's name; may be repeated", keyValue)
+    .addOption(aliasOf('set', '--config <key=value>').argParser(keyValue))
+    .option('--unset <key>', 'return a setting to its default; may be repeated', appendName)
+    .action(async (name: string, options: AlterTopicOptions) =>
+      done(await (await import('./topics.ts')).alterTopic(name, options)),
+    )
+}
+
 function addProduce(program: Command, done: Done): void {
   ofBroker(program, 'produce', 'send each line of standard input as a record')
-    .addArgument(nameOf('<topic>'))
+    .addArgument(new Argument('[topic]', "with --format json, the default is each line's own").argParser(checkedName))
     .addOption(formatOption('lines are values, or JSON objects as consume writes them'))
     .option('--key-separator <text>', 'the separator between key and value in a line', keySeparator)
-    .option('--partition <n>', 'the partition for all records (default: by the key)', partition)
-    .action(async (topic: string, options: ProduceOptions) =>
-      done(await (await import('./produce.ts')).produce(topic, options)),
+    .option('--partition <n>', 'the partition for all records (default: that of a JSON line, or by the key)', partition)
+    .addOption(new Option('--repartition', 'ignore the partitions of JSON lines').conflicts('partition'))
+    .action(async (topic: string | undefined, options: ProduceOptions) =>
+      done(await (await import('./produce.ts')).produce({ ...options, topic })),
     )
 }
 
@@ -96,7 +127,8 @@ function addConsume(program: Command, done: Done): void {
     .addArgument(nameOf('[topic]'))
     .addOption(formatOption('write values, or JSON objects with all fields'))
     .option('--key-separator <text>', 'write the key and this separator before each value', keySeparator)
-    .option('--from <place>', 'beginning, end, an offset, or a time such as 2026-01-31T12:00Z', place, 'beginning')
+    .option('--from <place>', PLACES, place, 'beginning')
+    .addOption(new Option('--from-beginning', 'the same as --from beginning').conflicts('from'))
     .option(
       '--group <id>',
       'share the topic with the other members of this group, and commit what was written',
@@ -110,7 +142,8 @@ function addConsume(program: Command, done: Done): void {
       ).choices(['classic', 'consumer']),
     )
     .option('--partition <n>', 'read only this partition', partition)
-    .option('--count <n>', 'stop after this many records', integerIn(1, Number.MAX_SAFE_INTEGER))
+    .option('--count <n>', 'stop after this many records', count)
+    .addOption(aliasOf('count', '--max-messages <n>').argParser(count))
     .option('--until-end', 'stop after the records that existed at the start')
     .action(async (topic: string | undefined, options: ConsumeOptions) =>
       done(await (await import('./consume.ts')).consume(topic, options)),
@@ -130,7 +163,7 @@ function addGroups(groups: Command, done: Done): void {
   withRows(ofBroker(groups, 'reset', 'reset the offsets of a group without members'))
     .addArgument(nameOf('<group>'))
     .requiredOption('--topic <topic>', 'the topic to reset', checkedName)
-    .requiredOption('--to <place>', 'beginning, end, an offset, or a time such as 2026-01-31T12:00Z', place)
+    .requiredOption('--to <place>', PLACES, place)
     .action(async (group: string, options: ResetGroupOptions) =>
       done(await (await import('./groups.ts')).resetGroup(group, options)),
     )
@@ -152,6 +185,10 @@ function checkedName(text: string): string {
   throw new InvalidArgumentError(`It takes a name of 1 to ${NAME_BYTES_MAX} bytes.`)
 }
 
+function appendName(text: string, before: readonly string[] = []): readonly string[] {
+  return [...before, checkedName(text)]
+}
+
 /** Shells make a tab hard to type, so `\t` stands for one. */
 function keySeparator(text: string): string {
   if (text === '' || text.includes('\n'))
@@ -164,10 +201,11 @@ function formatOption(description: string): Option {
 }
 
 function place(text: string): Place {
-  if (text === 'beginning' || text === 'end') return text
+  if (/^(beginning|earliest)$/i.test(text)) return 'beginning'
+  if (/^(end|latest)$/i.test(text)) return 'end'
   if (/^\d{1,15}$/.test(text)) return Number(text)
   // Of a day alone engines know what is meant; of other forms each thinks something else.
   const time = /^\d{4}-\d\d-\d\d(T[\d:.]+(Z|[+-]\d\d:\d\d)?)?$/.test(text) ? new Date(text) : undefined
   if (time !== undefined && !Number.isNaN(time.getTime())) return time
-  throw new InvalidArgumentError('It takes beginning, end, an offset, or a time such as 2026-01-31T12:00Z.')
+  throw new InvalidArgumentError(`It takes ${PLACES}.`)
 }

@@ -1,6 +1,8 @@
-/** `samsa topics`: which there are, where their partitions are and what they hold; creating and deleting them. */
+/** `samsa topics`: lists, describes, creates, alters and deletes topics. */
 
+import { operatingFailure, wrongUsage } from '../command-error.ts'
 import { ExitCode } from '../exit-codes.ts'
+import { printable } from '../printable.ts'
 import { type BootstrapOptions, failed, resultOf, withClient } from './connection.ts'
 import { knownOffsets } from './partition-offsets.ts'
 import { keyOf } from './places.ts'
@@ -15,6 +17,14 @@ export interface CreateTopicOptions extends BootstrapOptions {
   readonly partitions?: number
   readonly replicas?: number
   readonly set?: Readonly<Record<string, string>>
+}
+
+export interface AlterTopicOptions extends BootstrapOptions {
+  /** The new total. */
+  readonly partitions?: number
+  readonly set?: Readonly<Record<string, string>>
+  /** Settings that return to their defaults. */
+  readonly unset?: readonly string[]
 }
 
 export function listTopics(options: ListTopicsOptions): Promise<ExitCode> {
@@ -69,6 +79,37 @@ export function createTopic(name: string, options: CreateTopicOptions): Promise<
     const [outcome] = await client.createTopics([topic])
     if (outcome!.kind === 'failed') throw failed(outcome!)
     return ExitCode.ok
+  })
+}
+
+/** The topic's own settings come first. */
+export function showTopicSettings(topic: string, options: BootstrapOptions & FormatOptions): Promise<ExitCode> {
+  return withClient(options, async (client) => {
+    // DescribeConfigs reports a missing topic with an error code only.
+    resultOf(await client.describeTopics([topic]))
+    const { configs, own } = resultOf(await client.describeTopicConfigs([topic]))[0]!
+    const inherited = [...configs.keys()].filter((name) => !own.includes(name))
+    const row = (source: string) => (setting: string) => ({ setting, value: configs.get(setting) ?? null, source })
+    const rows = [...[...own].sort().map(row('topic')), ...inherited.sort().map(row('default'))]
+    printRows(options, { setting: 'SETTING', value: 'VALUE', source: 'SOURCE' }, rows)
+    return ExitCode.ok
+  })
+}
+
+/** Settings are changed first, because added partitions cannot be removed if a setting is then rejected. */
+export function alterTopic(name: string, options: AlterTopicOptions): Promise<ExitCode> {
+  const { partitions, set = {}, unset = [] } = options
+  const both = unset.find((setting) => Object.hasOwn(set, setting))
+  if (both !== undefined) throw wrongUsage(`${printable(both)} is given to both --set and --unset`)
+  const changes = { ...set, ...Object.fromEntries(unset.map((setting) => [setting, null])) }
+  const hasChanges = Object.keys(changes).length > 0
+  if (!hasChanges && partitions === undefined) throw wrongUsage('say what to change: --partitions, --set or --unset')
+  return withClient(options, async (client) => {
+    const configured = hasChanges ? await client.setTopicConfigs(name, changes) : undefined
+    if (configured?.kind === 'failed') throw failed(configured)
+    const grown = partitions === undefined ? undefined : await client.createPartitions(name, partitions)
+    if (grown?.kind !== 'failed') return ExitCode.ok
+    throw hasChanges ? operatingFailure(`the settings were changed, but ${failed(grown).message}`) : failed(grown)
   })
 }
 

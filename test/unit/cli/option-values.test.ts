@@ -1,6 +1,14 @@
 import { expect, test } from 'vitest'
 import { knownMutant } from '../../../src/cli/known-mutant.ts'
-import { integerIn, keyValue, positiveMinutes } from '../../../src/cli/option-values.ts'
+import {
+  advertisedAddress,
+  anyListener,
+  hostAndPort,
+  hostsAndPorts,
+  integerIn,
+  keyValue,
+  positiveMinutes,
+} from '../../../src/cli/option-values.ts'
 import { mutants } from '../../../src/sim/mutants/table.ts'
 
 test('counts and ports are decimal integers within their bounds, and nothing else', () => {
@@ -8,6 +16,16 @@ test('counts and ports are decimal integers within their bounds, and nothing els
   expect([port('0'), port('9092'), port('65535')]).toEqual([0, 9092, 65_535])
   for (const text of ['', '-1', '65536', '1.5', '0x10', '1e3', ' 7', 'seven'])
     expect(() => port(text)).toThrow(/0 to 65535/)
+})
+
+test("addresses may begin with a listener name, as in Kafka's settings", () => {
+  const address = { host: 'broker', port: 9092 }
+  expect(hostsAndPorts('PLAINTEXT://broker:9092, internal://[::1]:1')).toEqual([address, { host: '::1', port: 1 }])
+  expect(advertisedAddress('PLAINTEXT://broker:9092')).toEqual(address)
+  expect(anyListener('SASL_SSL://broker:9092')).toEqual(address)
+  expect(() => hostAndPort('SASL_SSL://broker:9092')).toThrow(/does not support SASL_SSL/)
+  for (const text of ['http://broker:8081', 'PLAINTEXT://:9092', 'PLAINTEXT://broker'])
+    expect(() => hostAndPort(text)).toThrow(/HOST:PORT/)
 })
 
 test('minutes may be fractions, but not nothing', () => {

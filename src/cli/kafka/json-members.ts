@@ -1,0 +1,33 @@
+/** The members of a JSON object as they are written. `JSON.parse` rounds large numbers and drops members with a repeated name. */
+
+export interface JsonMember {
+  readonly name: string
+  /** The JSON text of the value, without the white space around it. */
+  readonly source: string
+}
+
+/** Splits an object into its members, in their order. `text` must be valid JSON. */
+export function jsonMembers(text: string): readonly JsonMember[] {
+  const members: JsonMember[] = []
+  let [depth, nameAt, colonAt] = [0, 0, -1]
+  for (let at = 0; at < text.length; at++) {
+    const character = text[at]
+    if (character === '"') at = closingQuote(text, at)
+    else if (character === '{' || character === '[') {
+      if (++depth === 1) nameAt = at + 1
+    } else if (depth > 1) {
+      if (character === '}' || character === ']') depth--
+    } else if (character === ':') colonAt = at
+    else if ((character === ',' || character === '}') && colonAt >= 0) {
+      members.push({ name: JSON.parse(text.slice(nameAt, colonAt)), source: text.slice(colonAt + 1, at).trim() })
+      nameAt = at + 1
+    }
+  }
+  return members
+}
+
+function closingQuote(text: string, openingAt: number): number {
+  let at = openingAt + 1
+  while (text[at] !== '"') at += text[at] === '\\' ? 2 : 1
+  return at
+}
