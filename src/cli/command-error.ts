@@ -26,3 +26,8 @@ export function operatingFailure(message: string, cause?: unknown): CommandError
 export function messageOf(thrown: unknown): string {
   return thrown instanceof Error ? thrown.message : String(thrown)
 }
+
+/** The `code` of whatever was thrown, such as ENOENT. Empty if it has none. */
+export function systemCodeOf(thrown: unknown): string {
+  return thrown instanceof Error && 'code' in thrown ? String(thrown.code) : ''
+}

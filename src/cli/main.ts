@@ -7,16 +7,14 @@ import { CommanderError } from 'commander'
 import { CommandError } from './command-error.ts'
 import { ExitCode } from './exit-codes.ts'
 import { sayFailure } from './log-lines.ts'
+import { operatingMessage } from './operating-errors.ts'
 import { samsaProgram } from './program.ts'
 import { endWhenOutputFails } from './standard-output.ts'
 
 /** Runs `samsa` with these arguments (without program names) and sets the exit code of the process. */
 export async function main(argv: readonly string[]): Promise<void> {
   endWhenOutputFails()
-  process.on('uncaughtException', (error) => {
-    report(error)
-    process.exit(ExitCode.simulatorBug)
-  })
+  process.on('uncaughtException', (error) => process.exit(report(error)))
   try {
     await samsaProgram(argv, (code) => {
       process.exitCode = code
@@ -33,6 +31,11 @@ function report(error: unknown): ExitCode {
   if (error instanceof CommandError) {
     sayFailure(error.message)
     return error.exitCode
+  }
+  const message = operatingMessage(error)
+  if (message !== undefined) {
+    sayFailure(message)
+    return ExitCode.failed
   }
   const stack = error instanceof Error ? (error.stack ?? error.message) : String(error)
   sayFailure(`a bug in samsa itself, not in what you did; please report it with this:\n${stack}`)

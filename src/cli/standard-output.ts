@@ -6,6 +6,8 @@ import { sayFailure } from './log-lines.ts'
 
 /** Ends the process when its output fails, unless the command listens for that itself. */
 export function endWhenOutputFails(): void {
+  // A broker must outlive the reader of its log, and there is nowhere to report the failure.
+  process.stderr.on('error', () => undefined)
   process.stdout.on('error', (error) => {
     if (process.stdout.listenerCount('error') > 1) return
     if (isBrokenPipe(error)) process.exit(process.exitCode ?? ExitCode.ok)

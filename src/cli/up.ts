@@ -15,10 +15,12 @@ import { DirectoryError } from '../broker/log/meta-properties.ts'
 import { MetadataError } from '../broker/metadata/metadata-error.ts'
 import { SnapshotError } from '../broker/quorum/snapshots/snapshot-error.ts'
 import { endpointOf } from '../cluster/endpoint.ts'
+import { asError } from '../real/system-errors.ts'
 import { createRealWorld, type RealWorld } from '../real/world.ts'
 import { DiskError } from '../world/disk.ts'
 import { NetworkError } from '../world/network.ts'
-import { messageOf, operatingFailure, wrongUsage } from './command-error.ts'
+import { CommandError, messageOf, operatingFailure, wrongUsage } from './command-error.ts'
+import { DirectoryWatch } from './directory-watch.ts'
 import { ExitCode } from './exit-codes.ts'
 import { MemberSupervision } from './local-cluster/member-supervision.ts'
 import { say, sayLogLine } from './log-lines.ts'
@@ -63,14 +65,47 @@ export async function up(options: UpOptions): Promise<ExitCode> {
       say(`${broker}: ended while it was starting`)
       return ExitCode.ok
     }
-    const end = await Promise.race([serveUntilAsked(broker, supervision, options), halted.promise])
-    if (!(end instanceof Error)) return end
-    const what = `the broker stopped itself: ${end.message}. Nothing that was acknowledged is lost to that`
-    throw operatingFailure(`${what}${toDoAfter(end, options)}`, end)
+    return await serveWatched(broker, supervision, halted, options)
   } finally {
     supervision.dispose()
     world.close()
   }
+}
+
+/** Serves until the broker is asked to stop, halts, or loses its data directory. */
+async function serveWatched(
+  broker: Broker,
+  supervision: Supervision,
+  halted: Deferred<Error>,
+  options: UpOptions,
+): Promise<ExitCode> {
+  const watch = new DirectoryWatch(resolve(options.dir), () => halted.resolve(directoryRemoved(options)))
+  const served = serveUntilAsked(broker, supervision, options).catch((error: unknown) => {
+    if (error instanceof DiskError || watch.isRemoved) return asError(error)
+    throw error
+  })
+  const end = await Promise.race([served, halted.promise]).finally(() => watch.close())
+  if (watch.isRemoved) throw directoryRemoved(options, end)
+  if (end instanceof Error) throw haltFailure(end, options)
+  say('stopped')
+  return end
+}
+
+function directoryRemoved({ dir }: UpOptions, cause?: unknown): Error {
+  return operatingFailure(
+    `the data directory ${dir} was removed, moved or emptied while the broker was using it, so the broker stopped. ` +
+      'Records that only this broker had were in that directory; next time, wait for the broker to exit first',
+    cause,
+  )
+}
+
+function haltFailure(reason: Error, options: UpOptions): Error {
+  if (reason instanceof CommandError) return reason
+  const isMissing = reason instanceof DiskError && (reason.code === 'NOT_FOUND' || reason.code === 'NOT_A_DIRECTORY')
+  const consequence = isMissing
+    ? `Files were removed from the data directory ${options.dir} while the broker was using it; records in them are gone from this broker`
+    : `The stop itself loses no acknowledged record${toDoAfter(reason, options)}`
+  return operatingFailure(`the broker stopped itself: ${reason.message}. ${consequence}`, reason)
 }
 
 /** A directory whose log cannot be followed is found out while it is being read. */
@@ -120,7 +155,6 @@ async function serveUntilAsked(broker: Broker, supervision: Supervision, options
   await supervision.asked
   await supervision.beforeStop(broker)
   await broker.stop()
-  say('stopped')
   return ExitCode.ok
 }
 

@@ -148,7 +148,9 @@ export class BrokerProcess {
     child.on('close', (code, signal) => {
       this.#life = undefined
       this.#isPaused = false
-      if (!this.#isEndWanted && code !== 0) this.#failure = reason || `it ended with ${signal ?? `exit code ${code}`}`
+      // A requested stop can still fail, which gives an exit code; a requested kill gives only a signal.
+      if (code === null ? !this.#isEndWanted : code !== 0)
+        this.#failure = reason || `it ended with ${signal ?? `exit code ${code}`}`
       this.#enter('down')
     })
     return life

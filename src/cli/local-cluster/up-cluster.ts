@@ -91,7 +91,11 @@ class ClusterCommand {
     const by = await Promise.race([this.#ends.asked, this.#whenNoneIsLeft()])
     if (by === undefined) throw noneLeft(cluster)
     this.#audience.ending(by)
+    const stopping = cluster.brokers.filter(({ process }) => process.state === 'running')
     await cluster.stop()
+    const failed = stopping.find(({ process }) => process.failure !== undefined)
+    if (failed !== undefined)
+      throw operatingFailure(`broker ${failed.id} did not stop cleanly: ${failed.process.failure}`)
   }
 
   async #prepare(): Promise<LocalCluster> {
