@@ -32,6 +32,9 @@ export interface ClusterBrokerOptions {
   readonly onLogLine: (level: LogLevel, message: string) => void
 }
 
+/** A clean shutdown that takes longer ends as a kill, in ms. */
+export const STOP_MS_MAX = 3_000
+
 interface Life {
   readonly world: RealWorld
   readonly broker: Broker
@@ -141,6 +144,11 @@ export class ClusterBroker {
     this.#life = undefined
   }
 
+  /** Shuts the broker down cleanly, as SIGTERM does: its leaderships move to other brokers first. `start` starts it again. */
+  async stop(): Promise<void> {
+    await this.#stopWithin(STOP_MS_MAX)
+  }
+
   /** By the wall clock as it stands now. */
   async retainNow(): Promise<void> {
     if (this.#life === undefined) return
@@ -158,15 +166,17 @@ export class ClusterBroker {
   /** Ends it for good: cleanly where `isClean` and it takes no longer than `withinMs`, else as a kill. */
   async close(isClean: boolean, withinMs: number): Promise<void> {
     this.#isClosed = true
-    if (isClean && this.#life !== undefined) {
-      const { world, broker, over } = this.#life
-      try {
-        await Promise.race([broker.stop(), pause(world, withinMs), over])
-      } finally {
-        this.kill()
-      }
+    if (isClean) await this.#stopWithin(withinMs)
+    else this.kill()
+  }
+
+  async #stopWithin(withinMs: number): Promise<void> {
+    const life = this.#life
+    try {
+      if (life !== undefined) await Promise.race([life.broker.stop(), pause(life.world, withinMs), life.over])
+    } finally {
+      this.kill()
     }
-    this.kill()
   }
 
   /** Where it listens: in its first life as it was asked to, then at the ports that were taken. */

@@ -14,8 +14,10 @@ import type { Outcome } from '../client/outcomes.ts'
 import { createRealWorld, type RealWorld } from '../real/world.ts'
 import type { World } from '../world/world.ts'
 import { checkFields } from './checked-fields.ts'
-import type { ClusterBroker } from './cluster-broker.ts'
+import { type ClientRequests, OWN_CLIENT_ID, type RequestCounts } from './client-requests.ts'
+import { type ClusterBroker, STOP_MS_MAX } from './cluster-broker.ts'
 import { ClusterError } from './cluster-error.ts'
+import { clusterStatus, type StatusSubject, suggestion } from './cluster-status.ts'
 import { compareTopic, equalsDeeply } from './compare-topic.ts'
 import { createTopics, type TopicsToCreate } from './create-topics.ts'
 import { type Duration, millisecondsOf } from './duration.ts'
@@ -29,18 +31,19 @@ import type { ApiName, Script, ScriptedAnswer, ScriptedAnswers } from './scripte
 import { ShiftedClock, type WallShift } from './shifted-clock.ts'
 import { OUTSIDE } from './two-listeners.ts'
 
-/** The client id of what the cluster asks of itself. */
-export const OWN_CLIENT_ID = 'samsa-cluster'
-/** How long a clean stop may take, in ms. */
-const STOP_MS_MAX = 3_000
 /** How long a wait lasts at most unless the caller says, and how often is looked, in ms. */
 const WAIT_MS = 10_000
 const LOOK_AGAIN_MS = 20
+/** The timeout of each request that `status` sends, in ms. */
+const STATUS_MS = 1000
+/** A member sends two JoinGroup requests to join a group. Many more in one wait mean a rebalance loop. */
+const JOINS_OF_A_LOOP = 6
 
 /** What a cluster is made of; see `startCluster`. */
 export interface ClusterParts {
   readonly brokers: readonly ClusterBroker[]
   readonly scripts: ScriptedAnswers
+  readonly requests: ClientRequests
   readonly shift: WallShift
   readonly cuts: NetworkCuts
   /** Whether there is a disk that a clean stop leaves in order. */
@@ -116,6 +119,11 @@ export class Cluster {
     return this.#parts.shift.aheadMs
   }
 
+  /** How many requests of each API clients have sent so far. The cluster's own requests and those of followers do not count. */
+  get requestCounts(): RequestCounts {
+    return this.#parts.requests.counts
+  }
+
   /**
    * A client of this cluster, closed with it at the latest: what is under way then fails as `CLOSED`. Default of `clientId`:
    * `samsa-client`. @throws {ClusterError} when the cluster is closed.
@@ -157,7 +165,8 @@ export class Cluster {
     const leader = found?.partitions.find((each) => each.partition === partition)?.leader
     const broker = this.brokers.find(({ id }) => id === leader)
     if (broker !== undefined) return broker
-    const why = leader === undefined ? 'there is no such partition' : 'nobody leads it at the moment'
+    const missing = found === undefined ? this.#suggestTopic(topic) : ''
+    const why = leader === undefined ? `there is no such partition${missing}` : 'it has no leader at the moment'
     throw new ClusterError(`the leader of ${topic}-${partition} is not known: ${why}`)
   }
 
@@ -168,7 +177,9 @@ export class Cluster {
   async produce(topic: string, records: readonly NewRecord[]): Promise<void> {
     const isThere = (await this.topics()).some(({ name }) => name === topic)
     if (!isThere && !this.#parts.createsTopics) {
-      throw new ClusterError(`there is no topic ${topic}; create it first: cluster.createTopics(['${topic}'])`)
+      throw new ClusterError(
+        `there is no topic ${topic}; create it first: cluster.createTopics(['${topic}'])${this.#suggestTopic(topic)}`,
+      )
     }
     if (!isThere) await this.createTopics([topic])
     await produceRecords(this.#client, topic, records)
@@ -177,7 +188,7 @@ export class Cluster {
   /** Everything in a topic that can be read now, in the order of partitions and offsets. @throws {ClusterError} */
   async records(topic: string): Promise<readonly ConsumedRecord[]> {
     this.#assertUsable()
-    return readTopic(this.#client, topic)
+    return this.#suggestingTopic(topic, readTopic(this.#client, topic))
   }
 
   /**
@@ -192,12 +203,13 @@ export class Cluster {
   ): Promise<void> {
     checkFields(options, 'what waitForRecords takes', { withinMs: 'a number' })
     const { withinMs = WAIT_MS } = options
-    await this.#waitUntil(withinMs, async () => {
+    const problem = await this.#waitUntil(withinMs, async () => {
       const { isAsExpected, sight, actual } = await compareTopic(this, topic, expected, equalsDeeply)
       if (isAsExpected) return undefined
       const shown = inspect(actual, { depth: 5, maxArrayLength: 20 })
       return `the topic ${topic} did not get these ${expected.length} records within ${withinMs} ms; ${sight}: ${shown}`
     })
+    if (problem !== undefined) throw new ClusterError([problem, ...(await this.status({ topic }))].join('\n'))
   }
 
   /**
@@ -207,10 +219,35 @@ export class Cluster {
   async waitForGroup(group: string, topic: string, options: { readonly withinMs?: number } = {}): Promise<void> {
     checkFields(options, 'what waitForGroup takes', { withinMs: 'a number' })
     const { withinMs = WAIT_MS } = options
-    await this.#waitUntil(withinMs, async () => {
-      const lag = await groupLag(this.#client, group, topic)
-      return lag && `the group ${group} did not commit all of the topic ${topic} within ${withinMs} ms: ${lag}`
-    })
+    const { requests } = this.#parts
+    const joinsBefore = requests.joinsOf(group)
+    const lag = await this.#waitUntil(withinMs, () =>
+      this.#suggestingTopic(topic, groupLag(this.#client, group, topic)),
+    )
+    if (lag === undefined) return
+    const joins = requests.joinsOf(group) - joinsBefore
+    const lines = [
+      `the group ${group} did not commit all of the topic ${topic} within ${withinMs} ms: ${lag}`,
+      ...(await this.status({ group, topic })),
+      ...(joins < JOINS_OF_A_LOOP
+        ? []
+        : [`It got ${joins} JoinGroup requests during the wait, so it may be in a rebalance loop.`]),
+    ]
+    throw new ClusterError(lines.join('\n'))
+  }
+
+  /**
+   * Describes the cluster for a person whose test is stuck: stopped brokers, the state and members of consumer groups, and
+   * the name that was probably meant if the given topic or group does not exist. Returns one sentence for each finding.
+   */
+  async status(subject: StatusSubject = {}): Promise<readonly string[]> {
+    const client = this.client({ clientId: OWN_CLIENT_ID, defaultApiTimeoutMs: STATUS_MS })
+    try {
+      return await clusterStatus(this, client, subject)
+    } finally {
+      client.close()
+      this.#clients.delete(client)
+    }
   }
 
   /** All consumer groups, by name. @throws {ClusterError} where their coordinators cannot be asked. */
@@ -288,15 +325,29 @@ export class Cluster {
     }
   }
 
-  /** Looks until nothing is missing. `look` says what is. */
-  async #waitUntil(withinMs: number, look: () => Promise<string | undefined>): Promise<void> {
+  #suggestTopic(topic: string): string {
+    const names = this.brokers.flatMap(({ image }) => Array.from(image?.topics() ?? [], ({ name }) => name))
+    return suggestion(topic, names)
+  }
+
+  /** If reading a topic fails, adds the name that was probably meant to the error. */
+  async #suggestingTopic<T>(topic: string, reading: Promise<T>): Promise<T> {
+    try {
+      return await reading
+    } catch (error) {
+      if (error instanceof ClusterError) throw new ClusterError(error.message + this.#suggestTopic(topic))
+      throw error
+    }
+  }
+
+  /** Polls until `look` returns undefined. Returns the last problem that it reported if the time runs out. */
+  async #waitUntil(withinMs: number, look: () => Promise<string | undefined>): Promise<string | undefined> {
     const { clock } = this.#clientLife
     const untilUs = clock.monotonicUs() + withinMs * 1000
     for (;;) {
       this.#assertUsable()
       const missing = await look()
-      if (missing === undefined) return
-      if (clock.monotonicUs() >= untilUs) throw new ClusterError(missing)
+      if (missing === undefined || clock.monotonicUs() >= untilUs) return missing
       await this.#pause(LOOK_AGAIN_MS)
     }
   }

@@ -7,7 +7,7 @@ import { pairUp } from './pair-up.ts'
 
 export interface TopicComparison {
   readonly isAsExpected: boolean
-  /** What there is: `3 records lie there`. */
+  /** What there is: `it has 3`. */
   readonly sight: string
   /** The records in the words of the expected ones, so that a difference can be shown. */
   readonly actual: readonly object[]
@@ -28,7 +28,7 @@ export async function compareTopic(
   const isAll = partitions !== undefined && pairs.every((index) => index !== undefined)
   return {
     isAsExpected: isAll && records.length === expected.length,
-    sight: partitions === undefined ? 'there is no such topic' : `${records.length} lie there`,
+    sight: partitions === undefined ? 'there is no such topic' : `it has ${records.length}`,
     actual: records.map((record, index) => shownAs(record, expected[pairs.indexOf(index)] ?? expected[index])),
     expected: expected.map(wanted),
   }

@@ -16,6 +16,7 @@ import type { ProduceRequest } from '../protocol/messages/00-produce.ts'
 import type { MetadataResponseInput } from '../protocol/messages/03-metadata.ts'
 import type { Encodable, Message } from '../protocol/schema.ts'
 import { checkFields, type FieldKinds } from './checked-fields.ts'
+import { isFromBroker, OWN_CLIENT_ID } from './client-requests.ts'
 import { ClusterError } from './cluster-error.ts'
 
 /** Kafka's name of an API: `Produce`, `Fetch`, `Metadata`, … Only those can be scripted that brokers serve to clients. */
@@ -34,7 +35,7 @@ export interface ScriptedAnswer {
    * which a client cannot know what became of it. Default: only where the answer is merely late.
    */
   readonly carriedOut?: boolean
-  /** Only requests of this client id. */
+  /** Only requests with this client id. The fetches of followers are affected only if it names their broker: `node-2`. */
   readonly clientId?: string
   /** Only requests that name this topic; all of such a request is answered so. */
   readonly topic?: string
@@ -74,24 +75,21 @@ class WrittenScript implements Script {
     this.remaining = 0
   }
 
-  fits({ api, context, topics }: InterceptedRequest): boolean {
+  fits(request: InterceptedRequest): boolean {
     const { clientId, topic } = this.answer
-    if (this.remaining === 0 || api.name !== this.api) return false
-    return (
-      (clientId === undefined || clientId === context.clientId) && (topic === undefined || topics().includes(topic))
-    )
+    if (this.remaining === 0 || request.api.name !== this.api) return false
+    const isFromSender = clientId === undefined ? !isFromBroker(request) : clientId === request.context.clientId
+    return isFromSender && (topic === undefined || request.topics().includes(topic))
   }
 }
 
 /** The scripts of a cluster. */
 export class ScriptedAnswers {
-  readonly #ownClientId: string
   readonly #facts: (listener: string) => ClusterFacts
   #scripts: WrittenScript[] = []
 
   /** `facts` are those that clients of a listener are told. */
-  constructor(ownClientId: string, facts: (listener: string) => ClusterFacts) {
-    this.#ownClientId = ownClientId
+  constructor(facts: (listener: string) => ClusterFacts) {
     this.#facts = facts
   }
 
@@ -105,7 +103,7 @@ export class ScriptedAnswers {
 
   /** What a broker asks before it carries a request out. */
   intercept(request: InterceptedRequest): Interception | undefined {
-    if (request.context.clientId === this.#ownClientId) return undefined
+    if (request.context.clientId === OWN_CLIENT_ID) return undefined
     const script = this.#scripts.find((each) => each.fits(request))
     if (script === undefined) return undefined
     script.remaining--

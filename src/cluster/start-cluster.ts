@@ -7,17 +7,20 @@
  */
 
 import { isEveryAddress } from '../broker/config/node-listeners.ts'
+import type { Interceptor } from '../broker/handlers/interceptor.ts'
 import type { LogLevel } from '../broker/observe/observer.ts'
 import { MemoryStorage } from '../real/world.ts'
 import type { Address } from '../world/network.ts'
 import { checkFields, checkTexts, type FieldKinds } from './checked-fields.ts'
-import { Cluster, OWN_CLIENT_ID } from './cluster.ts'
+import { ClientRequests, isFromClient } from './client-requests.ts'
+import { Cluster } from './cluster.ts'
 import { ClusterBroker } from './cluster-broker.ts'
 import { clusterDefaults } from './cluster-defaults.ts'
 import { clusterDirectories } from './cluster-directories.ts'
 import { ClusterError } from './cluster-error.ts'
 import type { TopicsToCreate } from './create-topics.ts'
 import { hostOrEndpoint } from './endpoint.ts'
+import { withFetchWaitLimit } from './fetch-wait-limit.ts'
 import { NetworkCuts } from './network-cuts.ts'
 import { prepareQuorum } from './prepare-quorum.ts'
 import { type ClusterFacts, ScriptedAnswers } from './scripted-answers.ts'
@@ -46,6 +49,11 @@ export interface ClusterOptions {
    * `cluster.advertisedBootstrap` has them. Default: clients run on this machine.
    */
   readonly advertise?: string
+  /**
+   * The longest time that a broker holds a consumer's fetch when there are no records, in ms. Some clients do not disconnect
+   * until their fetch has returned, which takes 5 s with kafkajs. Default: as long as the consumer asks.
+   */
+  readonly fetchWaitMsMax?: number
   /** Where the brokers' log lines go, with the broker's id. Default: nowhere. */
   readonly onLogLine?: (level: LogLevel, message: string, broker: number) => void
 }
@@ -59,6 +67,7 @@ const fields: FieldKinds<ClusterOptions> = {
   host: 'text',
   port: 'a number',
   advertise: 'text',
+  fetchWaitMsMax: 'a number',
   onLogLine: 'a function',
 }
 
@@ -67,17 +76,9 @@ const fields: FieldKinds<ClusterOptions> = {
  * `close` it. @throws {ClusterError} with what to do about it.
  */
 export async function startCluster(options: ClusterOptions = {}): Promise<Cluster> {
-  checkFields(options, 'what startCluster takes', fields)
-  checkTexts(options.settings ?? {}, 'the settings')
+  checkOptions(options)
   const { brokers: count = 1, directory, topics = [], host = '127.0.0.1', port = 0 } = options
-  if (!Number.isInteger(count) || count < 1 || count > BROKERS_MAX) {
-    throw new ClusterError(`a cluster has 1 to ${BROKERS_MAX} brokers, not ${count}`)
-  }
-  if (port !== 0 && count > 1) throw new ClusterError('a port is for a single broker; leave it out')
   const outside = outsideOf(options)
-  if (count > 1 && options.settings?.['listeners'] !== undefined) {
-    throw new ClusterError('listeners are those of a single broker; with several, advertise gives each a second one')
-  }
   const directories = directoriesOf(directory, count)
   // Nobody else needs the controllers.
   const inside = isEveryAddress(host) ? '127.0.0.1' : host
@@ -91,7 +92,8 @@ export async function startCluster(options: ClusterOptions = {}): Promise<Cluste
     clusterId: brokers[0]!.clusterId,
     controllerId: brokers[0]!.id,
   })
-  const scripts = new ScriptedAnswers(OWN_CLIENT_ID, facts)
+  const scripts = new ScriptedAnswers(facts)
+  const requests = new ClientRequests()
   const cuts = new NetworkCuts(
     Array.from({ length: count }, (_, index) => index + 1),
     ({ port: at }) => quorum?.controllerAt(at) ?? brokers.find(({ address }) => address.port === at)?.id,
@@ -114,7 +116,7 @@ export async function startCluster(options: ClusterOptions = {}): Promise<Cluste
       listen: { host, port },
       directory: directories[index] ?? new MemoryStorage(),
       settings: { ...clusterDefaults(count), ...quorum?.settingsOf(id), ...listeners, ...options.settings },
-      intercept: (request) => scripts.intercept(request),
+      intercept: interceptor(scripts, requests, options.fetchWaitMsMax),
       onLogLine: (level, message) => options.onLogLine?.(level, message, id),
     })
   })
@@ -126,13 +128,36 @@ export async function startCluster(options: ClusterOptions = {}): Promise<Cluste
     for (const broker of brokers) broker.kill()
     throw error
   }
-  const cluster = new Cluster({ brokers, scripts, shift, cuts, stopsCleanly, createsTopics })
+  const cluster = new Cluster({ brokers, scripts, requests, shift, cuts, stopsCleanly, createsTopics })
   try {
     await cluster.createTopics(topics)
     return cluster
   } catch (error) {
     await cluster.close()
     throw error
+  }
+}
+
+function checkOptions(options: ClusterOptions): void {
+  checkFields(options, 'what startCluster takes', fields)
+  const { brokers = 1, port = 0, settings = {}, fetchWaitMsMax = 1 } = options
+  checkTexts(settings, 'the settings')
+  if (!Number.isInteger(brokers) || brokers < 1 || brokers > BROKERS_MAX) {
+    throw new ClusterError(`a cluster has 1 to ${BROKERS_MAX} brokers, not ${brokers}`)
+  }
+  if (port !== 0 && brokers > 1) throw new ClusterError('a port is for a single broker; leave it out')
+  if (brokers > 1 && settings['listeners'] !== undefined) {
+    throw new ClusterError('listeners are those of a single broker; with several, advertise gives each a second one')
+  }
+  if (fetchWaitMsMax < 1) throw new ClusterError(`fetchWaitMsMax must be at least 1, not ${fetchWaitMsMax}`)
+}
+
+function interceptor(scripts: ScriptedAnswers, requests: ClientRequests, fetchWaitMsMax = Infinity): Interceptor {
+  return (request) => {
+    const scripted = scripts.intercept(request)
+    if (!isFromClient(request)) return scripted
+    requests.count(request)
+    return withFetchWaitLimit(request, scripted, fetchWaitMsMax)
   }
 }
 

@@ -7,6 +7,7 @@
 
 import { checkFields, type FieldKinds } from '../cluster/checked-fields.ts'
 import type { Cluster } from '../cluster/cluster.ts'
+import { type StatusSubject, suggestion } from '../cluster/cluster-status.ts'
 import { compareTopic } from '../cluster/compare-topic.ts'
 import type { Equals, ExpectedRecord } from '../cluster/expected-record.ts'
 import { nativeMonotonicMs, nativeSetTimeout } from '../real/native-timers.ts'
@@ -61,12 +62,14 @@ const ROUND_MS = 20
 /** For `expect.extend`. */
 export const samsaMatchers = {
   toHaveTopic(this: MatcherState, received: unknown, name: string, options: Patience & { partitions?: number } = {}) {
-    return patiently(this, options, { partitions: 'a number' }, async () => {
-      const topics = await clusterOf(received, 'toHaveTopic').topics()
+    const wait = { matcher: 'toHaveTopic', received, options, fields: { partitions: 'a number' } } as const
+    return poll(this, wait, async (cluster) => {
+      const topics = await cluster.topics()
+      const names = topics.map((topic) => topic.name)
       const found = topics.find((topic) => topic.name === name)?.partitions.length
       const { partitions } = options
       const wish = `a topic ${name}${partitions === undefined ? '' : ` of ${partitions} partitions`}`
-      const sight = found === undefined ? `there are: ${listed(topics.map((topic) => topic.name))}` : `it has ${found}`
+      const sight = found === undefined ? `there are: ${listed(names)}${suggestion(name, names)}` : `it has ${found}`
       const pass = found !== undefined && (partitions === undefined || found === partitions)
       return { pass, message: () => `the cluster ${wasExpected(this)} ${wish}; ${sight}` }
     })
@@ -80,8 +83,7 @@ export const samsaMatchers = {
     options: Patience = {},
   ) {
     const { equals } = this
-    return patiently(this, options, {}, async () => {
-      const cluster = clusterOf(received, 'toHaveRecords')
+    return poll(this, { matcher: 'toHaveRecords', received, options, subject: { topic } }, async (cluster) => {
       const compared = await compareTopic(cluster, topic, expected, equals)
       return {
         pass: compared.isAsExpected,
@@ -99,8 +101,8 @@ export const samsaMatchers = {
     partition: number,
     options: Patience & { broker?: number } = {},
   ) {
-    return patiently(this, options, { broker: 'a number' }, async () => {
-      const cluster = clusterOf(received, 'toHaveLeader')
+    const fields = { broker: 'a number' } as const
+    return poll(this, { matcher: 'toHaveLeader', received, options, fields, subject: { topic } }, async (cluster) => {
       const found = (await cluster.topics()).find(({ name }) => name === topic)
       const leader = found?.partitions.find((each) => each.partition === partition)?.leader ?? -1
       const isUp = cluster.brokers.some(({ id, isRunning }) => id === leader && isRunning)
@@ -123,8 +125,7 @@ export const samsaMatchers = {
     options: Patience = {},
   ) {
     const { equals } = this
-    return patiently(this, options, {}, async () => {
-      const cluster = clusterOf(received, 'toHaveCommitted')
+    return poll(this, { matcher: 'toHaveCommitted', received, options, subject: { group, topic } }, async (cluster) => {
       const groups = await cluster.groups()
       const partitions = (await cluster.topics()).find(({ name }) => name === topic)?.partitions ?? []
       const committed = groups.find(({ name }) => name === group)?.committed.filter((one) => one.topic === topic) ?? []
@@ -153,19 +154,33 @@ export const samsaMatchers = {
   },
 }
 
-/** Looks until the verdict is what is wished for, or the patience is at its end. */
-async function patiently<Options extends Patience>(
+/** A call of a matcher that waits for a cluster. */
+interface Wait {
+  readonly matcher: string
+  readonly received: unknown
+  readonly options: Patience
+  /** The options that the matcher takes besides `withinMs`. */
+  readonly fields?: FieldKinds<Record<string, unknown>>
+  /** If the matcher fails, its message ends with the status of this topic or group. */
+  readonly subject?: StatusSubject
+}
+
+/** Checks the cluster until the assertion passes or `withinMs` has elapsed. */
+async function poll(
   { isNot }: MatcherState,
-  options: Options,
-  others: FieldKinds<Omit<Options, 'withinMs'>>,
-  look: () => Promise<Verdict>,
+  { matcher, received, options, fields, subject }: Wait,
+  check: (cluster: Cluster) => Promise<Verdict>,
 ): Promise<Verdict> {
-  checkFields<Patience>(options, 'what the matcher takes last', { withinMs: 'a number', ...others })
-  const { withinMs = 0 } = options
-  const untilMs = nativeMonotonicMs() + withinMs
+  checkFields<Patience>(options, 'what the matcher takes last', { withinMs: 'a number', ...fields })
+  const cluster = clusterOf(received, matcher)
+  const untilMs = nativeMonotonicMs() + (options.withinMs ?? 0)
   for (;;) {
-    const verdict = await look()
-    if (verdict.pass === !isNot || nativeMonotonicMs() >= untilMs) return verdict
+    const verdict = await check(cluster)
+    if (verdict.pass === !isNot) return verdict
+    if (nativeMonotonicMs() >= untilMs) {
+      const status = subject === undefined ? [] : await cluster.status(subject)
+      return { ...verdict, message: () => [verdict.message(), ...status].join('\n') }
+    }
     await new Promise<void>((resolve) => void nativeSetTimeout(resolve, ROUND_MS))
   }
 }

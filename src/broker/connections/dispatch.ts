@@ -109,7 +109,7 @@ function intercept(services: Services, parsed: Parsed, end: (ending: Ending) => 
     if (delayUs === 0) end(ending)
     else services.world.clock.setTimer(delayUs, () => end(ending))
   }
-  if (carriedOut) carryOut(services, parsed, endLate)
+  if (carriedOut) carryOut(services, { ...parsed, body: interception.body ?? body }, endLate)
   else endLate(withoutAnswer)
 }
 

@@ -29,6 +29,8 @@ export interface InterceptedRequest {
 export interface Interception {
   /** Whether the handler carries it out. */
   readonly carriedOut: boolean
+  /** The request that the handler gets. Default: the one that the client sent. */
+  readonly body?: Decoded<Message>
   /** What is answered: this, or the end of the connection; undefined is the handler's own answer. */
   readonly answer: Encodable<Message> | 'close' | undefined
   /** How long the answer is held back, in µs by the monotonic clock; what comes behind it on the connection waits too. */

@@ -31,3 +31,27 @@ test('waitForGroup fails at once where there is no such topic', async () => {
   await using cluster = await startCluster()
   await expect(cluster.waitForGroup('billing', 'nowhere')).rejects.toThrow('nowhere')
 })
+
+test('a timeout of waitForGroup tells a misspelt name, a wrong subscription and a rebalance loop apart', async () => {
+  await using cluster = await startCluster({ topics: ['orders', 'refunds'] })
+  await cluster.produce('orders', [{ key: 'a' }])
+  const client = cluster.client({ clientId: 'biller', retryBackoffMs: 1 })
+  const member = client.groupConsumer({ groupId: 'billing', topics: ['refunds'] })
+  while ((await member.poll(1000)).kind !== 'assigned');
+  await expect(cluster.waitForGroup('biling', 'orders', { withinMs: 0 })).rejects.toThrow(
+    'There is no group biling; did you mean billing? The groups are: billing.',
+  )
+  await expect(cluster.waitForGroup('billing', 'orders', { withinMs: 0 })).rejects.toThrow(
+    'The group billing is Stable and has 1 member: biller (refunds-0).\nNo member is assigned a partition of orders.',
+  )
+  await member.leave()
+  await expect(cluster.waitForGroup('billing', 'orders', { withinMs: 0 })).rejects.toThrow(
+    'The group billing is Empty and has no members.',
+  )
+  cluster.respond('SyncGroup', { error: 'REBALANCE_IN_PROGRESS', times: Number.POSITIVE_INFINITY })
+  void client.groupConsumer({ groupId: 'billing', topics: ['orders'] }).poll(10_000)
+  const message = () => cluster.waitForGroup('billing', 'orders', { withinMs: 300 }).catch(({ message }) => message)
+  await expect
+    .poll(message, { timeout: 10_000 })
+    .toMatch(/is \w+Rebalance and has 1 member: biller .*\nIt got \d+ JoinGroup requests during the wait/)
+})

@@ -15,9 +15,14 @@ describe('waitForRecords', () => {
     await using cluster = await startCluster({ topics: ['orders'] })
     await cluster.produce('orders', [{ key: 'a' }])
     await expect(cluster.waitForRecords('orders', [{ key: 'b' }], { withinMs: 50 })).rejects.toThrow(
-      "the topic orders did not get these 1 records within 50 ms; 1 lie there: [ { key: 'a' } ]",
+      "the topic orders did not get these 1 records within 50 ms; it has 1: [ { key: 'a' } ]",
     )
     await expect(cluster.waitForRecords('nowhere', [], { withinMs: 0 })).rejects.toThrow('there is no such topic')
+    await expect(cluster.waitForRecords('order', [], { withinMs: 0 })).rejects.toThrow(
+      'There is no topic order; did you mean orders? The topics are: orders.',
+    )
+    await expect(cluster.records('order')).rejects.toThrow('; did you mean orders?')
+    await expect(cluster.leaderOf('order', 0)).rejects.toThrow('; did you mean orders?')
   })
 })
 

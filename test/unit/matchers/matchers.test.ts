@@ -53,7 +53,7 @@ describe('toHaveRecords', () => {
   ])('sees %s', async (_, expected) => {
     await expect(cluster).not.toHaveRecords('orders', expected)
     const said = await complaint(() => expect(cluster).toHaveRecords('orders', expected))
-    expect(said).toContain(`the topic orders was expected to have these ${expected.length} records; 2 lie there`)
+    expect(said).toContain(`the topic orders was expected to have these ${expected.length} records; it has 2`)
   })
 
   test('pairs records of several partitions in any order, each with one only', async () => {
@@ -123,6 +123,10 @@ describe('toHaveCommitted', () => {
     expect(await cluster.groups()).toMatchObject([{ name: 'counters', state: 'Stable', members: ['samsa-client'] }])
     const said = await complaint(() => expect(cluster).toHaveCommitted('counters', 'spread', [1, 1]))
     expect(said).toContain('was expected to have [1, 1] committed in spread; it has [none, 1]')
+    expect(said).toContain('The group counters is Stable and has 1 member: samsa-client (spread-0, spread-1).')
+    expect(await complaint(() => expect(cluster).toHaveCommitted('counter', 'spraed', [1, 1]))).toMatch(
+      /no topic spraed; did you mean spread\?.*\nThere is no group counter; did you mean counters\?/,
+    )
     await member.leave()
   })
 })
