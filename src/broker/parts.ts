@@ -141,7 +141,7 @@ export function makeParts(options: PartsOptions): Parts {
   const registration = registrationOf(parts)
   const groups = new Groups({
     ...{ world, observer, settings, rules, image, partitions: parts.partitions },
-    isAlone: ownControllerAddress(place) === undefined,
+    voters: [...place.voters.keys()],
     askController: linksOf(() => parts).askController,
   })
   return parts

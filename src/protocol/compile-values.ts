@@ -50,6 +50,11 @@ const FIXED: Readonly<Record<Exclude<Primitive, 'string' | 'bytes' | 'records'>,
   int32: { bytesMin: 4, read: (reader) => reader.int32(), write: (writer, value) => writer.int32(value as number) },
   uint32: { bytesMin: 4, read: (reader) => reader.uint32(), write: (writer, value) => writer.uint32(value as number) },
   int64: { bytesMin: 8, read: (reader) => reader.int64(), write: (writer, value) => writer.int64(value as number) },
+  exactInt64: {
+    bytesMin: 8,
+    read: (reader) => reader.exactInt64(),
+    write: (writer, value) => writer.exactInt64(value as number | bigint),
+  },
   hash64: {
     bytesMin: 8,
     read: (reader) => reader.hash64(),

@@ -10,6 +10,7 @@
  */
 
 import { readMessage, writeMessage } from './codec.ts'
+import { ProtocolError } from './protocol-error.ts'
 import { Reader } from './reader.ts'
 import { array, bytes, type Decoded, type Encodable, int32, type Message, message, string } from './schema.ts'
 import { Writer } from './writer.ts'
@@ -58,6 +59,19 @@ export function encodeConsumerProtocol<M extends Message>(schema: M, version: nu
 /** The version in front of a subscription or an assignment. Errors: `ProtocolError`. */
 export function consumerProtocolVersion(bytes: Uint8Array): number {
   return new Reader(bytes).int16()
+}
+
+/**
+ * A subscription, read as version 0 if it lacks the fields of the version that it claims: kafka-go sends the fields of
+ * version 0 as version 1. Errors: `ProtocolError`.
+ */
+export function decodeSubscription(bytes: Uint8Array): Decoded<typeof consumerProtocolSubscription> {
+  try {
+    return decodeConsumerProtocol(consumerProtocolSubscription, bytes)
+  } catch (error) {
+    if (!(error instanceof ProtocolError) || consumerProtocolVersion(bytes) <= 0) throw error
+    return readMessage(consumerProtocolSubscription, 0, new Reader(bytes, 2))
+  }
 }
 
 /** The subscription or assignment in the bytes. Errors: `ProtocolError`. */

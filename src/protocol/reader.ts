@@ -83,6 +83,14 @@ export class Reader {
     return this.int64()
   }
 
+  /** Any int64: a number if it is a safe integer, otherwise a bigint. */
+  exactInt64(): number | bigint {
+    const at = this.take(8)
+    const [upper, lower] = [this.word(at), this.word(at + 4) >>> 0]
+    const value = upper * UPPER + lower
+    return Number.isSafeInteger(value) ? value : (BigInt(upper) << 32n) + BigInt(lower)
+  }
+
   /** An int64 as 16 hexadecimal digits. */
   hash64(): string {
     const at = this.take(8)

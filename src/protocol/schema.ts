@@ -45,6 +45,7 @@ export interface PrimitiveValues {
   readonly int32: number
   readonly uint32: number
   readonly int64: number
+  readonly exactInt64: number | bigint
   readonly hash64: string
   readonly float64: number
   readonly string: string
@@ -220,6 +221,16 @@ export function uint32<const O extends FieldOptions<number>>(options: O) {
 /** A signed 64-bit integer, in memory a safe integer. */
 export function int64<const O extends FieldOptions<number>>(options: O) {
   return primitive('int64', options)
+}
+
+/** An int64 that is stored and returned unchanged: a number if it is a safe integer, otherwise a bigint. */
+export function exactInt64<const O extends FieldOptions<number>>(options: O) {
+  return primitive('exactInt64', options)
+}
+
+/** The safe integer that is nearest to the value of an `exactInt64`, for comparisons and arithmetic. */
+export function nearestSafeInteger(value: number | bigint): number {
+  return Math.max(Number.MIN_SAFE_INTEGER, Math.min(Number(value), Number.MAX_SAFE_INTEGER))
 }
 
 /** An int64 that is a hash: 16 hexadecimal digits, for it needs all of its bits. */

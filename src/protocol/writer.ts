@@ -111,6 +111,18 @@ export class Writer {
     this.word(at + 4, -1)
   }
 
+  /** Any int64. Values beyond the safe integers must be bigints. */
+  exactInt64(value: number | bigint): void {
+    if (typeof value !== 'bigint') {
+      this.int64(value)
+      return
+    }
+    if (BigInt.asIntN(64, value) !== value) this.fail('OUT_OF_RANGE', `${value} is not an int64`)
+    const at = this.grow(8)
+    this.word(at, Number(value >> 32n))
+    this.word(at + 4, Number(BigInt.asIntN(32, value)))
+  }
+
   /** 16 hexadecimal digits as an int64. */
   hash64(value: string): void {
     if (!/^[0-9a-f]{16}$/.test(value)) this.fail('OUT_OF_RANGE', `${String(value)} is not a hash of 16 digits`)

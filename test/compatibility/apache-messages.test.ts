@@ -69,6 +69,7 @@ function fieldsAsJson(fields: Fields, version: number, values: unknown): unknown
 function asJson({ type }: Field, version: number, value: unknown): unknown {
   if (value === null) return null
   if (type.kind === 'primitive' && type.primitive === 'hash64') return Number(BigInt.asIntN(64, BigInt(`0x${value}`)))
+  if (typeof value === 'bigint') return Number(value)
   if (type.kind === 'struct') return fieldsAsJson(type.fields, version, value)
   if (type.kind === 'array' && typeof type.of !== 'string') {
     const { of } = type

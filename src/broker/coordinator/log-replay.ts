@@ -100,7 +100,8 @@ function* applyBatch(
   const producerId = batchProducerId(bytes, at)
   if (isControlBatch(bytes, at)) {
     const marker = readEndTxnMarker(bytes, at)
-    if (marker !== undefined && producerId >= 0) shard.transactionEnded(producerId, !marker.isAborted)
+    if (marker !== undefined && producerId >= 0)
+      shard.transactionEnded(producerId, !marker.isAborted, batchLastOffset(bytes, at))
     return undefined
   }
   const plain = decompressBatch(bytes, at, world.codecs)

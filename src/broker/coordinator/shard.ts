@@ -28,7 +28,7 @@ export interface Shard {
    */
   apply(record: LoggedRecord): void
   /** The transaction that this producer had open here has ended: what it wrote counts from now on, or never. */
-  transactionEnded(producerId: number, isCommitted: boolean): void
+  transactionEnded(producerId: number, isCommitted: boolean, markerOffset: number): void
   /** Everything is loaded: requests come from now on, and timers may start. */
   started(): void
   /** This broker leads no longer, or stops: timers end. What waits for `ShardLog` was answered NOT_COORDINATOR before. */
@@ -43,20 +43,23 @@ export interface NewRecord {
 /** Told once what became of a write, or of a wait; never within the call that asked. */
 export type Written = (error: ErrorCode) => void
 
-/** The partition, as its shard writes to it. */
+/** The partition that a shard writes to. */
 export interface ShardLog {
   /** Its index in the internal topic. */
   readonly partition: number
+  /** The largest batch that the partition accepts. */
+  readonly batchBytesMax: number
+  /** Whether the records below `endOffset` are committed. */
+  isCommitted(endOffset: number): boolean
   /**
-   * Appends records, all or none, and applies them within the call. `done` gets NONE once they are committed; without
-   * records, once everything is that was applied before. Nothing was appended and applied with UNKNOWN_SERVER_ERROR (more than a batch holds) and with
-   * NOT_COORDINATOR at a full disk. With COORDINATOR_NOT_AVAILABLE (not committed in time) they are applied, and may be
-   * committed yet; with NOT_COORDINATOR after a change of leadership they may be too, but this shard is over.
+   * Appends the records as one batch and applies them before it returns; returns false if it did not. `records` may encode
+   * lazily: iteration stops once the batch is too large. `done` receives:
+   * - NONE when these records and all earlier ones are committed.
+   * - UNKNOWN_SERVER_ERROR if the records do not fit in a batch or cannot be encoded. Nothing was appended.
+   * - COORDINATOR_NOT_AVAILABLE if the commit timed out. The records are applied and may still be committed.
+   * - NOT_COORDINATOR if the disk is full (nothing was appended), or leadership was lost (they may still be committed).
    */
-  write(records: readonly NewRecord[], done: Written): void
-  /**
-   * Calls `done` once everything that is applied is committed: whoever looks at the state is answered then, for what it saw may
-   * be lost before.
-   */
+  write(records: Iterable<NewRecord>, done: Written): boolean
+  /** Calls `done` when every applied record is committed. A response based on the state must wait, or a failover could undo it. */
   whenCommitted(done: Written): void
 }

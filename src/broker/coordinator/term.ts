@@ -7,12 +7,14 @@
  */
 
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
+import { ProtocolError } from '../../protocol/protocol-error.ts'
 import { encodeBatch } from '../../protocol/record-batch-encode.ts'
 import { assert } from '../../world/assert.ts'
 import type { Timer } from '../../world/clock.ts'
 import type { World } from '../../world/world.ts'
 import type { Observer } from '../observe/observer.ts'
 import type { Partition } from '../replication/partition.ts'
+import { Fifo } from './fifo.ts'
 import { replayLog } from './log-replay.ts'
 import type { CoordinatorRules } from './rules.ts'
 import type { NewRecord, Shard, ShardLog, Written } from './shard.ts'
@@ -50,7 +52,7 @@ export class Term<S extends Shard> implements ShardLog {
   /** Everything below is applied. */
   #appliedEnd = 0
   /** Offsets and deadlines ascend. */
-  #waiting: Waiting[] = []
+  readonly #waiting = new Fifo<Waiting>()
   #deadline: Timer | undefined
   #isLookDue = false
 
@@ -90,10 +92,20 @@ export class Term<S extends Shard> implements ShardLog {
     })
   }
 
-  write(records: readonly NewRecord[], done: Written): void {
+  get batchBytesMax(): number {
+    const { maxMessageBytes, segmentBytes } = this.#partition.log.config
+    return Math.min(maxMessageBytes, segmentBytes)
+  }
+
+  isCommitted(endOffset: number): boolean {
+    return this.#options.rules.isCommitted(endOffset, this.#partition.highWatermark)
+  }
+
+  write(records: Iterable<NewRecord>, done: Written): boolean {
     const refusal = this.refusal ?? this.#append(records)
     if (refusal === undefined) this.#wait(done)
     else this.#later(() => done(refusal))
+    return refusal === undefined
   }
 
   whenCommitted(done: Written): void {
@@ -102,8 +114,7 @@ export class Term<S extends Shard> implements ShardLog {
 
   /** Answers who waits for what is committed by now. */
   settle(): void {
-    const { highWatermark } = this.#partition
-    while (this.#waiting.length > 0 && this.#options.rules.isCommitted(this.#waiting[0]!.endOffset, highWatermark)) {
+    while (this.#waiting.first !== undefined && this.isCommitted(this.#waiting.first.endOffset)) {
       this.#waiting.shift()!.done(errorCode.NONE)
     }
   }
@@ -113,23 +124,20 @@ export class Term<S extends Shard> implements ShardLog {
     const wasServing = this.#state === 'serving'
     this.#state = 'over'
     this.#deadline?.cancel()
-    const waiting = this.#waiting
-    this.#waiting = []
-    for (const { done } of waiting) done(errorCode.NOT_COORDINATOR)
+    while (this.#waiting.size > 0) this.#waiting.shift()!.done(errorCode.NOT_COORDINATOR)
     if (wasServing) this.shard.stopped()
   }
 
   /** Appends and applies; or why nothing was. */
-  #append(records: readonly NewRecord[]): ErrorCode | undefined {
+  #append(toWrite: Iterable<NewRecord>): ErrorCode | undefined {
+    const records = collected(toWrite, this.batchBytesMax)
+    if (records === undefined) return errorCode.UNKNOWN_SERVER_ERROR
     if (records.length === 0) return undefined
     const { world } = this.#options
-    const { log } = this.#partition
     const timestamp = world.clock.wallMs()
     const inputs = records.map(({ key, value }) => ({ timestamp, key, value }))
     const batch = encodeBatch({ baseOffset: 0, records: inputs }, world.codecs.crc32c)
-    if (batch.length > Math.min(log.config.maxMessageBytes, log.config.segmentBytes)) {
-      return errorCode.UNKNOWN_SERVER_ERROR
-    }
+    if (batch.length > this.batchBytesMax) return errorCode.UNKNOWN_SERVER_ERROR
     const appended = this.#partition.appendAsLeader(batch)
     if (appended.kind !== 'appended') return errorCode.NOT_COORDINATOR
     assert(appended.baseOffset >= this.#appliedEnd, 'records are appended after everything that is applied')
@@ -156,13 +164,13 @@ export class Term<S extends Shard> implements ShardLog {
 
   /** One timer for all: it is set for who waits longest, and again where that one was answered. */
   #watchDeadlines(): void {
-    const first = this.#waiting[0]
+    const { first } = this.#waiting
     this.#deadline = undefined
     if (first === undefined) return
     const { clock } = this.#options.world
     this.#deadline = clock.setTimer(Math.max(0, first.deadlineUs - clock.monotonicUs()), () => {
       const nowUs = clock.monotonicUs()
-      while (this.#waiting.length > 0 && this.#waiting[0]!.deadlineUs <= nowUs) {
+      while (this.#waiting.first !== undefined && this.#waiting.first.deadlineUs <= nowUs) {
         this.#waiting.shift()!.done(errorCode.COORDINATOR_NOT_AVAILABLE)
       }
       this.#watchDeadlines()
@@ -172,4 +180,21 @@ export class Term<S extends Shard> implements ShardLog {
   #later(act: () => void): void {
     this.#options.world.clock.setTimer(0, act)
   }
+}
+
+/** Returns undefined if the records exceed `bytesMax`, or if a value does not fit its field. */
+function collected(records: Iterable<NewRecord>, bytesMax: number): readonly NewRecord[] | undefined {
+  const all: NewRecord[] = []
+  let bytes = 0
+  try {
+    for (const record of records) {
+      bytes += record.key.length + (record.value?.length ?? 0)
+      if (bytes > bytesMax) return undefined
+      all.push(record)
+    }
+  } catch (error) {
+    if (error instanceof ProtocolError) return undefined
+    throw error
+  }
+  return all
 }

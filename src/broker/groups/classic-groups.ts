@@ -6,7 +6,7 @@
  */
 
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
-import { encodeGroupRecord } from '../../protocol/group-records/table.ts'
+import type { GroupRecordInput } from '../../protocol/group-records/table.ts'
 import { assert } from '../../world/assert.ts'
 import type { Timer } from '../../world/clock.ts'
 import type { World } from '../../world/world.ts'
@@ -33,6 +33,7 @@ import { groupFrom } from './classic/group-record.ts'
 import { NO_ASSIGNMENT, refuseWaiting, type Surroundings } from './classic/group-step.ts'
 import { admitCommit } from './classic/members.ts'
 import { refuseRequest, step } from './classic/step.ts'
+import { encoded } from './encoded.ts'
 import type { Committer, GroupMembers } from './group-members.ts'
 import type { GroupRules } from './rules.ts'
 
@@ -44,9 +45,6 @@ export interface ClassicGroupsOptions {
   /** Whether a group has committed offsets: that makes it a group without members. */
   readonly hasOffsets: (groupId: string) => boolean
 }
-
-/** Tombstones in one batch. */
-const BATCH_RECORDS = 100
 
 interface Served {
   group: ClassicGroup
@@ -172,15 +170,10 @@ export class ClassicGroups implements GroupMembers {
     return group.phase.kind === 'stable' && group.protocolType === 'consumer' ? committedMs : undefined
   }
 
-  deleteUnused(hasOffsets: (groupId: string) => boolean): void {
-    const unused = [...this.#groups].filter(
-      ([groupId, { group }]) => group.phase.kind === 'empty' && group.expected.size === 0 && !hasOffsets(groupId),
-    )
-    const tombstones = unused.map(([groupId]) => groupTombstone(groupId))
-    for (let from = 0; from < tombstones.length; from += BATCH_RECORDS) {
-      // What cannot be written is deleted in a later round.
-      this.#options.log.write(tombstones.slice(from, from + BATCH_RECORDS), () => undefined)
-    }
+  deleteIfEmpty(groupId: string): boolean {
+    const group = this.get(groupId)
+    if (group?.phase.kind !== 'empty' || group.expected.size > 0) return false
+    return this.#options.log.write(encoded([groupTombstone(groupId)]), () => undefined)
   }
 
   /**
@@ -254,9 +247,9 @@ export class ClassicGroups implements GroupMembers {
   }
 
   #write(groupId: string, { write, metadata }: Extract<GroupEffect, { readonly type: 'write' }>): void {
-    const record = encodeGroupRecord({ type: 'GroupMetadata', key: { group: groupId }, value: metadata })
+    const records = encoded([{ type: 'GroupMetadata', key: { group: groupId }, value: metadata }])
     this.#isWriting = true
-    this.#options.log.write([record], (error) => {
+    this.#options.log.write(records, (error) => {
       this.#isSettled ||= error === errorCode.NONE
       this.#take(groupId, { type: 'written', write, error })
     })
@@ -272,7 +265,7 @@ export class ClassicGroups implements GroupMembers {
       timers.delete(key)
       this.#take(groupId, { type: 'timeout', timer })
     }
-    timers.set(key, this.#options.world.clock.setTimer(delayMs * 1000, fire))
+    timers.set(key, this.#options.world.clock.setTimer(Math.max(0, delayMs) * 1000, fire))
   }
 
   #cancelTimer(groupId: string, timer: GroupTimer): void {
@@ -289,8 +282,8 @@ export class ClassicGroups implements GroupMembers {
 }
 
 /** The record that deletes a group. */
-export function groupTombstone(groupId: string) {
-  return encodeGroupRecord({ type: 'GroupMetadata', key: { group: groupId }, value: null })
+export function groupTombstone(groupId: string): GroupRecordInput {
+  return { type: 'GroupMetadata', key: { group: groupId }, value: null }
 }
 
 function keyOf(timer: GroupTimer): string {

@@ -9,7 +9,7 @@ import type { Timer } from '../../world/clock.ts'
 import type { World } from '../../world/world.ts'
 import type { BrokerSettings } from '../config/broker-settings.ts'
 import { groupResourceValue } from '../config/group-resource-settings.ts'
-import type { NewRecord, ShardLog } from '../coordinator/shard.ts'
+import type { ShardLog } from '../coordinator/shard.ts'
 import { GROUP_RESOURCE } from '../metadata/config-table.ts'
 import type { MetadataImage } from '../metadata/image.ts'
 import type { Observer } from '../observe/observer.ts'
@@ -41,6 +41,7 @@ import {
 } from './consumer/group-step.ts'
 import { onHeartbeat, onStarted } from './consumer/heartbeat.ts'
 import { onLeave, onRemoval, onTimeout } from './consumer/leaving.ts'
+import { encoded } from './encoded.ts'
 import type { Committer, GroupMembers } from './group-members.ts'
 import { onJoin } from './mixed/joining.ts'
 import { onHeartbeat as onClassicHeartbeat, onSync } from './mixed/requests.ts'
@@ -58,6 +59,9 @@ export interface ConsumerGroupsOptions {
   /** Takes a group over whose last member of the new protocol has left. */
   readonly becameClassic: (groupId: string, group: ClassicGroup) => void
 }
+
+/** The delay before a member is removed again if its removal could not be written. */
+const REMOVAL_RETRY_MS = 1000
 
 interface Served {
   readonly group: ConsumerGroup
@@ -214,19 +218,9 @@ export class ConsumerGroups implements GroupMembers {
     return committedMs
   }
 
-  deleteUnused(hasOffsets: (groupId: string) => boolean): void {
-    for (const [groupId, { group }] of [...this.#groups]) {
-      // What cannot be written is deleted in a later round.
-      if (group.members.size === 0 && !hasOffsets(groupId)) {
-        this.#write(groupId, { records: groupTombstones(group) }, () => undefined)
-      }
-    }
-  }
-
-  /** The records that delete a group. */
-  tombstonesOf(groupId: string): readonly NewRecord[] {
+  deleteIfEmpty(groupId: string): boolean {
     const group = this.get(groupId)
-    return group === undefined ? [] : groupTombstones(group).map(encodeGroupRecord)
+    return group?.members.size === 0 && this.#options.log.write(encoded(groupTombstones(group)), () => undefined)
   }
 
   #around(groupId: string): Surroundings {
@@ -269,7 +263,7 @@ export class ConsumerGroups implements GroupMembers {
   }
 
   #write(groupId: string, { records, classic }: Change, done: (error: ErrorCode) => void): void {
-    this.#options.log.write(records.map(encodeGroupRecord), done)
+    this.#options.log.write(encoded(records), done)
     // What could not be written has changed nothing.
     if (classic !== undefined && !this.has(groupId)) this.#options.becameClassic(groupId, classic)
   }
@@ -287,7 +281,7 @@ export class ConsumerGroups implements GroupMembers {
       timers.delete(key)
       this.#timedOut(groupId, timer)
     }
-    timers.set(key, this.#options.world.clock.setTimer(delayMs * 1000, fire))
+    timers.set(key, this.#options.world.clock.setTimer(Math.max(0, delayMs) * 1000, fire))
   }
 
   #timedOut(groupId: string, timer: GroupTimer): void {
@@ -303,7 +297,7 @@ export class ConsumerGroups implements GroupMembers {
       this.#write(groupId, onTimeout(group, timer, { ...around, migration }), () => undefined)
     }
     // It could not be written: the member is removed later.
-    if (group.members.has(timer.memberId)) this.#setTimer(groupId, timer)
+    if (group.members.has(timer.memberId)) this.#setTimer(groupId, { ...timer, delayMs: REMOVAL_RETRY_MS })
   }
 
   /** The step has seen which topics there are. */

@@ -2,28 +2,20 @@
 
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
 import type { Written } from '../coordinator/shard.ts'
+import { writeInBatches } from '../coordinator/write-in-batches.ts'
 import { groupTombstone } from './classic-groups.ts'
+import { groupTombstones } from './consumer/group-records.ts'
+import { encoded } from './encoded.ts'
 import type { GroupShard } from './group-shard.ts'
-
-/** Tombstones in one batch: with the longest names of topics, and none too long of a group, it fits. */
-const BATCH_RECORDS = 1000
+import { offsetTombstone } from './offsets/offset-records.ts'
 
 /** `done` gets NONE once the group is gone for good, else why it is not, or not known to be. */
 export function deleteGroup(shard: GroupShard, groupId: string, done: Written): void {
   const problem = deletionProblem(shard, groupId)
   if (problem !== undefined) return done(problem)
-  const isClassic = !shard.consumers.has(groupId)
-  const ofGroup = isClassic ? [groupTombstone(groupId)] : shard.consumers.tombstonesOf(groupId)
-  const records = [...shard.offsets.tombstonesOf(groupId), ...ofGroup]
-  let left = Math.ceil(records.length / BATCH_RECORDS)
-  let outcome: ErrorCode = errorCode.NONE
-  const written = (error: ErrorCode): void => {
-    if (outcome === errorCode.NONE) outcome = error
-    if (--left === 0) done(outcome)
-  }
-  for (let from = 0; from < records.length; from += BATCH_RECORDS) {
-    shard.log.write(records.slice(from, from + BATCH_RECORDS), written)
-  }
+  const consumerGroup = shard.consumers.get(groupId)
+  const ofGroup = consumerGroup === undefined ? [groupTombstone(groupId)] : groupTombstones(consumerGroup)
+  writeInBatches(shard.log, encoded([...shard.offsets.allKeysOf(groupId).map(offsetTombstone), ...ofGroup]), done)
 }
 
 function deletionProblem(shard: GroupShard, groupId: string): ErrorCode | undefined {

@@ -34,8 +34,8 @@ export interface GroupMembers {
    * epoch; undefined while it does not expire.
    */
   retainedSinceMs(groupId: string, committedMs: number): number | undefined
-  /** From time to time: deletes groups without members that have no offsets either. */
-  deleteUnused(hasOffsets: (groupId: string) => boolean): void
+  /** Deletes the group if it is known here and has no members, and returns whether it did. */
+  deleteIfEmpty(groupId: string): boolean
 }
 
 /** Why a commit to a group that has nothing but offsets is refused: nobody is a member of it. */

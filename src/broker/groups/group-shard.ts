@@ -6,11 +6,11 @@
  */
 
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
-import { decodeGroupRecord } from '../../protocol/group-records/table.ts'
 import type { World } from '../../world/world.ts'
 import type { BrokerSettings } from '../config/broker-settings.ts'
 import type { LoggedRecord, Shard, ShardLog } from '../coordinator/shard.ts'
 import type { MetadataImage } from '../metadata/image.ts'
+import type { Observer } from '../observe/observer.ts'
 import type { ClassicGroups } from './classic-groups.ts'
 import { type ConsumerGroupRecord, isConsumerGroupRecord } from './consumer/consumer-group.ts'
 import type { ConsumerGroups, ConsumerGroupsOptions } from './consumer-groups.ts'
@@ -18,10 +18,13 @@ import { type Committer, type GroupMembers, problemWithoutMembers } from './grou
 import { CommittedOffsets } from './offsets/committed-offsets.ts'
 import { offsetFrom } from './offsets/offset-records.ts'
 import { OffsetUpkeep } from './offsets/offset-upkeep.ts'
+import { ReplicatedOffsets } from './offsets/replicated-offsets.ts'
 import type { OffsetsRules } from './offsets/rules.ts'
+import { UnreadableRecords } from './unreadable-records.ts'
 
 export interface GroupShardOptions {
   readonly world: World
+  readonly observer: Observer
   readonly settings: BrokerSettings
   readonly rules: OffsetsRules
   readonly image: MetadataImage
@@ -32,6 +35,7 @@ export interface GroupShardOptions {
 export class GroupShard implements Shard {
   readonly log: ShardLog
   readonly offsets: CommittedOffsets
+  readonly replicatedOffsets: ReplicatedOffsets
   /** Groups whose members agree among themselves who reads what. */
   readonly members: ClassicGroups
   /** Groups of the new protocol. */
@@ -39,36 +43,52 @@ export class GroupShard implements Shard {
   readonly upkeep: OffsetUpkeep
   /** Groups for which somebody has committed who is in none; as in Kafka they are there for a while without an offset. */
   readonly #simple = new Set<string>()
+  readonly #unreadable: UnreadableRecords
+  #isLoaded = false
 
   constructor(options: GroupShardOptions, log: ShardLog) {
     this.log = log
     this.offsets = new CommittedOffsets(options.rules)
+    this.replicatedOffsets = new ReplicatedOffsets(this.offsets, log)
+    this.#unreadable = new UnreadableRecords(options.observer, log.partition)
     this.members = options.newMembers(log, (group) => this.#simple.has(group))
     this.consumers = options.newConsumers(log, (groupId, group) => this.members.takeOver(groupId, group))
-    const { offsets } = this
-    const membersOf = (group: string): GroupMembers => this.membersOf(group)
-    this.upkeep = new OffsetUpkeep({ ...options, log, offsets, membersOf, deleteUnused: () => this.#deleteUnused() })
+    this.upkeep = new OffsetUpkeep({
+      ...options,
+      log,
+      offsets: this.offsets,
+      membersOf: (group) => this.membersOf(group),
+      groupIds: () => this.ids(),
+      deleteIfUnused: (group) => this.#deleteIfUnused(group),
+    })
   }
 
-  apply({ key, value, offset, producerId }: LoggedRecord): void {
-    const record = decodeGroupRecord(key, value)
+  apply(logged: LoggedRecord): void {
+    const record = this.#unreadable.decode(logged)
     if (record === undefined) return
     if (record.type === 'GroupMetadata') {
       const { group } = record.key
-      if (record.value === null && this.offsets.of(group) === undefined) this.#simple.delete(group)
+      if (record.value === null && !this.offsets.has(group)) this.#simple.delete(group)
       return this.members.apply(group, record.value)
     }
     if (isConsumerGroupRecord(record)) return this.#applyToConsumers(record)
-    if (record.value === null) return this.offsets.delete(record.key)
+    const { offset: recordOffset, producerId } = logged
+    const value = record.value === null ? undefined : offsetFrom(record.value, recordOffset)
+    if (this.#isLoaded) this.replicatedOffsets.appended({ key: record.key, value, recordOffset })
+    else this.replicatedOffsets.loaded(recordOffset)
+    if (value === undefined) return this.offsets.delete(record.key)
     this.#simple.add(record.key.group)
-    this.offsets.set(record.key, offsetFrom(record.value, offset), producerId)
+    this.offsets.set(record.key, value, producerId)
   }
 
-  transactionEnded(producerId: number, isCommitted: boolean): void {
+  transactionEnded(producerId: number, isCommitted: boolean, markerOffset: number): void {
+    this.replicatedOffsets.loaded(markerOffset)
     this.offsets.transactionEnded(producerId, isCommitted)
   }
 
   started(): void {
+    this.#isLoaded = true
+    this.#unreadable.loaded()
     this.members.started()
     this.consumers.started()
     this.upkeep.start()
@@ -81,8 +101,10 @@ export class GroupShard implements Shard {
   }
 
   /** Every group there is. */
-  ids(): ReadonlySet<string> {
-    return new Set([...this.members.ids(), ...this.consumers.ids(), ...this.#simple])
+  *ids(): Generator<string, void> {
+    yield* this.consumers.ids()
+    for (const group of this.members.ids()) if (!this.consumers.has(group)) yield group
+    for (const group of this.#simple) if (!this.membersOf(group).has(group)) yield group
   }
 
   /** Whether there is such a group: it has or had members, or offsets. */
@@ -105,14 +127,15 @@ export class GroupShard implements Shard {
     return undefined
   }
 
-  #deleteUnused(): void {
-    for (const group of this.#simple) if (!this.offsets.has(group)) this.#simple.delete(group)
-    for (const members of [this.members, this.consumers]) members.deleteUnused((group) => this.offsets.has(group))
+  #deleteIfUnused(group: string): boolean {
+    if (this.offsets.has(group)) return false
+    this.#simple.delete(group)
+    return this.membersOf(group).deleteIfEmpty(group)
   }
 
   #applyToConsumers(record: ConsumerGroupRecord): void {
     const isGone = record.type === 'ConsumerGroupMetadata' && record.value === null
-    if (isGone && this.offsets.of(record.key.groupId) === undefined) this.#simple.delete(record.key.groupId)
+    if (isGone && !this.offsets.has(record.key.groupId)) this.#simple.delete(record.key.groupId)
     this.consumers.apply(record)
   }
 }

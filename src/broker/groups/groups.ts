@@ -27,8 +27,8 @@ export interface GroupsOptions {
   }
   readonly image: MetadataImage
   readonly partitions: Partitions
-  /** Whether no other node can ever join this one. */
-  readonly isAlone: boolean
+  /** The node ids of the quorum's voters. */
+  readonly voters: readonly number[]
   readonly askController: AskController
 }
 

@@ -1,6 +1,7 @@
 /** Ids of members: who it is, as people know it, and a UUID in the form that Kafka gives them. */
 
 import { drawBytes, type Random } from '../../world/random.ts'
+import { shortened } from './shortened.ts'
 
 /** A new id; `name` is the client id, or the instance id of a static member. */
 export function newMemberId(random: Random, name: string): string {
@@ -8,5 +9,5 @@ export function newMemberId(random: Random, name: string): string {
   bytes[6] = (bytes[6]! & 0x0f) | 0x40
   bytes[8] = (bytes[8]! & 0x3f) | 0x80
   const digits = Array.from(bytes, (byte) => byte.toString(16).padStart(2, '0')).join('')
-  return `${name}-${digits.replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-')}`
+  return `${shortened(name)}-${digits.replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-')}`
 }

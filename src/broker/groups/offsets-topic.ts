@@ -1,7 +1,9 @@
 /**
- * The topic `__consumer_offsets`: what groups commit lies in it, in Kafka's format. It is created when somebody first asks for a
- * group's coordinator, with as many replicas as are set, never fewer: a number that was lowered because brokers were late
- * would stay low. Until there are enough brokers creating it fails, and is tried again with the next who asks.
+ * The topic `__consumer_offsets`, which stores groups and their offsets in Kafka's format. The first FindCoordinator creates it.
+ *
+ * It gets `offsets.topic.replication.factor` replicas. Until there are that many brokers, creation fails and the next request
+ * retries it, because a factor that was lowered for late brokers would stay low. There is one exception: if the factor is not set
+ * and a broker is the only voter of its cluster, the topic gets as many replicas as there are brokers, up to the default.
  *
  * Source: Kafka's `AutoTopicCreationManager`, `GroupCoordinatorService.groupMetadataTopicConfigs`.
  */
@@ -9,6 +11,7 @@
 import { apis } from '../../protocol/apis.ts'
 import { errorCode } from '../../protocol/errors.ts'
 import type { BrokerSettings } from '../config/broker-settings.ts'
+import type { MetadataImage } from '../metadata/image.ts'
 import type { Observer } from '../observe/observer.ts'
 import type { AskController } from '../replication/ask-controller.ts'
 
@@ -17,8 +20,9 @@ export const OFFSETS_TOPIC = '__consumer_offsets'
 export interface OffsetsTopicOptions {
   readonly observer: Observer
   readonly settings: BrokerSettings
-  /** Whether no other node can ever join this one. */
-  readonly isAlone: boolean
+  readonly image: Pick<MetadataImage, 'broker' | 'brokers'>
+  /** The node ids of the quorum's voters. */
+  readonly voters: readonly number[]
   readonly askController: AskController
 }
 
@@ -51,13 +55,12 @@ export class OffsetsTopic {
   }
 
   #topic() {
-    const { settings, isAlone } = this.#options
-    const isFactorSet = settings.isSet('offsets.topic.replication.factor')
+    const { settings } = this.#options
     const segmentBytes = settings.value('offsets.topic.segment.bytes')
     return {
       name: OFFSETS_TOPIC,
       numPartitions: settings.value('offsets.topic.num.partitions'),
-      replicationFactor: isAlone && !isFactorSet ? 1 : settings.value('offsets.topic.replication.factor'),
+      replicationFactor: this.#replicationFactor(),
       assignments: [],
       configs: [
         { name: 'cleanup.policy', value: 'compact' },
@@ -68,6 +71,14 @@ export class OffsetsTopic {
         },
       ],
     }
+  }
+
+  #replicationFactor(): number {
+    const { settings, voters, image } = this.#options
+    const factor = settings.value('offsets.topic.replication.factor')
+    const isOnlyVoterABroker = voters.length === 1 && image.broker(voters[0]!) !== undefined
+    if (settings.isSet('offsets.topic.replication.factor') || !isOnlyVoterABroker) return factor
+    return Math.min(factor, [...image.brokers()].length)
   }
 
   /** Says why there is no topic, once for each reason. */

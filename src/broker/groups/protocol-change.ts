@@ -13,6 +13,7 @@ import type {
   SyncAnswer,
   SyncRequest,
 } from './classic/group-events.ts'
+import { failedJoin } from './classic/group-step.ts'
 import { type Heartbeat, type HeartbeatAnswer, refused } from './consumer/group-step.ts'
 import type { GroupShard } from './group-shard.ts'
 
@@ -35,7 +36,7 @@ export function takeHeartbeat(
 }
 
 export function takeJoin(
-  { members, consumers, log }: GroupShard,
+  { members, consumers }: GroupShard,
   groupId: string,
   request: JoinRequest,
   answered: (answer: JoinAnswer) => void,
@@ -43,7 +44,9 @@ export function takeJoin(
   const group = consumers.get(groupId)
   if (group !== undefined && group.members.size > 0) return consumers.join(groupId, request, answered)
   // Who has an id already was in another group, and is told so.
-  if (group !== undefined && request.memberId === '') log.write(consumers.tombstonesOf(groupId), () => undefined)
+  if (group !== undefined && request.memberId === '' && !consumers.deleteIfEmpty(groupId)) {
+    return answered(failedJoin(errorCode.COORDINATOR_NOT_AVAILABLE))
+  }
   members.join(groupId, request, answered)
 }
 

@@ -7,7 +7,6 @@
 
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
 import type { World } from '../../world/world.ts'
-import { isInternalTopic } from '../controller/topic-name.ts'
 import type { Written } from '../coordinator/shard.ts'
 import { inSlices } from '../delayed/slices.ts'
 import type { MetadataImage } from '../metadata/image.ts'
@@ -88,7 +87,7 @@ export class TopicMatching {
     const { world, image, groupOf, write } = this.#options
     const { clock, patterns } = world
     const looked = { version: image.endOffset - 1, timestamp: clock.wallMs() }
-    const names = Array.from(image.topics(), ({ name }) => name).filter((name) => !isInternalTopic(name))
+    const names = Array.from(image.topics(), ({ name }) => name)
     const wanted = [...(groupOf(groupId)?.patterns.keys() ?? [])]
     this.#looks.set(groupId, { atUs: clock.monotonicUs(), creations: this.#creations })
     const slices = { clock, stepsMax: 1, goesOn: () => !this.#isOver }

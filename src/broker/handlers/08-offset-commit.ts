@@ -8,7 +8,9 @@
 import { apis } from '../../protocol/apis.ts'
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
 import type { OffsetCommitRequest } from '../../protocol/messages/08-offset-commit.ts'
-import { type CommittedOffset, offsetRecord } from '../groups/offsets/offset-records.ts'
+import { nearestSafeInteger } from '../../protocol/schema.ts'
+import { encoded } from '../groups/encoded.ts'
+import { offsetRecord } from '../groups/offsets/offset-records.ts'
 import { handler, type Services } from './services.ts'
 
 /** The first version that names topics by their id. */
@@ -54,7 +56,8 @@ export const handleOffsetCommit = handler(apis.offsetCommit, (services, { apiVer
   const problem = shard.commitProblem(groupId, committer)
   if (problem !== undefined) return end(asKnown(problem, apiVersion))
   const nowMs = services.world.clock.wallMs()
-  const expiresMs = request.retentionTimeMs < 0 ? -1 : nowMs + request.retentionTimeMs
+  const { retentionTimeMs } = request
+  const expiresMs = retentionTimeMs < 0 ? -1 : nearestSafeInteger(nowMs + Number(retentionTimeMs))
   const metadataMax = services.settings.value('offset.metadata.max.bytes')
   const records = there.flatMap(({ topic, one }) => {
     const { partitionIndex: partition, committedMetadata: metadata } = one.asked
@@ -62,9 +65,12 @@ export const handleOffsetCommit = handler(apis.offsetCommit, (services, { apiVer
       one.errorCode = errorCode.OFFSET_METADATA_TOO_LARGE
       return []
     }
-    return [offsetRecord({ group: groupId, topic, partition }, committedOf(one.asked, nowMs, expiresMs))]
+    const { committedOffset: offset, committedLeaderEpoch: leaderEpoch } = one.asked
+    const topicId = services.image.topic(topic)!.id
+    const committed = { offset, topicId, leaderEpoch, metadata: metadata ?? '', committedMs: nowMs, expiresMs }
+    return [offsetRecord({ group: groupId, topic, partition }, committed)]
   })
-  shard.log.write(records, end)
+  shard.log.write(encoded(records), end)
 })
 
 /** Whether there is such a partition. */
@@ -73,11 +79,6 @@ function judged({ image }: Services, topic: string | undefined, asked: Answer['a
   const isThere = topic !== undefined && image.topic(topic)?.partitions[partitionIndex] !== undefined
   const missing = topic === undefined ? errorCode.UNKNOWN_TOPIC_ID : errorCode.UNKNOWN_TOPIC_OR_PARTITION
   return { asked, partitionIndex, errorCode: isThere ? errorCode.NONE : missing }
-}
-
-function committedOf(asked: Answer['asked'], committedMs: number, expiresMs: number): CommittedOffset {
-  const { committedOffset: offset, committedLeaderEpoch: leaderEpoch, committedMetadata } = asked
-  return { offset, leaderEpoch, metadata: committedMetadata ?? '', committedMs, expiresMs }
 }
 
 function asKnown(problem: ErrorCode, apiVersion: number): ErrorCode {

@@ -1,18 +1,21 @@
 /**
  * OffsetFetch (key 9), versions 1 to 10: the positions that groups have committed; −1 where there is none.
  *
- * Null topics ask for everything a group has (from version 2). Several groups at once from version 8 (KIP-709). What is answered
- * was committed before and survives a failover: an answer waits until everything written so far does. Offsets of an open
- * transaction are worth waiting for to who says so from version 7 on (KIP-447). A member of the new protocol
- * says in which epoch it asks from version 9 on (KIP-848).
+ * Null topics ask for all offsets of the group (version 2). Several groups can be requested at once (version 8, KIP-709). A member
+ * of a consumer group sends its epoch (version 9, KIP-848).
+ *
+ * Every returned offset survives a failover. Without `requireStable`, the response has the offsets as of the high watermark and does
+ * not wait for commits in progress. With it (version 7, KIP-447), the response waits for them, and a partition with an offset in
+ * an open transaction gets UNSTABLE_OFFSET_COMMIT. A group or partition that is requested twice is returned once.
  */
 
 import { apis } from '../../protocol/apis.ts'
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
 import type { OffsetFetchRequest, OffsetFetchResponseInput } from '../../protocol/messages/09-offset-fetch.ts'
 import { type Uuid, ZERO_UUID } from '../../protocol/uuid.ts'
-import type { CommittedOffsets } from '../groups/offsets/committed-offsets.ts'
-import type { OffsetKey } from '../groups/offsets/offset-records.ts'
+import type { GroupShard } from '../groups/group-shard.ts'
+import { isOfEarlierTopic, type OffsetKey } from '../groups/offsets/offset-records.ts'
+import type { MetadataImage } from '../metadata/image.ts'
 import { handler, type Services } from './services.ts'
 
 /** The first version that asks for several groups. */
@@ -57,7 +60,7 @@ export const handleOffsetFetch = handler(apis.offsetFetch, (services, { apiVersi
   }
   if (open === 0) return respond()
   for (const [place, group] of asked.entries()) {
-    answerGroup(services, request.requireStable, group, (found) => {
+    answerGroup(services, { apiVersion, requireStable: request.requireStable }, group, (found) => {
       answers[place] = typeof found === 'number' ? failure(apiVersion, group, found) : found
       open--
       if (open === 0) respond()
@@ -70,7 +73,8 @@ function groupsAsked({ image }: Services, apiVersion: number, request: OffsetFet
     const topics = request.topics?.map((topic) => ({ ...topic, topicId: ZERO_UUID })) ?? null
     return [{ groupId: request.groupId, topics, memberId: null, memberEpoch: -1 }]
   }
-  return request.groups.map(({ groupId, topics, memberId, memberEpoch }) => ({
+  const distinct = new Map(request.groups.map((group) => [group.groupId, group]))
+  return [...distinct.values()].map(({ groupId, topics, memberId, memberEpoch }) => ({
     groupId,
     memberId,
     memberEpoch,
@@ -83,10 +87,10 @@ function groupsAsked({ image }: Services, apiVersion: number, request: OffsetFet
   }))
 }
 
-/** `done` gets what the group has committed, or why that cannot be told. */
+/** Calls `done` with the offsets of the group, or with an error for the whole group. */
 function answerGroup(
   { groups, image }: Services,
-  requireStable: boolean,
+  { apiVersion, requireStable }: { readonly apiVersion: number; readonly requireStable: boolean },
   { groupId, topics, memberId, memberEpoch }: AskedGroup,
   done: (answer: GroupAnswer | ErrorCode) => void,
 ): void {
@@ -94,33 +98,66 @@ function answerGroup(
   if (typeof shard === 'number') return done(shard)
   const problem = shard.consumers.fetchProblem(groupId, memberId, memberEpoch)
   if (problem !== undefined) return done(problem)
-  const { offsets, log } = shard
-  const partitionOf = (topic: string, partition: number) =>
-    committed(offsets, requireStable, { group: groupId, topic, partition })
-  const found: TopicAnswer[] =
-    topics?.map(({ name, topicId, partitionIndexes }) => ({
-      name: name ?? '',
-      topicId,
-      partitions: partitionIndexes.map((index) =>
-        name === undefined ? nothing(index, errorCode.UNKNOWN_TOPIC_ID) : partitionOf(name, index),
-      ),
-    })) ??
-    [...(offsets.of(groupId) ?? [])].map(([name, partitions]) => ({
-      name,
-      topicId: image.topic(name)?.id ?? ZERO_UUID,
-      partitions: [...partitions.keys()].map((index) => partitionOf(name, index)),
-    }))
-  log.whenCommitted((error) => {
-    if (error === errorCode.NONE) done({ groupId, topics: found, errorCode: error })
-    // Consumers before Kafka 3.9 do not try again after the other.
+  const mustWait = requireStable || !shard.replicatedOffsets.isReadable
+  const source = { image, shard, groupId, requireStable, offsets: mustWait ? shard.offsets : shard.replicatedOffsets }
+  const found = topics === null ? allOffsets(source, apiVersion) : requestedOffsets(source, topics)
+  const answer = { groupId, topics: found, errorCode: errorCode.NONE }
+  if (!mustWait) return done(answer)
+  shard.log.whenCommitted((error) => {
+    if (error === errorCode.NONE) done(answer)
+    // Consumers before Kafka 3.9 do not retry after COORDINATOR_NOT_AVAILABLE.
     else done(error === errorCode.COORDINATOR_NOT_AVAILABLE ? errorCode.NOT_COORDINATOR : error)
   })
 }
 
-function committed(offsets: CommittedOffsets, requireStable: boolean, key: OffsetKey): PartitionAnswer {
-  if (requireStable && offsets.isUnstable(key)) return nothing(key.partition, errorCode.UNSTABLE_OFFSET_COMMIT)
-  const found = offsets.of(key.group)?.get(key.topic)?.get(key.partition)
-  if (found === undefined) return nothing(key.partition)
+/** Where the offsets of one group are read. */
+interface Source {
+  readonly image: MetadataImage
+  readonly shard: GroupShard
+  readonly groupId: string
+  readonly requireStable: boolean
+  readonly offsets: Pick<GroupShard['offsets'], 'get' | 'keysOf'>
+}
+
+function requestedOffsets(source: Source, topics: readonly AskedTopic[]): TopicAnswer[] {
+  const returned = new Map<string, Set<number>>()
+  return topics.map(({ name: topic, topicId, partitionIndexes }) => {
+    if (topic === undefined) {
+      const partitions = partitionIndexes.map((index) => nothing(index, errorCode.UNKNOWN_TOPIC_ID))
+      return { name: '', topicId, partitions }
+    }
+    const seen = returned.get(topic) ?? new Set()
+    returned.set(topic, seen)
+    const partitions = partitionIndexes
+      .filter((partition) => !seen.has(partition) && seen.add(partition))
+      .map((partition) => partitionAnswer(source, { group: source.groupId, topic, partition }) ?? nothing(partition))
+    return { name: topic, topicId, partitions }
+  })
+}
+
+function allOffsets(source: Source, apiVersion: number): TopicAnswer[] {
+  const byTopic = new Map<string, PartitionAnswer[]>()
+  for (const key of source.offsets.keysOf(source.groupId)) {
+    const answer = partitionAnswer(source, key)
+    if (answer === undefined) continue
+    const partitions = byTopic.get(key.topic) ?? []
+    byTopic.set(key.topic, partitions)
+    partitions.push(answer)
+  }
+  return [...byTopic]
+    .map(([name, partitions]) => ({ name, topicId: source.image.topic(name)?.id ?? ZERO_UUID, partitions }))
+    .filter(({ topicId }) => apiVersion < TOPIC_IDS_SINCE || topicId !== ZERO_UUID)
+}
+
+/** Returns undefined if the partition has no offset. */
+function partitionAnswer(
+  { image, shard, requireStable, offsets }: Source,
+  key: OffsetKey,
+): PartitionAnswer | undefined {
+  if (requireStable && shard.offsets.isUnstable(key)) return nothing(key.partition, errorCode.UNSTABLE_OFFSET_COMMIT)
+  const found = offsets.get(key)
+  const topicId = image.topic(key.topic)?.id
+  if (found === undefined || (topicId !== undefined && isOfEarlierTopic(found, topicId))) return undefined
   const { offset: committedOffset, leaderEpoch: committedLeaderEpoch, metadata } = found
   return { partitionIndex: key.partition, committedOffset, committedLeaderEpoch, metadata, errorCode: errorCode.NONE }
 }

@@ -21,7 +21,7 @@ const SEVERAL_SINCE = 4
 
 interface Coordinator {
   readonly errorCode: ErrorCode
-  readonly errorMessage: string
+  readonly errorMessage: string | null
   readonly nodeId: number
   readonly host: string
   readonly port: number
@@ -46,13 +46,9 @@ function coordinatorOf({ image, groups }: Services, listener: string, keyType: n
   const broker = image.broker(leader)
   const endpoint = broker?.fenced === false ? endpointAt(broker, listener) : undefined
   if (endpoint === undefined) return nobody(errorCode.COORDINATOR_NOT_AVAILABLE)
-  return { ...told(errorCode.NONE), nodeId: leader, host: endpoint.host, port: endpoint.port }
+  return { errorCode: errorCode.NONE, errorMessage: null, nodeId: leader, host: endpoint.host, port: endpoint.port }
 }
 
 function nobody(code: ErrorCode): Coordinator {
-  return { ...told(code), nodeId: -1, host: '', port: -1 }
-}
-
-function told(code: ErrorCode): Pick<Coordinator, 'errorCode' | 'errorMessage'> {
-  return { errorCode: code, errorMessage: errorMessage(code) }
+  return { errorCode: code, errorMessage: errorMessage(code), nodeId: -1, host: '', port: -1 }
 }

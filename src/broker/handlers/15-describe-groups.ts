@@ -9,6 +9,7 @@ import { ALL_GROUP_OPERATIONS, NO_AUTHORIZED_OPERATIONS } from '../../protocol/a
 import { errorCode } from '../../protocol/errors.ts'
 import type { DescribeGroupsResponseInput } from '../../protocol/messages/15-describe-groups.ts'
 import { describeGroup } from '../groups/classic/group-description.ts'
+import { shortened } from '../groups/shortened.ts'
 import { handler, type Services } from './services.ts'
 
 /** The first version whose clients are told that a group is not there. */
@@ -17,7 +18,7 @@ const NOT_FOUND_SINCE = 6
 type Described = DescribeGroupsResponseInput['groups'][number]
 
 export const handleDescribeGroups = handler(apis.describeGroups, (services, { apiVersion }, request, answer) => {
-  const groups = request.groups.map((groupId) => {
+  const groups = [...new Set(request.groups)].map((groupId) => {
     const group = describe(services, groupId, apiVersion)
     const isAsked = request.includeAuthorizedOperations && group.errorCode === errorCode.NONE
     return { ...group, authorizedOperations: isAsked ? ALL_GROUP_OPERATIONS : NO_AUTHORIZED_OPERATIONS }
@@ -34,7 +35,7 @@ function describe({ groups }: Services, groupId: string, apiVersion: number): De
   const isNew = shard.consumers.has(groupId)
   if (shard.has(groupId) && !isNew) return { ...unknown, errorCode: errorCode.NONE, groupState: 'Empty' }
   const isTold = apiVersion >= NOT_FOUND_SINCE
-  const errorMessage = `Group ${groupId} ${isNew ? 'is not a classic group.' : 'not found.'}`
+  const errorMessage = `Group ${shortened(groupId)} ${isNew ? 'is not a classic group.' : 'not found.'}`
   const notFound = { errorCode: errorCode.GROUP_ID_NOT_FOUND, errorMessage }
   return { ...unknown, groupState: 'Dead', ...(isTold ? notFound : { errorCode: errorCode.NONE }) }
 }

@@ -6,6 +6,7 @@
 
 import { apis } from '../../protocol/apis.ts'
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
+import { encoded } from '../groups/encoded.ts'
 import type { GroupShard } from '../groups/group-shard.ts'
 import { type OffsetKey, offsetTombstone } from '../groups/offsets/offset-records.ts'
 import { handler, type Services } from './services.ts'
@@ -29,7 +30,7 @@ export const handleOffsetDelete = handler(apis.offsetDelete, (services, _context
       return { partitionIndex: partition, errorCode: code }
     }),
   }))
-  shard.log.write(deleted.map(offsetTombstone), (error) => {
+  shard.log.write(encoded(deleted.map(offsetTombstone)), (error) => {
     if (error === errorCode.NONE) answer({ errorCode: error, topics })
     else refuse(error)
   })
@@ -41,5 +42,5 @@ function problemOf({ image }: Services, shard: GroupShard, { group, topic, parti
 }
 
 function isThere({ offsets }: GroupShard, key: OffsetKey): boolean {
-  return offsets.of(key.group)?.get(key.topic)?.has(key.partition) === true || offsets.isPending(key)
+  return offsets.get(key) !== undefined || offsets.isPending(key)
 }

@@ -2,7 +2,7 @@
  * ConsumerGroupHeartbeat (key 68), versions 0 and 1: a member of the new protocol joins, says what it reads and what it has, and hears
  * what is its own. Served where the cluster has group.version 1.
  *
- * Messages are Kafka's. Other than in Kafka a pattern matches no internal topic: a member that commits would breed what it reads.
+ * Messages are Kafka's.
  */
 
 import { apis } from '../../protocol/apis.ts'
@@ -13,6 +13,7 @@ import { drawBytes } from '../../world/random.ts'
 import { listed } from '../groups/consumer/assignment.ts'
 import { servedAssignors } from '../groups/consumer/assignors/table.ts'
 import { takeHeartbeat } from '../groups/protocol-change.ts'
+import { shortened } from '../groups/shortened.ts'
 import { GROUP_VERSION } from '../metadata/features.ts'
 import { handler } from './services.ts'
 
@@ -49,7 +50,7 @@ export const handleConsumerGroupHeartbeat = handler(
         ...told,
         throttleTimeMs: 0,
         errorCode: error,
-        errorMessage: message,
+        errorMessage: message === null ? null : shortened(message),
         assignment: assignment === undefined ? null : { topicPartitions: listed(assignment) },
       })
     })
@@ -65,7 +66,7 @@ function problemOf(
   if (wrong !== undefined) return [errorCode.INVALID_REQUEST, wrong]
   const { serverAssignor } = request
   if (serverAssignor === null || assignors.includes(serverAssignor)) return undefined
-  const message = `ServerAssignor ${serverAssignor} is not supported. Supported assignors: ${assignors.join(', ')}.`
+  const message = `ServerAssignor ${shortened(serverAssignor)} is not supported. Supported assignors: ${assignors.join(', ')}.`
   return [errorCode.UNSUPPORTED_ASSIGNOR, message]
 }
 

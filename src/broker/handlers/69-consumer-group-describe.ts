@@ -12,6 +12,7 @@ import { servedAssignors } from '../groups/consumer/assignors/table.ts'
 import type { ConsumerGroup, ConsumerMember } from '../groups/consumer/consumer-group.ts'
 import { stateOf } from '../groups/consumer/group-description.ts'
 import { assignorOf } from '../groups/consumer/target.ts'
+import { shortened } from '../groups/shortened.ts'
 import { GROUP_VERSION } from '../metadata/features.ts'
 import type { MetadataImage } from '../metadata/image.ts'
 import { handler, type Services } from './services.ts'
@@ -24,7 +25,7 @@ type Described = ConsumerGroupDescribeResponseInput['groups'][number]
 export const handleConsumerGroupDescribe = handler(
   apis.consumerGroupDescribe,
   (services, _context, { groupIds, includeAuthorizedOperations }, answer) => {
-    const groups = groupIds.map((groupId) => {
+    const groups = [...new Set(groupIds)].map((groupId) => {
       const group = describe(services, groupId)
       const isAsked = includeAuthorizedOperations && group.errorCode === errorCode.NONE
       return { ...group, authorizedOperations: isAsked ? ALL_GROUP_OPERATIONS : NO_AUTHORIZED_OPERATIONS }
@@ -41,7 +42,7 @@ function describe({ groups, image, settings }: Services, groupId: string): Descr
   if (typeof shard === 'number') return { ...unknown, errorCode: shard }
   const group = shard.consumers.get(groupId)
   if (group !== undefined) return describeGroup(group, image, servedAssignors(settings))
-  const errorMessage = `Group ${groupId} ${shard.has(groupId) ? 'is not a consumer group.' : 'not found.'}`
+  const errorMessage = `Group ${shortened(groupId)} ${shard.has(groupId) ? 'is not a consumer group.' : 'not found.'}`
   return { ...unknown, errorCode: errorCode.GROUP_ID_NOT_FOUND, errorMessage }
 }
 

@@ -43,12 +43,11 @@ export const assignors: Readonly<Record<AssignorName, Assignor>> = {
 function assignRanges(members: readonly Subscriber[], countOf: PartitionCount): Assignments {
   const ordered = inOrder(members)
   const assigned = new Map<string, TopicPartition[]>(ordered.map(({ memberId }) => [memberId, []]))
-  for (const topic of topicsOf(ordered)) {
-    const readers = ordered.filter(({ topics }) => topics.includes(topic))
+  for (const [topic, readers] of subscribersByTopic(ordered)) {
     const count = countOf(topic)
     const [share, left] = [Math.floor(count / readers.length), count % readers.length]
     let next = 0
-    for (const [index, { memberId }] of readers.entries()) {
+    for (const [index, memberId] of readers.entries()) {
       const end = next + share + (index < left ? 1 : 0)
       for (; next < end; next++) assigned.get(memberId)!.push({ topic, partition: next })
     }
@@ -105,11 +104,11 @@ function placesOf(
   countOf: PartitionCount,
   owners: ReadonlyMap<string, string>,
 ): readonly Place[] {
-  return topicsOf(members).flatMap((topic) => {
-    const readers = members.filter(({ topics }) => topics.includes(topic)).map(({ memberId }) => memberId)
+  return subscribersByTopic(members).flatMap(([topic, readers]) => {
+    const isReader = new Set(readers)
     return Array.from({ length: countOf(topic) }, (_, partition): Place => {
       const owner = owners.get(`${topic}-${partition}`)
-      return { topic, partition, readers, owner, member: owner !== undefined && readers.includes(owner) ? owner : '' }
+      return { topic, partition, readers, owner, member: owner !== undefined && isReader.has(owner) ? owner : '' }
     })
   })
 }
@@ -128,8 +127,17 @@ function ownersOf(members: readonly Subscriber[]): ReadonlyMap<string, string> {
   return new Map([...claims].flatMap(([key, { memberId }]) => (memberId === undefined ? [] : [[key, memberId]])))
 }
 
-function topicsOf(members: readonly Subscriber[]): readonly string[] {
-  return [...new Set(members.flatMap(({ topics }) => topics))].sort()
+/** Each topic with the ids of its subscribers, sorted by topic. */
+function subscribersByTopic(members: readonly Subscriber[]): readonly (readonly [string, readonly string[]])[] {
+  const byTopic = new Map<string, string[]>()
+  for (const { memberId, topics } of members) {
+    for (const topic of topics) {
+      const ids = byTopic.get(topic)
+      if (ids === undefined) byTopic.set(topic, [memberId])
+      else if (ids.at(-1) !== memberId) ids.push(memberId)
+    }
+  }
+  return [...byTopic].sort(([a], [b]) => (a < b ? -1 : 1))
 }
 
 function inOrder(members: readonly Subscriber[]): readonly Subscriber[] {

@@ -16,7 +16,7 @@ import { backoffMs } from '../backoff.ts'
 import type { TopicPartition } from '../consumer.ts'
 import { type Failure, failureOfCode } from '../outcomes.ts'
 import type { Services } from '../services.ts'
-import { type AssignorName, assignors } from './assignors.ts'
+import { type AssignorName, assignors, type Subscriber } from './assignors.ts'
 import type { CoordinatorCalls } from './coordinator-calls.ts'
 import type { GroupSettings } from './group-options.ts'
 import { assignmentOf, partitionsIn, subscriberOf, subscriptionOf } from './members-words.ts'
@@ -141,7 +141,10 @@ export class ClassicMembership implements Membership {
     if (this.#state !== 'inside' || generation !== this.#generation) return
     if (code === errorCode.FENCED_INSTANCE_ID) this.#isFenced = true
     if (code === errorCode.REBALANCE_IN_PROGRESS) this.#mustJoin = true
-    else if (outsideCodes.has(code)) this.#lose()
+    else if (outsideCodes.has(code)) {
+      this.#forgetMemberId(code)
+      this.#lose()
+    }
   }
 
   close(): void {
@@ -196,8 +199,9 @@ export class ClassicMembership implements Membership {
       this.#generation = generationId
       this.#counts = new Map()
       const sync = (assignments: Assigned): void => this.#sync(response, assignments, done)
-      if (response.leader === memberId && !response.skipAssignment) this.#share(response, sync)
-      else sync([])
+      if (response.leader !== memberId) sync([])
+      else if (response.skipAssignment) this.#resumeLeading(response, () => sync([]))
+      else this.#share(response, sync)
     })
   }
 
@@ -221,15 +225,43 @@ export class ClassicMembership implements Membership {
 
   /** As the leader: shares the partitions out, once those of all topics are known. */
   #share({ members, protocolName }: JoinGroupResponse, done: (assignments: Assigned) => void): void {
-    const { metadata, refresher } = this.#services
     const subscribers = members.map(subscriberOf)
+    this.#watchTopics(subscribers, () => {
+      const countOf = (topic: string): number => this.#counts.get(topic)!
+      const shared = assignors[protocolName as AssignorName].assign(subscribers, countOf)
+      done([...shared].map(([memberId, partitions]) => ({ memberId, assignment: assignmentOf(partitions) })))
+    })
+  }
+
+  /**
+   * A static leader that has restarted keeps the current assignment (KIP-814), but must still notice new partitions. It counts the
+   * assigned partitions, because some may have been added while it was down.
+   */
+  #resumeLeading({ members }: JoinGroupResponse, done: () => void): void {
+    this.#watchTopics(members.map(subscriberOf), () => {
+      const { groupId, heartbeatIntervalMs: timeoutMs } = this.#settings
+      const body = { groups: [groupId], includeAuthorizedOperations: false }
+      this.#calls.call({ api: apis.describeGroups, body, timeoutMs, codesOf: () => [] }, (_failure, response) => {
+        const group = response?.groups[0]
+        if (group?.errorCode !== errorCode.NONE) return done()
+        const counts = new Map([...this.#counts.keys()].map((topic) => [topic, 0]))
+        for (const { topic } of group.members.flatMap((member) => partitionsIn(member.memberAssignment) ?? [])) {
+          counts.set(topic, (counts.get(topic) ?? 0) + 1)
+        }
+        this.#counts = counts
+        done()
+      })
+    })
+  }
+
+  /** Looks up the number of partitions of every topic that the group subscribes to. */
+  #watchTopics(subscribers: readonly Subscriber[], done: () => void): void {
+    const { metadata, refresher } = this.#services
     const topics = [...new Set(subscribers.flatMap((subscriber) => subscriber.topics))]
     for (const topic of topics) metadata.want(topic)
     refresher.refresh(() => {
-      const countOf = (topic: string): number => metadata.topic(topic)?.partitions.length ?? 0
-      this.#counts = new Map(topics.map((topic) => [topic, countOf(topic)]))
-      const shared = assignors[protocolName as AssignorName].assign(subscribers, countOf)
-      done([...shared].map(([memberId, partitions]) => ({ memberId, assignment: assignmentOf(partitions) })))
+      this.#counts = new Map(topics.map((topic) => [topic, metadata.topic(topic)?.partitions.length ?? 0]))
+      done()
     })
   }
 
@@ -247,6 +279,7 @@ export class ClassicMembership implements Membership {
       this.#heartbeat = undefined
       if (clock.monotonicUs() - this.#lastPollUs > maxPollIntervalMs * 1000) {
         this.leave(() => undefined)
+        this.#memberId = ''
         this.#lose()
         return this.#changed()
       }
@@ -269,15 +302,19 @@ export class ClassicMembership implements Membership {
 
   /** The group does not know the member: it joins as a new one, at once where it has nothing that could be another's. */
   #forgotten(code: number): JoinStep {
-    this.#memberId = ''
+    this.#forgetMemberId(code)
     this.#isFenced = code === errorCode.FENCED_INSTANCE_ID
     return this.#isFenced || this.#owned.length > 0 ? 'lost' : 'again'
+  }
+
+  /** After ILLEGAL_GENERATION the group still has this member. With a new id, the rebalance would wait for the old one. */
+  #forgetMemberId(code: number): void {
+    if (code !== errorCode.ILLEGAL_GENERATION) this.#memberId = ''
   }
 
   #lose(): void {
     this.#stopHeartbeats()
     this.#state = 'outside'
-    this.#memberId = ''
     this.#generation = -1
     this.#isLost = true
   }

@@ -3,6 +3,7 @@
 import { apis } from '../../protocol/apis.ts'
 import { errorCode } from '../../protocol/errors.ts'
 import type { OffsetFetchResponse } from '../../protocol/messages/09-offset-fetch.ts'
+import { nearestSafeInteger } from '../../protocol/schema.ts'
 import type { EndOffset, TopicPartition } from '../consumer.ts'
 import { afterIndefinite, failureOfCode, type Outcome } from '../outcomes.ts'
 import type { CoordinatorCalls } from './coordinator-calls.ts'
@@ -90,7 +91,7 @@ export function fetchOffsets(
         .map(({ partitionIndex, committedOffset, committedLeaderEpoch, metadata }) => ({
           topic: name,
           partition: partitionIndex,
-          offset: committedOffset,
+          offset: nearestSafeInteger(committedOffset),
           ...(metadata ? { metadata } : {}),
           ...(partitions === 'all' ? {} : { leaderEpoch: committedLeaderEpoch }),
         })),

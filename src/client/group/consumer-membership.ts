@@ -24,6 +24,7 @@ import { type Failure, failureOfCode } from '../outcomes.ts'
 import type { Services } from '../services.ts'
 import type { CoordinatorCalls } from './coordinator-calls.ts'
 import type { GroupSettings } from './group-options.ts'
+import { byTopic } from './members-words.ts'
 import type { Joined, Membership } from './membership.ts'
 
 const JOINING_EPOCH = 0
@@ -282,11 +283,16 @@ export class ConsumerMembership implements Membership {
     this.#told = this.#assigned
     const value = this.#assigned.flatMap(({ topicId, partitions }) => {
       const topic = this.#nameOf(topicId)
-      if (topic === undefined) return []
+      if (topic === undefined || this.#isExcluded(topic)) return []
       this.#ids.set(topic, topicId)
       return partitions.map((partition) => ({ topic, partition }))
     })
     return { kind: 'ok', value }
+  }
+
+  /** The coordinator matches patterns against internal topics too. They are read only if they are subscribed to by name. */
+  #isExcluded(topic: string): boolean {
+    return this.#services.metadata.topic(topic)?.isInternal === true && !this.#settings.topics.includes(topic)
   }
 
   #nameOf(topicId: Uuid): string | undefined {
@@ -294,12 +300,10 @@ export class ConsumerMembership implements Membership {
   }
 
   #byId(partitions: readonly TopicPartition[]): Assigned {
-    return [...this.#ids]
-      .map(([name, topicId]) => ({
-        topicId,
-        partitions: partitions.filter(({ topic }) => topic === name).map(({ partition }) => partition),
-      }))
-      .filter((topic) => topic.partitions.length > 0)
+    return byTopic(partitions).map(({ topic, partitions: indexes }) => ({
+      topicId: this.#ids.get(topic)!,
+      partitions: indexes,
+    }))
   }
 
   #stopTimer(): void {

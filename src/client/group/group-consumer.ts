@@ -33,6 +33,8 @@ interface News {
   readonly added: readonly Assignment[]
 }
 
+const POLL_PART_MS_MAX = 5000
+
 /** See the head of this file. */
 export class GroupConsumer {
   /** Connections of their own, so that no fetch that waits for records holds up a heartbeat. */
@@ -85,16 +87,19 @@ export class GroupConsumer {
   async poll(maxWaitMs: number): Promise<GroupPollOutcome> {
     const { clock } = this.#services.world
     const deadlineUs = clock.monotonicUs() + maxWaitMs * 1000
+    // A long poll waits in parts: the member must count as polling throughout, and keep its metadata fresh.
+    const partMs = Math.ceil(Math.min(this.#settings.maxPollIntervalMs / 2, POLL_PART_MS_MAX))
     this.#membership.polled()
-    // The leader of the group finds out in this way that a topic has more partitions.
-    this.#services.refresher.refreshIfOld(clock.monotonicUs())
     this.#giveUpRevoked()
     for (;;) {
+      // This is how the group leader learns that a topic has more partitions.
+      this.#services.refresher.refreshIfOld(clock.monotonicUs())
       const told = this.#followGroup()
       if (told !== undefined) return told
-      const leftMs = Math.max(0, Math.ceil((deadlineUs - clock.monotonicUs()) / 1000))
+      const waitMs = Math.min(partMs, Math.max(0, Math.ceil((deadlineUs - clock.monotonicUs()) / 1000)))
       // Without partitions there is nothing to read, and the poll waits for the group.
-      const outcome = this.#owned.length > 0 ? await this.#consumer.poll(leftMs) : await this.#wait(leftMs)
+      const outcome = this.#owned.length > 0 ? await this.#consumer.poll(waitMs) : await this.#wait(waitMs)
+      this.#membership.polled()
       if (outcome.kind === 'failed' || outcome.records.length > 0) return outcome
       if (clock.monotonicUs() >= deadlineUs) return this.#followGroup() ?? outcome
     }
@@ -107,7 +112,7 @@ export class GroupConsumer {
       if (offsets.length === 0) return done(undefined, { kind: 'ok', value: [] })
       if (!this.#membership.isMember) return done(undefined, notMemberFailure())
       this.#commit(offsets, (outcome, mayRepeat) => {
-        if (mayRepeat && offsets.every((offset) => isAmong(this.#owned, offset)))
+        if (mayRepeat && without(offsets, this.#owned).length === 0)
           this.#commit(offsets, (repeated) => done(undefined, repeated))
         else done(undefined, outcome)
       })
@@ -196,7 +201,7 @@ export class GroupConsumer {
   }
 
   #giveUp(partitions: readonly TopicPartition[]): void {
-    this.#owned = this.#owned.filter((owned) => !isAmong(partitions, owned))
+    this.#owned = without(this.#owned, partitions)
     this.#read([])
   }
 
@@ -210,9 +215,10 @@ export class GroupConsumer {
   /** Has the consumer read what is owned, the added partitions from where they say, the others on from where it stands. */
   #read(added: readonly Assignment[]): void {
     this.#membership.reads(this.#owned)
+    const addedByKey = byKey(added)
     this.#consumer.assign(
       this.#owned.map(({ topic, partition }) => {
-        const given = added.find((one) => one.topic === topic && one.partition === partition)
+        const given = addedByKey.get(keyOf({ topic, partition }))
         const from = this.#consumer.position(topic, partition) ?? this.#settings.startAt
         return given ?? { topic, partition, from, leaderEpoch: this.#consumer.leaderEpoch(topic, partition) }
       }),
@@ -229,15 +235,16 @@ export class GroupConsumer {
     this.#membership.join((joined) => {
       if (joined === 'lost') return ended(undefined)
       if (joined.kind === 'failed') return ended(joined)
-      const dropped = this.#owned.filter((owned) => !isAmong(joined.value, owned))
-      const added = joined.value.filter((given) => !isAmong(this.#owned, given))
+      const dropped = without(this.#owned, joined.value)
+      const added = without(joined.value, this.#owned)
       const { groupId, startAt } = this.#settings
       const { defaultApiTimeoutMs } = this.#services.settings
       fetchOffsets(this.#calls, groupId, added, defaultApiTimeoutMs, (committed) => {
         if (committed.kind === 'ok') {
+          const offsets = byKey(committed.value)
           this.#news = {
             dropped,
-            added: added.map((one) => resumed(committed.value, one) ?? { ...one, from: startAt }),
+            added: added.map((one) => resumedAt(offsets.get(keyOf(one))) ?? { ...one, from: startAt }),
           }
           return ended(undefined)
         }
@@ -276,13 +283,21 @@ export class GroupConsumer {
   }
 }
 
-function isAmong(partitions: readonly TopicPartition[], { topic, partition }: TopicPartition): boolean {
-  return partitions.some((one) => one.topic === topic && one.partition === partition)
+function keyOf({ topic, partition }: TopicPartition): string {
+  return `${topic}-${partition}`
 }
 
-function resumed(offsets: readonly CommittedOffset[], { topic, partition }: TopicPartition): Assignment | undefined {
-  const at = offsets.find((one) => one.topic === topic && one.partition === partition)
-  return at && { topic, partition, from: at.offset, leaderEpoch: at.leaderEpoch ?? -1 }
+function byKey<T extends TopicPartition>(items: readonly T[]): ReadonlyMap<string, T> {
+  return new Map(items.map((item) => [keyOf(item), item]))
+}
+
+function without(partitions: readonly TopicPartition[], others: readonly TopicPartition[]): readonly TopicPartition[] {
+  const excluded = byKey(others)
+  return partitions.filter((partition) => !excluded.has(keyOf(partition)))
+}
+
+function resumedAt(at: CommittedOffset | undefined): Assignment | undefined {
+  return at && { topic: at.topic, partition: at.partition, from: at.offset, leaderEpoch: at.leaderEpoch ?? -1 }
 }
 
 /** Without an id it would be taken for somebody who commits on behalf of the whole group. */

@@ -4,6 +4,7 @@ import {
   consumerProtocolAssignment,
   consumerProtocolSubscription,
   decodeConsumerProtocol,
+  decodeSubscription,
   encodeConsumerProtocol,
 } from '../../protocol/consumer-protocol.ts'
 import type { JoinGroupResponse } from '../../protocol/messages/11-join-group.ts'
@@ -31,7 +32,7 @@ export function subscriberOf({
   groupInstanceId: instanceId,
   metadata,
 }: JoinGroupResponse['members'][number]): Subscriber {
-  const words = understood(() => decodeConsumerProtocol(consumerProtocolSubscription, metadata))
+  const words = understood(() => decodeSubscription(metadata))
   const { topics, ownedPartitions, generationId: generation } = words ?? nothing
   return { memberId, instanceId, topics, owned: partitionsOf(ownedPartitions), generation }
 }
@@ -64,7 +65,7 @@ interface TopicPartitions {
   readonly partitions: readonly number[]
 }
 
-function byTopic(partitions: readonly TopicPartition[]): readonly TopicPartitions[] {
+export function byTopic(partitions: readonly TopicPartition[]): readonly TopicPartitions[] {
   const topics = new Map<string, number[]>()
   for (const { topic, partition } of partitions) {
     const known = topics.get(topic)

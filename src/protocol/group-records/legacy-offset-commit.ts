@@ -4,7 +4,7 @@
  * The value has version 0 only.
  */
 
-import { int32, int64, message, string } from '../schema.ts'
+import { exactInt64, int32, message, string } from '../schema.ts'
 
 /** The key's schema. */
 export const legacyOffsetCommitKey = message(
@@ -20,8 +20,8 @@ export const legacyOffsetCommitKey = message(
 export const legacyOffsetCommitValue = message(
   { name: 'LegacyOffsetCommitValue', apiKey: 0, versions: '0', flexible: 'none' },
   {
-    offset: int64({ versions: '0' }),
+    offset: exactInt64({ versions: '0' }),
     metadata: string({ versions: '0' }),
-    commitTimestamp: int64({ versions: '0' }),
+    commitTimestamp: exactInt64({ versions: '0' }),
   },
 )

@@ -8,7 +8,7 @@
  * - 4: topic id (KIP-848).
  */
 
-import { int32, int64, message, string, uuid } from '../schema.ts'
+import { exactInt64, int32, message, string, uuid } from '../schema.ts'
 
 /** The key's schema. */
 export const offsetCommitKey = message(
@@ -24,11 +24,11 @@ export const offsetCommitKey = message(
 export const offsetCommitValue = message(
   { name: 'OffsetCommitValue', apiKey: 1, versions: '0-4', flexible: '4+' },
   {
-    offset: int64({ versions: '0+' }),
+    offset: exactInt64({ versions: '0+' }),
     leaderEpoch: int32({ versions: '3+', default: -1, ignorable: true }),
     metadata: string({ versions: '0+' }),
-    commitTimestamp: int64({ versions: '0+' }),
-    expireTimestamp: int64({ versions: '1', default: -1, ignorable: true }),
+    commitTimestamp: exactInt64({ versions: '0+' }),
+    expireTimestamp: exactInt64({ versions: '1', default: -1, ignorable: true }),
     topicId: uuid({ versions: '4+', tagged: '4+', tag: 0, ignorable: true }),
   },
 )

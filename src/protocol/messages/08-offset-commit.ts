@@ -13,7 +13,7 @@
  * - 10: topic ids instead of names (KIP-848).
  */
 
-import { array, type Decoded, type Encodable, int16, int32, int64, message, string, uuid } from '../schema.ts'
+import { array, type Decoded, type Encodable, exactInt64, int16, int32, message, string, uuid } from '../schema.ts'
 
 /** The request's schema. Who commits without a group has generation -1 and no member id. */
 export const offsetCommitRequest = message(
@@ -23,7 +23,7 @@ export const offsetCommitRequest = message(
     generationIdOrMemberEpoch: int32({ versions: '1+', default: -1, ignorable: true }),
     memberId: string({ versions: '1+', ignorable: true }),
     groupInstanceId: string({ versions: '7+', nullable: '7+', default: null }),
-    retentionTimeMs: int64({ versions: '2-4', default: -1, ignorable: true }),
+    retentionTimeMs: exactInt64({ versions: '2-4', default: -1, ignorable: true }),
     topics: array(
       {
         name: string({ versions: '0-9', ignorable: true }),
@@ -31,7 +31,7 @@ export const offsetCommitRequest = message(
         partitions: array(
           {
             partitionIndex: int32({ versions: '0+' }),
-            committedOffset: int64({ versions: '0+' }),
+            committedOffset: exactInt64({ versions: '0+' }),
             committedLeaderEpoch: int32({ versions: '6+', default: -1, ignorable: true }),
             committedMetadata: string({ versions: '0+', nullable: '0+' }),
           },

@@ -14,7 +14,18 @@
  * - 10: topic ids instead of names (KIP-848).
  */
 
-import { array, bool, type Decoded, type Encodable, int16, int32, int64, message, string, uuid } from '../schema.ts'
+import {
+  array,
+  bool,
+  type Decoded,
+  type Encodable,
+  exactInt64,
+  int16,
+  int32,
+  message,
+  string,
+  uuid,
+} from '../schema.ts'
 
 /** The request's schema. Up to version 7 one group is asked for by `groupId` and `topics`, then several by `groups`. */
 export const offsetFetchRequest = message(
@@ -59,7 +70,7 @@ export const offsetFetchResponse = message(
         partitions: array(
           {
             partitionIndex: int32({ versions: '0-7' }),
-            committedOffset: int64({ versions: '0-7' }),
+            committedOffset: exactInt64({ versions: '0-7' }),
             committedLeaderEpoch: int32({ versions: '5-7', default: -1, ignorable: true }),
             metadata: string({ versions: '0-7', nullable: '0-7' }),
             errorCode: int16({ versions: '0-7' }),
@@ -80,7 +91,7 @@ export const offsetFetchResponse = message(
             partitions: array(
               {
                 partitionIndex: int32({ versions: '8+' }),
-                committedOffset: int64({ versions: '8+' }),
+                committedOffset: exactInt64({ versions: '8+' }),
                 committedLeaderEpoch: int32({ versions: '8+', default: -1, ignorable: true }),
                 metadata: string({ versions: '8+', nullable: '8+' }),
                 errorCode: int16({ versions: '8+' }),

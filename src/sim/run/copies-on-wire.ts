@@ -77,7 +77,7 @@ function subjectsOf(apiKey: number, body: unknown): readonly ChangeSubject[] {
     const { groupId, topics } = body as OffsetCommitRequest
     return topics.flatMap(({ name, partitions }) =>
       partitions.map(({ partitionIndex, committedOffset: offset }) =>
-        commitSubject(groupId, { key: `${name}-${partitionIndex}`, offset }),
+        commitSubject(groupId, { key: `${name}-${partitionIndex}`, offset: Number(offset) }),
       ),
     )
   }

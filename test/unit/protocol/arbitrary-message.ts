@@ -57,6 +57,12 @@ function arbitraryPrimitive(primitive: Primitive): fc.Arbitrary<unknown> {
       return fc.integer({ min: 0, max: 0xffff_ffff })
     case 'int64':
       return fc.maxSafeInteger()
+    case 'exactInt64':
+      return fc.oneof(
+        fc.maxSafeInteger(),
+        fc.bigInt({ min: 2n ** 53n, max: 2n ** 63n - 1n }),
+        fc.bigInt({ min: -(2n ** 63n), max: -(2n ** 53n) }),
+      )
     case 'hash64':
       return fc.bigInt({ min: 0n, max: 2n ** 64n - 1n }).map((hash) => hash.toString(16).padStart(16, '0'))
     case 'float64':

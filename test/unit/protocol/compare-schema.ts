@@ -128,8 +128,8 @@ function fieldsWithin({ type }: Field): Fields | undefined {
 }
 
 function typeText({ type }: Field): string {
-  // Kafka has no type for hashes.
-  if (type.kind === 'primitive') return type.primitive === 'hash64' ? 'int64' : type.primitive
+  // Kafka has one type for all 64-bit integers.
+  if (type.kind === 'primitive') return ['hash64', 'exactInt64'].includes(type.primitive) ? 'int64' : type.primitive
   if (type.kind === 'struct') return 'struct'
   return typeof type.of === 'string' ? `[]${type.of}` : '[]struct'
 }

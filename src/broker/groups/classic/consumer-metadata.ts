@@ -2,23 +2,24 @@
 
 import {
   consumerProtocolAssignment,
-  consumerProtocolSubscription,
+  type consumerProtocolSubscription,
   decodeConsumerProtocol,
+  decodeSubscription,
 } from '../../../protocol/consumer-protocol.ts'
 import { ProtocolError } from '../../../protocol/protocol-error.ts'
-import type { Decoded, Message } from '../../../protocol/schema.ts'
+import type { Decoded } from '../../../protocol/schema.ts'
 
 export function readSubscription(metadata: Uint8Array): Decoded<typeof consumerProtocolSubscription> | undefined {
-  return read(consumerProtocolSubscription, metadata)
+  return read(() => decodeSubscription(metadata))
 }
 
 export function readAssignment(assignment: Uint8Array): Decoded<typeof consumerProtocolAssignment> | undefined {
-  return read(consumerProtocolAssignment, assignment)
+  return read(() => decodeConsumerProtocol(consumerProtocolAssignment, assignment))
 }
 
-function read<M extends Message>(schema: M, bytes: Uint8Array): Decoded<M> | undefined {
+function read<T>(decode: () => T): T | undefined {
   try {
-    return decodeConsumerProtocol(schema, bytes)
+    return decode()
   } catch (error) {
     if (error instanceof ProtocolError) return undefined
     throw error

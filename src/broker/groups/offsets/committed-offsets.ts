@@ -6,9 +6,8 @@
  * `OffsetMetadataManager`; KIP-98, KIP-447.
  */
 
-import type { NewRecord } from '../../coordinator/shard.ts'
-import { type LoggedOffset, type OffsetKey, offsetTombstone } from './offset-records.ts'
-import { type GroupOffsets, OffsetTable } from './offset-table.ts'
+import type { LoggedOffset, OffsetKey } from './offset-records.ts'
+import { OffsetTable } from './offset-table.ts'
 import type { OffsetsRules } from './rules.ts'
 
 /** What an open transaction has committed. */
@@ -37,19 +36,22 @@ export class CommittedOffsets {
     return this.#newestRecord
   }
 
-  /** A group's offsets that count; undefined where it has none. */
-  of(group: string): GroupOffsets | undefined {
-    return this.#committed.of(group)
+  /** The offset of a partition, ignoring open transactions. So do `keysOf` and `entries`. */
+  get(key: OffsetKey): LoggedOffset | undefined {
+    return this.#committed.get(key)
   }
 
-  /** Groups with offsets that count. */
-  groups(): IterableIterator<[string, GroupOffsets]> {
-    return this.#committed.groups()
+  keysOf(group: string): Iterable<OffsetKey> {
+    return this.#committed.keysOf(group)
   }
 
-  /** Whether the group has offsets, pending ones included. */
+  entries(): Iterable<[OffsetKey, LoggedOffset]> {
+    return this.#committed.entries()
+  }
+
+  /** Whether the group has offsets, including pending ones. */
   has(group: string): boolean {
-    return this.#committed.of(group) !== undefined || this.#producers.has(group)
+    return this.#committed.has(group) || this.#producers.has(group)
   }
 
   /** Whether what counts for a partition may be another offset as soon as an open transaction is committed. */
@@ -65,16 +67,14 @@ export class CommittedOffsets {
     return false
   }
 
-  /** The records that delete everything a group has committed, pending offsets included. */
-  tombstonesOf(group: string): NewRecord[] {
+  /** The keys of all offsets of a group, including pending ones, each once. */
+  allKeysOf(group: string): readonly OffsetKey[] {
     const producers = [...(this.#producers.get(group) ?? [])]
     const keys = new Map<string, OffsetKey>()
     for (const table of [this.#committed, ...producers.map((id) => this.#pending.get(id)!.offsets)]) {
-      for (const [topic, partitions] of table.of(group) ?? []) {
-        for (const partition of partitions.keys()) keys.set(`${topic}-${partition}`, { group, topic, partition })
-      }
+      for (const key of table.keysOf(group)) keys.set(`${key.partition} ${key.topic}`, key)
     }
-    return [...keys.values()].map(offsetTombstone)
+    return [...keys.values()]
   }
 
   /** A record of an offset; `producerId` is −1 outside of a transaction. */

@@ -1,7 +1,8 @@
 /** A committed offset, and its record in `__consumer_offsets`. */
 
-import { encodeGroupRecord, type GroupRecord } from '../../../protocol/group-records/table.ts'
-import type { NewRecord } from '../../coordinator/shard.ts'
+import type { GroupRecord, GroupRecordInput } from '../../../protocol/group-records/table.ts'
+import { nearestSafeInteger } from '../../../protocol/schema.ts'
+import { type Uuid, ZERO_UUID } from '../../../protocol/uuid.ts'
 
 /** Whose offset it is, and of what. */
 export interface OffsetKey {
@@ -12,7 +13,10 @@ export interface OffsetKey {
 
 /** What a group has committed for a partition. */
 export interface CommittedOffset {
-  readonly offset: number
+  /** Any int64: the broker stores it and never computes with it. */
+  readonly offset: number | bigint
+  /** `ZERO_UUID` if the record has no topic id. */
+  readonly topicId: Uuid
   /** −1: not known. */
   readonly leaderEpoch: number
   /** A note of the consumer's. */
@@ -29,28 +33,34 @@ export interface LoggedOffset extends CommittedOffset {
   readonly recordOffset: number
 }
 
-/** Read by every Kafka from 2.1 on; Kafka 4.2 writes 4, which no older one reads. */
-const VERSION = 3
-/** The only one that can say when an offset expires. */
+/** The version that Kafka 4.2 writes. It has the topic id. */
+const VERSION = 4
+/** The only version with an expiry time. */
 const VERSION_WITH_EXPIRY = 1
 
-export function offsetRecord(key: OffsetKey, committed: CommittedOffset): NewRecord {
-  const { offset, leaderEpoch, metadata, committedMs, expiresMs } = committed
-  const version = expiresMs < 0 ? VERSION : VERSION_WITH_EXPIRY
-  const value = { version, offset, leaderEpoch, metadata, commitTimestamp: committedMs, expireTimestamp: expiresMs }
-  return encodeGroupRecord({ type: 'OffsetCommit', key, value })
+export function offsetRecord(key: OffsetKey, committed: CommittedOffset): GroupRecordInput {
+  const { committedMs: commitTimestamp, expiresMs: expireTimestamp, ...fields } = committed
+  const version = expireTimestamp < 0 ? VERSION : VERSION_WITH_EXPIRY
+  return { type: 'OffsetCommit', key, value: { version, ...fields, commitTimestamp, expireTimestamp } }
 }
 
-/** The record with which an offset is deleted. */
-export function offsetTombstone(key: OffsetKey): NewRecord {
-  return encodeGroupRecord({ type: 'OffsetCommit', key, value: null })
+/** The record that deletes an offset. */
+export function offsetTombstone(key: OffsetKey): GroupRecordInput {
+  return { type: 'OffsetCommit', key, value: null }
+}
+
+/** Whether the offset was committed for an earlier topic with the same name as the one that has this id. */
+export function isOfEarlierTopic({ topicId }: CommittedOffset, currentId: Uuid): boolean {
+  return topicId !== ZERO_UUID && topicId !== currentId
 }
 
 type OffsetValue = NonNullable<Extract<GroupRecord, { readonly type: 'OffsetCommit' | 'LegacyOffsetCommit' }>['value']>
 
 export function offsetFrom(value: OffsetValue, recordOffset: number): LoggedOffset {
-  const { offset, metadata, commitTimestamp: committedMs } = value
+  const { offset, metadata } = value
+  const topicId = 'topicId' in value ? value.topicId : ZERO_UUID
   const leaderEpoch = 'leaderEpoch' in value ? value.leaderEpoch : -1
-  const expiresMs = 'expireTimestamp' in value ? value.expireTimestamp : -1
-  return { offset, leaderEpoch, metadata, committedMs, expiresMs, recordOffset }
+  const committedMs = nearestSafeInteger(value.commitTimestamp)
+  const expiresMs = 'expireTimestamp' in value ? nearestSafeInteger(value.expireTimestamp) : -1
+  return { offset, topicId, leaderEpoch, metadata, committedMs, expiresMs, recordOffset }
 }

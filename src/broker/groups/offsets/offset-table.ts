@@ -1,41 +1,39 @@
-/** Offsets by group, topic and partition. A group or a topic is there as long as it has one. */
+/** Values by group, topic and partition. A group or topic is removed with its last value. */
 
 import type { LoggedOffset, OffsetKey } from './offset-records.ts'
 
-/** The offsets of a group, by topic and partition. */
-export type GroupOffsets = ReadonlyMap<string, ReadonlyMap<number, LoggedOffset>>
+export class OffsetTable<T = LoggedOffset> {
+  readonly #groups = new Map<string, Map<string, Map<number, T>>>()
 
-export class OffsetTable {
-  readonly #groups = new Map<string, Map<string, Map<number, LoggedOffset>>>()
-
-  get({ group, topic, partition }: OffsetKey): LoggedOffset | undefined {
+  get({ group, topic, partition }: OffsetKey): T | undefined {
     return this.#groups.get(group)?.get(topic)?.get(partition)
   }
 
-  of(group: string): GroupOffsets | undefined {
-    return this.#groups.get(group)
+  has(group: string): boolean {
+    return this.#groups.has(group)
   }
 
-  /** Each group with its offsets; groups may come and go meanwhile. */
-  groups(): IterableIterator<[string, GroupOffsets]> {
-    return this.#groups.entries()
+  *keysOf(group: string): Generator<OffsetKey, void> {
+    for (const [topic, partitions] of this.#groups.get(group) ?? []) {
+      for (const partition of partitions.keys()) yield { group, topic, partition }
+    }
   }
 
-  /** Every offset of every group. */
-  *entries(): IterableIterator<[OffsetKey, LoggedOffset]> {
+  /** Every value of every group. The table may change during the iteration. */
+  *entries(): Generator<[OffsetKey, T], void> {
     for (const [group, topics] of this.#groups) {
       for (const [topic, partitions] of topics) {
-        for (const [partition, offset] of partitions) yield [{ group, topic, partition }, offset]
+        for (const [partition, value] of partitions) yield [{ group, topic, partition }, value]
       }
     }
   }
 
-  set({ group, topic, partition }: OffsetKey, offset: LoggedOffset): void {
-    const topics = this.#groups.get(group) ?? new Map<string, Map<number, LoggedOffset>>()
-    const partitions = topics.get(topic) ?? new Map<number, LoggedOffset>()
+  set({ group, topic, partition }: OffsetKey, value: T): void {
+    const topics = this.#groups.get(group) ?? new Map<string, Map<number, T>>()
+    const partitions = topics.get(topic) ?? new Map<number, T>()
     this.#groups.set(group, topics)
     topics.set(topic, partitions)
-    partitions.set(partition, offset)
+    partitions.set(partition, value)
   }
 
   delete({ group, topic, partition }: OffsetKey): void {

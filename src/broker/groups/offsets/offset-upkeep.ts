@@ -1,20 +1,22 @@
 /**
- * Deletes offsets that nobody needs: of topics that are gone, at once, and of groups that have not used them for
- * `offsets.retention.minutes`, every `offsets.retention.check.interval.ms`. Some hundred groups are looked at in an event.
+ * Deletes offsets that are no longer needed. Offsets of a deleted topic go at once. Every `offsets.retention.check.interval.ms`,
+ * offsets that were unused for `offsets.retention.minutes` expire, and groups without members and offsets are deleted.
  *
- * What could not be written is deleted in a later round. Source: Kafka's `GroupCoordinatorShard.cleanupGroupMetadata`, KIP-211.
+ * The work is done in slices of bounded cost. If a tombstone cannot be written, the next check tries again.
+ * Source: Kafka's `GroupCoordinatorShard.cleanupGroupMetadata`, KIP-211.
  */
 
 import type { Timer } from '../../../world/clock.ts'
 import type { World } from '../../../world/world.ts'
 import type { BrokerSettings } from '../../config/broker-settings.ts'
 import type { ShardLog } from '../../coordinator/shard.ts'
+import { writeInBatches } from '../../coordinator/write-in-batches.ts'
 import { inSlices } from '../../delayed/slices.ts'
 import type { MetadataImage } from '../../metadata/image.ts'
+import { encoded } from '../encoded.ts'
 import type { GroupMembers } from '../group-members.ts'
 import type { CommittedOffsets } from './committed-offsets.ts'
-import { type LoggedOffset, type OffsetKey, offsetTombstone } from './offset-records.ts'
-import type { GroupOffsets } from './offset-table.ts'
+import { isOfEarlierTopic, type LoggedOffset, type OffsetKey, offsetTombstone } from './offset-records.ts'
 
 export interface OffsetUpkeepOptions {
   readonly world: Pick<World, 'clock'>
@@ -23,15 +25,22 @@ export interface OffsetUpkeepOptions {
   readonly log: ShardLog
   readonly offsets: CommittedOffsets
   readonly membersOf: (group: string) => GroupMembers
-  /** Forgets groups that have nothing any more. */
-  readonly deleteUnused: () => void
+  /** The ids of all groups. Groups may come and go during the iteration. */
+  readonly groupIds: () => Iterable<string>
+  /** Deletes the group if it has neither members nor offsets, and returns whether it did. */
+  readonly deleteIfUnused: (group: string) => boolean
 }
 
-/** Groups looked at in one event. */
-const EVENT_GROUPS = 200
-/** Tombstones in one batch: with the longest names they are 600 KB. */
-const BATCH_RECORDS = 1000
+/**
+ * The cost of a slice, where checking an offset or a group costs 1. It takes about half a millisecond, because the checks of all
+ * partitions on a broker can run at the same time.
+ */
+const SLICE_COST = 1000
+const OFFSET_DELETION_COST = 20
+const GROUP_DELETION_COST = 100
 const MINUTE_MS = 60_000
+
+type IsUnneeded = (key: OffsetKey, offset: LoggedOffset) => boolean
 
 export class OffsetUpkeep {
   readonly #options: OffsetUpkeepOptions
@@ -46,7 +55,7 @@ export class OffsetUpkeep {
 
   /** A topic may have gone while nobody led the partition. */
   start(): void {
-    this.#deleteWhere((key) => this.#isGone(key))
+    this.#run(this.#deleteOffsets((key, offset) => this.#isTopicGone(key, offset)))
     this.#arm()
   }
 
@@ -62,75 +71,68 @@ export class OffsetUpkeep {
       if (this.#awaited.delete(finish)) done()
     }
     this.#awaited.add(finish)
-    this.#deleteExpired(() => this.#options.log.whenCommitted(finish))
+    this.#run(this.#deleteExpired(), () => this.#options.log.whenCommitted(finish))
   }
 
   /** Topics are gone; others may have their names already. */
   topicsRemoved(names: ReadonlySet<string>): void {
     const before = this.#options.offsets.newestRecord
-    this.#deleteWhere(({ topic }, { recordOffset }) => names.has(topic) && recordOffset <= before)
+    this.#run(this.#deleteOffsets(({ topic }, { recordOffset }) => names.has(topic) && recordOffset <= before))
   }
 
   #arm(): void {
     const { world, settings } = this.#options
-    this.#timer = world.clock.setTimer(settings.value('offsets.retention.check.interval.ms') * 1000, () => {
-      this.#deleteExpired()
-      this.#arm()
-    })
+    this.#timer = world.clock.setTimer(settings.value('offsets.retention.check.interval.ms') * 1000, () =>
+      this.#run(this.#deleteExpired(), () => this.#arm()),
+    )
   }
 
-  #deleteExpired(done: () => void = () => undefined): void {
-    const { world, settings, offsets, membersOf, deleteUnused } = this.#options
+  /** Runs work that yields after each slice. */
+  #run(work: Generator<void, void>, done: () => void = () => undefined): void {
+    inSlices({ clock: this.#options.world.clock, stepsMax: 1, goesOn: () => !this.#isOver }, work, done)
+  }
+
+  *#deleteExpired(): Generator<void, void> {
+    const { world, settings, offsets, membersOf, groupIds, deleteIfUnused } = this.#options
     const nowMs = world.clock.wallMs()
     const retentionMs = settings.value('offsets.retention.minutes') * MINUTE_MS
-    const isExpired = (key: OffsetKey, { expiresMs, committedMs }: LoggedOffset): boolean => {
+    const isExpired: IsUnneeded = (key, { expiresMs, committedMs }) => {
       const members = membersOf(key.group)
       if (members.isSubscribed(key.group, key.topic) || offsets.isPending(key)) return false
       const sinceMs = members.retainedSinceMs(key.group, committedMs)
       if (sinceMs === undefined) return false
       return expiresMs < 0 ? nowMs - sinceMs >= retentionMs : nowMs >= expiresMs
     }
-    this.#deleteWhere(
-      (key, offset) => this.#isGone(key) || isExpired(key, offset),
-      () => {
-        deleteUnused()
-        done()
-      },
-    )
+    yield* this.#deleteOffsets((key, offset) => this.#isTopicGone(key, offset) || isExpired(key, offset))
+    let cost = 0
+    for (const group of groupIds()) {
+      cost += deleteIfUnused(group) ? GROUP_DELETION_COST : 1
+      if (cost < SLICE_COST) continue
+      cost = 0
+      yield
+    }
   }
 
-  #isGone({ topic }: OffsetKey): boolean {
-    return this.#options.image.topic(topic) === undefined
+  #isTopicGone({ topic }: OffsetKey, offset: LoggedOffset): boolean {
+    const id = this.#options.image.topic(topic)?.id
+    return id === undefined || isOfEarlierTopic(offset, id)
   }
 
-  /** Deletes offsets that are not needed, a group a step. */
-  #deleteWhere(
-    isUnneeded: (key: OffsetKey, offset: LoggedOffset) => boolean,
-    done: () => void = () => undefined,
-  ): void {
-    const { world, offsets } = this.#options
-    const each = function* (look: (group: string, topics: GroupOffsets) => void): Generator<void, void> {
-      for (const [group, topics] of offsets.groups()) {
-        look(group, topics)
-        yield
-      }
+  /** A tombstone is written in the slice that checked its offset, so it cannot delete a later commit. */
+  *#deleteOffsets(isUnneeded: IsUnneeded): Generator<void, void> {
+    const unneeded: OffsetKey[] = []
+    let checked = 0
+    for (const [key, offset] of this.#options.offsets.entries()) {
+      if (isUnneeded(key, offset)) unneeded.push(key)
+      if (++checked + unneeded.length * OFFSET_DELETION_COST < SLICE_COST) continue
+      this.#writeTombstones(unneeded.splice(0))
+      checked = 0
+      yield
     }
-    const look = (group: string, topics: GroupOffsets): void => {
-      const keys: OffsetKey[] = []
-      for (const [topic, partitions] of topics) {
-        for (const [partition, offset] of partitions) {
-          const key = { group, topic, partition }
-          if (isUnneeded(key, offset)) keys.push(key)
-        }
-      }
-      this.#delete(keys)
-    }
-    inSlices({ clock: world.clock, stepsMax: EVENT_GROUPS, goesOn: () => !this.#isOver }, each(look), done)
+    this.#writeTombstones(unneeded)
   }
 
-  #delete(keys: readonly OffsetKey[]): void {
-    for (let from = 0; from < keys.length; from += BATCH_RECORDS) {
-      this.#options.log.write(keys.slice(from, from + BATCH_RECORDS).map(offsetTombstone), () => undefined)
-    }
+  #writeTombstones(keys: readonly OffsetKey[]): void {
+    if (keys.length > 0) writeInBatches(this.#options.log, encoded(keys.map(offsetTombstone)), () => undefined)
   }
 }

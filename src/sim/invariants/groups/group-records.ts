@@ -42,7 +42,7 @@ export class GroupRecords {
   /** Everything below is folded. */
   #endOffset = 0
   #cuts = 0
-  readonly #positions = new Map<string, Entry<number>[]>()
+  readonly #positions = new Map<string, Entry<number | bigint>[]>()
   readonly #groups = new Map<string, Entry<RecordedGroup | undefined>[]>()
   readonly #assigned = new Map<string, Entry<AssignedGroup | undefined>[]>()
 
@@ -82,7 +82,7 @@ export class GroupRecords {
    * Where a group can stand in a partition for who has applied the log up to `from` at least: the last position before, and each
    * that was committed since.
    */
-  positions(group: string, topic: string, partition: number, from: number): readonly Entry<number>[] {
+  positions(group: string, topic: string, partition: number, from: number): readonly Entry<number | bigint>[] {
     const entries = this.#positions.get(`${group}/${topic}-${partition}`) ?? []
     const before = entries.findLast(({ offset }) => offset < from) ?? { offset: -1, value: NO_POSITION }
     return [before, ...entries.filter(({ offset }) => offset >= from)]

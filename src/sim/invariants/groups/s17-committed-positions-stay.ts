@@ -56,7 +56,7 @@ function checkFetched(judged: GroupJudged, response: SeenResponse): void {
       for (const { partitionIndex, committedOffset, errorCode: problem } of partitions) {
         if (problem !== errorCode.NONE || topic === undefined) continue
         const possible = records.positions(group, topic, partitionIndex, from).map(({ value }) => value)
-        if (possible.includes(committedOffset)) continue
+        if (possible.some((position) => position === committedOffset)) continue
         return judged.broken(
           `${judged.nameOf(response.request.server)} answered that the group ${group} stands at ${wordOf(committedOffset)} in ${topic}-${partitionIndex}; committed is ${possible.map(wordOf).join(', then ')}`,
           { partition: records.log.name },
@@ -66,6 +66,6 @@ function checkFetched(judged: GroupJudged, response: SeenResponse): void {
   }
 }
 
-function wordOf(position: number): string {
+function wordOf(position: number | bigint): string {
   return position === NO_POSITION ? 'nothing' : String(position)
 }

@@ -54,6 +54,12 @@ describe('the coordinator of a group', () => {
     expect(found!.at).not.toBe(`${before} node-${before}:9092`)
   })
 
+  it('is found without an error message', async () => {
+    const cluster = await started({ brokers: 1, settings: { 'controller.quorum.voters': '' } })
+    const { coordinators } = await cluster.ask(1, apis.findCoordinator, { coordinatorKeys: ['group'] })
+    expect(coordinators).toMatchObject([{ errorCode: 0, errorMessage: null }])
+  })
+
   it('is not there for transactions, and of no other kind', async () => {
     const cluster = await BrokerCluster.start({ brokers: 1 })
     expect((await find(cluster, ['a', 'b'], 1)).map(({ error }) => error)).toEqual([
@@ -85,6 +91,14 @@ describe('the offsets topic', () => {
       ...{ 'cleanup.policy': 'compact', 'compression.type': 'producer', 'internal.segment.bytes': '1000' },
     })
     expect((await find(cluster))[0]!.at).toBe('1 node-1:9092')
+  })
+
+  it.each([
+    [{}, 1],
+    [{ 'offsets.topic.replication.factor': '3' }, undefined],
+  ])('has one replica on the only voter of a cluster, unless the factor is set: %j', async (settings, replicas) => {
+    const cluster = await started({ brokers: 1, settings })
+    expect(topicIn(cluster)?.partitions[0]?.replicas.length).toBe(replicas)
   })
 
   it('is internal, and takes nothing from clients', async () => {

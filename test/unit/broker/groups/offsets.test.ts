@@ -4,9 +4,12 @@ import { beforeEach, describe, expect, it } from 'vitest'
 import { offsetRecord } from '../../../../src/broker/groups/offsets/offset-records.ts'
 import { apis } from '../../../../src/protocol/apis.ts'
 import { errorName } from '../../../../src/protocol/errors.ts'
+import type { offsetCommitValue } from '../../../../src/protocol/group-records/offset-commit.ts'
 import { decodeGroupRecord, encodeGroupRecord } from '../../../../src/protocol/group-records/table.ts'
 import { encodeBatch } from '../../../../src/protocol/record-batch-encode.ts'
 import { decodeRecords } from '../../../../src/protocol/records.ts'
+import type { Encodable } from '../../../../src/protocol/schema.ts'
+import { ZERO_UUID } from '../../../../src/protocol/uuid.ts'
 import { simCodecs } from '../../../../src/sim/devices/sim-codecs.ts'
 import { markerOf } from '../log/log-fixture.ts'
 import { BrokerCluster } from '../replication/broker-cluster.ts'
@@ -53,7 +56,7 @@ interface Commit {
   readonly memberId?: string
 }
 
-async function commit(offset: number, about: Commit = {}): Promise<string> {
+async function commit(offset: number | bigint, about: Commit = {}): Promise<string> {
   const { group = 'group', topic = 'orders', partition = 0, metadata = 'note', generation = -1, memberId = '' } = about
   const topicId = cluster.broker(coordinator).image.topic(topic)!.id
   const partitions = [{ partitionIndex: partition, committedOffset: offset, committedMetadata: metadata }]
@@ -95,10 +98,24 @@ async function load(...batches: readonly Uint8Array[]): Promise<void> {
 }
 
 function committedIn(producerId: number, offset: number, topic = 'orders'): Uint8Array {
-  const about = { leaderEpoch: -1, metadata: `by ${producerId}`, committedMs: 1, expiresMs: -1 }
-  const record = { timestamp: 1, ...offsetRecord({ group: 'group', topic, partition: 0 }, { offset, ...about }) }
+  const about = { topicId: ZERO_UUID, leaderEpoch: -1, metadata: `by ${producerId}`, committedMs: 1, expiresMs: -1 }
+  const record = {
+    timestamp: 1,
+    ...encodeGroupRecord(offsetRecord({ group: 'group', topic, partition: 0 }, { offset, ...about })),
+  }
   const producer = { producerId, producerEpoch: 0, baseSequence: 0, isTransactional: true }
   return encodeBatch({ baseOffset: 0, ...producer, records: [record] }, simCodecs.crc32c)
+}
+
+/** A batch with an offset of `orders`, as another implementation may have written it. */
+function stored(fields: Partial<Encodable<typeof offsetCommitValue>> & { readonly version?: number }): Uint8Array {
+  const value = { version: 4, offset: 5, metadata: 'stored', commitTimestamp: 1, ...fields }
+  const record = encodeGroupRecord({
+    type: 'OffsetCommit',
+    key: { group: 'group', topic: 'orders', partition: 0 },
+    value,
+  })
+  return encodeBatch({ baseOffset: 0, records: [{ timestamp: 1, ...record }] }, simCodecs.crc32c)
 }
 
 describe('an offset that is committed', () => {
@@ -115,7 +132,7 @@ describe('an offset that is committed', () => {
     expect(await fetch()).toEqual(['orders-0 6 note', 'bills-0 7 '])
   })
 
-  it('is a record that Kafka 2.1 and later read', async () => {
+  it('is stored as Kafka 4.2 stores it, with the topic id', async () => {
     await commit(5)
     const bytes = await cluster.run(
       new Promise<Uint8Array>((resolve) => {
@@ -130,7 +147,13 @@ describe('an offset that is committed', () => {
     const [record] = decodeRecords(bytes, 0)
     expect(decodeGroupRecord(record!.key!, record!.value)).toMatchObject({
       key: { group: 'group', topic: 'orders', partition: 0 },
-      value: { version: 3, offset: 5, leaderEpoch: -1, metadata: 'note' },
+      value: {
+        version: 4,
+        topicId: cluster.broker(1).image.topic('orders')!.id,
+        offset: 5,
+        leaderEpoch: -1,
+        metadata: 'note',
+      },
     })
   })
 
@@ -142,6 +165,36 @@ describe('an offset that is committed', () => {
     expect(await commit(5, { metadata: 'x'.repeat(4097) })).toBe('OFFSET_METADATA_TOO_LARGE')
     expect(await commit(5, { metadata: 'x'.repeat(4096) })).toBe('NONE')
     expect(await commit(5, { metadata: 'x'.repeat(32_767) })).toBe('OFFSET_METADATA_TOO_LARGE')
+  })
+
+  it.each([2n ** 63n - 1n, -(2n ** 63n), 2n ** 53n + 1n])(
+    'is kept exactly, also after a restart: %s',
+    async (offset) => {
+      expect(await commit(offset)).toBe('NONE')
+      await load()
+      expect(await fetch()).toEqual([`orders-0 ${offset} note`])
+    },
+  )
+
+  it('is deleted with its group, however long the group id is', async () => {
+    const group = 'g'.repeat(32_767)
+    await cluster.run(cluster.client.createTopics([{ name: 'wide', numPartitions: 40, replicationFactor: 1 }]))
+    for (let partition = 0; partition < 40; partition++) await commit(1, { group, topic: 'wide', partition })
+    const { results } = await cluster.ask(coordinator, apis.deleteGroups, { groupsNames: [group] })
+    expect(errorName(results[0]!.errorCode)).toBe('NONE')
+    expect(await fetch(group)).toEqual([])
+  })
+
+  it('is dropped if its topic was created again while no coordinator was running', async () => {
+    await commit(6, { topic: 'bills' })
+    await load(stored({ topicId: cluster.broker(1).image.topic('bills')!.id }))
+    expect(await fetch()).toEqual(['bills-0 6 note'])
+  })
+
+  it('is loaded whatever its timestamps are', async () => {
+    await load(stored({ version: 1, commitTimestamp: 2n ** 63n - 1n, expireTimestamp: 2n ** 63n - 1n }))
+    await cluster.pass(20 * MINUTE_MS)
+    expect(await fetch()).toEqual(['orders-0 5 stored'])
   })
 
   it('is refused to members of a group that has none', async () => {
@@ -224,6 +277,23 @@ describe('the coordinator', () => {
     await load(encodeBatch({ baseOffset: 0, records }, simCodecs.crc32c))
     expect(await fetch()).toEqual(['orders-0 5 note'])
     expect(offsetsLog().log.endOffset).toBe(3)
+  })
+
+  it('skips a record that cannot be decoded, names it, and serves the other groups', async () => {
+    await start()
+    await commit(5)
+    const { key } = encodeGroupRecord({ type: 'GroupMetadata', key: { group: 'newer' }, value: null })
+    const records = [key, Uint8Array.of(0, 1, 9)].map((each) => ({
+      timestamp: 1,
+      key: each,
+      value: Uint8Array.of(0, 99),
+    }))
+    await load(encodeBatch({ baseOffset: 0, records }, simCodecs.crc32c))
+    expect(await fetch()).toEqual(['orders-0 5 note'])
+    expect(cluster.lines.filter((line) => line.includes('skipped'))).toEqual([
+      expect.stringContaining('the GroupMetadata record {"group":"newer"} at offset 1 of __consumer_offsets-0'),
+      expect.stringContaining('the record at offset 2 of __consumer_offsets-0'),
+    ])
   })
 
   it('is another broker after it died, and that one has what was acknowledged', async () => {

@@ -10,7 +10,7 @@ import { GroupBroker } from './group-broker.ts'
 /** Between two looks for the topics of a group. */
 const INTERVAL_MS = 10_000
 
-const names = new Map<string, string>()
+const names = new Map<string, string>([[topicIdOf(1), '__consumer_offsets']])
 
 function create(broker: GroupBroker, name: string, number: number): void {
   const id = topicIdOf(number)
@@ -43,11 +43,11 @@ async function join(broker: GroupBroker, subscribedTopicRegex: string): Promise<
 }
 
 describe('a member that reads by pattern', () => {
-  it('has the topics that match, and none that are internal', async () => {
+  it('has the topics that match, including internal ones', async () => {
     const broker = await start('orders-a', 'orders-b', 'bills')
     expect(await join(broker, 'orders-.*')).toBe('2 orders-a,orders-b')
     await told(broker, { memberEpoch: -1 })
-    expect(await join(broker, '.*')).toMatch(/ bills,orders-a,orders-b$/)
+    expect(await join(broker, '.*')).toMatch(/ __consumer_offsets,bills,orders-a,orders-b$/)
   })
 
   it('hears of a topic that is created later, ten seconds after topics were looked for last', async () => {

@@ -19,7 +19,7 @@ let groups: Groups
 beforeEach(async () => {
   broker = await InternalTopic.start({}, ({ machine, observer, settings, image, partitions }) => {
     const about = { world: machine.world, observer, settings, image, partitions }
-    groups = new Groups({ ...about, rules: correctRules, isAlone: true, askController: () => undefined })
+    groups = new Groups({ ...about, rules: correctRules, voters: [1], askController: () => undefined })
   })
   broker.commit(topicRecord('orders', topicIdOf(2)), partitionRecord(topicIdOf(2), 0))
 })
@@ -97,10 +97,13 @@ it('versions 2 to 4 say how long an offset is kept', async () => {
 it('a fetch that cannot be answered in time names the wrong coordinator: older consumers try again after that only', async () => {
   broker = await InternalTopic.start({ replicas: [1, 2] }, ({ machine, observer, settings, image, partitions }) => {
     const about = { world: machine.world, observer, settings, image, partitions }
-    groups = new Groups({ ...about, rules: correctRules, isAlone: false, askController: () => undefined })
+    groups = new Groups({ ...about, rules: correctRules, voters: [1], askController: () => undefined })
   })
   broker.commit(topicRecord('orders', topicIdOf(2)), partitionRecord(topicIdOf(2), 0))
   expect(await commit(8, 5)).toBe('COORDINATOR_NOT_AVAILABLE')
-  const { groups: found } = await ask(apis.offsetFetch, 8, { groups: [{ groupId: 'group', topics: null }] })
+  const { groups: found } = await ask(apis.offsetFetch, 8, {
+    requireStable: true,
+    groups: [{ groupId: 'group', topics: null }],
+  })
   expect(errorName(found[0]!.errorCode)).toBe('NOT_COORDINATOR')
 })

@@ -38,6 +38,13 @@ describe('a topic', () => {
     expect(['orders', 'payments', 'others'].map((topic) => isSubscribed(group!, topic))).toEqual([true, true, false])
   })
 
+  it('is read from a subscription that claims version 1 and has the fields of version 0, as kafka-go sends it', () => {
+    const metadata = encodeConsumerProtocol(consumerProtocolSubscription, 0, { topics: ['orders'] })
+    metadata[1] = 1
+    const { group } = GroupScene.stable(1, {}, { protocols: [{ name: 'range', metadata }] })
+    expect(['orders', 'others'].map((topic) => isSubscribed(group!, topic))).toEqual([true, false])
+  })
+
   it('is taken to be in use where consumers say what is not understood', () => {
     expect(isSubscribed(GroupScene.stable(1).group!, 'orders')).toBe(true)
   })

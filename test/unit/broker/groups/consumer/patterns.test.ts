@@ -85,6 +85,15 @@ describe('a pattern', () => {
     expect(scene.group.members.size).toBe(0)
   })
 
+  it.each([
+    ['flags before a repetition', `(${'.?'.repeat(50)})(?i){1000}`],
+    ['an empty quotation before a repetition', '(.?.?.?.?)*\\Q\\E{900}'],
+    ['wide ranges that ignore case', `(?i)${'[B-\u{1e900}]'.repeat(100)}`],
+    ['a class of escapes that is never closed', `[${'\\a'.repeat(400)}`],
+  ])('is refused if it would block the broker: %s', (_, pattern) => {
+    expect(new ConsumerScene().join('m', byPattern(pattern))).toBe('INVALID_REGULAR_EXPRESSION')
+  })
+
   it('is refused with the words that Kafka has', () => {
     expect(patternProblem('a[', new ConsumerScene().group, re2Patterns)).toBe(
       'SubscribedTopicRegex `a[` is not a valid regular expression: missing closing ].',

@@ -1,0 +1,89 @@
+/**
+ * The offsets as of the high watermark, which survive a failover. OffsetFetch reads them without waiting for commits in progress.
+ *
+ * `CommittedOffsets` already includes records above the high watermark. This class remembers the earlier values of the offsets
+ * that those records changed. Source: Kafka's `OffsetMetadataManager.fetchOffsets` with `lastCommittedOffset`.
+ */
+
+import { Fifo } from '../../coordinator/fifo.ts'
+import type { ShardLog } from '../../coordinator/shard.ts'
+import type { CommittedOffsets } from './committed-offsets.ts'
+import type { LoggedOffset, OffsetKey } from './offset-records.ts'
+import { OffsetTable } from './offset-table.ts'
+
+/** Unreplicated changes that are tracked at most. Beyond that, readers wait until the followers have caught up. */
+const CHANGES_MAX = 100_000
+
+interface Change {
+  readonly key: OffsetKey
+  readonly recordOffset: number
+  /** Undefined for a tombstone. */
+  readonly value: LoggedOffset | undefined
+}
+
+interface Earlier {
+  value: LoggedOffset | undefined
+  unreplicatedChanges: number
+}
+
+export class ReplicatedOffsets {
+  readonly #latest: CommittedOffsets
+  readonly #log: Pick<ShardLog, 'isCommitted'>
+  #changes = new Fifo<Change>()
+  #earlier = new OffsetTable<Earlier>()
+  /** Changes below this offset are not tracked. */
+  #trackedFrom = 0
+
+  constructor(latest: CommittedOffsets, log: Pick<ShardLog, 'isCommitted'>) {
+    this.#latest = latest
+    this.#log = log
+  }
+
+  /**
+   * Whether `get` and `keysOf` may be used. After a failover they may not until the high watermark covers the loaded offsets,
+   * because the previous coordinator may have acknowledged them.
+   */
+  get isReadable(): boolean {
+    return this.#log.isCommitted(this.#trackedFrom)
+  }
+
+  get(key: OffsetKey): LoggedOffset | undefined {
+    this.#advance()
+    const earlier = this.#earlier.get(key)
+    return earlier === undefined ? this.#latest.get(key) : earlier.value
+  }
+
+  /** The keys for which the group may have an offset, including those with an unreplicated tombstone. */
+  *keysOf(group: string): Generator<OffsetKey, void> {
+    yield* this.#latest.keysOf(group)
+    for (const key of [...this.#earlier.keysOf(group)]) if (this.#latest.get(key) === undefined) yield key
+  }
+
+  /** Notes a change whose earlier value is not needed, because it was loaded from the log. */
+  loaded(recordOffset: number): void {
+    this.#trackedFrom = recordOffset + 1
+  }
+
+  /** Notes a change that this coordinator has appended. Call it before the change is applied to the latest offsets. */
+  appended(change: Change): void {
+    this.#advance()
+    if (this.#changes.size === CHANGES_MAX) {
+      this.#changes = new Fifo()
+      this.#earlier = new OffsetTable()
+      this.#trackedFrom = change.recordOffset
+    }
+    const { key } = change
+    const earlier = this.#earlier.get(key) ?? { value: this.#latest.get(key), unreplicatedChanges: 0 }
+    if (earlier.unreplicatedChanges++ === 0) this.#earlier.set(key, earlier)
+    this.#changes.push(change)
+  }
+
+  #advance(): void {
+    while (this.#changes.first !== undefined && this.#log.isCommitted(this.#changes.first.recordOffset + 1)) {
+      const { key, value } = this.#changes.shift()!
+      const earlier = this.#earlier.get(key)!
+      earlier.value = value
+      if (--earlier.unreplicatedChanges === 0) this.#earlier.delete(key)
+    }
+  }
+}
