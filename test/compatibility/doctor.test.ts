@@ -64,7 +64,7 @@ describe.skipIf(apacheKafka === undefined)(
         expect.stringMatching(/^ok .*clock: /),
       ])
       const [, inside] = await examine(ports.get('INSIDE')!)
-      expect(inside).toMatch(/^wrong .*connect to broker:29092; this machine does not know the name "broker"; set adv/)
+      expect(inside).toMatch(/^wrong .*advertises broker:29092; this machine does not know the name "broker"; set adv/)
       expect(await examine(ports.get('LOGIN')!)).toEqual([expect.stringMatching(/^note .*log in with SASL \(PLAIN\);/)])
       const [secure, ...behind] = await examine(ports.get('SECURE')!)
       expect(secure).toMatch(/^note .*with TLS and a certificate that this machine does not trust/)

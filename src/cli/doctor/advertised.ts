@@ -1,66 +1,87 @@
 /**
- * The addresses that brokers tell clients to connect to, seen from this machine.
+ * Checks the advertised address of every broker from this machine.
  *
- * A client asks one address for the cluster, and from then on uses what the brokers advertise. Where that is the name of a
- * container, or `localhost` of another machine, the first connection works and everything after it fails.
+ * A client gets the list of brokers from its bootstrap address, and then connects to the addresses in that list. If one of them is
+ * the name of a container, or the `localhost` of another machine, the first connection works and every later one fails.
+ *
+ * A broker that has just died also stays in the list, until its session times out. So the configuration is blamed only if the
+ * evidence points to it.
  */
 
 import { endpointOf } from '../../cluster/endpoint.ts'
 import type { MetadataResponse } from '../../protocol/messages/03-metadata.ts'
+import { counted } from '../../reporters/figures.ts'
 import type { Address } from '../../world/network.ts'
-import type { Surroundings } from './conversation.ts'
+import type { Silence, Surroundings } from './conversation.ts'
 import type { Finding } from './finding.ts'
 import { type OpenBroker, whoListens } from './listener.ts'
 
 type Broker = MetadataResponse['brokers'][number]
 
-/** More are not connected to: a list of addresses is no reason to try a whole network. */
+/** The result of connecting to an advertised address. Without a `problem`, a broker of the same cluster responded. */
+interface Probe {
+  readonly problem?: string
+  /** Set if a broker that is down or paused would look the same. */
+  readonly silence?: Silence | undefined
+}
+
+/** The list comes from the network, so the number of connections is bounded. */
 const BROKERS_MAX = 100
 
-/** A finding for each broker of the cluster. `asked`: the address under which this machine found the cluster. */
+const SETTING = 'advertised.listeners (in a container KAFKA_ADVERTISED_LISTENERS)'
+
+/** Returns one finding for each broker. `bootstrap` is the address at which this machine reached the cluster. */
 export async function checkAdvertised(
-  asked: Address,
-  { cluster, conversation }: OpenBroker,
+  bootstrap: Address,
+  open: OpenBroker,
   around: Surroundings,
 ): Promise<readonly Finding[]> {
-  const { brokers } = cluster
-  const look = async (broker: Broker): Promise<Finding> => {
+  const { brokers } = open.cluster
+  const probes = await Promise.all(brokers.slice(0, BROKERS_MAX).map((broker) => probe(broker, open, around)))
+  // At least one broker is running, because it sent the list. If no address works, its address is wrong.
+  const doesAnyWork = probes.some(({ problem }) => problem === undefined)
+  const findings = probes.map(({ problem, silence }, index): Finding => {
+    const broker = brokers[index]!
     const check = `broker ${broker.nodeId}`
-    const isHere = isLoopback(broker.host) && !isLoopback(asked.host)
-    const told = `clients are told to connect to ${endpointOf(broker)}${isHere ? ', which is each client itself' : ''}`
-    const next = adviceFor(asked, brokers)
-    const twin = brokers.find((other) => other !== broker && endpointOf(other) === endpointOf(broker))
-    if (twin !== undefined) {
-      return { check, result: 'wrong', message: `${told}, and broker ${twin.nodeId} says the same of itself`, next }
+    const isOwnHost = isLoopback(broker.host) && !isLoopback(bootstrap.host)
+    const advertises = `advertises ${endpointOf(broker)}${isOwnHost ? ", which is the client's own host" : ''}`
+    if (problem === undefined) {
+      const scope = isLoopback(broker.host) ? ', but not from other machines' : ''
+      return { check, result: 'ok', message: `${advertises}, which works from here${scope}` }
     }
-    if (anywhere.has(broker.host)) {
-      return { check, result: 'wrong', message: `${told}, which is no address of any machine`, next }
+    const message = `${advertises}; ${problem}`
+    if (silence !== undefined && doesAnyWork && !isOwnHost) {
+      return { check, result: 'wrong', message, next: adviceIfDown(broker, silence, open.cluster) }
     }
-    const found = await whoListens(broker, around, conversation.transport)
-    if (found.kind === 'other') return { check, result: 'wrong', message: `${told}; ${found.problem}`, next }
-    found.conversation.close()
-    const { clusterId } = found.cluster
-    if (clusterId !== cluster.clusterId) {
-      return { check, result: 'wrong', message: `${told}, where another cluster answers (${clusterId})`, next }
-    }
-    const scope = isLoopback(broker.host) ? '; from other machines it does not' : ''
-    return { check, result: 'ok', message: `${told}, which works from here${scope}` }
-  }
-  const findings = await Promise.all(brokers.slice(0, BROKERS_MAX).map(look))
-  const left = brokers.length - findings.length
-  if (left > 0) findings.push({ check: 'brokers', result: 'note', message: `${left} more were not looked at` })
+    const example = brokers.length === 1 ? `, such as ${endpointOf(bootstrap)}` : ''
+    const next = `set ${SETTING} to an address that clients can reach${example}, or run the clients where this one works`
+    return { check, result: 'wrong', message, next }
+  })
+  const omitted = brokers.length - findings.length
+  if (omitted > 0) findings.push({ check: 'brokers', result: 'note', message: `${omitted} more were not checked` })
   return findings
 }
 
-const anywhere: ReadonlySet<string> = new Set(['0.0.0.0', '::', '0:0:0:0:0:0:0:0'])
+async function probe(broker: Broker, { cluster, conversation }: OpenBroker, around: Surroundings): Promise<Probe> {
+  const twin = cluster.brokers.find((other) => other !== broker && endpointOf(other) === endpointOf(broker))
+  if (twin !== undefined) return { problem: `broker ${twin.nodeId} advertises the same address` }
+  if (WILDCARDS.has(broker.host)) return { problem: 'clients cannot connect to a wildcard address' }
+  const found = await whoListens(broker, around, conversation.transport)
+  if (found.kind === 'other') return found
+  found.conversation.close()
+  const { clusterId } = found.cluster
+  return clusterId === cluster.clusterId ? {} : { problem: `another cluster responds there (${clusterId})` }
+}
+
+function adviceIfDown({ nodeId }: Broker, silence: Silence, { topics }: MetadataResponse): string {
+  const led = topics.flatMap(({ partitions }) => partitions).filter(({ leaderId }) => leaderId === nodeId).length
+  const effect = led === 0 ? '' : `, and the cluster still lists it as the leader of ${counted(led, 'partition')}`
+  if (silence === 'SILENT') return `the broker may be paused or overloaded${effect}; check its process and its log`
+  return `the broker may be down${effect}; check that it runs, and if it does, that clients can reach this address`
+}
+
+const WILDCARDS: ReadonlySet<string> = new Set(['0.0.0.0', '::', '0:0:0:0:0:0:0:0'])
 
 function isLoopback(host: string): boolean {
   return host === 'localhost' || host === '::1' || host.startsWith('127.')
-}
-
-/** Of a broker alone it is known how it can be reached: as it was just now. */
-function adviceFor(asked: Address, brokers: readonly Broker[]): string {
-  const example = brokers.length === 1 ? `, such as ${endpointOf(asked)}` : ''
-  const setting = 'advertised.listeners (in a container KAFKA_ADVERTISED_LISTENERS)'
-  return `set ${setting} to an address that clients can reach${example}, or run clients where this one works`
 }

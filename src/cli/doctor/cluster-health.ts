@@ -7,6 +7,7 @@ import { apis } from '../../protocol/apis.ts'
 import { errorCode, errorName } from '../../protocol/errors.ts'
 import type { MetadataResponse } from '../../protocol/messages/03-metadata.ts'
 import type { DescribeQuorumResponse } from '../../protocol/messages/55-describe-quorum.ts'
+import { counted } from '../../reporters/figures.ts'
 import { NoAnswer } from './conversation.ts'
 import type { Finding } from './finding.ts'
 import { type OpenBroker, sharedVersion } from './listener.ts'
@@ -24,7 +25,7 @@ export async function checkController(broker: OpenBroker): Promise<readonly Find
   const topics = [{ topicName: METADATA_TOPIC, partitions: [{ partitionIndex: 0 }] }]
   const beganMs = Date.now()
   const answer = await broker.conversation.ask(apis.describeQuorum, version, { topics }).catch(orNothing)
-  if (answer === undefined) return [withoutController('none answers')]
+  if (answer === undefined) return [silentController]
   const middleMs = (beganMs + Date.now()) / 2
   const partition = answer.topics[0]?.partitions[0]
   const code = answer.errorCode === errorCode.NONE ? (partition?.errorCode ?? errorCode.NONE) : answer.errorCode
@@ -54,6 +55,14 @@ function withoutController(why: string): Finding {
   }
 }
 
+/** The broker forwards DescribeQuorum, so it stays silent during an election too. */
+const silentController: Finding = {
+  check: 'controller',
+  result: 'wrong',
+  message: 'no active controller responded in time',
+  next: 'try again, because an election may be in progress; otherwise check that a majority of controller.quorum.voters is running',
+}
+
 /** The leader of the quorum names the present moment as the time of its own last fetch (KIP-836). */
 function checkClock(
   { leaderId, currentVoters }: DescribeQuorumResponse['topics'][number]['partitions'][number],
@@ -69,6 +78,15 @@ function checkClock(
   const message = `the controller's is ${Math.abs(seconds)} s ${seconds > 0 ? 'ahead of' : 'behind'} this machine's`
   const next = 'set both by NTP: records get wrong times, are deleted too early or too late, or are refused'
   return [{ check, result: 'wrong', message, next }]
+}
+
+/** A fenced broker is missing from the list of brokers, but its replicas still name it. */
+export function checkFencedBrokers({ brokers, topics }: MetadataResponse): readonly Finding[] {
+  const ids = new Set(topics.flatMap(({ partitions }) => partitions.flatMap(({ replicaNodes }) => replicaNodes)))
+  for (const { nodeId } of brokers) ids.delete(nodeId)
+  const message = 'has replicas, but the cluster does not list it as live'
+  const next = 'it is down, paused or cut off from the controller; check its process and its log'
+  return [...ids].sort((a, b) => a - b).map((id) => ({ check: `broker ${id}`, result: 'note', message, next }))
 }
 
 /** The findings about partitions: without a leader, and with fewer replicas in sync than acks=all needs. */
@@ -93,14 +111,22 @@ export async function checkPartitions(broker: OpenBroker): Promise<readonly Find
     const message = `${listOf(short)} with fewer replicas in sync than min.insync.replicas`
     findings.push({ check, result: 'wrong', message, next })
   }
+  const underReplicated = partitions.filter(
+    ({ topic, leaderId, isrNodes, replicaNodes }) =>
+      leaderId >= 0 && isrNodes.length < replicaNodes.length && isrNodes.length >= (needed?.get(topic) ?? 0),
+  )
+  if (underReplicated.length > 0) {
+    const next = 'a broker is down or still catching up'
+    findings.push({ check, result: 'note', message: `${listOf(underReplicated)} with a replica out of sync`, next })
+  }
   if (needed === undefined) {
     const message = 'the broker does not tell min.insync.replicas, so that nobody compared it'
     findings.push({ check, result: 'note', message })
   }
   if (findings.length > 0) return findings
   if (partitions.length === 0) return [{ check, result: 'ok', message: 'there are none yet' }]
-  const all = `${partitions.length} in ${topics.length} topics`
-  return [{ check, result: 'ok', message: `${all}, all with a leader and enough replicas in sync` }]
+  const all = `${partitions.length} in ${counted(topics.length, 'topic')}`
+  return [{ check, result: 'ok', message: `${all}; the metadata lists a leader and a full ISR for each` }]
 }
 
 /** `min.insync.replicas` by topic; undefined where the broker does not tell. */

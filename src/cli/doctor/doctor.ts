@@ -7,7 +7,7 @@ import { endpointOf } from '../../cluster/endpoint.ts'
 import type { Address } from '../../world/network.ts'
 import { ExitCode } from '../exit-codes.ts'
 import { checkAdvertised } from './advertised.ts'
-import { checkController, checkPartitions } from './cluster-health.ts'
+import { checkController, checkFencedBrokers, checkPartitions } from './cluster-health.ts'
 import { type Surroundings, systemLookUp } from './conversation.ts'
 import { type Finding, jsonOf, lineOf } from './finding.ts'
 import { type OpenBroker, whoListens } from './listener.ts'
@@ -42,7 +42,7 @@ export async function checkCluster(address: Address, around: Surroundings): Prom
     // In this order: without a controller the broker holds back its answer, and with it all that are asked for later.
     const health = async () => [...(await checkPartitions(found)), ...(await checkController(found))]
     const [advertised, state] = await Promise.all([checkAdvertised(address, found, around), health()])
-    return [greeting(check, found), ...advertised, ...state]
+    return [greeting(check, found), ...advertised, ...checkFencedBrokers(found.cluster), ...state]
   } finally {
     found.conversation.close()
   }

@@ -10,7 +10,7 @@ import type { MetadataResponse } from '../../protocol/messages/03-metadata.ts'
 import type { ApiVersionsResponse } from '../../protocol/messages/18-api-versions.ts'
 import type { Message } from '../../protocol/schema.ts'
 import type { Address } from '../../world/network.ts'
-import { Conversation, NoAnswer, type Surroundings, type Transport } from './conversation.ts'
+import { Conversation, NoAnswer, type Silence, type Surroundings, type Transport } from './conversation.ts'
 import { saslHandshake } from './sasl-handshake.ts'
 
 /** A broker that answers anybody; the conversation is the caller's to close. */
@@ -30,6 +30,8 @@ export interface OtherListener {
   readonly problem: string
   /** What to do about it. */
   readonly next: string
+  /** Set if nothing responded at all. */
+  readonly silence?: Silence | undefined
 }
 
 /** Finds out who is at an address. `transport` is what to begin with: brokers of one cluster are alike. */
@@ -134,7 +136,14 @@ function isHttp({ said }: NoAnswer): boolean {
 }
 
 function inWords({ host }: Address, failure: NoAnswer): OtherListener {
-  const other = (problem: string, next: string): OtherListener => ({ kind: 'other', isBroker: false, problem, next })
+  const silence = failure.code === 'NOT_KAFKA' ? undefined : failure.code
+  const other = (problem: string, next: string): OtherListener => ({
+    kind: 'other',
+    isBroker: false,
+    problem,
+    next,
+    silence,
+  })
   const otherPort = 'look up the port of the broker: Kafka listens at 9092 unless `listeners` says otherwise'
   switch (failure.code) {
     case 'NO_NAME':
@@ -147,12 +156,15 @@ function inWords({ host }: Address, failure: NoAnswer): OtherListener {
       return other('nobody takes the connection', 'check the address, and firewalls between here and there')
     case 'SILENT':
       return other(
-        'something takes connections there and does not answer',
-        `see what it is, or whether it hangs; ${otherPort}`,
+        'something accepts connections there but does not respond',
+        `if it is a broker, check whether it is paused or overloaded; otherwise ${otherPort}`,
       )
     case 'NO_TLS':
     case 'ENDED':
-      return other('something takes connections there and ends them: that is no Kafka broker', otherPort)
+      return other(
+        'something accepts connections there and closes them',
+        `it may be a forwarded port whose broker is down; otherwise ${otherPort}`,
+      )
     case 'NOT_KAFKA':
       return other(
         isHttp(failure) ? 'a web server answers there, not Kafka' : 'what answers there is not Kafka',

@@ -2,7 +2,7 @@
 
 import { counted, grouped } from '../../reporters/figures.ts'
 import { type BrokerSums, nothing, sumsByBroker } from './cluster-picture.ts'
-import type { ClusterView } from './cluster-view.ts'
+import { type ClusterView, isAbsent } from './cluster-view.ts'
 
 /** Brokers that run or run no longer, and another active controller. */
 export function brokerNews(before: ClusterView, after: ClusterView): readonly string[] {
@@ -25,7 +25,11 @@ export function partitionNews(before: ClusterView, after: ClusterView): readonly
   const count = leaderless(after)
   const isSame = count === leaderless(before)
   return [
-    ...changed.map(({ id }) => `broker ${id} ${sumsText(later.get(id))}`),
+    ...changed.map((broker) => {
+      const sums = later.get(broker.id) ?? nothing
+      const caveat = isAbsent(broker) && sums.inSync > 0 ? ` according to the metadata, but it is ${broker.state}` : ''
+      return `broker ${broker.id} ${sumsText(sums)}${caveat}`
+    }),
     ...(isSame
       ? []
       : [count === 0 ? 'every partition has a leader' : `${counted(count, 'partition')} without a leader`]),

@@ -22,6 +22,8 @@ export interface ClusterPicture {
   /** The active controller; undefined during an election. */
   readonly controller: number | undefined
   readonly partitions: readonly PartitionPicture[]
+  /** The brokers that have stopped responding although their processes run. Default: none. */
+  readonly unresponsive?: readonly number[]
 }
 
 /** The partitions of one broker, added up. */
@@ -52,7 +54,7 @@ export function sumsByBroker({ partitions }: ClusterPicture): ReadonlyMap<number
   return sums
 }
 
-/** Whether every replica is in sync. */
+/** Whether the metadata lists a leader, and every replica in the ISR. */
 export function isWhole({ leader, replicas }: PartitionPicture): boolean {
   return leader >= 0 && replicas.every(({ isInSync }) => isInSync)
 }

@@ -8,7 +8,7 @@
 import { counted, grouped } from '../../reporters/figures.ts'
 import { printableAscii } from '../printable.ts'
 import { isWhole, nothing, type PartitionPicture, type ReplicaPicture, sumsByBroker } from './cluster-picture.ts'
-import type { ClusterView } from './cluster-view.ts'
+import { type ClusterView, isAbsent } from './cluster-view.ts'
 
 export interface ScreenLine {
   readonly text: string
@@ -43,7 +43,7 @@ export function screenLines(shown: Shown, { columns, rows }: ScreenSize): readon
 
 /** Where columns are few, the addresses go first. */
 function brokerLines(shown: Shown, columns: number): ScreenLine[] {
-  const { brokers, picture, chosen } = shown
+  const { brokers, chosen } = shown
   const table = brokerTable(shown)
   const [whole, narrow] = [
     aligned(table, 4),
@@ -54,7 +54,7 @@ function brokerLines(shown: Shown, columns: number): ScreenLine[] {
   ]
   const [head, ...rows] = whole[0]!.length + 2 <= columns ? whole : narrow
   return [
-    { text: `samsa: ${counted(brokers.length, 'broker')}, ${partitionsText(picture.partitions)}`, style: 'bold' },
+    { text: `samsa: ${counted(brokers.length, 'broker')}, ${partitionsText(shown)}`, style: 'bold' },
     { text: `  ${head}`, style: 'dim' },
     ...rows.map((row, index) => {
       const isChosen = brokers[index]!.id === chosen
@@ -66,7 +66,7 @@ function brokerLines(shown: Shown, columns: number): ScreenLine[] {
 function brokerTable({ brokers, picture }: Shown): string[][] {
   const sums = sumsByBroker(picture)
   return [
-    ['broker', 'clients at', 'state', 'controller', 'leads', 'in sync', 'behind'],
+    ['broker', 'clients at', 'state', 'controller', 'leads', 'in ISR', 'behind'],
     ...brokers.map(({ id, endpoint, state }) => {
       const { leads, inSync, replicas, behind } = sums.get(id) ?? nothing
       const place = [String(id), endpoint, state, picture.controller === id ? 'active' : '']
@@ -75,35 +75,50 @@ function brokerTable({ brokers, picture }: Shown): string[][] {
   ]
 }
 
-function partitionsText(partitions: readonly PartitionPicture[]): string {
-  const [led, whole] = [partitions.filter(({ leader }) => leader >= 0).length, partitions.filter(isWhole).length]
+/** The states of the brokers that are known not to work, by their ids. */
+type Absences = ReadonlyMap<number, string>
+
+function absencesOf({ brokers }: ClusterView): Absences {
+  return new Map(brokers.filter(isAbsent).map(({ id, state }) => [id, state]))
+}
+
+/** Whether a partition has a leader, and all of its replicas are in the ISR and on working brokers. */
+function isHealthy(partition: PartitionPicture, absences: Absences): boolean {
+  return isWhole(partition) && !partition.replicas.some(({ broker }) => absences.has(broker))
+}
+
+function partitionsText(view: ClusterView): string {
+  const [{ partitions }, absences] = [view.picture, absencesOf(view)]
+  const led = partitions.filter(({ leader }) => leader >= 0 && !absences.has(leader)).length
+  const whole = partitions.filter((partition) => isHealthy(partition, absences)).length
   const total = partitions.length
   if (total === 0) return 'no topics yet'
   if (whole === total) return `${counted(total, 'partition')}, every replica in sync`
-  const leaderless = led === total ? '' : `, ${grouped(total - led)} without a leader`
-  return `${grouped(whole)} of ${counted(total, 'partition')} in sync everywhere${leaderless}`
+  const leaderless = led === total ? '' : `, ${grouped(total - led)} without a live leader`
+  return `${grouped(whole)} of ${counted(total, 'partition')} fully in sync${leaderless}`
 }
 
 /** Partitions and what happened, each with a blank line before it. */
-function rest({ picture, happened }: Shown, rows: number): ScreenLine[] {
+function rest(shown: Shown, rows: number): ScreenLine[] {
+  const { picture, happened } = shown
   const wanted = picture.partitions.length === 0 ? 0 : picture.partitions.length + 2
   const forPartitions = Math.min(wanted, Math.max(0, rows - Math.min(HAPPENED_ROWS, happened.length + 1)))
-  const partitions = partitionLines(picture.partitions, forPartitions)
+  const partitions = partitionLines(picture.partitions, absencesOf(shown), forPartitions)
   const left = rows - partitions.length - 1
   const latest = left < 1 ? [] : happened.slice(-left)
   return [...partitions, ...(latest.length === 0 ? [] : [{ text: '' }]), ...latest.map((text) => ({ text }))]
 }
 
 /** Those that are not in sync everywhere come first. */
-function partitionLines(partitions: readonly PartitionPicture[], rows: number): ScreenLine[] {
+function partitionLines(partitions: readonly PartitionPicture[], absences: Absences, rows: number): ScreenLine[] {
   if (rows < 3) return []
-  const sorted = [...partitions].sort((a, b) => Number(isWhole(a)) - Number(isWhole(b)))
+  const sorted = [...partitions].sort((a, b) => Number(isHealthy(a, absences)) - Number(isHealthy(b, absences)))
   const room = rows - 2
   const shown = sorted.length <= room ? sorted : sorted.slice(0, room - 1)
   const table = shown.map(({ topic, partition, leader, replicas }) => [
     `${shortened(topic, TOPIC_LENGTH_MAX)}-${partition}`,
     leader < 0 ? 'none' : String(leader),
-    replicas.map((replica) => replicaText(replica, leader)).join('  '),
+    replicas.map((replica) => replicaText(replica, leader, absences)).join('  '),
   ])
   const [head, ...lines] = aligned([['partition', 'leader', 'replicas (records behind)'], ...table], 3)
   const more = sorted.length - shown.length
@@ -115,8 +130,10 @@ function partitionLines(partitions: readonly PartitionPicture[], rows: number): 
   ]
 }
 
-function replicaText({ broker, isInSync, behind }: ReplicaPicture, leader: number): string {
-  const name = isInSync ? String(broker) : `${broker} out of sync`
+function replicaText({ broker, isInSync, behind }: ReplicaPicture, leader: number, absences: Absences): string {
+  const absence = absences.get(broker)
+  const inIsr = absence === undefined ? String(broker) : `${broker} ${absence}, still in ISR`
+  const name = isInSync ? inIsr : `${broker} out of sync`
   if (broker === leader) return name
   return `${name} (${behind === undefined ? '?' : grouped(behind)})`
 }

@@ -9,7 +9,7 @@ export interface ShownBroker {
   readonly id: number
   /** `HOST:PORT` */
   readonly endpoint: string
-  readonly state: ProcessState | 'paused'
+  readonly state: ProcessState | 'paused' | 'unresponsive'
   /** Why it is down, where nobody asked for that. */
   readonly failure: string | undefined
 }
@@ -21,11 +21,21 @@ export interface ClusterView {
 
 /** The brokers as they are now, with what was seen of their cluster. */
 export function viewOf(brokers: readonly LocalBroker[], picture: ClusterPicture): ClusterView {
+  const isUnresponsive = (id: number, state: ProcessState) => state === 'running' && picture.unresponsive?.includes(id)
   const shown = brokers.map(({ id, address, process: { state, isPaused, failure } }) => ({
     id,
     endpoint: endpointOf(address),
-    state: isPaused ? ('paused' as const) : state,
+    state: isPaused ? ('paused' as const) : isUnresponsive(id, state) ? ('unresponsive' as const) : state,
     failure,
   }))
-  return { brokers: shown, picture }
+  // The other nodes keep naming a dead controller until they elect a new one. A starting node can already be elected.
+  const isControllerAbsent = shown.some(
+    (broker) => broker.id === picture.controller && isAbsent(broker) && broker.state !== 'starting',
+  )
+  return { brokers: shown, picture: isControllerAbsent ? { ...picture, controller: undefined } : picture }
+}
+
+/** Whether a broker is known not to serve clients. The metadata keeps it in the ISR until the controller fences it. */
+export function isAbsent({ state }: ShownBroker): boolean {
+  return state !== 'running' && state !== 'stopping'
 }

@@ -19,6 +19,8 @@ import type { LocalBroker } from './local-cluster.ts'
 
 /** Nodes are on this machine: who takes longer is not there. */
 const ANSWER_MS_MAX = 1_000
+/** One missed poll may be a busy moment. */
+const MISSED_POLLS_MAX = 2
 const DEBUGGING_REPLICA = -2
 const LATEST = -1
 
@@ -31,6 +33,8 @@ export class ClusterWatch {
   readonly #world: RealWorld
   readonly #peers: Peers
   #known: LogEnds = new Map()
+  /** For each running broker, how many polls in a row it has not responded to. */
+  readonly #missedPolls = new Map<number, number>()
   #last: ClusterPicture = { controller: undefined, partitions: [] }
 
   constructor(brokers: readonly LocalBroker[]) {
@@ -43,11 +47,12 @@ export class ClusterWatch {
   async look(): Promise<ClusterPicture> {
     const controller = await this.#controller()
     const topics = await this.#topics(controller)
-    if (topics === undefined) return { ...this.#last, controller }
+    const unresponsive = [...this.#missedPolls].flatMap(([id, missed]) => (missed >= MISSED_POLLS_MAX ? [id] : []))
+    if (topics === undefined) return { ...this.#last, controller, unresponsive }
     const leaders = await this.#logEnds(topics, ({ leaderId }, broker) => leaderId === broker)
     const followers = await this.#logEnds(topics, ({ leaderId }, broker) => leaderId !== broker)
     this.#known = merged(this.#brokers, [this.#known, leaders, followers])
-    this.#last = { controller, partitions: picturesOf(topics, this.#known) }
+    this.#last = { controller, unresponsive, partitions: picturesOf(topics, this.#known) }
     return this.#last
   }
 
@@ -63,9 +68,15 @@ export class ClusterWatch {
   /** Whom the newest epoch has for its leader. */
   async #controller(): Promise<number | undefined> {
     const body = { topics: [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }] }
+    const asked = this.#answering
     const answers = await Promise.all(
-      this.#answering.map(({ controllerAddress }) => this.#ask(controllerAddress, apis.describeQuorum, body)),
+      asked.map(({ controllerAddress }) => this.#ask(controllerAddress, apis.describeQuorum, body)),
     )
+    const silent = asked.filter((_, index) => answers[index] === undefined)
+    for (const broker of this.#brokers) {
+      const hasMissed = silent.includes(broker) && broker.process.state === 'running'
+      this.#missedPolls.set(broker.id, hasMissed ? (this.#missedPolls.get(broker.id) ?? 0) + 1 : 0)
+    }
     const seen = answers.flatMap((answer) => answer?.topics[0]?.partitions[0] ?? [])
     const newest = seen.reduce((epoch, { leaderEpoch }) => Math.max(epoch, leaderEpoch), -1)
     return seen.find(({ leaderEpoch, leaderId }) => leaderEpoch === newest && leaderId >= 0)?.leaderId

@@ -9,6 +9,8 @@ import type { LocalBroker } from './local-cluster.ts'
 /** The pause between two looks; many partitions take long to look at, and get a longer one. */
 const PAUSE_MS = 500
 const PAUSE_FOR_EACH_MS = 10
+/** A poll that waited for an unresponsive broker must not freeze the view. */
+const PAUSE_MS_MAX = 3_000
 
 export class Observation {
   readonly #brokers: readonly LocalBroker[]
@@ -45,7 +47,10 @@ export class Observation {
     if (this.#isOver) return
     this.#show(picture)
     const tookMs = performance.now() - from
-    this.#timer = setTimeout(() => void this.#look(), Math.max(PAUSE_MS, tookMs * PAUSE_FOR_EACH_MS))
+    this.#timer = setTimeout(
+      () => void this.#look(),
+      Math.max(PAUSE_MS, Math.min(tookMs * PAUSE_FOR_EACH_MS, PAUSE_MS_MAX)),
+    )
   }
 
   #show(picture: ClusterPicture): void {

@@ -41,7 +41,7 @@ describe('an address that clients are told and cannot use', () => {
     const port = await advertising({ host: 'broker', port: 29_092 })
     expect(await wrongs(port)).toEqual([
       expect.stringMatching(
-        /^wrong {2}broker 1: clients are told to connect to broker:29092; this machine does not know the name "broker"; set advertised\.listeners /,
+        /^wrong {2}broker 1: advertises broker:29092; this machine does not know the name "broker"; set advertised\.listeners /,
       ),
     ])
     expect(await wrongs(port)).toEqual([expect.stringContaining(`such as localhost:${port}`)])
@@ -50,31 +50,33 @@ describe('an address that clients are told and cannot use', () => {
   test('is one at which nobody listens', async () => {
     const port = await closed()
     const lines = await wrongs(await advertising({ host: '127.0.0.1', port }))
-    expect(lines).toEqual([expect.stringContaining(`connect to 127.0.0.1:${port}; nothing listens there`)])
+    expect(lines).toEqual([
+      expect.stringContaining(`127.0.0.1:${port}; nothing listens there; set advertised.listeners`),
+    ])
   })
 
   test('is that of another cluster', async () => {
     const other = await broker({ cluster: (port) => ({ ...alone(port), clusterId: 'two' }) })
     const lines = await wrongs(await advertising({ host: '127.0.0.1', port: other }))
-    expect(lines).toEqual([expect.stringContaining('where another cluster answers (two)')])
+    expect(lines).toEqual([expect.stringContaining('another cluster responds there (two)')])
   })
 
   test('is told by two brokers of themselves', async () => {
     const same = { host: 'localhost', port: 9092 }
     const lines = await wrongs(await advertising(same, same))
     expect(lines).toHaveLength(2)
-    expect(lines[0]).toContain('and broker 2 says the same of itself')
+    expect(lines[0]).toContain('broker 2 advertises the same address')
   })
 
   test('stands for every address', async () => {
     const lines = await wrongs(await advertising({ host: '0.0.0.0', port: 9092 }))
-    expect(lines).toEqual([expect.stringContaining('connect to 0.0.0.0:9092, which is no address of any machine')])
+    expect(lines).toEqual([expect.stringContaining('0.0.0.0:9092; clients cannot connect to a wildcard address')])
   })
 
   test('makes no sense, or would move the cursor, and is shown as text', async () => {
     const port = await advertising({ host: '\u001b[2J', port: 1 }, { host: 'localhost', port: 0 })
     const findings = await examine(port)
-    expect(findings.map(lineOf).join('\n')).toContain('connect to \\u{1b}[2J:1; ')
+    expect(findings.map(lineOf).join('\n')).toContain('advertises \\u{1b}[2J:1; ')
     expect(findings.map(lineOf).join('\n')).toContain('there is no such port')
     expect(jsonOf(findings)).toMatch(/^[ -~]*\\u001b\[2J[ -~]*$/)
     expect(JSON.parse(jsonOf(findings)).ok).toBe(false)
@@ -120,7 +122,7 @@ describe('a port that is not one for plaintext clients', () => {
   test('of something that never says anything, for which nobody waits long', async () => {
     const port = await listen(createTcpServer(() => undefined))
     const beganMs = performance.now()
-    expect(await wrongs(port, 600)).toEqual([expect.stringContaining('takes connections there and does not answer')])
+    expect(await wrongs(port, 600)).toEqual([expect.stringContaining('accepts connections there but does not respond')])
     expect(performance.now() - beganMs).toBeLessThan(5000)
   })
 
@@ -151,11 +153,40 @@ describe('a cluster that is not well', () => {
   })
 
   test.each([
-    ['says so', { ...leaderSince(0), errorCode: errorCode.NOT_LEADER_OR_FOLLOWER, leaderId: -1 }],
-    ['does not answer', 'silence'],
-  ] as const)('has no controller, and %s', async (_how, quorum) => {
+    [
+      'says so',
+      { ...leaderSince(0), errorCode: errorCode.NOT_LEADER_OR_FOLLOWER, leaderId: -1 },
+      'the cluster has no active controller',
+    ],
+    ['does not answer', 'silence', 'no active controller responded in time'],
+  ] as const)('has no controller, and %s', async (_how, quorum, message) => {
     const lines = await wrongs(await broker({ quorum }), 1500)
-    expect(lines).toEqual([expect.stringContaining('the cluster has no active controller')])
+    expect(lines).toEqual([expect.stringContaining(message)])
+  })
+
+  test.each([
+    ['killed', closed, 'the broker may be down'],
+    ['paused', () => listen(createTcpServer(() => undefined)), 'the broker may be paused or overloaded'],
+  ])('has a broker that was %s, which is not blamed on its settings', async (_how, open, advice) => {
+    const second = { nodeId: 2, host: '127.0.0.1', port: await open() }
+    const topics = [{ errorCode: 0, name: 'orders', partitions: [partition(0, 2, [1, 2])] }]
+    const port = await broker({
+      cluster: (own) => ({ ...alone(own), brokers: [...alone(own).brokers!, second], topics }),
+    })
+    const lines = await wrongs(port, 1500)
+    expect(lines).toEqual([
+      expect.stringContaining(`${advice}, and the cluster still lists it as the leader of 1 partition`),
+    ])
+    expect(lines[0]).not.toContain('advertised.listeners')
+  })
+
+  test('has a fenced broker, whose replicas are out of sync', async () => {
+    const topics = [{ errorCode: 0, name: 'orders', partitions: [partition(0, 1, [1])] }]
+    const findings = await examine(await broker({ cluster: (own) => ({ ...alone(own), topics }) }))
+    expect(findings.filter(({ result }) => result !== 'ok').map(lineOf)).toEqual([
+      expect.stringMatching(/^note +broker 2: has replicas, but the cluster does not list it as live/),
+      expect.stringMatching(/^note +partitions: 1 \(orders-0\) with a replica out of sync/),
+    ])
   })
 
   test('has a clock that is an hour off', async () => {

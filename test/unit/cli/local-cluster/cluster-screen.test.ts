@@ -29,11 +29,11 @@ const texts = (what: Shown, columns = 80, rows = 24): string[] =>
 describe('the screen of a cluster', () => {
   it('says who leads, who is in sync, how far each replica is behind, and who is the active controller', () => {
     expect(texts(shown([partition('orders', 0), partition('orders', 1, 3)])).slice(0, 9)).toEqual([
-      'samsa: 3 brokers, 1 of 2 partitions in sync everywhere',
-      '  broker  clients at      state    controller  leads  in sync  behind',
-      '> 1       127.0.0.1:9092  running                  2   2 of 2       0',
-      '  2       127.0.0.1:9093  running  active          0   2 of 2       0',
-      '  3       127.0.0.1:9094  running                  0   1 of 2   1 234',
+      'samsa: 3 brokers, 1 of 2 partitions fully in sync',
+      '  broker  clients at      state    controller  leads  in ISR  behind',
+      '> 1       127.0.0.1:9092  running                  2  2 of 2       0',
+      '  2       127.0.0.1:9093  running  active          0  2 of 2       0',
+      '  3       127.0.0.1:9094  running                  0  1 of 2   1 234',
       '',
       '  partition  leader  replicas (records behind)',
       '  orders-1   1       1  2 (0)  3 out of sync (1 234)',
@@ -74,18 +74,28 @@ describe('the screen of a cluster', () => {
   it('goes without addresses where the terminal is narrow, and without partitions where it is low', () => {
     expect(texts(shown([partition('orders', 0)]), 60, 6)).toEqual([
       'samsa: 3 brokers, 1 partition, every replica in sync',
-      '  broker  state    controller  leads  in sync  behind',
-      '> 1       running                  1   1 of 1       0',
-      '  2       running  active          0   1 of 1       0',
-      '  3       running                  0   1 of 1       0',
+      '  broker  state    controller  leads  in ISR  behind',
+      '> 1       running                  1  1 of 1       0',
+      '  2       running  active          0  1 of 1       0',
+      '  3       running                  0  1 of 1       0',
       '1-3 choose   k kill   p pause or go on   r restart   q quit',
     ])
   })
 
+  it.each(['down', 'paused', 'unresponsive'] as const)(
+    'does not call the replicas of a broker that is %s in sync',
+    (state) => {
+      const brokers = [{ ...broker(1), state }, broker(2), broker(3)]
+      const lines = texts(shown([partition('orders', 0)], { brokers }))
+      expect(lines[0]).toBe('samsa: 3 brokers, 0 of 1 partition fully in sync, 1 without a live leader')
+      expect(lines).toContain(`  orders-0   1       1 ${state}, still in ISR  2 (0)  3 (0)`)
+    },
+  )
+
   it('names partitions without a leader, and replicas that never told how far they are', () => {
     const unknown = { broker: 2, isInSync: true, behind: undefined }
     const lines = texts(shown([{ topic: 'orders', partition: 0, leader: -1, replicas: [unknown] }]))
-    expect(lines[0]).toBe('samsa: 3 brokers, 0 of 1 partition in sync everywhere, 1 without a leader')
+    expect(lines[0]).toBe('samsa: 3 brokers, 0 of 1 partition fully in sync, 1 without a live leader')
     expect(lines).toContain('  orders-0   none    2 (?)')
   })
 })
