@@ -1,4 +1,4 @@
-/** Batches of the metadata log as records: what is delivered once it is committed. */
+/** Decodes batches of the metadata log into the records that are delivered to listeners. */
 
 import { decodeMetadataRecord } from '../../protocol/metadata-records/table.ts'
 import { ProtocolError } from '../../protocol/protocol-error.ts'
@@ -10,7 +10,10 @@ import { DirectoryError } from '../log/meta-properties.ts'
 import { dynamicVotersAdvice, kraftVersionProblem } from './kraft-version.ts'
 import type { CommittedBatch } from './quorum.ts'
 
-/** The records of the batch at `at`. @throws {DirectoryError} for one that this program does not know: to skip it would lose a decision. */
+/**
+ * Decodes the batch at `at`.
+ * @throws {DirectoryError} if a record is unknown, because skipping it would lose a metadata change.
+ */
 export function committedIn(bytes: Uint8Array, at: number): CommittedBatch {
   const header = readBatchHeader(bytes, at)
   const { baseOffset, isControl } = header

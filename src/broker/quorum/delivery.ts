@@ -1,10 +1,9 @@
 /**
- * Hands what is committed to the listeners, once per life and in order: from memory where this life has appended it, else
- * from the log; and a snapshot in place of everything before it.
+ * Delivers committed batches to the listeners, in order and once per incarnation. Recently appended batches come from
+ * memory and older ones from the log. A snapshot replaces everything that was delivered before it.
  *
- * `deliverTo` may be called at any time and goes as far as it can; while a read is under way the rest waits for it, and
- * after so many records for an event of its own, so that a node that has much to catch up on does other things too. A
- * batch that this program cannot understand ends the life (`onFailed`): nothing goes on with half a state.
+ * `deliverTo` may be called at any time. Delivery pauses for disk reads, and yields to the event loop at intervals so
+ * that a node that is far behind stays responsive. A batch that cannot be decoded stops the node (`onFailed`).
  */
 
 import { assert } from '../../world/assert.ts'
@@ -16,7 +15,7 @@ import { batchesIn, type MetadataLog } from './metadata-log.ts'
 import type { CommittedBatch, QuorumListener, SnapshotReceiver } from './quorum.ts'
 import type { SnapshotId } from './snapshots/snapshot-id.ts'
 
-/** Once so many records were delivered in one event, the next batch is delivered in another. */
+/** Delivery yields to the event loop after this many records. */
 const EVENT_RECORDS = 500
 
 export interface DeliveryOptions {
@@ -24,7 +23,7 @@ export interface DeliveryOptions {
   readonly log: MetadataLog
   readonly observer: Observer
   readonly listeners: readonly QuorumListener[]
-  /** Called behind each batch and snapshot, when every listener has it. */
+  /** Called after each batch or snapshot has reached all listeners. */
   readonly onDelivered: () => void
   readonly onFailed: (error: DirectoryError | DiskError) => void
 }
@@ -35,7 +34,7 @@ export class Delivery {
   #wanted = 0
   /** Batches that were read from the log and are not delivered yet. */
   #read: Iterator<CommittedBatch> | undefined
-  /** A read, or the next event, is waited for. */
+  /** True while waiting for a read or for the next event. */
   #isWaiting = false
   #hasFailed = false
 
@@ -48,7 +47,7 @@ export class Delivery {
     return this.#end
   }
 
-  /** Everything below `highWatermark` is committed. */
+  /** Delivers all records below `highWatermark`, which must be committed. */
   deliverTo(highWatermark: number): void {
     this.#wanted = Math.max(this.#wanted, highWatermark)
     let records = 0
@@ -65,8 +64,8 @@ export class Delivery {
   }
 
   /**
-   * Puts a snapshot, whose end lies at or behind what was delivered, in place of it, once it is complete. Nothing may be
-   * under way until then.
+   * Starts delivering a snapshot, which takes effect when it is complete. It must not end before the delivered offset,
+   * and no other delivery may run until then.
    */
   beginSnapshot(id: SnapshotId): SnapshotReceiver {
     const { listeners, observer, onDelivered } = this.#options
@@ -85,12 +84,12 @@ export class Delivery {
     }
   }
 
-  /** Whether something committed is yet to be delivered; a snapshot waits for it. */
+  /** Whether a delivery is in progress. A snapshot must wait for it. */
   get isUnderWay(): boolean {
     return this.#isWaiting
   }
 
-  /** The next batch, where it need not be read. */
+  /** Returns the next batch if it is available without a disk read. */
   #nextAtHand(): CommittedBatch | undefined {
     const read = this.#read?.next()
     if (read !== undefined && read.done !== true) return read.value
@@ -123,7 +122,7 @@ export class Delivery {
     assert(committed.baseOffset === this.#end, 'committed records are delivered once and in order')
     this.#end = committed.endOffset
     const { listeners, observer, onDelivered } = this.#options
-    // First, for a listener may answer what waited for the commit and then end this life.
+    // Trace first, because a listener may respond to a waiting request and then stop the node.
     if (observer.watching) observer.tell({ type: 'MetadataCommitted', endOffset: committed.endOffset })
     for (const listener of listeners) listener.committed?.(committed)
     onDelivered()

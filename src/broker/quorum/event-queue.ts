@@ -1,9 +1,8 @@
 /**
- * The events of a quorum node, one at a time: while one is being carried out, the next ones wait, as they would for
- * Kafka's one raft thread.
+ * The event queue of a quorum node. Events are handled one at a time, as on Kafka's single Raft thread.
  *
- * `hold` keeps them back, `release` lets the next one go; whoever takes an event holds first. It begins held. How many
- * wait is bounded by the connections: each has one request under way. See docs/decisions/0010.
+ * The queue starts held, and is held while an event is handled; `release` starts the next one. Its length is bounded by
+ * the number of connections, because each has one request in flight. See docs/decisions/0010.
  */
 
 import type { RaftEvent } from './raft/raft-events.ts'
@@ -15,7 +14,7 @@ export class EventQueue {
   #isClosed = false
   #whenIdle: () => void = () => undefined
 
-  /** `take` is given each event, held; it releases when the event is carried out. */
+  /** `take` is called with each event while the queue is held. It must call `release` when it has finished. */
   constructor(take: (event: RaftEvent) => void) {
     this.#take = take
   }
@@ -28,19 +27,19 @@ export class EventQueue {
     return this.#isClosed
   }
 
-  /** An event from outside: taken at once where nothing is under way. */
+  /** Adds an external event. It is handled at once if the queue is idle. */
   post(event: RaftEvent): void {
     if (this.#isClosed) return
     this.#events.push(event)
     if (!this.#isHeld) this.#run()
   }
 
-  /** An event that follows from the one that is being carried out; behind those that wait. */
+  /** Adds an event caused by the current one to the end of the queue. */
   follow(event: RaftEvent): void {
     this.#events.push(event)
   }
 
-  /** The end of what was waited for: nothing that came in meanwhile may come before it. */
+  /** Adds a completion to the front of the queue, ahead of the events that arrived in the meantime. */
   followAtOnce(event: RaftEvent): void {
     this.#events.unshift(event)
   }
@@ -49,14 +48,14 @@ export class EventQueue {
     this.#isHeld = true
   }
 
-  /** What was under way is carried out. */
+  /** Marks the current event as finished. */
   release(): void {
     this.#isHeld = false
     if (this.#isClosed) this.#whenIdle()
     else this.#run()
   }
 
-  /** No event is taken any more, those that wait included; `done` when what is under way is carried out. */
+  /** Drops all queued and future events. Calls `done` when the current event has finished. */
   close(done: () => void = () => undefined): void {
     this.#isClosed = true
     this.#events.length = 0

@@ -1,9 +1,9 @@
 /**
- * What a follower fetched, checked before a byte of it is appended: whole batches that go on where the log ends, with
- * checksums that hold and epochs that do not go back and are not above the leader's.
+ * Validates the batches that a follower fetched, before any is appended. They must continue at the log end offset and
+ * have valid checksums. Their epochs must not decrease or exceed the leader's.
  *
- * A batch that is cut off behind others is no fault (the leader's limit cut it); anything else that is wrong refuses
- * the whole answer. Source: KIP-595; KAFKA-14104 for the checksum.
+ * An incomplete last batch is ignored, because the leader's size limit can cut it. Any other problem rejects the whole
+ * response. Source: KIP-595; KAFKA-14104 for the checksum.
  */
 
 import { BATCH_HEADER_BYTES, batchBytes, readBatchHeader } from '../../protocol/record-batch.ts'
@@ -11,7 +11,7 @@ import { checkBatchFrame } from '../../protocol/record-batch-validation.ts'
 import type { Codecs } from '../../world/codecs.ts'
 import type { LogEnd } from './raft/raft-events.ts'
 
-/** The batches, each a slice of `records`; or what is wrong with them, for people. */
+/** Returns a copy of each batch, or a description of the problem. */
 export function fetchedBatches(
   records: Uint8Array,
   end: LogEnd,

@@ -1,7 +1,4 @@
-/**
- * Tells people which controller leads the quorum, and when none does: one line for what comes of an election, however many
- * rounds it takes.
- */
+/** Logs which controller leads the quorum, or that none does. An election produces one line, even with several rounds. */
 
 import type { Clock } from '../../world/clock.ts'
 import type { Observer } from '../observe/observer.ts'
@@ -10,11 +7,11 @@ import type { QuorumLeader, QuorumListener } from './quorum.ts'
 export interface LeaderLinesOptions {
   readonly clock: Clock
   readonly observer: Observer
-  /** The controllers, of which a majority must run. */
+  /** The ids of all controllers. */
   readonly voters: readonly number[]
 }
 
-/** From the first change to the line. Most elections are over by then. */
+/** The delay between a leader change and its log line. Most elections finish within it. */
 const PAUSE_US = 3_000_000
 
 export class LeaderLines implements QuorumListener {

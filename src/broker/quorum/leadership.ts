@@ -1,16 +1,16 @@
 /**
- * Who leads, as the listeners of a quorum node are told, and when the node is caught up with who leads.
+ * Notifies the listeners of leader changes, and tracks when this node has caught up with the leader.
  *
- * A leader is told that it leads when it has been delivered the record that opens its epoch: what it decides from then on
- * is decided on everything of earlier epochs. Every `elected` is followed by one `resigned` of the same epoch, at the
- * latest when the node stops. Nothing is decided here about who leads; see `raft/`.
+ * `elected` is called only after the first record of the new epoch has been delivered, so the new leader has seen all
+ * records of earlier epochs. Every `elected` is followed by one `resigned` for the same epoch, at the latest when the
+ * node stops. Elections themselves are in `raft/`.
  */
 
 import type { Observer } from '../observe/observer.ts'
 import type { QuorumLeader, QuorumListener } from './quorum.ts'
 import type { RaftState } from './raft/raft-state.ts'
 
-/** How far a node is with what is committed. */
+/** How far the committed records have been delivered. */
 export interface Delivered {
   /** Everything below this offset is delivered. */
   readonly end: () => number
@@ -22,7 +22,7 @@ export class Leadership {
   readonly #observer: Observer
   readonly #listeners: readonly QuorumListener[]
   #told: QuorumLeader = { leaderId: -1, epoch: 0 }
-  /** The epoch in which this node was told that it leads, and has not been told otherwise. */
+  /** The epoch for which `elected` was called, until `resigned` is called. */
   #leads: number | undefined
   #waitingToCatchUp: (() => void)[] = []
 
@@ -31,17 +31,17 @@ export class Leadership {
     this.#listeners = listeners
   }
 
-  /** The leader that the listeners know. */
+  /** The leader that was last announced to the listeners. */
   get leader(): QuorumLeader {
     return this.#told
   }
 
-  /** Whether this node leads in `epoch` and its listeners were told. */
+  /** Whether this node leads in `epoch` and has announced this to its listeners. */
   leadsIn(epoch: number): boolean {
     return this.#leads === epoch
   }
 
-  /** The role, the epoch or the leader is another. */
+  /** Handles a change of the role, the epoch or the leader. */
   roleChanged({ election, role }: RaftState, selfId: number): void {
     const { epoch } = election
     if (this.#observer.watching) {
@@ -52,14 +52,14 @@ export class Leadership {
       }
     }
     if (!(role.kind === 'leader' && epoch === this.#leads)) this.end()
-    // A leader that has resigned is known to lead no longer.
+    // A resigned leader reports that there is no leader.
     const leaderId = role.kind === 'resigned' ? -1 : election.leaderId
     if (this.#told.leaderId === leaderId && this.#told.epoch === epoch) return
     this.#told = { leaderId, epoch }
     for (const listener of this.#listeners) listener.leaderChanged?.(this.#told)
   }
 
-  /** Something was delivered: a leader may lead from now on. */
+  /** Called after each delivery. Announces this node's leadership once the epoch's first record is delivered. */
   delivered({ role, election }: RaftState, delivered: Delivered): void {
     if (role.kind !== 'leader' || this.#leads !== undefined || delivered.end() <= role.epochStart) return
     const { epoch } = election
@@ -68,7 +68,7 @@ export class Leadership {
     for (const listener of this.#listeners) listener.elected?.(epoch)
   }
 
-  /** This node leads no longer, if it did. */
+  /** Announces the end of this node's leadership, if it was leading. */
   end(): void {
     const epoch = this.#leads
     if (epoch === undefined) return
@@ -77,7 +77,7 @@ export class Leadership {
     for (const listener of this.#listeners) listener.resigned?.(epoch)
   }
 
-  /** Calls `done` from the next `lookWhetherCaughtUp` that finds it so. */
+  /** Calls `done` from the first `checkCaughtUp` that finds the node caught up. */
   whenCaughtUp(done: () => void): void {
     this.#waitingToCatchUp.push(done)
   }
@@ -87,7 +87,7 @@ export class Leadership {
     for (const done of this.#waitingToCatchUp.splice(0)) done()
   }
 
-  /** Delivered what was committed when the leader's epoch began: its first record, and what the leader had committed. */
+  /** Whether the first record of the leader's epoch, and everything below the leader's high watermark, is delivered. */
   #isCaughtUp({ role, election }: RaftState, delivered: Delivered): boolean {
     const end = delivered.end()
     if (role.kind === 'leader') return this.leadsIn(election.epoch)

@@ -1,9 +1,10 @@
 /**
- * The effects of a step that touch the disk: the election state, the metadata log, and what a fetch is answered from it.
+ * Executes the Raft effects that use the disk: persisting the election state, changing the metadata log, and reading
+ * records for a fetch.
  *
- * Those that take time call `then` when they are done and durable; the node takes no other event until then. Those that
- * take none give the event that follows from them. A disk that cannot do what a promise hangs on takes the log directory
- * offline, and `then` is not called. A full disk is no such thing: whoever cannot append gives up what it was about.
+ * Asynchronous effects call `then` once they are durable, and the node handles no other event until then. Synchronous
+ * effects return the event that follows from them. A disk error takes the log directory offline, and `then` is not
+ * called. A full disk does not: a failed append is abandoned, and a vote is retried.
  */
 
 import type { World } from '../../world/world.ts'
@@ -15,7 +16,7 @@ import { writeQuorumState } from './quorum-state.ts'
 import type { PeerAnswer, PeerRequest, RaftEvent } from './raft/raft-events.ts'
 import type { ElectionState } from './raft/raft-state.ts'
 
-/** Between two tries to put a vote on record, where the disk is full. */
+/** The interval between attempts to persist the election state on a full disk. */
 const RETRY_US = 1_000_000
 
 export interface LogEffectsOptions {
@@ -41,7 +42,7 @@ export class LogEffects {
         world.clock.setTimer(RETRY_US, () => this.persist(election, then))
         return
       }
-      // Without a durable vote nothing can be said that the next life would not contradict.
+      // Without a durable vote, the node could contradict its own responses after a restart.
       if (error !== undefined) return directory.fail(error)
       if (observer.watching) {
         observer.tell({ type: 'VotePersisted', epoch: election.epoch, votedFor: election.votedFor?.id ?? -1 })
@@ -55,7 +56,7 @@ export class LogEffects {
     world.promises.whenSettled(log.truncate(endOffset), then, (error) => directory.fail(asDiskError(error)))
   }
 
-  /** Appends the record that opens the epoch of this leader. */
+  /** Appends the leader-change record that starts this leader's epoch. */
   openEpoch(epoch: number, granted: readonly number[]): RaftEvent {
     const { log, directory, voters } = this.#options
     const result = log.appendLeaderChange(directory.meta.nodeId, epoch, voters, granted)
@@ -64,7 +65,7 @@ export class LogEffects {
     return { type: 'resign', epoch }
   }
 
-  /** Appends what the leader of `epoch` sent. */
+  /** Appends the records that the leader of `epoch` sent. */
   appendFetched(records: Uint8Array, epoch: number): RaftEvent {
     const { log, directory, observer } = this.#options
     const problem = log.appendFetched(records, epoch)
@@ -83,8 +84,8 @@ export class LogEffects {
   }
 
   /**
-   * The answer with the records that a fetch asked for, up to where the log ends now; `done` is called within this call
-   * where there are none to read.
+   * Adds the requested records, up to the current log end, to a fetch response. If there is nothing to read, `done` is
+   * called synchronously.
    */
   fillIn(request: PeerRequest, answer: PeerAnswer, done: (whole: PeerAnswer) => void): void {
     const { log, directory } = this.#options

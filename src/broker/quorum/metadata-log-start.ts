@@ -1,10 +1,10 @@
 /**
- * Where the metadata log begins when it is loaded: at 0 while nothing was forgotten, else at the first snapshot that its
- * segments go on behind. No checkpoint says so; the names of the files do.
+ * Derives the start offset of the metadata log from its file names; there is no checkpoint for it. It is 0 if nothing
+ * was deleted, and otherwise the end of the first snapshot from which the segments continue.
  *
- * Segments that a snapshot stands for are removed without a sync between them, so that a power loss may bring back an older
- * one and not the younger that went with it. What lies before such a hole is no part of the log any more: a load that
- * began there would take the hole for its end, and cut off what was promised behind it. Source: KIP-630.
+ * Segments covered by a snapshot are removed without a sync in between, so a power loss can bring back an older segment
+ * but not the next one. Segments before such a gap are not part of the log. Recovery would otherwise mistake the gap
+ * for the log end and drop the committed records after it. Source: KIP-630.
  */
 
 import { readBatchHeader } from '../../protocol/record-batch.ts'
@@ -16,7 +16,7 @@ import { scanBatches } from '../log/scan.ts'
 import type { Observer } from '../observe/observer.ts'
 import type { SnapshotId } from './snapshots/snapshot-id.ts'
 
-/** `snapshots` oldest first, without that of a bootstrap. @throws {DiskError} */
+/** `snapshots` is ordered oldest first and excludes the bootstrap snapshot. @throws {DiskError} */
 export async function metadataLogStart(
   world: World,
   observer: Observer,
@@ -34,7 +34,7 @@ export async function metadataLogStart(
   return first?.endOffset ?? snapshots.at(-1)?.endOffset ?? 0
 }
 
-/** Ascending. */
+/** The base offsets of all segments, ascending. */
 function segmentBases(world: World): readonly number[] {
   const bases = world.disk.list(METADATA_DIRECTORY).flatMap(({ name }) => {
     const parsed = parseOffsetFileName(name)
@@ -44,8 +44,8 @@ function segmentBases(world: World): readonly number[] {
 }
 
 /**
- * The base of the first segment from which the next ones follow without a hole. Only holes that begin below the newest
- * snapshot's end count: what is missing there the snapshot holds.
+ * Returns the base offset of the first segment after which there is no gap. Only gaps below the end of the newest
+ * snapshot count, because the snapshot covers the missing records.
  */
 async function firstWithoutHole(
   world: World,
@@ -61,7 +61,7 @@ async function firstWithoutHole(
   return first
 }
 
-/** The offset behind the last batch that follows the ones before it. @throws {DiskError} */
+/** The offset after the segment's last contiguous batch. @throws {DiskError} */
 async function endOfSegment(world: World, base: number): Promise<number> {
   const file = world.disk.open(joinPath(METADATA_DIRECTORY, offsetFileName(base, 'log')), { create: false })
   let end = base

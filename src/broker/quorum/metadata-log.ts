@@ -1,9 +1,8 @@
 /**
- * `__cluster_metadata-0` as the quorum uses it: what a step sees of it, appends by the leader and by a follower, and its
- * batches as records.
+ * The log of `__cluster_metadata-0` and its snapshots: the view for Raft steps, leader and follower appends, and reads.
  *
- * What was appended in this life is remembered until it is delivered, so that it need not be read again; the memory has
- * a bound, beyond which it is read from the log. Nothing here decides who may append or what is committed.
+ * Appended batches are cached until they are delivered. If the cache exceeds its bound, they are read from disk
+ * instead. This class does not decide who may append or what is committed.
  */
 
 import { encodeMetadataRecord, type MetadataRecordInput } from '../../protocol/metadata-records/table.ts'
@@ -31,18 +30,18 @@ import { type SnapshotFacts, snapshotFacts } from './snapshots/snapshot-facts.ts
 import { listSnapshots, removeSnapshot, removeSnapshotLeftovers, snapshotPath } from './snapshots/snapshot-files.ts'
 import { compareSnapshots, type SnapshotId } from './snapshots/snapshot-id.ts'
 
-/** The most a read takes at once, and what one append may be; Kafka's `MAX_BATCH_SIZE_BYTES` and `MAX_FETCH_SIZE_BYTES`. */
+/** The maximum size of one read or one append; Kafka's `MAX_BATCH_SIZE_BYTES` and `MAX_FETCH_SIZE_BYTES`. */
 export const METADATA_READ_BYTES = 8 * 1024 * 1024
-/** Bytes of batches that are remembered until they are delivered. */
+/** The maximum size of the cache of undelivered batches. */
 const REMEMBERED_BYTES = 32 * 1024 * 1024
 
 type AppendOutcome = AppendedRecords | { readonly kind: 'failed'; readonly error: DiskError }
 
-/** How much is kept; −1: all. */
+/** Retention limits; −1 means no limit. */
 export interface MetadataLimits {
-  /** Of the log and of all snapshots together. */
+  /** The total size of the log and all snapshots. */
   readonly bytesMax: number
-  /** Of what a snapshot holds. */
+  /** The age of the last record in the oldest snapshot. */
   readonly ageMaxMs: number
 }
 
@@ -50,13 +49,13 @@ export class MetadataLog implements LogView {
   readonly #world: World
   readonly #rules: QuorumRules
   readonly #log: PartitionLog
-  /** Appended and not delivered yet, in order, without a gap; empty where it had to be forgotten. */
+  /** Undelivered batches, in order and without gaps. It is cleared when it grows too large. */
   #remembered: { readonly endOffset: number; readonly batch: Uint8Array }[] = []
   #rememberedBytes = 0
-  /** The log is on its way to the end of a snapshot that was loaded. */
+  /** True while the log is being reset to the end of a downloaded snapshot. */
   #isBeginningAnew = false
 
-  /** Oldest first. The log begins at the first, or before it; nothing below is needed. */
+  /** Oldest first. The log starts at or before the first one; earlier records are not needed. */
   readonly #snapshots: SnapshotId[]
   readonly #facts = new Map<SnapshotId, SnapshotFacts>()
 
@@ -68,8 +67,8 @@ export class MetadataLog implements LogView {
   }
 
   /**
-   * Loads the log, or makes it. Where it ends before the newest snapshot, a crash came between the snapshot and the log
-   * that was to go on behind it: it begins there now. @throws {DiskError | DirectoryError}
+   * Loads or creates the log. If it ends before the newest snapshot, a crash interrupted the installation of that
+   * snapshot, and the log is reset to the snapshot's end. @throws {DiskError | DirectoryError}
    */
   static async open(
     world: World,
@@ -80,13 +79,13 @@ export class MetadataLog implements LogView {
     const exists = world.disk.list('').some(({ name }) => name === METADATA_DIRECTORY)
     if (!exists) {
       const log = directory.create(METADATA_DIRECTORY, METADATA_TOPIC_ID, metadataLogConfig())
-      // A vote that is durable in a directory that is not would be lost with it.
+      // The directory's entry must be durable, or a power loss could remove it along with a persisted vote.
       await syncDirectory(world, '')
       return new MetadataLog(world, rules, log, [])
     }
     await syncDirectory(world, '')
     removeSnapshotLeftovers(world.disk, METADATA_DIRECTORY)
-    // The bootstrap snapshot stands for no record of the log.
+    // The bootstrap snapshot covers no records of the log.
     const snapshots = listSnapshots(world.disk, METADATA_DIRECTORY).filter(({ endOffset }) => endOffset > 0)
     const start = await metadataLogStart(world, observer, snapshots)
     const log = await directory.load(METADATA_DIRECTORY, metadataLogConfig(), start)
@@ -108,7 +107,7 @@ export class MetadataLog implements LogView {
     return this.#snapshots.some((known) => known.endOffset === endOffset && known.epoch === epoch)
   }
 
-  /** A snapshot of committed records is whole and durable. */
+  /** Registers a complete, durable snapshot of committed records. */
   addSnapshot(id: SnapshotId): void {
     if (this.hasSnapshot(id)) return
     this.#snapshots.push(id)
@@ -116,9 +115,9 @@ export class MetadataLog implements LogView {
   }
 
   /**
-   * Forgets the oldest snapshots, and the records that the next one stands for, while they are too old, or log and snapshots
-   * together too large; the newest snapshot stays. Nothing while the log begins anew: the newest snapshot then lies behind its
-   * end. KIP-630. @throws {DiskError}
+   * While a limit is exceeded, deletes the oldest snapshot and the records that the next one covers. The newest
+   * snapshot is always kept. Does nothing during a reset, when the newest snapshot is past the log end. KIP-630.
+   * @throws {DiskError}
    */
   async retain(limits: MetadataLimits, committedEnd: number): Promise<void> {
     while (!this.#isBeginningAnew) {
@@ -141,14 +140,14 @@ export class MetadataLog implements LogView {
     }
   }
 
-  /** Begins anew behind a snapshot that was loaded from the leader. @throws {DiskError} */
+  /** Resets the log to the end of a snapshot downloaded from the leader. @throws {DiskError} */
   async beginAt(id: SnapshotId): Promise<void> {
     this.addSnapshot(id)
     this.#remembered = []
     this.#rememberedBytes = 0
     this.#isBeginningAnew = true
     try {
-      // What lies behind the snapshot's end was never committed there: it is of a leader that is gone.
+      // Records after the snapshot's end came from an earlier leader and were never committed.
       if (this.#log.endOffset > id.endOffset) {
         await this.#log.truncate(Math.max(id.endOffset, this.#log.startOffset))
       }
@@ -178,7 +177,7 @@ export class MetadataLog implements LogView {
     return this.#log.epochs.endOf(Math.min(epoch, this.lastEpoch), this.#log.endOffset)
   }
 
-  /** The epoch of the record at `offset`; −1 where it is not known. */
+  /** The epoch of the record at `offset`, or −1 if it is unknown. */
   epochAt(offset: number): number {
     const snapshot = this.#snapshots.find(({ endOffset }) => endOffset - 1 === offset)
     return snapshot?.epoch ?? this.#log.epochs.epochAt(offset)
@@ -188,7 +187,7 @@ export class MetadataLog implements LogView {
     this.#log.onFlushed(listener)
   }
 
-  /** Appends decisions as the leader of `epoch`, as one batch. */
+  /** Appends records as one batch, as the leader of `epoch`. */
   append(records: readonly MetadataRecordInput[], epoch: number): AppendOutcome {
     assert(records.length > 0, 'a batch has records')
     const { codecs, clock } = this.#world
@@ -197,7 +196,7 @@ export class MetadataLog implements LogView {
     return this.#append(encodeBatch({ baseOffset: 0, records: values }, codecs.crc32c), epoch)
   }
 
-  /** Opens the epoch of a leader. */
+  /** Appends the control record that starts a leader's epoch. */
   appendLeaderChange(
     leaderId: number,
     epoch: number,
@@ -210,7 +209,7 @@ export class MetadataLog implements LogView {
     return this.#append(encodeQuorumControlBatch([change], clock.wallMs(), codecs.crc32c), epoch)
   }
 
-  /** Appends what was fetched from the leader of `epoch`; or says why not, with nothing appended behind the fault. */
+  /** Appends batches fetched from the leader of `epoch`. Stops at the first problem and returns it. */
   appendFetched(records: Uint8Array, epoch: number): DiskError | string | undefined {
     const end = { epoch: this.lastEpoch, endOffset: this.endOffset }
     const batches = fetchedBatches(records, end, epoch, this.#world.codecs)
@@ -223,7 +222,7 @@ export class MetadataLog implements LogView {
     return undefined
   }
 
-  /** Cuts the log. @throws {DiskError} where it could not be done; see `PartitionLog.truncate`. */
+  /** Truncates the log. @throws {DiskError} as `PartitionLog.truncate` does. */
   async truncate(endOffset: number): Promise<void> {
     while ((this.#remembered.at(-1)?.endOffset ?? 0) > endOffset) {
       this.#rememberedBytes -= this.#remembered.pop()!.batch.length
@@ -231,12 +230,12 @@ export class MetadataLog implements LogView {
     await this.#log.truncate(endOffset)
   }
 
-  /** Whole batches of `[offset, upTo)`, one at least. */
+  /** Reads at least one whole batch from `[offset, upTo)`. */
   read(offset: number, upTo: number, done: (error: DiskError | undefined, batches: Uint8Array) => void): void {
     this.#log.read({ offset, upTo, maxBytes: METADATA_READ_BYTES, atLeastOne: true }, done)
   }
 
-  /** The next batch to deliver after `offset`, where it is remembered and ends at or below `upTo`; it is forgotten then. */
+  /** Removes and returns the cached batch that starts at `offset`, if it ends at or below `upTo`. */
   takeRemembered(offset: number, upTo: number): CommittedBatch | undefined {
     while ((this.#remembered[0]?.endOffset ?? Number.MAX_SAFE_INTEGER) <= offset) this.#forgetFirst()
     const first = this.#remembered[0]
@@ -277,20 +276,20 @@ export class MetadataLog implements LogView {
 }
 
 /**
- * Whether the log reaches the end of the newest snapshot. One that is empty there, with the epochs of what was before it,
- * was kept by a crash from forgetting them.
+ * Whether the log reaches the end of the snapshot. An empty log with a different last epoch does not count: a crash
+ * interrupted its reset before the old epochs were cleared.
  */
 function goesOnBehind(log: PartitionLog, { endOffset, epoch }: SnapshotId): boolean {
   if (log.endOffset !== endOffset) return log.endOffset > endOffset
   return log.startOffset < endOffset || (log.epochs.latest ?? epoch) === epoch
 }
 
-/** Every batch in `bytes`, as records. @throws {DirectoryError} */
+/** Decodes every batch in `bytes`. @throws {DirectoryError} */
 export function* batchesIn(bytes: Uint8Array): IterableIterator<CommittedBatch> {
   for (let at = 0; at < bytes.length; at += batchBytes(bytes, at)) yield committedIn(bytes, at)
 }
 
-/** The metadata log keeps everything and asks for a flush at each append. */
+/** The metadata log has no topic-style retention and requests a flush after each append. */
 function metadataLogConfig(): LogConfig {
   const overrides = new Map([
     ['retention.ms', '-1'],

@@ -1,12 +1,12 @@
 /**
- * Requests of this node to voters: sent at once or after a pause, unless the turn in which they were asked for is over by
- * then; each comes back as an event. It knows when all have heard that this leader resigns.
+ * Sends this node's requests to voters and posts each result as an event. A delayed request is dropped if the node's
+ * role changes first. Also tracks which voters have responded to a resignation.
  */
 
 import type { Clock } from '../../world/clock.ts'
 import type { Effect, PeerAnswer, PeerRequest, RaftEvent } from './raft/raft-events.ts'
 
-/** Sends a request to a voter; `done` is called once, never within this call, without an answer where none came. */
+/** Sends a request to a voter. `done` is called once, asynchronously, with undefined if there was no response. */
 export type SendToPeer = (to: number, request: PeerRequest, done: (answer: PeerAnswer | undefined) => void) => void
 
 export interface OutboxOptions {
@@ -18,7 +18,7 @@ export interface OutboxOptions {
 
 export class Outbox {
   readonly #options: OutboxOptions
-  /** Voters that were told that this leader resigns, and have not answered. */
+  /** The number of EndQuorumEpoch requests that are still in flight. */
   #untold = 0
   #whenAllKnow: () => void = () => undefined
 
@@ -34,7 +34,7 @@ export class Outbox {
     else clock.setTimer(delayUs, () => isTurn(turn) && this.#sendNow(effect))
   }
 
-  /** Calls `done` when every voter that was told of a resignation has answered, or after `limitUs`; perhaps both. */
+  /** Calls `done` when all EndQuorumEpoch requests have completed, or after `limitUs`. It may be called twice. */
   whenAllKnow(limitUs: number, done: () => void): void {
     const limit = this.#options.clock.setTimer(limitUs, done)
     this.#whenAllKnow = () => {

@@ -1,9 +1,9 @@
 /**
- * One node of the quorum, voter or observer, as the rest of the node knows it.
+ * One node of the quorum, voter or observer: the interface that the rest of the broker uses.
  *
- * Whatever happens is an event (`event-queue.ts`), one at a time; the steps that events lead to are decided in `raft/`,
- * taken and carried out in `step-runner.ts`. What the listeners are told of who leads is in `leadership.ts`; requests of
- * other nodes wait for their answers in `request-desk.ts`. Appends are not events: whoever leads appends at once.
+ * Inputs become events (`event-queue.ts`). `raft/` computes a step for each, and `step-runner.ts` executes it.
+ * `leadership.ts` notifies listeners of leader changes, and `request-desk.ts` holds the pending requests of peers.
+ * Appends are not events; the leader appends immediately.
  */
 
 import { errorCode } from '../../protocol/errors.ts'
@@ -27,7 +27,7 @@ import type { SnapshotRules } from './snapshots/rules.ts'
 import type { SnapshotId } from './snapshots/snapshot-id.ts'
 import { StepRunner } from './step-runner.ts'
 
-/** How long a leader that stops waits for the others to hear of it, in microseconds. */
+/** How long a stopping leader waits for the voters to acknowledge its resignation. */
 const FAREWELL_US = 1_000_000
 
 export interface QuorumNodeOptions {
@@ -68,7 +68,7 @@ export class QuorumNode implements Quorum {
     return this.#runner?.deliveredEnd ?? 0
   }
 
-  /** For who describes the quorum. Undefined before `start`. */
+  /** The Raft state, for DescribeQuorum. Undefined before `start`. */
   get state(): RaftState | undefined {
     return this.#runner?.state
   }
@@ -81,7 +81,7 @@ export class QuorumNode implements Quorum {
     return this.#options.voters
   }
 
-  /** Requests that wait for an answer from this node. */
+  /** The number of requests that this node has not responded to yet. */
   get waiting(): number {
     return this.#desk.size
   }
@@ -105,14 +105,14 @@ export class QuorumNode implements Quorum {
       listeners: this.#listeners,
     })
     const saved = await readQuorumState(world)
-    // The log has synced the directory: what a life wrote that was killed is durable now.
+    // Opening the log synced the directory, so the state written before a kill is durable now.
     if (saved !== undefined && observer.watching) {
       observer.tell({ type: 'VotePersisted', epoch: saved.epoch, votedFor: saved.votedFor?.id ?? -1 })
     }
     await this.#runner.begin(saved)
   }
 
-  /** Calls `done` once this node has been delivered all that was committed when its leader's epoch began, or later. */
+  /** Calls `done` once this node has received at least all records that were committed when the leader's epoch began. */
   whenCaughtUp(done: () => void): void {
     this.#leadership.whenCaughtUp(done)
     this.#runner?.lookWhetherCaughtUp()
@@ -130,17 +130,17 @@ export class QuorumNode implements Quorum {
     return result
   }
 
-  /** A snapshot of what was delivered is whole and durable. */
+  /** Registers a complete, durable snapshot of delivered records. */
   snapshotTaken(id: SnapshotId): void {
     this.#log!.addSnapshot(id)
   }
 
-  /** Forgets what there is more of than the limits allow, as far as a snapshot stands for it. */
+  /** Deletes old snapshots and records beyond the limits, if a newer snapshot covers them. */
   retain(limits: MetadataLimits): void {
     this.#runner!.retain(limits)
   }
 
-  /** Whether there is a snapshot of that id, for a replica that asks for it. */
+  /** Whether the snapshot exists. Also counts the request as contact from that replica. */
   hasSnapshot(id: SnapshotId, replicaId: number): boolean {
     this.#queue.post({ type: 'asked-for-snapshot', replicaId })
     return this.#log?.hasSnapshot(id) === true
@@ -150,7 +150,7 @@ export class QuorumNode implements Quorum {
     this.#queue.post({ type: 'resign', epoch })
   }
 
-  /** A request of another node; `reply` is called once. A fetch is held up to `maxWaitMs` where there is no news. */
+  /** Handles a peer's request and calls `reply` once. A fetch with nothing new is held for up to `maxWaitMs`. */
   handle(request: PeerRequest, maxWaitMs: number, reply: (answer: PeerAnswer) => void): void {
     if (this.#queue.isClosed) return reply(this.#refusal)
     const token = this.#desk.open(maxWaitMs, reply)
@@ -158,8 +158,8 @@ export class QuorumNode implements Quorum {
   }
 
   /**
-   * Ends this node's part in the quorum before a clean stop. A leader resigns first, and the other voters are told, or
-   * have had a second to hear of it. `done` when no event is taken any more.
+   * Leaves the quorum before a clean stop. A leader first resigns and waits up to a second for the other voters to
+   * acknowledge. Calls `done` when no more events are handled.
    */
   stop(done: () => void): void {
     if (this.#runner === undefined) {
@@ -176,12 +176,12 @@ export class QuorumNode implements Quorum {
     if (hasToTell) this.resign(state.election.epoch)
   }
 
-  /** What a node that has stopped says. */
+  /** The response of a stopped node. */
   get #refusal(): PeerAnswer {
     return { error: errorCode.NOT_LEADER_OR_FOLLOWER, ...this.leader }
   }
 
-  /** Followers that wait are answered, after the present step of whoever appends. */
+  /** Releases the held fetches in a later event, after the caller of `append` has finished. */
   #tellOfAppend(endOffset: number): void {
     const isNews = this.#desk.isHolding || this.#log!.heldEnd >= endOffset
     if (!isNews || this.#isTellingDue) return

@@ -1,6 +1,7 @@
 /**
- * `quorum-state`: the epoch, vote and leader that this node knows, which must survive every crash. One line of JSON, in
- * the form for static voters (data_version 0, with the voters in it). Replaced whole and durably before what it says is used. Raft §5.2, KIP-595, KIP-853.
+ * The file `quorum-state`: this node's epoch, vote and known leader, which must survive any crash. It is one line of
+ * JSON in the format for static voters (data_version 0). It is replaced atomically and durably before the node acts on
+ * the new state. Raft §5.2, KIP-595, KIP-853.
  */
 
 import type { Uuid } from '../../protocol/uuid.ts'
@@ -17,9 +18,9 @@ import type { ElectionState } from './raft/raft-state.ts'
 const FILE = 'quorum-state'
 
 /**
- * The state; undefined where this node has never taken part.
- * @throws {DirectoryError} where the file cannot be read, or is of a cluster with dynamic voters (data_version 1): a node that
- * voted there by its settings could found a second quorum, and its log could never be joined with the others' again.
+ * Reads the state. Returns undefined if this node has never joined a quorum.
+ * @throws {DirectoryError} if the file is unreadable or belongs to a cluster with dynamic voters (data_version 1). With
+ * static voters from its settings, such a node could form a second quorum whose log diverges permanently.
  */
 export async function readQuorumState(world: World): Promise<ElectionState | undefined> {
   const bytes = await readWhole(world, joinPath(METADATA_DIRECTORY, FILE))
@@ -38,7 +39,7 @@ export async function readQuorumState(world: World): Promise<ElectionState | und
   return { epoch, leaderId, votedFor: voted < 0 ? undefined : { id: voted, directoryId } }
 }
 
-/** Replaces the state; `done` once it is there for good. */
+/** Replaces the state and calls `done` once it is durable. */
 export function writeQuorumState(
   world: World,
   clusterId: string,

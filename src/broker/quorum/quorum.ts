@@ -1,10 +1,10 @@
 /**
  * The replicated metadata log, as the controller and the image see it.
  *
- * The leader appends records; they are committed later, in order. Nothing may be answered on a record that is not
- * committed. Every committed record is delivered once per life, from the start of the log on. A node is told that it
- * leads only when everything of earlier epochs is committed and delivered to it: what it decides then is decided on the
- * whole truth. When it leads no longer, what it appended and has not been told committed may or may not be so later.
+ * The leader appends records, which are committed later, in order. No response may depend on an uncommitted record.
+ * Every committed record is delivered once per incarnation, from the start of the log. A node is notified of its
+ * leadership only after all records of earlier epochs are committed and delivered. When it loses leadership, its
+ * uncommitted records may or may not be committed later.
  */
 
 import type { MetadataRecord, MetadataRecordInput } from '../../protocol/metadata-records/table.ts'
@@ -12,19 +12,18 @@ import type { DiskError } from '../../world/disk.ts'
 import type { SnapshotId } from './snapshots/snapshot-id.ts'
 
 export interface Quorum {
-  /** Who leads, as far as this node knows. */
+  /** The current leader, as far as this node knows. */
   readonly leader: QuorumLeader
   /** Records below this offset are committed and delivered. */
   readonly highWatermark: number
   /**
-   * Appends records as one batch, all or none; the offsets they get are `[baseOffset, endOffset)`. `epoch` is the one in
-   * which the caller was told that it leads; in any other nothing is appended. Where the disk is full nothing is
-   * appended and the error is returned.
+   * Appends records atomically as one batch, at `[baseOffset, endOffset)`. `epoch` is the one that was passed to
+   * `elected`; nothing is appended in any other. If the disk is full, nothing is appended and the error is returned.
    */
   append(records: readonly MetadataRecordInput[], epoch: number): AppendResult
-  /** Gives up leadership of this epoch, for the caller cannot do what a leader must. */
+  /** Gives up the leadership of `epoch`, if the caller can no longer act as leader. */
   resign(epoch: number): void
-  /** Calls at each of the occasions below; before `start`. Listeners are called in the order in which they were added. */
+  /** Adds a listener; call it before `start`. Listeners are called in the order in which they were added. */
   listen(listener: QuorumListener): void
 }
 
@@ -37,13 +36,13 @@ export interface QuorumLeader {
 export interface QuorumListener {
   /** Records were committed, in order. */
   committed?(committed: CommittedBatch): void
-  /** A snapshot is being loaded, to come in place of everything delivered before. Only a node that does not lead loads one. */
+  /** A snapshot is being loaded and will replace everything delivered so far. Never called on a leader. */
   snapshotBegun?(id: SnapshotId): SnapshotReceiver
-  /** This node leads, and has been delivered everything of earlier epochs. */
+  /** This node became leader and has received all records of earlier epochs. */
   elected?(epoch: number): void
-  /** This node leads no longer; called only after `elected` of the same epoch. */
+  /** This node lost its leadership. Called only after `elected` for the same epoch. */
   resigned?(epoch: number): void
-  /** Another leader, or another epoch, is known. */
+  /** The known leader or epoch changed. */
   leaderChanged?(leader: QuorumLeader): void
 }
 
@@ -59,7 +58,7 @@ export interface AppendedRecords {
   readonly endOffset: number
 }
 
-/** Records of one batch; `records[i]` lies at `baseOffset + i`. Empty for a control batch. */
+/** The records of one batch; `records[i]` has offset `baseOffset + i`. Empty for a control batch. */
 export interface CommittedRecords {
   readonly baseOffset: number
   /** Exclusive. */
@@ -69,17 +68,17 @@ export interface CommittedRecords {
   readonly records: readonly MetadataRecord[]
 }
 
-/** A batch as it lies in the log. */
+/** A committed batch, with its timestamp and its size in the log. */
 export interface CommittedBatch extends CommittedRecords {
   /** In milliseconds since the Unix epoch. */
   readonly timestamp: number
   readonly bytes: number
 }
 
-/** Who is given a snapshot, a slice an event: its records rebuild the state at its end. Dropped where it is not whole. */
+/** Receives a snapshot, one slice per event. If the snapshot turns out to be incomplete, `complete` is never called. */
 export interface SnapshotReceiver {
-  /** The next records; nothing of them counts yet. */
+  /** The next records. They must not take effect before `complete`. */
   records(records: readonly MetadataRecord[]): void
-  /** It is whole, and counts. `timestamp` is that of the last record it stands for, in milliseconds since the Unix epoch. */
+  /** The snapshot is complete. `timestamp` is that of the last record it covers, in milliseconds since the Unix epoch. */
   complete(timestamp: number): void
 }

@@ -1,9 +1,9 @@
 /**
- * The quorum's requests and answers as messages of the APIs Vote (52), BeginQuorumEpoch (53), EndQuorumEpoch (54) and
- * Fetch (1), and back, for both ends of a connection.
+ * Converts between Raft requests and responses and the messages of Vote (52), BeginQuorumEpoch (53), EndQuorumEpoch
+ * (54) and Fetch (1), for both ends of a connection.
  *
- * Each message carries exactly one partition, that of `__cluster_metadata`; anything else is refused. A cluster id that
- * is told must be ours. Source: KIP-595, KIP-853, KIP-996, KIP-1166.
+ * A message must have exactly one partition, that of `__cluster_metadata`. If it has a cluster id, it must be ours.
+ * Source: KIP-595, KIP-853, KIP-996, KIP-1166.
  */
 
 import { apis } from '../../protocol/apis.ts'
@@ -26,17 +26,17 @@ import type { SnapshotPiece } from './snapshot-download.ts'
 import type { PieceRequest } from './snapshot-replacement.ts'
 
 export const METADATA_TOPIC = '__cluster_metadata'
-/** How long a fetch of a follower waits for news; Kafka's `MAX_FETCH_WAIT_MS`. */
+/** The maximum wait of a follower's fetch; Kafka's `MAX_FETCH_WAIT_MS`. */
 const FETCH_WAIT_MS = 500
 
-/** A request as it was understood, or the error to answer it with. */
+/** A parsed request, or the error to respond with. */
 export type Understood = { readonly request: PeerRequest } | { readonly error: ErrorCode }
 
-/** What every request to a voter needs. */
+/** The options of a request to a voter. */
 export interface VoterCall {
   readonly clusterId: string
   readonly timeoutMs: number
-  /** Told each time the voter says that it belongs to another cluster. */
+  /** Called each time the voter responds with INCONSISTENT_CLUSTER_ID. */
   readonly onForeign: () => void
 }
 
@@ -45,7 +45,7 @@ interface Partitioned<P> {
   readonly topics: readonly { readonly topicName: string; readonly partitions: readonly P[] }[]
 }
 
-/** Sends a request of this node to a voter; an answer that knows another cluster is none, but for `onForeign`. */
+/** Sends a request to a voter. A response from another cluster calls `onForeign` and counts as no response. */
 export function sendToVoter(
   peers: Peers,
   address: Address,
@@ -101,7 +101,7 @@ export function sendToVoter(
   }
 }
 
-/** A Vote request. */
+/** Parses a Vote request. */
 export function understandVote(message: VoteMessage, clusterId: string): Understood {
   const partition = solePartition(message, clusterId)
   if (typeof partition === 'number') return { error: partition }
@@ -119,7 +119,7 @@ export function understandVote(message: VoteMessage, clusterId: string): Underst
   return { request }
 }
 
-/** A BeginQuorumEpoch request. */
+/** Parses a BeginQuorumEpoch request. */
 export function understandBeginEpoch(message: BeginQuorumEpochRequest, clusterId: string): Understood {
   const partition = solePartition(message, clusterId)
   if (typeof partition === 'number') return { error: partition }
@@ -128,7 +128,7 @@ export function understandBeginEpoch(message: BeginQuorumEpochRequest, clusterId
   return { request: { kind: 'begin-epoch', epoch, leaderId, voter } }
 }
 
-/** An EndQuorumEpoch request. */
+/** Parses an EndQuorumEpoch request. */
 export function understandEndEpoch(message: EndQuorumEpochRequest, clusterId: string): Understood {
   const partition = solePartition(message, clusterId)
   if (typeof partition === 'number') return { error: partition }
@@ -138,7 +138,7 @@ export function understandEndEpoch(message: EndQuorumEpochRequest, clusterId: st
   return { request: { kind: 'end-epoch', epoch, leaderId, successors } }
 }
 
-/** A Fetch request of the metadata partition. */
+/** Parses a Fetch request for the metadata partition. */
 export function understandFetch(message: FetchMessage, version: number, clusterId: string): Understood {
   if (message.clusterId !== null && message.clusterId !== clusterId) return { error: errorCode.INCONSISTENT_CLUSTER_ID }
   const topic = message.topics[0]
@@ -160,7 +160,7 @@ export function understandFetch(message: FetchMessage, version: number, clusterI
   return { request }
 }
 
-/** The answer to a Fetch of the metadata partition. */
+/** Builds the response to a Fetch of the metadata partition. */
 export function fetchResponse(answer: PeerAnswer, endpoints: FetchResponseInput['nodeEndpoints']): FetchResponseInput {
   const { error, leaderId, epoch, fetched } = answer
   const partition = {
@@ -203,7 +203,7 @@ function fetchMessage(request: Extract<PeerRequest, { kind: 'fetch' }>, clusterI
   }
 }
 
-/** The part of a response that the three small APIs have in common. */
+/** The fields that the responses of Vote, BeginQuorumEpoch and EndQuorumEpoch share. */
 interface Epochs {
   readonly errorCode: number
   readonly topics: readonly {
@@ -301,5 +301,5 @@ export function askForPiece(
   )
 }
 
-/** Bytes of a snapshot that are asked for at once. */
+/** The size of a requested snapshot piece. */
 const PIECE_BYTES = 1024 * 1024

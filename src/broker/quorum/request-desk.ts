@@ -1,6 +1,6 @@
 /**
- * Requests of other nodes that wait for an answer, each under a token; fetches among them are held until there is news,
- * at most for as long as their sender wants to wait.
+ * The pending requests of peers, each identified by a token. A fetch is held until there is something new, or until its
+ * maximum wait is over.
  */
 
 import type { Clock, Timer } from '../../world/clock.ts'
@@ -28,17 +28,17 @@ export class RequestDesk {
     this.#post = post
   }
 
-  /** Requests that are not answered yet. */
+  /** The number of pending requests. */
   get size(): number {
     return this.#open.size
   }
 
-  /** Whether a fetch waits for news. */
+  /** Whether any fetch is being held. */
   get isHolding(): boolean {
     return this.#held.size > 0
   }
 
-  /** Takes note of who waits; the token to answer to. */
+  /** Registers a request and returns its token. */
   open(maxWaitMs: number, reply: (answer: PeerAnswer) => void): number {
     const token = this.#nextToken++
     this.#open.set(token, { reply, untilUs: this.#clock.monotonicUs() + maxWaitMs * 1000 })
@@ -51,28 +51,28 @@ export class RequestDesk {
     open?.reply(answer)
   }
 
-  /** Answers whoever waits, for nothing else will. */
+  /** Sends the same response to all pending requests, at shutdown. */
   answerAll(answer: PeerAnswer): void {
     for (const { timer } of this.#held.values()) timer.cancel()
     this.#held.clear()
     for (const token of [...this.#open.keys()]) this.answer(token, answer)
   }
 
-  /** Holds a fetch; it is posted again when something has moved, and for the last time when its wait is over. */
+  /** Holds a fetch. It is posted again by `releaseHeld`, or for the last time when its wait is over. */
   hold(token: number, request: FetchRequest): void {
     const delayUs = Math.max(0, this.#open.get(token)!.untilUs - this.#clock.monotonicUs())
     const timer = this.#clock.setTimer(delayUs, () => this.#release(token, true))
     this.#held.set(token, { request, timer })
   }
 
-  /** Something has moved: what is held is tried again, once the present step is over. */
+  /** Retries all held fetches, after the current step. */
   releaseHeld(): void {
     for (const token of [...this.#held.keys()]) this.#release(token, false)
   }
 
   #release(token: number, isLast: boolean): void {
     const held = this.#held.get(token)
-    // Posting the fetch before this one may have committed something, and released all others.
+    // Posting an earlier fetch may have committed records and released this one already.
     if (held === undefined) return
     held.timer.cancel()
     this.#held.delete(token)

@@ -1,4 +1,4 @@
-/** The timer of a role's deadline. A deadline that moves away is looked at when the timer of the old one fires. */
+/** The timer for a role's deadline. If the deadline is postponed, the old timer still fires and is then set again. */
 
 import type { Clock, Timer } from '../../world/clock.ts'
 
@@ -8,13 +8,13 @@ export class RoleDeadline {
   #hasEnded = false
   #armed: { readonly atUs: number; readonly timer: Timer } | undefined
 
-  /** `onPassed` may come too early, for a deadline that has moved since: the step looks at the time itself. */
+  /** `onPassed` may be called early if the deadline was postponed; the step checks the time itself. */
   constructor(clock: Clock, onPassed: () => void) {
     this.#clock = clock
     this.#onPassed = onPassed
   }
 
-  /** `atUs` is in monotonic microseconds; `Number.MAX_SAFE_INTEGER` where the role has none. */
+  /** `atUs` is in monotonic microseconds, or `Number.MAX_SAFE_INTEGER` for no deadline. */
   arm(atUs: number): void {
     if (this.#hasEnded) return
     if (atUs === Number.MAX_SAFE_INTEGER || (this.#armed !== undefined && this.#armed.atUs <= atUs)) return
@@ -30,7 +30,7 @@ export class RoleDeadline {
     this.#armed?.timer.cancel()
   }
 
-  /** No deadline passes any more, whatever the role. */
+  /** Stops the timer permanently. */
   end(): void {
     this.#hasEnded = true
     this.cancel()

@@ -1,41 +1,44 @@
-/** The rules of the quorum. `quorumRules` is the correct book; a mutant replaces one. */
+/** The quorum's safety rules. `quorumRules` has the correct ones; a mutant replaces one of them. */
 
 import type { PartitionLog } from '../log/partition-log.ts'
 import type { LogEnd } from './raft/raft-events.ts'
 
-/** The durable steps of a vote, in their order. */
+/** The steps of granting a vote. */
 export type VoteStep = 'persist-vote' | 'answer-vote'
 
 export interface QuorumRules {
   /**
-   * What of the metadata log this node says it holds, by a fetch or as the leader: what is flushed. A record counted
-   * earlier can be taken back by a power loss. Raft §3 (persistent state), KAFKA-10533.
+   * The offset up to which this node acknowledges records, as follower or leader: the flushed end. A power loss could
+   * remove a record that was counted earlier. Raft §3 (persistent state), KAFKA-10533.
    */
   heldEnd(log: Pick<PartitionLog, 'endOffset' | 'flushedEnd'>): number
-  /** A vote is durable before anybody hears of it, or a crash lets this voter vote twice in one epoch. Raft §5.2. */
+  /** A vote is persisted before it is sent, or the voter could vote twice in one epoch after a crash. Raft §5.2. */
   readonly voteSteps: readonly VoteStep[]
-  /** Whether the log of who asks for a vote holds all that this one holds, so that nothing committed is lost. Raft §5.4.1. */
+  /** Whether the candidate's log is at least as up to date as ours, so that no committed record is lost. Raft §5.4.1. */
   isUpToDate(candidate: LogEnd, mine: LogEnd): boolean
   /**
-   * Whether a leader may commit up to `offset`, that a majority holds: only past a record of its own epoch, for one of
-   * an earlier epoch can be replaced even then. `epochStart` is where its first record lies. Raft §5.4.2, KAFKA-12619.
+   * Whether a leader may commit up to `offset`, which a majority has. That must include the first record of its own
+   * epoch (at `epochStart`), because records of earlier epochs can still be overwritten. Raft §5.4.2, KAFKA-12619.
    */
   mayCommit(offset: number, epochStart: number): boolean
-  /** Whether a leader that a majority no longer fetches from gives up. KAFKA-15489. */
+  /** Whether a leader resigns when a majority stops fetching from it. KAFKA-15489. */
   readonly resignsWithoutMajority: boolean
-  /** Whether a voter asks the others before it uses up an epoch on an election. KIP-996. */
+  /** Whether a voter runs a pre-vote before it increments the epoch. KIP-996. */
   readonly asksBeforeStanding: boolean
-  /** Whether a leader that restarts goes on in the same epoch; its log may have lost offsets it gave away. KAFKA-10527. */
+  /**
+   * Whether a restarted leader resumes its epoch. It must not, because it may have lost offsets that it assigned.
+   * KAFKA-10527.
+   */
   readonly leadsAgainAfterRestart: boolean
-  /** Whether the answer to a fetch that was sent in an earlier role, by an earlier leader, is not taken. */
+  /** Whether to ignore the response to a fetch that was sent in an earlier role, possibly to an earlier leader. */
   readonly ignoresStaleFetches: boolean
-  /** Whether a decision taken in `epoch` may be appended by a node that is now in `current`, leading or not. KAFKA-6082. */
+  /** Whether a decision made in `epoch` may be appended, given the node's current epoch and role. KAFKA-6082. */
   mayAppend(epoch: number, current: { readonly epoch: number; readonly isLeader: boolean }): boolean
-  /** Whether what the leader of `epoch` says is refused by a node that is in `current`: that leader is deposed. Raft §5.1. */
+  /** Whether a node in epoch `current` rejects requests from the leader of `epoch` as stale. Raft §5.1. */
   isDeposed(epoch: number, current: number): boolean
   /**
-   * Where the log begins once it has forgotten the oldest records: at a snapshot that stands for them, however much is
-   * committed behind it. Retention as topics have it would take records that no snapshot holds. KIP-630, KAFKA-14238.
+   * The log start offset after retention: the end of a snapshot, however much is committed after it. Topic-style
+   * retention would delete records that no snapshot covers. KIP-630, KAFKA-14238.
    */
   trimmedStart(snapshotEnd: number, committedEnd: number): number
 }

@@ -1,8 +1,9 @@
 /**
- * A snapshot on its way from the leader to this node: asked for piece by piece, written to a part file, read back, made
- * whole in the durable steps of the rules. A piece that does not come, or does not fit, ends it; the next fetch begins
- * anew. KIP-630. So does what is no whole snapshot: nobody has checked its bytes since the leader wrote them, and what it
- * is to replace is given up only for what can be loaded.
+ * Downloads a snapshot from the leader: fetches it in pieces into a part file, verifies it, and makes it durable.
+ *
+ * A missing or mismatched piece aborts the download, and the next fetch starts again. So does a failed verification.
+ * The leader does not check the bytes that it sends, and the local log must only be replaced by a snapshot that can be
+ * loaded. KIP-630.
  */
 
 import type { DiskError } from '../../world/disk.ts'
@@ -11,13 +12,13 @@ import { PartFile, type PartFilePlace } from './snapshots/part-file.ts'
 import type { SnapshotError } from './snapshots/snapshot-error.ts'
 import type { SnapshotId } from './snapshots/snapshot-id.ts'
 
-/** A piece of a snapshot, and how many bytes all of it has; undefined where none came. */
+/** A piece of a snapshot, with the snapshot's total size. Undefined if the request failed. */
 export type SnapshotPiece = { readonly bytes: Uint8Array; readonly position: number; readonly size: number } | undefined
 
-/** Asks for the piece at `position`; `done` is called once, never within this call. */
+/** Requests the piece at `position`. `done` is called once, asynchronously. */
 export type AskForPiece = (id: SnapshotId, position: number, done: (piece: SnapshotPiece) => void) => void
 
-/** Larger ones are refused: a snapshot of a million partitions has half of that. */
+/** Larger snapshots are refused. One with a million partitions is half this size. */
 const SNAPSHOT_BYTES_MAX = 1024 * 1024 * 1024
 
 export interface SnapshotDownloadOptions {
@@ -27,11 +28,11 @@ export interface SnapshotDownloadOptions {
   /** Whether it is still wanted; asked before each piece, and before the file gets its name. */
   readonly isWanted: () => boolean
   readonly onPiece: () => void
-  /** Ends it: whole and durable, or not. An error is one of the disk, or says what is wrong with the bytes that came. */
+  /** Called once with the outcome. 'whole' means that the snapshot is complete and durable. */
   readonly onEnd: (outcome: 'whole' | 'given-up' | DiskError | SnapshotError) => void
 }
 
-/** Begins a download. */
+/** Starts a download. */
 export function downloadSnapshot(options: SnapshotDownloadOptions): void {
   const { place, id, ask, isWanted, onPiece, onEnd } = options
   let file: PartFile

@@ -1,9 +1,8 @@
 /**
- * A follower that is too far behind: the leader's snapshot is loaded and put in place of the log, and of everything that
- * was delivered. KIP-630.
+ * Replaces the log and the delivered state of a lagging follower with the leader's snapshot. KIP-630.
  *
- * Other events go on while it is loaded; while it is put in place they wait. It is dropped where the node follows no
- * longer, or has by then been delivered as much.
+ * Other events are handled during the download, but wait during the installation. The snapshot is not installed if the
+ * node is no longer a follower, or has reached its offset in the meantime.
  */
 
 import { DiskError } from '../../world/disk.ts'
@@ -18,10 +17,10 @@ import type { SnapshotRules } from './snapshots/rules.ts'
 import { SnapshotError } from './snapshots/snapshot-error.ts'
 import { type SnapshotId, snapshotFileName } from './snapshots/snapshot-id.ts'
 
-/** How long a snapshot that was loaded waits for a step to end, in microseconds. */
+/** How long a downloaded snapshot waits before it checks again whether the current step has finished. */
 const WAIT_US = 1000
 
-/** A request for the piece of a snapshot at `position`, in the epoch of the leader that is asked. */
+/** A request for the piece of a snapshot at `position`. `epoch` is the current leader's. */
 export interface PieceRequest {
   readonly id: SnapshotId
   readonly position: number
@@ -29,7 +28,7 @@ export interface PieceRequest {
   readonly replica: ReplicaKey
 }
 
-/** Asks the voter `to` for a piece; `done` is called once, never within this call. */
+/** Requests a piece from the voter `to`. `done` is called once, asynchronously. */
 export type AskVoterForPiece = (to: number, asked: PieceRequest, done: (piece: SnapshotPiece) => void) => void
 
 export interface SnapshotReplacementOptions {
@@ -42,22 +41,22 @@ export interface SnapshotReplacementOptions {
   readonly queue: EventQueue
   readonly state: () => RaftState
   readonly delivery: { readonly end: number; readonly isUnderWay: boolean }
-  /** Begins the log anew behind the snapshot, and delivers it. @throws {SnapshotError | DiskError} */
+  /** Resets the log to the snapshot's end and delivers the snapshot. @throws {SnapshotError | DiskError} */
   readonly replaceBy: (id: SnapshotId) => Promise<void>
-  /** The snapshot cannot be understood. */
+  /** Called if the snapshot cannot be loaded. */
   readonly onFailed: (error: Error) => void
 }
 
 export class SnapshotReplacement {
   readonly #options: SnapshotReplacementOptions
-  /** A download that nobody wants any more may still be reading or syncing its file; the next would write the same one. */
+  /** An abandoned download may still be reading or syncing its file, and the next one would write to the same file. */
   #isDownloading = false
 
   constructor(options: SnapshotReplacementOptions) {
     this.#options = options
   }
 
-  /** Loads the snapshot that the leader offers in place of records it has no more. */
+  /** Downloads the snapshot that the leader offered instead of deleted records. */
   fetch({ snapshot: id, from, turn }: Extract<Effect, { type: 'fetch-snapshot' }>): void {
     const { world, rules, directory, self, askForPiece, queue, state } = this.#options
     const { epoch } = state().election
@@ -79,7 +78,7 @@ export class SnapshotReplacement {
     })
   }
 
-  /** What came over the network damaged may come whole; what this program does not know it will not know later. */
+  /** A damaged download may succeed on retry. Unknown or unsupported records are fatal. */
   #refused(error: SnapshotError, from: number): void {
     const { observer, onFailed } = this.#options
     if (error.code === 'UNKNOWN_RECORD' || error.code === 'UNSUPPORTED') return onFailed(error)
@@ -88,7 +87,7 @@ export class SnapshotReplacement {
     )
   }
 
-  /** Once nothing else is under way. */
+  /** Installs the snapshot as soon as no step or delivery is in progress. */
   #putInPlace(id: SnapshotId): void {
     const { world, directory, queue, state, delivery, replaceBy, onFailed } = this.#options
     const isWanted = state().role.kind === 'follower' && id.endOffset > delivery.end

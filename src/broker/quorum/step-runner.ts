@@ -1,9 +1,9 @@
 /**
- * The state of a quorum node whose log is open: takes its steps, and carries out what each asks for, in order.
+ * Holds a quorum node's Raft state, runs a step for each event, and executes the step's effects in order.
  *
- * Behind `persist` and `truncate` the rest of a step, and every later event, waits until they are done: nothing is said
- * that a crash could take back. What a step asks of the disk is in `log-effects.ts`, of other nodes in `outbox.ts`; what
- * is committed goes to the listeners by `delivery.ts`; nothing is decided here.
+ * All later effects and events wait for `persist` and `truncate`, so no message depends on state that a crash could
+ * undo. Disk effects are in `log-effects.ts`, requests in `outbox.ts`, and the delivery of committed records in
+ * `delivery.ts`. This class makes no Raft decisions.
  */
 
 import { drawBelow } from '../../world/random.ts'
@@ -33,7 +33,7 @@ type DurableEffect = Extract<Effect, { type: 'persist' | 'truncate' }>
 export interface StepRunnerOptions {
   readonly node: QuorumNodeOptions
   readonly log: MetadataLog
-  /** Held: the runner releases it. */
+  /** Must be held initially; the runner releases it. */
   readonly queue: EventQueue
   readonly desk: RequestDesk
   readonly leadership: Leadership
@@ -94,14 +94,14 @@ export class StepRunner {
     this.#take(begin(saved, this.#surroundings()))
   }
 
-  /** Takes the step of an event; the queue is held. */
+  /** Runs the step for an event. The queue must be held. */
   step(event: RaftEvent): void {
     this.#take(step(this.#state!, event, this.#surroundings()))
   }
 
   /**
-   * Takes no step any more; `done` when the voters that hear of a resignation know, or `limitUs` have passed. Until then
-   * this node may vote, and does not stand for election: it would lead only to leave.
+   * Stops the node, and calls `done` when the voters have acknowledged a resignation or `limitUs` has passed. Until
+   * then the node may still vote, but it starts no election, because it would have to resign again at once.
    */
   stop(limitUs: number, done: () => void): void {
     const { queue, leadership } = this.#options
@@ -129,7 +129,7 @@ export class StepRunner {
     this.#carryOut(effects, 0)
   }
 
-  /** Carries effects out from the one at `from` on; goes on later behind one that takes time. */
+  /** Executes the effects from index `from`. After an asynchronous effect, it continues in that effect's callback. */
   #carryOut(effects: readonly Effect[], from: number): void {
     for (let index = from; index < effects.length; index++) {
       const effect = effects[index]!
@@ -187,19 +187,20 @@ export class StepRunner {
     const { turn } = this.#state!
     this.#effects.fillIn(request, answer, (whole) => {
       if (this.#state!.turn === turn) return desk.answer(token, whole)
-      // Who leads no longer may have cut these records and others in their place: they are not those that were promised.
+      // The role changed during the read, so the records may have been truncated and replaced. Handle the request
+      // again.
       queue.post({ type: 'request', token, request, isLast: true })
     })
   }
 
   #onDelivered(): void {
-    // What a snapshot brings is delivered before the first role is taken.
+    // At startup, the snapshot is delivered before the node has a role.
     if (this.#state === undefined) return
     this.#options.leadership.delivered(this.#state, this.#delivered)
     this.lookWhetherCaughtUp()
   }
 
-  /** Hands the records of a snapshot to the listeners. @throws {DiskError | SnapshotError} */
+  /** Delivers a snapshot to the listeners. @throws {DiskError | SnapshotError} */
   async #deliverSnapshot(id: SnapshotId): Promise<void> {
     await loadSnapshotInto(this.#delivery.beginSnapshot(id), this.#options.node.world, METADATA_DIRECTORY, id)
   }

@@ -1,7 +1,8 @@
 /**
- * Elections: who may have this node's vote, and what becomes of one's own candidacy.
+ * Elections: granting votes, and counting the votes for this node.
  *
- * A vote is durable before it is answered. A pre-vote binds nobody. Source: Raft §5.2 and §5.4.1, KIP-595, KIP-996.
+ * A vote is persisted before the response is sent. A pre-vote is not binding. Source: Raft §5.2 and §5.4.1, KIP-595,
+ * KIP-996.
  */
 
 import { errorCode } from '../../../protocol/errors.ts'
@@ -21,12 +22,12 @@ import {
   voteRequest,
 } from './transitions.ts'
 
-/** The answer of this node as it stands: its epoch, the leader it knows. */
+/** Builds a response with this node's current epoch and known leader. */
 export function answerOf(state: RaftState, error: PeerAnswer['error'] = errorCode.NONE): PeerAnswer {
   return { error, leaderId: state.election.leaderId, epoch: state.election.epoch }
 }
 
-/** A request for a vote. */
+/** Handles a vote or pre-vote request. */
 export function onVote(state: RaftState, around: Surroundings, token: number, request: VoteRequest): Step {
   const problem = voteProblem(state, around, request)
   if (problem !== undefined) return answered(state, token, request, answerOf(state, problem))
@@ -36,7 +37,7 @@ export function onVote(state: RaftState, around: Surroundings, token: number, re
       const refusal = answered(next, token, request, { ...answerOf(next), granted: false })
       return request.isPreVote ? andThen(refusal, (after) => askBack(after, around, request)) : refusal
     }
-    // Who asks again has not heard the answer; the vote is durable already.
+    // Neither a pre-vote nor a repeated request for an already durable vote needs a write.
     if (request.isPreVote || next.election.votedFor !== undefined) {
       return answered(next, token, request, { ...answerOf(next), granted: true })
     }
@@ -44,7 +45,7 @@ export function onVote(state: RaftState, around: Surroundings, token: number, re
   })
 }
 
-/** A vote, or none, came back. */
+/** Counts a granted or rejected vote. */
 export function onVoteAnswer(
   state: RaftState,
   around: Surroundings,
@@ -64,30 +65,30 @@ export function onVoteAnswer(
   return unchanged(next)
 }
 
-/** No answer came: a candidacy asks again for as long as it lasts. */
+/** Retries a vote request that got no response, while the election lasts. */
 export function onVoteUnanswered(state: RaftState, around: Surroundings, by: number, request: VoteRequest): Step {
   if (state.role.kind !== 'prospective' && state.role.kind !== 'candidate') return unchanged(state)
   return { state, effects: [sendTo(state, by, request, around.timeouts.retryBackoffUs)] }
 }
 
 /**
- * Who asks for a pre-vote has no leader any more, and may have refused this node while it still had one: it is asked
- * again, or both would wait for the end of an election that is lost only by their order. Of two that ask one another at
- * least one gets its pre-vote, so this comes to an end.
+ * A node that asks for a pre-vote has lost its leader, but may have rejected our pre-vote while it still had one. Ask
+ * it again, or both nodes would wait for the election timeout. This cannot loop: of two nodes that ask each other, at
+ * least one gets its pre-vote.
  */
 function askBack(state: RaftState, around: Surroundings, { candidate }: VoteRequest): Step {
   if (state.role.kind !== 'prospective') return unchanged(state)
   return { state, effects: [sendTo(state, candidate.id, voteRequest(state, around, candidate.id))] }
 }
 
-/** The time of an election is over, which was drawn by lot: whoever stood at the same time asks at another moment. */
+/** Handles the end of an election. The timeout is random, so competing candidates retry at different times. */
 export function onElectionOver(state: RaftState, around: Surroundings): Step {
   return state.role.kind === 'candidate' ? becomeProspective(state, around) : defeated(state, around)
 }
 
 /**
- * An election is lost. A candidate asks, after a while, whether to stand again; who was only asking goes back to the
- * leader it had, or waits.
+ * Handles a lost election. A candidate backs off and tries again. A prospective voter returns to its previous leader,
+ * or becomes unattached.
  */
 function defeated(state: RaftState, around: Surroundings): Step {
   const { leaderId, epoch } = state.election
@@ -96,7 +97,7 @@ function defeated(state: RaftState, around: Surroundings): Step {
   return becomeUnattached(state, around, epoch)
 }
 
-/** A request from another epoch than it may be: what the asker must learn. Undefined where there is no objection. */
+/** Returns the error for an invalid, stale or misdirected vote request, or undefined if it is valid. */
 function voteProblem(state: RaftState, around: Surroundings, request: VoteRequest): PeerAnswer['error'] | undefined {
   const { epoch, candidate, voter, lastEpoch, lastOffset, isPreVote } = request
   if (lastOffset < 0 || lastEpoch < 0 || (isPreVote ? lastEpoch > epoch : lastEpoch >= epoch)) {
@@ -108,7 +109,7 @@ function voteProblem(state: RaftState, around: Surroundings, request: VoteReques
   return isAmongVoters ? undefined : errorCode.INCONSISTENT_VOTER_SET
 }
 
-/** Whether a request that names a voter means this one. */
+/** Whether a request for `voter` is addressed to this node. */
 export function isMeant({ self }: Surroundings, voter: ReplicaKey): boolean {
   if (voter.id !== NOBODY && voter.id !== self.id) return false
   return voter.directoryId === ZERO_UUID || voter.directoryId === self.directoryId
@@ -126,16 +127,16 @@ function mayGrant(state: RaftState, { rules, log }: Surroundings, request: VoteR
   return election.votedFor === undefined ? isUpToDate : isSame(election.votedFor, request.candidate)
 }
 
-/** Whether two names may mean the same replica: directories are compared where both are known. */
+/** Whether two keys can be the same replica. Directory ids are compared only if both are known. */
 function isSame(one: ReplicaKey, other: ReplicaKey): boolean {
   const isUnknown = one.directoryId === ZERO_UUID || other.directoryId === ZERO_UUID
   return one.id === other.id && (isUnknown || one.directoryId === other.directoryId)
 }
 
-/** Gives the vote of this epoch away. */
+/** Grants this node's vote for the current epoch. */
 function grant(state: RaftState, around: Surroundings, token: number, request: VoteRequest): Step {
   const election = { ...state.election, votedFor: request.candidate }
-  // Who has voted gives the candidate the time of an election.
+  // After voting, give the candidate a full election timeout.
   const role = { kind: 'unattached' as const, deadlineUs: electionDeadline(around) }
   const next: RaftState = { ...state, election, role, turn: state.turn + 1 }
   const steps: Record<'persist-vote' | 'answer-vote', Effect> = {
@@ -147,14 +148,14 @@ function grant(state: RaftState, around: Surroundings, token: number, request: V
 }
 
 function waitOrAskAgain(state: RaftState, around: Surroundings): Step {
-  // Voters that stand at the same time must not go on doing so: only some of the defeated ask again at once.
+  // A random backoff keeps competing candidates from colliding again.
   const backoffUs = around.draw(around.timeouts.electionBackoffMaxUs)
   const step = becomeUnattached(state, around, state.election.epoch)
   const deadlineUs = around.nowUs + backoffUs
   return { ...step, state: { ...step.state, role: { ...step.state.role, deadlineUs } } }
 }
 
-/** The election timeout of a voter has passed. */
+/** Starts a pre-vote after a voter's election timeout. */
 export function onElectionTimeout(state: RaftState, around: Surroundings): Step {
   return becomeProspective(state, around)
 }

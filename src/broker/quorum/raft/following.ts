@@ -1,8 +1,9 @@
 /**
- * A follower: it fetches from the leader, cuts its log to where the leader's goes on, and says what it holds by its next
- * fetch: only what is durable. An observer does the same and is not counted.
+ * The follower role: fetching from the leader and truncating a diverged log. A follower sends its next fetch only after
+ * a flush, because the fetch offset acknowledges all earlier records. Observers do the same but do not count towards
+ * commits.
  *
- * Source: KIP-595; what a follower must never do is cut below its high watermark.
+ * A follower never truncates below its high watermark. Source: KIP-595.
  */
 
 import { errorCode } from '../../../protocol/errors.ts'
@@ -27,7 +28,7 @@ import {
   unchanged,
 } from './transitions.ts'
 
-/** A leader tells of its epoch. */
+/** Handles BeginQuorumEpoch: a leader announces its epoch. */
 export function onBeginEpoch(state: RaftState, around: Surroundings, token: number, request: BeginEpochRequest): Step {
   const { epoch, leaderId } = request
   const { election } = state
@@ -44,7 +45,7 @@ export function onBeginEpoch(state: RaftState, around: Surroundings, token: numb
   return andThen(becomeFollower(state, around, epoch, leaderId), (next) => answer(next))
 }
 
-/** A leader resigns: who it would like to see next stands at once, the others a little later. */
+/** Handles EndQuorumEpoch. The preferred successor starts an election at once, the others after a random delay. */
 export function onEndEpoch(state: RaftState, around: Surroundings, token: number, request: EndEpochRequest): Step {
   const { epoch, leaderId, successors } = request
   const { election } = state
@@ -64,18 +65,18 @@ export function onEndEpoch(state: RaftState, around: Surroundings, token: number
     const { electionBackoffMaxUs } = around.timeouts
     const waitUs = place === 0 ? 0 : 1 + around.draw(electionBackoffMaxUs)
     const deadlineUs = Math.min(role.deadlineUs, around.nowUs + waitUs)
-    // The leader is gone by its own word: who asks for a pre-vote gets it.
+    // The leader has resigned, so pre-votes may be granted again.
     return reply({ ...next, role: { ...role, deadlineUs, hasFetched: false } })
   })
 }
 
-/** The leader has not answered for too long: a voter asks whether to stand, an observer looks around. */
+/** Handles a silent leader: a voter starts a pre-vote, and an observer searches for the leader. */
 export function onFetchTimeout(state: RaftState, around: Surroundings): Step {
   if (!isVoter(around)) return becomeUnattached(state, around, state.election.epoch)
   return becomeProspective(state, around)
 }
 
-/** An observer that knows no leader asks a voter, one after the other. */
+/** An observer without a leader fetches from a random voter to find it. */
 export function seekLeader(state: RaftState, around: Surroundings): Step {
   const deadlineUs = around.nowUs + around.timeouts.fetchUs
   return sendFetch({ ...state, role: { kind: 'unattached', deadlineUs } }, around, 0, anyVoter(around))
@@ -86,21 +87,21 @@ function anyVoter(around: Surroundings): number {
   return voters[around.draw(voters.length)]!
 }
 
-/** What the leader answered to a fetch. */
+/** Handles the leader's response to a fetch. */
 export function onFetched(state: RaftState, around: Surroundings, answer: PeerAnswer): Step {
   const { role } = state
   const { fetched } = answer
   if (role.kind !== 'follower') return fetchAgainLater(state, around)
   if (answer.error !== errorCode.NONE || fetched === undefined) return fetchAgainLater(state, around)
   const alive = { ...role, deadlineUs: around.nowUs + around.timeouts.fetchUs, hasFetched: true }
-  // What the leader has committed says nothing of a log that has left the leader's.
+  // The leader's high watermark does not apply to a log that has diverged from the leader's.
   if (fetched.snapshot !== undefined) return begin({ ...state, role: alive }, around, fetched.snapshot)
   if (fetched.diverging !== undefined) return cut({ ...state, role: alive }, around, fetched.diverging)
   const leaderHighWatermark = Math.max(role.leaderHighWatermark, fetched.highWatermark)
   return take({ ...state, role: { ...alive, leaderHighWatermark } }, around, fetched)
 }
 
-/** No answer came, or none that helps. An observer asks any voter then: nobody tells it that another leads by now. */
+/** Retries a failed fetch. An observer asks a random voter, because new leaders do not announce themselves to observers. */
 export function fetchAgainLater(state: RaftState, around: Surroundings): Step {
   const { role } = state
   const { retryBackoffUs } = around.timeouts
@@ -111,14 +112,14 @@ export function fetchAgainLater(state: RaftState, around: Surroundings): Step {
   return unchanged({ ...state, role: { ...role, deadlineUs: around.nowUs + retryBackoffUs } })
 }
 
-/** What was fetched is held, or a truncation is done: commits what the leader has, and fetches on. */
+/** After a flush or a truncation, advances the high watermark and sends the next fetch. */
 export function fetchOn(state: RaftState, around: Surroundings): Step {
   const { role } = state
   if (role.kind !== 'follower' || around.log.heldEnd < around.log.endOffset) return unchanged(state)
   return andThen(follow(state, around), (next) => sendFetch(next, around, 0))
 }
 
-/** The high watermark of a follower: its leader's, as far as it holds the records. */
+/** Advances the follower's high watermark to the leader's, but not past its own flushed end. */
 function follow(state: RaftState, around: Surroundings): Step {
   const { role } = state
   if (role.kind !== 'follower') return unchanged(state)
@@ -132,7 +133,7 @@ function take(state: RaftState, around: Surroundings, { records }: Fetched): Ste
   return { state, effects: [{ type: 'append-fetched', records, epoch: state.election.epoch }] }
 }
 
-/** Begins with a snapshot of the leader's, where it is ahead of what this node has; the log goes on behind it. */
+/** Starts downloading the leader's snapshot, if it is ahead of this node's high watermark. */
 function begin(state: RaftState, around: Surroundings, snapshot: LogEnd): Step {
   const { role, election, turn } = state
   if (role.kind !== 'follower' || snapshot.endOffset <= state.highWatermark) return fetchAgainLater(state, around)
@@ -140,14 +141,14 @@ function begin(state: RaftState, around: Surroundings, snapshot: LogEnd): Step {
   return { state: fetching, effects: [{ type: 'fetch-snapshot', snapshot, from: election.leaderId, turn }] }
 }
 
-/** A piece of a snapshot came. */
+/** Extends the fetch timeout when a piece of a snapshot arrives. */
 export function onSnapshotGoesOn(state: RaftState, around: Surroundings, turn: number): Step {
   const { role } = state
   if (role.kind !== 'follower' || state.turn !== turn) return unchanged(state)
   return unchanged({ ...state, role: { ...role, deadlineUs: around.nowUs + around.timeouts.fetchUs } })
 }
 
-/** A snapshot stands in place of the log: everything in it is committed. */
+/** Continues after a snapshot has replaced the log. All records in a snapshot are committed. */
 export function onSnapshotLoaded(state: RaftState, around: Surroundings, snapshot: LogEnd): Step {
   const { role } = state
   const highWatermark = Math.max(state.highWatermark, snapshot.endOffset)
@@ -155,7 +156,7 @@ export function onSnapshotLoaded(state: RaftState, around: Surroundings, snapsho
   return fetchOn({ ...state, highWatermark, role: idle }, around)
 }
 
-/** Cuts the log to where both logs agree at best; what the leader answers to the next fetch may ask for more. */
+/** Truncates to the last offset at which the logs may still agree. The next fetch may require another truncation. */
 function cut(state: RaftState, around: Surroundings, diverging: LogEnd): Step {
   const { log } = around
   const local = log.endOf(diverging.epoch)
@@ -165,7 +166,7 @@ function cut(state: RaftState, around: Surroundings, diverging: LogEnd): Step {
     const message = `the leader's log ends epoch ${diverging.epoch} at ${diverging.endOffset}; to follow it, committed records from ${endOffset} to ${state.highWatermark} would have to go`
     return { state, effects: [{ type: 'fail', message }] }
   }
-  // An answer that names no earlier place is no good one; the leader is not asked without a pause.
+  // The response names no earlier offset, so back off to avoid a tight fetch loop.
   if (endOffset === log.endOffset) return fetchAgainLater(state, around)
   return { state, effects: [{ type: 'truncate', endOffset }] }
 }

@@ -1,8 +1,8 @@
 /**
- * A leader: it answers fetches, counts what replicas hold, says what is committed, and stops when a majority is gone.
+ * The leader role: serving fetches, tracking replicas, advancing the high watermark, and resigning without a majority.
  *
- * The high watermark is the largest offset that a majority of voters holds, this one included, and moves only past a
- * record of its own epoch (Raft §5.4.2, KAFKA-12619). Source: KIP-595; check-quorum: KAFKA-15489.
+ * The high watermark is the largest offset that a majority of voters has flushed, counting the leader. It advances only
+ * past a record of the leader's own epoch (Raft §5.4.2, KAFKA-12619). Source: KIP-595; check-quorum: KAFKA-15489.
  */
 
 import { errorCode } from '../../../protocol/errors.ts'
@@ -12,7 +12,7 @@ import type { Leader, RaftState } from './raft-state.ts'
 import { isMajority, otherVoters, type Surroundings } from './raft-surroundings.ts'
 import { andThen, beginEpoch, checkQuorumDeadline, resign, type Step, sendTo, unchanged } from './transitions.ts'
 
-/** A replica asks for records. `isLast`: it has waited as long as it wants to. */
+/** Handles a replica's fetch. `isLast` means that its maximum wait is over. */
 export function onFetch(
   state: RaftState,
   around: Surroundings,
@@ -47,7 +47,7 @@ export function onFetch(
   })
 }
 
-/** Commits what a majority holds by now. */
+/** Advances the high watermark to the offset that a majority has flushed. */
 export function advance(state: RaftState, around: Surroundings): Step {
   const { role } = state
   if (role.kind !== 'leader') return unchanged(state)
@@ -59,7 +59,7 @@ export function advance(state: RaftState, around: Surroundings): Step {
   return { state: { ...state, highWatermark: agreed }, effects: [{ type: 'commit', highWatermark: agreed }] }
 }
 
-/** A leader that has not heard from a majority for so long is a leader of nobody. */
+/** Resigns because a majority of voters has not fetched in time. */
 export function onCheckQuorum(state: RaftState, around: Surroundings): Step {
   const { role } = state
   if (role.kind !== 'leader') return unchanged(state)
@@ -69,7 +69,7 @@ export function onCheckQuorum(state: RaftState, around: Surroundings): Step {
   return resign(state, around)
 }
 
-/** A voter has not taken note of the epoch: it is told again. */
+/** Resends BeginQuorumEpoch to a voter that has neither responded nor fetched. */
 export function onBeginEpochUnanswered(state: RaftState, around: Surroundings, by: number): Step {
   if (state.role.kind !== 'leader' || state.role.replicas.has(by)) return unchanged(state)
   const request = beginEpoch(state.election.epoch, around.self.id, by)
@@ -87,13 +87,13 @@ function fetchProblem(state: RaftState, around: Surroundings, request: FetchRequ
   return undefined
 }
 
-/** A replica that loads a snapshot is a replica that is heard from. */
+/** A FetchSnapshot request counts as contact for check-quorum. */
 export function onAskedForSnapshot(state: RaftState, around: Surroundings, replicaId: number): Step {
   const { role } = state
   return unchanged(role.kind === 'leader' ? { ...state, role: heardFrom(role, around, replicaId) } : state)
 }
 
-/** The snapshot to begin with, for a replica whose log cannot be compared with what is left of the leader's. */
+/** Returns the snapshot that a replica needs if its log cannot be compared with the leader's remaining log. */
 function snapshotFor({ log }: Surroundings, { offset, lastEpoch }: FetchRequest): LogEnd | undefined {
   const { latestSnapshot, firstSnapshot } = log
   if (latestSnapshot === undefined) return undefined
@@ -103,7 +103,7 @@ function snapshotFor({ log }: Surroundings, { offset, lastEpoch }: FetchRequest)
   return isElsewhere || lastEpoch < firstSnapshot.epoch ? latestSnapshot : undefined
 }
 
-/** Where the leader's log leaves the one that is asked for; undefined where it goes on from there. */
+/** Returns the point at which the replica's log diverges from the leader's, or undefined if it does not. */
 function divergence({ log }: Surroundings, { offset, lastEpoch }: FetchRequest): LogEnd | undefined {
   if (offset === 0) return undefined
   const end = log.endOf(lastEpoch) ?? { epoch: -1, endOffset: log.startOffset }

@@ -1,16 +1,16 @@
 /**
- * What a step is told (events), and what it asks for (effects), as plain values.
+ * The inputs (events) and outputs (effects) of a Raft step, as plain values.
  *
- * Effects are carried out in their order. `persist` and `truncate` take time: what follows them, and every later event,
- * waits until they are done, so that nothing is said that a crash could take back. Requests and answers here are those of
- * the Vote, BeginQuorumEpoch, EndQuorumEpoch and Fetch APIs without their envelopes (KIP-595).
+ * Effects are executed in order. `persist` and `truncate` are asynchronous, and all later effects and events wait for
+ * them, so no message depends on state that a crash could undo. The requests and responses are the payloads of Vote,
+ * BeginQuorumEpoch, EndQuorumEpoch and Fetch (KIP-595).
  */
 
 import type { ErrorCode } from '../../../protocol/errors.ts'
 import type { Uuid } from '../../../protocol/uuid.ts'
 import type { ElectionState, ReplicaKey } from './raft-state.ts'
 
-/** The end of a log, for comparing two of them: the higher epoch, then the higher offset, is the more up to date. */
+/** The end of a log. The log with the higher epoch, or else the higher offset, is more up to date. */
 export interface LogEnd {
   readonly epoch: number
   readonly endOffset: number
@@ -20,7 +20,7 @@ export interface VoteRequest {
   readonly kind: 'vote'
   readonly epoch: number
   readonly candidate: ReplicaKey
-  /** Whom the candidate means to ask; −1 and the zero directory where it does not say. */
+  /** The intended recipient; −1 and the zero directory id if unspecified. */
   readonly voter: ReplicaKey
   readonly lastEpoch: number
   readonly lastOffset: number
@@ -38,7 +38,7 @@ export interface EndEpochRequest {
   readonly kind: 'end-epoch'
   readonly epoch: number
   readonly leaderId: number
-  /** Who should stand first. */
+  /** The preferred candidates, best first. */
   readonly successors: readonly number[]
 }
 
@@ -47,42 +47,42 @@ export interface FetchRequest {
   readonly replica: ReplicaKey
   readonly epoch: number
   readonly offset: number
-  /** The epoch of the record before `offset`; 0 where there is none. */
+  /** The epoch of the record before `offset`, or 0 if there is none. */
   readonly lastEpoch: number
-  /** What the replica believes is committed; −1 where it does not say. KIP-1166. */
+  /** The replica's high watermark, or −1 if unspecified. KIP-1166. */
   readonly highWatermark: number
 }
 
 export type PeerRequest = VoteRequest | BeginEpochRequest | EndEpochRequest | FetchRequest
 
-/** What every answer tells: an error, and the leader and epoch that the answering node knows. */
+/** A response. Each has an error code, and the leader and epoch that the responding node knows. */
 export interface PeerAnswer {
   readonly error: ErrorCode
   readonly leaderId: number
   readonly epoch: number
-  /** Of a vote. */
+  /** Set for a vote. */
   readonly granted?: boolean
-  /** Of a fetch that was taken. */
+  /** Set for a successful fetch. */
   readonly fetched?: Fetched
 }
 
 export interface Fetched {
   readonly highWatermark: number
   readonly logStartOffset: number
-  /** The follower's log has left the leader's: the largest epoch of the leader's not above the follower's, and its end. */
+  /** Set if the logs diverge: the leader's largest epoch that is not above the follower's, and its end offset. */
   readonly diverging?: LogEnd
-  /** The log does not go back so far: the follower must begin with this snapshot. */
+  /** Set if the requested records were deleted: the follower must load this snapshot. */
   readonly snapshot?: LogEnd
-  /** Filled in by who reads the log for the answer; absent in a step's effect. Whole batches, the last may be cut. */
+  /** Absent in a step's effect, and added when the log is read. The last batch may be incomplete. */
   readonly records?: Uint8Array
 }
 
 export type RaftEvent =
   /** The deadline of the role has passed. */
   | { readonly type: 'deadline' }
-  /** A request came. `token` names who waits for the answer; `isLast` says that a fetch must not be held longer. */
+  /** A request arrived. `token` identifies it for the response; `isLast` means that a fetch must not be held again. */
   | { readonly type: 'request'; readonly token: number; readonly request: PeerRequest; readonly isLast: boolean }
-  /** A request was answered, or came to nothing (undefined). */
+  /** A request completed; `answer` is undefined if it failed. */
   | {
       readonly type: 'answered'
       readonly by: number
@@ -92,18 +92,18 @@ export type RaftEvent =
     }
   /** Something was appended to the log, or flushed. */
   | { readonly type: 'log-moved' }
-  /** What was fetched could not be appended, for it was not what the log goes on with. */
+  /** Fetched batches could not be appended. */
   | { readonly type: 'append-refused' }
-  /** A truncation is done, or a snapshot is loaded in place of the log. */
+  /** A truncation finished, or a snapshot replaced the log. */
   | { readonly type: 'truncated' }
   | { readonly type: 'snapshot-loaded'; readonly snapshot: LogEnd }
-  /** The leader sent a piece of a snapshot: it lives. */
+  /** A piece of a snapshot arrived, so the leader is alive. */
   | { readonly type: 'snapshot-goes-on'; readonly turn: number }
   /** A snapshot could not be loaded. */
   | { readonly type: 'snapshot-given-up'; readonly turn: number }
   /** A replica asked this leader for a piece of a snapshot. */
   | { readonly type: 'asked-for-snapshot'; readonly replicaId: number }
-  /** The leader of this epoch cannot go on. */
+  /** This node must give up its leadership of the epoch. */
   | { readonly type: 'resign'; readonly epoch: number }
 
 export type Effect =
@@ -116,22 +116,22 @@ export type Effect =
       readonly request: PeerRequest
     }
   | { readonly type: 'answer'; readonly token: number; readonly request: PeerRequest; readonly answer: PeerAnswer }
-  /** There is nothing to tell this fetch yet: try the event again when the log or the high watermark has moved. */
+  /** Hold the fetch, and retry it when the log end or the high watermark advances. */
   | { readonly type: 'hold'; readonly token: number; readonly request: FetchRequest }
   | { readonly type: 'append-leader-change'; readonly epoch: number; readonly granted: readonly number[] }
   | { readonly type: 'append-fetched'; readonly records: Uint8Array; readonly epoch: number }
   | { readonly type: 'truncate'; readonly endOffset: number }
   | { readonly type: 'fetch-snapshot'; readonly snapshot: LogEnd; readonly from: number; readonly turn: number }
   | { readonly type: 'commit'; readonly highWatermark: number }
-  /** The role, the epoch or the leader is another. */
+  /** The role, the epoch or the leader changed. */
   | { readonly type: 'role-changed' }
-  /** This node must stop: what it would have to do next would break a promise. */
+  /** The node must stop, because continuing would violate a safety guarantee. */
   | { readonly type: 'fail'; readonly message: string }
 
-/** Where nobody in particular is meant. */
+/** The node id that means "none". */
 export const NOBODY = -1
 
-/** A voter as a request names it. */
+/** Builds the key that identifies a voter in a request. */
 export function named(id: number, directoryId: Uuid): ReplicaKey {
   return { id, directoryId }
 }

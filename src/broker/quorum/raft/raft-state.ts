@@ -1,40 +1,40 @@
 /**
- * What one node knows of its quorum: the election state that must survive every crash, and the role it plays now.
+ * The Raft state of one node: its durable election state and its current role.
  *
- * Values, never changed in place: a step returns the next one. Roles and who goes from which to which (KIP-595, KIP-996):
+ * The state is immutable; a step returns the next one. The role transitions are (KIP-595, KIP-996):
  *
  *     unattached ─▶ prospective ─▶ candidate ─▶ leader ─▶ resigned
  *          ▲  ▲          │             │                     │
  *          │  └──────────┴─────────────┘ ◀───────────────────┘
  *          └──▶ follower ─▶ prospective
  *
- * and from everywhere to unattached or follower when a higher epoch is heard of. Observers know only unattached and
- * follower. Not here: the log, the disk, the network; see `raft-events.ts` for what a step asks of them.
+ * Any role becomes unattached or follower when the node sees a higher epoch. Observers are only ever unattached or
+ * follower. The log, the disk and the network are reached through the effects in `raft-events.ts`.
  */
 
 import type { Uuid } from '../../../protocol/uuid.ts'
 
-/** A replica of the metadata log: a node, and the directory it keeps the log in. The zero directory is "not known". */
+/** A replica of the metadata log: a node id and a directory id. The zero directory id means "unknown". */
 export interface ReplicaKey {
   readonly id: number
   readonly directoryId: Uuid
 }
 
-/** What lies in `quorum-state`: never two votes, and never two leaders, in one epoch. Raft §5.2. */
+/** The contents of `quorum-state`. An epoch has at most one vote per voter, and at most one leader. Raft §5.2. */
 export interface ElectionState {
   readonly epoch: number
-  /** −1 while not known. */
+  /** −1 if unknown. */
   readonly leaderId: number
   readonly votedFor: ReplicaKey | undefined
 }
 
-/** Waiting: for somebody to ask for a vote, or until the election timeout. An observer looks for the leader. */
+/** A voter waits for a vote request or its election timeout. An observer searches for the leader. */
 export interface Unattached {
   readonly kind: 'unattached'
   readonly deadlineUs: number
 }
 
-/** Asking whether an election could be won (`prospective`, no epoch is used up), or asking for votes (`candidate`). */
+/** Collecting pre-votes without a new epoch (`prospective`), or votes in a new epoch (`candidate`). */
 export interface Electing {
   readonly kind: 'prospective' | 'candidate'
   readonly deadlineUs: number
@@ -44,28 +44,28 @@ export interface Electing {
 
 export interface Follower {
   readonly kind: 'follower'
-  /** When the leader is taken for lost. */
+  /** The time at which the leader is considered lost. */
   readonly deadlineUs: number
-  /** Whether a fetch is on its way or its records are being made durable. */
+  /** Whether a fetch is in flight or its records are being flushed. */
   readonly isFetching: boolean
-  /** Whether this leader has answered a fetch: then it is alive, and nobody else needs a pre-vote. */
+  /** Whether this leader has responded to a fetch. If so, it is alive and pre-votes are rejected. */
   readonly hasFetched: boolean
   readonly leaderHighWatermark: number
 }
 
 export interface Leader {
   readonly kind: 'leader'
-  /** When a majority of voters must have fetched, or the leadership ends (check-quorum). */
+  /** The time by which a majority of voters must have fetched, or the leader resigns (check-quorum). */
   readonly deadlineUs: number
-  /** Where the first record of this epoch lies; nothing is committed before a record of this epoch is. */
+  /** The offset of this epoch's first record. The high watermark does not advance until that record is committed. */
   readonly epochStart: number
-  /** Of voters and observers that have fetched in this epoch, by node. */
+  /** The progress of each voter and observer that has fetched in this epoch, by node id. */
   readonly replicas: ReadonlyMap<number, ReplicaProgress>
   /** Voters that have fetched since the check began. */
   readonly heard: readonly number[]
 }
 
-/** How far a replica is, as its fetches say: it holds everything below `endOffset`. Times by the leader's clock. */
+/** A replica's progress: it has flushed everything below `endOffset`. Times are on the leader's clock. */
 export interface ReplicaProgress {
   readonly directoryId: Uuid
   readonly endOffset: number
@@ -73,7 +73,7 @@ export interface ReplicaProgress {
   readonly lastCaughtUpUs: number
 }
 
-/** Led this epoch, and does no more; waits for another leader, or for its turn to stand again. */
+/** A former leader of this epoch. It waits for a new leader or for its election timeout. */
 export interface Resigned {
   readonly kind: 'resigned'
   readonly deadlineUs: number
@@ -84,8 +84,8 @@ export type Role = Unattached | Electing | Follower | Leader | Resigned
 export interface RaftState {
   readonly election: ElectionState
   readonly role: Role
-  /** Counts the roles taken in this life: an answer to a request of an earlier one is heard only for its epoch. */
+  /** Counts role changes since startup. A response from an earlier turn is ignored, except for its epoch. */
   readonly turn: number
-  /** Everything below is committed. Never decreases. */
+  /** All records below it are committed. Never decreases. */
   readonly highWatermark: number
 }

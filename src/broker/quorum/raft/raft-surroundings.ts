@@ -1,4 +1,4 @@
-/** What a step looks at besides its state and event: who votes, the timeouts, the log as it is now, the time, chance. */
+/** The other inputs of a Raft step: the voters, the timeouts, a view of the log, the time and a random source. */
 
 import type { QuorumRules } from '../rules.ts'
 import type { LogEnd } from './raft-events.ts'
@@ -16,15 +16,15 @@ export interface QuorumTimeouts {
 export interface LogView {
   readonly startOffset: number
   readonly endOffset: number
-  /** What this node vouches for. */
+  /** The offset up to which this node counts records as stored; see the rule `heldEnd`. */
   readonly heldEnd: number
   /** The epoch of the last record; 0 in an empty log. */
   readonly lastEpoch: number
-  /** Where `epoch`, or the largest below it that the log knows, ended; undefined where it knows none as low. */
+  /** The end of `epoch`, or of the largest earlier epoch in the log. Undefined if there is neither. */
   endOf(epoch: number): LogEnd | undefined
-  /** The newest snapshot; undefined where there is none. */
+  /** The newest snapshot, if any. */
   readonly latestSnapshot?: LogEnd | undefined
-  /** The one at which the log begins; undefined where it begins at 0. */
+  /** The snapshot at which the log starts. Undefined if it starts at 0. */
   readonly firstSnapshot?: LogEnd | undefined
 }
 
@@ -36,7 +36,7 @@ export interface Surroundings {
   readonly rules: QuorumRules
   readonly log: LogView
   readonly nowUs: number
-  /** A uniformly drawn integer in `[0, below)`. */
+  /** Returns a uniformly random integer in `[0, below)`. */
   readonly draw: (below: number) => number
 }
 
@@ -49,12 +49,12 @@ export function otherVoters({ self, voters }: Surroundings): readonly number[] {
   return voters.filter((id) => id !== self.id)
 }
 
-/** Whether so many voters, of all there are, are more than half. */
+/** Whether `count` is more than half of the voters. */
 export function isMajority({ voters }: Surroundings, count: number): boolean {
   return count > voters.length / 2
 }
 
-/** An election timeout: the configured one, and up to as much again, so that voters do not stand at the same time. */
+/** A random deadline between one and two election timeouts from now, so that voters do not start elections together. */
 export function electionDeadline({ nowUs, timeouts, draw }: Surroundings): number {
   return nowUs + timeouts.electionUs + draw(timeouts.electionUs)
 }

@@ -1,8 +1,8 @@
 /**
- * The quorum as a pure step: `(state, event, surroundings) → (state, effects)`. Nothing in it waits, and nothing outside
- * decides anything about epochs, votes, leaders or what is committed.
+ * Raft as a pure function: `(state, event, surroundings) → (state, effects)`. It never waits, and it makes every
+ * decision about epochs, votes, leaders and commits.
  *
- * Every answer is heard first for its epoch: a higher one, or a leader that is news, ends whatever this node was doing.
+ * Each response is first checked for a higher epoch or a newly known leader, which ends the node's current role.
  * Source: KIP-595 (Raft with fetching followers), KIP-996 (pre-vote), Raft (Ongaro, Ousterhout) §5.
  */
 
@@ -24,14 +24,14 @@ import type { ElectionState, RaftState } from './raft-state.ts'
 import { isVoter, otherVoters, type Surroundings } from './raft-surroundings.ts'
 import { becomeFollower, becomeUnattached, firstRole, resign, type Step, unchanged } from './transitions.ts'
 
-/** The first step of a life. `saved` is what `quorum-state` holds; undefined where there is none yet. */
+/** The first step after startup. `saved` is the contents of `quorum-state`, if that file exists. */
 export function begin(saved: ElectionState | undefined, around: Surroundings): Step {
   const election = saved ?? { epoch: 0, leaderId: NOBODY, votedFor: undefined }
   const role = { kind: 'unattached' as const, deadlineUs: around.nowUs }
   return firstRole({ election, role, turn: 0, highWatermark: around.log.latestSnapshot?.endOffset ?? 0 }, around)
 }
 
-/** The next step. */
+/** Computes the step for one event. */
 export function step(state: RaftState, event: RaftEvent, around: Surroundings): Step {
   switch (event.type) {
     case 'deadline':
@@ -118,14 +118,14 @@ function onAnswered(state: RaftState, event: Extract<RaftEvent, { type: 'answere
   }
 }
 
-/** What an answer tells besides what was asked: a later epoch, or the leader of this one. */
+/** Returns the transition if a response reveals a later epoch, or the leader of the current one. */
 function newsOf(state: RaftState, around: Surroundings, { epoch, leaderId }: PeerAnswer): Step | undefined {
   const { election } = state
   const isLeaderNews = leaderId !== NOBODY && leaderId !== around.self.id && otherVoters(around).includes(leaderId)
   if (epoch > election.epoch) {
     return isLeaderNews ? becomeFollower(state, around, epoch, leaderId) : becomeUnattached(state, around, epoch)
   }
-  // An observer whose leader fell silent looks for it again: the leader may be the same.
+  // An observer that lost contact with its leader may find the same leader again.
   const isSought = state.role.kind === 'unattached' && election.leaderId === leaderId
   if (epoch === election.epoch && isLeaderNews && (election.leaderId === NOBODY || isSought)) {
     return becomeFollower(state, around, epoch, leaderId)

@@ -1,8 +1,8 @@
 /**
- * From one role to another: what is made durable first, what is sent, what is appended.
+ * Role transitions, with what each one persists, sends and appends.
  *
- * Each is a step of its own: `(state, surroundings) → { state, effects }`. Nothing here decides whether it is right to
- * go; see `elections.ts`, `leading.ts` and `following.ts`. Source: KIP-595, KIP-996.
+ * Each is a step: `(state, surroundings) → { state, effects }`. `elections.ts`, `leading.ts` and `following.ts` decide
+ * when to take one. Source: KIP-595, KIP-996.
  */
 
 import { ZERO_UUID } from '../../../protocol/uuid.ts'
@@ -16,18 +16,18 @@ export interface Step {
   readonly effects: readonly Effect[]
 }
 
-/** Nothing changes, nothing is asked for. */
+/** A step without effects. */
 export function unchanged(state: RaftState): Step {
   return { state, effects: [] }
 }
 
-/** A step, and another that goes on from where it ended. */
+/** Runs `next` on the state after `step`, and concatenates their effects. */
 export function andThen(step: Step, next: (state: RaftState) => Step): Step {
   const { state, effects } = next(step.state)
   return { state, effects: [...step.effects, ...effects] }
 }
 
-/** Waits, in this epoch, for an election or a leader; an observer asks around. */
+/** Waits in `epoch` for an election or a leader. An observer starts searching for the leader at once. */
 export function becomeUnattached(state: RaftState, around: Surroundings, epoch: number): Step {
   const { election } = state
   assert(epoch >= election.epoch, 'epochs do not go back')
@@ -55,19 +55,19 @@ export function becomeFollower(state: RaftState, around: Surroundings, epoch: nu
   return andThen(step, (next) => sendFetch(next, around, 0))
 }
 
-/** Asks the other voters whether they would elect this one; the epoch stays. Who is alone stands at once. KIP-996. */
+/** Starts a pre-vote without changing the epoch. A sole voter becomes a candidate at once. KIP-996. */
 export function becomeProspective(state: RaftState, around: Surroundings): Step {
   if (!around.rules.asksBeforeStanding || isMajority(around, 1)) return becomeCandidate(state, around)
   return stand(state, around, 'prospective', state.election)
 }
 
-/** Stands for election in the next epoch, for which it has voted for itself. */
+/** Starts an election in the next epoch and votes for itself. */
 function becomeCandidate(state: RaftState, around: Surroundings): Step {
   const { self } = around
   return stand(state, around, 'candidate', { epoch: state.election.epoch + 1, leaderId: NOBODY, votedFor: self })
 }
 
-/** Leads: the first record of the epoch is appended, and every voter is told. */
+/** Becomes leader: appends the epoch's first record and sends BeginQuorumEpoch to all other voters. */
 function becomeLeader(state: RaftState, around: Surroundings, granted: readonly number[]): Step {
   const { self, log } = around
   const { epoch } = state.election
@@ -86,7 +86,7 @@ function becomeLeader(state: RaftState, around: Surroundings, granted: readonly 
   return { state: step.state, effects: [...step.effects, { type: 'append-leader-change', epoch, granted }, ...begins] }
 }
 
-/** Leads no longer, and will not in this epoch; the others are told who should stand, the most up to date first. */
+/** Gives up the leadership of this epoch, and sends the other voters its preferred successors, most up to date first. */
 export function resign(state: RaftState, around: Surroundings): Step {
   const { epoch } = state.election
   const successors = successorsOf(state, around)
@@ -96,12 +96,12 @@ export function resign(state: RaftState, around: Surroundings): Step {
   return { state: step.state, effects: [...step.effects, ...ends] }
 }
 
-/** The role of a new life, from what the one before left. */
+/** Chooses the role at startup from the persisted state. */
 export function firstRole(state: RaftState, around: Surroundings): Step {
   const { election } = state
   const { self, nowUs, rules } = around
   const isSoleVoter = isVoter(around) && isMajority(around, 1)
-  // The log may know of a later epoch than the vote: a follower hears of epochs with the records.
+  // The log can have a later epoch than `quorum-state`, because fetched records carry their epochs.
   const epoch = Math.max(election.epoch, around.log.lastEpoch)
   if (epoch === election.epoch && election.leaderId === self.id && isVoter(around)) {
     if (rules.leadsAgainAfterRestart) return becomeLeader(state, around, [self.id])
@@ -115,11 +115,11 @@ export function firstRole(state: RaftState, around: Surroundings): Step {
   return isSoleVoter ? withDeadline(step, nowUs) : step
 }
 
-/** Sends the next fetch of a follower to its leader, or of an observer to whom it asks. */
+/** Sends a fetch to the leader, or to the voter `to`. */
 export function sendFetch(state: RaftState, around: Surroundings, delayUs: number, to = state.election.leaderId): Step {
   const { role, election } = state
   const { self, log } = around
-  // What is not durable yet must not be claimed: the fetch follows the flush.
+  // A fetch acknowledges all earlier records, so it must wait for the flush.
   if (role.kind === 'follower' && log.heldEnd < log.endOffset) return unchanged(state)
   const request: PeerRequest = {
     kind: 'fetch',
@@ -141,7 +141,7 @@ export function beginEpoch(epoch: number, leaderId: number, voterId: number): Pe
   return { kind: 'begin-epoch', epoch, leaderId, voter: named(voterId, ZERO_UUID) }
 }
 
-/** When a leader that no majority fetches from gives up: one and a half fetch timeouts, as in Kafka; never, alone. */
+/** The check-quorum deadline: one and a half fetch timeouts, as in Kafka. A sole voter has none. */
 export function checkQuorumDeadline(around: Surroundings): number {
   if (isMajority(around, 1)) return Number.MAX_SAFE_INTEGER
   return around.nowUs + Math.floor((around.timeouts.fetchUs * 3) / 2)
@@ -160,7 +160,7 @@ function stand(
   return { state: step.state, effects: [...step.effects, ...requests] }
 }
 
-/** What a candidate, or who only asks, asks of a voter. */
+/** Builds the vote or pre-vote request for one voter. */
 export function voteRequest({ election, role }: RaftState, { self, log }: Surroundings, voterId: number): PeerRequest {
   return {
     kind: 'vote',
@@ -173,12 +173,12 @@ export function voteRequest({ election, role }: RaftState, { self, log }: Surrou
   }
 }
 
-/** A majority has said yes: to standing, or to leading. */
+/** Handles a majority of pre-votes (become candidate) or of votes (become leader). */
 export function elected(state: RaftState, around: Surroundings, granted: readonly number[]): Step {
   return state.role.kind === 'prospective' ? becomeCandidate(state, around) : becomeLeader(state, around, granted)
 }
 
-/** The voters, without this one, by how much of the log they hold. */
+/** The other voters, ordered by descending log end offset. */
 function successorsOf(state: RaftState, around: Surroundings): readonly number[] {
   const { role } = state
   const endOf = (id: number): number => (role.kind === 'leader' ? (role.replicas.get(id)?.endOffset ?? -1) : -1)
@@ -189,7 +189,7 @@ function withDeadline({ state, effects }: Step, deadlineUs: number): Step {
   return { state: { ...state, role: { ...state.role, deadlineUs } }, effects }
 }
 
-/** Takes a role, after the election state is durable where it is another one. */
+/** Enters a role. If the election state changed, it is persisted first. */
 function take(state: RaftState, election: ElectionState, role: Role): Step {
   const isNew =
     election.epoch !== state.election.epoch ||

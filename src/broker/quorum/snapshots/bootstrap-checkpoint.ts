@@ -1,6 +1,6 @@
 /**
- * `bootstrap.checkpoint`: the first records of a new cluster, as the tool that formats a directory leaves them for the
- * first active controller: a snapshot by its layout, in the root of the log directory. KIP-778.
+ * `bootstrap.checkpoint` holds the first records of a new cluster. Formatting writes it to the root of the log
+ * directory, in snapshot format, and the first active controller appends its records. KIP-778.
  */
 
 import type { MetadataRecord, MetadataRecordInput } from '../../../protocol/metadata-records/table.ts'
@@ -11,10 +11,10 @@ import type { SnapshotError } from './snapshot-error.ts'
 import { readSnapshot } from './snapshot-reader.ts'
 import { writeSnapshot } from './snapshot-writer.ts'
 
-/** Its name, in the root of the log directory. */
+/** The file name, in the root of the log directory. */
 export const BOOTSTRAP_FILE = 'bootstrap.checkpoint'
 
-/** Hands the records to `done`; undefined where there is no such file. */
+/** Passes the records to `done`, or undefined if the file does not exist. */
 export function readBootstrap(
   world: World,
   done: (error: SnapshotError | DiskError | undefined, records: readonly MetadataRecord[] | undefined) => void,
@@ -27,7 +27,7 @@ export function readBootstrap(
   })
 }
 
-/** Writes the file, whole and durably, in place of one that is there. */
+/** Writes the file atomically and durably, replacing any existing one. */
 export function writeBootstrap(
   world: World,
   rules: SnapshotRules,

@@ -1,7 +1,7 @@
 /**
- * A snapshot on its way to the disk, whether this node makes it or downloads it: bytes go to a file of another name, and only
- * `complete` gives the file its name, in the durable steps of the rules. After a crash at any point there is the whole
- * file or none of that name; what was there before stays until it is replaced.
+ * A snapshot file that is being written or downloaded. The bytes go to a temporary file, and `complete` syncs and
+ * renames it. After a crash, the final name refers to a complete file or to none. An existing file stays until it is
+ * replaced.
  */
 
 import type { DiskError, DiskFile } from '../../../world/disk.ts'
@@ -16,9 +16,9 @@ export interface PartFilePlace {
   readonly world: World
   readonly rules: SnapshotRules
   readonly directory: string
-  /** Of the whole file. */
+  /** The final file name. */
   readonly name: string
-  /** Whether it comes from another node. Default: this node makes it. */
+  /** Whether the snapshot is downloaded from another node. Default: false. */
   readonly isDownloaded?: boolean
 }
 
@@ -26,34 +26,34 @@ export class PartFile {
   readonly #place: PartFilePlace
   readonly #file: DiskFile
 
-  /** Begins from nothing; what an earlier try left is discarded. @throws {DiskError} */
+  /** Starts an empty file, discarding any earlier attempt. @throws {DiskError} */
   constructor(place: PartFilePlace) {
     this.#place = place
     this.#file = place.world.disk.open(this.#path, { create: true })
     if (this.#file.size > 0) this.#file.truncate(0)
   }
 
-  /** Bytes so far. */
+  /** The number of bytes written so far. */
   get size(): number {
     return this.#file.size
   }
 
-  /** The parts are free when this returns. @throws {DiskError} with the file as it was. */
+  /** The caller may reuse `parts` when this returns. @throws {DiskError} and leaves the file unchanged. */
   append(parts: readonly Uint8Array[]): void {
     this.#file.append(parts)
   }
 
-  /** Reads back what was appended: whether it is a whole snapshot that this program understands. */
+  /** Reads the file back and checks that it is a complete, supported snapshot. */
   check(onSlice: () => void, done: SnapshotReadDone): void {
     checkSnapshot(this.#place.world, this.#path, onSlice, done)
   }
 
-  /** Makes what was appended the file of that name, durably; `done` when it is. Nothing may be appended any more. */
+  /** Gives the file its final name and calls `done` when that is durable. Nothing may be appended afterwards. */
   complete(done: (error: DiskError | undefined) => void): void {
     this.#run(this.#place.rules.completionSteps, done)
   }
 
-  /** Gives up. The bytes stay as a leftover, which the next try or the next life discards. */
+  /** Closes the file. The next attempt or the next startup removes it. */
   abandon(): void {
     this.#file.close()
   }
@@ -81,7 +81,7 @@ export class PartFile {
 
   #rename(): DiskError | undefined {
     const { world, directory, name } = this.#place
-    // Windows renames no open file.
+    // Windows cannot rename an open file.
     this.#file.close()
     try {
       world.disk.rename(this.#path, joinPath(directory, name))

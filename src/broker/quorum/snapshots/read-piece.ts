@@ -1,4 +1,4 @@
-/** One piece of a snapshot's file, for who downloads it. */
+/** Reads one piece of a snapshot file, to serve FetchSnapshot. */
 
 import { DiskError } from '../../../world/disk.ts'
 import type { World } from '../../../world/world.ts'
@@ -8,7 +8,7 @@ import type { SnapshotId } from './snapshot-id.ts'
 
 export type PieceOutcome = { readonly bytes: Uint8Array; readonly size: number } | 'out-of-range' | 'gone' | DiskError
 
-/** Reads at most `maxBytes` from `position` on, which lies within the file. `done` comes as an event of its own. */
+/** Reads at most `maxBytes` at `position`, which must be inside the file. `done` is called asynchronously. */
 export function readPiece(
   world: World,
   directory: string,

@@ -1,11 +1,11 @@
 /**
- * A snapshot that cannot be used. An operating failure: the bytes came from a disk or from another node.
+ * The error for an unusable snapshot. It is an operating failure, because the bytes came from a disk or another node.
  *
- * - `TORN`: it ends before its footer. A file that was given its name is whole, so the disk lost something.
- * - `CORRUPT`: a checksum does not hold.
- * - `MALFORMED`: the checksums hold and it is no snapshot: no header first, offsets with gaps, something behind the footer.
- * - `UNKNOWN_RECORD`: a record of a type or version that this program does not know.
- * - `UNSUPPORTED`: what it holds is known, and not served by this program.
+ * - `TORN`: it ends before its footer. Only complete files get their final name, so the disk lost data.
+ * - `CORRUPT`: a checksum does not match.
+ * - `MALFORMED`: the checksums match, but the header is missing, the offsets have gaps, or data follows the footer.
+ * - `UNKNOWN_RECORD`: a record has an unknown type or version.
+ * - `UNSUPPORTED`: the snapshot uses a known feature that samsa does not support.
  */
 
 export type SnapshotErrorCode = 'TORN' | 'CORRUPT' | 'MALFORMED' | 'UNKNOWN_RECORD' | 'UNSUPPORTED'
@@ -14,7 +14,7 @@ export class SnapshotError extends Error {
   override readonly name = 'SnapshotError'
   readonly code: SnapshotErrorCode
   readonly path: string
-  /** What is wrong, without what to do about it. */
+  /** The problem, without the advice. */
   readonly problem: string
 
   constructor(code: SnapshotErrorCode, path: string, problem: string) {
@@ -25,7 +25,7 @@ export class SnapshotError extends Error {
   }
 }
 
-/** Whoever votes must not come back empty: it would have forgotten what it vouched for. */
+/** A voter must not restart with an empty directory, because it would lose records that it acknowledged. */
 const restore =
   'restore the file; a broker that is no controller may begin with an empty directory instead, and fetches everything from the controllers'
 

@@ -1,4 +1,4 @@
-/** What retention goes by: how large a snapshot is, and how old what it holds. */
+/** The size and age of a snapshot, for retention. */
 
 import { ProtocolError } from '../../../protocol/protocol-error.ts'
 import { decodeQuorumControlRecord } from '../../../protocol/quorum-control-records.ts'
@@ -8,11 +8,11 @@ import type { World } from '../../../world/world.ts'
 
 export interface SnapshotFacts {
   readonly bytes: number
-  /** Of the last record that it stands for, in ms since the Unix epoch; undefined where its header does not say. */
+  /** The time of the last covered record, in ms since the Unix epoch. Undefined if the header is unreadable. */
   readonly timestamp: number | undefined
 }
 
-/** The header is the first record; what may follow it in its batch is as short. */
+/** Enough for the first batch, which has the header and at most a few other short records. */
 const HEADER_BYTES_MAX = 4096
 
 /** @throws {DiskError} */
@@ -27,7 +27,7 @@ export async function snapshotFacts(world: World, path: string): Promise<Snapsho
   }
 }
 
-/** Whoever loads the snapshot says what is wrong with it. */
+/** Returns undefined for a malformed header. Loading the snapshot reports the error. */
 function timestampIn(head: Uint8Array): number | undefined {
   try {
     const cursor = new RecordCursor(head, 0)

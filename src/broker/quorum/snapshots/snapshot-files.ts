@@ -1,7 +1,4 @@
-/**
- * The snapshots that lie in the directory of the metadata log: which there are, and how those go that are not needed any
- * more.
- */
+/** Lists and removes the snapshot files in the directory of the metadata log. */
 
 import type { Disk } from '../../../world/disk.ts'
 import { joinPath } from '../../log/files.ts'
@@ -13,7 +10,7 @@ import {
   snapshotFileName,
 } from './snapshot-id.ts'
 
-/** The whole snapshots there are, oldest first. @throws {DiskError} */
+/** Lists the complete snapshots, oldest first. @throws {DiskError} */
 export function listSnapshots(disk: Disk, directory: string): SnapshotId[] {
   return disk
     .list(directory)
@@ -28,14 +25,14 @@ export function snapshotPath(directory: string, id: SnapshotId): string {
 }
 
 /**
- * Removes a snapshot; a read under way completes. Only the newest may never go, nor one at which the log begins.
- * @throws {DiskError}
+ * Removes a snapshot; a read in progress still completes. Never remove the newest snapshot, or the one at which the log
+ * starts. @throws {DiskError}
  */
 export function removeSnapshot(disk: Disk, directory: string, id: SnapshotId): void {
   disk.remove(snapshotPath(directory, id))
 }
 
-/** Removes what an earlier life left of snapshots that it did not finish, or did not finish to delete. @throws {DiskError} */
+/** Removes snapshots that an earlier incarnation left partly written or partly deleted. @throws {DiskError} */
 export function removeSnapshotLeftovers(disk: Disk, directory: string): void {
   for (const { name } of disk.list(directory)) {
     if (isSnapshotLeftover(name)) disk.remove(joinPath(directory, name))

@@ -1,4 +1,4 @@
-/** A snapshot of the metadata log, handed to whoever rebuilds a state from it: in slices, and worth nothing before it is whole. */
+/** Loads a metadata snapshot into a receiver, in slices, or only verifies it. */
 
 import type { QuorumControlRecord } from '../../../protocol/quorum-control-records.ts'
 import { promised } from '../../../world/promises.ts'
@@ -11,8 +11,8 @@ import type { SnapshotId } from './snapshot-id.ts'
 import { readSnapshot, type SnapshotReadDone } from './snapshot-reader.ts'
 
 /**
- * Reads a snapshot; the receiver is given all of it, and told that it is complete, before the promise is fulfilled.
- * @throws {SnapshotError | DiskError} where it cannot be read, or is not whole.
+ * Passes all records of a snapshot to the receiver, and calls its `complete` before the promise resolves.
+ * @throws {SnapshotError | DiskError} if the snapshot is unreadable or incomplete.
  */
 export async function loadSnapshotInto(
   receiver: SnapshotReceiver,
@@ -39,10 +39,7 @@ export async function loadSnapshotInto(
   receiver.complete(timestamp)
 }
 
-/**
- * Reads a snapshot to see whether it is whole and can be understood, and keeps nothing of it. `onSlice` is called now and
- * then, for whoever must be told that it goes on.
- */
+/** Checks that a snapshot is complete and supported, without keeping its records. `onSlice` reports progress. */
 export function checkSnapshot(world: World, path: string, onSlice: () => void, done: SnapshotReadDone): void {
   readSnapshot(world, path, { records: onSlice, control: (record) => refuseUnserved(path, record) }, done)
 }

@@ -1,10 +1,9 @@
 /**
- * Reads a snapshot while the node goes on: one read or a bounded number of records per turn of the event loop.
+ * Reads a snapshot without blocking the node: each event does one read or handles a bounded number of records.
  *
- * Nothing is trusted: checksums, offsets without gaps from 0 on, the header first and the footer last. What the visitor
- * is given counts only once `done` comes without an error, for a snapshot without its footer is not whole. States:
- * reading a chunk → checking the batch at hand → handing over its records, slice by slice → the next batch or chunk →
- * done. KIP-630; the layout is in `snapshot-writer.ts`.
+ * It verifies the checksums, that offsets are contiguous from 0, and that the header is first and the footer last. The
+ * visitor must not use the records until `done` reports success. States: read a chunk → check the current batch → pass
+ * on its records in slices → next batch or chunk → done. KIP-630; `snapshot-writer.ts` shows the layout.
  */
 
 import { decodeMetadataRecord, type MetadataRecord } from '../../../protocol/metadata-records/table.ts'
@@ -25,7 +24,7 @@ import type { World } from '../../../world/world.ts'
 import { asDiskError } from '../../log/files.ts'
 import { SnapshotError, type SnapshotErrorCode } from './snapshot-error.ts'
 
-/** Who gets what is in a snapshot, in its order. */
+/** Receives the contents of a snapshot in order. */
 export interface SnapshotVisitor {
   /** One slice of metadata records; their byte fields are borrowed until this returns. */
   records(records: readonly MetadataRecord[]): void
@@ -36,10 +35,10 @@ export interface SnapshotVisitor {
 export type SnapshotReadDone = (error: SnapshotError | DiskError | undefined) => void
 
 const CHUNK_BYTES = 256 * 1024
-/** Records of one turn: about two milliseconds. */
+/** Records per event, which take about two milliseconds. */
 const RECORDS_PER_SLICE = 500
 
-/** Reads the snapshot in a file. What the visitor throws is not caught. */
+/** Reads a snapshot file. Exceptions from the visitor are not caught. */
 export function readSnapshot(world: World, path: string, visitor: SnapshotVisitor, done: SnapshotReadDone): void {
   let file: DiskFile
   try {
@@ -58,9 +57,9 @@ class SnapshotReading {
   readonly #visitor: SnapshotVisitor
   readonly #done: SnapshotReadDone
   #chunk = new Uint8Array(0)
-  /** Where the batch at hand begins, in the chunk. */
+  /** The position of the current batch in the chunk. */
   #at = 0
-  /** Where the chunk begins, in the file. */
+  /** The position of the chunk in the file. */
   #chunkPosition = 0
   #cursor: RecordCursor | undefined
   #nextOffset = 0
@@ -73,7 +72,7 @@ class SnapshotReading {
     this.#done = done
   }
 
-  /** Reads from the batch at hand on: at least the whole of it. */
+  /** Reads a chunk that starts with the current batch and contains all of it. */
   readChunk(): void {
     const position = this.#chunkPosition + this.#at
     const wanted = Math.max(CHUNK_BYTES, this.#batchBytes ?? 0)
@@ -88,7 +87,7 @@ class SnapshotReading {
     })
   }
 
-  /** One slice of the work on the chunk at hand. */
+  /** Processes one slice of the current chunk. */
   #goOn(): void {
     try {
       if (this.#cursor === undefined) {
@@ -102,12 +101,12 @@ class SnapshotReading {
     this.#world.clock.setTimer(0, () => this.#goOn())
   }
 
-  /** Size of the batch at hand, as it says itself; undefined where too little of it is read. */
+  /** The size of the current batch. Undefined if its length field has not been read yet. */
   get #batchBytes(): number | undefined {
     return this.#chunk.length - this.#at >= LOG_OVERHEAD ? batchBytes(this.#chunk, this.#at) : undefined
   }
 
-  /** Whether the batch at hand is read whole; where not, sees to what comes instead: another read, or the end. */
+  /** Whether the current batch is completely in the chunk. If not, starts the next read or finishes. */
   #hasWholeBatch(): boolean {
     const left = this.#file.size - this.#chunkPosition - this.#at
     const bytes = this.#batchBytes
@@ -123,7 +122,7 @@ class SnapshotReading {
     return false
   }
 
-  /** Checks the batch at hand, and where its records begin. */
+  /** Validates the current batch and returns a cursor over its records. */
   #openBatch(): RecordCursor {
     const { crc32c } = this.#world.codecs
     const problem = checkBatchFrame(this.#chunk, this.#at, this.#chunk.length, crc32c)
@@ -169,7 +168,7 @@ class SnapshotReading {
     throw new SnapshotError(code, this.#file.path, problem)
   }
 
-  /** The error that bytes are to blame for; any other is the visitor's, or a bug, and stays an exception. */
+  /** Converts an error caused by the file's contents. Any other error is the visitor's or a bug, and is rethrown. */
   #readable(error: unknown): SnapshotError {
     if (error instanceof SnapshotError) return error
     if (!(error instanceof ProtocolError)) {

@@ -1,13 +1,13 @@
 /**
- * Writes a snapshot while the node goes on: a bounded number of records per turn of the event loop, from a view that does
- * not change.
+ * Writes a snapshot from a frozen view without blocking the node: each event writes a bounded number of records.
  *
  * ```
- * control batch: SNAPSHOT_HEADER [, KRAFT_VERSION, KRAFT_VOTERS] │ batches of metadata records │ control batch: SNAPSHOT_FOOTER
+ *   control batch: SNAPSHOT_HEADER [, KRAFT_VERSION, KRAFT_VOTERS] │ batches of metadata records │ control batch: SNAPSHOT_FOOTER
  * ```
- * Offsets count from 0, every batch has the epoch of the snapshot's id, every timestamp is that of the last record the
- * snapshot stands for: equal views make equal bytes. States: writing (one slice per turn) → completing → done; an error
- * of the disk ends it with the part file as a leftover. KIP-630.
+ *
+ * Offsets start at 0. Every batch has the snapshot's epoch and the timestamp of the last covered record, so equal views
+ * produce equal bytes. States: writing (one slice per event) → completing → done. A disk error aborts the write and
+ * leaves the part file. KIP-630.
  */
 
 import { encodeMetadataRecord, type MetadataRecordInput } from '../../../protocol/metadata-records/table.ts'
@@ -20,20 +20,20 @@ import { asDiskError } from '../../log/files.ts'
 import { PartFile, type PartFilePlace } from './part-file.ts'
 
 export interface SnapshotContent {
-  /** The epoch of its id. */
+  /** The epoch in the snapshot's id. */
   readonly epoch: number
-  /** Of the last record that the snapshot stands for, in milliseconds since the Unix epoch. */
+  /** The time of the last covered record, in milliseconds since the Unix epoch. */
   readonly lastContainedTimestamp: number
-  /** The records that rebuild the state, of a view that does not change while they are taken. */
+  /** The records that rebuild the state. Their source must not change during the iteration. */
   readonly records: Iterator<MetadataRecordInput>
-  /** What follows the header in its batch: who votes, where that can change. Default: nothing. */
+  /** Control records that follow the header in its batch, such as a dynamic voter set. Default: none. */
   readonly quorum?: readonly QuorumControlRecordInput[]
 }
 
-/** Records of one turn, which are one batch: about two milliseconds. */
+/** Records per event and per batch, which take about two milliseconds. */
 const RECORDS_PER_SLICE = 500
 
-/** Writes a snapshot and completes it; `done` when it is there for good, as an event of its own. */
+/** Writes a snapshot. `done` is called asynchronously, once the snapshot is durable. */
 export function writeSnapshot(
   place: PartFilePlace,
   content: SnapshotContent,
@@ -92,7 +92,7 @@ class SnapshotWriting {
     this.#nextOffset += batchLastOffsetDelta(batch, 0) + 1
   }
 
-  /** Goes on in the next turn, after whatever else is due. */
+  /** Runs `step` in a later event, after other pending work. */
   #later(step: () => void): void {
     this.#place.world.clock.setTimer(0, () => {
       try {
