@@ -1,10 +1,10 @@
 /**
- * The way to the active controller, wherever it is: on this node, or on another.
+ * Sends requests to the active controller, on this node or another.
  *
- * A request is tried until its time is over: where no controller is known, where it cannot be reached, and where it says
- * that it is not the controller any more. A try at a node that says nothing ends when another is known to lead, for such a
- * node may hang. A request that was sent and not answered may have been carried out, and is sent again all the same, as
- * Kafka does: what is asked of a controller must bear that. Source: Kafka's `NodeToControllerChannelManager`.
+ * A request is retried until its timeout if no controller is known, or the controller is unreachable or responds with
+ * NOT_CONTROLLER. An attempt is abandoned as soon as another node is known to lead, because the old one may be hung. As
+ * in Kafka, a request without a response is resent although it may have taken effect, so callers must allow for that.
+ * Source: Kafka's `NodeToControllerChannelManager`.
  */
 
 import type { Api } from '../../protocol/apis.ts'
@@ -15,7 +15,7 @@ import type { World } from '../../world/world.ts'
 import type { Peers } from '../peers/peers.ts'
 import type { Quorum } from '../quorum/quorum.ts'
 
-/** Carries a request out on this node, as if it had come over its controller listener. */
+/** Handles a request on this node, as if it had arrived on the controller listener. */
 export type CallLocally = <Request extends Message, Response extends Message>(
   api: Api<Request, Response>,
   body: Encodable<Request>,
@@ -26,36 +26,36 @@ export interface ControllerChannelOptions {
   readonly world: World
   readonly nodeId: number
   readonly quorum: Pick<Quorum, 'leader' | 'listen'>
-  /** Where a voter's controller listener is; undefined for a node that is no voter. */
+  /** The address of a voter's controller listener. Undefined for other nodes. */
   readonly addressOf: (nodeId: number) => Address | undefined
   readonly peers: Peers
   readonly callLocally: CallLocally
 }
 
-/** The pause before another try, in microseconds. */
+/** The delay between attempts. */
 const RETRY_US = 50_000
-/** How long one try may take while nobody else is known to lead, in ms. */
+/** The timeout of one attempt, unless the leader changes first. */
 const TRY_MS = 5_000
 
 export class ControllerChannel {
   readonly #options: ControllerChannelOptions
   #pending = 0
   #isClosed = false
-  /** Tries at other nodes, in the order in which they began. */
+  /** The attempts in flight to other nodes, oldest first. */
   readonly #tries = new Set<{ readonly at: number; readonly giveUp: () => void }>()
 
-  /** To be made before the quorum starts. */
+  /** Create the channel before the quorum starts. */
   constructor(options: ControllerChannelOptions) {
     this.#options = options
     options.quorum.listen({ leaderChanged: ({ leaderId }) => this.#giveUpOthers(leaderId) })
   }
 
-  /** Requests that are not answered yet. */
+  /** The number of pending requests. */
   get pending(): number {
     return this.#pending
   }
 
-  /** Asks the active controller; `done` is called once, without a response when `timeoutMs` are over. */
+  /** Sends a request to the active controller. `done` is called once, with undefined after `timeoutMs`. */
   request<Request extends Message, Response extends Message>(
     api: Api<Request, Response>,
     body: Encodable<Request>,
@@ -80,7 +80,7 @@ export class ControllerChannel {
     attempt()
   }
 
-  /** What is asked from now on, or tried again, comes to nothing. */
+  /** Makes all later requests and retries fail. */
   close(): void {
     this.#isClosed = true
   }
@@ -114,7 +114,7 @@ export class ControllerChannel {
     )
   }
 
-  /** Ends the tries at nodes that are known to lead no longer. */
+  /** Abandons the attempts to nodes that no longer lead. */
   #giveUpOthers(leaderId: number): void {
     if (leaderId < 0) return
     for (const { at, giveUp } of [...this.#tries]) if (at !== leaderId) giveUp()

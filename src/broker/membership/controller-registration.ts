@@ -1,10 +1,9 @@
 /**
- * Makes this node's controller known: where it listens and which features it can work with, to the active controller,
- * which may be on this node.
+ * Registers this node's controller, with its listeners and features, at the active controller, which may be this node.
  *
- * unknown → asking (a request is under way) → asked (taken; it comes back in the image) → known. Each image tells again
- * whether this process is known: where it is not, as after another process took its id, it registers anew. Source:
- * KIP-919, Kafka's `ControllerRegistrationManager`. A controller without a listener, a node alone, has nothing to tell.
+ * States: unknown → asking (request in flight) → asked (accepted) → known (visible in the image). If the image later
+ * shows another incarnation under this id, the controller registers again. A single node without a controller listener
+ * does not register. Source: KIP-919, Kafka's `ControllerRegistrationManager`.
  */
 
 import { apis } from '../../protocol/apis.ts'
@@ -23,19 +22,19 @@ export interface ControllerRegistrationOptions {
   readonly world: World
   readonly observer: Observer
   readonly nodeId: number
-  /** Those of the controller; other nodes, and tools, reach it there. */
+  /** The controller's listeners, for other nodes and tools. */
   readonly listeners: readonly NodeListener[]
   readonly channel: Pick<ControllerChannel, 'request'>
   readonly image: MetadataImage
 }
 
-/** How long one request is tried, in ms: the channel finds the active controller of that time by itself. */
+/** The timeout of one request. The channel follows leader changes within it. */
 const REQUEST_MS = 10_000
 const AGAIN_US = 200_000
 
 export class ControllerRegistration {
   readonly #options: ControllerRegistrationOptions
-  /** Of this process: tells it from the one before. */
+  /** Distinguishes this process from earlier ones with the same id. */
   readonly #incarnationId: Uuid
   #state: 'unknown' | 'asking' | 'asked' = 'unknown'
   #isStopped = false
@@ -45,7 +44,7 @@ export class ControllerRegistration {
     this.#incarnationId = newUuid(options.world.random)
   }
 
-  /** Registers, and sees to it from then on that the registration stands. To be called when the image is caught up. */
+  /** Registers, and registers again whenever needed. Call it once the image has caught up. */
   start(): void {
     this.#options.image.onPublished(({ changedControllers }) => {
       if (changedControllers.includes(this.#options.nodeId)) this.#look()
@@ -53,12 +52,12 @@ export class ControllerRegistration {
     this.#look()
   }
 
-  /** Asks for nothing any more. */
+  /** Stops sending requests. */
   stop(): void {
     this.#isStopped = true
   }
 
-  /** What the image says decides, whatever was asked before. */
+  /** Registers unless the image already shows this incarnation, whatever earlier responses said. */
   #look(): void {
     const { image, nodeId } = this.#options
     const isKnown = image.controller(nodeId)?.incarnationId === this.#incarnationId

@@ -1,9 +1,8 @@
 /**
- * How long a node that starts may take to find its cluster, and what it says meanwhile.
+ * Limits how long a starting node waits to join its cluster, and logs what it is waiting for after a few seconds.
  *
- * waiting → over (joined, or given up). After a few seconds it says once what it waits for. A broker that has no
- * registration by `initial.broker.registration.timeout.ms` ends its process, as Kafka's does (KIP-631), so that whoever
- * started it hears of it. A node that is controller only waits as long as it takes: the others may start much later.
+ * A broker that is not registered within `initial.broker.registration.timeout.ms` exits, as in Kafka (KIP-631), so that
+ * its operator notices. A controller-only node waits indefinitely, because the others may start much later.
  */
 
 import type { Timer } from '../../world/clock.ts'
@@ -23,15 +22,15 @@ export interface JoinDeadlineOptions {
   readonly lifecycle: Pick<BrokerLifecycle, 'refusal'>
 }
 
-/** When it is said what a node waits for, in microseconds: elections and starts side by side take a second or two. */
+/** The delay before the log line. Elections and concurrent starts normally take a second or two. */
 const TELL_AFTER_US = 5_000_000
 
-/** See the head of this file. */
+/** The timers of one startup. */
 export class JoinDeadline {
   readonly #options: JoinDeadlineOptions
   readonly #timers: readonly Timer[]
 
-  /** The time runs from now on. */
+  /** Starts the timers. */
   constructor(options: JoinDeadlineOptions) {
     const { world, observer, settings, place } = options
     this.#options = options
@@ -46,12 +45,12 @@ export class JoinDeadline {
     this.#timers = [clock.setTimer(TELL_AFTER_US, tell), ...limit]
   }
 
-  /** The node has joined. */
+  /** Cancels the timers, because the node has joined. */
   met(): void {
     for (const timer of this.#timers) timer.cancel()
   }
 
-  /** What the node waits for, and what to see to. */
+  /** Describes what the node is waiting for and what to check. */
   #reason(): string {
     const { place, quorum, lifecycle } = this.#options
     if (lifecycle.refusal !== undefined) return lifecycle.refusal

@@ -1,10 +1,10 @@
 /**
- * The life of this node's broker, as the controller sees it.
+ * The broker's side of its membership: registration, heartbeats and controlled shutdown.
  *
- * registering → fenced → unfenced → (fenced …) → shutting down → gone. A registration is tried until a controller takes
- * it; then heartbeats say that the broker lives and how far it has applied the metadata log, and tell whether it is
- * fenced. A controller that does not know the registration any more (its epoch is another) makes the broker register
- * again. Source: KIP-631, Kafka's `BrokerLifecycleManager`. Not here: what a fenced broker does and does not do.
+ * States: registering → fenced → unfenced → (fenced …) → shutting down → gone. Registration is retried until a
+ * controller accepts it. Heartbeats then report how far the broker has applied the metadata log, and their responses
+ * say whether it is fenced. If the controller no longer knows its broker epoch, the broker registers again. Source:
+ * KIP-631, Kafka's `BrokerLifecycleManager`.
  */
 
 import { apis } from '../../protocol/apis.ts'
@@ -28,16 +28,16 @@ export interface LifecycleOptions {
   readonly clusterId: string
   readonly nodeId: number
   readonly directoryId: Uuid
-  /** Of the registration that ended with a clean stop of the process before this; -1 where that is not known. KIP-966. */
+  /** The broker epoch of the previous incarnation if it shut down cleanly, and otherwise -1. KIP-966. */
   readonly previousEpoch: number
-  /** Those of the broker. What clients are told of them is settled by the time it registers. */
+  /** The broker's listeners. Their advertised addresses must be final before it registers. */
   readonly listeners: readonly NodeListener[]
   readonly channel: Pick<ControllerChannel, 'request'>
   /** Everything below this offset of the metadata log is applied on this node. */
   readonly appliedEnd: () => number
 }
 
-/** Errors after which no other try can succeed. */
+/** Errors that a retry cannot fix. */
 const HOPELESS: readonly number[] = [
   errorCode.INCONSISTENT_CLUSTER_ID,
   errorCode.UNSUPPORTED_VERSION,
@@ -47,15 +47,15 @@ const REGISTER_AGAIN_US = 200_000
 
 export class BrokerLifecycle {
   readonly #options: LifecycleOptions
-  /** Of this process: tells it from the one before. KIP-631. */
+  /** Distinguishes this process from earlier ones with the same id. KIP-631. */
   readonly #incarnationId: Uuid
   #epoch = -1
   #isFenced = true
-  /** Everything is loaded: the broker may lead. */
+  /** Whether all logs are loaded, so that the broker may lead. */
   #isReady = false
   #isShuttingDown = false
   #isBeating = false
-  /** Why the registration was refused last; undefined after one that was taken. */
+  /** Why the last registration was refused. Undefined after a successful one. */
   #refusal: { readonly code: number; readonly message: string } | undefined
   #timer: Timer | undefined
   #waiting: (() => void)[] = []
@@ -67,7 +67,7 @@ export class BrokerLifecycle {
     this.#incarnationId = newUuid(options.world.random)
   }
 
-  /** The epoch of the registration; −1 before there is one. */
+  /** The broker epoch, or −1 before registration. */
   get epoch(): number {
     return this.#epoch
   }
@@ -76,30 +76,30 @@ export class BrokerLifecycle {
     return this.#isFenced
   }
 
-  /** Why the controller refused to register this broker last, and what to do about it; undefined where it did not. */
+  /** Why the controller refused the last registration, with advice. Undefined if it did not. */
   get refusal(): string | undefined {
     return this.#refusal?.message
   }
 
-  /** Registers, and keeps the session from then on. */
+  /** Registers and then sends heartbeats. */
   start(): void {
     this.#register()
   }
 
-  /** Calls `done` once this node has applied its own registration: what the image says of it is not of an earlier life. */
+  /** Calls `done` once the image contains this registration, and so no longer describes an earlier incarnation. */
   whenKnown(done: () => void): void {
     if (this.#isKnown) done()
     else this.#whenKnown = done
   }
 
-  /** Wants to be unfenced from now on; `done` once the broker is. */
+  /** Asks to be unfenced, and calls `done` once the broker is. */
   ready(done: () => void): void {
     this.#isReady = true
     this.#waiting.push(done)
     this.#beat()
   }
 
-  /** The node has applied more of the metadata log: a fenced broker may have caught up with its registration. */
+  /** Called after each image update, because a fenced broker may now have caught up with its registration. */
   applied(): void {
     if (!this.#isFenced || !this.#isKnown) return
     this.#whenKnown?.()
@@ -111,7 +111,10 @@ export class BrokerLifecycle {
     return this.#epoch >= 0 && this.#options.appliedEnd() > this.#epoch
   }
 
-  /** Asks to be let go: leaderships move away first, where they can. `done` when that is over, or takes too long. */
+  /**
+   * Requests a controlled shutdown, which moves leaderships away if possible. Calls `done` when it finishes or times
+   * out.
+   */
   shutDown(done: () => void): void {
     const { world, settings } = this.#options
     this.#isShuttingDown = true
@@ -160,7 +163,7 @@ export class BrokerLifecycle {
         ? 'another process with this node.id is registered and was alive a moment ago; this one waits until it is gone, or needs another node.id'
         : errorName(code)
     const message = `the controller refuses to register broker ${nodeId}: ${why}`
-    // It is tried again and again; once is enough to say it.
+    // Registration is retried often, so log each reason only once.
     if (this.#refusal?.code !== code) observer.warn(message)
     this.#refusal = { code, message }
     if (HOPELESS.includes(code)) world.halt(new Error(message))
@@ -191,7 +194,7 @@ export class BrokerLifecycle {
       }
       if (response?.errorCode === errorCode.NONE) this.#answered(response)
       if (this.#isShuttingDown && this.#whenGone === undefined) return
-      // What was applied meanwhile may be just what unfencing waits for.
+      // If the broker became ready or caught up during this heartbeat, send the next one at once to be unfenced.
       const isNews = this.#isFenced && this.#isKnown && (sentAt <= this.#epoch || this.#isReady !== wasReady)
       const pauseMs = isNews
         ? 0
@@ -236,10 +239,10 @@ export class BrokerLifecycle {
   }
 }
 
-/** How often a broker that shuts down asks whether it may go. */
+/** The heartbeat interval during a controlled shutdown. */
 const SHUTDOWN_BEAT_MS = 50
 
-/** Says so where heartbeats are so rare that one that is late fences the broker. */
+/** Logs an error if heartbeats are so rare that a single late one would fence the broker. */
 export function checkHeartbeats(settings: BrokerSettings, observer: Observer): void {
   const intervalMs = settings.value('broker.heartbeat.interval.ms')
   const sessionMs = settings.value('broker.session.timeout.ms')

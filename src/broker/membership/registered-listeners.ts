@@ -1,4 +1,4 @@
-/** The listeners of a node as it registers them, as broker and as controller: those that others are told of. */
+/** Converts a node's advertised listeners to the format of broker and controller registrations. */
 
 import type { NodeListener } from '../config/node-listeners.ts'
 
@@ -9,7 +9,7 @@ export interface RegisteredListener {
   readonly securityProtocol: number
 }
 
-/** Kafka's number of the only protocol that is served. */
+/** Kafka's id of the only supported security protocol. */
 const PLAINTEXT = 0
 
 export function registeredListeners(listeners: readonly NodeListener[]): readonly RegisteredListener[] {

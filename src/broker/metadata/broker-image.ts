@@ -1,13 +1,13 @@
 /**
- * A broker's registration, in the image and at the controller: the record of its registration, brought up to date by what came after. Immutable.
- * Always in the newest version of the record, so that equal registrations are equal however old their records are.
+ * A broker's registration, in the image and at the controller: its registration record with all later changes applied.
+ * It is immutable and always has the newest record version, so equal registrations compare equal whatever their age.
  */
 
 import type { MetadataRecord } from '../../protocol/metadata-records/table.ts'
 
 type RecordOf<T extends MetadataRecord['type']> = Extract<MetadataRecord, { readonly type: T }>
 
-/** A registered broker. Its `brokerEpoch` is the offset of its registration; while `fenced` it serves nobody. */
+/** A registered broker. Its `brokerEpoch` is the offset of its registration. While `fenced`, it leads no partitions. */
 export type BrokerImage = RecordOf<'RegisterBrokerRecord'>
 
 /** The version that metadata.version 17 (3.7-IV2) and later write. */
@@ -32,7 +32,7 @@ export function changedBroker(
   }
 }
 
-/** Where a broker is reached by those who use the listener of this name; undefined where it has none. */
+/** The broker's endpoint for the named listener, if it has one. */
 export function endpointAt(
   broker: Pick<BrokerImage, 'endPoints'> | undefined,
   listener: string,

@@ -1,14 +1,13 @@
 /**
- * Dynamic settings of every resource: topics, brokers, all brokers together (a broker with an empty name), groups,
- * clients' metrics. A resource without settings is not there. Each resource's settings are an immutable map, replaced
- * when one changes.
+ * The dynamic settings of topics, brokers, the cluster (a broker with an empty name), groups and client metrics. A
+ * resource without settings has no entry. Each resource has an immutable map that is replaced on every change.
  */
 
 import type { MetadataRecordInput } from '../../protocol/metadata-records/table.ts'
 import type { UndoLog } from '../timeline/undo-log.ts'
 import type { Digest } from './digest.ts'
 
-/** What settings belong to. */
+/** The owner of a set of settings. */
 export interface ConfigResource {
   /** Kafka's number: 2 a topic, 4 a broker, 16 client metrics, 32 a group. */
   readonly type: number
@@ -16,16 +15,16 @@ export interface ConfigResource {
   readonly name: string
 }
 
-/** A resource and its settings by name, as texts. */
+/** A resource and its settings, as strings by name. */
 export interface ResourceSettings extends ConfigResource {
   readonly settings: ReadonlyMap<string, string>
 }
 
 /** The type number of topics (Kafka's `ConfigResource.Type`). */
 export const TOPIC_RESOURCE = 2
-/** And of brokers; the empty name stands for all of them. */
+/** The type number of brokers. The empty name means the default for all brokers. */
 export const BROKER_RESOURCE = 4
-/** And of groups. */
+/** The type number of groups. */
 export const GROUP_RESOURCE = 32
 
 export class ConfigTable {
@@ -34,7 +33,7 @@ export class ConfigTable {
   readonly #digest: Digest
   readonly #undo: UndoLog | undefined
 
-  /** Changes are noted in `undo`, where there is one. */
+  /** Changes are recorded in `undo`, if it is given. */
   constructor(digest: Digest, undo: UndoLog | undefined) {
     this.#digest = digest
     this.#undo = undo
@@ -45,12 +44,12 @@ export class ConfigTable {
     return this.#byKey.values()
   }
 
-  /** The settings of a resource; empty where it has none. */
+  /** The settings of a resource, which may be empty. */
   get(type: number, name: string): ReadonlyMap<string, string> {
     return this.#byKey.get(keyOf(type, name))?.settings ?? this.#noSettings
   }
 
-  /** Gives a setting a value, or takes it away with null. */
+  /** Sets a value, or removes the setting if `value` is null. */
   set(type: number, name: string, setting: string, value: string | null): void {
     const before = this.get(type, name)
     const settings = new Map(before)
@@ -66,13 +65,13 @@ export class ConfigTable {
     else this.#byKey.set(keyOf(type, name), { type, name, settings })
   }
 
-  /** Forgets what was set of a resource. */
+  /** Removes all settings of a resource. */
   remove(type: number, name: string): void {
     for (const setting of this.get(type, name).keys()) this.set(type, name, setting, null)
   }
 }
 
-/** The records that give a resource its settings, as snapshots have them. */
+/** The snapshot records for a resource's settings. */
 export function* recordsOfResource({ type, name, settings }: ResourceSettings): Generator<MetadataRecordInput> {
   for (const [setting, value] of settings) yield recordOf(type, name, setting, value)
 }

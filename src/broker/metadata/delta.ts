@@ -1,8 +1,8 @@
 /**
- * What one step of the image changed: a committed batch, a transaction, or a snapshot that replaced everything.
+ * The changes of one image update: a committed batch, a transaction, or a snapshot.
  *
- * It tells what subscribers must act on, net of what came and went within the step. Topics in it are those of the image,
- * and go on changing with it: a delta is for the call in which it is told.
+ * A delta has the net changes, so something that was created and removed within the update does not appear. Its topics
+ * are the image's own mutable objects, so a delta is valid only during the listener call.
  */
 
 import type { Uuid } from '../../protocol/uuid.ts'
@@ -11,13 +11,13 @@ import type { PartitionImage } from './partition-image.ts'
 import type { TopicImage } from './topic-table.ts'
 
 export interface MetadataDelta {
-  /** Topics that are new, with all their partitions. A topic made anew under its old name is also among the removed. */
+  /** New topics, with all their partitions. A topic that was recreated with the same name is also in `removedTopics`. */
   readonly createdTopics: readonly TopicImage[]
-  /** Topics that are gone, as they were last. */
+  /** Removed topics, in their last state. */
   readonly removedTopics: readonly TopicImage[]
-  /** Partitions that are new or different, of topics that were there before. */
+  /** New or changed partitions of existing topics. */
   readonly changedPartitions: readonly PartitionDelta[]
-  /** Resources of which some setting changed; not those of topics that are gone. */
+  /** Resources with a changed setting, except removed topics. */
   readonly changedConfigs: readonly ConfigResource[]
   /** Ids of brokers that registered, changed or were unregistered. */
   readonly changedBrokers: readonly number[]
@@ -29,25 +29,25 @@ export interface MetadataDelta {
 export interface PartitionDelta {
   readonly topic: TopicImage
   readonly partition: PartitionImage
-  /** Undefined where the partition is new. */
+  /** Undefined for a new partition. */
   readonly before: PartitionImage | undefined
 }
 
-/** Who is told of each change as a record is applied. */
+/** Is notified of each change while a record is applied. */
 export interface ChangeListener {
   topicCreated(topic: TopicImage): void
   topicRemoved(topic: TopicImage): void
-  /** `before`: what the partition was until now, undefined where it is new. */
+  /** `before` is the previous state, or undefined for a new partition. */
   partitionChanged(topic: TopicImage, index: number, before: PartitionImage | undefined): void
   configChanged(type: number, name: string): void
-  /** The settings went with their resource. */
+  /** The settings were removed together with their resource. */
   configForgotten(type: number, name: string): void
   brokerChanged(id: number): void
   controllerChanged(id: number): void
   featureChanged(name: string): void
 }
 
-/** For whoever wants to know the state alone. */
+/** A listener that ignores all changes. */
 export const noListener: ChangeListener = {
   topicCreated: () => undefined,
   topicRemoved: () => undefined,
@@ -59,7 +59,7 @@ export const noListener: ChangeListener = {
   featureChanged: () => undefined,
 }
 
-/** Collects what a step changes while its records are applied. */
+/** Collects the changes of an update while its records are applied. */
 export class DeltaBuilder implements ChangeListener {
   readonly #created = new Map<Uuid, TopicImage>()
   readonly #removed = new Map<Uuid, TopicImage>()
@@ -105,7 +105,7 @@ export class DeltaBuilder implements ChangeListener {
     this.#features.add(name)
   }
 
-  /** Everything so far. */
+  /** All changes so far. */
   delta(): MetadataDelta {
     const changedPartitions: PartitionDelta[] = []
     for (const [topic, changed] of this.#partitions) {

@@ -1,15 +1,15 @@
 /**
- * A hash of everything in an image, kept up to date in constant time per change.
+ * A hash of a whole image, updated in constant time per change.
  *
- * Each entity (a partition, a broker, one setting of one resource) has a hash of its own, of two 32-bit words; the hash
- * of the image is their sum, word by word and modulo 2^32, so that the order in which entities came does not matter. A
- * change takes the old hash away and adds the new one. The same on every node and platform. A mix against accident,
- * not against an adversary.
+ * Each entity (a partition, a broker, one setting of one resource) has its own hash of two 32-bit words. The image's
+ * hash is their sum, word by word and modulo 2^32, so the order of the entities does not matter. A change subtracts the
+ * old hash and adds the new one. The result is the same on every platform. It detects accidents and is not
+ * cryptographic.
  */
 
 import { encodeMetadataRecord, type MetadataRecordInput } from '../../protocol/metadata-records/table.ts'
 
-/** The hash of one entity, or the sum of those of several. */
+/** The hash of one entity, or the sum of several such hashes. */
 export interface EntityHash {
   readonly a: number
   readonly b: number
@@ -19,7 +19,7 @@ export class Digest {
   /** The sums over all entities. */
   #sumA = 0
   #sumB = 0
-  /** The entity under way. */
+  /** The state of the entity that is being hashed. */
   #a = 0
   #b = 0
 
@@ -28,7 +28,7 @@ export class Digest {
     return hex(this.#sumA) + hex(this.#sumB)
   }
 
-  /** Begins an entity; its content follows, then `add`, `remove` or `hash`. */
+  /** Starts hashing an entity. Mix in its contents, then call `add`, `remove` or `hash`. */
   begin(): this {
     this.#a = 0x5bd1e995
     this.#b = 0x2545f491
@@ -38,7 +38,7 @@ export class Digest {
   /** Mixes in a safe integer. */
   integer(value: number): this {
     this.#word(value | 0)
-    // Most numbers here fit in 32 bits; the upper half is mixed in where they do not.
+    // Most numbers fit in 32 bits, so the upper half is mixed in only if needed.
     if (value !== (value | 0)) this.#word(Math.floor(value / 0x1_0000_0000))
     return this
   }
@@ -67,7 +67,7 @@ export class Digest {
     return this
   }
 
-  /** The hash of the entity under way, to be added or removed later. */
+  /** Returns the hash of the current entity, to be added or removed later. */
   hash(): EntityHash {
     return { a: scramble(this.#a), b: scramble(this.#b) }
   }
@@ -82,17 +82,17 @@ export class Digest {
     this.#sumB = (this.#sumB - b) | 0
   }
 
-  /** Adds the entity under way to the image's hash. */
+  /** Adds the current entity to the image's hash. */
   add(): void {
     this.addHash(this.hash())
   }
 
-  /** Takes the entity under way out of the image's hash. */
+  /** Subtracts the current entity from the image's hash. */
   remove(): void {
     this.removeHash(this.hash())
   }
 
-  /** Adds an entity that is what one record says. */
+  /** Adds an entity that consists of one record. */
   addRecord(record: MetadataRecordInput): void {
     this.begin().bytes(encodeMetadataRecord(record)).add()
   }

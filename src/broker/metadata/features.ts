@@ -1,11 +1,10 @@
 /**
- * Features that a cluster can have finalized, and the names of releases that stand for levels of `metadata.version`.
+ * The features that a cluster can finalize, and the release names for the levels of `metadata.version`.
  *
- * A feature is _served_ once what its levels promise is there; only then are clients told of it. The others are followed:
- * a cluster may have them finalized, as those have that Kafka 4.2 formats; they are kept as they are, and a node takes part
- * all the same. Levels that are not here change the meaning of records in a way that is not known. Between the levels 25
- * (4.0-IV3) and 29 (4.2-IV1) of metadata.version no record changes, only which versions of Fetch and ListOffsets brokers
- * send one another. KIP-584, KIP-778, KIP-1022.
+ * A feature is _served_ if samsa implements it; only served features are advertised to clients. The other listed
+ * features are accepted and preserved, so that a node can join a cluster that Kafka 4.2 formatted. Unlisted levels are
+ * refused, because they may change the meaning of records. Levels 25 (4.0-IV3) to 29 (4.2-IV1) of metadata.version use
+ * the same records, and differ only in the Fetch and ListOffsets versions between brokers. KIP-584, KIP-778, KIP-1022.
  */
 
 import type { MetadataRecord } from '../../protocol/metadata-records/table.ts'
@@ -13,19 +12,19 @@ import { MetadataError } from './metadata-error.ts'
 
 export interface Feature {
   readonly name: string
-  /** 0: the feature can be off. */
+  /** 0 means that the feature can be disabled. */
   readonly min: number
   readonly max: number
   readonly isServed: boolean
 }
 
 export const METADATA_VERSION = 'metadata.version'
-/** Groups of the new protocol. KIP-848. */
+/** Enables the new consumer group protocol. KIP-848. */
 export const GROUP_VERSION = 'group.version'
 /** KIP-966. */
 export const ELIGIBLE_LEADER_REPLICAS = 'eligible.leader.replicas.version'
 
-/** What a node can take part in, and says so when it registers. */
+/** The features that a node accepts and lists in its registration. */
 export const SUPPORTED_FEATURES: readonly Feature[] = [
   { name: METADATA_VERSION, min: 25, max: 29, isServed: true },
   { name: ELIGIBLE_LEADER_REPLICAS, min: 0, max: 1, isServed: true },
@@ -35,20 +34,20 @@ export const SUPPORTED_FEATURES: readonly Feature[] = [
   { name: 'transaction.version', min: 0, max: 2, isServed: false },
 ]
 
-/** The same, as registrations of brokers and controllers carry it. */
+/** `SUPPORTED_FEATURES` in the format of broker and controller registrations. */
 export const REGISTERED_FEATURES = SUPPORTED_FEATURES.map(({ name, min, max }) => ({
   name,
   minSupportedVersion: min,
   maxSupportedVersion: max,
 }))
 
-/** What clients are told of, and can have finalized. */
+/** The features that are advertised to clients, and that clients can finalize. */
 export const SERVED_FEATURES: readonly Feature[] = SUPPORTED_FEATURES.filter(({ isServed }) => isServed)
 
-/** The levels that a new cluster begins with where nobody chose: those of Kafka 4.2, as far as they are served. */
+/** The default levels of a new cluster: those of Kafka 4.2, for the served features. */
 export const INITIAL_LEVELS: ReadonlyMap<string, number> = levelsWith(29)
 
-/** What else Kafka finalizes in a new cluster at a level of metadata.version, as far as it is served. */
+/** The served features that Kafka finalizes in a new cluster with this metadata.version. */
 export function levelsWith(metadataVersion: number): ReadonlyMap<string, number> {
   const levels = new Map([
     [METADATA_VERSION, metadataVersion],
@@ -59,7 +58,7 @@ export function levelsWith(metadataVersion: number): ReadonlyMap<string, number>
   return levels
 }
 
-/** Releases by the names that Kafka's tools take, with the level of metadata.version that each stands for. */
+/** The release names that Kafka's tools accept, with their level of metadata.version. */
 export const RELEASES: ReadonlyMap<string, number> = new Map([
   ['4.0', 25],
   ['4.0-IV3', 25],
@@ -72,8 +71,8 @@ export const RELEASES: ReadonlyMap<string, number> = new Map([
 ])
 
 /**
- * What is wrong with having that level finalized, given the features that count; undefined where it is one of theirs. A
- * feature that is not among them can only be off, which is level 0.
+ * Says why `features` does not allow this level. Returns undefined if it does. An unlisted feature only allows level 0,
+ * which means disabled.
  */
 export function levelProblem(features: readonly Feature[], name: string, level: number): string | undefined {
   const { min, max } = features.find((feature) => feature.name === name) ?? { min: 0, max: 0 }
@@ -82,7 +81,7 @@ export function levelProblem(features: readonly Feature[], name: string, level: 
   return `${name} is set to level ${level}, ${known}`
 }
 
-/** @throws {MetadataError} for a record after which nobody here knows what others mean: of an unsupported feature level. */
+/** @throws {MetadataError} if the record sets an unsupported feature level, after which later records could be misread. */
 export function refuseUnsupported(record: MetadataRecord): void {
   if (record.type !== 'FeatureLevelRecord') return
   const problem = levelProblem(SUPPORTED_FEATURES, record.name, record.featureLevel)

@@ -1,8 +1,8 @@
 /**
- * Ties an image to the quorum that feeds it: applies what is committed, tells of each step, and ends a life that cannot.
+ * Connects an image to the quorum: applies committed records, traces each update, and stops the node if one fails.
  *
- * A feature at a level that this program does not support ends it too, before anything of the batch or snapshot
- * counts: what such a level changes in the meaning of records is not known here. KIP-584.
+ * An unsupported feature level also stops the node, before any record of its batch or snapshot takes effect, because
+ * that level may change the meaning of records. KIP-584.
  */
 
 import type { MetadataRecord } from '../../protocol/metadata-records/table.ts'
@@ -19,11 +19,11 @@ export interface FollowOptions {
   readonly world: World
   readonly observer: Observer
   readonly rules: MetadataRules
-  /** Called before each record of a batch is applied; a `MetadataError` that it throws is a failed apply. Default: nothing. */
+  /** Called before each record of a batch is applied. It can throw a `MetadataError` to make the apply fail. */
   readonly beforeApply?: (type: MetadataRecord['type']) => void
 }
 
-/** From now on the image follows the quorum, which has not started. */
+/** Subscribes the image to the quorum. Call it before the quorum starts. */
 export function followQuorum(image: MetadataImage, quorum: Quorum, options: FollowOptions): void {
   const { world, observer, rules, beforeApply } = options
   image.onPublished(() => {
@@ -32,7 +32,7 @@ export function followQuorum(image: MetadataImage, quorum: Quorum, options: Foll
   })
   let isHalted = false
   const isApplied = (what: string, act: () => void): boolean => {
-    // The quorum may have more to deliver before the node is gone.
+    // The quorum may deliver more batches before the node has stopped.
     if (isHalted) return false
     try {
       act()

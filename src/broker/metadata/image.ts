@@ -1,11 +1,11 @@
 /**
- * The metadata image: what this node knows of the cluster. Folded from committed records alone, in place, so that every
- * node holds the same at the same offset; subscribers inside the node are told what each step changed.
+ * The metadata image: this node's view of the cluster. It is updated in place from committed records only, so all nodes
+ * have the same image at the same offset. Subscribers are notified of each update.
  *
- * Transitions: `apply`, a committed batch; `reset`, a snapshot in place of everything. A metadata transaction (KIP-868)
- * is published whole: from the batch in which it begins to the one in which it ends, batches are held and neither the
- * image nor its offset moves; what was aborted leaves no trace. A record that cannot be applied is an error after which
- * the image is not whole: the node must stop (`follow-quorum.ts`).
+ * `apply` adds a committed batch, and `reset` replaces everything with a snapshot. A metadata transaction (KIP-868) is
+ * published atomically: its batches are held, and neither the image nor its offset changes until it ends. An aborted
+ * transaction has no effect. If a record cannot be applied, the image is inconsistent and the node must stop
+ * (`follow-quorum.ts`).
  */
 
 import type { MetadataRecord, MetadataRecordInput } from '../../protocol/metadata-records/table.ts'
@@ -21,14 +21,14 @@ import { deltaBetween } from './state-difference.ts'
 import type { TopicImage } from './topic-table.ts'
 import { isTransactionOpen, withoutTransactions } from './transactions.ts'
 
-/** An image that stays as it is. */
+/** An immutable view of an image. */
 export interface FrozenImage {
-  /** Everything below this offset of the metadata log is in it, and nothing else. */
+  /** The view contains exactly the records below this offset of the metadata log. */
   readonly endOffset: number
-  /** Of the leader that appended the last record in it; 0 for an empty image. */
+  /** The epoch of the last record, or 0 for an empty image. */
   readonly epoch: number
   readonly hash: string
-  /** The records that rebuild it: applied to an empty image they give the same hash. */
+  /** The records that rebuild the image. Applied to an empty image, they give the same hash. */
   records(): Generator<MetadataRecordInput>
 }
 
@@ -36,13 +36,13 @@ export class MetadataImage {
   #state = new MetadataState()
   #endOffset = 0
   #epoch = 0
-  /** Where the next batch begins; beyond `#endOffset` while a transaction is open. */
+  /** The base offset of the next batch. It is past `#endOffset` while a transaction is open. */
   #nextOffset = 0
-  /** Batches since the one in which the open transaction began, their work done as far as it changes nothing. */
+  /** The batches of the open transaction, prepared by `makeReady` but not applied. */
   #held: (readonly ReadyRecord[])[] = []
   readonly #listeners: ((delta: MetadataDelta) => void)[] = []
 
-  /** Everything below this offset of the metadata log is in the image: a boundary of batches outside transactions. */
+  /** The image contains all records below this offset. It is always a batch boundary outside a transaction. */
   get endOffset(): number {
     return this.#endOffset
   }
@@ -87,7 +87,7 @@ export class MetadataImage {
     return new Map(Array.from(this.#state.features.values(), ({ name, featureLevel }) => [name, featureLevel]))
   }
 
-  /** A resource's dynamic settings by name; empty where it has none. `type` is Kafka's `ConfigResource.Type`. */
+  /** A resource's dynamic settings by name, which may be empty. `type` is Kafka's `ConfigResource.Type`. */
   settings(type: number, name: string): ReadonlyMap<string, string> {
     return this.#state.configs.get(type, name)
   }
@@ -101,19 +101,19 @@ export class MetadataImage {
     return this.settings(TOPIC_RESOURCE, name)
   }
 
-  /** The first producer id that was not given to a broker yet. */
+  /** The first producer id that has not been allocated to a broker. */
   get nextProducerId(): number {
     return this.#state.nextProducerId
   }
 
-  /** Calls at each step, once it is applied; a step may have changed nothing. In the order of subscription. */
+  /** Calls the listener after each update, even one that changed nothing. Listeners are called in subscription order. */
   onPublished(listener: (delta: MetadataDelta) => void): void {
     this.#listeners.push(listener)
   }
 
   /**
-   * Applies a committed batch and tells the subscribers. `beforeRecord` is called with its type before each record takes effect; what it
-   * throws is a failed apply. @throws {MetadataError} after which the image is not whole.
+   * Applies a committed batch and notifies the subscribers. `beforeRecord` is called before each record takes effect,
+   * and can throw to make the apply fail. @throws {MetadataError} which leaves the image inconsistent.
    */
   apply(committed: CommittedRecords, beforeRecord?: (type: MetadataRecord['type']) => void): void {
     assert(committed.baseOffset === this.#nextOffset, 'the image follows the log without a gap')
@@ -134,8 +134,8 @@ export class MetadataImage {
   }
 
   /**
-   * Puts the state that a snapshot's records make in place of everything, and tells the subscribers how it differs. The
-   * snapshot's end does not lie below the image's.
+   * Replaces the image with a snapshot's state, and notifies the subscribers of the differences. The snapshot must not
+   * end before the image does.
    */
   reset(state: MetadataState, id: SnapshotId): void {
     assert(id.endOffset >= this.#endOffset, 'an image never goes back')
@@ -146,7 +146,7 @@ export class MetadataImage {
     this.#publish(delta, id)
   }
 
-  /** The image as it is now, which later steps do not change. Costs one reference per topic, broker and resource. */
+  /** Returns a view that later updates do not change. Costs one reference per topic, broker and resource. */
   freeze(): FrozenImage {
     const state = this.#state.freeze()
     const [endOffset, epoch] = [this.#endOffset, this.#epoch]
@@ -160,11 +160,11 @@ export class MetadataImage {
   }
 }
 
-/** The state that the records of a snapshot make, to `MetadataImage.reset` with. */
+/** Builds a state from the records of a snapshot, for `MetadataImage.reset`. */
 export class SnapshotState {
   readonly state = new MetadataState()
 
-  /** @throws {MetadataError} for a record that contradicts those before it. */
+  /** @throws {MetadataError} if a record contradicts earlier ones. */
   apply(records: readonly MetadataRecord[]): void {
     for (const record of records) this.state.apply(record, noListener)
   }

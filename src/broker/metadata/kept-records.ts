@@ -1,6 +1,6 @@
 /**
- * Records of things that nothing is served of yet: access rules, SCRAM credentials, quotas, delegation tokens. The image
- * keeps them under a key, so that they outlive a snapshot and the day they are served finds them.
+ * Records of unsupported features: ACLs, SCRAM credentials, quotas and delegation tokens. The image stores them by key,
+ * so that snapshots preserve them.
  */
 
 import type { MetadataRecord } from '../../protocol/metadata-records/table.ts'
@@ -17,12 +17,12 @@ export type KeptRecord = RecordOf<
   | 'RemoveDelegationTokenRecord'
 >
 
-/** What to do with a record: keep it under a key, or forget what is kept there. */
+/** How to apply such a record: store it under a key, or remove that key. */
 export interface Keeping {
-  /** Tells the types apart; also for people. */
+  /** Unique across record types, and readable in error messages. */
   readonly key: string
   readonly isRemoved: boolean
-  /** Whether removing what is not there contradicts the log, as Kafka has it. */
+  /** Whether removing a missing key is an error, as it is in Kafka. */
   readonly mustExist: boolean
 }
 
@@ -47,13 +47,13 @@ export function keepingOf(record: KeptRecord): Keeping {
   }
 }
 
-/** An entity is a set of typed names: the order in which a record lists them does not matter. */
+/** A quota entity is a set of typed names, so their order in the record does not matter. */
 function quotaKey({ entity, key }: RecordOf<'ClientQuotaRecord'>): string {
   const parts = entity.map(({ entityType, entityName }) => JSON.stringify([entityType, entityName]))
   return `${key} of ${parts.sort().join(' ')}`
 }
 
-/** The record with bytes of its own: decoded ones are views of a batch whose buffer goes on to other uses. */
+/** Copies the record's byte fields, because decoded ones are views of a buffer that will be reused. */
 export function ownedRecord(record: KeptRecord): KeptRecord {
   if (record.type !== 'UserScramCredentialRecord') return record
   const { salt, storedKey, serverKey } = record

@@ -1,4 +1,4 @@
-/** Puts a snapshot in place of everything an image has, in slices; until all of it is read the image stays as it was. */
+/** Loads a snapshot into an image, in slices. The image does not change until the whole snapshot has been read. */
 
 import type { DiskError } from '../../world/disk.ts'
 import type { World } from '../../world/world.ts'
@@ -9,14 +9,14 @@ import { readSnapshot } from '../quorum/snapshots/snapshot-reader.ts'
 import { type MetadataImage, SnapshotState } from './image.ts'
 import { MetadataError } from './metadata-error.ts'
 
-/** Where a snapshot lies. */
+/** The location of a snapshot. */
 export interface SnapshotPlace {
   readonly world: World
   readonly directory: string
   readonly id: SnapshotId
 }
 
-/** Loads a snapshot into an image; `done` when the subscribers were told, or with the image as it was. */
+/** Loads a snapshot and calls `done` after the subscribers were notified. After an error, the image is unchanged. */
 export function loadSnapshot(
   { world, directory, id }: SnapshotPlace,
   image: MetadataImage,

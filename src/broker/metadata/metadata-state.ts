@@ -1,10 +1,10 @@
 /**
- * Everything the metadata records say, folded: the state of the image on every node, and of the controller.
+ * The state that results from applying metadata records. Both the image and the controller use it.
  *
- * Each record is applied whole or refused; every type and version that the protocol decodes has its place here, also
- * those that nothing is served of yet (access rules, credentials, quotas, tokens), so that a snapshot loses nothing. Where
- * the state is given an undo log, every change can be taken back. `freeze` gives the records that would rebuild the same
- * state. Not here: offsets, transactions, subscribers. Source: Kafka's `MetadataDelta` and the images beneath it; KIP-631.
+ * Each record is applied completely or refused. Every type and version that the protocol decodes is handled, including
+ * those of unsupported features (ACLs, credentials, quotas, tokens), so that snapshots lose nothing. With an undo log,
+ * every change can be rolled back. Offsets, transactions and subscribers are in `image.ts`. Source: Kafka's
+ * `MetadataDelta` and its images; KIP-631.
  */
 
 import type { MetadataRecord, MetadataRecordInput } from '../../protocol/metadata-records/table.ts'
@@ -24,7 +24,7 @@ type RecordOf<T extends MetadataRecord['type']> = Extract<MetadataRecord, { read
 /** A controller's registration. */
 export type ControllerImage = RecordOf<'RegisterControllerRecord'>
 
-/** A record, or what was made of one before it counts. */
+/** A record, or its prepared form from `makeReady`. */
 export type ReadyRecord = MetadataRecord | ReadyPartition
 
 export class MetadataState {
@@ -35,10 +35,10 @@ export class MetadataState {
   readonly brokers: RecordTable<number, BrokerImage>
   readonly controllers: RecordTable<number, ControllerImage>
   readonly producerIds: RecordTable<'next', RecordOf<'ProducerIdsRecord'>>
-  /** What nothing is served of yet, by keys that tell the types apart. */
+  /** The records of unsupported features; see `kept-records.ts`. */
   readonly kept: RecordTable<string, MetadataRecord>
 
-  /** Changes are noted in `undo`; without one they are for good. */
+  /** Changes are recorded in `undo`. Without it, they cannot be rolled back. */
   constructor(undo?: UndoLog) {
     this.topics = new TopicTable(this.#digest, undo)
     this.configs = new ConfigTable(this.#digest, undo)
@@ -49,25 +49,25 @@ export class MetadataState {
     this.kept = new RecordTable(this.#digest, undo)
   }
 
-  /** Equal for equal states, in whatever order they came about; see `Digest`. */
+  /** Equal for equal states, whatever the order of their changes; see `Digest`. */
   get hash(): string {
     return this.#digest.value
   }
 
-  /** The first producer id that was not given to a broker yet. */
+  /** The first producer id that has not been allocated to a broker. */
   get nextProducerId(): number {
     return this.producerIds.get('next')?.nextProducerId ?? 0
   }
 
   /**
-   * Does of a record's work what changes nothing yet, so that a transaction of very many partitions takes little at its
-   * end, when all of them begin to count in one step.
+   * Prepares a record without changing the state. This keeps the end of a transaction with many partitions short, when
+   * all its records are applied in one step.
    */
   makeReady(record: MetadataRecord): ReadyRecord {
     return record.type === 'PartitionRecord' ? this.topics.makeReady(partitionOf(record)) : record
   }
 
-  /** Applies a record and notes what it changed. @throws {MetadataError} for one that contradicts what came before. */
+  /** Applies a record and reports its changes. @throws {MetadataError} if it contradicts earlier records. */
   apply(record: ReadyRecord, listener: ChangeListener): void {
     switch (record.type) {
       case 'TopicRecord':
@@ -108,12 +108,12 @@ export class MetadataState {
       case 'ZkMigrationStateRecord':
         return
       default:
-        // Anything else is a type of `KeptRecord`: the compiler sees to it that none is forgotten.
+        // The compiler checks that every remaining type is a `KeptRecord`.
         return this.#keep(record)
     }
   }
 
-  /** The state as it is now, for as long as it is held; costs a reference per entity other than partitions. */
+  /** Returns an immutable view. Costs one reference per entity, not counting partitions. */
   freeze(): FrozenState {
     return {
       hash: this.hash,
@@ -196,7 +196,7 @@ type BrokerRecord = RecordOf<
   | 'BrokerRegistrationChangeRecord'
 >
 
-/** A state that does not change any more. */
+/** An immutable view of a state. */
 export interface FrozenState {
   readonly hash: string
   readonly features: readonly RecordOf<'FeatureLevelRecord'>[]
@@ -207,7 +207,10 @@ export interface FrozenState {
   readonly rest: readonly MetadataRecord[]
 }
 
-/** The records that rebuild a state, in the order of Kafka's snapshots: features first, `metadata.version` before all. */
+/**
+ * The records that rebuild a state, in the order of Kafka's snapshots: `metadata.version`, then other features, then
+ * the rest.
+ */
 export function* recordsOfState(state: FrozenState): Generator<MetadataRecordInput> {
   yield* state.features.filter(({ name }) => name === 'metadata.version')
   yield* state.features.filter(({ name }) => name !== 'metadata.version')

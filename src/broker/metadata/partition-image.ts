@@ -1,7 +1,7 @@
 /**
- * The state of one partition, in the image and at the controller. Immutable: a change makes another one, so that whoever
- * holds the old one (a frozen image, a delta) keeps what it was. There are many of them, so lists that are empty or equal
- * are shared. Kafka's `PartitionRegistration`; KIP-631, KIP-841, KIP-966.
+ * The state of one partition, in the image and at the controller. It is immutable, so a frozen image or a delta can
+ * keep an old state. Empty or equal lists are shared to save memory. Kafka's `PartitionRegistration`; KIP-631, KIP-841,
+ * KIP-966.
  */
 
 import type { MetadataRecord, MetadataRecordInput } from '../../protocol/metadata-records/table.ts'
@@ -16,29 +16,29 @@ export interface PartitionImage {
   readonly index: number
   /** Broker ids; the first one is preferred as leader. */
   readonly replicas: readonly number[]
-  /** The log directory of each replica, in the order of `replicas`; all zeros where it is not known (KIP-858). */
+  /** The log directory of each replica, in the order of `replicas`; all zeros if unknown (KIP-858). */
   readonly directories: readonly Uuid[]
   readonly isr: readonly number[]
   readonly removingReplicas: readonly number[]
   readonly addingReplicas: readonly number[]
-  /** −1: none. */
+  /** −1 if there is no leader. */
   readonly leader: number
-  /** Rises with each record that names a leader, be it the same, or none. */
+  /** Increases with each record that sets the leader, even to the same broker or to none. */
   readonly leaderEpoch: number
-  /** Rises with every change. */
+  /** Increases with every change. */
   readonly partitionEpoch: number
   /** 0 recovered, 1 recovering from an unclean election. */
   readonly leaderRecoveryState: number
-  /** Replicas that may lead although they are not in sync, for they have everything committed (KIP-966). */
+  /** Replicas outside the ISR that may become leader, because they have all committed records (KIP-966). */
   readonly eligibleLeaderReplicas: readonly number[]
   readonly lastKnownElr: readonly number[]
 }
 
-/** `leader` of a partition that nobody leads. */
+/** The `leader` of a partition without a leader. */
 export const NO_LEADER = -1
-/** `PartitionChangeRecord.leader` where the leader stays, and its epoch with it. */
+/** The value of `PartitionChangeRecord.leader` that leaves the leader and its epoch unchanged. */
 export const NO_LEADER_CHANGE = -2
-/** `PartitionChangeRecord.leaderRecoveryState` where it stays. */
+/** The value of `PartitionChangeRecord.leaderRecoveryState` that leaves it unchanged. */
 const NO_RECOVERY_CHANGE = -1
 
 const none: readonly never[] = Object.freeze([])
@@ -62,12 +62,12 @@ export function partitionOf(record: PartitionRecord): PartitionImage {
   }
 }
 
-/** The partition after a change: what the record leaves out stays; a leader that is named begins an epoch. */
+/** Applies a change record. Omitted fields keep their values, and setting the leader starts a new leader epoch. */
 export function changedPartition(partition: PartitionImage, record: PartitionChangeRecord): PartitionImage {
   const replicas = record.replicas ?? partition.replicas
   const isLed = record.leader !== NO_LEADER_CHANGE
   const isRecovery = record.leaderRecoveryState !== NO_RECOVERY_CHANGE
-  // Field by field: a spread makes this ten times as slow, and a start replays every change since the last snapshot.
+  // A spread would be ten times slower, and startup replays every change since the last snapshot.
   return {
     topicId: partition.topicId,
     index: partition.index,
@@ -85,17 +85,17 @@ export function changedPartition(partition: PartitionImage, record: PartitionCha
   }
 }
 
-/** The partition without eligible leader replicas; the same one where it had none. */
+/** Clears the eligible leader replicas. Returns the same object if there are none. */
 export function withoutElr(partition: PartitionImage): PartitionImage {
   if (partition.eligibleLeaderReplicas.length + partition.lastKnownElr.length === 0) return partition
   const partitionEpoch = partition.partitionEpoch + 1
   return { ...partition, partitionEpoch, eligibleLeaderReplicas: none, lastKnownElr: none }
 }
 
-/** The record that makes the partition what it is, as snapshots have it. */
+/** The snapshot record for a partition. */
 export function recordOfPartition(partition: PartitionImage): MetadataRecordInput {
   const { eligibleLeaderReplicas, lastKnownElr } = partition
-  // Field by field, for copying the rest of an object costs five times as much.
+  // A rest pattern would be five times slower than listing the fields.
   return {
     type: 'PartitionRecord',
     version: 2,
@@ -115,7 +115,7 @@ export function recordOfPartition(partition: PartitionImage): MetadataRecordInpu
   }
 }
 
-/** Mixes in the partition as an entity; for `add` or `remove` to follow. */
+/** Hashes the partition as an entity. Call `add` or `remove` next. */
 export function mixPartition(digest: Digest, partition: PartitionImage): Digest {
   return digest
     .begin()
@@ -134,7 +134,7 @@ export function mixPartition(digest: Digest, partition: PartitionImage): Digest 
     .integers(partition.lastKnownElr)
 }
 
-/** Whether nothing tells the two apart. */
+/** Whether two states of a partition are equal. */
 export function isSamePartition(a: PartitionImage, b: PartitionImage): boolean {
   return (
     a.leader === b.leader &&
@@ -155,7 +155,7 @@ function directoriesOf(directories: readonly Uuid[], replicas: readonly number[]
   return directories.length === replicas.length ? directories : replicas.map(() => ZERO_UUID)
 }
 
-/** `list`, or `shared` where that says the same. */
+/** Returns `shared` if it equals `list`, and otherwise `list`. */
 function sharing<T>(shared: readonly T[], list: readonly T[]): readonly T[] {
   return isSameList(shared, list) ? shared : list
 }

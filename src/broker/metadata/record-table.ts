@@ -1,8 +1,8 @@
 /**
- * Entities of which each is what one record says (a broker's registration, an access rule), by a key of their own.
+ * A table of entities that consist of one record each, such as broker registrations or ACLs.
  *
- * The records are immutable and replaced whole, so a list of them is a frozen view. Kept as they were decoded, at the
- * version that snapshots write them in.
+ * Records are immutable and replaced as a whole, so a list of them is a frozen view. They are stored as decoded, in the
+ * version that snapshots write.
  */
 
 import type { MetadataRecord } from '../../protocol/metadata-records/table.ts'
@@ -14,7 +14,7 @@ export class RecordTable<K, R extends MetadataRecord> {
   readonly #digest: Digest
   readonly #undo: UndoLog | undefined
 
-  /** Changes are noted in `undo`, where there is one. */
+  /** Changes are recorded in `undo`, if it is given. */
   constructor(digest: Digest, undo: UndoLog | undefined) {
     this.#digest = digest
     this.#undo = undo
@@ -28,7 +28,7 @@ export class RecordTable<K, R extends MetadataRecord> {
     return this.#records.get(key)
   }
 
-  /** In the order in which their keys first came. */
+  /** In the order in which their keys were first added. */
   values(): IterableIterator<R> {
     return this.#records.values()
   }
@@ -45,7 +45,7 @@ export class RecordTable<K, R extends MetadataRecord> {
     this.#records.set(key, record)
   }
 
-  /** False where there is none. */
+  /** Returns false if the key does not exist. */
   delete(key: K): boolean {
     const before = this.#records.get(key)
     if (before === undefined) return false

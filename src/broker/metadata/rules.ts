@@ -1,9 +1,9 @@
-/** The rules of the metadata image. `metadataRules` is the correct book; a mutant replaces one. */
+/** The safety rules of the metadata image. `metadataRules` has the correct ones; a mutant replaces one of them. */
 
 export interface MetadataRules {
   /**
-   * What becomes of a node on which a committed record could not be applied. It stops: a node that goes on decides, one
-   * day as the active controller, on a state that no other node has. KAFKA-14275.
+   * What a node does if it cannot apply a committed record. It must stop, or it could later become the active
+   * controller with a state that no other node has. KAFKA-14275.
    */
   readonly afterFailedApply: 'stop' | 'go-on'
 }

@@ -1,7 +1,6 @@
 /**
- * Sees to it that this node has a snapshot of its image from time to time: after so many bytes of records, or so much time
- * with any (KIP-630), and after a start that had to apply many (docs/decisions/0016). One is written at a time. What there
- * is too much of, or too old, goes when one is written, and is looked for every minute.
+ * Schedules metadata snapshots, one at a time: after a number of bytes or an interval (KIP-630), and after a start that
+ * replayed many records (docs/decisions/0016). Retention runs after each snapshot and once a minute.
  */
 
 import type { Timer } from '../../world/clock.ts'
@@ -25,24 +24,24 @@ export interface SnapshotKeeperOptions {
   readonly image: MetadataImage
 }
 
-/** Fewer records than these take a start some 20 ms. */
+/** Replaying this many records at startup takes about 20 ms. */
 const REPLAYED_RECORDS_MAX = 1000
-/** As in Kafka. */
+/** The retention interval, as in Kafka. */
 const RETAIN_US = 60_000_000
-/** After a snapshot that could not be written. */
+/** The delay after a failed snapshot. */
 const RETRY_US = 1_000_000
 
 export class SnapshotKeeper {
   readonly #options: SnapshotKeeperOptions
-  /** In the image, and not in the last snapshot. */
+  /** Bytes that are in the image but not in the last snapshot. */
   #bytesSince = 0
   #recordsSince = 0
-  /** Of an open transaction, which is not in the image yet. */
+  /** Bytes of an open transaction, which is not in the image yet. */
   #bytesOpen = 0
   #timestamp = -1
   #lastUs: number
   #isWriting = false
-  /** Set from a snapshot that could not be written to the next try. */
+  /** Set between a failed snapshot and the next attempt. */
   #retry: Timer | undefined
   #timer: Timer | undefined
 
@@ -73,8 +72,8 @@ export class SnapshotKeeper {
   }
 
   /**
-   * The node has started: where the next start would apply more records than the image consists of, and many, a snapshot is
-   * taken now. A node that is killed again and again writes some in each life, and lives too short for the settings.
+   * Called after startup. Takes a snapshot if the next start would replay many records, and more than the image has
+   * partitions. A node that is killed repeatedly adds records each time, but never reaches the configured thresholds.
    */
   started(): void {
     const { image } = this.#options
@@ -85,7 +84,7 @@ export class SnapshotKeeper {
     this.#retainLater()
   }
 
-  /** The node stops: nothing is forgotten any more. */
+  /** Stops retention and retries. */
   stop(): void {
     this.#timer?.cancel()
     this.#retry?.cancel()
@@ -104,7 +103,7 @@ export class SnapshotKeeper {
     quorum.retain({ bytesMax, ageMaxMs: settings.value('metadata.max.retention.ms') })
   }
 
-  /** Nobody may have news for long. On a full disk it is not even tried: the image may be large. */
+  /** Retries on a timer, because the next record may not come for a long time. Waits while the disk is full. */
   #tryAgainLater(): void {
     this.#retry = this.#options.world.clock.setTimer(RETRY_US, () => {
       if (this.#options.directory.isFull) return this.#tryAgainLater()
@@ -113,7 +112,7 @@ export class SnapshotKeeper {
     })
   }
 
-  /** Called behind each batch that the image has applied, and after a failure. */
+  /** Called after each batch that the image has applied, and after a failure. */
   #takeIfDue(): void {
     const { settings, world, image } = this.#options
     if (this.#retry !== undefined) return
@@ -135,7 +134,7 @@ export class SnapshotKeeper {
     const id = takeSnapshot(options, image, (error) => {
       this.#isWriting = false
       if (error !== undefined) {
-        // What it was to hold is still due.
+        // Restore the counters, so that the snapshot is still due.
         this.#bytesSince += bytes
         this.#recordsSince += records
         this.#lastUs = lastUs

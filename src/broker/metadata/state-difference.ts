@@ -1,4 +1,4 @@
-/** How one state of the image differs from another, as a delta: for a snapshot that replaces everything at once. */
+/** Computes the delta between two states, for a snapshot that replaces the whole image. */
 
 import { encodeMetadataRecord, type MetadataRecord } from '../../protocol/metadata-records/table.ts'
 import { TOPIC_RESOURCE } from './config-table.ts'
@@ -6,7 +6,7 @@ import { DeltaBuilder, type MetadataDelta } from './delta.ts'
 import type { MetadataState } from './metadata-state.ts'
 import { isSamePartition } from './partition-image.ts'
 
-/** The delta whose subscribers knew `before` and are to know `after`. Topics in it are those of `after`. */
+/** The changes from `before` to `after`. Created and changed topics are the objects of `after`. */
 export function deltaBetween(before: MetadataState, after: MetadataState): MetadataDelta {
   const delta = new DeltaBuilder()
   addTopics(delta, before, after)
@@ -48,7 +48,7 @@ interface Keyed<K, R> {
   entries(): Iterable<[K, R]>
 }
 
-/** Keys whose record is gone, another one, or new. */
+/** The keys whose record was removed, changed or added. */
 function* changedKeys<K, R extends MetadataRecord>(before: Keyed<K, R>, after: Keyed<K, R>): Generator<K> {
   for (const [key, record] of before.entries()) {
     const now = after.get(key)

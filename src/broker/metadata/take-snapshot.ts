@@ -1,6 +1,6 @@
 /**
- * Makes a snapshot of an image while the image goes on: frozen at once, written in slices. Not here: when it is time for
- * one, and what of the log may go once it is there.
+ * Takes a snapshot of an image: freezes it at once, and writes it in slices while the image keeps changing.
+ * `snapshot-keeper.ts` decides when.
  */
 
 import { assert } from '../../world/assert.ts'
@@ -16,15 +16,15 @@ export interface SnapshotOptions {
   readonly world: World
   readonly observer: Observer
   readonly rules: SnapshotRules
-  /** Of the metadata log. */
+  /** The directory of the metadata log. */
   readonly directory: string
-  /** Of the last record in the image, in milliseconds since the Unix epoch. */
+  /** The time of the last record in the image, in milliseconds since the Unix epoch. */
   readonly lastContainedTimestamp: number
 }
 
 /**
- * Writes a snapshot of the image as it is now, which is not empty; its id is returned at once. `done` when it is there
- * for good; after an error the old ones are still there. One is written at a time.
+ * Starts writing a snapshot of a non-empty image and returns its id. Calls `done` once it is durable. After an error,
+ * the older snapshots remain. Only one snapshot may be written at a time.
  */
 export function takeSnapshot(
   { world, observer, rules, directory, lastContainedTimestamp }: SnapshotOptions,

@@ -1,9 +1,9 @@
 /**
  * The topics of an image and their partitions.
  *
- * A topic's list of partitions is the one thing in an image that is changed in place, for a topic may have thousands.
- * `freeze` hands the lists out as they are; the first change of a topic after that works on a copy of its list, so that
- * freezing costs one reference per topic and the copies only what changes while somebody still reads.
+ * A topic's partition list is changed in place, because it may have thousands of entries. It is copied on write:
+ * `freeze` shares the current lists, and the first later change of a topic copies its list. Freezing therefore costs
+ * one reference per topic.
  */
 
 import type { MetadataRecordInput } from '../../protocol/metadata-records/table.ts'
@@ -24,13 +24,13 @@ interface Topic {
   readonly name: string
   readonly id: Uuid
   partitions: PartitionImage[]
-  /** The freeze after which the list was last made this topic's own. */
+  /** The value of `#freezes` when the list was last copied. */
   ownedSince: number
-  /** The sum over its partitions, so that removing a topic of very many takes no longer than one of few. */
+  /** The sum of its partitions' hashes, so that removing a topic takes constant time. */
   hash: EntityHash
 }
 
-/** A partition whose hash is taken: all that is left is to put it in its place. */
+/** A partition with its precomputed hash, ready for `put`. */
 export interface ReadyPartition {
   readonly type: 'ReadyPartition'
   readonly partition: PartitionImage
@@ -40,13 +40,13 @@ export interface ReadyPartition {
 export class TopicTable {
   readonly #byName = new Map<string, Topic>()
   readonly #byId = new Map<Uuid, Topic>()
-  /** One text for each directory id, however many partitions name it. */
+  /** Interns directory ids, so that all partitions share one string per id. */
   readonly #directories = new Map<Uuid, Uuid>()
   readonly #digest: Digest
   readonly #undo: UndoLog | undefined
   #freezes = 0
 
-  /** Changes are noted in `undo`, where there is one. */
+  /** Changes are recorded in `undo`, if it is given. */
   constructor(digest: Digest, undo: UndoLog | undefined) {
     this.#digest = digest
     this.#undo = undo
@@ -72,7 +72,7 @@ export class TopicTable {
     return this.#add({ name, id, partitions: [], ownedSince: this.#freezes, hash: { a: 0, b: 0 } })
   }
 
-  /** Removes a topic with its partitions; returns it as it was. */
+  /** Removes a topic with its partitions, and returns its last state. */
   remove(id: Uuid): TopicImage {
     const topic = found(this.#byId.get(id), `a topic is removed that does not exist (${id})`)
     this.#undo?.note(() => this.#add(topic))
@@ -83,13 +83,13 @@ export class TopicTable {
     return topic
   }
 
-  /** Takes a partition's hash; changes nothing, so that it may be done long before the partition counts. */
+  /** Computes a partition's hash. This changes no state, so it can be done long before `put`. */
   makeReady(partition: PartitionImage): ReadyPartition {
     const hash = mixPartition(this.#digest, partition).hash()
     return { type: 'ReadyPartition', partition: this.#sharingDirectories(partition), hash }
   }
 
-  /** Puts a partition in its place, which is the next one where it is new; gives back what it was before. */
+  /** Replaces a partition, or adds one with the next index. Returns its previous state. */
   put({ partition, hash }: ReadyPartition): PartitionImage | undefined {
     const { index, topicId } = partition
     const topic = found(this.#byId.get(topicId), `a partition is of a topic that does not exist (${topicId})`)
@@ -105,13 +105,13 @@ export class TopicTable {
     return before
   }
 
-  /** The topics as they are now; what comes later does not change them. */
+  /** Returns a view of the topics that later changes do not affect. */
   freeze(): readonly TopicImage[] {
     this.#freezes++
     return Array.from(this.#byName.values(), ({ name, id, partitions }) => ({ name, id, partitions }))
   }
 
-  /** A topic that is new, or was removed in vain. */
+  /** Adds a new topic, or restores one whose removal is rolled back. */
   #add(topic: Topic): TopicImage {
     this.#undo?.note(() => this.remove(topic.id))
     this.#byName.set(topic.name, topic)
@@ -121,7 +121,7 @@ export class TopicTable {
     return topic
   }
 
-  /** Takes back that the topic's last partition was created. */
+  /** Rolls back the creation of the topic's last partition. */
   #removeLast(topic: Topic): void {
     const last = this.#own(topic).pop()!
     this.#undo?.note(() => this.put(this.makeReady(last)))
@@ -134,7 +134,7 @@ export class TopicTable {
     topic.hash = { a: (topic.hash.a - gone.a) | 0, b: (topic.hash.b - gone.b) | 0 }
   }
 
-  /** The topic's partitions, to be changed: a list that was handed out stays as it is. */
+  /** Returns the partition list for writing, and copies it first if a frozen view shares it. */
   #own(topic: Topic): PartitionImage[] {
     if (topic.ownedSince < this.#freezes) {
       topic.partitions = topic.partitions.slice()
@@ -153,7 +153,7 @@ export class TopicTable {
   }
 }
 
-/** The records that make the topic what it is, as snapshots have them. */
+/** The snapshot records for a topic and its partitions. */
 export function* recordsOfTopic(topic: TopicImage): Generator<MetadataRecordInput> {
   yield recordOfTopic(topic)
   for (const partition of topic.partitions) yield recordOfPartition(partition)

@@ -1,14 +1,14 @@
 /**
- * Metadata transactions: records between a BeginTransactionRecord and an EndTransactionRecord count together, or after
- * an AbortTransactionRecord not at all. They let a controller make a change that is larger than a batch. KIP-866.
+ * Metadata transactions. The records between a BeginTransactionRecord and an EndTransactionRecord take effect together,
+ * and an AbortTransactionRecord discards them. This lets a controller make a change that exceeds one batch. KIP-868.
  */
 
 import type { MetadataRecord } from '../../protocol/metadata-records/table.ts'
 import { MetadataError } from './metadata-error.ts'
 
 /**
- * Whether a transaction is open after these records, given whether one was before them.
- * @throws {MetadataError} for a transaction in a transaction, and for an end without a beginning.
+ * Whether a transaction is open after these records, given whether one was open before them.
+ * @throws {MetadataError} for a nested transaction, or an end without a beginning.
  */
 export function isTransactionOpen(records: readonly MetadataRecord[], wasOpen: boolean): boolean {
   let isOpen = wasOpen
@@ -25,7 +25,7 @@ export function isTransactionOpen(records: readonly MetadataRecord[], wasOpen: b
   return isOpen
 }
 
-/** The records that count, in their order, of batches after which no transaction is open. */
+/** Yields the records that take effect, in order, without markers and aborted records. No transaction may be left open. */
 export function* withoutTransactions<R extends { readonly type: string }>(
   batches: readonly (readonly R[])[],
 ): Generator<R> {

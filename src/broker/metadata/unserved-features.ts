@@ -1,10 +1,10 @@
-/** Says in one line which features the cluster has finalized that this node does not serve yet. */
+/** Logs the finalized features of the cluster that this node does not implement. */
 
 import type { Observer } from '../observe/observer.ts'
 import { SERVED_FEATURES } from './features.ts'
 import type { MetadataImage } from './image.ts'
 
-/** Says it now, where there are any, and again whenever that changes. To be called when the image is caught up. */
+/** Logs them now, if there are any, and again whenever features change. Call it once the image has caught up. */
 export function nameUnservedFeatures(image: MetadataImage, observer: Observer): void {
   const look = (): void => {
     const names = [...image.features()].filter(([name]) => !SERVED_FEATURES.some((served) => served.name === name))

@@ -25,7 +25,7 @@ export interface SnapshotDownloadOptions {
   readonly place: PartFilePlace
   readonly id: SnapshotId
   readonly ask: AskForPiece
-  /** Whether it is still wanted; asked before each piece, and before the file gets its name. */
+  /** Whether the snapshot is still needed. Checked for each piece and before the file is renamed. */
   readonly isWanted: () => boolean
   readonly onPiece: () => void
   /** Called once with the outcome. 'whole' means that the snapshot is complete and durable. */
