@@ -119,12 +119,12 @@ test.each([
   [
     'dynamic voters',
     encodeQuorumControlBatch([{ type: 'KRAFT_VERSION', kRaftVersion: 1 }], 0, world.codecs.crc32c),
-    'the cluster has dynamic voters (kraft.version 1), and only clusters with static voters (kraft.version 0) are supported; go on with Apache Kafka, or use another directory',
+    'the cluster has dynamic voters (kraft.version 1), and only clusters with static voters (kraft.version 0) are supported; keep running it with Apache Kafka, or use another directory',
   ],
   [
     'a later metadata.version',
     encodeBatch({ baseOffset: 0, records: [{ timestamp: 0, key: null, value: laterVersion() }] }, world.codecs.crc32c),
-    'metadata.version is set to level 30, and levels 25 to 29 are supported: those of Kafka 4.0 to 4.2; go on with the Kafka that set it, or use another directory',
+    'metadata.version is set to level 30, and levels 25 to 29 are supported: those of Kafka 4.0 to 4.2; keep running the Kafka version that set it, or use another directory',
   ],
 ])('a directory of a cluster with %s is refused, with which can be opened', async (_, batch, reason) => {
   await stoppedNode('data')
@@ -146,7 +146,7 @@ test('a directory that Kafka has used with dynamic voters is refused, and left a
   const before = readFileSync(log)
   for (const command of [['up', '--port', '0'], ['doctor']]) {
     const { code, stdout, stderr } = await run(...command, '--dir', 'data')
-    expect(stdout + stderr).toMatch(/data: the cluster has dynamic voters .*; go on with Apache Kafka/)
+    expect(stdout + stderr).toMatch(/data: the cluster has dynamic voters .*; keep running it with Apache Kafka/)
     expect(code).toBe(1)
   }
   expect(readFileSync(state, 'utf8')).toBe(theirs)

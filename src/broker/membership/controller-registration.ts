@@ -30,7 +30,7 @@ export interface ControllerRegistrationOptions {
 
 /** The timeout of one request. The channel follows leader changes within it. */
 const REQUEST_MS = 10_000
-const AGAIN_US = 200_000
+const RETRY_US = 200_000
 
 export class ControllerRegistration {
   readonly #options: ControllerRegistrationOptions
@@ -47,9 +47,9 @@ export class ControllerRegistration {
   /** Registers, and registers again whenever needed. Call it once the image has caught up. */
   start(): void {
     this.#options.image.onPublished(({ changedControllers }) => {
-      if (changedControllers.includes(this.#options.nodeId)) this.#look()
+      if (changedControllers.includes(this.#options.nodeId)) this.#ensureRegistered()
     })
-    this.#look()
+    this.#ensureRegistered()
   }
 
   /** Stops sending requests. */
@@ -58,7 +58,7 @@ export class ControllerRegistration {
   }
 
   /** Registers unless the image already shows this incarnation, whatever earlier responses said. */
-  #look(): void {
+  #ensureRegistered(): void {
     const { image, nodeId } = this.#options
     const isKnown = image.controller(nodeId)?.incarnationId === this.#incarnationId
     if (isKnown || this.#state === 'asking' || this.#isStopped) return
@@ -85,7 +85,7 @@ export class ControllerRegistration {
       if (response !== undefined) {
         observer.warn(`the active controller refuses controller ${nodeId}: ${errorName(response.errorCode)}`)
       }
-      world.clock.setTimer(AGAIN_US, () => this.#look())
+      world.clock.setTimer(RETRY_US, () => this.#ensureRegistered())
     })
   }
 }

@@ -23,7 +23,7 @@ export interface JoinDeadlineOptions {
 }
 
 /** The delay before the log line. Elections and concurrent starts normally take a second or two. */
-const TELL_AFTER_US = 5_000_000
+const WARN_AFTER_US = 5_000_000
 
 /** The timers of one startup. */
 export class JoinDeadline {
@@ -42,7 +42,7 @@ export class JoinDeadline {
     }
     const { clock } = world
     const limit = place.isBroker ? [clock.setTimer(limitMs * 1000, giveUp)] : []
-    this.#timers = [clock.setTimer(TELL_AFTER_US, tell), ...limit]
+    this.#timers = [clock.setTimer(WARN_AFTER_US, tell), ...limit]
   }
 
   /** Cancels the timers, because the node has joined. */
@@ -57,7 +57,7 @@ export class JoinDeadline {
     const { leaderId } = quorum.leader
     const { nodeId, voters } = place
     if (leaderId >= 0 && leaderId !== nodeId) {
-      return `controller ${voterText(leaderId, voters)} is said to lead, and has not answered; see whether it runs and can be reached from here`
+      return `controller ${voterText(leaderId, voters)} is the last known leader but has not responded; check that it is running and reachable from this node`
     }
     const names = [...voters.keys()].map((id) => voterText(id, voters)).join(', ')
     const majority = Math.floor(voters.size / 2) + 1

@@ -38,12 +38,12 @@ export interface LifecycleOptions {
 }
 
 /** Errors that a retry cannot fix. */
-const HOPELESS: readonly number[] = [
+const FATAL_ERRORS: readonly number[] = [
   errorCode.INCONSISTENT_CLUSTER_ID,
   errorCode.UNSUPPORTED_VERSION,
   errorCode.INVALID_REGISTRATION,
 ]
-const REGISTER_AGAIN_US = 200_000
+const REGISTER_RETRY_US = 200_000
 
 export class BrokerLifecycle {
   readonly #options: LifecycleOptions
@@ -54,7 +54,7 @@ export class BrokerLifecycle {
   /** Whether all logs are loaded, so that the broker may lead. */
   #isReady = false
   #isShuttingDown = false
-  #isBeating = false
+  #isHeartbeatInFlight = false
   /** Why the last registration was refused. Undefined after a successful one. */
   #refusal: { readonly code: number; readonly message: string } | undefined
   #timer: Timer | undefined
@@ -96,7 +96,7 @@ export class BrokerLifecycle {
   ready(done: () => void): void {
     this.#isReady = true
     this.#waiting.push(done)
-    this.#beat()
+    this.#heartbeat()
   }
 
   /** Called after each image update, because a fenced broker may now have caught up with its registration. */
@@ -104,7 +104,7 @@ export class BrokerLifecycle {
     if (!this.#isFenced || !this.#isKnown) return
     this.#whenKnown?.()
     this.#whenKnown = undefined
-    if (this.#isReady) this.#beat()
+    if (this.#isReady) this.#heartbeat()
   }
 
   get #isKnown(): boolean {
@@ -124,7 +124,7 @@ export class BrokerLifecycle {
       done()
     }
     if (this.#epoch < 0) this.#gone()
-    else this.#beat()
+    else this.#heartbeat()
   }
 
   #register(): void {
@@ -143,7 +143,7 @@ export class BrokerLifecycle {
       if (this.#whenGone !== undefined) return this.#gone()
       if (response?.errorCode === errorCode.NONE) return this.#registered(response.brokerEpoch)
       if (response !== undefined) this.#refused(response.errorCode)
-      this.#again(REGISTER_AGAIN_US, () => this.#register())
+      this.#schedule(REGISTER_RETRY_US, () => this.#register())
     })
   }
 
@@ -152,7 +152,7 @@ export class BrokerLifecycle {
     this.#epoch = epoch
     this.#refusal = undefined
     if (observer.watching) observer.tell({ type: 'BrokerRegistered', brokerId: nodeId, brokerEpoch: epoch })
-    this.#beat()
+    this.#heartbeat()
     this.applied()
   }
 
@@ -160,18 +160,18 @@ export class BrokerLifecycle {
     const { observer, world, nodeId } = this.#options
     const why =
       code === errorCode.DUPLICATE_BROKER_REGISTRATION
-        ? 'another process with this node.id is registered and was alive a moment ago; this one waits until it is gone, or needs another node.id'
+        ? 'another process with this node.id is registered and was alive a moment ago; waiting for its session to expire. If both processes should run, give this one another node.id'
         : errorName(code)
     const message = `the controller refuses to register broker ${nodeId}: ${why}`
     // Registration is retried often, so log each reason only once.
     if (this.#refusal?.code !== code) observer.warn(message)
     this.#refusal = { code, message }
-    if (HOPELESS.includes(code)) world.halt(new Error(message))
+    if (FATAL_ERRORS.includes(code)) world.halt(new Error(message))
   }
 
-  #beat(): void {
-    if (this.#isBeating) return
-    this.#isBeating = true
+  #heartbeat(): void {
+    if (this.#isHeartbeatInFlight) return
+    this.#isHeartbeatInFlight = true
     this.#timer?.cancel()
     const { channel, nodeId, appliedEnd, settings } = this.#options
     const sentAt = appliedEnd()
@@ -185,7 +185,7 @@ export class BrokerLifecycle {
       offlineLogDirs: [],
     }
     channel.request(apis.brokerHeartbeat, body, settings.value('broker.session.timeout.ms'), (response) => {
-      this.#isBeating = false
+      this.#isHeartbeatInFlight = false
       if (response !== undefined && this.#isUnknown(response)) {
         if (this.#whenGone !== undefined) return this.#gone()
         this.#setFenced(true)
@@ -199,9 +199,9 @@ export class BrokerLifecycle {
       const pauseMs = isNews
         ? 0
         : this.#isShuttingDown
-          ? SHUTDOWN_BEAT_MS
+          ? SHUTDOWN_HEARTBEAT_MS
           : settings.value('broker.heartbeat.interval.ms')
-      this.#again(pauseMs * 1000, () => this.#beat())
+      this.#schedule(pauseMs * 1000, () => this.#heartbeat())
     })
   }
 
@@ -221,13 +221,13 @@ export class BrokerLifecycle {
     if (observer.watching) observer.tell({ type: 'BrokerFencingChanged', brokerId: nodeId, isFenced })
     if (isFenced && !this.#isShuttingDown) {
       observer.warn(
-        'the controller has fenced this broker, for it was not heard of in time: others lead until it is back',
+        'the controller has fenced this broker because its heartbeats did not arrive in time; other brokers lead its partitions until it is unfenced',
       )
     }
     if (!isFenced) for (const done of this.#waiting.splice(0)) done()
   }
 
-  #again(delayUs: number, act: () => void): void {
+  #schedule(delayUs: number, act: () => void): void {
     this.#timer = this.#options.world.clock.setTimer(delayUs, act)
   }
 
@@ -240,7 +240,7 @@ export class BrokerLifecycle {
 }
 
 /** The heartbeat interval during a controlled shutdown. */
-const SHUTDOWN_BEAT_MS = 50
+const SHUTDOWN_HEARTBEAT_MS = 50
 
 /** Logs an error if heartbeats are so rare that a single late one would fence the broker. */
 export function checkHeartbeats(settings: BrokerSettings, observer: Observer): void {

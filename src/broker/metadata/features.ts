@@ -88,6 +88,6 @@ export function refuseUnsupported(record: MetadataRecord): void {
   if (problem === undefined) return
   const releases = record.name === METADATA_VERSION ? ': those of Kafka 4.0 to 4.2' : ''
   throw new MetadataError(
-    `the cluster cannot be followed: ${problem}${releases}; go on with the Kafka that set it, or use another directory`,
+    `this node cannot join the cluster: ${problem}${releases}; keep running the Kafka version that set it, or use another directory`,
   )
 }

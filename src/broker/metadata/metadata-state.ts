@@ -90,7 +90,7 @@ export class MetadataState {
         else this.features.set(record.name, record)
         return listener.featureChanged(record.name)
       case 'ProducerIdsRecord':
-        return this.#giveProducerIds(record)
+        return this.#allocateProducerIds(record)
       case 'RegisterControllerRecord':
         this.controllers.set(record.controllerId, record)
         return listener.controllerChanged(record.controllerId)
@@ -103,7 +103,7 @@ export class MetadataState {
       case 'BeginTransactionRecord':
       case 'EndTransactionRecord':
       case 'AbortTransactionRecord':
-        throw new MetadataError(`a ${record.type} where no transaction can be, as within a snapshot`)
+        throw new MetadataError(`a ${record.type} is not allowed here (snapshots cannot contain transactions)`)
       case 'NoOpRecord':
       case 'ZkMigrationStateRecord':
         return
@@ -135,8 +135,8 @@ export class MetadataState {
 
   #changePartition(record: RecordOf<'PartitionChangeRecord'>, listener: ChangeListener): void {
     const { topicId, partitionId } = record
-    const topic = found(this.topics.byId(topicId), `a partition is of a topic that does not exist (${topicId})`)
-    const missing = `partition ${partitionId} of topic ${topic.name} is changed and does not exist`
+    const topic = found(this.topics.byId(topicId), `a partition belongs to a topic that does not exist (${topicId})`)
+    const missing = `partition ${partitionId} of topic ${topic.name} is changed but does not exist`
     const changing = found(topic.partitions[partitionId], missing)
     this.#put(this.topics.makeReady(changedPartition(changing, record)), listener)
   }
@@ -151,7 +151,7 @@ export class MetadataState {
     const topics =
       topicName === ''
         ? this.topics.values()
-        : [found(this.topics.byName(topicName), `the ELR of topic ${topicName} is cleared, which does not exist`)]
+        : [found(this.topics.byName(topicName), `the ELR is cleared for topic ${topicName}, which does not exist`)]
     for (const topic of topics) {
       for (const partition of topic.partitions) {
         const cleared = withoutElr(partition)
@@ -167,16 +167,18 @@ export class MetadataState {
     const epoch = 'brokerEpoch' in record ? record.brokerEpoch : record.epoch
     const broker = found(this.brokers.get(id), `${record.type} of broker ${id}, which is not registered`)
     if (broker.brokerEpoch !== epoch) {
-      throw new MetadataError(`${record.type} of broker ${id} at epoch ${epoch}, whose epoch is ${broker.brokerEpoch}`)
+      throw new MetadataError(
+        `${record.type} of broker ${id} has epoch ${epoch}, but the broker's epoch is ${broker.brokerEpoch}`,
+      )
     }
     if (record.type === 'UnregisterBrokerRecord') this.brokers.delete(id)
     else this.brokers.set(id, changedBroker(broker, record))
   }
 
-  #giveProducerIds(record: RecordOf<'ProducerIdsRecord'>): void {
+  #allocateProducerIds(record: RecordOf<'ProducerIdsRecord'>): void {
     const { nextProducerId } = record
     if (nextProducerId <= this.nextProducerId) {
-      throw new MetadataError(`producer ids below ${nextProducerId} are given away, and were before`)
+      throw new MetadataError(`producer ids below ${nextProducerId} are allocated twice`)
     }
     this.producerIds.set('next', record)
   }

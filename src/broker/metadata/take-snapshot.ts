@@ -32,7 +32,7 @@ export function takeSnapshot(
   done: (error: DiskError | undefined) => void,
 ): SnapshotId {
   const frozen = image.freeze()
-  assert(frozen.endOffset > 0, 'a snapshot stands for some record')
+  assert(frozen.endOffset > 0, 'a snapshot covers at least one record')
   const id = rules.idOf({ offset: frozen.endOffset - 1, epoch: frozen.epoch })
   const place = { world, rules, directory, name: snapshotFileName(id) }
   writeSnapshot(place, { epoch: id.epoch, lastContainedTimestamp, records: frozen.records() }, (error) => {

@@ -67,7 +67,9 @@ export class TopicTable {
 
   create(name: string, id: Uuid): TopicImage {
     if (this.#byName.has(name) || this.#byId.has(id)) {
-      throw new MetadataError(`topic ${name} (${id}) is created and exists; the metadata log contradicts itself`)
+      throw new MetadataError(
+        `topic ${name} (${id}) is created but already exists; the metadata log contradicts itself`,
+      )
     }
     return this.#add({ name, id, partitions: [], ownedSince: this.#freezes, hash: { a: 0, b: 0 } })
   }
@@ -92,9 +94,11 @@ export class TopicTable {
   /** Replaces a partition, or adds one with the next index. Returns its previous state. */
   put({ partition, hash }: ReadyPartition): PartitionImage | undefined {
     const { index, topicId } = partition
-    const topic = found(this.#byId.get(topicId), `a partition is of a topic that does not exist (${topicId})`)
+    const topic = found(this.#byId.get(topicId), `a partition belongs to a topic that does not exist (${topicId})`)
     if (index < 0 || index > topic.partitions.length) {
-      throw new MetadataError(`partition ${index} of topic ${topic.name} comes when it has ${topic.partitions.length}`)
+      throw new MetadataError(
+        `partition ${index} of topic ${topic.name} is added, but the topic has ${topic.partitions.length} partitions`,
+      )
     }
     const before = topic.partitions[index]
     this.#undo?.note(() => (before === undefined ? this.#removeLast(topic) : this.put(this.makeReady(before))))

@@ -10,7 +10,7 @@ export function nameUnservedFeatures(image: MetadataImage, observer: Observer): 
     const names = [...image.features()].filter(([name]) => !SERVED_FEATURES.some((served) => served.name === name))
     if (names.length === 0) return
     const list = names.map(([name, level]) => `${name}=${level}`).join(', ')
-    observer.info(`this cluster has features that this node does not serve yet, and keeps as they are: ${list}`)
+    observer.info(`this cluster has features that this node does not implement; their levels are preserved: ${list}`)
   }
   image.onPublished(({ changedFeatures }) => {
     if (changedFeatures.length > 0) look()

@@ -52,10 +52,10 @@ export class Delivery {
     this.#wanted = Math.max(this.#wanted, highWatermark)
     let records = 0
     while (!this.#isWaiting && !this.#hasFailed && this.#end < this.#wanted) {
-      if (records >= EVENT_RECORDS) return this.#rest()
-      const batch = this.#understood(() => this.#nextAtHand())
+      if (records >= EVENT_RECORDS) return this.#pause()
+      const batch = this.#decodeOrFail(() => this.#nextInMemory())
       if (batch === 'failed') return
-      if (batch === undefined) this.#readOn()
+      if (batch === undefined) this.#readMore()
       else {
         records += batch.records.length
         this.#deliver(batch)
@@ -75,7 +75,7 @@ export class Delivery {
         for (const receiver of receivers) receiver.records(records)
       },
       complete: (timestamp) => {
-        assert(!this.#isWaiting && id.endOffset >= this.#end, 'a snapshot stands for at least what was delivered')
+        assert(!this.#isWaiting && id.endOffset >= this.#end, 'a snapshot covers at least the delivered records')
         this.#end = id.endOffset
         for (const receiver of receivers) receiver.complete(timestamp)
         if (observer.watching) observer.tell({ type: 'SnapshotLoaded', ...id })
@@ -90,30 +90,30 @@ export class Delivery {
   }
 
   /** Returns the next batch if it is available without a disk read. */
-  #nextAtHand(): CommittedBatch | undefined {
+  #nextInMemory(): CommittedBatch | undefined {
     const read = this.#read?.next()
     if (read !== undefined && read.done !== true) return read.value
     this.#read = undefined
-    return this.#options.log.takeRemembered(this.#end, this.#wanted)
+    return this.#options.log.takeCached(this.#end, this.#wanted)
   }
 
-  #rest(): void {
+  #pause(): void {
     this.#isWaiting = true
-    this.#options.clock.setTimer(0, () => this.#goOn())
+    this.#options.clock.setTimer(0, () => this.#resume())
   }
 
-  #readOn(): void {
+  #readMore(): void {
     this.#isWaiting = true
     const { log, onFailed } = this.#options
     log.read(this.#end, this.#wanted, (error, bytes) => {
       if (error !== undefined) return onFailed(error)
       assert(bytes.length > 0, 'committed batches can be read')
       this.#read = batchesIn(bytes)
-      this.#goOn()
+      this.#resume()
     })
   }
 
-  #goOn(): void {
+  #resume(): void {
     this.#isWaiting = false
     this.deliverTo(this.#wanted)
   }
@@ -128,7 +128,7 @@ export class Delivery {
     onDelivered()
   }
 
-  #understood<T>(understand: () => T): T | 'failed' {
+  #decodeOrFail<T>(understand: () => T): T | 'failed' {
     try {
       return understand()
     } catch (error) {

@@ -27,15 +27,16 @@ export function fetchedBatches(
     const problem = checkBatchFrame(records, at, Math.max(until, at), codecs.crc32c)
     if (problem !== undefined) return `the batch fetched at offset ${endOffset} is refused: ${problem.message}`
     const header = readBatchHeader(records, at)
-    if (header.baseOffset !== endOffset) return `a batch of offset ${header.baseOffset} was fetched for ${endOffset}`
+    if (header.baseOffset !== endOffset)
+      return `the fetched batch starts at offset ${header.baseOffset}, not at ${endOffset}`
     if (header.leaderEpoch < epoch || header.leaderEpoch > leaderEpoch) {
-      return `a batch of epoch ${header.leaderEpoch} was fetched from the leader of epoch ${leaderEpoch}, behind one of ${epoch}`
+      return `a batch of epoch ${header.leaderEpoch} was fetched from the leader of epoch ${leaderEpoch}, after a batch of epoch ${epoch}`
     }
     batches.push(records.slice(at, until))
     epoch = header.leaderEpoch
     endOffset = header.lastOffset + 1
     at = until
   }
-  if (batches.length === 0 && records.length > 0) return `no whole batch was fetched at offset ${endOffset}`
+  if (batches.length === 0 && records.length > 0) return `no complete batch was fetched at offset ${endOffset}`
   return batches
 }

@@ -14,7 +14,7 @@ export function kraftVersionProblem(record: QuorumControlRecord | undefined): st
 
 /** The error message for a directory whose cluster has dynamic voters. */
 export function dynamicVotersAdvice(problem: string = dynamicVoters(1)): string {
-  return `${problem}; go on with Apache Kafka, or use another directory`
+  return `${problem}; keep running it with Apache Kafka, or use another directory`
 }
 
 function dynamicVoters(level: number): string {

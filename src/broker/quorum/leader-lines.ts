@@ -17,7 +17,7 @@ const PAUSE_US = 3_000_000
 export class LeaderLines implements QuorumListener {
   readonly #options: LeaderLinesOptions
   #leaderId = -1
-  #saidId: number | undefined
+  #loggedId: number | undefined
   #isWaiting = false
 
   constructor(options: LeaderLinesOptions) {
@@ -30,18 +30,18 @@ export class LeaderLines implements QuorumListener {
     this.#isWaiting = true
     this.#options.clock.setTimer(PAUSE_US, () => {
       this.#isWaiting = false
-      this.#say()
+      this.#log()
     })
   }
 
-  #say(): void {
-    if (this.#leaderId === this.#saidId) return
-    this.#saidId = this.#leaderId
+  #log(): void {
+    if (this.#leaderId === this.#loggedId) return
+    this.#loggedId = this.#leaderId
     const { observer, voters } = this.#options
     if (this.#leaderId >= 0) return observer.info(`controller ${this.#leaderId} leads the quorum`)
     const majority = (voters.length >> 1) + 1
     observer.warn(
-      `no controller leads the quorum, and nothing is decided: ${majority} of ${voters.join(', ')} must run and reach one another`,
+      `no controller leads the quorum, so metadata cannot change: ${majority} of the controllers ${voters.join(', ')} must run and reach one another`,
     )
   }
 }

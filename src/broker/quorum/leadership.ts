@@ -21,7 +21,7 @@ export interface Delivered {
 export class Leadership {
   readonly #observer: Observer
   readonly #listeners: readonly QuorumListener[]
-  #told: QuorumLeader = { leaderId: -1, epoch: 0 }
+  #announced: QuorumLeader = { leaderId: -1, epoch: 0 }
   /** The epoch for which `elected` was called, until `resigned` is called. */
   #leads: number | undefined
   #waitingToCatchUp: (() => void)[] = []
@@ -33,7 +33,7 @@ export class Leadership {
 
   /** The leader that was last announced to the listeners. */
   get leader(): QuorumLeader {
-    return this.#told
+    return this.#announced
   }
 
   /** Whether this node leads in `epoch` and has announced this to its listeners. */
@@ -54,9 +54,9 @@ export class Leadership {
     if (!(role.kind === 'leader' && epoch === this.#leads)) this.end()
     // A resigned leader reports that there is no leader.
     const leaderId = role.kind === 'resigned' ? -1 : election.leaderId
-    if (this.#told.leaderId === leaderId && this.#told.epoch === epoch) return
-    this.#told = { leaderId, epoch }
-    for (const listener of this.#listeners) listener.leaderChanged?.(this.#told)
+    if (this.#announced.leaderId === leaderId && this.#announced.epoch === epoch) return
+    this.#announced = { leaderId, epoch }
+    for (const listener of this.#listeners) listener.leaderChanged?.(this.#announced)
   }
 
   /** Called after each delivery. Announces this node's leadership once the epoch's first record is delivered. */
@@ -82,7 +82,7 @@ export class Leadership {
     this.#waitingToCatchUp.push(done)
   }
 
-  lookWhetherCaughtUp(state: RaftState, delivered: Delivered): void {
+  checkCaughtUp(state: RaftState, delivered: Delivered): void {
     if (this.#waitingToCatchUp.length === 0 || !this.#isCaughtUp(state, delivered)) return
     for (const done of this.#waitingToCatchUp.splice(0)) done()
   }

@@ -23,10 +23,10 @@ export async function metadataLogStart(
   snapshots: readonly SnapshotId[],
 ): Promise<number> {
   const bases = segmentBases(world)
-  const firstBase = await firstWithoutHole(world, bases, snapshots.at(-1)?.endOffset ?? 0)
+  const firstBase = await firstWithoutGap(world, bases, snapshots.at(-1)?.endOffset ?? 0)
   if (firstBase !== bases[0]) {
     observer.warn(
-      `${METADATA_DIRECTORY}: segments below offset ${firstBase} were removed, and a crash brought some of them back; they are removed again`,
+      `${METADATA_DIRECTORY}: some deleted segments below offset ${firstBase} reappeared after a crash; deleting them again`,
     )
   }
   if (firstBase === 0) return 0
@@ -47,7 +47,7 @@ function segmentBases(world: World): readonly number[] {
  * Returns the base offset of the first segment after which there is no gap. Only gaps below the end of the newest
  * snapshot count, because the snapshot covers the missing records.
  */
-async function firstWithoutHole(
+async function firstWithoutGap(
   world: World,
   bases: readonly number[],
   snapshotEnd: number,

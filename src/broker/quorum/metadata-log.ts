@@ -33,7 +33,7 @@ import { compareSnapshots, type SnapshotId } from './snapshots/snapshot-id.ts'
 /** The maximum size of one read or one append; Kafka's `MAX_BATCH_SIZE_BYTES` and `MAX_FETCH_SIZE_BYTES`. */
 export const METADATA_READ_BYTES = 8 * 1024 * 1024
 /** The maximum size of the cache of undelivered batches. */
-const REMEMBERED_BYTES = 32 * 1024 * 1024
+const CACHE_BYTES_MAX = 32 * 1024 * 1024
 
 type AppendOutcome = AppendedRecords | { readonly kind: 'failed'; readonly error: DiskError }
 
@@ -50,10 +50,10 @@ export class MetadataLog implements LogView {
   readonly #rules: QuorumRules
   readonly #log: PartitionLog
   /** Undelivered batches, in order and without gaps. It is cleared when it grows too large. */
-  #remembered: { readonly endOffset: number; readonly batch: Uint8Array }[] = []
-  #rememberedBytes = 0
+  #cache: { readonly endOffset: number; readonly batch: Uint8Array }[] = []
+  #cacheBytes = 0
   /** True while the log is being reset to the end of a downloaded snapshot. */
-  #isBeginningAnew = false
+  #isResetting = false
 
   /** Oldest first. The log starts at or before the first one; earlier records are not needed. */
   readonly #snapshots: SnapshotId[]
@@ -90,7 +90,7 @@ export class MetadataLog implements LogView {
     const start = await metadataLogStart(world, observer, snapshots)
     const log = await directory.load(METADATA_DIRECTORY, metadataLogConfig(), start)
     const latest = snapshots.at(-1)
-    if (latest !== undefined && !goesOnBehind(log, latest)) await log.beginAt(latest.endOffset)
+    if (latest !== undefined && !reachesSnapshot(log, latest)) await log.beginAt(latest.endOffset)
     return new MetadataLog(world, rules, log, snapshots)
   }
 
@@ -120,7 +120,7 @@ export class MetadataLog implements LogView {
    * @throws {DiskError}
    */
   async retain(limits: MetadataLimits, committedEnd: number): Promise<void> {
-    while (!this.#isBeginningAnew) {
+    while (!this.#isResetting) {
       const unknown = this.#snapshots.length < 2 ? undefined : this.#snapshots.find((id) => !this.#facts.has(id))
       if (unknown === undefined) break
       this.#facts.set(unknown, await snapshotFacts(this.#world, snapshotPath(METADATA_DIRECTORY, unknown)))
@@ -129,8 +129,8 @@ export class MetadataLog implements LogView {
   }
 
   #trim(limits: MetadataLimits, committedEnd: number): void {
-    if (this.#isBeginningAnew) return
-    while (this.#snapshots.length > 1 && this.#isTooMuch(limits)) {
+    if (this.#isResetting) return
+    while (this.#snapshots.length > 1 && this.#exceeds(limits)) {
       const gone = this.#snapshots.shift()!
       this.#facts.delete(gone)
       const next = this.#rules.trimmedStart(this.#snapshots[0]!.endOffset, committedEnd)
@@ -143,9 +143,9 @@ export class MetadataLog implements LogView {
   /** Resets the log to the end of a snapshot downloaded from the leader. @throws {DiskError} */
   async beginAt(id: SnapshotId): Promise<void> {
     this.addSnapshot(id)
-    this.#remembered = []
-    this.#rememberedBytes = 0
-    this.#isBeginningAnew = true
+    this.#cache = []
+    this.#cacheBytes = 0
+    this.#isResetting = true
     try {
       // Records after the snapshot's end came from an earlier leader and were never committed.
       if (this.#log.endOffset > id.endOffset) {
@@ -153,7 +153,7 @@ export class MetadataLog implements LogView {
       }
       await this.#log.beginAt(id.endOffset)
     } finally {
-      this.#isBeginningAnew = false
+      this.#isResetting = false
     }
   }
 
@@ -217,15 +217,15 @@ export class MetadataLog implements LogView {
     for (const batch of batches) {
       const result = this.#log.appendReplicated(batch)
       if (result.kind === 'failed') return result.error
-      this.#remember(batch, result.endOffset)
+      this.#addToCache(batch, result.endOffset)
     }
     return undefined
   }
 
   /** Truncates the log. @throws {DiskError} as `PartitionLog.truncate` does. */
   async truncate(endOffset: number): Promise<void> {
-    while ((this.#remembered.at(-1)?.endOffset ?? 0) > endOffset) {
-      this.#rememberedBytes -= this.#remembered.pop()!.batch.length
+    while ((this.#cache.at(-1)?.endOffset ?? 0) > endOffset) {
+      this.#cacheBytes -= this.#cache.pop()!.batch.length
     }
     await this.#log.truncate(endOffset)
   }
@@ -236,17 +236,17 @@ export class MetadataLog implements LogView {
   }
 
   /** Removes and returns the cached batch that starts at `offset`, if it ends at or below `upTo`. */
-  takeRemembered(offset: number, upTo: number): CommittedBatch | undefined {
-    while ((this.#remembered[0]?.endOffset ?? Number.MAX_SAFE_INTEGER) <= offset) this.#forgetFirst()
-    const first = this.#remembered[0]
+  takeCached(offset: number, upTo: number): CommittedBatch | undefined {
+    while ((this.#cache[0]?.endOffset ?? Number.MAX_SAFE_INTEGER) <= offset) this.#dropFirstCached()
+    const first = this.#cache[0]
     if (first === undefined || first.endOffset > upTo) return undefined
     const committed = committedIn(first.batch, 0)
     if (committed.baseOffset !== offset) return undefined
-    this.#forgetFirst()
+    this.#dropFirstCached()
     return committed
   }
 
-  #isTooMuch({ bytesMax, ageMaxMs }: MetadataLimits): boolean {
+  #exceeds({ bytesMax, ageMaxMs }: MetadataLimits): boolean {
     let bytes = this.#log.segments.reduce((sum, segment) => sum + segment.bytes, 0)
     for (const id of this.#snapshots) bytes += this.#facts.get(id)?.bytes ?? 0
     const { timestamp = Number.MAX_SAFE_INTEGER } = this.#facts.get(this.#snapshots[0]!) ?? {}
@@ -256,22 +256,22 @@ export class MetadataLog implements LogView {
   #append(batch: Uint8Array, epoch: number): AppendOutcome {
     const result = this.#log.append(batch, epoch)
     if (result.kind === 'failed') return { kind: 'failed', error: result.error }
-    assert(result.kind === 'appended', 'metadata records have no producer that could repeat them')
-    this.#remember(batch, result.endOffset)
+    assert(result.kind === 'appended', 'metadata batches have no producer id, so they cannot be duplicates')
+    this.#addToCache(batch, result.endOffset)
     return { kind: 'appended', baseOffset: result.baseOffset, endOffset: result.endOffset }
   }
 
-  #remember(batch: Uint8Array, endOffset: number): void {
-    this.#remembered.push({ endOffset, batch })
-    this.#rememberedBytes += batch.length
-    if (this.#rememberedBytes > REMEMBERED_BYTES) {
-      this.#remembered = []
-      this.#rememberedBytes = 0
+  #addToCache(batch: Uint8Array, endOffset: number): void {
+    this.#cache.push({ endOffset, batch })
+    this.#cacheBytes += batch.length
+    if (this.#cacheBytes > CACHE_BYTES_MAX) {
+      this.#cache = []
+      this.#cacheBytes = 0
     }
   }
 
-  #forgetFirst(): void {
-    this.#rememberedBytes -= this.#remembered.shift()!.batch.length
+  #dropFirstCached(): void {
+    this.#cacheBytes -= this.#cache.shift()!.batch.length
   }
 }
 
@@ -279,7 +279,7 @@ export class MetadataLog implements LogView {
  * Whether the log reaches the end of the snapshot. An empty log with a different last epoch does not count: a crash
  * interrupted its reset before the old epochs were cleared.
  */
-function goesOnBehind(log: PartitionLog, { endOffset, epoch }: SnapshotId): boolean {
+function reachesSnapshot(log: PartitionLog, { endOffset, epoch }: SnapshotId): boolean {
   if (log.endOffset !== endOffset) return log.endOffset > endOffset
   return log.startOffset < endOffset || (log.epochs.latest ?? epoch) === epoch
 }

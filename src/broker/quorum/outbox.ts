@@ -19,8 +19,8 @@ export interface OutboxOptions {
 export class Outbox {
   readonly #options: OutboxOptions
   /** The number of EndQuorumEpoch requests that are still in flight. */
-  #untold = 0
-  #whenAllKnow: () => void = () => undefined
+  #pendingEndEpochs = 0
+  #whenAcknowledged: () => void = () => undefined
 
   constructor(options: OutboxOptions) {
     this.#options = options
@@ -29,15 +29,15 @@ export class Outbox {
   send(effect: Extract<Effect, { type: 'send' }>): void {
     const { turn, delayUs, request } = effect
     const { clock, isTurn } = this.#options
-    if (request.kind === 'end-epoch') this.#untold++
+    if (request.kind === 'end-epoch') this.#pendingEndEpochs++
     if (delayUs === 0) this.#sendNow(effect)
     else clock.setTimer(delayUs, () => isTurn(turn) && this.#sendNow(effect))
   }
 
   /** Calls `done` when all EndQuorumEpoch requests have completed, or after `limitUs`. It may be called twice. */
-  whenAllKnow(limitUs: number, done: () => void): void {
+  whenAcknowledged(limitUs: number, done: () => void): void {
     const limit = this.#options.clock.setTimer(limitUs, done)
-    this.#whenAllKnow = () => {
+    this.#whenAcknowledged = () => {
       limit.cancel()
       done()
     }
@@ -47,7 +47,7 @@ export class Outbox {
     const { send, post } = this.#options
     send(to, request, (answer) => {
       post({ type: 'answered', by: to, turn, request, answer })
-      if (request.kind === 'end-epoch' && --this.#untold === 0) this.#whenAllKnow()
+      if (request.kind === 'end-epoch' && --this.#pendingEndEpochs === 0) this.#whenAcknowledged()
     })
   }
 }

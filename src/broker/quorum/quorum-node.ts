@@ -28,7 +28,7 @@ import type { SnapshotId } from './snapshots/snapshot-id.ts'
 import { StepRunner } from './step-runner.ts'
 
 /** How long a stopping leader waits for the voters to acknowledge its resignation. */
-const FAREWELL_US = 1_000_000
+const RESIGN_WAIT_US = 1_000_000
 
 export interface QuorumNodeOptions {
   readonly world: World
@@ -51,7 +51,7 @@ export class QuorumNode implements Quorum {
   readonly #leadership: Leadership
   #log: MetadataLog | undefined
   #runner: StepRunner | undefined
-  #isTellingDue = false
+  #isWakeUpScheduled = false
 
   constructor(options: QuorumNodeOptions) {
     this.#options = options
@@ -115,7 +115,7 @@ export class QuorumNode implements Quorum {
   /** Calls `done` once this node has received at least all records that were committed when the leader's epoch began. */
   whenCaughtUp(done: () => void): void {
     this.#leadership.whenCaughtUp(done)
-    this.#runner?.lookWhetherCaughtUp()
+    this.#runner?.checkCaughtUp()
   }
 
   append(records: readonly MetadataRecordInput[], epoch: number): AppendResult {
@@ -126,7 +126,7 @@ export class QuorumNode implements Quorum {
       return { kind: 'not-leader' }
     }
     const result = this.#log!.append(records, state.election.epoch)
-    if (result.kind === 'appended') this.#tellOfAppend(result.endOffset)
+    if (result.kind === 'appended') this.#wakeFollowers(result.endOffset)
     return result
   }
 
@@ -168,12 +168,12 @@ export class QuorumNode implements Quorum {
       return
     }
     const { state } = this.#runner
-    const hasToTell = state?.role.kind === 'leader' && this.voters.length > 1
-    this.#runner.stop(hasToTell ? FAREWELL_US : 0, () => {
+    const mustResign = state?.role.kind === 'leader' && this.voters.length > 1
+    this.#runner.stop(mustResign ? RESIGN_WAIT_US : 0, () => {
       this.#desk.answerAll(this.#refusal)
       done()
     })
-    if (hasToTell) this.resign(state.election.epoch)
+    if (mustResign) this.resign(state.election.epoch)
   }
 
   /** The response of a stopped node. */
@@ -182,12 +182,12 @@ export class QuorumNode implements Quorum {
   }
 
   /** Releases the held fetches in a later event, after the caller of `append` has finished. */
-  #tellOfAppend(endOffset: number): void {
+  #wakeFollowers(endOffset: number): void {
     const isNews = this.#desk.isHolding || this.#log!.heldEnd >= endOffset
-    if (!isNews || this.#isTellingDue) return
-    this.#isTellingDue = true
+    if (!isNews || this.#isWakeUpScheduled) return
+    this.#isWakeUpScheduled = true
     this.#options.world.clock.setTimer(0, () => {
-      this.#isTellingDue = false
+      this.#isWakeUpScheduled = false
       this.#desk.releaseHeld()
       this.#queue.post({ type: 'log-moved' })
     })

@@ -46,7 +46,7 @@ export function downloadSnapshot(options: SnapshotDownloadOptions): void {
     file.abandon()
     onEnd(outcome)
   }
-  const askOn = (): void => {
+  const requestNextPiece = (): void => {
     const position = file.size
     ask(id, position, (piece) => {
       if (!isWanted() || piece === undefined || !doesFit(piece, position)) return giveUp('given-up')
@@ -56,7 +56,7 @@ export function downloadSnapshot(options: SnapshotDownloadOptions): void {
         return giveUp(asDiskError(error))
       }
       onPiece()
-      if (file.size < piece.size) return askOn()
+      if (file.size < piece.size) return requestNextPiece()
       file.check(onPiece, (error) => {
         if (error !== undefined) return giveUp(error)
         if (!isWanted()) return giveUp('given-up')
@@ -64,7 +64,7 @@ export function downloadSnapshot(options: SnapshotDownloadOptions): void {
       })
     })
   }
-  askOn()
+  requestNextPiece()
 }
 
 function doesFit({ bytes, position, size }: NonNullable<SnapshotPiece>, wanted: number): boolean {

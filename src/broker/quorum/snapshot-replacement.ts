@@ -70,7 +70,7 @@ export class SnapshotReplacement {
       onPiece: () => queue.post({ type: 'snapshot-goes-on', turn }),
       onEnd: (outcome) => {
         this.#isDownloading = false
-        if (outcome === 'whole') return this.#putInPlace(id)
+        if (outcome === 'whole') return this.#install(id)
         if (outcome instanceof SnapshotError) this.#refused(outcome, from)
         else if (outcome !== 'given-up') directory.tolerate(outcome)
         queue.post({ type: 'snapshot-given-up', turn })
@@ -88,12 +88,12 @@ export class SnapshotReplacement {
   }
 
   /** Installs the snapshot as soon as no step or delivery is in progress. */
-  #putInPlace(id: SnapshotId): void {
+  #install(id: SnapshotId): void {
     const { world, directory, queue, state, delivery, replaceBy, onFailed } = this.#options
     const isWanted = state().role.kind === 'follower' && id.endOffset > delivery.end
     if (!isWanted || queue.isClosed) return
     if (queue.isHeld || delivery.isUnderWay) {
-      world.clock.setTimer(WAIT_US, () => this.#putInPlace(id))
+      world.clock.setTimer(WAIT_US, () => this.#install(id))
       return
     }
     queue.hold()

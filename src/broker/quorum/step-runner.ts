@@ -106,7 +106,7 @@ export class StepRunner {
   stop(limitUs: number, done: () => void): void {
     const { queue, leadership } = this.#options
     this.#deadline.end()
-    this.#outbox.whenAllKnow(limitUs, () => {
+    this.#outbox.whenAcknowledged(limitUs, () => {
       if (queue.isClosed) return
       queue.close(() => {
         leadership.end()
@@ -115,8 +115,8 @@ export class StepRunner {
     })
   }
 
-  lookWhetherCaughtUp(): void {
-    if (this.#state !== undefined) this.#options.leadership.lookWhetherCaughtUp(this.#state, this.#delivered)
+  checkCaughtUp(): void {
+    if (this.#state !== undefined) this.#options.leadership.checkCaughtUp(this.#state, this.#delivered)
   }
 
   /** See `QuorumNode.retain`. */
@@ -126,28 +126,28 @@ export class StepRunner {
 
   #take({ state, effects }: Step): void {
     this.#state = state
-    this.#carryOut(effects, 0)
+    this.#execute(effects, 0)
   }
 
   /** Executes the effects from index `from`. After an asynchronous effect, it continues in that effect's callback. */
-  #carryOut(effects: readonly Effect[], from: number): void {
+  #execute(effects: readonly Effect[], from: number): void {
     for (let index = from; index < effects.length; index++) {
       const effect = effects[index]!
       if (effect.type === 'persist' || effect.type === 'truncate') {
-        return this.#doDurably(effect, () => this.#carryOut(effects, index + 1))
+        return this.#doDurably(effect, () => this.#execute(effects, index + 1))
       }
       this.#do(effect)
     }
     this.#deadline.arm(this.#state!.role.deadlineUs)
-    this.lookWhetherCaughtUp()
+    this.checkCaughtUp()
     this.#options.queue.release()
   }
 
-  #doDurably(effect: DurableEffect, goOn: () => void): void {
-    if (effect.type === 'persist') return this.#effects.persist(effect.election, goOn)
+  #doDurably(effect: DurableEffect, resume: () => void): void {
+    if (effect.type === 'persist') return this.#effects.persist(effect.election, resume)
     this.#effects.truncate(effect.endOffset, () => {
       this.#options.queue.followAtOnce({ type: 'truncated' })
-      goOn()
+      resume()
     })
   }
 
@@ -197,7 +197,7 @@ export class StepRunner {
     // At startup, the snapshot is delivered before the node has a role.
     if (this.#state === undefined) return
     this.#options.leadership.delivered(this.#state, this.#delivered)
-    this.lookWhetherCaughtUp()
+    this.checkCaughtUp()
   }
 
   /** Delivers a snapshot to the listeners. @throws {DiskError | SnapshotError} */

@@ -104,13 +104,13 @@ function voteProblem(state: RaftState, around: Surroundings, request: VoteReques
     return errorCode.INVALID_REQUEST
   }
   if (epoch < state.election.epoch) return errorCode.FENCED_LEADER_EPOCH
-  if (!isMeant(around, voter)) return errorCode.INVALID_VOTER_KEY
+  if (!isAddressedToSelf(around, voter)) return errorCode.INVALID_VOTER_KEY
   const isAmongVoters = isVoter(around) && otherVoters(around).includes(candidate.id)
   return isAmongVoters ? undefined : errorCode.INCONSISTENT_VOTER_SET
 }
 
 /** Whether a request for `voter` is addressed to this node. */
-export function isMeant({ self }: Surroundings, voter: ReplicaKey): boolean {
+export function isAddressedToSelf({ self }: Surroundings, voter: ReplicaKey): boolean {
   if (voter.id !== NOBODY && voter.id !== self.id) return false
   return voter.directoryId === ZERO_UUID || voter.directoryId === self.directoryId
 }

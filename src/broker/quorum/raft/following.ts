@@ -7,7 +7,7 @@
  */
 
 import { errorCode } from '../../../protocol/errors.ts'
-import { answerOf, isMeant } from './elections.ts'
+import { answerOf, isAddressedToSelf } from './elections.ts'
 import {
   type BeginEpochRequest,
   type EndEpochRequest,
@@ -37,7 +37,7 @@ export function onBeginEpoch(state: RaftState, around: Surroundings, token: numb
     effects: [{ type: 'answer', token, request, answer: answerOf(next, error) }],
   })
   if (around.rules.isDeposed(epoch, election.epoch)) return answer(state, errorCode.FENCED_LEADER_EPOCH)
-  if (!isMeant(around, request.voter)) return answer(state, errorCode.INVALID_VOTER_KEY)
+  if (!isAddressedToSelf(around, request.voter)) return answer(state, errorCode.INVALID_VOTER_KEY)
   if (!otherVoters(around).includes(leaderId)) return answer(state, errorCode.INCONSISTENT_VOTER_SET)
   if (epoch === election.epoch && election.leaderId !== NOBODY) {
     return answer(state, election.leaderId === leaderId ? errorCode.NONE : errorCode.INVALID_REQUEST)
@@ -113,7 +113,7 @@ export function fetchAgainLater(state: RaftState, around: Surroundings): Step {
 }
 
 /** After a flush or a truncation, advances the high watermark and sends the next fetch. */
-export function fetchOn(state: RaftState, around: Surroundings): Step {
+export function fetchNext(state: RaftState, around: Surroundings): Step {
   const { role } = state
   if (role.kind !== 'follower' || around.log.heldEnd < around.log.endOffset) return unchanged(state)
   return andThen(follow(state, around), (next) => sendFetch(next, around, 0))
@@ -129,7 +129,7 @@ function follow(state: RaftState, around: Surroundings): Step {
 }
 
 function take(state: RaftState, around: Surroundings, { records }: Fetched): Step {
-  if (records === undefined || records.length === 0) return fetchOn(state, around)
+  if (records === undefined || records.length === 0) return fetchNext(state, around)
   return { state, effects: [{ type: 'append-fetched', records, epoch: state.election.epoch }] }
 }
 
@@ -142,7 +142,7 @@ function begin(state: RaftState, around: Surroundings, snapshot: LogEnd): Step {
 }
 
 /** Extends the fetch timeout when a piece of a snapshot arrives. */
-export function onSnapshotGoesOn(state: RaftState, around: Surroundings, turn: number): Step {
+export function onSnapshotProgress(state: RaftState, around: Surroundings, turn: number): Step {
   const { role } = state
   if (role.kind !== 'follower' || state.turn !== turn) return unchanged(state)
   return unchanged({ ...state, role: { ...role, deadlineUs: around.nowUs + around.timeouts.fetchUs } })
@@ -153,7 +153,7 @@ export function onSnapshotLoaded(state: RaftState, around: Surroundings, snapsho
   const { role } = state
   const highWatermark = Math.max(state.highWatermark, snapshot.endOffset)
   const idle = role.kind === 'follower' ? { ...role, isFetching: false } : role
-  return fetchOn({ ...state, highWatermark, role: idle }, around)
+  return fetchNext({ ...state, highWatermark, role: idle }, around)
 }
 
 /** Truncates to the last offset at which the logs may still agree. The next fetch may require another truncation. */
@@ -163,7 +163,7 @@ function cut(state: RaftState, around: Surroundings, diverging: LogEnd): Step {
   const agreed = local?.epoch === diverging.epoch ? Math.min(local.endOffset, diverging.endOffset) : local?.endOffset
   const endOffset = Math.min(agreed ?? log.startOffset, log.endOffset)
   if (endOffset < state.highWatermark) {
-    const message = `the leader's log ends epoch ${diverging.epoch} at ${diverging.endOffset}; to follow it, committed records from ${endOffset} to ${state.highWatermark} would have to go`
+    const message = `the leader's log ends epoch ${diverging.epoch} at ${diverging.endOffset}; following it would truncate the committed records from ${endOffset} to ${state.highWatermark}`
     return { state, effects: [{ type: 'fail', message }] }
   }
   // The response names no earlier offset, so back off to avoid a tight fetch loop.

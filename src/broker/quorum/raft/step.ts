@@ -9,13 +9,13 @@
 import { onElectionOver, onElectionTimeout, onVote, onVoteAnswer, onVoteUnanswered } from './elections.ts'
 import {
   fetchAgainLater,
-  fetchOn,
+  fetchNext,
   onBeginEpoch,
   onEndEpoch,
   onFetched,
   onFetchTimeout,
-  onSnapshotGoesOn,
   onSnapshotLoaded,
+  onSnapshotProgress,
   seekLeader,
 } from './following.ts'
 import { advance, onAskedForSnapshot, onBeginEpochUnanswered, onCheckQuorum, onFetch } from './leading.ts'
@@ -42,13 +42,13 @@ export function step(state: RaftState, event: RaftEvent, around: Surroundings): 
       return onAnswered(state, event, around)
     case 'log-moved':
       if (state.role.kind === 'leader') return advance(state, around)
-      return state.role.kind === 'follower' && !state.role.isFetching ? fetchOn(state, around) : unchanged(state)
+      return state.role.kind === 'follower' && !state.role.isFetching ? fetchNext(state, around) : unchanged(state)
     case 'truncated':
-      return fetchOn(state, around)
+      return fetchNext(state, around)
     case 'snapshot-loaded':
       return onSnapshotLoaded(state, around, event.snapshot)
     case 'snapshot-goes-on':
-      return onSnapshotGoesOn(state, around, event.turn)
+      return onSnapshotProgress(state, around, event.turn)
     case 'snapshot-given-up':
       return event.turn === state.turn ? fetchAgainLater(state, around) : unchanged(state)
     case 'asked-for-snapshot':

@@ -39,7 +39,10 @@ export function becomeUnattached(state: RaftState, around: Surroundings, epoch: 
 /** Follows the leader of this epoch, and fetches at once. */
 export function becomeFollower(state: RaftState, around: Surroundings, epoch: number, leaderId: number): Step {
   const { election } = state
-  assert(epoch >= election.epoch && leaderId !== around.self.id, 'one follows another, in no earlier epoch')
+  assert(
+    epoch >= election.epoch && leaderId !== around.self.id,
+    'a follower follows another node, in the current or a later epoch',
+  )
   const votedFor = epoch === election.epoch ? election.votedFor : undefined
   const step = take(
     state,

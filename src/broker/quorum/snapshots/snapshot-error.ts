@@ -27,7 +27,7 @@ export class SnapshotError extends Error {
 
 /** A voter must not restart with an empty directory, because it would lose records that it acknowledged. */
 const restore =
-  'restore the file; a broker that is no controller may begin with an empty directory instead, and fetches everything from the controllers'
+  'restore the file; a broker that is not a controller can instead start with an empty directory and fetch the metadata from the controllers'
 
 const advice: Readonly<Record<SnapshotErrorCode, string>> = Object.freeze({
   TORN: restore,

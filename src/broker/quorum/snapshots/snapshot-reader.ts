@@ -83,12 +83,12 @@ class SnapshotReading {
       this.#chunk = chunk.subarray(0, count)
       this.#chunkPosition = position
       this.#at = 0
-      this.#goOn()
+      this.#resume()
     })
   }
 
   /** Processes one slice of the current chunk. */
-  #goOn(): void {
+  #resume(): void {
     try {
       if (this.#cursor === undefined) {
         if (!this.#hasWholeBatch()) return
@@ -98,7 +98,7 @@ class SnapshotReading {
     } catch (error) {
       return this.#end(this.#readable(error))
     }
-    this.#world.clock.setTimer(0, () => this.#goOn())
+    this.#world.clock.setTimer(0, () => this.#resume())
   }
 
   /** The size of the current batch. Undefined if its length field has not been read yet. */

@@ -2,7 +2,7 @@
  * Writes a snapshot from a frozen view without blocking the node: each event writes a bounded number of records.
  *
  * ```
-  * control batch: SNAPSHOT_HEADER [, KRAFT_VERSION, KRAFT_VOTERS] │ batches of metadata records │ control batch: SNAPSHOT_FOOTER
+ * control batch: SNAPSHOT_HEADER [, KRAFT_VERSION, KRAFT_VOTERS] │ batches of metadata records │ control batch: SNAPSHOT_FOOTER
  * ```
  *
  * Offsets start at 0. Every batch has the snapshot's epoch and the timestamp of the last covered record, so equal views

@@ -41,19 +41,23 @@ const old = batch(10, 3)
 old[16] = 1
 
 it.each([
-  ['begins behind the end of the log', batch(11, 3), 'a batch of offset 11 was fetched for 10'],
-  ['begins before the end of the log', batch(8, 3), 'a batch of offset 8 was fetched for 10'],
-  ['leaves a gap behind another', joined(batch(10, 3), batch(13, 3)), 'a batch of offset 13 was fetched for 12'],
+  ['begins behind the end of the log', batch(11, 3), 'the fetched batch starts at offset 11, not at 10'],
+  ['begins before the end of the log', batch(8, 3), 'the fetched batch starts at offset 8, not at 10'],
+  [
+    'leaves a gap behind another',
+    joined(batch(10, 3), batch(13, 3)),
+    'the fetched batch starts at offset 13, not at 12',
+  ],
   ['is of an earlier epoch than the log', batch(10, 2), 'a batch of epoch 2'],
-  ['is of an earlier epoch than the batch before it', joined(batch(10, 4), batch(12, 3)), 'behind one of 4'],
+  ['is of an earlier epoch than the batch before it', joined(batch(10, 4), batch(12, 3)), 'after a batch of epoch 4'],
   ['is of a later epoch than the leader', batch(10, 6), 'a batch of epoch 6'],
   ['has a wrong checksum', corrupt, 'checksum'],
   ['has a wrong checksum behind a good one', joined(batch(10, 3).slice(), shifted(corrupt)), 'checksum'],
   ['says that it is too short for a batch', tiny, 'refused'],
   ['says that it has less than no bytes', negative, 'refused'],
   ['is of an old format', old, 'format'],
-  ['is not there as a whole', batch(10, 3).slice(0, 65), 'no whole batch'],
-  ['is not there as a header', new Uint8Array(5), 'no whole batch'],
+  ['is not there as a whole', batch(10, 3).slice(0, 65), 'no complete batch'],
+  ['is not there as a header', new Uint8Array(5), 'no complete batch'],
 ])('an answer is refused where a batch %s', (_, records, problem) => {
   expect(fetched(records)).toEqual(expect.stringContaining(problem))
 })

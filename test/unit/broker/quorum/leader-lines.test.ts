@@ -19,7 +19,7 @@ it('says who leads once an election is over, and that nobody does where it is no
   elected(3)
   expect(lines).toEqual([
     'info controller 2 leads the quorum',
-    'warn no controller leads the quorum, and nothing is decided: 2 of 1, 2, 3 must run and reach one another',
+    'warn no controller leads the quorum, so metadata cannot change: 2 of the controllers 1, 2, 3 must run and reach one another',
     'info controller 3 leads the quorum',
   ])
 })

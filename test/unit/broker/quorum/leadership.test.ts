@@ -121,17 +121,17 @@ describe('a node has caught up', () => {
     const { leadership, isCaughtUp } = whenCaughtUp()
     const leads = state(leader(2), 3)
     leadership.roleChanged(leads, SELF)
-    leadership.lookWhetherCaughtUp(leads, upTo(3))
+    leadership.checkCaughtUp(leads, upTo(3))
     expect(isCaughtUp()).toBe(false)
     leadership.delivered(leads, upTo(3))
-    leadership.lookWhetherCaughtUp(leads, upTo(3))
+    leadership.checkCaughtUp(leads, upTo(3))
     expect(isCaughtUp()).toBe(true)
   })
 
   it('as a follower with a record of the leader’s epoch, and all that the leader knew committed', () => {
     const { leadership, isCaughtUp } = whenCaughtUp()
     const look = (role: Role, end: number) => {
-      leadership.lookWhetherCaughtUp(state(role, 3, 2), upTo(end))
+      leadership.checkCaughtUp(state(role, 3, 2), upTo(end))
       return isCaughtUp()
     }
     // A record of epoch 2 is the last; one of epoch 3 is, and the leader had more; then nothing is missing.
@@ -141,7 +141,7 @@ describe('a node has caught up', () => {
 
   it('in no other role', () => {
     const { leadership, isCaughtUp } = whenCaughtUp()
-    leadership.lookWhetherCaughtUp(state({ kind: 'unattached', deadlineUs }, 3), upTo(3))
+    leadership.checkCaughtUp(state({ kind: 'unattached', deadlineUs }, 3), upTo(3))
     expect(isCaughtUp()).toBe(false)
   })
 })

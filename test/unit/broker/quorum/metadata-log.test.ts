@@ -112,7 +112,7 @@ describe('the metadata log', () => {
       const log = await openAgain()
       expect([log.startOffset, log.endOffset]).toEqual([45, 50])
       expect(segmentsThere()).toEqual([40])
-      expect(lines[0]).toMatch(/segments below offset \d0 were removed, and a crash brought some of them back/)
+      expect(lines[0]).toMatch(/deleted segments below offset \d0 reappeared after a crash/)
     })
 
     it('keeps what an older snapshot still stands for', async () => {

@@ -49,7 +49,7 @@ describe('Requests to voters', () => {
   it('tell a leader that stops when the last voter has heard of it, and not before', () => {
     const outbox = newOutbox()
     let farewells = 0
-    outbox.whenAllKnow(LIMIT_US, () => farewells++)
+    outbox.whenAcknowledged(LIMIT_US, () => farewells++)
     for (const to of [2, 3]) outbox.send({ type: 'send', to, turn: 1, delayUs: 0, request: END })
     sent[0]!.done(undefined)
     expect(farewells).toBe(0)
@@ -60,7 +60,7 @@ describe('Requests to voters', () => {
   it('do not keep a leader that stops beyond its limit', async () => {
     const outbox = newOutbox()
     let farewells = 0
-    outbox.whenAllKnow(LIMIT_US, () => farewells++)
+    outbox.whenAcknowledged(LIMIT_US, () => farewells++)
     outbox.send({ type: 'send', to: 2, turn: 1, delayUs: 0, request: END })
     await passUs(LIMIT_US + 1)
     expect(farewells).toBe(1)

@@ -55,7 +55,9 @@ it('a node of a cluster with dynamic voters is refused before it takes part', as
     '{"leaderId":1,"leaderEpoch":4,"votedId":1,"votedDirectoryId":"STEjZ9HOQ7uodPwLLyEs3g","data_version":1}'
   await machine.place(FILE, bytesOf(content))
   const refusal = expect(machine.run(readQuorumState(machine.world))).rejects
-  await refusal.toThrow(/dynamic voters \(kraft\.version 1\), .*; go on with Apache Kafka, or use another directory$/)
+  await refusal.toThrow(
+    /dynamic voters \(kraft\.version 1\), .*; keep running it with Apache Kafka, or use another directory$/,
+  )
 })
 
 it.each([
