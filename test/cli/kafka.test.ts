@@ -130,9 +130,12 @@ describe('produce and consume', () => {
     expect(keyed.stderr).toMatch(/^samsa: line 2 was not sent: it has no = between key and value/)
   })
 
-  test('skip blank lines among JSON, and say what to do with an array', async () => {
+  test('skip blank lines among JSON, and say what to do with seconds and with an array', async () => {
     const json = ['produce', topic, '--format', 'json', '--partition', '0', ...at]
-    expect((await feed('{"value":"a"}\n \t\n{"value":"b"}\n\n', ...json)).code).toBe(0)
+    expect(await feed('{"value":"a"}\n \t\n{"value":"b","timestamp":1700000000}\n\n', ...json)).toMatchObject({
+      code: 0,
+      stderr: expect.stringMatching(/line 3: .* milliseconds, not seconds/),
+    })
     expect((await feed('[\n{"value":"c"}\n]\n', ...json)).stderr).toContain("jq -c '.[]'")
     expect((await run('consume', topic, '--until-end', ...at)).stdout).toBe('a\nb\n')
   })

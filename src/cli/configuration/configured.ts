@@ -18,6 +18,7 @@ import { readImageVariables } from './image-variables.ts'
 import { readPropertiesFile } from './properties-file.ts'
 import type { GivenSetting, GivenSettings } from './source.ts'
 import { withAdvertised, withTypedAddress } from './typed-address.ts'
+import { valueHint, warnOfLiterals } from './value-hints.ts'
 import { checkZooKeeper } from './zookeeper.ts'
 
 /** As it was typed, without defaults. */
@@ -53,11 +54,12 @@ export function configured(flags: UpFlags, variables: NodeJS.ProcessEnv): UpOpti
   const set = valuesOf(without(all, DIRECTORY_SETTINGS))
   const topic = { ...image.topics, ...typed.topic }
   refuse([...problems, ...settingProblems(set, { checksPlace: isSingleNode })], all)
+  warnOfLiterals([...Object.values(all), ...(image.clusterId === undefined ? [] : [image.clusterId])])
   const topics = Object.keys(topic)
   if (isSingleNode && topics.length > 0 && new BrokerSettings(set).value('process.roles') === 'controller') {
     throw wrongUsage(`a controller-only node cannot create topics; create ${topics.join(', ')} on a broker`)
   }
-  const clusterId = typed.clusterId ?? image.clusterId
+  const clusterId = typed.clusterId ?? image.clusterId?.value
   return {
     ...UP_DEFAULTS,
     ...typed,
@@ -68,13 +70,21 @@ export function configured(flags: UpFlags, variables: NodeJS.ProcessEnv): UpOpti
   }
 }
 
-/** A file of something else, such as a compose file, reads as properties that nobody knows. */
+/** Kafka has about 330 settings. The limit bounds the search for misspelt names. */
+const FILE_SETTINGS_MAX = 1000
+
+/** Almost any text, a compose file too, parses as properties. So a file without one known setting is rejected. */
 function readConfiguration(path: string): GivenSettings {
   const file = readPropertiesFile(path)
   const names = Object.keys(file)
-  if (names.length === 0) say(`${path} sets nothing`)
+  if (names.length > FILE_SETTINGS_MAX) {
+    throw wrongUsage(`${path} has more than ${FILE_SETTINGS_MAX} settings; pass a server.properties file`)
+  }
+  if (names.length === 0) say(`${path} contains no settings`)
   else if (names.every(isUnheardOf)) {
-    throw wrongUsage(`${path} has no setting of a broker (${names.slice(0, 3).join(', ')}); give a server.properties`)
+    const isEnvFile = names.every((name) => /^([A-Z][A-Z\d_]*|export)$/.test(name))
+    const advice = isEnvFile ? 'export its variables and pass --env instead' : 'pass a server.properties file'
+    throw wrongUsage(printable(`${path} has no broker settings (${names.slice(0, 3).join(', ')}); ${advice}`))
   }
   return file
 }
@@ -114,9 +124,11 @@ function without(given: GivenSettings, names: readonly string[]): GivenSettings 
 /** @throws {CommandError} if there are problems; each is listed with its line or variable. */
 function refuse(problems: readonly SettingProblem[], given: GivenSettings): void {
   if (problems.length === 0) return
-  const messages = causesFirst(problems).map(({ setting, message }) => {
-    const at = setting === undefined ? undefined : given[setting]?.at
-    return printable(at === undefined || at.startsWith('--') ? message : `${at}: ${message}`)
+  const messages = causesFirst(problems).map(({ kind, setting, message }) => {
+    const source = setting !== undefined && Object.hasOwn(given, setting) ? given[setting] : undefined
+    const hint = kind === 'invalid' && source !== undefined ? valueHint(source.value) : undefined
+    const place = source === undefined || source.at.startsWith('--') ? '' : `${source.at}: `
+    return printable(`${place}${message}${hint === undefined ? '' : ` (${hint})`}`)
   })
   throw wrongUsage(problemList(messages))
 }

@@ -16,7 +16,7 @@ import type { GivenSetting, GivenSettings } from './source.ts'
 
 export interface ImageVariables {
   readonly settings: GivenSettings
-  readonly clusterId?: string
+  readonly clusterId?: GivenSetting
   /** Of `KAFKA_CREATE_TOPICS`, by name. */
   readonly topics: StartingTopics
   /** Names of those that are there, and are for Java alone. */
@@ -45,7 +45,9 @@ export function readImageVariables(
     if (OF_JAVA.test(name)) withoutEffect.push(name)
     else settings[settingName(setting)] = { value: variables[name]!, at: name }
   }
-  const clusterId = CLUSTER_ID.map((name) => variables[name]).find((id) => id !== undefined && id !== '')
+  // An env file with Windows line ends leaves a carriage return in every value.
+  const ids = CLUSTER_ID.map((name) => ({ value: variables[name]?.trim() ?? '', at: name }))
+  const clusterId = ids.find(({ value }) => value !== '')
   const topics = topicsIn(variables[CREATE_TOPICS] ?? '', report)
   return { settings, topics, withoutEffect, ...(clusterId === undefined ? {} : { clusterId }) }
 }

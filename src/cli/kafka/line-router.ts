@@ -30,6 +30,7 @@ export class LineRouter {
   readonly #sender: LineSender
   readonly #options: RouteOptions
   readonly #bounds = new Map<string, PartitionBounds>()
+  #hasWarnedOfSeconds = false
 
   constructor(sender: LineSender, options: RouteOptions) {
     this.#sender = sender
@@ -46,6 +47,7 @@ export class LineRouter {
     if (named !== undefined && named !== topic && isCopy !== true) {
       return `its \`topic\` is ${named}, not ${topic}; remove the field, or omit ${topic} to send each line to its own topic`
     }
+    if (isCopy !== true) this.#checkTimestamp(line, content.timestampMs)
     const record = { ...content, topic }
     const wanted = this.#options.partition ?? (this.#options.repartition === true ? undefined : partition)
     if (wanted !== undefined && (await this.#sendTo(line, { ...record, partition: wanted }))) return undefined
@@ -67,6 +69,15 @@ export class LineRouter {
     else if (await this.#sender.sendIfPartitionExists(line, record)) bounds.highestFound = partition
     else return false
     return true
+  }
+
+  /** Ten digits are a recent time in seconds. As milliseconds they are in 1970, so retention deletes the record at its next check. */
+  #checkTimestamp({ number }: InputLine, timestampMs = 0): void {
+    if (this.#hasWarnedOfSeconds || timestampMs < 1e9 || timestampMs >= 1e10) return
+    this.#hasWarnedOfSeconds = true
+    sayFailure(
+      `line ${number}: \`timestamp\` is in 1970, so retention may delete the record soon; it takes milliseconds, not seconds`,
+    )
   }
 
   #noteMissing(topic: string, partition: number): void {

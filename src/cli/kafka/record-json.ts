@@ -52,6 +52,7 @@ export function recordInJson(line: Uint8Array): LineRecord | string {
   try {
     json = JSON.parse(text)
   } catch (error) {
+    if (/\}\r\{/.test(text)) return 'the lines end with a carriage return alone; convert them to LF or CR LF'
     return `it is not JSON (${messageOf(error)}): ${ONE_PER_LINE}`
   }
   if (!isObject(json)) return `it is not a JSON object: ${ONE_PER_LINE}`

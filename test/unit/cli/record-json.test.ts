@@ -33,6 +33,7 @@ test.each([
   ['{"order":7}', 'unknown field `order`; the fields are topic, '],
   ['{"__proto__":{},"value":"v"}', 'unknown field `__proto__`'],
   ['{"value":"a","value":"b"}', 'the field `value` twice'],
+  ['{"value":"a"}\r{"value":"b"}', 'a carriage return alone'],
   ['{}', 'no `value`'],
   ['{"value":"v","partition":"1"}', '`partition` must be'],
   ['{"value":"v","partition":-1}', '`partition` must be'],

@@ -62,6 +62,14 @@ function refusal(flags: Partial<UpFlags>, variables: NodeJS.ProcessEnv = {}): re
   return []
 }
 
+/** What a successful start logs. */
+function logged(flags: Partial<UpFlags>, given: NodeJS.ProcessEnv): string {
+  const write = vi.spyOn(process.stderr, 'write').mockReturnValue(true)
+  onTestFinished(() => write.mockRestore())
+  gathered({ env: true, ...flags }, given)
+  return write.mock.calls.join('')
+}
+
 describe('problems of the settings', () => {
   it('are all reported at once, with their places and the root cause first', () => {
     const lines = [
@@ -91,6 +99,19 @@ describe('problems of the settings', () => {
     expect(refusal({ set: session })).toEqual([expect.stringMatching(/^Invalid value 1s/)])
   })
 
+  it.each([
+    ['"3"', 'the quotes are part of the value'],
+    ['3 # for orders', 'the comment is part of the value'],
+    ['', 'the value is empty'],
+  ])('explain the value %j', (value, hint) => {
+    expect(refusal({ config: file(`num.partitions=${value}`) })).toEqual([expect.stringContaining(hint)])
+  })
+
+  it('are warnings if quotes or a comment leave the value valid', () => {
+    const lines = logged({ config: file('log.dirs=data # fast disk') }, { CLUSTER_ID: '"abc"' })
+    expect(lines).toMatch(/warn server\.properties, line 1: the comment is part.*warn CLUSTER_ID: the quotes are part/s)
+  })
+
   it.each(['constructor', 'toString', '__proto__'])('include the unknown name %s', (name) => {
     expect(refusal({ set: { [name]: '1' } })).toEqual([`unknown setting ${name}`])
   })
@@ -102,13 +123,6 @@ describe('the variables of a broker under ZooKeeper', () => {
     ...{ KAFKA_LISTENERS: 'PLAINTEXT://:9092', KAFKA_LISTENER_SECURITY_PROTOCOL_MAP: 'PLAINTEXT:PLAINTEXT' },
   }
   const replicated = { ...variables, KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR: '3' }
-
-  function logged(flags: Partial<UpFlags>, given: NodeJS.ProcessEnv): string {
-    const write = vi.spyOn(process.stderr, 'write').mockReturnValue(true)
-    onTestFinished(() => write.mockRestore())
-    gathered({ env: true, ...flags }, given)
-    return write.mock.calls.join('')
-  }
 
   it('start a single broker, with a warning that says how to form a cluster', () => {
     expect(logged({}, variables)).toMatch(/ warn .*runs as a cluster of its own.*same controller\.quorum\.voters/)
@@ -168,6 +182,7 @@ describe('variables of container images', () => {
       CLUSTER_ID: 'MkU3OEVBNTcwNTJENDM2Qg',
     }
     expect(gathered({ env: true }, variables)).toMatchObject({ clusterId: 'MkU3OEVBNTcwNTJENDM2Qg', set: {} })
+    expect(gathered({ env: true }, { CLUSTER_ID: 'abc \r' })).toMatchObject({ clusterId: 'abc' })
     expect(gathered({ env: true, clusterId: 'other' }, variables)).toMatchObject({ clusterId: 'other' })
   })
 })
@@ -212,7 +227,13 @@ describe('a configuration file', () => {
   it('that is for something else is refused', () => {
     const compose =
       'services:\n  broker:\n    image: apache/kafka:4.2.0\n    environment:\n      KAFKA_NUM_PARTITIONS: 3\n'
-    expect(() => gathered({ config: file(compose) })).toThrow(/has no setting of a broker \(services, broker, image\)/)
+    expect(() => gathered({ config: file(compose) })).toThrow(/has no broker settings \(services, broker, image\)/)
+  })
+
+  it('that has variables, or is far too long, is refused', () => {
+    expect(() => gathered({ config: file('KAFKA_NODE_ID=1\nexport KAFKA_A=1') })).toThrow('pass --env instead')
+    const long = Array.from({ length: 1001 }, (_, index) => `name${index}=1`).join('\n')
+    expect(() => gathered({ config: file(long) })).toThrow('has more than 1000 settings')
   })
 
   it('that cannot be read says why', () => {
