@@ -1,8 +1,8 @@
 /**
- * One request of a client, from the call to its completion.
+ * One client request, from the call to its completion.
  *
- * A call is encoded when it is made, so that a body that cannot be carried fails before anything is sent. It is completed
- * once: by its response, by nothing where none is expected, or by an error.
+ * The request is encoded immediately, so a body that cannot be encoded fails before anything is sent. It completes
+ * exactly once: with a response, with an error, or with neither if no response is expected.
  */
 
 import type { Api } from '../protocol/apis.ts'
@@ -12,7 +12,7 @@ import type { Decoded, Encodable, Message } from '../protocol/schema.ts'
 import type { Clock, Timer } from '../world/clock.ts'
 import { unsent, type WireError } from './wire-error.ts'
 
-/** How a request ends: with an error, with a response, or with neither where none was expected. */
+/** The callback of a request. It gets neither an error nor a response if no response was expected. */
 export type RequestDone<Response extends Message> = (
   error: WireError | undefined,
   response: Decoded<Response> | undefined,
@@ -20,26 +20,26 @@ export type RequestDone<Response extends Message> = (
 
 /** How a request is sent. */
 export interface RequestOptions {
-  /** From the call to the response at the latest, in ms. */
+  /** The maximum time from the call to the response. */
   readonly timeoutMs: number
   /** False for a Produce with acks=0, which is done once it is handed to the network. Default true. */
   readonly expectsResponse?: boolean
 }
 
-/** A request that was made and not completed. */
+/** A pending request. */
 export interface ClientCall {
   readonly correlationId: number
   /** The request's frame. */
   readonly parts: readonly Uint8Array[]
   readonly expectsResponse: boolean
-  /** Runs from when the call is taken on to its completion. */
+  /** The request's timeout, set when the connection accepts the call. */
   timer: Timer | undefined
   readonly fail: (error: WireError) => void
-  /** Completes the call, without a frame where none was expected; or says why the frame is no response to it. */
+  /** Completes the call with a response frame, if one is expected. Returns the error if the frame cannot be decoded. */
   readonly succeed: (frame: Uint8Array | undefined) => ProtocolError | undefined
 }
 
-/** What a caller asks for. */
+/** The arguments of a request. */
 export interface CallInput<Request extends Message, Response extends Message> {
   readonly api: Api<Request, Response>
   readonly version: number
@@ -48,7 +48,7 @@ export interface CallInput<Request extends Message, Response extends Message> {
   readonly expectsResponse: boolean
 }
 
-/** The call, its frame encoded; or UNSUPPORTED_VERSION where the version cannot carry the body. */
+/** Encodes a call. Returns UNSUPPORTED_VERSION if the version cannot represent the body. */
 export function encodeCall<Request extends Message, Response extends Message>(
   { api, version, body, done, expectsResponse }: CallInput<Request, Response>,
   correlationId: number,
@@ -94,7 +94,7 @@ function readResponse<Request extends Message, Response extends Message>(
   }
 }
 
-/** Completions that are known inside the call that asked for them: run in order, in an event of their own. */
+/** Postpones completions to a separate event, in order, so that they never run inside the call that requested them. */
 export class DeferredCompletions {
   readonly #clock: Clock
   #waiting: (() => void)[] = []
@@ -103,7 +103,7 @@ export class DeferredCompletions {
     this.#clock = clock
   }
 
-  /** Runs `complete` soon, after what was deferred before it. */
+  /** Runs `complete` in a later event, after the earlier deferred completions. */
   defer(complete: () => void): void {
     this.#waiting.push(complete)
     if (this.#waiting.length > 1) return

@@ -1,13 +1,13 @@
 /**
- * The client's end of one connection: it connects, agrees on versions, then sends requests and hands out responses.
+ * The client's end of one connection: it connects, negotiates versions, sends requests and delivers responses.
  *
- * connecting → negotiating → ready → closing → closed; from any of them to closing (a failure, a timeout, `close`) and
- * closed (the network says so). There is no way back: a client that wants to go on opens another connection.
+ * States: connecting → negotiating → ready → closing → closed. A failure, a timeout or `close` leads to closing from
+ * any state. A closed connection cannot be reopened.
  *
- * A broker answers in order, so responses are matched by place and the correlation id only proves it; whatever does not
- * fit, and any request that times out while it is in flight, ends the connection, as in Kafka's clients: what comes later
- * could not be trusted. Each call is completed exactly once, as an event of its own, and each failure tells whether the
- * request can have reached the broker. Not here: retries, back-off, which broker to ask.
+ * A broker responds in order, so responses are matched by position and the correlation id is only verified. As in
+ * Kafka's clients, a mismatch or the timeout of an in-flight request closes the connection, because later responses
+ * could not be trusted. Each call completes exactly once, in a separate event, and each failure says whether the
+ * request may have reached the broker. Retries, backoff and the choice of broker are left to the caller.
  */
 
 import { type Api, apis } from '../protocol/apis.ts'
@@ -30,42 +30,42 @@ import { FRAME_BYTES_MAX, FrameReceiver } from './frame-receiver.ts'
 import { commonVersion, FIRST_API_VERSIONS_VERSION, readNegotiation } from './version-negotiation.ts'
 import { unsent, WireError, type WireErrorCode } from './wire-error.ts'
 
-/** Who has opened the connection. */
+/** The callbacks of the connection's user. */
 export interface ClientConnectionHandler {
-  /** Versions are agreed on: requests may be made. */
+  /** Versions are negotiated, and requests may be sent. */
   ready(connection: ClientConnection): void
   /** The last call, once, after every request has been completed. */
   closed(error: WireError, connection: ClientConnection): void
 }
 
-/** What the connection needs, and its bounds; every default is written here. */
+/** The dependencies and limits of a connection, with their defaults. */
 export interface ClientConnectionOptions {
   readonly network: Network
   readonly clock: Clock
   readonly address: Address
-  /** Named in every request. */
+  /** Sent in every request header. */
   readonly clientId: string
-  /** The most requests that are sent and unanswered. 1…; default 5. */
+  /** The maximum number of in-flight requests, at least 1. Default 5. */
   readonly requestsInFlightMax?: number
-  /** The most requests that wait to be sent. Default 100. */
+  /** The maximum number of requests waiting to be sent. Default 100. */
   readonly requestsQueuedMax?: number
-  /** How long connecting and agreeing on versions may take, in ms. Default 10000. */
+  /** The timeout for connecting and negotiating versions. Default 10000. */
   readonly setupTimeoutMs?: number
-  /** The longest response, in bytes. Default 104857600. */
+  /** The maximum size of a response. Default 104857600. */
   readonly frameBytesMax?: number
   /**
-   * Where responses are received. Each goes back when its request's `done` has returned: who wants to keep bytes of it must
-   * copy them. Default: memory that the response's reader may keep.
+   * A pool for response buffers. A buffer is reused after the request's `done` returns, so the callback must copy any
+   * bytes that it keeps. Default: fresh buffers, which may be kept.
    */
   readonly buffers?: BufferPool
-  /** What the broker is told of this program: letters, digits, dots and dashes. */
+  /** The client software reported in ApiVersions: letters, digits, dots and dashes. */
   readonly software?: { readonly name: string; readonly version: string }
 }
 
 const MICROSECONDS_PER_MS = 1000
 const CORRELATION_ID_MAX = 0x7fff_ffff
 
-/** See the head of this file. Connects when it is made. */
+/** A client connection. The constructor starts connecting. */
 export class ClientConnection implements ConnectionOwner {
   readonly #options: Required<Omit<ClientConnectionOptions, 'buffers'>> & Pick<ClientConnectionOptions, 'buffers'>
   readonly #handler: ClientConnectionHandler
@@ -112,17 +112,20 @@ export class ClientConnection implements ConnectionOwner {
     return this.#state === 'ready'
   }
 
-  /** Requests that are made and not completed. */
+  /** The number of queued and in-flight requests. */
   get pendingRequests(): number {
     return this.#inFlight.length + this.#queued.length
   }
 
-  /** What the broker said about versions and features; undefined until ready. */
+  /** The broker's ApiVersions response. Undefined until the connection is ready. */
   get apiVersions(): ApiVersionsResponse | undefined {
     return this.#versions
   }
 
-  /** The highest version of the API that both sides know; undefined where there is none, and until ready. */
+  /**
+   * The highest version of the API that both sides support. Undefined if there is none, or until the connection is
+   * ready.
+   */
   versionFor<Request extends Message, Response extends Message>(api: Api<Request, Response>): number | undefined {
     return this.#versions && commonVersion(api, this.#versions)
   }
@@ -152,7 +155,7 @@ export class ClientConnection implements ConnectionOwner {
     this.#sendQueued()
   }
 
-  /** Ends the connection: whatever is pending fails with CLOSED, and then the handler is told. */
+  /** Closes the connection. Pending requests fail with CLOSED, and then the handler is notified. */
   close(): void {
     this.#fail('CLOSED', `the connection to ${this.#name} was closed by this client`)
   }
@@ -186,7 +189,7 @@ export class ClientConnection implements ConnectionOwner {
     this.#state = 'closed'
     this.#setupTimer.cancel()
     this.#receiver.stop()
-    // Completions may make requests, which are refused: nothing is added to these.
+    // Callbacks may make new requests, but those are refused and never join these lists.
     for (const call of this.#inFlight.splice(0)) failCall(call, reason.ofRequest(true))
     for (const call of this.#queued.splice(0)) failCall(call, reason.ofRequest(false))
     this.#handler.closed(reason, this)
@@ -259,7 +262,7 @@ export class ClientConnection implements ConnectionOwner {
     if (!this.#connection.send(parts)) this.#isBlocked = true
   }
 
-  /** Why no request is taken now. */
+  /** Returns the error if no request can be accepted now. */
   #refusal(): WireError | undefined {
     if (this.#state !== 'ready') {
       return unsent('CLOSED', `there is no connection to ${this.#name}`)
@@ -297,7 +300,7 @@ export class ClientConnection implements ConnectionOwner {
     if (this.#state !== 'closed') this.#abandon(this.#reason ?? unsent(code, message, cause))
   }
 
-  /** Lets go of the connection; calls are completed when the network says that it is closed. */
+  /** Starts closing the connection. Pending calls fail when the network reports that it is closed. */
   #abandon(reason: WireError, how: 'reset' | 'end' = 'reset'): void {
     if (this.#state === 'closed') return
     this.#state = 'closing'

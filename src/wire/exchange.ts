@@ -1,6 +1,6 @@
 /**
- * One request at the broker's end of a connection, from its frame to its answer. Whose turn it is, and when the answer
- * leaves, is the connection's business (`server-connection.ts`).
+ * One request at the broker's end of a connection, from its frame to its response. `server-connection.ts` decides when
+ * it starts and when its response is sent.
  */
 
 import { apis } from '../protocol/apis.ts'
@@ -8,26 +8,29 @@ import type { RequestHeader } from '../protocol/headers.ts'
 import type { Part } from '../protocol/writer.ts'
 import { assert } from '../world/assert.ts'
 
-/** What a request is answered with: a whole frame in parts, or nothing (Produce with acks=0). */
+/** A response: the parts of a complete frame, or 'none' for a Produce with acks=0. */
 export type ServerAnswer = readonly Part[] | 'none'
 
 /** One request, as the handler gets it. */
 export interface ServerRequest {
   readonly header: RequestHeader
-  /** The frame without its length. It belongs to the handler; that of a Produce only until it answers. */
+  /**
+   * The frame without its length. The handler may keep it, except for a Produce, whose buffer is reused after the
+   * reply.
+   */
   readonly bytes: Uint8Array
   readonly bodyStart: number
   readonly bodyEnd: number
   /**
-   * Answers the request, once, now or later. The parts belong to the connection from now on and must not be changed;
-   * those in buffers of the pool go back to it once they are sent. Does nothing when the connection is over.
+   * Responds to the request; call it once, now or later. The connection takes ownership of the parts and returns pooled
+   * ones to the pool after sending. Does nothing if the connection is closed.
    */
   reply(answer: ServerAnswer): void
-  /** `abandoned` is called, once, if the connection ends before the answer: nobody waits for it any more. */
+  /** Calls `abandoned` once if the connection closes before the response. */
   whenAbandoned(abandoned: () => void): void
 }
 
-/** A request whose answer is due: in the order of arrival. */
+/** A request that has been received and needs a response. */
 export class Exchange implements ServerRequest {
   readonly header: RequestHeader
   readonly bytes: Uint8Array
@@ -64,7 +67,7 @@ export class Exchange implements ServerRequest {
     this.#abandoned = abandoned
   }
 
-  /** The connection is over. */
+  /** Called when the connection closes. */
   abandon(): void {
     const abandoned = this.#abandoned
     this.#abandoned = undefined

@@ -1,27 +1,26 @@
 /**
- * Frames from a stream of bytes that is split anywhere: `[length i32][that many bytes]`, again and again.
+ * Splits a byte stream into frames of the form `[length i32][that many bytes]`.
  *
- * Small frames are read many at a time into one buffer and copied out; the bytes of a larger one go straight into the
- * array it will live in. What a peer announces is not believed: a length that is negative or over the limit is reported
- * before anything is allocated, and a long frame's array grows with the bytes that have come, to four times as much. Where
- * there is a pool of buffers, frames lie in those, and who gets them gives them back.
- * Not here: what a frame holds, and closing the connection.
+ * Small frames are read together into one buffer and copied out. A larger frame is received directly into its own
+ * array. The announced length is not trusted: a negative or oversized one is reported before anything is allocated, and
+ * a large frame's array grows to at most four times the bytes received. If there is a buffer pool, frames use it and
+ * the consumer returns them. The caller decodes the frames and closes the connection after an error.
  */
 
 import { assert } from '../world/assert.ts'
 import type { BufferPool } from '../world/buffer-pool.ts'
 
-/** `socket.request.max.bytes`: the longest frame, in bytes, unless configured otherwise. */
+/** The default maximum frame size (`socket.request.max.bytes`). */
 export const FRAME_BYTES_MAX = 104_857_600
 
-/** Frames that fit in here with their length are read together. */
+/** Frames up to this size, including the length field, are read together. */
 const READ_AHEAD_BYTES = 16_384
 const LENGTH_BYTES = 4
-/** The most that is allocated on the mere word of a peer. */
+/** The most that is allocated based only on an announced length. */
 const FIRST_FRAME_BYTES = 65_536
 const GROWTH = 4
 
-/** What the first two bytes say of a connection that is meant for somebody else. */
+/** Recognises other protocols by their first two bytes. */
 const otherProtocols: ReadonlyMap<number, string> = new Map([
   [0x1603, "the other side speaks TLS, and this is Kafka's protocol without it"],
   [0x4745, "the other side speaks HTTP, and this is Kafka's protocol"],
@@ -29,25 +28,25 @@ const otherProtocols: ReadonlyMap<number, string> = new Map([
   [0x4854, "the other side speaks HTTP, and this is Kafka's protocol"],
 ])
 
-/** See the head of this file. One per connection; `receiveBuffer` and `received` are those of a connection's owner. */
+/** The frame parser of one connection. `receiveBuffer` and `received` match those of `ConnectionOwner`. */
 export class FrameReceiver {
   readonly #frameBytesMax: number
   readonly #deliver: (frame: Uint8Array) => void
   readonly #buffers: BufferPool | undefined
-  /** Made when the first bytes are due: many connections of a cluster stay idle. */
+  /** Allocated on first use, because many connections in a cluster stay idle. */
   #readAhead: Uint8Array | undefined
-  /** Bytes `[from, to)` of `#readAhead` are still to be cut into frames. */
+  /** Bytes `[from, to)` of `#readAhead` have not been parsed yet. */
   #from = 0
   #to = 0
-  /** The long frame that is being received, of `#frameLength` bytes in the end; `#filled` are there. */
+  /** The large frame being received. It has `#filled` of its `#frameLength` bytes. */
   #frame: Uint8Array | undefined
   #frameLength = 0
   #filled = 0
   #isStopped = false
 
   /**
-   * `deliver` gets each frame without its length, in an array or a pooled buffer of its own, inside `received`.
-   * `frameBytesMax` is the longest that is taken.
+   * `deliver` is called from `received` with each frame, without its length field, in a separate array or pooled
+   * buffer. `frameBytesMax` is the maximum frame size.
    */
   constructor(frameBytesMax: number, deliver: (frame: Uint8Array) => void, buffers?: BufferPool) {
     this.#frameBytesMax = frameBytesMax
@@ -55,12 +54,12 @@ export class FrameReceiver {
     this.#buffers = buffers
   }
 
-  /** The whole length of the frame that is received into an array of its own; 0 where there is none. */
+  /** The full length of the large frame being received, or 0 if there is none. */
   get longFrameBytes(): number {
     return this.#frame === undefined ? 0 : this.#frameLength
   }
 
-  /** Where the next bytes go; has room for one at least. The same until `received`. */
+  /** The buffer for the next bytes, with room for at least one. It does not change until `received`. */
   receiveBuffer(): Uint8Array {
     if (this.#frame !== undefined) return this.#roomInFrame(this.#frame)
     this.#readAhead ??= new Uint8Array(READ_AHEAD_BYTES)
@@ -73,8 +72,8 @@ export class FrameReceiver {
   }
 
   /**
-   * Bytes `[0, count)` of the buffer last asked for are there: delivers every frame that is complete. What comes back
-   * says, for people, why a frame's length cannot be; then the receiver has stopped.
+   * Takes `count` new bytes and delivers every complete frame. For an invalid frame length, it stops the receiver and
+   * returns an error message.
    */
   received(count: number): string | undefined {
     if (this.#isStopped) return undefined
@@ -93,7 +92,7 @@ export class FrameReceiver {
     return undefined
   }
 
-  /** Delivers nothing any more; what is received is dropped. Also from inside `deliver`. */
+  /** Stops delivering, and drops all further bytes. May be called from `deliver`. */
   stop(): void {
     this.#isStopped = true
     this.#frame = undefined
@@ -140,7 +139,7 @@ export class FrameReceiver {
     return larger.subarray(this.#filled)
   }
 
-  /** A buffer for a frame: all of it where that costs nothing, else `atMost` bytes. */
+  /** Returns an idle buffer for the whole frame if there is one, and otherwise allocates up to `atMost` bytes. */
   #roomFor(length: number, atMost: number): Uint8Array {
     const bytes = Math.min(length, atMost)
     return this.#buffers?.takeIdle(length) ?? this.#buffers?.take(bytes) ?? new Uint8Array(bytes)

@@ -1,11 +1,10 @@
 /**
- * What a connection has to send: parts in memory, and stored ones, which are read piece by piece when their turn has come.
+ * The send queue of a connection. Parts are in memory, or stored on disk and read in pieces when they reach the front.
  *
- * A piece is read while the one before it is on its way, into a buffer of the pool that comes back once it is sent. Of an
- * answer there are so two pieces in memory at most, however long it is and however slowly it is taken; while memory is
- * short they are smaller, and none is read ahead. What stands between stored parts leaves with the piece before it.
- *
- * Bytes that were announced must follow: where they cannot be read the connection has to end.
+ * Each piece is read into a pooled buffer while the previous one is being sent. So at most two pieces of a response are
+ * in memory, however large it is and however slow the peer. While memory is scarce, pieces are smaller and none is read
+ * ahead. In-memory parts after a stored part are sent with its last piece. The response's length has already been sent,
+ * so a failed read must close the connection.
  */
 
 import type { Part } from '../protocol/writer.ts'
@@ -16,13 +15,13 @@ import type { Connection } from '../world/network.ts'
 import { areStored, type StoredBytes } from '../world/stored-bytes.ts'
 import { SentBuffers } from './sent-buffers.ts'
 
-/** Bytes that may be read at a time, for all who share them. */
+/** A shared limit on the bytes that are being read at one time. */
 export interface ReadBudget {
-  /** Who reads should be content with little. */
+  /** Whether readers should use smaller pieces. */
   readonly isScarce: boolean
-  /** Takes at once, or not at all; how many were taken. */
+  /** Takes bytes without waiting. Returns how many were taken, or undefined. */
   tryTake(bytes: number): number | undefined
-  /** Takes when there are enough. Gives back how to stop waiting. */
+  /** Calls `taken` when enough bytes are available. Returns a function that cancels the wait. */
   takeLater(bytes: number, taken: (bytes: number) => void): () => void
   give(bytes: number): void
 }
@@ -30,18 +29,18 @@ export interface ReadBudget {
 export interface OutboxOptions {
   readonly buffers: BufferPool
   readonly reads: ReadBudget
-  /** The most bytes that are read at a time. */
+  /** The maximum size of one read. */
   readonly pieceBytes: number
-  /** A piece was read, so that there may be more to do. */
+  /** Called after a piece was read, because the connection may be able to continue. */
   readonly moved: () => void
-  /** What was announced cannot be sent. */
+  /** Called if a stored part cannot be read. */
   readonly failed: (error: DiskError) => void
 }
 
-/** More costs memory, fewer cost processor time: each piece is a read and a write of its own. */
+/** Larger pieces cost memory. Smaller ones cost CPU time, because each needs a read and a write. */
 export const PIECE_BYTES = 1_048_576
 
-/** For who shares with nobody. */
+/** A budget without a limit. */
 export const unbounded: ReadBudget = {
   isScarce: false,
   tryTake: (bytes) => bytes,
@@ -52,25 +51,25 @@ export const unbounded: ReadBudget = {
   give: () => undefined,
 }
 
-/** Pieces are smaller by this factor while memory is short. */
+/** Pieces are smaller by this factor while memory is scarce. */
 const SCARCE = 16
 
-/** See the head of this file. One per connection. */
+/** The send queue of one connection. */
 export class Outbox {
   readonly #connection: Connection
   readonly #options: OutboxOptions
   readonly #sent: SentBuffers
-  /** In memory, to be handed over next. */
+  /** In-memory parts that are sent next. */
   #ready: Uint8Array[] = []
   #readyBytes = 0
-  /** What comes behind that; the first of it is stored. */
+  /** The parts after `#ready`. The first one is a stored part. */
   readonly #later: Part[] = []
-  /** How far that one was read. */
+  /** The read position in the first stored part. */
   #position = 0
-  /** A piece of it is being read, or waits for its share of the budget. */
+  /** Whether a piece is being read or is waiting for the budget. */
   #isReading = false
   #stopWaiting: (() => void) | undefined
-  /** The last `send` asked to wait. */
+  /** Whether the last `send` returned false. */
   #isBlocked = false
   #handedOverBytes = 0
   #endsWhenSent = false
@@ -82,7 +81,7 @@ export class Outbox {
     this.#sent = new SentBuffers(connection, options.buffers)
   }
 
-  /** The peer has to take, or the disk to bring, what was answered, before there is to be more. */
+  /** Whether earlier responses are still waiting for the peer or the disk, so that no new request should start. */
   get isBusy(): boolean {
     return this.#isBlocked || this.#later.length > 0
   }
@@ -92,35 +91,35 @@ export class Outbox {
     return this.#readyBytes
   }
 
-  /** Bytes in memory that the peer does not take. */
+  /** Bytes in memory that are blocked by a slow peer. */
   get unsentBytes(): number {
     return this.#isBlocked ? this.#connection.unsentBytes + this.#readyBytes : 0
   }
 
-  /** Bytes that have left for the system, from the beginning on. */
+  /** The total number of bytes handed to the operating system. */
   get leftBytes(): number {
     return this.#handedOverBytes - this.#connection.unsentBytes
   }
 
-  /** Puts an answer behind what is there. */
+  /** Queues a response. */
   add(answer: readonly Part[]): void {
     for (const part of answer) this.#later.push(part)
     this.#moveUp()
   }
 
-  /** Gives buffers back whose bytes the system has taken. */
+  /** Returns the buffers that have been sent to the pool. */
   reclaim(): void {
     this.#sent.reclaim()
   }
 
-  /** Sends what there is, and has follow what is stored. */
+  /** Sends the in-memory parts, or starts reading the next stored part. */
   send(): void {
     if (this.#isOver) return
     if (this.#later.length === 0) this.#handOver()
     else this.#readOn()
   }
 
-  /** The connection takes more. */
+  /** Called when the connection can send again. */
   writable(): void {
     this.#isBlocked = false
     if (this.#isOver) return
@@ -130,14 +129,14 @@ export class Outbox {
     this.#endIfSent()
   }
 
-  /** Half-closes the connection behind everything that there is to send. */
+  /** Half-closes the connection after everything queued has been sent. */
   end(): void {
     this.#endsWhenSent = true
     this.send()
     this.#endIfSent()
   }
 
-  /** The connection is over: nothing more is sent. */
+  /** Drops everything, because the connection is closed. */
   stop(): void {
     this.#isOver = true
     this.#isBlocked = false
@@ -148,7 +147,7 @@ export class Outbox {
     this.#later.length = 0
   }
 
-  /** Gets ready what lies in memory, up to the next stored part. */
+  /** Moves in-memory parts to `#ready`, up to the next stored part. */
   #moveUp(): void {
     for (let part = this.#later[0]; part !== undefined && !areStored(part); part = this.#later[0]) {
       this.#later.shift()
@@ -167,7 +166,7 @@ export class Outbox {
     if (!this.#connection.send(parts)) this.#isBlocked = true
   }
 
-  /** Has the next piece read, unless there is enough of what the peer has not taken. */
+  /** Reads the next piece, unless enough data is already waiting for the peer. */
   #readOn(): void {
     const stored = this.#later[0]
     if (stored === undefined || this.#isReading) return
@@ -179,7 +178,7 @@ export class Outbox {
     const wanted = Math.min(most, stored.length - this.#position)
     const taken = reads.tryTake(wanted)
     if (taken !== undefined) return this.#read(stored, taken)
-    // What is ready need not wait for the reads of others.
+    // Send what is ready instead of waiting for other connections' reads.
     this.#handOver()
     this.#stopWaiting = reads.takeLater(wanted, (bytes) => {
       this.#stopWaiting = undefined

@@ -1,25 +1,25 @@
 /**
- * The pooled buffers among what a connection was given to send: each goes back to its pool once the system has taken the
- * bytes up to its end. That is looked at when something happens to the connection, so one on which nothing does holds
- * what it was last sent, at most what a connection takes without asking to wait.
+ * Tracks the pooled buffers that a connection is sending, and returns each to its pool once the operating system has
+ * taken its bytes. This is checked only when the connection has an event. An idle connection therefore keeps its last
+ * buffers, at most as much as it accepts without back-pressure.
  */
 
 import type { BufferPool } from '../world/buffer-pool.ts'
 import type { Connection } from '../world/network.ts'
 
 /**
- * Smaller parts are an encoder's own arrays, for it copies small fields (`protocol/writer.ts`); asking where such an array
- * lies would take it out of the engine's own heap.
+ * Smaller parts are never pooled, because the encoder copies small fields (`protocol/writer.ts`). Reading the `buffer`
+ * of such a small array would also move it out of the JavaScript heap.
  */
 const POOLED_PART_BYTES_MIN = 512
 
 interface SentBuffer {
   readonly bytes: Uint8Array
-  /** Bytes of the connection up to its end. */
+  /** The position of its end in the connection's byte stream. */
   readonly end: number
 }
 
-/** See the head of this file. One per connection. */
+/** The buffers in flight on one connection. */
 export class SentBuffers {
   readonly #connection: Connection
   readonly #buffers: BufferPool
@@ -31,7 +31,7 @@ export class SentBuffers {
     this.#buffers = buffers
   }
 
-  /** Parts that the connection is about to be given, all that it is given. */
+  /** Must be called with all parts, just before they are passed to the connection. */
   add(parts: readonly Uint8Array[]): void {
     for (const bytes of parts) {
       this.#sentBytes += bytes.length
@@ -40,7 +40,7 @@ export class SentBuffers {
     }
   }
 
-  /** Gives back what the system has taken. Not for a connection that is over: what it dropped may still be in use. */
+  /** Returns the buffers that have been sent. Do not call it after a close, because dropped buffers may still be in use. */
   reclaim(): void {
     if (this.#pending.length === 0) return
     const takenEnd = this.#sentBytes - this.#connection.unsentBytes

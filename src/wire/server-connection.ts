@@ -1,15 +1,15 @@
 /**
- * The broker's end of one connection: frames in, requests to a handler, answers out.
+ * The broker's end of one connection: it receives frames, passes requests to a handler, and sends the responses.
  *
- * Requests are started and answered in the order in which they came. A request is started once everything before it is
- * answered; only a Produce may start behind unanswered Produces, up to a number of requests and bytes. Answers may come
- * in any order: they are held until it is their turn, and what may leave in one call leaves in one `send`.
+ * Requests start, and their responses are sent, in arrival order. A request starts only when all earlier ones have
+ * responses, except that Produce requests are pipelined up to a limit on their count and bytes. Handlers may reply in
+ * any order. Responses that are ready together go out in one `send`.
  *
- * Back-pressure both ways: while the peer does not take what is sent, nothing is started; while more is waiting than the
- * bounds allow, or somebody holds the connection, nothing is read. What is held in memory for the peer is told as it
- * changes. A connection that the peer has half-closed ends when everything is answered.
+ * Back-pressure works both ways. No request starts while the peer is not reading. Nothing is read while too many
+ * requests are queued, or after `hold`. The handler is notified of changes in the connection's memory use. If the peer
+ * half-closes, the connection closes after the last response.
  *
- * Not here: what requests mean, whether their versions are served, idle timeouts, quotas.
+ * Decoding bodies, checking versions and idle timeouts are left to the handler.
  */
 
 import { decodeRequestHeader } from '../protocol/headers.ts'
@@ -22,69 +22,69 @@ import { FRAME_BYTES_MAX, FrameReceiver } from './frame-receiver.ts'
 import { Outbox, PIECE_BYTES, type ReadBudget, unbounded } from './outbox.ts'
 import { unsent, type WireError } from './wire-error.ts'
 
-/** What happens with the requests. */
+/** The callbacks of a server connection. */
 export interface ServerConnectionHandler {
-  /** A request's turn has come. Its API and version may be ones that nobody serves. */
+  /** Starts a request. Its API or version may be unsupported. */
   request(request: ServerRequest, connection: ServerConnection): void
-  /** A frame without a readable header; everything before it is answered. Nothing else happens unless it closes. */
+  /** A frame has an unreadable header. All earlier requests have their responses. The handler decides whether to close. */
   malformed(error: ProtocolError, connection: ServerConnection): void
   /**
-   * What this connection holds in memory has changed: `requestBytes` in requests from the announcement of their length
-   * to their answer, `unsentBytes` in answers that the peer does not take. Both are 0 before `closed`. The connection
-   * may be held or released in the call; a reset must be put off.
+   * The connection's memory use changed. `requestBytes` counts requests from their length field to their response, and
+   * `unsentBytes` counts responses that the peer is not reading. Both return to 0 before `closed`. The callback may
+   * call `hold` or `release`, but must defer a reset.
    */
   holds?(requestBytes: number, unsentBytes: number, connection: ServerConnection): void
-  /** The last call, once. Undefined where both sides ended in order or this side reset. */
+  /** The last call. There is no error if both sides closed normally or this side reset the connection. */
   closed(error: WireError | undefined): void
 }
 
-/** Bounds; every default is written here. */
+/** The limits of a connection, with their defaults. */
 export interface ServerConnectionOptions {
-  /** The longest frame, in bytes (`socket.request.max.bytes`). Default 104857600. */
+  /** The maximum frame size (`socket.request.max.bytes`). Default 104857600. */
   readonly frameBytesMax?: number
-  /** The most Produces that are started and unanswered. 1…; default 5. */
+  /** The maximum number of pipelined Produce requests, at least 1. Default 5. */
   readonly pipelinedRequestsMax?: number
-  /** The most bytes in these, unless it is only one. Default 16 MiB. */
+  /** The maximum total size of pipelined requests; a single request may exceed it. Default 16 MiB. */
   readonly pipelinedBytesMax?: number
   /** Reading stops when more requests than this are waiting to be started. Default 100. */
   readonly queuedRequestsMax?: number
   /** Reading stops when the waiting requests have more bytes than this. Default 1 MiB. */
   readonly queuedBytesMax?: number
-  /** Where frames are received, and where pooled parts of answers go back. Default: a pool that keeps nothing. */
+  /** The pool for received frames, to which pooled response parts are also returned. Default: no pooling. */
   readonly buffers?: BufferPool
-  /** Of stored parts of answers so many bytes are read at a time. Default 1048576. */
+  /** The size of the pieces in which stored response parts are read. Default 1048576. */
   readonly pieceBytes?: number
-  /** What such reads share with others. Default: nothing bounds them. */
+  /** The budget that those reads share with other connections. Default: unlimited. */
   readonly reads?: ReadBudget
 }
 
-/** Answers are sent when this many bytes are gathered, even where another request may be started before. */
+/** Gathered responses are sent when they reach this size, even if more requests could start first. */
 const GATHERED_BYTES_MAX = 262_144
 
-/** See the head of this file. It is the owner of the connection that was accepted. */
+/** The owner of an accepted connection. */
 export class ServerConnection implements ConnectionOwner {
   readonly #connection: Connection
   readonly #handler: ServerConnectionHandler
   readonly #bounds: Required<ServerConnectionOptions>
   readonly #receiver: FrameReceiver
   readonly #outbox: Outbox
-  /** Frames that are not started; the first is `#next` once its header was read. */
+  /** Frames that have not started. `#next` caches the first one's parsed header. */
   readonly #waiting: Uint8Array[] = []
   #waitingBytes = 0
   #next: Exchange | ProtocolError | undefined
-  /** Requests that are started and not answered, or answered before their turn. */
+  /** Started requests whose responses have not been queued for sending. */
   readonly #started: Exchange[] = []
   #startedBytes = 0
   #isAdvancing = false
   #isPaused = false
-  /** Somebody wants nothing to be read. */
+  /** Whether `hold` has paused reading. */
   #isHeld = false
   #receivedBytes = 0
   #toldRequestBytes = 0
   #toldUnsentBytes = 0
-  /** The peer sends nothing more. */
+  /** Whether the peer has half-closed. */
   #hasPeerEnded = false
-  /** This side takes part in nothing more; `closed` is still to come. */
+  /** Whether this side is closing and waits only for `closed`. */
   #isClosing = false
   #reason: WireError | undefined
 
@@ -126,21 +126,24 @@ export class ServerConnection implements ConnectionOwner {
     return this.#connection.remote
   }
 
-  /** Bytes that came, and bytes of answers that left for the system: what has not changed for long is silent. */
+  /** The total bytes received and sent. If this stops changing, the connection is idle. */
   get movedBytes(): number {
     return this.#receivedBytes + this.#outbox.leftBytes
   }
 
-  /** Sends the answers whose turn has come, then half-closes. Nothing more is read, started or answered. */
+  /** Sends the queued responses and half-closes. No further request is read, started or responded to. */
   close(): void {
     if (this.#isClosing) return
     this.#abandon()
-    // What the peer still sends is dropped, but its own end must be noticed.
+    // Further input is dropped, but reading must continue to notice the peer's close.
     if (this.#isPaused) this.#connection.resume()
     this.#outbox.end()
   }
 
-  /** Reads nothing until `release`, but the rest of a long frame that has begun: it is counted already. */
+  /**
+   * Pauses reading until `release`. A partly received large frame is still completed, because its memory is already
+   * counted.
+   */
   hold(): void {
     this.#isHeld = true
     if (!this.#isClosing) this.#pauseOrResume()
@@ -171,7 +174,7 @@ export class ServerConnection implements ConnectionOwner {
     const problem = this.#receiver.received(count)
     this.#advance()
     if (problem === undefined || this.#isClosing) return
-    // Where the next frame begins cannot be known any more.
+    // The start of the next frame is unknown now.
     this.#reason = unsent('MALFORMED_REQUEST', problem)
     this.reset()
   }
@@ -194,7 +197,10 @@ export class ServerConnection implements ConnectionOwner {
     this.#handler.closed(this.#reason ?? lost)
   }
 
-  /** Sends what may be sent and starts what may be started. Re-entered by answers that come at once: they just wait. */
+  /**
+   * Sends ready responses and starts waiting requests. A synchronous reply re-enters it, and the outer call handles
+   * that reply.
+   */
   readonly #advance = (): void => {
     if (this.#isAdvancing || this.#isClosing) return
     this.#isAdvancing = true
@@ -213,14 +219,14 @@ export class ServerConnection implements ConnectionOwner {
     for (let first = this.#started[0]; first?.answer !== undefined; first = this.#started[0]) {
       this.#started.shift()
       this.#startedBytes -= first.bytes.length
-      // Its batches were copied to the log, and its answer refers to none of it.
+      // The batches were copied to the log, and the response does not refer to this buffer.
       if (first.isProduce) this.#bounds.buffers.give(first.bytes)
       if (first.answer !== 'none') this.#outbox.add(first.answer)
       if (this.#outbox.readyBytes >= GATHERED_BYTES_MAX) this.#outbox.send()
     }
   }
 
-  /** True where something was started, so that there may be more to do. */
+  /** Starts the next request if possible, and returns whether it did. */
   #startNext(): boolean {
     const frame = this.#waiting[0]
     if (frame === undefined || this.#outbox.isBusy || this.#isClosing) return false
@@ -242,7 +248,7 @@ export class ServerConnection implements ConnectionOwner {
   #mayStart(next: Exchange | ProtocolError): boolean {
     const last = this.#started.at(-1)
     if (last === undefined) return true
-    // Whatever is before the last one is a Produce too, or the last one would not have been started.
+    // If the last started request is a Produce, all earlier ones are too.
     if (next instanceof ProtocolError || !next.isProduce || !last.isProduce) return false
     const { pipelinedRequestsMax, pipelinedBytesMax } = this.#bounds
     return this.#started.length < pipelinedRequestsMax && this.#startedBytes + next.bytes.length <= pipelinedBytesMax
@@ -265,7 +271,7 @@ export class ServerConnection implements ConnectionOwner {
     else this.#connection.resume()
   }
 
-  /** Resumes at half of what makes it pause, so as not to do both for every request. */
+  /** Reading resumes at half the limits, so that it does not pause and resume for every request. */
   #mustPause(): boolean {
     if (this.#isHeld && this.#receiver.longFrameBytes === 0) return true
     const { queuedRequestsMax, queuedBytesMax } = this.#bounds

@@ -1,9 +1,9 @@
 /**
- * Which versions a client and a broker have in common: the first exchange on every connection.
+ * Version negotiation, the first exchange on every connection.
  *
- * The client asks with ApiVersions at its highest version. A broker that does not know that version answers with a body
- * of version 0, UNSUPPORTED_VERSION and, if it is recent enough, the range that it knows; the client then asks once more,
- * within that range or at version 0. Source: KIP-35, KIP-511.
+ * The client sends ApiVersions at its highest version. A broker that does not support it responds in version 0 with
+ * UNSUPPORTED_VERSION and, if it is recent enough, its supported range. The client then retries within that range, or
+ * at version 0. Source: KIP-35, KIP-511.
  */
 
 import { type Api, apis } from '../protocol/apis.ts'
@@ -15,19 +15,19 @@ import { Reader } from '../protocol/reader.ts'
 import type { Message, VersionRange } from '../protocol/schema.ts'
 import { unsent, type WireError } from './wire-error.ts'
 
-/** The version to ask with first. */
+/** The version of the first attempt. */
 export const FIRST_API_VERSIONS_VERSION = apis.apiVersions.versions.max
 
-/** Bytes of the response's header, at every version: the correlation id. */
+/** The size of the response header, which is only the correlation id at every version. */
 const RESPONSE_HEADER_BYTES = 4
 
-/** What a broker's answer leads to. */
+/** The outcome of one attempt. */
 export type NegotiationStep =
   | { readonly kind: 'agreed'; readonly response: ApiVersionsResponse }
   | { readonly kind: 'ask again'; readonly version: number }
   | { readonly kind: 'failed'; readonly error: WireError }
 
-/** Reads the answer, a frame without its length, to ApiVersions at `version`. */
+/** Interprets the response to ApiVersions at `version`. The frame excludes its length field. */
 export function readNegotiation(frame: Uint8Array, version: number): NegotiationStep {
   try {
     const code = new Reader(frame, RESPONSE_HEADER_BYTES).int16()
@@ -46,7 +46,7 @@ export function readNegotiation(frame: Uint8Array, version: number): Negotiation
   }
 }
 
-/** The highest version of `api` that both sides know; undefined where there is none. */
+/** The highest version of `api` that both sides support, or undefined if there is none. */
 export function commonVersion(api: Api<Message, Message>, response: ApiVersionsResponse): number | undefined {
   const range = response.apiKeys.find(({ apiKey }) => apiKey === api.key)
   return range && highestCommon(api.versions, { min: range.minVersion, max: range.maxVersion })
@@ -57,7 +57,7 @@ function highestCommon(ours: VersionRange, theirs: VersionRange): number | undef
   return highest >= Math.max(ours.min, theirs.min) ? highest : undefined
 }
 
-/** The highest version of ApiVersions that a refusal names, or 0. Errors: `ProtocolError`. */
+/** The highest common version of ApiVersions according to an error response, or 0. Errors: `ProtocolError`. */
 function highestKnown(frame: Uint8Array): number {
   return Math.max(commonVersion(apis.apiVersions, decodeResponse(apis.apiVersions, 0, frame).body) ?? 0, 0)
 }

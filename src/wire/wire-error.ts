@@ -1,19 +1,19 @@
 /**
- * How a connection, or a request on it, fails.
+ * The failure of a connection or of a request on it.
  *
- * What matters to a caller is `sent`: a request that was never handed to the network has certainly had no effect; of any
- * other nobody on this side can tell whether the broker acted on it.
+ * `sent` matters most to callers. A request that never reached the network certainly had no effect. For any other, the
+ * client cannot know whether the broker acted on it.
  */
 
 /**
- * - `REFUSED`: no connection came about, or the broker would not agree on versions.
- * - `TIMED_OUT`: no connection, or no response, in time.
- * - `CLOSED`: the connection is over, or was not ready yet.
- * - `ANSWER_LOST`: what was still to be read of an answer, while it was sent, could not be read.
- * - `MALFORMED_REQUEST`: a client sent a frame whose length cannot be, or is not allowed.
- * - `MALFORMED_RESPONSE`: a broker sent what is no response, or not the one that is due.
- * - `UNSUPPORTED_VERSION`: the request cannot be written at this version; nothing else is affected.
- * - `TOO_MANY_IN_FLIGHT`: as many requests as may wait are waiting; nothing else is affected.
+ * - `REFUSED`: connecting or negotiating versions failed.
+ * - `TIMED_OUT`: connecting or a request took too long.
+ * - `CLOSED`: the connection is closed, or not ready yet.
+ * - `ANSWER_LOST`: the rest of a partly sent response could not be read from disk.
+ * - `MALFORMED_REQUEST`: a client sent an invalid or oversized frame length.
+ * - `MALFORMED_RESPONSE`: a broker sent an unreadable or unexpected response.
+ * - `UNSUPPORTED_VERSION`: the request cannot be encoded at this version. Other requests are unaffected.
+ * - `TOO_MANY_IN_FLIGHT`: the request queue is full. Other requests are unaffected.
  */
 export type WireErrorCode =
   | 'REFUSED'
@@ -25,11 +25,11 @@ export type WireErrorCode =
   | 'UNSUPPORTED_VERSION'
   | 'TOO_MANY_IN_FLIGHT'
 
-/** See the head of this file. The message is for people, `code` and `sent` are for decisions. */
+/** A connection or request failure. Programs should check `code` and `sent`, not the message. */
 export class WireError extends Error {
   override readonly name = 'WireError'
   readonly code: WireErrorCode
-  /** False: no byte of the request was handed to the network. Of a connection as a whole it says nothing, and is false. */
+  /** False if no byte of the request reached the network. Always false for the failure of a whole connection. */
   readonly sent: boolean
 
   constructor(code: WireErrorCode, message: string, options: { readonly sent: boolean; readonly cause?: unknown }) {
@@ -38,7 +38,7 @@ export class WireError extends Error {
     this.sent = options.sent
   }
 
-  /** The same failure, as that of one request. */
+  /** Copies a connection's failure for one of its requests. */
   ofRequest(sent: boolean): WireError {
     return new WireError(this.code, this.message, { sent, cause: this.cause })
   }

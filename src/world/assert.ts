@@ -1,9 +1,9 @@
-/** A bug in this program: something that must hold does not. Never caused by input from a network or a disk. */
+/** A violated assertion, which is a bug in samsa. Input from a network or a disk must never cause one. */
 export class AssertionFailed extends Error {
   override readonly name = 'AssertionFailed'
 }
 
-/** Stays on in production and stops the node. `claim` says what must hold. */
+/** Stops the node if the condition is false, in production too. `claim` states what must hold. */
 export function assert(condition: boolean, claim: string): asserts condition {
   if (!condition) throw new AssertionFailed(`must hold: ${claim}`)
 }

@@ -1,38 +1,36 @@
 /**
- * Buffers that are used again: a fresh one costs the system pages to clear and the collector a visit, which for the large
- * ones is more than what is done with their bytes.
+ * A pool of reusable buffers. For large buffers, zeroing fresh pages and garbage collection cost more than the work
+ * that is done with the bytes.
  *
- * Whoever takes a buffer either gives it back, once nothing refers to its bytes any more, or forgets it: then it is
- * collected like any other. What was not taken here, or was given back already, is left alone, so that an owner may give
- * back whatever passes through its hands. Buffers are kept by powers of two, up to a number of bytes altogether; where
- * these are reached, what is kept of the size that was taken the longest ago makes room: else a pool that one load has
- * filled would be of no use to the next.
+ * A caller returns a buffer once nothing refers to its bytes, or simply drops it to be garbage collected. Buffers that
+ * are not from this pool, or were already returned, are ignored, so a caller may return any buffer. Sizes are powers of
+ * two. When the pool is full, it evicts the least recently requested size, so that it adapts to a new workload.
  */
 
 import { assert } from './assert.ts'
 
-/** Smaller ones are not worth the trouble. */
+/** Smaller buffers are not worth pooling. */
 const KEPT_BITS_MIN = 9
-/** Larger ones are rare, and few would fill the pool. */
+/** Larger buffers are rare, and a few would fill the pool. */
 const KEPT_BITS_MAX = 24
-/** What a buffer that was given back is filled with where somebody looks for those who still use it. */
+/** Returned buffers can be filled with this byte, to expose code that still uses them. */
 const POISON = 0xdb
 
-/** What a pool keeps, and how. */
+/** The options of a pool. */
 export interface BufferPoolOptions {
-  /** The most bytes that are kept for later. */
+  /** The maximum total size of idle buffers. */
   readonly idleBytesMax: number
-  /** Whether buffers are overwritten when they are given back. Default: never. */
+  /** Whether to overwrite buffers when they are returned. Default: never. */
   readonly poisons?: () => boolean
 }
 
-/** See the head of this file. One belongs to one life of one node. */
+/** A buffer pool. Each incarnation of a node has its own. */
 export class BufferPool {
   readonly #options: BufferPoolOptions
-  /** By the power of two of their size. */
+  /** Idle buffers, indexed by the base-2 logarithm of their size. */
   readonly #idle: Uint8Array[][] = Array.from({ length: KEPT_BITS_MAX + 1 }, () => [])
   #idleBytes = 0
-  /** When each size was taken last, counted in buffers taken. */
+  /** The value of `#taken` when each size was last requested. */
   readonly #takenAt: number[] = Array.from({ length: KEPT_BITS_MAX + 1 }, () => 0)
   #taken = 0
   readonly #lent = new WeakSet<ArrayBufferLike>()
@@ -41,7 +39,7 @@ export class BufferPool {
     this.#options = options
   }
 
-  /** A buffer of exactly so many bytes, whose content is anything. */
+  /** Returns a buffer of exactly `bytes` bytes, with arbitrary contents. */
   take(bytes: number): Uint8Array {
     const bits = bitsFor(bytes)
     if (bits < KEPT_BITS_MIN || bits > KEPT_BITS_MAX) return new Uint8Array(bytes)
@@ -49,18 +47,18 @@ export class BufferPool {
     return this.#takeKept(bits, bytes) ?? this.#lend(new Uint8Array(2 ** bits), bytes)
   }
 
-  /** As `take`, where one is there already: costs no memory, whoever asks for it. */
+  /** Like `take`, but only if an idle buffer is available. It never allocates, so an untrusted size is safe. */
   takeIdle(bytes: number): Uint8Array | undefined {
     const bits = bitsFor(bytes)
     return bits < KEPT_BITS_MIN || bits > KEPT_BITS_MAX ? undefined : this.#takeKept(bits, bytes)
   }
 
-  /** True for a buffer that was taken here and not given back, and for any part of one. */
+  /** Whether `bytes` is all or part of a buffer that was taken from this pool and not returned. */
   isLent(bytes: Uint8Array): boolean {
     return bytes.length > 0 && this.#lent.has(bytes.buffer)
   }
 
-  /** Takes back the buffer that these bytes lie in; nobody may look at any of it any more. */
+  /** Returns the whole buffer that contains `bytes`. No part of it may be used afterwards. */
   give(bytes: Uint8Array): void {
     const { buffer } = bytes
     if (!this.#lent.delete(buffer)) return
@@ -72,7 +70,7 @@ export class BufferPool {
     this.#idle[bits]!.push(new Uint8Array(buffer))
   }
 
-  /** Forgets buffers of sizes that were taken longer ago than this one; false where that is not enough. */
+  /** Evicts buffers of less recently requested sizes. Returns false if that does not free enough. */
   #makeRoom(bits: number, bytes: number): boolean {
     const { idleBytesMax } = this.#options
     while (this.#idleBytes + bytes > idleBytesMax) {
@@ -101,7 +99,7 @@ export class BufferPool {
   }
 }
 
-/** The smallest power of two that holds so many bytes. */
+/** The exponent of the smallest power of two that is at least `bytes`. */
 function bitsFor(bytes: number): number {
   return bytes <= 1 ? 0 : 32 - Math.clz32(bytes - 1)
 }

@@ -1,10 +1,11 @@
-/** Options of the functions that a package offers, held to their names and types, also where nobody compiles the caller. */
+/** Validates the options of public functions at run time, for callers without type checking. */
 
 import { type FieldKinds, fieldProblem } from './field-problem.ts'
 
 /**
- * The options, without fields that are undefined, so that these cannot take the place of a default. `what` names them: `what simulate takes`.
- * @throws {TypeError} that names a field which does not exist, or whose value is of another type
+ * Returns the options without undefined fields, so that those do not override defaults. `what` names the options in
+ * messages.
+ * @throws {TypeError} naming a field that is unknown or has the wrong type.
  */
 export function checkedOptions<T extends object>(options: T, what: string, fields: FieldKinds<T>): T {
   const problem = fieldProblem(options, what, fields)

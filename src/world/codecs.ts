@@ -1,18 +1,18 @@
 /**
- * Checksums and compression, done by native code in a real world and by portable code in a simulated one.
+ * Checksums and compression. A real world may use native code; a simulated one uses portable code.
  *
- * Worlds agree on what is decoded, not on the bytes that are encoded: two compressors of one format write different streams.
- * The framings are Kafka's: a gzip member; a stream of xerial's blocks for snappy (a bare snappy block is read too); an LZ4
- * frame of independent blocks; zstd frames, with or without a content size.
+ * All worlds decode alike, but their compressors may produce different bytes. The framings are Kafka's: a gzip member;
+ * xerial's block stream for snappy (a bare snappy block is also accepted); an LZ4 frame of independent blocks; zstd
+ * frames, with or without a content size.
  */
 
-/** A compression of record batches. */
+/** A compression codec for record batches. */
 export type CompressionCodec = 'gzip' | 'snappy' | 'lz4' | 'zstd'
 
-/** `MALFORMED`: the bytes are not of the format, or end too early. `TOO_LARGE`: they decode to more than was allowed. */
+/** `MALFORMED`: the input is invalid or truncated. `TOO_LARGE`: the output would exceed the limit. */
 export type CompressionErrorCode = 'MALFORMED' | 'TOO_LARGE'
 
-/** Why bytes were not decompressed; the message is for people, `code` is for decisions. */
+/** A failed decompression. Programs should check `code`, not the message. */
 export class CompressionError extends Error {
   override readonly name = 'CompressionError'
   readonly code: CompressionErrorCode
@@ -23,18 +23,18 @@ export class CompressionError extends Error {
   }
 }
 
-/** See the head of this file. */
+/** The checksum and compression functions of a world. */
 export interface Codecs {
   /** CRC-32C (Castagnoli) of bytes `[start, end)`, as an unsigned 32-bit integer. */
   crc32c(bytes: Uint8Array, start: number, end: number): number
   /**
-   * The bytes compressed, in an array of its own. `level` means what it means to the codec (gzip 1–9, lz4 1–17, zstd
-   * -131072–22; snappy has none); portable code and lz4 know one level only and pay it no attention.
+   * Compresses into a new array. `level` is the codec's own (gzip 1–9, lz4 1–17, zstd -131072–22; snappy has none). LZ4
+   * and the portable compressors ignore it.
    */
   compress(codec: CompressionCodec, bytes: Uint8Array, level?: number): Uint8Array
   /**
-   * What the bytes decode to, in an array of its own of at most `outputLimit` bytes, or why not. Never allocates much more
-   * than that limit (twice, and some tables), whatever the bytes claim. With `isBorrowed` the array may be overwritten by the next call.
+   * Decompresses into a new array of at most `outputLimit` bytes, or returns the error. Whatever size the input claims,
+   * it allocates at most twice the limit plus some tables. With `isBorrowed`, the next call may overwrite the result.
    */
   decompress(
     codec: CompressionCodec,

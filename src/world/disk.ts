@@ -1,12 +1,12 @@
 /**
- * Append-only files with positional reads, in directories, on one disk.
+ * A disk with directories and append-only files that support positional reads.
  *
- * Paths are relative to the disk's root, with `/` between parts; letters' case must not be relied on to tell names apart.
+ * Paths are relative to the disk's root and use `/`. Names must not differ only in case. Synchronous methods throw
+ * `DiskError`, and asynchronous ones pass it to `done`.
  *
- * What survives: a process kill loses nothing that `append`, `truncate`, `rename`, `remove` or `makeDirectory` did (the
- * page cache survives). A power loss keeps of a file at least what was there at its last completed `sync`, and of a
- * directory at least the entries as of its last completed `syncDirectory`; what came later is kept, lost or torn, each
- * page and each entry on its own. Synchronous methods throw `DiskError`; those with a `done` hand it to that.
+ * A process kill loses nothing that `append`, `truncate`, `rename`, `remove` or `makeDirectory` did, because the page
+ * cache survives. A power loss keeps at least a file's contents as of its last completed `sync`, and a directory's
+ * entries as of its last completed `syncDirectory`. Each later page or entry may independently be kept, lost or torn.
  */
 export interface Disk {
   /** Creates the directory and its missing parents; no error if it exists. */
@@ -14,32 +14,35 @@ export interface Disk {
   /** Entries of a directory, in ascending order of their UTF-16 code units. Errors: `NOT_FOUND`, `NOT_A_DIRECTORY`. */
   list(path: string): readonly DirectoryEntry[]
   /**
-   * Opens a file for appending and positional reads. With `create: true` it is created empty where absent, else
+   * Opens a file for appending and positional reads. A missing file is created with `create: true`, and is otherwise
    * `NOT_FOUND`. A new entry is durable only after `syncDirectory` of its directory.
    */
   open(path: string, options: { readonly create: boolean }): DiskFile
   /**
-   * Moves a file or directory; a file at `to` is replaced at once: readers see the old or the new, never neither.
-   * Errors: `NOT_FOUND`; `EXISTS` where `to` is a directory. Open files must be closed first (Windows insists).
+   * Moves a file or directory. An existing file at `to` is replaced atomically. Windows requires open files to be
+   * closed first. Errors: `NOT_FOUND`; `EXISTS` if `to` is a directory.
    */
   rename(from: string, to: string): void
   /** Removes a file, or a directory with everything below it. Errors: `NOT_FOUND`. */
   remove(path: string): void
-  /** Makes the entries of a directory durable (new, removed and renamed files). A no-op where the system has no such thing. */
+  /**
+   * Makes a directory's entries (new, removed and renamed files) durable. A no-op on systems that cannot sync
+   * directories.
+   */
   syncDirectory(path: string, done: (error: DiskError | undefined) => void): void
   /**
-   * Takes the directory's lock (a file `.lock` in it), held until `release` or the end of this life, however it ends.
-   * `LOCKED` where another process or life holds it.
+   * Locks the directory through a file `.lock`, until `release` or until the process ends in any way. Errors: `LOCKED`
+   * if another process or incarnation holds the lock.
    */
   lock(directory: string, done: (error: DiskError | undefined, lock: DiskLock | undefined) => void): void
-  /** How large the volume is that the disk's root lies on, and how much of it is left now. Errors: `NOT_FOUND`, `IO`. */
+  /** Measures the size and free space of the volume that contains the disk's root. Errors: `NOT_FOUND`, `IO`. */
   measure(done: (error: DiskError | undefined, volume: DiskVolume | undefined) => void): void
 }
 
-/** A volume in bytes; −1 where it has no bound, or the system does not tell. */
+/** The sizes of a volume in bytes; −1 if unlimited or unknown. */
 export interface DiskVolume {
   readonly totalBytes: number
-  /** What is left for this process, which may be less than what is free. */
+  /** The space available to this process, which may be less than the free space. */
   readonly usableBytes: number
 }
 
@@ -54,17 +57,17 @@ export interface DiskLock {
 
 export interface DiskFile {
   readonly path: string
-  /** Bytes in the file, as this life knows them. */
+  /** The file's size in bytes, as this process sees it. */
   readonly size: number
   /**
-   * Wall time in milliseconds at which its bytes last changed before it was opened, by this life or an earlier one; of a new
-   * file, at which it was made. Right to a tenth of a second.
+   * The wall time in milliseconds of the last change before the file was opened, or of its creation if it is new.
+   * Accurate to a tenth of a second.
    */
   readonly modifiedMs: number
   /**
-   * Appends the parts, in order, at the end: into the page cache, so that they survive a process kill but not a power
-   * loss. All or nothing: on an error (`FULL`, `IO`) the file is as it was. If even that cannot be restored the error's
-   * code is `IO` and `torn` is true; nothing more may be written to the file. The parts are free when this returns.
+   * Appends the parts in order to the page cache, so they survive a process kill but not a power loss. The append is
+   * atomic: after an error (`FULL`, `IO`) the file is unchanged. If it cannot be restored, the error has the code `IO`
+   * and `torn` set, and nothing more may be written to the file. The caller may reuse the parts when this returns.
    */
   append(parts: readonly Uint8Array[]): void
   /**
@@ -72,15 +75,15 @@ export interface DiskFile {
    * it. `into` is borrowed until `done`.
    */
   read(position: number, into: Uint8Array, done: (error: DiskError | undefined, count: number) => void): void
-  /** Makes everything appended before this call durable. After an error it is unknown what is; never retried. */
+  /** Makes everything appended before this call durable. After an error, the state on disk is unknown; do not retry. */
   sync(done: (error: DiskError | undefined) => void): void
-  /** Cuts the file to `size` bytes, which must not exceed its present size. */
+  /** Truncates the file to `size` bytes, which must not exceed its current size. */
   truncate(size: number): void
-  /** Releases the handle. A read or sync under way still completes. Harmless when repeated. */
+  /** Releases the handle. A read or sync in progress still completes. Safe to call more than once. */
   close(): void
 }
 
-/** `DENIED`: the process has not the right; `READ_ONLY`: nobody can write there. */
+/** `DENIED`: the process lacks permission. `READ_ONLY`: the file system is read-only. */
 export type DiskErrorCode =
   | 'NOT_FOUND'
   | 'EXISTS'
@@ -92,12 +95,12 @@ export type DiskErrorCode =
   | 'DENIED'
   | 'READ_ONLY'
 
-/** An operating failure of the disk; the message is for people, `code` is for decisions. */
+/** An operating failure of the disk. Programs should check `code`, not the message. */
 export class DiskError extends Error {
   override readonly name = 'DiskError'
   readonly code: DiskErrorCode
   readonly path: string
-  /** An append failed part-way and the file could not be cut back. */
+  /** An append failed partway, and the file could not be truncated to its previous size. */
   readonly torn: boolean
 
   constructor(

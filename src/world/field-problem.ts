@@ -1,9 +1,10 @@
 /**
- * Options as people write them in programs that nobody compiles: a field that does not exist, and a value of another type, are named, for
- * a default in their place would let a test pass for a wrong reason. Who takes the options throws what it throws.
+ * Checks option objects from callers without type checking. Unknown fields and wrong types are reported by name,
+ * because silently using a default could make a test pass for the wrong reason. The caller chooses which error to
+ * throw.
  */
 
-/** What a field may be, and how messages call it. */
+/** The kinds of values, keyed by their description in messages. */
 const kinds = {
   anything: () => true,
   text: (value: unknown) => typeof value === 'string',
@@ -19,13 +20,16 @@ const kinds = {
     typeof value === 'string' || typeof value === 'object',
 } as const
 
-/** What a field may be: of a kind, or one of a few values. */
+/** The allowed values of a field: a kind, or a list of literals. */
 type FieldKind = keyof typeof kinds | readonly (string | number)[]
 
-/** What each field may be. */
+/** The allowed values of each field. */
 export type FieldKinds<T> = Readonly<Record<keyof T, FieldKind>>
 
-/** What is wrong; undefined where nothing is. `what` names the object: `a record`. Fields that are undefined are as if they were not there. */
+/**
+ * Describes the first problem, or returns undefined. `what` names the object, such as `a record`. Undefined values are
+ * allowed.
+ */
 export function fieldProblem<T>(given: T, what: string, fields: FieldKinds<T>): string | undefined {
   if (!isObject(given)) return `${what} is an object, not ${shown(given)}`
   for (const [name, value] of Object.entries(given)) {
@@ -40,7 +44,7 @@ export function fieldProblem<T>(given: T, what: string, fields: FieldKinds<T>): 
   return undefined
 }
 
-/** The same for values under names that are the caller's: settings, configurations. */
+/** Like `fieldProblem`, for an object with arbitrary names and string values, such as settings. */
 export function textsProblem(given: unknown, what: string): string | undefined {
   if (!isObject(given)) return `${what} are an object, not ${shown(given)}`
   const wrong = Object.entries(given).find(([, value]) => typeof value !== 'string')
@@ -53,10 +57,10 @@ function isOfKind(value: unknown, kind: FieldKind): boolean {
   return typeof kind === 'string' ? kinds[kind](value) : kind.includes(value as string | number)
 }
 
-/** In so many characters. */
+/** Longer strings are shortened in messages. */
 const SHOWN_MAX = 60
 
-/** A value in a message. */
+/** Describes a value for a message. */
 function shown(value: unknown): string {
   if (typeof value === 'function') return 'a function'
   if (typeof value === 'string') return `'${value.length > SHOWN_MAX ? `${value.slice(0, SHOWN_MAX)}…` : value}'`

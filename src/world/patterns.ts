@@ -1,6 +1,6 @@
 /**
- * Patterns with RE2's syntax: without references back and looks around, and so matched in time that grows with the text alone. With
- * JavaScript's own one client could block the only thread.
+ * Regular expressions with RE2's syntax. They have no backreferences or lookarounds, so matching takes linear time.
+ * With JavaScript's own expressions, one client could block the broker's only thread.
  */
 
 export interface Pattern {
@@ -10,8 +10,8 @@ export interface Pattern {
 
 export interface Patterns {
   /**
-   * The pattern, or what is wrong with it. Time and memory grow with its length, all repetitions written out (`a{1000}` is a thousand
-   * letters): who takes patterns from strangers bounds that before.
+   * Compiles a pattern, or returns a description of its error. Time and memory grow with the pattern's expanded length
+   * (`a{1000}` counts as a thousand characters), so limit that length for untrusted patterns.
    */
   compile(pattern: string): Pattern | string
 }

@@ -1,12 +1,12 @@
-/** Chance, as a node sees it: unpredictable in a real world, a function of the plan's seed in a simulated one. */
+/** A node's source of randomness: unpredictable in a real world, and determined by the plan's seed in a simulated one. */
 export interface Random {
-  /** A uniformly drawn integer in [0, 2^32). */
+  /** A uniformly random integer in [0, 2^32). */
   u32(): number
 }
 
-/** A uniformly drawn integer in `[0, below)`; `below` is in [1, 2^53). */
+/** A uniformly random integer in `[0, below)`; `below` is in [1, 2^53). */
 export function drawBelow(random: Random, below: number): number {
-  // Rejection keeps every value equally likely; the loop ends after two rounds on average at worst.
+  // Rejection sampling keeps the distribution uniform. It takes at most two rounds on average.
   const isWide = below > 2 ** 32
   const range = isWide ? 2 ** 53 : 2 ** 32
   const limit = range - (range % below)
@@ -16,7 +16,7 @@ export function drawBelow(random: Random, below: number): number {
   }
 }
 
-/** `count` uniformly drawn bytes. */
+/** `count` uniformly random bytes. */
 export function drawBytes(random: Random, count: number): Uint8Array {
   const bytes = new Uint8Array(count)
   for (let index = 0; index < count; index += 4) {

@@ -1,9 +1,9 @@
-/** Waiting, for code that uses promises. */
+/** A promise-based delay on the world's clock. */
 
 import { promised } from './promises.ts'
 import type { World } from './world.ts'
 
-/** Resolves after so many whole milliseconds of the world's monotonic time; never, if the life ends first. */
+/** Resolves after `ms` (an integer) milliseconds of monotonic time, or never if the node stops first. */
 export function sleep({ clock, promises }: Pick<World, 'clock' | 'promises'>, ms: number): Promise<void> {
   return promised(promises, (done) => {
     clock.setTimer(ms * 1000, () => done(undefined, undefined))

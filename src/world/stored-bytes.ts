@@ -1,21 +1,21 @@
 /**
- * Bytes that lie on a disk until whoever sends them reads them, piece by piece: how many they are is known before, so that
- * they can be announced, and none of them is held in memory meanwhile.
+ * Bytes that stay on disk until the sender reads them in pieces. Their length is known in advance, so it can be sent
+ * first without holding the bytes in memory.
  */
 
 import type { DiskError } from './disk.ts'
 
-/** See the head of this file. */
+/** A range of bytes on disk that can be read later. */
 export interface StoredBytes {
   readonly length: number
   /**
-   * Fills `into` from `position` on; it reaches at most to the end. After an error nothing of `into` may be used: the
-   * bytes cannot be read, or are not there any more. `into` is borrowed until `done`, which is an event of its own.
+   * Fills `into` from `position`; the range must not pass the end. After an error (the bytes are unreadable or
+   * deleted), `into` is invalid. `into` is borrowed until `done`, which is called asynchronously.
    */
   read(position: number, into: Uint8Array, done: (error: DiskError | undefined) => void): void
 }
 
-/** Whether these bytes are still to be read. */
+/** Whether the bytes are on disk rather than in memory. */
 export function areStored<Stored extends StoredBytes>(bytes: Uint8Array | Stored): bytes is Stored {
   return !(bytes instanceof Uint8Array)
 }

@@ -1,11 +1,11 @@
 /**
- * What a node tells whoever watches it: typed events about decisions and state, for invariants, timelines and tests.
- * The kinds of events are named by the module that emits them (`src/broker/observe`, `src/client`).
+ * Typed events that a node emits about its decisions and state, for invariants, timelines and tests. The emitting
+ * modules define the event types (`src/broker/observe`, `src/client`).
  */
 export interface Trace {
-  /** False when nobody listens: then no event need be built. */
+  /** False if there is no listener, so callers can skip building events. */
   readonly listening: boolean
-  /** Hands over an event, which must not be changed afterwards. Listeners never act on the node inside this call. */
+  /** Emits an event, which must not be changed afterwards. Listeners must not call back into the node. */
   emit(event: TraceEvent): void
 }
 
@@ -13,5 +13,5 @@ export interface TraceEvent {
   readonly type: string
 }
 
-/** The trace of a world in which nobody listens. */
+/** A trace without listeners. */
 export const silentTrace: Trace = { listening: false, emit: () => undefined }

@@ -1,11 +1,10 @@
 /**
- * A world: everything a node may touch of its surroundings, handed to it when it starts.
+ * A world is a node's only access to its environment. The node receives it at startup.
  *
- * A world belongs to one life of one node. When that life ends (a kill, a power loss, `halt`), its methods become inert
- * and its completions never fire, so that nothing of an old life reaches into the next.
+ * Each incarnation of a node has its own world. When the incarnation ends (a kill, a power loss, `halt`), the world's
+ * methods do nothing and its callbacks never fire, so the old incarnation cannot affect the next one.
  *
- * Completions are callbacks. Each is an event of its own, never delivered inside the call that asked for it: a caller
- * may finish its own step before anything answers.
+ * Each callback runs in a separate event, never inside the call that requested it.
  */
 
 import type { Clock } from './clock.ts'
@@ -27,8 +26,8 @@ export interface World {
   readonly trace: Trace
   readonly promises: Promises
   /**
-   * Ends this life at once, as a process that exits: nothing is flushed, no completion fires afterwards. For operating
-   * failures after which going on could break a promise (a failed sync, a metadata log that cannot be written).
+   * Ends this incarnation at once, like a process exit: nothing is flushed, and no more callbacks fire. It is for
+   * failures after which continuing would be unsafe, such as a failed sync or an unwritable metadata log.
    */
   halt(reason: Error): void
 }
