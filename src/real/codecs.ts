@@ -1,9 +1,9 @@
 /**
- * Checksums and compression by native code where Node has it.
+ * Checksums and compression, in native code if Node has it.
  *
- * CRC-32C uses the processor's own instruction: a call costs about a quarter of a microsecond whatever its length, and then
- * a fifth of a nanosecond per byte. gzip is zlib's; zstd is Node's own from release 22.15 on, and portable code before it.
- * Snappy and LZ4 are portable code: Node has neither, and packages decompress without a limit or allocate for every block.
+ * CRC-32C uses the CPU's instruction: about a quarter of a microsecond per call, plus a fifth of a nanosecond per byte.
+ * gzip uses zlib. zstd compression is Node's from 22.15 on. Everything else is portable code, because Node has no
+ * snappy or LZ4, and the available packages decompress without a limit or allocate for every block.
  */
 
 import * as zlib from 'node:zlib'
@@ -20,10 +20,10 @@ interface NativeZstd {
 }
 
 const nativeZstd = findNativeZstd()
-/** Borrowed results are written here, so that checking a batch allocates nothing. A longer one gets an array of its own. */
+/** Borrowed results are written here, so validating a batch allocates nothing. A larger result gets its own array. */
 const lent = new Uint8Array(2_097_152)
 
-/** One serves all worlds: no result depends on an earlier call. */
+/** Shared by all worlds, because no result depends on an earlier call. */
 export const nativeCodecs: Codecs = {
   crc32c: (bytes, start, end) => crc32c(bytes.subarray(start, end)),
   compress(codec, bytes, level) {
@@ -40,7 +40,7 @@ export const nativeCodecs: Codecs = {
 }
 
 function gunzip(bytes: Uint8Array, outputLimit: number): Uint8Array | CompressionError {
-  // zlib takes a limit of one byte at the least.
+  // zlib requires a limit of at least one byte.
   if (outputLimit < 1) return decompressPortably('gzip', bytes, outputLimit)
   try {
     return gunzipSync(bytes, { maxOutputLength: outputLimit })

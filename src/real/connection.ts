@@ -1,13 +1,15 @@
 /**
  * One TCP connection and its owner.
  *
- * Sending: the sends of one turn leave in one gathered write after that turn, small parts copied together first: to a
- * socket of Node each part is a request of its own, at more than a microsecond. While more of what has arrived is about to
- * be read, a write waits for the answers to that: with short ones it costs more than all the rest. Receiving: `reading.ts` brings the bytes;
- * what did not come in an owner's buffer is copied into as many as it takes, and kept while the owner pauses.
+ * All sends of one event go out in one gathered write after that event. Small parts are copied together first, because
+ * each write to a Node socket costs more than a microsecond. If more input is about to be read, the write waits for the
+ * responses to it, since the write dominates the cost of short responses.
  *
- * The owner hears `closed` once, after the system has let go of the socket, and nothing after it. After `reset` it hears
- * only that; after the end of the life, nothing.
+ * `reading.ts` receives the bytes. Bytes that did not arrive in an owner's buffer are copied to it, or held while the
+ * owner is paused.
+ *
+ * The owner gets `closed` once, after the socket is released, and no call after that. After `reset` it gets only
+ * `closed`. After the node has stopped it gets nothing.
  */
 
 import type { Socket } from 'node:net'
@@ -18,38 +20,38 @@ import { nativeNextTick, nativeSetImmediate } from './native-timers.ts'
 import { hasLostItsPeer, type Reader, type Reading } from './reading.ts'
 import { networkError } from './system-errors.ts'
 
-/** Where the first bytes of a connection are read, before its owner is asked for buffers. */
+/** The size of the buffer for the first read, which comes before the owner is asked for buffers. */
 const firstBufferBytes = 1024
 
-/** Parts up to this size are worth copying, in blocks up to that size. */
+/** Parts up to this size are copied together, into blocks of up to `blockBytesMax`. */
 const copiedPartBytesMax = 1024
 const blockBytesMax = 8192
 
-/** A write waits for further reads only while fewer bytes were read since the last one: the peer is to be kept busy too. */
+/** A write waits for further reads only up to this many bytes, so that the peer does not sit idle. */
 const readAheadOfWriteBytesMax = 196_608
 
-/** A connection over a socket of Node: `attach` gives it the socket, `belongTo` its owner, both before any event. */
+/** A connection over a Node socket. Call `attach` and `belongTo` before any event. */
 export class SocketConnection implements Connection, Reader {
   readonly remote: Address
   readonly #life: Life
   #socket: Socket | undefined
   #owner: ConnectionOwner | undefined
   #error: NetworkError | undefined
-  /** What was sent in this turn. */
+  /** The parts sent during this event. */
   #queue: Uint8Array[] = []
   #queueBytes = 0
-  /** The read that is being delivered has filled its buffer, so that another follows at once if there is more. */
+  /** Whether the current read filled its buffer, so that another will follow at once if there is more input. */
   #readsOn = false
   #readSinceWriteBytes = 0
-  /** What is queued leaves only once what has arrived is read. */
+  /** Whether the queued write waits until the available input has been read. */
   #isWriteLate = false
   #isEnded = false
-  /** Reset by this side, or closed: nothing but `closed` is told any more. */
+  /** Whether the connection was reset by this side or has closed. The owner then gets only `closed`. */
   #isOver = false
   #isPaused = false
   #ownBuffer: Uint8Array | undefined
   #hasReceived = false
-  /** Bytes read but not delivered, because the owner paused in the midst of them. */
+  /** Bytes that were read but not delivered, because the owner paused. */
   #held: Uint8Array | undefined
 
   constructor(life: Life, remote: Address) {
@@ -57,7 +59,7 @@ export class SocketConnection implements Connection, Reader {
     this.remote = remote
   }
 
-  /** Takes the socket whose events these are. */
+  /** Subscribes to the socket's events. */
   attach(socket: Socket, reading: Reading): void {
     this.#socket = socket
     const forget = this.#life.whenOver(() => socket.destroy())
@@ -66,7 +68,7 @@ export class SocketConnection implements Connection, Reader {
     socket.on('drain', () => this.#tell((owner) => owner.writable()))
     socket.on('end', () => this.#ended(socket))
     socket.on('error', (error) => {
-      // What the system says about a socket that this side has reset is no news.
+      // Errors after our own reset are expected.
       if (!this.#isOver) this.#error ??= networkError(error)
     })
     socket.on('close', () => {
@@ -78,7 +80,7 @@ export class SocketConnection implements Connection, Reader {
 
   belongTo(owner: ConnectionOwner): void {
     this.#owner = owner
-    // An accepted socket waits for its owner; in a socket that is paused by it this does nothing.
+    // An accepted socket is paused until it has an owner. Keep it paused if the owner asked for that.
     if (!this.#isPaused && !this.#isOver) this.#socket?.resume()
   }
 
@@ -125,21 +127,21 @@ export class SocketConnection implements Connection, Reader {
     this.#queue = []
     this.#queueBytes = 0
     if (socket.connecting) socket.destroy()
-    // The system refuses to reset in the moment between asking for a half-close and having done it.
+    // The system refuses a reset while a half-close is in progress.
     else if (this.#isEnded && socket.writableLength === 0 && !socket.writableFinished) {
       socket.once('finish', () => socket.resetAndDestroy())
     } else socket.resetAndDestroy()
   }
 
-  /** For the socket: where the next bytes go. */
+  /** Called by the socket for the next read buffer. */
   nextBuffer(): Uint8Array {
     if (this.#hasReceived && this.#held === undefined && !this.#isSilent) return this.#ownersBuffer()
-    // Bytes that are held may lie in the previous one.
+    // Allocate a new buffer, because held bytes may be in the previous one.
     this.#ownBuffer = new Uint8Array(firstBufferBytes)
     return this.#ownBuffer
   }
 
-  /** For the socket: bytes have arrived in the buffer it asked for last. */
+  /** Called by the socket when bytes have arrived in the last buffer. */
   filled(count: number, buffer: Uint8Array): void {
     if (this.#isSilent) return
     this.#hasReceived = true
@@ -160,7 +162,7 @@ export class SocketConnection implements Connection, Reader {
   }
 
   #ended(socket: Socket): void {
-    // Once this side's own end is under way, a connection without a peer may be one that is over in good order.
+    // After our own half-close, a missing peer can also mean a normal close.
     if (!this.#isEnded && !this.#isSilent && hasLostItsPeer(socket)) {
       this.#error ??= new NetworkError('RESET', 'the peer has reset the connection')
       socket.destroy()
@@ -173,7 +175,7 @@ export class SocketConnection implements Connection, Reader {
     return buffer
   }
 
-  /** Copies bytes into the owner's buffers, up to the point where it pauses or resets. */
+  /** Copies bytes into the owner's buffers, until the owner pauses or resets. */
   #deliver(bytes: Uint8Array): void {
     let rest = this.#held === undefined ? bytes : Buffer.concat([this.#held, bytes])
     this.#held = undefined
@@ -193,7 +195,7 @@ export class SocketConnection implements Connection, Reader {
     if (this.#held === undefined && !this.#isPaused && !this.#isSilent) this.#socket?.resume()
   }
 
-  /** Writes when the present turn is over, or once all that has arrived is read. */
+  /** Writes after the current event, or after the available input has been read. */
   #flushSoon(): void {
     this.#isWriteLate = this.#readsOn
     if (this.#readsOn) nativeSetImmediate(this.#flush)
@@ -215,7 +217,7 @@ export class SocketConnection implements Connection, Reader {
   }
 }
 
-/** The same bytes in fewer parts. */
+/** Merges small parts into larger blocks. */
 function blocksOf(parts: readonly Uint8Array[]): readonly Uint8Array[] {
   if (parts.length === 1) return parts
   const blocks: Uint8Array[] = []
@@ -240,7 +242,7 @@ function blocksOf(parts: readonly Uint8Array[]): readonly Uint8Array[] {
   return blocks
 }
 
-/** The connection that a world gives whose life is over: it never does anything. */
+/** A connection that does nothing, for a world whose node has stopped. */
 export function inertConnection(remote: Address): Connection {
   const nothing = () => undefined
   return { remote, unsentBytes: 0, send: () => false, pause: nothing, resume: nothing, end: nothing, reset: nothing }

@@ -1,9 +1,9 @@
 /**
  * One open file of the machine's file system.
  *
- * Appends are positional writes at the size this file knows, so that cutting a file back works on every system. A handle
- * of the system is closed only once no read or sync is under way on it: the number might be given to another file before
- * the thread pool gets to use it. Of many open files only some have one at a time (`file-handles.ts`).
+ * Appends are positional writes at the tracked size, so that truncation works on every platform. A descriptor is closed
+ * only when no read or sync is using it, because its number could be reused for another file before the thread pool
+ * runs the operation. Only some of the open files have a descriptor at any time (`file-handles.ts`).
  */
 
 import { fdatasync, ftruncateSync, read, readSync, writeSync, writevSync } from 'node:fs'
@@ -15,7 +15,7 @@ import { nativeMonotonicMs } from './native-timers.ts'
 import type { QuickReads } from './quick-reads.ts'
 import { asError, diskError, orDiskError } from './system-errors.ts'
 
-/** One life's view of a file; the end of the life closes it. It takes over the open handle. */
+/** An open file. It takes ownership of the handle, and is closed when the node stops. */
 export class RealFile implements DiskFile {
   readonly path: string
   readonly modifiedMs: number
@@ -24,7 +24,7 @@ export class RealFile implements DiskFile {
   readonly #quickReads: QuickReads
   #size: number
   #isClosed = false
-  /** Why nothing may be written any more: an append failed part-way and could not be undone. */
+  /** Set if an append failed partway and could not be undone. No further writes are allowed. */
   #torn: DiskError | undefined
 
   constructor(life: Life, path: string, { handle, size, modifiedMs }: OpenedFile, quickReads: QuickReads) {
@@ -71,7 +71,7 @@ export class RealFile implements DiskFile {
     const fd = this.#begin((error) => done(error))
     if (fd === undefined) return
     const lost = this.#handle.syncBegins()
-    // This covers the size too, without which the bytes could not be read back.
+    // fdatasync also persists the file size, which is needed to read the bytes back.
     fdatasync(fd, (error) => {
       this.#handle.finish()
       if (!this.#life.isOver) done(error === null ? lost : diskError(error, this.path))
@@ -92,7 +92,7 @@ export class RealFile implements DiskFile {
     this.#handle.close()
   }
 
-  /** Reads in this thread, and reports as an event. */
+  /** Reads synchronously, and reports the result in a later event. */
   #readHere(position: number, into: Uint8Array, done: (error: DiskError | undefined, count: number) => void): void {
     const fd = this.#begin((error) => done(error, 0))
     if (fd === undefined) return
@@ -107,7 +107,7 @@ export class RealFile implements DiskFile {
     this.#handle.finish()
   }
 
-  /** In the thread pool. Reads on until the buffer is full or the file ends: the system may give less than was asked for. */
+  /** Reads in the thread pool. Repeats short reads until the buffer is full or the file ends. */
   #readFrom(
     position: number,
     into: Uint8Array,
@@ -129,7 +129,7 @@ export class RealFile implements DiskFile {
     })
   }
 
-  /** The system's handle for something that takes a while; where it cannot be had, `fail` is told as an event. */
+  /** Returns the descriptor for an asynchronous operation. If it cannot be opened, calls `fail` in a later event. */
   #begin(fail: (error: DiskError) => void): number | undefined {
     try {
       return this.#handle.begin()
@@ -145,7 +145,7 @@ export class RealFile implements DiskFile {
     if (this.#torn !== undefined) throw this.#torn
   }
 
-  /** Undoes what a failed append has written, and reports that failure. */
+  /** Truncates what a failed append wrote, and throws the append's error. */
   #cutBack(cause: Error): never {
     try {
       this.#handle.change((fd) => ftruncateSync(fd, this.#size))
@@ -162,7 +162,7 @@ export class RealFile implements DiskFile {
   }
 }
 
-/** Reads until the buffer is full or the file ends; returns how many bytes. */
+/** Reads until the buffer is full or the file ends, and returns the number of bytes. */
 function readAll(fd: number, into: Uint8Array, position: number): number {
   let filled = 0
   while (filled < into.length) {
@@ -173,9 +173,9 @@ function readAll(fd: number, into: Uint8Array, position: number): number {
   return filled
 }
 
-/** Writes all parts from `position` on. A short write is followed by another, which tells what stood in the way. */
+/** Writes all parts at `position`. After a short write, the next write reports the error. */
 function writeAll(fd: number, parts: readonly Uint8Array[], bytes: number, position: number): void {
-  // One part is most of what there is, and costs less so.
+  // A single part is the common case, and `writeSync` is cheaper for it.
   let written = parts.length === 1 ? writeSync(fd, parts[0]!, 0, bytes, position) : writevSync(fd, parts, position)
   while (written < bytes) {
     const count = writevSync(fd, partsFrom(parts, written), position + written)
@@ -184,7 +184,7 @@ function writeAll(fd: number, parts: readonly Uint8Array[], bytes: number, posit
   }
 }
 
-/** What is left of the parts behind their first `skipped` bytes. */
+/** The parts without their first `skipped` bytes. */
 function partsFrom(parts: readonly Uint8Array[], skipped: number): readonly Uint8Array[] {
   const rest: Uint8Array[] = []
   let toSkip = skipped
@@ -195,7 +195,7 @@ function partsFrom(parts: readonly Uint8Array[], skipped: number): readonly Uint
   return rest
 }
 
-/** The file that a disk gives whose life is over: empty, and it never does anything. */
+/** An empty file that does nothing, for a disk whose node has stopped. */
 export function inertFile(path: string): DiskFile {
   const nothing = () => undefined
   return {

@@ -1,10 +1,10 @@
 /**
- * A directory of the machine's file system as a disk.
+ * A disk backed by a directory of the machine's file system.
  *
- * What changes names and files is synchronous: it reaches the page cache and costs microseconds. What waits for the
- * device (`read`, `sync`, `syncDirectory`) goes through the host's thread pool, except reads that have been
- * quick (`quick-reads.ts`). One handle at a time may append to a file:
- * a second one would not see it grow. Not here: preallocation, memory maps, direct access past the page cache.
+ * Changes to names and contents are synchronous, because they only reach the page cache and take microseconds.
+ * Operations that wait for the device (`read`, `sync`, `syncDirectory`) use the thread pool, except for reads that have
+ * been fast (`quick-reads.ts`). Only one handle at a time may append to a file, because a second would not see it grow.
+ * There is no preallocation, memory mapping or direct I/O.
  */
 
 import {
@@ -39,7 +39,7 @@ import { QuickReads } from './quick-reads.ts'
 import { removePath } from './removal.ts'
 import { diskError, orDiskError } from './system-errors.ts'
 
-/** The disk of one life, below a root directory. */
+/** The disk of one incarnation, below a root directory. */
 export class RealDisk implements Disk {
   readonly #life: Life
   readonly #root: string
@@ -80,7 +80,7 @@ export class RealDisk implements Disk {
   rename(from: string, to: string): void {
     if (this.#life.isOver) return
     const target = this.#at(to)
-    // Systems differ in whether an empty directory, or one of the same name in other letters, is replaced: here none is.
+    // Platforms differ on replacing an empty directory, or one whose name differs only in case. Never replace one.
     if (from !== to && lstatSync(target, { throwIfNoEntry: false })?.isDirectory() === true) {
       throw new DiskError('EXISTS', to, `${from} cannot be renamed: ${to} is a directory`)
     }
@@ -133,12 +133,12 @@ export class RealDisk implements Disk {
   }
 }
 
-/** As many bytes as a number tells exactly; some file systems claim more. */
+/** Caps a size at the largest safe integer, because some file systems report more. */
 function safeBytes(bytes: bigint): number {
   return Number(bytes > BigInt(Number.MAX_SAFE_INTEGER) ? Number.MAX_SAFE_INTEGER : bytes)
 }
 
-/** A symbolic link counts as what it leads to, and as a file if it leads nowhere. */
+/** A symbolic link counts as its target, or as a file if it is dangling. */
 function isDirectory(parent: string, entry: Dirent): boolean {
   if (!entry.isSymbolicLink()) return entry.isDirectory()
   return statSync(join(parent, entry.name), { throwIfNoEntry: false })?.isDirectory() ?? false

@@ -1,9 +1,9 @@
 /**
- * The handles that a disk has open on files: a bounded number, however many files there are.
+ * Limits the number of file descriptors that a disk uses, however many files are open.
  *
- * A file's handle is opened when it is used; beyond the bound that of the file whose last use is the longest ago is closed,
- * unless something is under way on it. What was written through a handle is synced before it is closed: the system tells
- * of a failed write-back through handles that were open at the time, and might not tell a later one.
+ * A file's descriptor is opened on use. Above the limit, the least recently used idle descriptor is closed. A
+ * descriptor that was written to is synced first, because the system reports a failed write-back only to descriptors
+ * that were open at the time.
  */
 
 import { closeSync, constants, fdatasync, fdatasyncSync, fstatSync, openSync } from 'node:fs'
@@ -12,32 +12,32 @@ import type { DiskError } from '../world/disk.ts'
 import type { Life } from './life.ts'
 import { asError, diskError, orDiskError } from './system-errors.ts'
 
-/** Handles that are closed at once where the process may open no more. */
+/** The number of descriptors to close at once when the process hits its limit. */
 const SPARED = 32
-/** How far from the oldest on a handle is looked for that can be closed without a sync. */
+/** How many of the oldest descriptors are searched for one that can be closed without a sync. */
 const LOOKED_AT = 64
-/** Syncs for the sake of closing that are under way at a time. */
+/** The maximum number of concurrent syncs that precede a close. */
 const SYNCING_MAX = 16
-/** Handles beyond the bound that wait for a sync; where there are more, the oldest is synced while everything waits. */
+/** How many descriptors above the limit may wait for a sync. Beyond that, the oldest is synced synchronously. */
 export const EXCESS_MAX = 256
 
-/** A file as it was found when it was opened. */
+/** A file's state at the time it was opened. */
 export interface OpenedFile {
   readonly handle: FileHandle
   readonly size: number
-  /** Wall time in milliseconds at which it had last changed. */
+  /** The wall time of its last change, in milliseconds. */
   readonly modifiedMs: number
 }
 
-/** The open handles of one life. */
+/** The open descriptors of one incarnation. */
 export class FileHandles {
   readonly #life: Life
   readonly #handlesMax: number
-  /** Open, the least recently used first. */
+  /** The open handles, least recently used first. */
   readonly #open = new Set<FileHandle>()
   #syncing = 0
 
-  /** `handlesMax` is at least 1; up to `EXCESS_MAX` more, and those in use at one instant, come on top of it. */
+  /** `handlesMax` is at least 1. It can be exceeded by `EXCESS_MAX`, plus the handles that are in use. */
   constructor(life: Life, handlesMax: number) {
     assert(handlesMax >= 1, 'a disk may have one file open at least')
     this.#life = life
@@ -47,7 +47,7 @@ export class FileHandles {
     })
   }
 
-  /** Opens a file, made if `create`. @throws the system's error. */
+  /** Opens a file, and creates it if `create` is set. @throws the system's error. */
   open(systemPath: string, path: string, create: boolean): OpenedFile {
     const fd = this.#openSparing(systemPath, constants.O_RDWR | (create ? constants.O_CREAT : 0))
     const handle = new FileHandle(this, systemPath, path, fd)
@@ -57,7 +57,7 @@ export class FileHandles {
     return { handle, size, modifiedMs: Math.floor(mtimeMs) }
   }
 
-  /** For a handle: it is being used. @throws the system's error where it cannot be opened again. */
+  /** Marks a handle as recently used, and reopens it if needed. @throws the system's error. */
   touch(handle: FileHandle): void {
     if (handle.isOpen) this.#open.delete(handle)
     else handle.reopened(this.#openSparing(handle.systemPath, constants.O_RDWR))
@@ -65,7 +65,7 @@ export class FileHandles {
     if (this.#open.size > this.#handlesMax) this.#makeRoom(handle)
   }
 
-  /** For a handle: the system's is closed. */
+  /** Called by a handle when it closes its descriptor. */
   forget(handle: FileHandle): void {
     this.#open.delete(handle)
   }
@@ -76,7 +76,7 @@ export class FileHandles {
     } catch (error) {
       const { code } = error as NodeJS.ErrnoException
       if (code !== 'EMFILE' && code !== 'ENFILE') throw error
-      // Connections have taken what there is: files make do with fewer.
+      // Connections have used up the process's descriptors, so give up some of ours.
       let spared = 0
       for (const handle of this.#open) {
         if (spared === SPARED) break
@@ -88,7 +88,7 @@ export class FileHandles {
     }
   }
 
-  /** Closes what is over the bound; `keep` is about to be used. */
+  /** Closes descriptors above the limit, except for `keep`, which is about to be used. */
   #makeRoom(keep?: FileHandle): void {
     let excess = this.#open.size - this.#handlesMax - this.#syncing
     let looked = 0
@@ -114,17 +114,17 @@ export class FileHandles {
   }
 }
 
-/** The handle of one open file, which the system has or will have again when it is used. */
+/** The handle of one open file. Its descriptor may be closed and reopened on the next use. */
 export class FileHandle {
   readonly systemPath: string
   readonly #path: string
   readonly #handles: FileHandles
   #fd: number | undefined
   #underWay = 0
-  /** Something was written since the last sync began. */
+  /** Whether anything was written since the last sync began. */
   #isDirty = false
   #isClosed = false
-  /** A sync for the sake of closing has failed; the next sync that is asked for says so. */
+  /** The error of a sync that preceded a close. The next requested sync reports it. */
   #lost: DiskError | undefined
 
   constructor(handles: FileHandles, systemPath: string, path: string, fd: number) {
@@ -138,24 +138,24 @@ export class FileHandle {
     return this.#fd !== undefined
   }
 
-  /** Nothing is under way on it. */
+  /** Whether no read or sync is in progress. */
   get isIdle(): boolean {
     return this.#underWay === 0
   }
 
-  /** Does something at once. */
+  /** Runs a synchronous operation on the descriptor. */
   use<T>(what: (fd: number) => T): T {
     this.#handles.touch(this)
     return what(this.#fd!)
   }
 
-  /** Writes or cuts at once. @throws as `what` does; something may have been written all the same. */
+  /** Runs a synchronous write or truncation. @throws the error of `what`, possibly after a partial write. */
   change(what: (fd: number) => void): void {
     this.#isDirty = true
     this.use(what)
   }
 
-  /** Starts what ends with `finish`; the system's handle stays open until then. @throws {DiskError} */
+  /** Starts an asynchronous operation. The descriptor stays open until `finish`. @throws {DiskError} */
   begin(): number {
     orDiskError(this.#path, () => this.#handles.touch(this))
     this.#underWay++
@@ -167,26 +167,26 @@ export class FileHandle {
     if (this.#isClosed && this.#underWay === 0) this.#closeNow()
   }
 
-  /** Everything written so far is being synced; what an earlier sync of this handle's own has failed with. */
+  /** Marks the start of a sync. Returns the error of an earlier sync that preceded a close, if any. */
   syncBegins(): DiskError | undefined {
     this.#isDirty = false
     return this.#lost
   }
 
-  /** Closes for good, as soon as nothing is under way. */
+  /** Closes permanently, as soon as the handle is idle. */
   close(): void {
     this.#isClosed = true
     if (this.#underWay === 0) this.#closeNow()
   }
 
-  /** For those that keep the handles: lets go of the system's one until the next use; false where it must be synced. */
+  /** Closes the descriptor until the next use. Returns false if it needs a sync first. */
   closeForNow(): boolean {
     if (this.#isDirty) return false
     this.#closeNow()
     return true
   }
 
-  /** As `closeForNow`, with everything waiting for the sync where one is due. */
+  /** Like `closeForNow`, but syncs synchronously if needed. */
   closeWithSync(): void {
     try {
       if (this.#isDirty) fdatasyncSync(this.#fd!)
@@ -201,7 +201,7 @@ export class FileHandle {
     this.#fd = fd
   }
 
-  /** Syncs, and closes unless it was used meanwhile. */
+  /** Syncs, and then closes the descriptor unless it was used in the meantime. */
   syncToClose(done: () => void): void {
     this.#underWay++
     this.#isDirty = false

@@ -1,7 +1,7 @@
 /**
- * Locks that other programs hold on a file by POSIX record locks, as Java's `FileChannel.lock` does on Linux.
+ * Detects POSIX record locks that other programs hold on a file, such as those of Java's `FileChannel.lock` on Linux.
  *
- * Node cannot take such a lock, but the system lists them all in /proc/locks, one a line:
+ * Node cannot take such a lock, but the system lists them all in /proc/locks, one per line:
  *
  *     2: POSIX  ADVISORY  WRITE 4711 fe:01:131074 0 EOF
  *     number: kind, strictness, mode, process, device (hexadecimal major:minor) and inode, first byte, last byte
@@ -11,7 +11,7 @@
 
 import { type BigIntStats, readFileSync } from 'node:fs'
 
-/** True if the system lists a POSIX lock on the file; false where the system has no such list. */
+/** Whether the system lists a POSIX lock on the file. Always false on systems without /proc/locks. */
 export function isHeldByPosixLock(file: BigIntStats): boolean {
   return process.platform === 'linux' && listsPosixLock(readLocks(), file.dev, file.ino)
 }
@@ -29,7 +29,7 @@ function readLocks(): string {
   try {
     return readFileSync('/proc/locks', 'utf8')
   } catch {
-    // No such list in this sandbox: then nothing is known of other programs' locks.
+    // Some sandboxes hide this file, so other programs' locks cannot be detected.
     return ''
   }
 }

@@ -1,30 +1,30 @@
 /**
- * One life of one node, as its devices see it: the switch that makes all of them inert at once.
+ * The lifetime of one incarnation of a node. Ending it disables all of the node's devices at once, permanently.
  *
- * A device asks `isOver` before it does anything, delivers each completion through `later`, and says with `whenOver` what
- * it holds of the system (sockets, files, locks) that must be let go when the life ends. A life ends once and for ever.
+ * A device checks `isOver` before it does anything, and delivers callbacks through `later`. It uses `whenOver` to
+ * register the resources (sockets, files, locks) that must be released at the end.
  */
 
 import { nativeSetImmediate } from './native-timers.ts'
 
-/** The switch; a world makes one and hands it to all of its devices. */
+/** A world creates one of these and passes it to all its devices. */
 export class Life {
   #isOver = false
   readonly #releases = new Set<() => void>()
 
-  /** True from the moment the life ends: no device does anything any more. */
+  /** Whether the incarnation has ended. */
   get isOver(): boolean {
     return this.#isOver
   }
 
-  /** Runs `fire` as an event of its own, in the order of the calls; never if the life ends first. */
+  /** Runs `fire` in a separate event, in call order, unless the incarnation ends first. */
   later(fire: () => void): void {
     nativeSetImmediate(() => {
       if (!this.#isOver) fire()
     })
   }
 
-  /** Runs `release` when the life ends; returns how to take that back. */
+  /** Runs `release` when the incarnation ends. Returns a function that cancels this. */
   whenOver(release: () => void): () => void {
     this.#releases.add(release)
     return () => {
@@ -32,7 +32,7 @@ export class Life {
     }
   }
 
-  /** Ends the life: lets go of everything held, in the order in which it was taken. Harmless when repeated. */
+  /** Ends the incarnation and releases its resources in the order of their registration. Safe to call more than once. */
   end(): void {
     if (this.#isOver) return
     this.#isOver = true

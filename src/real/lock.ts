@@ -1,15 +1,17 @@
 /**
- * A directory's lock, held by one life at a time and released by the death of its process, however it dies.
+ * A directory lock that is released when its process dies, however it dies.
  *
- * The lock is an address that only one process can listen at, named after the file `.lock` in the directory: on Linux an
- * abstract socket (gone with its process), on Windows a named pipe (likewise), elsewhere a socket file, where one that
- * nobody answers at is taken for the leavings of a dead process. On Linux a lock that a Java process holds on `.lock` is
- * honoured too: it is a POSIX record lock, listed in /proc/locks.
+ * The lock is an address on which only one process can listen, derived from the file `.lock` in the directory. On Linux
+ * it is an abstract socket and on Windows a named pipe; both disappear with the process. Elsewhere it is a socket file,
+ * which is considered stale if nothing accepts connections on it. On Linux, a Java process's POSIX lock on `.lock` is
+ * respected too.
  *
- * Limits. A Java process does not see our lock, and one that locks at the same moment as we do is missed. Containers with
- * network namespaces of their own do not see each other's abstract sockets, nor locks of processes outside their process
- * namespace. A file system whose files carry another device number than the system's lists do (btrfs) hides Java's locks.
- * Elsewhere two processes that find the same leavings at the same instant may both believe they hold the lock.
+ * Limits:
+ * - A Java process does not see our lock, and we miss one that locks at the same moment.
+ * - Containers with separate network namespaces do not see each other's abstract sockets, nor the locks of processes
+ *   outside their PID namespace.
+ * - Java's locks are not found on file systems whose device numbers differ from those in /proc/locks (btrfs).
+ * - With socket files, two processes that find the same stale file at the same moment may both get the lock.
  */
 
 import { createHash } from 'node:crypto'
@@ -24,7 +26,7 @@ import { asError, diskError } from './system-errors.ts'
 
 type Done = (error: DiskError | undefined, lock: DiskLock | undefined) => void
 
-/** Takes the lock of `directory` (a path of the system), which its owner calls `name`. */
+/** Locks `directory`, a system path. `name` is its path on the disk, for errors. */
 export function takeDirectoryLock(life: Life, directory: string, name: string, done: Done): void {
   const fail = (error: DiskError) => done(error, undefined)
   let lockFile: LockFile
@@ -57,7 +59,7 @@ export function takeDirectoryLock(life: Life, directory: string, name: string, d
 
 interface LockFile {
   readonly stats: BigIntStats
-  /** Where the holder listens. */
+  /** The address on which the lock holder listens. */
   readonly address: string
 }
 
@@ -80,7 +82,7 @@ function addressOf(path: string, stats: BigIntStats): string {
   return `\\\\.\\pipe\\samsa-lock-${name}`
 }
 
-/** Listens at the address if nobody does; if the life ends meanwhile it lets go again and `done` is not called. */
+/** Listens on the address if it is free. If the node stops in the meantime, it closes again without calling `done`. */
 function listenAlone(life: Life, address: string, done: (error: Error, server: Server | undefined) => void): void {
   const server = createServer((visitor) => visitor.destroy())
   server.once('error', (error) => {
@@ -89,7 +91,7 @@ function listenAlone(life: Life, address: string, done: (error: Error, server: S
     else done(error, undefined)
   })
   server.listen({ path: address, exclusive: true }, () => {
-    // The lock alone is no reason for a process to stay alive.
+    // The lock must not keep the process alive.
     server.unref()
     if (life.isOver) server.close()
     else done(noError, server)
@@ -99,7 +101,7 @@ function listenAlone(life: Life, address: string, done: (error: Error, server: S
 const isSocketFile = process.platform !== 'linux' && process.platform !== 'win32'
 const noError = new Error('no error')
 
-/** Asks whether anybody answers at a socket file; if not it is removed and listening is tried once more. */
+/** Probes a socket file. If nothing is listening, removes it and tries to listen again. */
 function clearLeavings(
   life: Life,
   address: string,

@@ -1,8 +1,8 @@
 /**
- * Makes directories, and says in words why one cannot be made.
+ * Creates directories, with readable error messages.
  *
- * One at a time, from the top: Node's own `recursive` never returns where a directory is there and takes none below it, as
- * `/proc` does, and it does not say which of the parents is in the way.
+ * It creates one level at a time, from the top. Node's `recursive` option hangs below a directory that allows no
+ * subdirectories, such as `/proc`, and does not say which parent is the obstacle.
  */
 
 import { existsSync, lstatSync, mkdirSync, statSync } from 'node:fs'
@@ -10,7 +10,7 @@ import { dirname, resolve } from 'node:path'
 import { DiskError } from '../world/disk.ts'
 import { asError, diskError } from './system-errors.ts'
 
-/** The directory with its missing parents. `name` is what its owner calls it. @throws {DiskError} */
+/** Creates a directory and its missing parents. `name` is used in errors. @throws {DiskError} */
 export function makeDirectories(path: string, name = path): void {
   const whole = resolve(path)
   try {
@@ -31,7 +31,7 @@ function makeFromTop(path: string): void {
   try {
     mkdirSync(path)
   } catch (error) {
-    // Another process may have been faster.
+    // Another process may have created it first.
     if (!isDirectory(path)) throw error
   }
 }
@@ -40,7 +40,7 @@ function isDirectory(path: string): boolean {
   return existsSync(path) && statSync(path).isDirectory()
 }
 
-/** Goes on from "cannot use the directory". */
+/** The reason, worded to follow "cannot use the directory". */
 function reasonFor(error: NodeJS.ErrnoException, wanted: string): string {
   const { code, path = wanted } = error
   switch (code) {

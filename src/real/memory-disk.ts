@@ -1,8 +1,8 @@
 /**
- * A disk in memory, with the contract of a real one: for clusters inside tests, and for measuring without a device.
+ * A disk in memory with the contract of a real one, for clusters in tests and for benchmarks without a device.
  *
- * Everything is durable at once as far as this process lives, so `sync` has nothing to do but to answer. It can be made to
- * fill up. Not here: power loss, torn pages, failing syncs: those are the simulated disk's.
+ * Data lasts as long as the process, so `sync` only calls back. The disk can have a capacity and fill up. Power loss,
+ * torn pages and failing syncs exist only on the simulated disk.
  */
 
 import { assert } from '../world/assert.ts'
@@ -20,7 +20,7 @@ import { OpenMemoryFile } from './memory-file.ts'
 import { bytesIn, MemoryDirectory, MemoryFile, type MemoryNode, type MemoryStorage } from './memory-storage.ts'
 import { pathParts } from './paths.ts'
 
-/** The disk of one life; what is on it is in its storage. */
+/** The disk of one incarnation. Its contents are in the `MemoryStorage`. */
 export class MemoryDisk implements Disk {
   readonly #life: Life
   readonly #storage: MemoryStorage
@@ -124,7 +124,7 @@ export class MemoryDisk implements Disk {
     })
   }
 
-  /** Runs `start`; the `DiskError` that it throws is handed to `done`, as an event of its own. */
+  /** Runs `start`, and passes a `DiskError` that it throws to `done` in a later event. */
   #answer(start: () => void, done: (error: DiskError) => void): void {
     if (this.#life.isOver) return
     try {
@@ -145,7 +145,7 @@ export class MemoryDisk implements Disk {
     return node
   }
 
-  /** The directory that holds the entry of `path`, whether or not there is one, and the entry's name. */
+  /** Splits `path` into its parent directory and its name. The entry itself need not exist. */
   #entry(path: string): { readonly directory: MemoryDirectory; readonly name: string } {
     const parts = pathParts(path)
     const name = parts.at(-1)
@@ -153,7 +153,7 @@ export class MemoryDisk implements Disk {
     return { directory: this.#directory(path, parts.slice(0, -1)), name }
   }
 
-  /** Takes `bytes` of the disk (or gives them back, if negative); `FULL` if it has not that many. */
+  /** Claims `bytes` of the capacity, or releases them if negative. Throws `FULL` if they do not fit. */
   #take(path: string, bytes: number): void {
     const { usedBytes, capacityBytes } = this.#storage
     if (usedBytes + bytes > capacityBytes) {

@@ -1,7 +1,8 @@
 /**
- * An open file of a disk in memory: the handle of one life. The bytes belong to the disk (`memory-storage.ts`).
+ * An open file on a disk in memory. The bytes belong to the storage (`memory-storage.ts`).
  *
- * A read takes the bytes as they are when it is asked for. An append claims its room first, so it fits or changes nothing.
+ * A read copies the bytes at the time of the call. An append claims its space first, so it either fits or changes
+ * nothing.
  */
 
 import { assert } from '../world/assert.ts'
@@ -9,7 +10,7 @@ import { DiskError, type DiskFile } from '../world/disk.ts'
 import type { Life } from './life.ts'
 import type { MemoryFile } from './memory-storage.ts'
 
-/** The handle; harmless and useless once its life is over. */
+/** A file handle. It does nothing once its node has stopped. */
 export class OpenMemoryFile implements DiskFile {
   readonly path: string
   readonly modifiedMs: number
@@ -18,7 +19,7 @@ export class OpenMemoryFile implements DiskFile {
   readonly #take: (bytes: number) => void
   #isClosed = false
 
-  /** `take` claims bytes of the disk's capacity, or throws; negative ones are given back. */
+  /** `take` claims bytes of the disk's capacity or throws. A negative count releases them. */
   constructor(life: Life, path: string, file: MemoryFile, take: (bytes: number) => void) {
     this.#life = life
     this.path = path

@@ -1,14 +1,14 @@
 /**
- * What lies on a disk in memory: a tree of directories and files, and how many bytes it may hold.
+ * The contents of a disk in memory: a tree of directories and files, and a capacity.
  *
- * It belongs to a node, not to one of its lives: a new life finds what the last one left. Only file contents count against
- * the capacity. A file that is removed or replaced while it is open stays readable and no longer counts.
+ * The storage outlives a node's incarnations, so a restarted node finds its files. Only file contents count against the
+ * capacity. A file that is removed or replaced while open stays readable, but no longer counts.
  */
 
 import { assert } from '../world/assert.ts'
 import type { Life } from './life.ts'
 
-/** The bytes of a file, in pages that never move, so that growing a file copies none of the old ones. */
+/** Files are stored in pages of this size, so that growing a file does not copy its full pages. */
 const pageBytes = 64 * 1024
 /** The first page of a file starts small and doubles: most files are checkpoints of a few lines. */
 const firstPageBytes = 512
@@ -34,7 +34,7 @@ export class MemoryFile {
     }
   }
 
-  /** Copies what lies at `position` into `into`; returns how many bytes that were. */
+  /** Copies the bytes at `position` into `into`, and returns their number. */
   read(position: number, into: Uint8Array): number {
     const count = Math.max(0, Math.min(into.length, this.size - position))
     let copied = 0
@@ -70,24 +70,24 @@ export class MemoryFile {
   }
 }
 
-/** Names, and what they stand for. */
+/** A directory and its entries. */
 export class MemoryDirectory {
   readonly kind = 'directory'
   readonly entries = new Map<string, MemoryNode>()
-  /** The life that holds the directory's lock; one that is over holds nothing any more. */
+  /** The incarnation that holds the directory's lock. The lock is free if that incarnation has ended. */
   lockedBy: Life | undefined
 }
 
-/** What a name stands for. */
+/** A directory entry. */
 export type MemoryNode = MemoryFile | MemoryDirectory
 
-/** A disk's contents, kept from life to life. */
+/** A disk's contents, which survive restarts of its node. */
 export class MemoryStorage {
   readonly root = new MemoryDirectory()
   readonly capacityBytes: number
   usedBytes = 0
 
-  /** `capacityBytes`: what all files together may hold; unlimited by default. */
+  /** `capacityBytes` limits the total size of all files. Default: unlimited. */
   constructor(capacityBytes: number = Number.POSITIVE_INFINITY) {
     this.capacityBytes = capacityBytes
   }

@@ -1,10 +1,9 @@
 /**
- * The host's own timekeeping, taken hold of while this module loads.
+ * The host's timers and clocks, captured when this module loads.
  *
- * A test framework's fake timers replace these functions on the global object; a cluster that runs inside such a test
- * must go on all the same, so nothing in this module looks them up again later, and timers come from their module: jest can
- * install its fakes before any module is loaded, on the global object alone. What cannot be protected: fakes that were put into
- * `node:timers` before this module was first loaded.
+ * A test framework's fake timers replace the global functions, but a cluster inside such a test must keep running. So
+ * the functions are never looked up again, and the timers are imported from `node:timers`, because jest can install
+ * global fakes before any module loads. This does not help if `node:timers` itself was faked before this module loaded.
  */
 
 import { performance } from 'node:perf_hooks'
@@ -12,11 +11,11 @@ import { clearTimeout, setImmediate, setTimeout } from 'node:timers'
 
 /** Waits at least the delay as the host measures it, in whole milliseconds of [1, 2^31). */
 export const nativeSetTimeout: (fire: () => void, delayMs: number) => NodeJS.Timeout = setTimeout
-/** Calls off a wait. */
+/** Cancels a timeout. */
 export const nativeClearTimeout: (timeout: NodeJS.Timeout) => void = clearTimeout
-/** Runs `fire` as an event of its own, after those that are due already, in the order of the calls. */
+/** Runs `fire` in a separate event, after those that are already due, in call order. */
 export const nativeSetImmediate: (fire: () => void) => NodeJS.Immediate = setImmediate
-/** Runs `fire` when the present step is over, before any other event. A faked one would wait for a test that waits for us. */
+/** Runs `fire` right after the current event. A faked `nextTick` is avoided, because it would deadlock with the test. */
 export const nativeNextTick: (fire: () => void) => void =
   'clock' in process.nextTick ? (fire) => void Promise.resolve().then(fire) : process.nextTick.bind(process)
 

@@ -1,8 +1,8 @@
 /**
- * TCP through `node:net`: listening, connecting, and handing connections to their owners.
+ * TCP through `node:net`: listening, connecting, and passing connections to their owners.
  *
- * Connections send small answers at once (no Nagle delay) and live on half-open when one side has ended. No more are
- * accepted than leave the disk its handles; the others are reset. Not here: TLS, Unix sockets, limits of a service.
+ * Nagle's algorithm is off, and connections may be half-open. The number of accepted connections is limited so that the
+ * disk keeps its file descriptors; further ones are reset. There is no TLS and there are no Unix sockets.
  */
 
 import { lookup, lookupService } from 'node:dns'
@@ -15,7 +15,7 @@ import type { Life } from './life.ts'
 import { connectingSocket, type Reading, reopenIntoOwnBuffers, unsentBytesMax } from './reading.ts'
 import { networkError } from './system-errors.ts'
 
-/** Idle connections are probed after two hours, as systems do by default, so that a vanished peer is noticed at last. */
+/** TCP keep-alive after two hours, the usual system default, so that a vanished peer is eventually noticed. */
 const probing = { keepAlive: true, keepAliveInitialDelay: 7_200_000 } as const
 
 const serverOptions = {
@@ -27,10 +27,10 @@ const serverOptions = {
   highWaterMark: unsentBytesMax,
 } as const
 
-/** As many connections as may wait to be accepted; the system may hold it to less. */
+/** The listen backlog. The system may lower it. */
 const backlogMax = 511
 
-/** The network of one life; its listeners and connections end with it. */
+/** The network of one incarnation. Its listeners and connections close when the incarnation ends. */
 export class RealNetwork implements Network {
   readonly #life: Life
   readonly #reading: Reading
@@ -38,8 +38,8 @@ export class RealNetwork implements Network {
   #accepted = 0
 
   /**
-   * `reading` is how bytes come in: `direct` wherever the host allows it (the default), or always by a copy. No more
-   * than `acceptedMax` connections are accepted at one time.
+   * `reading` selects direct reads where the host supports them (the default), or copying. `acceptedMax` limits the
+   * number of open accepted connections.
    */
   constructor(life: Life, reading: Reading = 'direct', acceptedMax: number = Number.MAX_SAFE_INTEGER) {
     this.#life = life
@@ -63,7 +63,7 @@ export class RealNetwork implements Network {
     const forget = this.#life.whenOver(close)
     server.on('connection', (socket) => this.#accept(socket, accept))
     whenBound(server, (error) => {
-      // Resolving a host's name takes events; the listener may have been closed meanwhile.
+      // Resolving the host name is asynchronous, so the listener may have been closed in the meantime.
       if (isClosed) close()
       else if (error === undefined) done(undefined, boundAddress(server))
       else {
@@ -96,7 +96,7 @@ export class RealNetwork implements Network {
     const tell = (found: string): void => {
       if (!this.#life.isOver) done(found)
     }
-    // As Java does: the name that goes with the address that goes with the name, where there is one.
+    // As Java does, use the reverse lookup of the host name's address if there is one.
     lookup(name, (error, address) => {
       if (error !== null) return tell(name)
       lookupService(address, 0, (failure, canonical) => tell(failure === null ? canonical : name))
@@ -122,7 +122,7 @@ export class RealNetwork implements Network {
 function whenBound(server: Server, done: (error: Error | undefined) => void): void {
   let isSettled = false
   const settle = (error: Error | undefined) => {
-    // Later errors are connections that could not be accepted (no file handles left): their peers see them closed.
+    // Later errors mean that a connection could not be accepted (no descriptors left). Its peer sees it closed.
     if (isSettled) return
     isSettled = true
     done(error)
@@ -136,7 +136,7 @@ function boundAddress(server: Server): Address {
   return { host: plainHost(address), port }
 }
 
-/** An IPv4 peer of a socket that serves both families is shown as the IPv4 address it is. */
+/** Converts an IPv4-mapped IPv6 address to plain IPv4. */
 function plainHost(host: string): string {
   return host.startsWith('::ffff:') ? host.slice('::ffff:'.length) : host
 }

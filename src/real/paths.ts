@@ -1,28 +1,27 @@
 /**
- * From the paths of a disk's owner to paths of the system.
+ * Converts paths on a disk to system paths.
  *
- * An owner's path is relative to the root of its disk, with `/` between parts; '' is the root itself. It can name nothing
- * outside the root: a part that would lead elsewhere is a mistake in this program, since names that come from the network
- * are checked long before. Symbolic links inside the root are followed; whoever made them meant it.
+ * A disk path is relative to the disk's root and uses `/`; '' is the root. A part that would leave the root is a bug,
+ * because names from the network are validated much earlier. Symbolic links inside the root are followed.
  */
 
 import { join } from 'node:path'
 import { assert } from '../world/assert.ts'
 
-/** The parts of an owner's path; none for the root. */
+/** The parts of a disk path; empty for the root. */
 export function pathParts(path: string): readonly string[] {
   if (path === '') return []
   const parts = path.split('/')
   for (const part of parts) {
     assert(part !== '' && part !== '.' && part !== '..', `a path has named parts only: ${path}`)
     assert(!part.includes('\0'), 'a path has no zero byte')
-    // Windows takes a backslash for a separator, and a colon for the end of a drive's name.
+    // Windows treats a backslash as a separator, and a colon as the end of a drive name.
     assert(process.platform !== 'win32' || !/[\\:]/.test(part), `a part of a path is one name on Windows: ${path}`)
   }
   return parts
 }
 
-/** Where the file or directory is for the system. `root` is absolute. */
+/** The system path of a file or directory. `root` is absolute. */
 export function systemPath(root: string, path: string): string {
   return join(root, ...pathParts(path))
 }

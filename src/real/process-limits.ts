@@ -1,24 +1,21 @@
-/**
- * How many files and sockets this process may have open, and how they are shared out: what disks may take, and what is
- * left for connections. Connections that take everything would leave none for the logs.
- */
+/** Divides the process's file descriptors between log files and connections, so that connections cannot use them all. */
 
 import { readFileSync } from 'node:fs'
 import { EXCESS_MAX } from './file-handles.ts'
 
-/** Files that a disk has open at one time where the system allows enough. */
+/** The maximum number of open files per disk, if the system's limit is high enough. */
 const FILE_HANDLES_MAX = 2048
-/** For everything else: listeners, the process's own, directories that are being synced. */
+/** Descriptors reserved for listeners, the process itself, and directory syncs. */
 const OTHERS = 64
 
 export interface HandleShares {
-  /** Files that a disk may have open at one time. */
+  /** The maximum number of open files per disk. */
   readonly files: number
-  /** Connections that listeners may have accepted at one time. */
+  /** The maximum number of open accepted connections. */
   readonly accepted: number
 }
 
-/** The shares of a process that may have so many handles open; where that is not known there is no bound to share. */
+/** Divides a limit of `openMax` descriptors. If the limit is unknown, connections are unlimited. */
 export function shareHandles(openMax: number | undefined): HandleShares {
   if (openMax === undefined) return { files: FILE_HANDLES_MAX, accepted: Number.MAX_SAFE_INTEGER }
   const files = Math.max(8, Math.min(FILE_HANDLES_MAX, Math.floor(openMax / 4)))
@@ -26,13 +23,13 @@ export function shareHandles(openMax: number | undefined): HandleShares {
   return { files, accepted: Math.max(8, openMax - files - excess - OTHERS) }
 }
 
-/** What the system allows this process; undefined where it does not tell (it does on Linux). */
+/** The process's open file limit. Undefined if it is unknown; only Linux reports it. */
 export function openFilesMax(): number | undefined {
   try {
     const match = /^Max open files\s+(\d+)/m.exec(readFileSync('/proc/self/limits', 'utf8'))
     return match === null ? undefined : Number(match[1])
   } catch {
-    // Another system, or one that hides it.
+    // Not Linux, or /proc is hidden.
     return undefined
   }
 }

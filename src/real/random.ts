@@ -1,7 +1,6 @@
 /**
- * Unpredictable numbers from the system's generator, good enough for ids that must not collide or be guessed. They are
- * drawn in pools of a thousand, since a call into the system costs as much as reading hundreds of them. Not here: numbers
- * that can be drawn again; a real world cannot be replayed.
+ * Random numbers from the system's secure generator, for ids that must not collide or be guessed. They are fetched
+ * about a thousand at a time, because each system call costs as much as hundreds of reads. They cannot be replayed.
  */
 
 import { randomFillSync } from 'node:crypto'
@@ -9,7 +8,7 @@ import type { Random } from '../world/random.ts'
 
 const poolWords = 1024
 
-/** The chance of one life; it has a pool of its own. */
+/** The random source of one incarnation. */
 export class RealRandom implements Random {
   readonly #pool = new Uint32Array(poolWords)
   #next = poolWords

@@ -1,36 +1,36 @@
 /**
- * How bytes come from a socket: read by the system straight into buffers of the connection's owner.
+ * Reads from a socket directly into the buffers of the connection's owner.
  *
- * Node offers that (`onread`) only for sockets that one makes oneself, not for those a server accepts; an accepted socket's
- * handle is therefore moved into a socket made here. That rests on an undocumented property, so it is tried and checked,
- * and where it does not hold the connection takes chunks from 'data' events and copies them, at about twice the cost.
+ * Node supports this (`onread`) only for sockets that a program creates, not for accepted ones, so the handle of an
+ * accepted socket is moved into a new socket. That relies on an undocumented property, so the result is checked. The
+ * fallback copies chunks from 'data' events, at about twice the cost.
  *
- * Node asks for a buffer well before bytes arrive: when the socket is made, and right after each delivery. The first one
- * is therefore a small one of our own, so that an owner is asked for nothing before it knows its connection.
+ * Node asks for a buffer in advance: when the socket is created and after each delivery. The first buffer is therefore
+ * a small one of our own, so that the owner is not called before it has its connection.
  */
 
 import { Socket, type SocketConstructorOpts } from 'node:net'
 import { getSystemErrorName } from 'node:util'
 
-/** `direct` reads into owners' buffers wherever the host can do it; `copied` never does. */
+/** `direct` reads into the owner's buffers if the host supports it. `copied` never does. */
 export type Reading = 'direct' | 'copied'
 
-/** Who reads: asked for a buffer ahead of every delivery. */
+/** The receiver of a socket's bytes. It is asked for a buffer before every delivery. */
 export interface Reader {
   nextBuffer(): Uint8Array
-  /** Bytes `[0, count)` of the buffer that was asked for last are filled. */
+  /** Bytes `[0, count)` of the last requested buffer are filled. */
   filled(count: number, buffer: Uint8Array): void
 }
 
-/** Bytes that a connection takes before it advises its owner to wait: enough to keep a fast link busy for a turn. */
+/** The high-water mark of the send queue: enough to keep a fast link busy until the next event. */
 export const unsentBytesMax = 256 * 1024
 
-/** A socket, not connected yet, whose bytes go to `reader`. */
+/** Creates an unconnected socket that delivers to `reader`. */
 export function connectingSocket(reading: Reading, reader: Reader): Socket {
   return new Socket(reading === 'direct' ? directOptions(reader) : socketOptions)
 }
 
-/** A socket that takes over the connection of `accepted` and reads into `reader`'s buffers; or `accepted` itself. */
+/** Moves the connection to a socket that reads into `reader`'s buffers. Returns `accepted` if that is not possible. */
 export function reopenIntoOwnBuffers(accepted: Socket, reader: Reader): Socket {
   const shell = accepted as unknown as { _handle: unknown }
   const handle = shell._handle
@@ -41,14 +41,14 @@ export function reopenIntoOwnBuffers(accepted: Socket, reader: Reader): Socket {
     shell._handle = handle
     return accepted
   }
-  // The empty shell counts as a connection of its server until it is destroyed.
+  // The server counts the old socket as a connection until it is destroyed.
   accepted.destroy()
   return socket
 }
 
 /**
- * True if the connection is gone, rather than half-closed, though its bytes came to an end in good order: where a reset
- * arrives behind bytes that were not read yet, Node takes the end of those for the peer's. A lost connection has no peer.
+ * Whether the connection was reset although the stream seemed to end normally. If a reset arrives after unread bytes,
+ * Node reports a normal end. A reset connection has no peer address, unlike a half-closed one.
  */
 export function hasLostItsPeer(socket: Socket): boolean {
   const handle = (socket as unknown as { readonly _handle: unknown })._handle
@@ -60,7 +60,7 @@ export function hasLostItsPeer(socket: Socket): boolean {
 
 const socketOptions = { allowHalfOpen: true, writableHighWaterMark: unsentBytesMax } as const
 
-/** The published types lack `onread` here, where the host has had it from the start. */
+/** Node's published types lack `onread` here, although Node supports it. */
 function directOptions(reader: Reader): SocketConstructorOpts {
   const onread = {
     buffer: () => reader.nextBuffer(),

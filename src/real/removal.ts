@@ -1,29 +1,29 @@
 /**
- * Removing files without waiting for the system to free them: to give back the pages and blocks of a segment takes it a
- * tenth of a second, in which nothing else of a broker would run.
+ * Removes files without waiting for the system to free them. Freeing the pages and blocks of a segment takes a tenth of
+ * a second, which would block the broker.
  *
- * An open file loses its name at once, and what it holds when its last handle is closed; that is left to the thread pool.
- * Windows keeps the name too until then, so there files are removed as ever.
+ * The file is opened first, so removing it only unlinks the name. Its contents are freed when the thread pool closes
+ * it. Windows keeps the name of an open file, so there files are removed normally.
  */
 
 import { close, closeSync, fstatSync, lstatSync, openSync, readdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 
-/** Below it, closing costs less than asking another thread to. */
+/** For smaller files, a synchronous close is cheaper than the thread pool. */
 const LARGE_BYTES = 1024 * 1024
 
-/** Removes a file, or a directory with everything below it. What they held is free soon. @throws as `rmSync`. */
+/** Removes a file, or a directory with its contents. The space is freed shortly afterwards. @throws as `rmSync` does. */
 export function removePath(path: string): void {
   const handles = process.platform === 'win32' ? [] : handlesOnLargeFiles(path)
   try {
     rmSync(path, { recursive: true })
   } finally {
-    // What is closed here was never written to through it: nothing can be lost.
+    // These descriptors are read-only, so an error on close loses nothing.
     for (const handle of handles) close(handle, () => undefined)
   }
 }
 
-/** Of the file, or the files in the directory. */
+/** Opens the file, or the files in the directory, if they are large. */
 function handlesOnLargeFiles(path: string): readonly number[] {
   const stat = lstatSync(path, { throwIfNoEntry: false })
   if (stat?.isDirectory() !== true) return stat?.isFile() === true ? handleIfLarge(path) : []
@@ -38,7 +38,7 @@ function handleIfLarge(path: string): readonly number[] {
     if (fstatSync(handle).size >= LARGE_BYTES) return [handle]
     closeSync(handle)
   } catch {
-    // Not ours to read, or too many handles: it is removed all the same, at its price.
+    // The file is unreadable, or no descriptors are left. It is still removed, but synchronously.
   }
   return []
 }

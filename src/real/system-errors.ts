@@ -1,8 +1,8 @@
 /**
- * The system's errors in the words of the world's contracts.
+ * Converts system errors to the world's error types.
  *
- * Decisions hang on the code alone; the system's message is kept for people, and the error itself as `cause`. A code that
- * is not in a table becomes `IO` or `OTHER`: an operating failure without a more telling name.
+ * Programs check only the code. The system's message is kept, and the original error becomes the `cause`. Unlisted
+ * codes become `IO` or `OTHER`.
  */
 
 import { DiskError, type DiskErrorCode } from '../world/disk.ts'
@@ -41,18 +41,18 @@ const networkCodes: Readonly<Record<string, NetworkErrorCode>> = {
   EACCES: 'ADDRESS_UNAVAILABLE',
 }
 
-/** A failure of the file system at `path` (as the owner of the disk names it) as a `DiskError`. */
+/** Converts a file system error to a `DiskError`. `path` is relative to the disk's root. */
 export function diskError(cause: Error, path: string): DiskError {
   const message = path === '' ? cause.message : `${path}: ${cause.message}`
   return new DiskError(diskCodes[codeOf(cause)] ?? 'IO', path, message, { cause })
 }
 
-/** A failure of a socket as a `NetworkError`. */
+/** Converts a socket error to a `NetworkError`. */
 export function networkError(cause: Error): NetworkError {
   return new NetworkError(networkCodes[codeOf(cause)] ?? 'OTHER', cause.message, { cause })
 }
 
-/** Runs a system call at `path`; what it throws is thrown on as a `DiskError`. */
+/** Runs a system call on `path`, and rethrows its error as a `DiskError`. */
 export function orDiskError<T>(path: string, call: () => T): T {
   try {
     return call()
@@ -65,7 +65,7 @@ function codeOf(error: Error): string {
   return 'code' in error && typeof error.code === 'string' ? error.code : ''
 }
 
-/** What was thrown, which need not be an `Error`, as one. */
+/** Wraps a thrown value in an `Error`, unless it is one. */
 export function asError(thrown: unknown): Error {
   return thrown instanceof Error ? thrown : new Error(String(thrown))
 }

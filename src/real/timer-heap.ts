@@ -1,11 +1,11 @@
 /**
- * The timers that have not fired yet, earliest deadline first; those of equal deadline in the order they were set.
+ * The pending timers, ordered by deadline and then by creation.
  *
- * A binary heap whose members know their place in it, so that a cancelled timer leaves at once: a busy node sets and
- * cancels a timer per request, and those that linger until their deadline would be most of its memory.
+ * Each timer knows its index in the binary heap, so a cancelled one is removed at once. A busy node sets and cancels a
+ * timer per request, and keeping those until their deadlines would take most of its memory.
  */
 
-/** A timer and its place in the heap; `place` is -1 outside it. One that has left it because it is due can be cancelled still. */
+/** A timer. `place` is its index in the heap, or -1. A timer that was removed because it is due can still be cancelled. */
 export interface HeapTimer {
   readonly deadlineUs: number
   readonly sequence: number
@@ -14,7 +14,7 @@ export interface HeapTimer {
   isCancelled: boolean
 }
 
-/** A timer may be in one heap at a time. Adding and removing cost the logarithm of how many there are. */
+/** A timer can be in only one heap. Adding and removing take logarithmic time. */
 export class TimerHeap {
   readonly #timers: HeapTimer[] = []
 
@@ -28,7 +28,7 @@ export class TimerHeap {
     this.#rise(timer, this.#timers.length - 1)
   }
 
-  /** Takes the timer out, wherever it is; nothing happens if it is not in the heap. */
+  /** Removes the timer, if it is in the heap. */
   remove(timer: HeapTimer): void {
     const place = timer.place
     if (place < 0) return

@@ -1,9 +1,9 @@
 /**
- * A real world for one life of one node: this machine's clock, network, randomness, and a directory of it (or a disk in
- * memory). Start here.
+ * The real world for one incarnation of a node: the machine's clock, network and randomness, and a directory or a disk
+ * in memory.
  *
- * The life ends by `close`, by `halt`, or with the process. Whatever the node held of the system is let go at once, as if
- * its process had died: nothing is flushed, peers see their connections end.
+ * The incarnation ends with `close`, `halt` or the process. Its resources are released at once, as if the process had
+ * died: nothing is flushed, and peers see their connections close.
  */
 
 import { re2Patterns } from '../patterns.ts'
@@ -26,26 +26,26 @@ import { RealRandom } from './random.ts'
 
 export { MemoryStorage }
 
-/** What a life is made of. */
+/** The options of a real world. */
 export interface RealWorldOptions {
   /**
-   * The root of the node's disk, created if absent; or 'memory' for a disk that lasts as long as this world; or a
-   * `MemoryStorage` that outlives it, for the node's next life.
+   * The root directory of the node's disk, created if it is missing. 'memory' is a disk that lasts as long as this
+   * world. A `MemoryStorage` outlives the world, so a restarted node can use it.
    */
   readonly directory: string | 'memory' | MemoryStorage
-  /** Told once when the node halts itself, as an event of its own: the life is over by then. */
+  /** Called once, asynchronously, after the node has halted itself. */
   readonly onHalt: (reason: Error) => void
-  /** Who watches the node; nobody by default. */
+  /** Receives the node's trace events. Default: no tracing. */
   readonly trace?: Trace
-  /** How bytes come from sockets: into the owner's buffers where the host can do that (the default), or by a copy. */
+  /** Whether sockets read directly into the owner's buffers if possible (the default), or copy. */
   readonly reading?: 'direct' | 'copied'
-  /** Handles on files and connections; by default as the system allows this process. */
+  /** The descriptor limits for files and connections. Default: derived from the process's limit. */
   readonly handles?: HandleShares
 }
 
-/** A world that its maker can end. */
+/** A world that its creator can close. */
 export interface RealWorld extends World {
-  /** Ends this life: no method does anything any more and no completion fires. Harmless when repeated. */
+  /** Ends the incarnation: all methods do nothing, and no more callbacks fire. Safe to call more than once. */
   close(): void
 }
 
@@ -57,7 +57,11 @@ const fields: FieldKinds<RealWorldOptions> = {
   handles: 'an object',
 }
 
-/** Opens a life. @throws {DiskError} if the directory can be neither found nor made, {TypeError} on options that there are not */
+/**
+ * Creates a world.
+ * @throws {DiskError} if the directory cannot be found or created.
+ * @throws {TypeError} for an unknown or invalid option.
+ */
 export function createRealWorld(given: RealWorldOptions): RealWorld {
   const options = checkedOptions(given, 'what createRealWorld takes', fields)
   const { directory, onHalt, trace = silentTrace, reading = 'direct', handles = shareHandles(openFilesMax()) } = options
