@@ -1,20 +1,20 @@
 /**
- * A zstd bit stream, which is read from its end: the last byte's highest set bit says where it begins.
+ * A zstd bit stream, which is read backwards. The highest set bit of the last byte marks its start.
  *
- * Reading beyond the beginning yields zeros and is noticed by who asks `left`: decoders look at more bits than they use.
+ * Reading past the beginning returns zeros and makes `left` negative, because decoders peek at more bits than they use.
  * Source: RFC 8878, §4.1.
  */
 
 import { malformed } from './output.ts'
 
-/** See the head of this file. */
+/** A reader for one bit stream. */
 export class BackwardBits {
   readonly #bytes: Uint8Array
   readonly #start: number
-  /** Bits that were not read yet; negative after reading beyond the beginning. */
+  /** The number of unread bits; negative after reading past the beginning. */
   left: number
 
-  /** The stream in `[start, end)`. Throws `MALFORMED` where it has no mark. */
+  /** Reads the stream in `[start, end)`. Throws `MALFORMED` if it has no start marker. */
   constructor(bytes: Uint8Array, start: number, end: number) {
     const last = end > start ? bytes[end - 1]! : 0
     if (last === 0) throw malformed('a zstd bit stream without its mark')
@@ -33,7 +33,7 @@ export class BackwardBits {
     return this.#at(this.left, count)
   }
 
-  /** The next `count` bits, 0 to 24, which stay where they are. */
+  /** Returns the next `count` bits, 0 to 24, without consuming them. */
   peek(count: number): number {
     return this.#at(this.left - count, count)
   }

@@ -1,4 +1,4 @@
-/** Bits into bytes, the lowest first, as DEFLATE and the sequences of zstd have them. Not here: codes, and room for them. */
+/** Writes bits into bytes, lowest bit first, as DEFLATE and zstd's sequences require. */
 
 import type { Output } from './output.ts'
 
@@ -7,7 +7,7 @@ export class BitWriter {
   #held = 0
   #heldBits = 0
 
-  /** The output has room for everything. */
+  /** The caller must reserve enough space in the output. */
   constructor(output: Output) {
     this.#output = output
   }
@@ -22,7 +22,7 @@ export class BitWriter {
     }
   }
 
-  /** Fills the last byte up with zeros. */
+  /** Pads the last byte with zeros. */
   align(): void {
     if (this.#heldBits > 0) this.#output.bytes[this.#output.length++] = this.#held
     this.#held = 0

@@ -1,10 +1,10 @@
 /**
- * CRC-32 as gzip has it: reflected polynomial 0xedb88320, initial value and final xor 0xffffffff.
+ * gzip's CRC-32: reflected polynomial 0xedb88320, initial value and final xor 0xffffffff.
  *
- * One table, a byte per step: the portable worlds are not in a hurry. Source: RFC 1952, §8.
+ * It uses one table and one byte per step, which is fast enough for the simulator. Source: RFC 1952, §8.
  */
 
-/** A constant, though its type cannot say so. */
+/** Never modified; typed arrays cannot be frozen. */
 const TABLE = buildTable()
 
 /** The checksum of bytes `[start, end)`, as an unsigned 32-bit integer. */

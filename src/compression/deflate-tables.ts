@@ -1,7 +1,7 @@
 /**
- * The numbers of DEFLATE that both directions need: what length and distance codes stand for.
+ * DEFLATE's length and distance codes, shared by the encoder and the decoder.
  *
- * A code stands for a base and so many extra bits. Source: RFC 1951, §3.2.5 and §3.2.6.
+ * Each code has a base value and a number of extra bits. Source: RFC 1951, §3.2.5 and §3.2.6.
  */
 
 /** Extra bits of the length codes 257…285. */

@@ -1,7 +1,7 @@
 /**
- * Deflates bytes into one block of fixed Huffman codes: simple, and good enough where the real compressor is not at hand.
+ * A simple DEFLATE encoder that writes one block with the fixed Huffman codes, for worlds without zlib.
  *
- * Matches are found by the last place of each three bytes. Not here: codes of its own, lazy matching, levels.
+ * It finds matches by the last position of each three-byte sequence. It has no dynamic codes, lazy matching or levels.
  * Source: RFC 1951.
  */
 
@@ -21,16 +21,16 @@ const MATCH_MIN = 4
 const MATCH_MAX = 258
 const DISTANCE_MAX = 32 * 1024
 
-/** The fixed codes. Constants, though their type cannot say so. */
+/** The fixed codes. Never modified; typed arrays cannot be frozen. */
 const LITERALS = huffmanCodes(fixedLiteralLengths())
 const DISTANCES = huffmanCodes(fixedDistanceLengths())
 
-/** The most bytes that `length` bytes take: nine bits each, and the frame of the block. */
+/** The maximum compressed size of `length` bytes: nine bits each, plus the block's framing. */
 export function deflateBound(length: number): number {
   return length + (length >>> 3) + 16
 }
 
-/** Adds the input as a DEFLATE stream. */
+/** Appends the input as a DEFLATE stream. */
 export function deflate(input: Uint8Array, output: Output): void {
   output.reserve(deflateBound(input.length))
   const writer = new BitWriter(output)

@@ -1,7 +1,7 @@
 /**
- * Finite state entropy tables of zstd: how often symbols come, and the states of the decoder that follow from it.
+ * zstd's finite state entropy (FSE) tables, which turn symbol frequencies into decoder states.
  *
- * A state stands for a symbol; the next one is its `base` plus the next `bits` bits. Source: RFC 8878, §4.1.
+ * Each state decodes to a symbol. The next state is its `base` plus the next `bits` bits. Source: RFC 8878, §4.1.
  */
 
 import { malformed } from './output.ts'
@@ -14,7 +14,7 @@ export interface FseTable {
   readonly bases: Uint16Array
 }
 
-/** The table of these shares, which add up to `2^accuracyLog`; -1 stands for less than one. */
+/** Builds the table for normalized counts that add up to `2^accuracyLog`; -1 means less than one. */
 export function fseTable(shares: readonly number[], accuracyLog: number): FseTable {
   const size = 1 << accuracyLog
   const symbols = new Uint8Array(size)
@@ -49,7 +49,10 @@ export function constantTable(symbol: number): FseTable {
   return { accuracyLog: 0, symbols: Uint8Array.of(symbol), bits: new Uint8Array(1), bases: new Uint16Array(1) }
 }
 
-/** The table described at `start`, of symbols `[0, symbolMax]`, and where its description ends. Throws `MALFORMED`. */
+/**
+ * Reads the table at `start` for the symbols `[0, symbolMax]`, and returns it with its end position. Throws
+ * `MALFORMED`.
+ */
 export function readFseTable(
   bytes: Uint8Array,
   start: number,

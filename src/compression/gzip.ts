@@ -5,7 +5,7 @@
  * member: [1f 8b][method u8 = 8][flags u8][mtime u32][extra flags u8][os u8][extra?][name?][comment?][header crc u16?]
  *         [DEFLATE stream][crc u32][length u32]
  * ```
- * Numbers are little-endian. One member is written; several in a row are read as one. Source: RFC 1952.
+ * Numbers are little-endian. The encoder writes one member; the decoder concatenates several. Source: RFC 1952.
  */
 
 import { crc32 } from './crc32.ts'
@@ -18,7 +18,7 @@ const TRAILER_BYTES = 8
 const FLAG = Object.freeze({ headerCrc: 0x02, extra: 0x04, name: 0x08, comment: 0x10, reserved: 0xe0 })
 const UNKNOWN_SYSTEM = 255
 
-/** The input as one member. */
+/** Compresses the input as one member. */
 export function compressGzip(input: Uint8Array): Uint8Array {
   const limit = HEADER_BYTES + deflateBound(input.length) + TRAILER_BYTES
   const output = new Output(limit, limit)
@@ -31,7 +31,7 @@ export function compressGzip(input: Uint8Array): Uint8Array {
   return output.finish()
 }
 
-/** What the members hold. Throws `CompressionError`. */
+/** Decompresses all members. Throws `CompressionError`. */
 export function decompressGzip(input: Uint8Array, outputLimit: number): Uint8Array {
   const output = new Output(outputLimit, input.length * 3)
   const view = new DataView(input.buffer, input.byteOffset, input.byteLength)
@@ -47,12 +47,12 @@ export function decompressGzip(input: Uint8Array, outputLimit: number): Uint8Arr
       throw malformed('the length of a gzip member is wrong')
     }
     at += TRAILER_BYTES
-    // What follows and is no member is padding, and passed over, as zlib and Java do.
+    // Trailing bytes that do not start a member are ignored, as in zlib and Java.
   } while (input[at] === 0x1f && input[at + 1] === 0x8b)
   return output.finish()
 }
 
-/** Where the header of the member at `start` ends. */
+/** Returns the end of the member header at `start`. */
 function headerEnd(input: Uint8Array, start: number): number {
   if (input.length - start < HEADER_BYTES) throw malformed('a gzip header is cut short')
   if (input[start] !== 0x1f || input[start + 1] !== 0x8b || input[start + 2] !== 8) {

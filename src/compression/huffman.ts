@@ -1,8 +1,8 @@
 /**
- * Huffman codes of zstd's literals: how a table is described, and streams that are decoded with it.
+ * Huffman coding of zstd's literals: reading a table, and decoding streams with it.
  *
- * A description gives each symbol a weight, either four bits each or by FSE; the last symbol's follows from the others.
- * Source: RFC 8878, §4.2.
+ * A table lists a weight for each symbol, in four bits or FSE-coded. The last symbol's weight is implied. Source: RFC
+ * 8878, §4.2.
  */
 
 import { BackwardBits } from './backward-bits.ts'
@@ -12,14 +12,14 @@ import { malformed, type Output } from './output.ts'
 const BITS_MAX = 11
 const WEIGHT_ACCURACY_MAX = 6
 
-/** For every value of the next `bitsMax` bits: the symbol, and how many of the bits are its code. */
+/** Maps every value of the next `bitsMax` bits to a symbol and its code length. */
 export interface HuffmanTable {
   readonly bitsMax: number
   readonly symbols: Uint8Array
   readonly bits: Uint8Array
 }
 
-/** The table described at `start`, and where its description ends. Throws `MALFORMED`. */
+/** Reads the table at `start`, and returns it with its end position. Throws `MALFORMED`. */
 export function readHuffmanTable(
   bytes: Uint8Array,
   start: number,
@@ -39,7 +39,7 @@ export function readHuffmanTable(
   return { table: tableOf(weights), next }
 }
 
-/** Adds `count` symbols of the stream in `[start, end)`. Throws `CompressionError`. */
+/** Decodes and appends `count` symbols of the stream in `[start, end)`. Throws `CompressionError`. */
 export function decodeHuffman(
   table: HuffmanTable,
   bytes: Uint8Array,
@@ -65,7 +65,7 @@ function compressedWeights(bytes: Uint8Array, start: number, end: number): numbe
   const { accuracyLog, symbols, bits, bases } = table
   const states = [stream.read(accuracyLog), stream.read(accuracyLog)]
   const weights: number[] = []
-  // Two states take turns; when the bits of one run out, the other has one more symbol.
+  // Two states alternate. When the bits run out for one, the other has one more symbol.
   for (let turn = 0; stream.left >= 0; turn ^= 1) {
     const state = states[turn]!
     weights.push(symbols[state]!)

@@ -1,9 +1,9 @@
 /**
- * Inflates DEFLATE streams: stored blocks, and blocks of fixed or their own Huffman codes.
+ * Inflates DEFLATE streams: stored blocks, and blocks with fixed or dynamic Huffman codes.
  *
- * Bits are taken from the low end of each byte. Huffman codes are decoded a bit at a time by counting codes per length
- * (Mark Adler's `puff`), which needs no large tables. Whatever the bytes are, every step consumes input or output, so it
- * ends. Source: RFC 1951.
+ * Bits are read from the low end of each byte. Huffman codes are decoded bit by bit from the number of codes per length
+ * (as in Mark Adler's `puff`), which needs no large tables. Every step consumes input or output space, so decoding
+ * terminates on any input. Source: RFC 1951.
  */
 
 import {
@@ -18,20 +18,20 @@ import { malformed, type Output } from './output.ts'
 
 const CODE_BITS_MAX = 15
 const END_OF_BLOCK = 256
-/** In which order the lengths of the code length codes come. */
+/** The order in which the lengths of the code length codes are stored. */
 const CODE_LENGTH_ORDER = Object.freeze([16, 17, 18, 0, 8, 7, 9, 6, 10, 5, 11, 4, 12, 3, 13, 2, 14, 1, 15])
 
-/** Codes of a block: how many there are of each length, and their symbols in the order of their codes. */
+/** A Huffman code: the number of codes of each length, and the symbols in code order. */
 interface HuffmanCode {
   readonly counts: Uint16Array
   readonly symbols: Uint16Array
 }
 
-/** The fixed codes. Constants, though their type cannot say so. */
+/** The fixed codes. Never modified; typed arrays cannot be frozen. */
 const FIXED_LITERALS = huffmanCode(fixedLiteralLengths())
 const FIXED_DISTANCES = huffmanCode(fixedDistanceLengths())
 
-/** Adds what the stream at `start` holds; returns where it ends, to the byte. Throws `CompressionError`. */
+/** Decodes the stream at `start`, and returns the position of the byte after it. Throws `CompressionError`. */
 export function inflate(input: Uint8Array, start: number, output: Output): number {
   const reader = new BitReader(input, start)
   const from = output.length
@@ -74,7 +74,7 @@ class BitReader {
     return value
   }
 
-  /** Passes over the rest of the byte. */
+  /** Skips the rest of the current byte. */
   align(): void {
     this.#held = 0
     this.#heldBits = 0
@@ -163,7 +163,7 @@ function ownCodes(reader: BitReader): { readonly literals: HuffmanCode; readonly
   }
 }
 
-/** The canonical code of these lengths. Throws `MALFORMED` where lengths claim more codes than there are. */
+/** Builds the canonical code for these lengths. Throws `MALFORMED` if it is oversubscribed. */
 function huffmanCode(lengths: Uint8Array): HuffmanCode {
   const counts = new Uint16Array(CODE_BITS_MAX + 1)
   for (const length of lengths) counts[length]!++

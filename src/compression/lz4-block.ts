@@ -15,16 +15,16 @@ import { copyBytes, malformed, type Output, repeatBytes } from './output.ts'
 const LAST_LITERALS = 5
 const MATCH_MARGIN = 12
 const OFFSET_MAX = 0xffff
-/** More than a short sequence reads and writes, with the bytes that a copy by words takes along. */
+/** Upper bounds on what a short sequence reads and writes, including the overrun of word copies. */
 const SHORT_INPUT_BYTES = 288
 const SHORT_OUTPUT_BYTES = 576
 
-/** The most bytes that a block of `length` bytes takes. */
+/** The maximum compressed size of `length` bytes. */
 export function lz4BlockBound(length: number): number {
   return 16 + length + Math.floor(length / 255)
 }
 
-/** Adds `[start, end)` as one block that refers to nothing before it. */
+/** Compresses `[start, end)` as one independent block. */
 export function compressLz4Block(input: Uint8Array, start: number, end: number, output: Output): void {
   output.reserve(lz4BlockBound(end - start))
   const bytes = output.bytes
@@ -50,7 +50,7 @@ export function compressLz4Block(input: Uint8Array, start: number, end: number, 
   output.length = writeSequence(bytes, to, input, literal, end, 0, 0)
 }
 
-/** Adds what the block `[start, end)` holds: at most `countMax` bytes. Throws `CompressionError`. */
+/** Decompresses the block `[start, end)` to at most `countMax` bytes. Throws `CompressionError`. */
 export function decompressLz4Block(
   input: Uint8Array,
   start: number,
@@ -102,9 +102,10 @@ export function decompressLz4Block(
 }
 
 /**
- * Adds the sequences from `start` on whose lengths need at most one more byte, while the ends of input and output are far.
- * They are copied by words of four bytes, beyond their ends; the next sequence overwrites the excess. Returns where the first
- * other sequence begins, which may be a wrong one. The block's content begins at `from`; no sequence begins from `toMax` on.
+ * The fast path: decodes sequences whose lengths need at most one extra byte, while input and output are far from their
+ * ends. It copies four-byte words and may overrun; the next sequence overwrites the excess. Returns the position of the
+ * first sequence that it did not handle, which may be invalid. The block's output starts at `from`, and no sequence may
+ * start at or after `toMax`.
  */
 function addShortSequences(
   input: Uint8Array,
@@ -150,13 +151,13 @@ function copyByWords(source: DataView, from: number, target: DataView, to: numbe
   } while (done < count)
 }
 
-/** The array of an output, with room for `count` more. Throws `TOO_LARGE`. */
+/** Reserves `count` more bytes and returns the output's array. Throws `TOO_LARGE`. */
 function withRoom(output: Output, count: number): Uint8Array {
   output.reserve(count)
   return output.bytes
 }
 
-/** Where the bytes that continue a length end, exclusive. */
+/** Returns the position after the extra bytes of a length. */
 function lengthEnd(input: Uint8Array, start: number, end: number): number {
   let at = start
   while (at < end && input[at] === 255) at++
@@ -168,7 +169,7 @@ function lengthSum(input: Uint8Array, start: number, end: number): number {
   return (end - start - 1) * 255 + input[end - 1]!
 }
 
-/** A sequence; without a match, where `length` is 0, the last. */
+/** Writes a sequence. A `length` of 0 means the last one, which has no match. */
 function writeSequence(
   bytes: Uint8Array,
   start: number,

@@ -3,11 +3,11 @@
  *
  * ```
  * frame: [magic 04 22 4d 18][flags u8][block size u8][content size u64?][header checksum u8]
- *        ([block length u32, top bit: stored as it is][block][block checksum u32?])* [0 u32][content checksum u32?]
+ *        ([block length u32, top bit: uncompressed][block][block checksum u32?])* [0 u32][content checksum u32?]
  * ```
- * Numbers are little-endian. Frames may follow one another, skippable ones between them. Refused, as Kafka's reader does:
- * blocks that refer to earlier blocks, and dictionaries. All checksums are verified.
- * Source: lz4/lz4, `doc/lz4_Frame_format.md`; KIP-57 for what Kafka takes of it.
+ * Numbers are little-endian. Frames may be concatenated, with skippable frames between them. As in Kafka, linked blocks
+ * and dictionaries are refused. All checksums are verified.
+ * Source: lz4/lz4, `doc/lz4_Frame_format.md`; KIP-57 for the subset that Kafka uses.
  */
 
 import { compressLz4Block, decompressLz4Block, lz4BlockBound } from './lz4-block.ts'
@@ -24,7 +24,7 @@ const WRITTEN_BLOCK_SIZE = 0x40
 const BLOCK_BYTES = 64 * 1024
 const IS_STORED = 0x8000_0000
 
-/** The input as one frame. */
+/** Compresses the input as one frame. */
 export function compressLz4(input: Uint8Array): Uint8Array {
   const blocks = Math.ceil(input.length / BLOCK_BYTES)
   const limit = 15 + lz4BlockBound(input.length) + blocks * 32
@@ -49,7 +49,7 @@ export function compressLz4(input: Uint8Array): Uint8Array {
   return output.finish()
 }
 
-/** What the frames hold: in `room`, where that is given and large enough. Throws `CompressionError`. */
+/** Decompresses all frames, into `room` if it is given and large enough. Throws `CompressionError`. */
 export function decompressLz4(input: Uint8Array, outputLimit: number, room?: Uint8Array): Uint8Array {
   const output = new Output(outputLimit, room ?? input.length * 3)
   let at = 0
@@ -64,7 +64,7 @@ export function decompressLz4(input: Uint8Array, outputLimit: number, room?: Uin
   return room === undefined ? output.finish() : output.bytes.subarray(0, output.length)
 }
 
-/** Adds what the frame at `start` holds; returns where it ends. */
+/** Decompresses the frame at `start`, and returns its end position. */
 function readFrame(input: Uint8Array, start: number, output: Output): number {
   if (input.length - start < 7) throw malformed('an LZ4 frame is cut short')
   const flags = input[start + 4]!
@@ -103,7 +103,7 @@ function checkFlags(flags: number): void {
   if ((flags & 1) !== 0) throw malformed('an LZ4 frame with a dictionary')
 }
 
-/** The largest block of a frame, in bytes. */
+/** The maximum block size of a frame, in bytes. */
 function blockSize(descriptor: number): number {
   const code = descriptor >>> 4
   if (code < 4 || code > 7 || (descriptor & 0x0f) !== 0) throw malformed(`LZ4 block size ${descriptor}`)

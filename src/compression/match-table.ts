@@ -1,20 +1,23 @@
 /**
- * Where each slot of a match finder was met last: what LZ4, snappy, DEFLATE and zstd encoders look into at every word.
+ * The hash table of the LZ4, snappy, DEFLATE and zstd match finders: the last input position for each slot.
  *
- * Acts as an array of `2^14` positions would, for any input. Of a short input only a few slots are ever used, and to make
- * and clear 64 KiB would take longer than to compress it: there the slots lie in a small table with linear probing.
+ * It behaves like an array of `2^14` positions. A short input uses few slots, and allocating 64 KiB would take longer
+ * than compressing it, so short inputs use a small table with linear probing.
  */
 
 const SLOT_BITS = 14
-/** Inputs up to here are short: a table twice as large as they are has room for all their positions. */
+/** The largest input that counts as short. A table of twice its size has room for all its positions. */
 const SHORT_BYTES_MAX = 4096
 const SHORT_POSITION_BITS = 13
 const SHORT_POSITION_MASK = (1 << SHORT_POSITION_BITS) - 1
 const SHORT_CELLS_MIN = 64
 
-/** One use: positions of one input, `[0, inputBytes)`. */
+/** The table for one input, with positions `[0, inputBytes)`. */
 export class MatchTable {
-  /** Position + 1 by slot; of a short input `slot << 13 | position + 1` by a part of the slot. Zero is nothing. */
+  /**
+   * Position + 1, indexed by slot. For a short input, `slot << 13 | position + 1`, indexed by part of the slot. Zero
+   * means empty.
+   */
   readonly #cells: Int32Array
   readonly #isShort: boolean
 
@@ -24,12 +27,12 @@ export class MatchTable {
     this.#cells = new Int32Array(this.#isShort ? 1 << (32 - Math.clz32(doubled - 1)) : 1 << SLOT_BITS)
   }
 
-  /** The slot of a hash, of which the upper bits are the good ones. */
+  /** The slot for a hash whose upper bits are the best mixed. */
   static slotOf(hash: number): number {
     return hash >>> (32 - SLOT_BITS)
   }
 
-  /** Notes that the slot was met at the position; returns where it was met last before, or -1. */
+  /** Stores the position in the slot, and returns the previous one or -1. */
   exchange(slot: number, position: number): number {
     const cells = this.#cells
     if (!this.#isShort) {

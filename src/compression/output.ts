@@ -1,25 +1,25 @@
 /**
- * Bytes that are written one after the other, up to a limit: what a decoder has produced so far.
+ * A growing output buffer with a size limit.
  *
- * Grows by doubling, so that a stream which claims much and holds little costs little. Never holds more than the limit.
- * Going beyond it throws `CompressionError` of code `TOO_LARGE`. Decoders that write many single bytes reserve first and
- * write to `bytes` themselves.
+ * It grows by doubling, so a stream that claims a large size but has little data costs little. Exceeding the limit
+ * throws a `CompressionError` with the code `TOO_LARGE`. Decoders that write many single bytes call `reserve` and then
+ * write to `bytes` directly.
  */
 
 import { assert } from '../world/assert.ts'
 import { CompressionError } from '../world/codecs.ts'
 
-/** What a decoder throws for bytes that are not of its format. */
+/** The error for invalid input. */
 export function malformed(message: string): CompressionError {
   return new CompressionError('MALFORMED', message)
 }
 
-/** What is thrown, or handed back, where the output would exceed its limit. */
+/** The error for output that would exceed its limit. */
 export function tooLarge(limit: number): CompressionError {
   return new CompressionError('TOO_LARGE', `the bytes decompress to more than ${limit} bytes`)
 }
 
-/** What a call for a whole range costs more than a loop over its bytes, in bytes. */
+/** Up to this size, a loop copies faster than a call for the whole range. */
 const LOOPED_BYTES_MAX = 96
 
 /** Copies `[start, end)` to `to` in another array, which has room. */
@@ -28,21 +28,21 @@ export function copyBytes(source: Uint8Array, start: number, end: number, into: 
   else for (let from = start, at = to; from < end; from++, at++) into[at] = source[from]!
 }
 
-/** Copies `count` bytes that begin `distance` before `to` to there; where they overlap, the pattern repeats. */
+/** Copies `count` bytes from `distance` before `to`. If the ranges overlap, the pattern repeats. */
 export function repeatBytes(bytes: Uint8Array, to: number, distance: number, count: number): void {
   const end = to + count
   if (distance >= count && count > LOOPED_BYTES_MAX) bytes.copyWithin(to, to - distance, end - distance)
   else for (let at = to; at < end; at++) bytes[at] = bytes[at - distance]!
 }
 
-/** See the head of this file. */
+/** The output of an encoder or decoder. */
 export class Output {
-  /** Capacity; the output is `[0, length)`. Replaced when it grows. */
+  /** The backing array; the output is `[0, length)`. It is replaced when it grows. */
   bytes: Uint8Array
   length = 0
   readonly limit: number
 
-  /** Begins with `room`: an array, or so many bytes of a new one, within the limit. */
+  /** `room` is the initial array, or its size, within the limit. */
   constructor(limit: number, room: number | Uint8Array) {
     assert(limit >= 0, 'an output limit is 0 or more')
     this.limit = limit
@@ -75,8 +75,8 @@ export class Output {
   }
 
   /**
-   * Adds `count` bytes that begin `distance` before the end; where they overlap what they write, the pattern repeats.
-   * `from` is where the history begins that may be referred to. Throws `MALFORMED`, `TOO_LARGE`.
+   * Appends `count` bytes from `distance` before the end. If the ranges overlap, the pattern repeats. A match may not
+   * reach back before `from`. Throws `MALFORMED`, `TOO_LARGE`.
    */
   repeat(distance: number, count: number, from: number): void {
     if (distance < 1 || distance > this.length - from) {
@@ -87,7 +87,7 @@ export class Output {
     this.length += count
   }
 
-  /** What was written, in an array of its own, of which up to an eighth may be left unused behind it. */
+  /** Returns the output in its own array, which may have up to an eighth of unused capacity. */
   finish(): Uint8Array {
     const isNearlyFull = this.bytes.length - this.length <= this.bytes.length >>> 3
     return isNearlyFull ? this.bytes.subarray(0, this.length) : this.bytes.slice(0, this.length)

@@ -1,7 +1,8 @@
 /**
- * Compression in portable code: the same bytes in every engine and release of it, so that a simulated run has one hash.
+ * Portable compression. Its output is the same in every JavaScript engine, so a simulated run has the same hash
+ * everywhere.
  *
- * Compressors are simple and know one level. Decompressors read whatever the formats' own libraries write.
+ * The compressors are simple and have one level. The decompressors read the output of the formats' reference libraries.
  */
 
 import { type CompressionCodec, CompressionError } from '../world/codecs.ts'
@@ -30,7 +31,7 @@ export function compressPortably(codec: CompressionCodec, bytes: Uint8Array): Ui
   return compressors[codec](bytes)
 }
 
-/** See `Codecs.decompress`. LZ4 is written into `room`, where that is given and large enough. */
+/** See `Codecs.decompress`. LZ4 output goes into `room` if it is given and large enough. */
 export function decompressPortably(
   codec: CompressionCodec,
   bytes: Uint8Array,

@@ -12,15 +12,15 @@
 import { MatchTable } from './match-table.ts'
 import { malformed, type Output, tooLarge } from './output.ts'
 
-/** Matches are not looked for in the last bytes of a block. */
+/** No match starts in the last bytes of a block. */
 const MARGIN_BYTES = 15
 
-/** The most bytes that a block of `length` bytes takes. */
+/** The maximum compressed size of `length` bytes. */
 export function snappyBlockBound(length: number): number {
   return 32 + length + Math.floor(length / 6)
 }
 
-/** Adds `[start, end)` as one block; at most 64 KiB, so that every copy has a two-byte offset. */
+/** Compresses `[start, end)` as one block. It must be at most 64 KiB, so that every copy has a two-byte offset. */
 export function compressSnappyBlock(input: Uint8Array, start: number, end: number, output: Output): void {
   output.reserve(snappyBlockBound(end - start))
   const bytes = output.bytes
@@ -47,11 +47,11 @@ export function compressSnappyBlock(input: Uint8Array, start: number, end: numbe
   output.length = writeLiteral(bytes, to, input, literal, end)
 }
 
-/** Adds what the block `[start, end)` holds. Throws `CompressionError`. */
+/** Decompresses the block `[start, end)`. Throws `CompressionError`. */
 export function decompressSnappyBlock(input: Uint8Array, start: number, end: number, output: Output): void {
   const { length, next } = snappyLength(input, start, end)
   if (length > output.limit - output.length) throw tooLarge(output.limit)
-  // An element of three bytes makes at most 64, so that a long claim in a short block is no reason for a large array.
+  // A three-byte element produces at most 64 bytes, so a short block cannot justify a large allocation.
   if (length > (end - next) * 64) throw malformed(`${end - next} bytes of snappy cannot make ${length}`)
   output.reserve(length)
   const from = output.length
@@ -82,7 +82,7 @@ export function decompressSnappyBlock(input: Uint8Array, start: number, end: num
   if (output.length !== from + length) throw malformed(`a snappy block of ${length} bytes ends too early`)
 }
 
-/** The uncompressed length that the block begins with, and where its elements begin. Throws `MALFORMED`. */
+/** Reads the block's uncompressed length, and the position of its first element. Throws `MALFORMED`. */
 function snappyLength(input: Uint8Array, start: number, end: number): { length: number; next: number } {
   let length = 0
   let scale = 1

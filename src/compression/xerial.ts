@@ -4,8 +4,8 @@
  * ```
  * stream: [82 "SNAPPY" 00][version i32 = 1][compatible version i32 = 1] ([block length i32][block])*
  * ```
- * Numbers are big-endian. Java's producer writes the stream, librdkafka the bare block; both are read. A header may come
- * again between blocks, where streams were joined. Not here: Google's own framing, which no Kafka client writes.
+ * Numbers are big-endian. Java's producer writes the stream, librdkafka the bare block; both are read. A header may
+ * repeat between blocks if streams were concatenated. Google's framing is not supported, because no Kafka client writes it.
  * Source: xerial/snappy-java, `SnappyOutputStream`.
  */
 
@@ -14,13 +14,13 @@ import { compressSnappyBlock, decompressSnappyBlock, snappyBlockBound } from './
 
 /** Bytes of a stream's header. */
 const HEADER_BYTES = 16
-/** Bytes that a writer puts into one block, as Kafka's producer does. */
+/** The input size of one block, as in Kafka's producer. */
 const XERIAL_BLOCK_BYTES = 32 * 1024
 
 const header = [0x82, 0x53, 0x4e, 0x41, 0x50, 0x50, 0x59, 0, 0, 0, 0, 1, 0, 0, 0, 1]
 const magicBytes = 8
 
-/** The stream of the input's blocks. */
+/** Compresses the input as a stream of blocks. */
 export function compressXerial(input: Uint8Array): Uint8Array {
   const blocks = Math.ceil(input.length / XERIAL_BLOCK_BYTES)
   const bound = HEADER_BYTES + blocks * (4 + snappyBlockBound(XERIAL_BLOCK_BYTES))
@@ -36,7 +36,7 @@ export function compressXerial(input: Uint8Array): Uint8Array {
   return output.finish()
 }
 
-/** What the stream, or the bare block, holds. Throws `CompressionError`. */
+/** Decompresses a stream or a bare block. Throws `CompressionError`. */
 export function decompressXerial(input: Uint8Array, outputLimit: number): Uint8Array {
   const output = new Output(outputLimit, input.length * 3)
   if (!hasMagic(input, 0)) {

@@ -1,8 +1,8 @@
 /**
- * A small zstd encoder: one frame without a content size, blocks of 128 KiB, literals as they are, sequences with the
- * predefined tables, matches within a block only.
+ * A small zstd encoder. It writes one frame without a content size, with blocks of 128 KiB, raw literals, the
+ * predefined sequence tables, and matches only within a block.
  *
- * Compresses about as well as LZ4 does. Not here: Huffman-coded literals, tables of its own, repeated offsets, levels.
+ * It compresses about as well as LZ4. It has no Huffman-coded literals, custom tables, repeat offsets or levels.
  * Source: RFC 8878.
  */
 
@@ -23,7 +23,7 @@ import {
 } from './zstd-tables.ts'
 
 const MATCH_MIN = 4
-/** Bytes in which no match begins, so that words may be read at once. */
+/** No match starts in these last bytes, so that whole words can be read. */
 const MARGIN_BYTES = 8
 /** A window of 128 KiB: exponent 7 over 2^10. */
 const WINDOW_DESCRIPTOR = 7 << 3
@@ -34,7 +34,7 @@ interface Sequence {
   readonly distance: number
 }
 
-/** The input as one frame. */
+/** Compresses the input as one frame. */
 export function compressZstd(input: Uint8Array): Uint8Array {
   const blocks = Math.max(1, Math.ceil(input.length / ZSTD_BLOCK_BYTES_MAX))
   const limit = 6 + input.length + 3 * blocks
@@ -53,7 +53,7 @@ export function compressZstd(input: Uint8Array): Uint8Array {
   return output.finish()
 }
 
-/** The block's content, or undefined where it would not be smaller. */
+/** Compresses one block. Returns undefined if the result would not be smaller. */
 function compressBlock(input: Uint8Array, start: number, end: number): Uint8Array | undefined {
   const literals = new Output(end - start, end - start)
   const sequences = findSequences(input, start, end, literals)
@@ -101,13 +101,13 @@ function appendCount(output: Output, count: number): void {
   else output.append(Uint8Array.of(255, count - 0x7f00, (count - 0x7f00) >>> 8), 0, 3)
 }
 
-/** For each symbol and each state that is to come next, the state that leads there. */
+/** An encoding table: for each symbol and next state, the state that leads to it. */
 interface Coder {
   readonly table: FseTable
   readonly states: Uint8Array
 }
 
-/** The predefined tables, turned round. Constants, though their type cannot say so. */
+/** The inverted predefined tables. Never modified; typed arrays cannot be frozen. */
 const CODERS = Object.freeze({
   literals: coder(LITERAL_SHARES, 6),
   offsets: coder(OFFSET_SHARES, 5),
@@ -125,7 +125,7 @@ function coder(shares: readonly number[], accuracyLog: number): Coder {
   return { table, states }
 }
 
-/** Writes the stream in the order opposite to that of reading: the last sequence first, each one's parts backwards. */
+/** Writes the stream in reverse reading order: the last sequence first, and its fields backwards. */
 function appendStream(output: Output, sequences: readonly Sequence[]): void {
   const { literals, offsets, matches } = CODERS
   const writer = new BitWriter(output)
@@ -149,12 +149,12 @@ function appendStream(output: Output, sequences: readonly Sequence[]): void {
   writer.write(matchState, matches.table.accuracyLog)
   writer.write(offsetState, offsets.table.accuracyLog)
   writer.write(literalState, literals.table.accuracyLog)
-  // The mark that says where the stream begins, for it is read from its end.
+  // The start marker, because the stream is read from its end.
   writer.write(1, 1)
   writer.align()
 }
 
-/** The state of `symbol` that leads to `next`; writes the bits that lead there. The last one leads nowhere. */
+/** Returns the state of `symbol` that leads to `next`, and writes the transition bits. The last symbol has none. */
 function transit(writer: BitWriter, { table, states }: Coder, symbol: number, next: number, isLast: boolean): number {
   const state = states[(symbol << table.accuracyLog) + (isLast ? 0 : next)]!
   assert(table.symbols[state] === symbol, 'a state of the encoder stands for its symbol')

@@ -3,11 +3,11 @@
  *
  * ```
  * frame: [magic 28 b5 2f fd][descriptor u8][window u8?][dictionary id?][content size?]([block header u24][block])*[hash u32?]
- * block header: bit 0 last, bits 1–2 type (as it is, one byte repeated, compressed), bits 3– size
+ * block header: bit 0 last, bits 1–2 type (raw, RLE, compressed), bits 3– size
  * ```
- * Numbers are little-endian. Frames may follow one another, skippable ones between them. The window is the output itself,
- * so that a claimed window costs nothing. Not here: dictionaries; the content's checksum (XXH64) is passed over, since a
- * record batch has its own. Source: RFC 8878.
+ * Numbers are little-endian. Frames may be concatenated, with skippable frames between them. The output itself serves as
+ * the window, so a large claimed window costs nothing. Dictionaries are not supported. The content checksum (XXH64) is
+ * ignored, because a record batch has its own. Source: RFC 8878.
  */
 
 import type { HuffmanTable } from './huffman.ts'
@@ -20,7 +20,7 @@ const SKIPPABLE_MAGIC = 0x184d_2a50
 const BLOCK = Object.freeze({ stored: 0, constant: 1, compressed: 2 })
 
 interface FrameHeader {
-  /** Undefined where the frame does not say. */
+  /** Undefined if the frame has no content size. */
   readonly contentBytes: number | undefined
   readonly windowBytes: number
   readonly hasChecksum: boolean
@@ -28,7 +28,7 @@ interface FrameHeader {
   readonly next: number
 }
 
-/** What the frames hold. Throws `CompressionError`. */
+/** Decompresses all frames. Throws `CompressionError`. */
 export function decompressZstd(input: Uint8Array, outputLimit: number): Uint8Array {
   const output = new Output(outputLimit, input.length * 3)
   let at = 0
@@ -100,7 +100,7 @@ function readHeader(input: Uint8Array, start: number): FrameHeader {
   }
 }
 
-/** Up to eight bytes; beyond 2^53 no longer exact, which is beyond every limit. */
+/** Reads up to eight bytes. Values above 2^53 are inexact, but exceed every limit anyway. */
 function littleEndian(input: Uint8Array, at: number, count: number): number {
   if (count > input.length - at) throw malformed('a zstd frame is cut short')
   let value = 0

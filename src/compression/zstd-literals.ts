@@ -1,5 +1,5 @@
 /**
- * The literals of a zstd block: as they are, one byte repeated, or Huffman-coded in one stream or four.
+ * The literals of a zstd block: raw, one repeated byte, or Huffman-coded in one stream or four.
  *
  * ```
  * section: [type 2 bits][size format 2 bits][sizes][table?][jump table u16 × 3?][streams]
@@ -10,19 +10,19 @@
 import { decodeHuffman, type HuffmanTable, readHuffmanTable } from './huffman.ts'
 import { malformed, Output } from './output.ts'
 
-/** The most bytes that a block decompresses to. */
+/** The maximum decompressed size of a block. */
 export const ZSTD_BLOCK_BYTES_MAX = 128 * 1024
 
-/** A block's literals, and what is known after them. */
+/** A decoded literals section. */
 export interface Literals {
   readonly bytes: Uint8Array
   /** Where the section ends. */
   readonly next: number
-  /** What a later block may use again. */
+  /** The Huffman table, which a later block may reuse. */
   readonly table: HuffmanTable | undefined
 }
 
-/** The section at `start` of a block that ends at `end`. Throws `CompressionError`. */
+/** Reads the section at `start` of a block that ends at `end`. Throws `CompressionError`. */
 export function readLiterals(
   input: Uint8Array,
   start: number,
@@ -51,7 +51,7 @@ function huffmanLiterals(
 ): Literals {
   const headerBytes = format < 2 ? 3 : format + 2
   const sizeBits = [10, 10, 14, 18][format]!
-  // Up to 40 bits: beyond what bit operators take.
+  // The header has up to 40 bits, too many for bit operators.
   const header = Math.floor(littleEndian(input, start, headerBytes, end) / 16)
   const size = header % 2 ** sizeBits
   const compressedSize = Math.floor(header / 2 ** sizeBits)

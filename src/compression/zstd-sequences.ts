@@ -1,10 +1,10 @@
 /**
- * The sequences of a zstd block: so many literals, then a match at an offset, again and again.
+ * The sequences of a zstd block: each is a run of literals followed by a match.
  *
  * ```
  * section: [count 1–3 bytes][modes: literal lengths, offsets, match lengths, 2 bits each, 2 reserved][tables][bit stream]
  * ```
- * Offsets 1 to 3 stand for one of the last three that were used. Source: RFC 8878, §3.1.1.3.2 and §3.1.1.5.
+ * Offset values 1 to 3 repeat one of the last three offsets. Source: RFC 8878, §3.1.1.3.2 and §3.1.1.5.
  */
 
 import { BackwardBits } from './backward-bits.ts'
@@ -21,7 +21,7 @@ import {
   OFFSET_SHARES,
 } from './zstd-tables.ts'
 
-/** What a frame remembers from block to block of its sequences. */
+/** The sequence state that carries over between the blocks of a frame. */
 export interface SequenceHistory {
   literals: FseTable | undefined
   offsets: FseTable | undefined
@@ -30,14 +30,14 @@ export interface SequenceHistory {
   readonly recent: [number, number, number]
 }
 
-/** A history before the first block. */
+/** The state before the first block. */
 export function newSequenceHistory(): SequenceHistory {
   return { literals: undefined, offsets: undefined, matches: undefined, recent: [1, 4, 8] }
 }
 
 const MODE = Object.freeze({ predefined: 0, constant: 1, described: 2, repeated: 3 })
 
-/** Adds what the section in `[start, end)` makes of the literals; matches reach back to `from` at most. */
+/** Executes the sequences in `[start, end)` with these literals. Matches may not reach back before `from`. */
 export function executeSequences(
   input: Uint8Array,
   start: number,
@@ -94,7 +94,7 @@ function sequenceCount(
   return { count: input[start + 1]! + (input[start + 2]! << 8) + 0x7f00, next: start + 3 }
 }
 
-/** Puts the three tables into the history; returns where the bit stream begins. */
+/** Reads the three tables into the history, and returns the start of the bit stream. */
 function readTables(input: Uint8Array, start: number, end: number, history: SequenceHistory): number {
   if (start >= end) throw malformed('the tables of a zstd block are missing')
   const modes = input[start]!
@@ -121,7 +121,7 @@ function readTables(input: Uint8Array, start: number, end: number, history: Sequ
 }
 
 interface TableKind {
-  /** A constant, though its type cannot say so. */
+  /** Never modified; typed arrays cannot be frozen. */
   readonly predefined: FseTable
   readonly symbolMax: number
   readonly logMax: number
@@ -139,7 +139,7 @@ const matchKind: TableKind = {
   logMax: 9,
 }
 
-/** The offset that a value stands for; `recent` is brought up to date. */
+/** Resolves an offset value and updates `recent`. */
 function nextOffset(recent: [number, number, number], value: number, withoutLiterals: boolean): number {
   const [first, second, third] = recent
   if (value > 3) {

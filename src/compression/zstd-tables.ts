@@ -1,7 +1,7 @@
 /**
- * The numbers of zstd's sequences that both directions need: what codes stand for, and the predefined tables.
+ * zstd's sequence codes and predefined tables, shared by the encoder and the decoder.
  *
- * A code stands for a base and so many extra bits. Source: RFC 8878, §3.1.1.3.2.
+ * Each code has a base value and a number of extra bits. Source: RFC 8878, §3.1.1.3.2.
  */
 
 /** Extra bits of literal length codes. */
@@ -36,7 +36,7 @@ export const OFFSET_SHARES = Object.freeze([
   ...[1, 1, 1, 1, 1, 1, 2, 2, 2, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, -1, -1, -1, -1, -1],
 ])
 
-/** Each base goes on where the range of the code before it ends. */
+/** Each code's base is the end of the previous code's range. */
 function basesOf(bits: readonly number[], first: number): readonly number[] {
   const bases: number[] = []
   let base = first
