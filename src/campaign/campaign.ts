@@ -23,6 +23,8 @@ export interface CampaignOptions {
   readonly topology?: Topology | undefined
   /** Run each seed twice and compare. */
   readonly twice: boolean
+  /** End with the lowest seed that violates an invariant, and drop the results of later seeds. Default: false. */
+  readonly untilFailure?: boolean
   readonly pool: WorkPool
   /** Real time in milliseconds from any origin; for the size of batches only. */
   readonly nowMs: () => number
@@ -56,7 +58,9 @@ class Campaign {
   readonly fold: CampaignFold
   readonly #options: CampaignOptions
   #next: number
-  readonly #end: number
+  #end: number
+  /** Outcomes that wait for those of lower seeds. */
+  readonly #waiting = new Map<number, SeedOutcome>()
   #seedMs = BATCH_MS
 
   constructor(options: CampaignOptions) {
@@ -75,9 +79,22 @@ class Campaign {
       const startedMs = nowMs()
       const outcomes = await this.#run(batch)
       this.#seedMs = (nowMs() - startedMs) / batch.count
-      for (const outcome of outcomes) this.fold.add(outcome)
+      for (const outcome of outcomes) this.#add(outcome)
       const { seeds, events, failures, firstFailure, differences } = this.fold
       this.#options.onProgress?.({ seeds, events, failures, firstFailure, differences })
+    }
+  }
+
+  #add(outcome: SeedOutcome): void {
+    const { from, untilFailure = false } = this.#options
+    if (!untilFailure) return this.fold.add(outcome)
+    const violation = outcome.failure?.violations[0]
+    if (violation !== undefined && violation.kind !== 'simulator') this.#end = Math.min(this.#end, outcome.seed + 1)
+    // Folding in the order of seeds keeps the result independent of the number of jobs.
+    this.#waiting.set(outcome.seed, outcome)
+    for (let seed = from + this.fold.seeds; seed < this.#end && this.#waiting.has(seed); seed++) {
+      this.fold.add(this.#waiting.get(seed)!)
+      this.#waiting.delete(seed)
     }
   }
 

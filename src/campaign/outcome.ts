@@ -18,6 +18,8 @@ export interface SeedFailure {
   readonly seed: number
   /** At least one; the first is the one that ended the run. */
   readonly violations: readonly Violation[]
+  /** The hash of the run; absent if the run crashed. */
+  readonly hash?: string
 }
 
 /** The name under which a run that did not come to its end is told. */

@@ -44,7 +44,7 @@ async function runSeed(seed: number, batch: SeedBatch, simulator: Simulator): Pr
       virtualUs: result.virtualUs,
       struck: result.struck,
       coverage: result.coverage,
-      ...(result.violations.length > 0 && { failure: { seed, violations: result.violations } }),
+      ...(result.violations.length > 0 && { failure: { seed, violations: result.violations, hash: result.hash } }),
       ...(difference && { difference }),
     }
   } catch (error) {

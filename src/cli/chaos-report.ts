@@ -5,6 +5,7 @@ import type { Investigation } from '../campaign/investigate.ts'
 import type { Simulator } from '../campaign/simulator.ts'
 import type { BrokenSeed, ChaosReport, Provenance, ToldFailure } from '../reporters/chaos-report.ts'
 import type { Topology } from '../sim/plan/topology-draw.ts'
+import { withFailure } from './plan-file.ts'
 
 /** Plans are large; of so many seeds they are kept in a report. */
 const PLANS_KEPT_MAX = 200
@@ -29,15 +30,18 @@ export interface ReportParts {
 export function chaosReport(parts: ReportParts): ChaosReport {
   const { totals, simulator, mutant, topology, told, ...rest } = parts
   const { failures, ...counts } = totals
-  const broken = failures.map(({ seed, violations }, index): BrokenSeed => {
-    const isTold = told?.seed === seed
-    const plan = isTold ? told.plan : index < PLANS_KEPT_MAX ? simulator.plan(seed, mutant, topology) : null
-    return { seed, mutant, violation: violations[0]!, plan }
+  const broken = failures.map(({ seed, violations, hash }, index): BrokenSeed => {
+    const violation = violations[0]!
+    if (told?.seed === seed) return { seed, mutant, violation, plan: told.plan }
+    if (index >= PLANS_KEPT_MAX) return { seed, mutant, violation, plan: null }
+    const plan = simulator.plan(seed, mutant, topology)
+    return { seed, mutant, violation, plan: hash === undefined ? plan : withFailure(plan, { violation, hash }) }
   })
   return { ...rest, ...counts, mutant, told, broken }
 }
 
 /** An investigation as it is told; its plan will lie in `folder`. */
 export function toldFailure(seed: number, investigation: Investigation, folder: string): ToldFailure {
-  return { ...investigation, seed, command: `npx samsa replay ${folder}/plan.json` }
+  const plan = withFailure(investigation.plan, investigation)
+  return { ...investigation, plan, seed, command: `npx samsa replay ${folder}/plan.json` }
 }

@@ -57,21 +57,21 @@ export async function campaignReport(
   options: ChaosOptions,
   mutant: string | null,
   provenance: Provenance,
-  reportName?: string,
 ): Promise<{ readonly report: ChaosReport; readonly folder: string }> {
   const { from, jobs, twice = false, minutes } = options
   // A mutant is sought where it shows, unless the options say otherwise.
   const topology = topologyOf(options, mutant === null ? undefined : knownMutant(mutant).topology)
   const seeds = options.seeds ?? (minutes === undefined ? SEEDS_DEFAULT : undefined)
+  // Whoever gives a number of seeds or minutes wants to know how often the mutant is caught.
+  const untilFailure = mutant !== null && options.seeds === undefined && minutes === undefined
+  const bounds = { from, jobs, minutes, twice, seeds, topology, untilFailure }
   const interruption = new Interruption()
   const startedMs = performance.now()
-  print(
-    `Seeds from ${from}, ${described({ seeds, minutes, twice, jobs })}, ${mutant ?? 'the correct broker'}${seedOptions(topology)}.`,
-  )
+  print(`Seeds from ${from}, ${described(bounds)}, ${mutant ?? 'the correct broker'}${seedOptions(topology)}.`)
   try {
-    const totals = await runSeeds({ from, jobs, minutes, twice, seeds, topology }, mutant, interruption)
+    const totals = await runSeeds(bounds, mutant, interruption)
     const wallMs = performance.now() - startedMs
-    const folder = `reports/chaos/${reportName ?? reportNameOf(totals, mutant, from)}`
+    const folder = `reports/chaos/${reportNameOf(totals, mutant, from)}`
     const told = await tellFirst(totals, { mutant, topology }, folder, interruption)
     const wasInterrupted = interruption.wasAsked
     const parts = {
@@ -131,10 +131,11 @@ type Bounds = Pick<ChaosOptions, 'from' | 'jobs'> & {
   readonly twice: boolean
   readonly seeds: number | undefined
   readonly topology: Topology | undefined
+  readonly untilFailure: boolean
 }
 
 async function runSeeds(bounds: Bounds, mutant: string | null, interruption: Interruption): Promise<CampaignTotals> {
-  const { from, jobs, twice, seeds, minutes, topology } = bounds
+  const { from, jobs, twice, seeds, minutes, topology, untilFailure } = bounds
   const nowMs = () => performance.now()
   const deadlineMs = minutes === undefined ? Number.POSITIVE_INFINITY : nowMs() + minutes * 60_000
   const pool = openWorkPool(seeds === undefined ? jobs : Math.min(jobs, seeds))
@@ -146,6 +147,7 @@ async function runSeeds(bounds: Bounds, mutant: string | null, interruption: Int
       mutant,
       topology,
       twice,
+      untilFailure,
       pool,
       nowMs,
       shouldStop: () => interruption.wasAsked || nowMs() >= deadlineMs,
@@ -183,9 +185,9 @@ function reportNameOf(totals: CampaignTotals, mutant: string | null, from: numbe
   return `${mutant ?? 'correct'}-seeds-${from}-to-${from + Math.max(totals.seeds, 1) - 1}`
 }
 
-function described(bounds: Omit<Bounds, 'from' | 'topology'>): string {
-  const { seeds, minutes, twice, jobs } = bounds
+function described({ seeds, minutes, twice, jobs, untilFailure }: Bounds): string {
   const parts = [seeds === undefined ? 'as many as time allows' : counted(seeds, 'seed')]
+  if (untilFailure) parts.push('stopping at the first failure')
   if (minutes !== undefined) parts.push(`at most ${minutes} min`)
   if (twice) parts.push('each twice')
   return [...parts, counted(jobs, 'job')].join(', ')

@@ -1,19 +1,20 @@
 /**
- * `samsa demo`, which `npm start` runs: the main job once over. The correct broker holds its promises under faults; then
- * one historical bug is put back, caught, shrunk and told; then the report is named.
+ * `samsa demo`, which `npm start` runs. It puts a historical bug back into the broker, catches it and explains it, and then runs a
+ * campaign on the correct broker.
  */
 
 import type { HuntOutcome } from '../campaign/hunt.ts'
 import { openWorkPool } from '../campaign/open-work-pool.ts'
 import { realSimulator } from '../campaign/real-simulator.ts'
 import type { ChaosReport, Provenance } from '../reporters/chaos-report.ts'
+import { counted } from '../reporters/figures.ts'
 import { storyLines } from '../reporters/story.ts'
+import { sizeLine, summaryLine, verdictLines } from '../reporters/tally.ts'
 import { writeReport } from '../reporters/write-report.ts'
+import { directoryNotSynced } from '../sim/mutants/kafka-3919-directory-not-synced.ts'
 import type { Mutant } from '../sim/mutants/mutant.ts'
-import { mutants } from '../sim/mutants/table.ts'
 import { campaignReport, exitCodeOf, print, printPage, printReport, titleOf } from './chaos.ts'
 import { chaosReport, toldFailure } from './chaos-report.ts'
-import { operatingFailure } from './command-error.ts'
 import { ExitCode } from './exit-codes.ts'
 
 export interface DemoOptions {
@@ -25,26 +26,35 @@ const FOLDER = 'reports/chaos/demo'
 const FIRST_SEED = 1
 const HUNT_SEEDS_MAX = 200
 
-/** Runs the command; gives back its exit code. */
+/** Runs the command and returns its exit code. */
 export async function demo(options: DemoOptions, provenance: Provenance): Promise<ExitCode> {
-  const [mutant] = mutants
-  if (mutant === undefined) throw operatingFailure('there is no mutant to show')
-  print('1. The correct broker, struck by faults.')
-  const { report } = await campaignReport({ ...options, from: FIRST_SEED }, null, provenance, 'demo')
-  printReport(report)
+  // It loses acknowledged records, which needs no explanation, and few seeds are needed to catch it.
+  const mutant = directoryNotSynced
+  print(`1. A historical bug is put back into the broker: ${mutant.name}.`)
+  print(mutant.story)
+  print('The simulator injects random faults until the bug shows, then shrinks the run.')
+  print('')
+  const hunted = await huntReport(mutant, provenance)
+  if (hunted.told === undefined) print(`The bug was not caught in ${counted(hunted.seeds, 'seed')}.`)
+  else for (const line of storyLines(hunted.told)) print(line)
+  // The story ends with a command, which must work while the campaign still runs.
+  await writeReport(FOLDER, [titled(hunted)])
+  print('')
+  print('2. The correct broker under the same kinds of faults.')
+  const { report, folder } = await campaignReport({ ...options, from: FIRST_SEED }, null, provenance)
   if (exitCodeOf(report) !== ExitCode.ok) {
-    await printPage(await writeReport(FOLDER, [{ title: titleOf(report), report }]))
+    printReport(report)
+    await printPage(await writeReport(folder, [titled(report)]))
     return exitCodeOf(report)
   }
-  print('')
-  print(`2. A historical bug, put back: ${mutant.name}. ${mutant.story}`)
-  const hunted = await huntReport(mutant, provenance)
-  if (hunted.told === undefined) print(`It survived ${hunted.seeds} seeds.`)
-  else for (const line of storyLines(hunted.told)) print(line)
-  print('')
-  const reports = [report, hunted].map((one) => ({ title: titleOf(one), report: one }))
-  await printPage(await writeReport(FOLDER, reports))
+  for (const line of [...verdictLines(report), sizeLine(report), summaryLine(report), '']) print(line)
+  await printPage(await writeReport(FOLDER, [hunted, report].map(titled)))
+  print('Next: "npx samsa chaos" runs a longer campaign, and "npx samsa up" starts a real broker.')
   return hunted.told === undefined ? ExitCode.promiseBroken : ExitCode.ok
+}
+
+function titled(report: ChaosReport): { readonly title: string; readonly report: ChaosReport } {
+  return { title: titleOf(report), report }
 }
 
 async function huntReport(mutant: Mutant, provenance: Provenance): Promise<ChaosReport> {

@@ -1,13 +1,16 @@
-/** Mutants by their names on the command line. Apart from other options: a broker starts without the table of mutants. */
+/** Looks up a mutant named on the command line. This is a separate file so that a broker starts without loading the mutants. */
 
 import type { Mutant } from '../sim/mutants/mutant.ts'
+import { similarMutants } from '../sim/mutants/similar-mutants.ts'
 import { mutantNamed, mutants } from '../sim/mutants/table.ts'
 import { wrongUsage } from './command-error.ts'
 
-/** The mutant of that name. @throws {CommandError} with the names there are. */
+/** Returns the mutant with that name. @throws {CommandError} that suggests the nearest names. */
 export function knownMutant(name: string): Mutant {
   const found = mutantNamed(name)
   if (found !== undefined) return found
-  const names = mutants.map((mutant) => mutant.name).join(', ')
-  throw wrongUsage(`there is no mutant ${name}; there are: ${names}`)
+  if (name === 'list') throw wrongUsage(`--mutant takes one of: ${mutants.map((mutant) => mutant.name).join(', ')}`)
+  const similar = similarMutants(name)
+  const hint = similar.length === 0 ? '.' : `; did you mean ${similar.join(' or ')}?`
+  throw wrongUsage(`there is no mutant ${name}${hint} "samsa mutants --list" shows all ${mutants.length}`)
 }

@@ -20,6 +20,7 @@ import { Interruption } from './interruption.ts'
 import { knownMutant } from './known-mutant.ts'
 import { matrixLines } from './mutants-matrix.ts'
 import { checkWritable } from './option-values.ts'
+import { withFailure } from './plan-file.ts'
 
 export interface MutantsOptions {
   /** Tried at most for each mutant, from seed 1 on. */
@@ -27,6 +28,8 @@ export interface MutantsOptions {
   readonly jobs: number
   readonly shrink: boolean
   readonly only?: string
+  /** Only print the mutants. */
+  readonly list?: boolean
   readonly json?: string
 }
 
@@ -45,6 +48,7 @@ interface Hunted {
 export async function mutants(options: MutantsOptions, provenance: Provenance): Promise<ExitCode> {
   const hunted = options.only === undefined ? allMutants : [knownMutant(options.only)]
   if (options.json !== undefined) checkWritable(options.json)
+  if (options.list === true) return list(hunted, options)
   const startedMs = performance.now()
   const interruption = new Interruption('the mutants that were caught until now follow')
   print(expectation(hunted.length, options))
@@ -64,6 +68,14 @@ export async function mutants(options: MutantsOptions, provenance: Provenance): 
   } finally {
     interruption.dispose()
   }
+}
+
+/** One line for each mutant, beginning with its name. */
+function list(listed: readonly Mutant[], { json }: MutantsOptions): ExitCode {
+  const width = Math.max(...listed.map(({ name }) => name.length))
+  for (const { name, story } of listed) print(`${name.padEnd(width)}  ${story}`)
+  if (json !== undefined) writeJson(json, { mutants: listed.map(mutantJson) })
+  return ExitCode.ok
 }
 
 /** How long it takes, before anybody waits for it. */
@@ -107,7 +119,7 @@ function writeCaughtPlan({ mutant, caught }: HuntOutcome): string | undefined {
   if (caught === undefined) return undefined
   const folder = `reports/mutants/${mutant}`
   makeDirectories(folder)
-  writePlan(`${folder}/plan.json`, caught.investigation.plan)
+  writePlan(`${folder}/plan.json`, withFailure(caught.investigation.plan, caught.investigation))
   return `${folder}/plan.json`
 }
 
@@ -130,9 +142,12 @@ function isSimulatorAtFault({ outcome, error }: Hunted): boolean {
   return outcome?.totals.failures.some(({ violations }) => violations[0]!.kind === 'simulator') ?? false
 }
 
+function mutantJson({ name, story, source, invariants }: Mutant): object {
+  return { name, story, source, expected: invariants }
+}
+
 function resultJson({ mutant, outcome, error }: Hunted): object {
-  const { name, story, source, invariants } = mutant
-  const about = { name, story, source, expected: invariants }
+  const about = mutantJson(mutant)
   if (outcome === undefined) return { ...about, caught: false, ...(error === undefined ? { tried: false } : { error }) }
   const { effort: took, caught } = outcome
   const effort = {
@@ -158,6 +173,6 @@ function resultJson({ mutant, outcome, error }: Hunted): object {
     isMinimal,
     reproduced,
     hash,
-    plan,
+    plan: withFailure(plan, caught.investigation),
   }
 }

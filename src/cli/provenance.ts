@@ -22,6 +22,6 @@ export function packageVersion(): string {
 }
 
 /** An argument as a shell takes it back. */
-function asTyped(argument: string): string {
+export function asTyped(argument: string): string {
   return /^[\w@%+=:,./-]+$/.test(argument) ? argument : `'${argument.replaceAll("'", "'\\''")}'`
 }

@@ -1,50 +1,75 @@
 /**
- * `samsa replay`: one run, of a seed or of a plan in a file, as a readable timeline that ends with the hash; or as one JSON
- * object. The same plan gives the same lines every time.
+ * `samsa replay`: runs one seed or plan file and prints a timeline that ends with the hash, or one JSON object. The same plan
+ * always gives the same output. With `--search`, a plan that no longer fails is run again with nearby timings.
  */
 
 import { realSimulator } from '../campaign/real-simulator.ts'
 import type { Simulator } from '../campaign/simulator.ts'
 import { instant } from '../reporters/figures.ts'
+import { isSavedViolation, replayLines, unfiredFaults } from '../reporters/replayed.ts'
 import { timelineLines } from '../reporters/timeline.ts'
 import { writeRunPage } from '../reporters/write-report.ts'
 import type { Plan } from '../sim/plan/plan.ts'
-import type { RunResult, Violation } from '../sim/run/verdict.ts'
+import type { RunResult } from '../sim/run/verdict.ts'
 import { print } from './chaos.ts'
 import { CommandError, messageOf, operatingFailure, wrongUsage } from './command-error.ts'
 import { ExitCode, exitCodeFor } from './exit-codes.ts'
 import { knownMutant } from './known-mutant.ts'
 import { planInFile } from './plan-file.ts'
-import { type PlanOptions, topologyOf } from './plan-options.ts'
+import { type PlanOptions, seedOptions, topologyOf } from './plan-options.ts'
+import { printable } from './printable.ts'
+import { asTyped } from './provenance.ts'
+import { search, searchJson, searchLines } from './replay-search.ts'
 
 export interface ReplayOptions extends PlanOptions {
-  /** Takes the place of the plan's own. */
+  /** Replaces the plan's own mutant. */
   readonly mutant?: string
   readonly json?: boolean
-  /** Where the page is written that shows the run in a browser. Then its timeline is not printed. */
+  /** The file for a page that shows the run in a browser. With it, the timeline is not printed. */
   readonly html?: string
+  /** Try nearby timings if the plan does not fail; a number limits the runs. */
+  readonly search?: number | true
 }
 
-/** Runs the command on a seed (digits) or the path of a plan; gives back its exit code. */
+/** Runs the command on a seed (digits) or the path of a plan, and returns its exit code. */
 export async function replay(what: string, options: ReplayOptions): Promise<ExitCode> {
-  const mutant = options.mutant === undefined ? undefined : knownMutant(options.mutant).name
-  const simulator = realSimulator()
-  const plan = /^\d+$/.test(what)
-    ? planOfSeed(what, mutant ?? null, options, simulator)
-    : planInFile(what, 'give a seed, or the path of a plan', mutant)
+  const simulator = guarded(realSimulator())
+  const isSeed = /^\d+$/.test(what)
+  const plan = isSeed ? planOfSeed(what, options, simulator) : planOfFile(what, options)
   const { html, json = false } = options
   if (html !== undefined) writePage(html, plan)
-  const result = await runPlan(plan, !json && html === undefined, simulator)
-  if (json) print(JSON.stringify(resultJson(plan, result)))
-  else printResult(plan, result)
+  const result = await simulator.run(plan, { record: !json && html === undefined && options.search === undefined })
+  const stillFails = result.violations.some((violation) => isSavedViolation(plan, violation))
+  if (!json) {
+    const advises = !isSeed && options.search === undefined && result.violations.length === 0
+    printResult(plan, result, advises ? searchAdvice(what, options) : [])
+  }
+  const searched =
+    options.search === undefined || stillFails ? undefined : await search(plan, options.search, simulator)
+  const found = searched?.found
+  if (html !== undefined && found !== undefined) writePage(html, found.plan)
+  if (json)
+    print(JSON.stringify({ ...resultJson(plan, result, stillFails), search: searched && searchJson(plan, searched) }))
+  else if (searched !== undefined) for (const line of searchLines(plan, searched)) print(printable(line))
   if (html !== undefined && !json) print(`Watch it in a browser: ${html}`)
-  return exitCodeFor(result.violations.slice(0, 1).map(({ kind }) => kind))
+  if (searched?.wasInterrupted) return ExitCode.interrupted
+  const violation = result.violations[0] ?? found?.violation
+  return exitCodeFor(violation === undefined ? [] : [violation.kind])
 }
 
-function planOfSeed(digits: string, mutant: string | null, options: PlanOptions, simulator: Simulator): Plan {
+function planOfSeed(digits: string, options: ReplayOptions, simulator: Simulator): Plan {
+  const mutant = options.mutant === undefined ? null : knownMutant(options.mutant).name
   const seed = Number(digits)
   if (Number.isSafeInteger(seed)) return simulator.plan(seed, mutant, topologyOf(options))
   throw wrongUsage(`${digits} is too large for a seed; seeds are integers from 0 to ${Number.MAX_SAFE_INTEGER}`)
+}
+
+function planOfFile(path: string, options: ReplayOptions): Plan {
+  const mutant = options.mutant === undefined ? undefined : knownMutant(options.mutant).name
+  const plan = planInFile(path, 'give a seed, or the path of a plan', mutant)
+  const unused = seedOptions(topologyOf(options))
+  if (unused !== '') process.stderr.write(`Ignoring${unused}: a plan file has its own nodes and workload.\n`)
+  return plan
 }
 
 function writePage(path: string, plan: Plan): void {
@@ -55,32 +80,37 @@ function writePage(path: string, plan: Plan): void {
   }
 }
 
-async function runPlan(plan: Plan, record: boolean, simulator: Simulator): Promise<RunResult> {
-  try {
-    return await simulator.run(plan, { record })
-  } catch (error) {
-    const stack = error instanceof Error ? (error.stack ?? error.message) : String(error)
-    throw new CommandError(ExitCode.simulatorBug, `a bug of the simulator ended the run; please report it:\n${stack}`)
-  }
+/** Turns a run that throws into the exit code for a simulator bug. */
+function guarded(simulator: Simulator): Simulator {
+  const run: Simulator['run'] = (plan, options) =>
+    simulator.run(plan, options).catch((error: unknown) => {
+      const stack = error instanceof Error ? (error.stack ?? error.message) : String(error)
+      throw new CommandError(ExitCode.simulatorBug, `a bug in the simulator ended the run; please report it:\n${stack}`)
+    })
+  return { ...simulator, run }
 }
 
-function printResult(plan: Plan, result: RunResult): void {
-  const { events, virtualUs, violations, hash, timeline } = result
-  for (const line of timelineLines(timeline)) print(line)
-  if (timeline.length > 0) print('')
-  print(
+/** Older plan files do not record their failure, so every file that passes gets this advice. */
+function searchAdvice(path: string, { mutant }: ReplayOptions): readonly string[] {
+  const command = `npx samsa replay ${asTyped(path)}${mutant === undefined ? '' : ` --mutant ${mutant}`} --search`
+  return [`If this plan used to fail, the bug is fixed or its timing has moved. Try nearby timings: ${command}`]
+}
+
+function printResult(plan: Plan, result: RunResult, advice: readonly string[]): void {
+  const { events, virtualUs, hash, timeline } = result
+  const lines = [
+    ...timelineLines(timeline),
+    ...(timeline.length > 0 ? [''] : []),
     `seed ${plan.seed}, ${plan.mutant ?? 'correct broker'}: ${events} events, ${instant(virtualUs)} of virtual time`,
-  )
-  if (violations.length === 0) print('no promise was broken')
-  for (const violation of violations) print(violationLine(violation))
-  print(`hash ${hash}`)
+    ...replayLines(plan, result),
+    ...advice,
+    `hash ${hash}`,
+  ]
+  // A plan from someone else may have control characters in its names and notes. Stack traces keep their line breaks.
+  for (const line of lines) print(line.split('\n').map(printable).join('\n'))
 }
 
-function violationLine({ kind, invariant, message, atUs, event }: Violation): string {
-  return `${kind}: ${invariant} (at ${instant(atUs)}, event ${event}): ${message}`
-}
-
-function resultJson(plan: Plan, result: RunResult): object {
+function resultJson(plan: Plan, result: RunResult, reproduced: boolean): object {
   return {
     seed: plan.seed,
     mutant: plan.mutant,
@@ -90,5 +120,7 @@ function resultJson(plan: Plan, result: RunResult): object {
     virtualMs: Math.round(result.virtualUs / 1_000),
     struck: Object.fromEntries(result.struck),
     coverage: Object.fromEntries(result.coverage),
+    neverFired: unfiredFaults(plan, result),
+    savedFailure: plan.failure && { ...plan.failure, reproduced },
   }
 }

@@ -20,17 +20,20 @@ const jobs = integerIn(1, 256)
 export function addChaos(program: Command, argv: readonly string[], done: Done): void {
   program
     .command('chaos')
-    .description('run a campaign of seeded runs under faults')
+    .description('simulate many seeds with random faults, and check invariants in each run')
     .option('--seeds <n>', 'number of seeds (default: 200, or as many as --minutes allow)', count)
     .option('--from <seed>', 'the first seed', seed, 1)
     .option('--jobs <n>', 'number of parallel runs', jobs, availableParallelism())
     .option('--minutes <m>', 'stop after this many minutes', positiveMinutes)
-    .option('--mutant <name>', 'put a historical bug back into the broker')
-    .option('--twice', 'run each seed twice and compare')
+    .option(
+      '--mutant <name>',
+      'put a historical bug back into the broker; stops at the first catch unless --seeds or --minutes is given',
+    )
+    .option('--twice', 'run each seed twice and check that both runs are identical')
     .option('--controllers <n>', 'only clusters with this many controllers (1 to 5)', integerIn(1, CONTROLLERS_MAX))
     .option('--brokers <n>', 'only clusters with this many brokers (0 to 5)', integerIn(0, BROKERS_MAX))
     .option('--workload <names>', 'only clusters that run one of these workloads, separated by commas')
-    .option('--with <services>', 'run these beside the cluster: registry, mirror, processors, separated by commas')
+    .option('--with <services>', 'also run these services, separated by commas: registry, mirror, processors')
     .option('--json <file>', 'write the result as JSON')
     .action(async (options: ChaosOptions) => {
       const { chaos } = await import('./chaos.ts')
@@ -43,12 +46,13 @@ export function addReplay(program: Command, done: Done): void {
     .command('replay')
     .description('run one seed or plan and show what happened')
     .argument('<seed|plan.json>', 'a seed, or the path of a plan')
-    .option('--mutant <name>', 'put a historical bug back into the broker (a plan names its own)')
+    .option('--mutant <name>', "put a historical bug back into the broker (replaces the plan's own)")
     .option('--controllers <n>', 'only clusters with this many controllers (1 to 5)', integerIn(1, CONTROLLERS_MAX))
     .option('--brokers <n>', 'only clusters with this many brokers (0 to 5)', integerIn(0, BROKERS_MAX))
     .option('--workload <names>', 'only clusters that run one of these workloads, separated by commas')
-    .option('--with <services>', 'run these beside the cluster: registry, mirror, processors, separated by commas')
-    .option('--json', 'print one JSON object instead')
+    .option('--with <services>', 'also run these services, separated by commas: registry, mirror, processors')
+    .option('--search [runs]', 'if the plan does not fail, try nearby fault timings (default: 500 runs)', count)
+    .option('--json', 'print one JSON object instead of the timeline')
     .option('--html <file>', 'write a page that shows the run in a browser, step by step')
     .action(async (what: string, options: ReplayOptions) => {
       const { replay } = await import('./replay.ts')
@@ -59,11 +63,12 @@ export function addReplay(program: Command, done: Done): void {
 export function addMutants(program: Command, argv: readonly string[], done: Done): void {
   program
     .command('mutants')
-    .description('put historical bugs back, one at a time, and see whether each is caught')
-    .option('--seeds <n>', 'try at most this many seeds on each', count, 500)
+    .description('put historical bugs back, one at a time, and check that the simulator catches each')
+    .option('--seeds <n>', 'maximum number of seeds for each mutant', count, 500)
     .option('--jobs <n>', 'number of mutants tested in parallel', jobs, availableParallelism())
+    .option('--list', 'print the name and description of each mutant, and run nothing')
     .option('--only <name>', 'test only this mutant')
-    .option('--no-shrink', 'stop at the first seed that catches a mutant, and keep its plan whole')
+    .option('--no-shrink', 'stop at the first seed that catches a mutant, and do not shrink its plan')
     .option('--json <file>', 'write the result as JSON')
     .action(async (options: MutantsOptions) => {
       const { mutants } = await import('./mutants.ts')
@@ -74,7 +79,7 @@ export function addMutants(program: Command, argv: readonly string[], done: Done
 export function addDemo(program: Command, argv: readonly string[], done: Done): void {
   program
     .command('demo')
-    .description('a short tour: the correct broker passes, then a mutant is caught, shrunk and explained')
+    .description('a short tour: a historical bug is caught and explained, then the correct broker is tested')
     .option('--seeds <n>', 'number of seeds for the correct broker', count, 200)
     .option('--jobs <n>', 'number of parallel runs', jobs, availableParallelism())
     .action(async (options: DemoOptions) => {

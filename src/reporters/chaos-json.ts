@@ -4,6 +4,7 @@
  */
 
 import type { BrokenSeed, ChaosReport } from './chaos-report.ts'
+import { checkedInvariants, neverCalled } from './checked.ts'
 import { neverHappened } from './tally.ts'
 
 /** The report as a value that `JSON.stringify` takes. */
@@ -24,6 +25,8 @@ export function chaosJson(report: ChaosReport): object {
     struck: Object.fromEntries(report.struck),
     coverage: Object.fromEntries(report.coverage),
     neverHappened: neverHappened(report),
+    neverCalled: neverCalled(report),
+    checked: Object.fromEntries(checkedInvariants(report).map(({ name, runs }) => [name, runs])),
     eventsPerRun,
     shrunk: told === undefined ? null : shrunkJson(told),
     ...provenance,

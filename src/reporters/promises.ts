@@ -67,17 +67,21 @@ export const promises: Readonly<Record<string, Readonly<Record<string, string>>>
     'S17 dead generations commit nothing': 'Who is no longer in a group cannot commit positions for it.',
     'S8 member epochs never fall': 'The epochs of a group and its members never go back.',
   },
-  Services: {
+  Mirror: {
     'mirrored records keep their order':
       'A mirror copies every record unchanged, and none before those that precede it.',
     'mirrored records do not come back': 'No mirror copies a record back to the cluster that it came from.',
     'translated offsets skip nothing': 'A group that moves to the other cluster misses no record.',
     'checkpoints follow their records': 'A checkpoint never points beyond the records that are copied.',
     'the mirror catches up': 'Once faults are over, the target gets all records, settings and positions of groups.',
+  },
+  'Schema registry': {
     'no id means two schemas': 'A schema id stands for one schema, on every registry instance and for ever.',
     'no incompatible schema is accepted': 'Every version of a subject satisfies its compatibility level.',
     'acknowledged registrations stay': 'A registered schema keeps its id and version until it is deleted.',
     'the registry answers': 'Once faults are over, every registry instance accepts valid changes.',
+  },
+  Services: {
     'services do not throw': 'A program beside the cluster meets no error that it does not handle.',
   },
   Disk: {

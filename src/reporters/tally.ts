@@ -4,6 +4,7 @@
  */
 
 import type { BrokenSeed, ChaosReport } from './chaos-report.ts'
+import { checkedInvariants, neverCalled, servedApis } from './checked.ts'
 import { counted, duration, grouped } from './figures.ts'
 import { beyondThePromise, clusterEvents, clusterStrikes, eventWords, strikeWords } from './words.ts'
 
@@ -35,36 +36,52 @@ export function sizeLine(report: ChaosReport): string {
   return `${counted(seeds, 'seed')}, ${counted(events, 'event')}, ${virtual} of virtual time in ${duration(wallMs)} (${perSecond} events/s), hash ${hash}`
 }
 
-/** What struck how often and what never happened, a few lines for a terminal. */
+/** Lines for a terminal: which faults were injected how often, and what the campaign did not cover. */
 export function tallyLines(report: ChaosReport): readonly string[] {
   const strikes = [...report.struck].filter(([, count]) => count > 0).sort(([, a], [, b]) => b - a)
   const lines = strikes.map(([kind, count]) => `  ${grouped(count).padStart(9)}  ${kind}`)
-  const never = neverHappened(report)
+  const unchecked = checkedInvariants(report).filter(({ runs }) => runs === 0)
+  const missing = [...new Set(unchecked.flatMap(({ needs }) => needs ?? []))]
+  const listed = (label: string, names: readonly string[]) =>
+    names.length === 0 ? [] : [`${label}: ${names.join(', ')}.`]
   return [
-    'Faults that struck:',
+    'Faults injected:',
     ...(lines.length > 0 ? lines : ['          none']),
-    `Never happened: ${never.length > 0 ? never.join(', ') : 'nothing; everything known was seen'}.`,
+    ...listed('Never happened', unseen(report)),
+    ...listed('APIs never called', neverCalled(report)),
+    ...listed(`${counted(unchecked.length, 'invariant')} not checked, because no run had`, missing),
+    summaryLine(report),
   ]
 }
 
-/** Kinds of faults and of events that are known and were never seen, by name. */
-export function neverHappened(report: Pick<ChaosReport, 'struck' | 'coverage'>): readonly string[] {
-  // One node alone does nothing of what only the nodes of a cluster do.
-  const impossible: readonly string[] = sawClusters(report)
-    ? beyondThePromise
-    : [...beyondThePromise, ...clusterStrikes, ...clusterEvents]
-  // Only plans with a mirror have two clusters to cut apart.
-  const expected = Object.keys(strikeWords).filter((kind) => kind !== 'cluster-cut' && !impossible.includes(kind))
-  const strikes = expected.filter((kind) => !report.struck.get(kind))
+/** How much of the broker the campaign covered, in one line. */
+export function summaryLine(report: ChaosReport): string {
+  const injected = Object.keys(strikeWords).flatMap((kind) => report.struck.get(kind) || [])
+  const total = injected.reduce((sum, count) => sum + count, 0)
+  const invariants = checkedInvariants(report)
+  const checked = invariants.filter(({ runs }) => runs > 0)
+  const served = servedApis().length
   return [
-    ...strikes,
-    ...Object.keys(eventWords).filter((type) => !impossible.includes(type) && !report.coverage.get(type)),
+    `Injected ${counted(total, 'fault')} of ${counted(injected.length, 'kind')}`,
+    `called ${served - neverCalled(report).length} of ${served} APIs`,
+    `checked ${checked.length} of ${invariants.length} invariants.`,
+  ].join(', ')
+}
+
+/** Every kind of fault and broker event that did not occur, including those that the campaign's plans cannot have. */
+export function unseen({ struck, coverage }: Pick<ChaosReport, 'struck' | 'coverage'>): readonly string[] {
+  return [
+    ...Object.keys(strikeWords).filter((kind) => !struck.get(kind)),
+    ...Object.keys(eventWords).filter((type) => !coverage.get(type)),
   ]
 }
 
-/** Whether some plan had several nodes. */
-export function sawClusters({ struck }: Pick<ChaosReport, 'struck'>): boolean {
-  return clusterStrikes.some((kind) => struck.has(kind))
+/** The kinds of faults and broker events that the campaign's plans could have had, but that did not occur. */
+export function neverHappened(report: Pick<ChaosReport, 'struck' | 'coverage'>): readonly string[] {
+  const sawClusters = clusterStrikes.some((kind) => report.struck.has(kind))
+  // Only plans with a mirror have two clusters to separate.
+  const impossible = ['cluster-cut', ...beyondThePromise, ...(sawClusters ? [] : [...clusterStrikes, ...clusterEvents])]
+  return unseen(report).filter((name) => !impossible.includes(name))
 }
 
 /** For each promise that was broken how often, what was seen first, and on a line of its own how to see that again. */

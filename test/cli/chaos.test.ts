@@ -10,8 +10,10 @@ test('a small campaign says what struck, what came out and where the report is',
   const { code, stdout } = await run('chaos', '--seeds', '6', '--jobs', '2', '--json', 'out.json')
   expect(code).toBe(0)
   expect(stdout).toContain('No promise was broken.')
-  expect(stdout).toContain('Faults that struck:')
+  expect(stdout).toContain('Faults injected:')
   expect(stdout).toMatch(/Never happened: /)
+  expect(stdout).toMatch(/^APIs never called: .*DescribeLogDirs/m)
+  expect(stdout).toMatch(/not checked, because no run had: .*a mirror, a registry/)
   const [, page] = /^Report: (.+)$/m.exec(stdout) ?? []
   expect(readFileSync(path(page!), 'utf8')).toContain('<svg')
   const result = readJson('out.json')
@@ -32,15 +34,20 @@ test('the hash of a campaign does not depend on the number of jobs, nor on runni
 
 test('a broken promise is told as a story with one command, which shows it again', async () => {
   const mutant = 'redpanda-3077-only-the-last-batch-is-remembered'
-  const { code, stdout } = await run('chaos', '--seeds', '6', '--mutant', mutant, '--json', 'out.json')
+  const { code, stdout } = await run('chaos', '--mutant', mutant, '--json', 'out.json')
   expect(code).toBe(10)
   const story = stdout.slice(stdout.indexOf('A PROMISE IS BROKEN')).split('\n\n')[0]!
   expect(story.trimEnd().split('\n').length).toBeLessThanOrEqual(12)
   const [, plan] = /Replay it: npx samsa replay (\S+)/.exec(story) ?? []
-  const { violations, shrunk } = readJson('out.json')
+  const { violations, shrunk, seeds } = readJson('out.json')
+  // The campaign has stopped at the first seed that caught the mutant.
+  expect(violations).toMatchObject([{ seed: seeds }])
   expect(violations[0]).toMatchObject({ mutant, kind: 'safety', invariant: expect.any(String) })
   expect(violations[0].plan).toEqual(readJson(plan!))
+  const { invariant } = violations[0]
+  expect(readJson(plan!).failure).toMatchObject({ invariant, hash: shrunk.hash, samsaVersion: expect.any(String) })
   const replay = await run('replay', plan!)
+  expect(replay.stdout).toContain('The saved failure is reproduced exactly.')
   expect(replay.stdout.endsWith(`hash ${shrunk.hash}\n`)).toBe(true)
   expect(replay.code).toBe(10)
 })

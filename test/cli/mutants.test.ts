@@ -3,7 +3,13 @@ import { expect, test } from 'vitest'
 import { mutants } from '../../src/sim/mutants/table.ts'
 import { samsaInTests } from './samsa.ts'
 
-const { start, path } = samsaInTests()
+const { run, start, path } = samsaInTests()
+
+test('--list prints one line for each mutant, and runs nothing', async () => {
+  const { code, stdout } = await run('mutants', '--list')
+  expect(code).toBe(0)
+  expect(stdout.match(/^\S+(?= +[A-Z])/gm)).toEqual(mutants.map(({ name }) => name))
+})
 
 test('mutants say beforehand how long they take, and Ctrl-C shows what became of each', async () => {
   const samsa = start(['mutants', '--jobs', '1', '--json', 'mutants.json'])

@@ -64,6 +64,32 @@ test('a plan that PowerShell saved, as UTF-16 with Windows line ends, is the sam
   expect(JSON.parse(saved.stdout)).toEqual(JSON.parse(plain.stdout))
 })
 
+test('a field that is given twice is refused, because one of its values would be ignored', async () => {
+  writeFileSync(path('plan.json'), JSON.stringify(generatePlan(4)).replace('"seed":', '"seed":5,\n"seed":'))
+  expect(await run('replay', 'plan.json')).toMatchObject({
+    code: 64,
+    stderr: expect.stringContaining('line 2: seed is given twice'),
+  })
+})
+
+test('replay says when a saved failure no longer shows, and --search finds it at a nearby timing', async () => {
+  const released = JSON.parse(readFileSync(new URL('../released/plans/kafka-3919.json', import.meta.url), 'utf8'))
+  const invariant = 'S1 acknowledged records survive'
+  const failure = { kind: 'safety', invariant, message: 'gone', atUs: 1, hash: '0'.repeat(16), samsaVersion: '0.0.9' }
+  // The power fails just before the records are sent.
+  const faults = [{ id: 1, trigger: { on: 'time', atMs: 9300 }, strike: { kind: 'power-loss', downMs: 1 } }]
+  const operations = released.operations.slice(1, 2)
+  writeFileSync(path('plan.json'), JSON.stringify({ ...released, operations, faults, failure }))
+  const missed = await run('replay', 'plan.json')
+  expect(missed.stdout).toContain('THE SAVED FAILURE NO LONGER SHOWS (saved by samsa 0.0.9')
+  expect(missed.stdout).toContain('npx samsa replay plan.json --search')
+  const searched = await run('replay', 'plan.json', '--search', '--json')
+  const { savedFailure, search } = JSON.parse(searched.stdout)
+  expect([missed.code, searched.code, savedFailure.reproduced]).toEqual([0, 10, false])
+  expect(search.found.violation.invariant).toBe(invariant)
+  expect((await run('replay', search.found.path)).stdout).toContain('The saved failure is reproduced exactly.')
+})
+
 test('a reader that goes away early is no error', async () => {
   const samsa = start(['replay', '3'])
   samsa.child.stdout?.destroy()

@@ -5,10 +5,11 @@
 
 import { mutantNamed } from '../../sim/mutants/table.ts'
 import type { ChaosReport, ToldFailure } from '../chaos-report.ts'
+import { type CheckedInvariant, checkedInvariants, neverCalled } from '../checked.ts'
 import { counted, grouped, instant } from '../figures.ts'
-import { promiseOf, promises } from '../promises.ts'
+import { promiseOf } from '../promises.ts'
 import { brokenPromise, reproducedClause, sentence, shrinkingClause, storyEntries, whatIsWrong } from '../story.ts'
-import { differenceLines, neverHappened, sawClusters, sizeLine, verdictLines } from '../tally.ts'
+import { differenceLines, sizeLine, summaryLine, unseen, verdictLines } from '../tally.ts'
 import { timelineLines } from '../timeline.ts'
 import { eventWords, strikeWords } from '../words.ts'
 import type { Charts } from './count-charts.ts'
@@ -26,11 +27,9 @@ export function chaosPage(
   failurePage?: string,
 ): string {
   const first = reports.find(({ report }) => report.told !== undefined)?.report
-  const promised = promisesSection(reports.some(({ report }) => sawClusters(report)))
-  const sections = reports.map(({ title, report }, index) => {
-    // All runs are held to the same promises: they are listed once.
+  const sections = reports.map(({ title, report }) => {
     const link = failurePage === undefined || report !== first ? '' : linkTo(failurePage)
-    return section({ title, report, charts, promised: index === 0 ? promised : '', link })
+    return section({ title, report, charts, link })
   })
   return pageFrame(`samsa: ${reports[0]?.title ?? 'chaos'}`, sections)
 }
@@ -43,13 +42,11 @@ interface Section {
   readonly title: string
   readonly report: ChaosReport
   readonly charts: Charts | undefined
-  /** HTML of what all runs were held to. */
-  readonly promised: string
   /** HTML that leads to the failure. */
   readonly link: string
 }
 
-function section({ title, report, charts, promised, link }: Section): string {
+function section({ title, report, charts, link }: Section): string {
   const isFine = report.broken.length + report.differences.length === 0
   const isAsWished = report.mutant === null ? isFine : report.broken.length > 0 && !isOfCorrectBroker(report)
   const differences = differenceLines(report).map((line) => `<p>${escapeHtml(line)}</p>`)
@@ -61,7 +58,7 @@ function section({ title, report, charts, promised, link }: Section): string {
     report.told === undefined ? '' : toldSection(report.told),
     differences.join(''),
     brokenSection(report),
-    promised,
+    checkedSection(report),
     triedSection(report, charts),
     folded('How it was run, and on which machine', [provenance(report)]),
   ]
@@ -136,28 +133,42 @@ function brokenSection({ broken, mutant, seedOptions = '' }: ChaosReport): strin
   ])
 }
 
-/** What the judges of every run look for. */
-function promisesSection(hadClusters: boolean): string {
-  const groups = Object.entries(promises).filter(([about]) => about !== 'Replicas' || hadClusters)
-  const cards = groups.map(([about, group]) => {
-    const lines = Object.values(group).map((promise) => `<li>${prose(promise)}</li>`)
-    return `<section><h3>${escapeHtml(about)}</h3><ul>${lines.join('')}</ul></section>`
+/** The invariants that applied to at least one run, and then those that applied to none. */
+function checkedSection(report: ChaosReport): string {
+  const invariants = checkedInvariants(report)
+  const checked = invariants.filter(({ runs }) => runs > 0)
+  const unchecked = invariants.filter(({ runs }) => runs === 0)
+  const inRuns = ({ runs }: CheckedInvariant) => `${grouped(runs)} of ${counted(report.seeds, 'run')}`
+  const because = ({ needs }: CheckedInvariant) => (needs === undefined ? 'no runs' : `no run had ${needs}`)
+  const rest = folded(`What was not checked (${counted(unchecked.length, 'invariant')})`, [cards(unchecked, because)])
+  return `<h2>What was checked</h2>${cards(checked, inRuns)}\n${unchecked.length === 0 ? '' : rest}`
+}
+
+function cards(invariants: readonly CheckedInvariant[], noteOf: (invariant: CheckedInvariant) => string): string {
+  const sections = [...new Set(invariants.map(({ group }) => group))].map((group) => {
+    const items = invariants
+      .filter((invariant) => invariant.group === group)
+      .map(
+        (invariant) =>
+          `<li>${prose(invariant.description)} <span class="soft">(${escapeHtml(noteOf(invariant))})</span></li>`,
+      )
+    return `<section><h3>${escapeHtml(group)}</h3><ul>${items.join('')}</ul></section>`
   })
-  return `<h2>What was checked in every run</h2><div class="promises">${cards.join('\n')}</div>`
+  return `<div class="promises">${sections.join('\n')}</div>`
 }
 
 function triedSection(report: ChaosReport, charts: Charts | undefined): string {
   const struck = [...report.struck].sort(([, a], [, b]) => b - a)
   const coverage = [...report.coverage].map(([name, count]) => [inWords(name, eventWords), grouped(count)] as const)
-  const never = neverHappened(report).map(
-    (name) => `<li>${escapeHtml(inWords(name, { ...strikeWords, ...eventWords }))}</li>`,
-  )
+  const never = unseen(report).map((name) => `<li>${escapeHtml(inWords(name, { ...strikeWords, ...eventWords }))}</li>`)
+  const uncalled = neverCalled(report)
   const bars = charts && struck.length > 0 ? charts.bars('Faults that struck, by kind', struck) : ''
   const sizes =
     charts && report.eventsPerRun.length > 0
       ? charts.histogram('Runs by their number of events', report.eventsPerRun)
       : ''
   return `<h2>What was tried</h2>
+<p>${prose(summaryLine(report))}</p>
 ${charts === undefined ? `<p>${escapeHtml(WITHOUT_CHARTS)}</p>` : ''}
 <div class="charts">${figure('Faults that struck', bars)}${figure('Runs, by their number of events', sizes)}</div>
 ${folded('What each fault does, and how often it struck', [
@@ -168,8 +179,9 @@ ${folded('What each fault does, and how often it struck', [
 ])}
 ${folded('What was seen of the brokers', [countTable('times', coverage)])}
 ${folded('What never happened', [
-  never.length > 0 ? `<ul>${never.join('')}</ul>` : '<p>Everything that is known was seen.</p>',
-])}`
+  never.length > 0 ? `<ul>${never.join('')}</ul>` : '<p>Every kind of fault and broker event occurred.</p>',
+])}
+${uncalled.length === 0 ? '' : folded(`APIs that were never called (${uncalled.length})`, [`<p>${escapeHtml(uncalled.join(', '))}</p>`])}`
 }
 
 function figure(title: string, svg: string): string {

@@ -17,6 +17,7 @@ import type { Fault, LeftBroken, Plan } from '../plan/plan.ts'
 import { isCluster } from '../plan/topology.ts'
 import { Arrivals } from './arrivals.ts'
 import { Clients } from './clients.ts'
+import { requestCounter } from './features.ts'
 import type { Moment, Onlooker } from './onlooker.ts'
 import { OPERATOR, Operator } from './operator.ts'
 import type { Server } from './server.ts'
@@ -171,6 +172,7 @@ export class Run implements RunContext {
   }
 
   #asked(request: SeenRequest): void {
+    this.covered(requestCounter(request.api))
     this.#arrivals?.announce(request)
     this.#byNode.get(request.server)!.site.onRequest(request)
     const node = this.#byNode.has(request.client) ? request.client : request.server

@@ -14,6 +14,7 @@ import { canonicalPlan } from '../plan/canonical.ts'
 import { parsePlan } from '../plan/parse.ts'
 import type { Plan } from '../plan/plan.ts'
 import { Director } from './director.ts'
+import { featureCounter, featuresOf } from './features.ts'
 import type { Onlooker } from './onlooker.ts'
 import { Run } from './run.ts'
 import type { RunResult } from './verdict.ts'
@@ -73,6 +74,7 @@ export async function simulate(planned: Plan, host: Host, given: SimulateOptions
     run.violated(isStuck ? 'liveness' : 'simulator', 'time goes on', messageOf(error))
     if (error instanceof Error && error.stack !== undefined) run.timeline?.add('verdict', error.stack)
   }
+  for (const feature of featuresOf(plan, run)) run.covered(featureCounter(feature))
   return {
     violations: run.violations,
     hash: hash.digest,

@@ -41,6 +41,13 @@ describe('a campaign', () => {
     }
   })
 
+  test('can end with the lowest seed that fails, whatever the number of jobs', async () => {
+    const expected = await campaign({ seeds: 50 })
+    for (const jobs of [1, 3, 8]) {
+      expect(await campaign({ untilFailure: true, pool: disorderlyPool(jobs, brokenEvery50) })).toEqual(expected)
+    }
+  })
+
   test('folds the hashes of the runs in the order of the seeds', async () => {
     const { hash } = await campaign({ from: 5, seeds: 3 })
     const expected = createHash('sha256')

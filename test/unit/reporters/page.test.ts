@@ -50,13 +50,14 @@ test('a report of a mutant has its story and source', () => {
   expect(html).toContain(escapeHtml(mutant!.source))
 })
 
-test('the page says what was checked, in plain words', () => {
-  expect(page()).toContain('No promise was broken in 20 runs under faults')
-  expect(page()).toContain('<li>A record that a producer sends again is stored once.</li>')
-  expect(page()).not.toContain('A new leader has every committed record.')
-  expect(page(chaosReport({ struck: new Map([['network-split', 1]]) }))).toContain(
-    'A new leader has every committed record.',
-  )
+test('the page lists an invariant as checked only if a run exercised what it is about', () => {
+  const html = page(chaosReport({ coverage: new Map([['runs with idempotent producers', 12]]) }))
+  const [checked, unchecked] = html.split('What was not checked')
+  expect(checked).toContain('No promise was broken in 20 runs under faults')
+  expect(checked).toMatch(/is stored once\. <span class="soft">\(12 of 20 runs\)/)
+  expect(checked).not.toMatch(/mirror|registry|new leader/i)
+  expect(unchecked).toContain('(no run had a mirror)')
+  expect(unchecked).toContain('APIs that were never called')
 })
 
 test('without d3-node the page says that charts are left out, and still has the numbers', () => {

@@ -1,0 +1,92 @@
+/** What a campaign really checked: in how many runs each invariant applied, and which APIs were never called. */
+
+import { handlersOf } from '../broker/handlers/table.ts'
+import { type Feature, featureCounter, requestCounter } from '../sim/run/features.ts'
+import type { ChaosReport } from './chaos-report.ts'
+import { promises } from './promises.ts'
+
+export interface CheckedInvariant {
+  readonly group: string
+  readonly name: string
+  readonly description: string
+  /** What a run must exercise for the invariant to apply; undefined if it applies to every run. */
+  readonly needs: Feature | undefined
+  /** The number of runs to which it applied. */
+  readonly runs: number
+}
+
+/** The feature that the invariants of a group need. Groups that are not listed apply to every run. */
+const neededByGroup: Readonly<Record<string, Feature>> = {
+  Records: 'records',
+  Replicas: 'replicated records',
+  'Consumer groups': 'consumer groups',
+  'Schema registry': 'a registry',
+  Mirror: 'a mirror',
+  Services: 'services',
+  'Stream processors': 'stream processors',
+}
+
+/** Invariants that need another feature than their group does. */
+const exceptions: Readonly<Partial<Record<Feature, readonly string[]>>> = {
+  brokers: ['S24 protocol', 'S7 shown as committed', 'S21 registrations', 'S21 registration answers', 'S21 topics'],
+  'several nodes': [
+    'S2 log matching',
+    'S2 followers copy their leader',
+    'S7 metadata matching',
+    'L3 the quorum has a leader and keeps it',
+    'L4 brokers are unfenced and metadata converges',
+  ],
+  records: [
+    'S1 leaders have what is committed',
+    'S2 committed records stay',
+    'S6 partition leaders are as committed',
+    'S8 monotone epochs',
+    'S8 other leader epochs are refused',
+    'S9 watermarks',
+    'S9 shown is committed',
+    'L7 records are flushed',
+  ],
+  'replicated records': [
+    'S21 eligible leaders',
+    'S21 ISRs grow as asked',
+    'S23 unclean stops exclude',
+    'L1 replicas catch up',
+  ],
+  'idempotent producers': ['S10 idempotence', 'S11 per-producer order'],
+  'offset lookups': ['S5 offsets for times'],
+  'deleted records': ['S1 retention deletes what it may', 'S1 deletions last', 'L7 expired records go'],
+  'deleted topics': ['L7 leftovers go'],
+  compaction: ['S19 compaction', 'S19 deletions reach every replica', 'L7 logs are compacted'],
+  'metadata snapshots': ['S22 snapshots', 'L7 snapshots are taken'],
+  'consumer groups': ['L6 groups get stable', 'L6 partitions find a reader'],
+  'the consumer group protocol': ['S16 assigned partitions have one owner', 'S8 member epochs never fall'],
+  'offset commits': ['S17 committed positions stay', 'S17 dead generations commit nothing'],
+  'a full disk': ['a full disk ends no broker', 'L7 room is noticed'],
+  'a damaged disk': ['S1 loss is noticed'],
+}
+
+/** Every invariant, in the order of `promises`, with the number of runs to which it applied. */
+export function checkedInvariants({
+  coverage,
+  seeds,
+}: Pick<ChaosReport, 'coverage' | 'seeds'>): readonly CheckedInvariant[] {
+  const features = Object.keys(exceptions) as Feature[]
+  return Object.entries(promises).flatMap(([group, invariants]) =>
+    Object.entries(invariants).map(([name, description]) => {
+      const needs = features.find((feature) => exceptions[feature]?.includes(name)) ?? neededByGroup[group]
+      const runs = needs === undefined ? seeds : (coverage.get(featureCounter(needs)) ?? 0)
+      return { group, name, description, needs, runs }
+    }),
+  )
+}
+
+/** The names of all APIs that a broker or controller serves, in the order of their keys. */
+export function servedApis(): readonly string[] {
+  const handlers = [...handlersOf('broker').values(), ...handlersOf('controller').values()]
+  return [...new Set(handlers.toSorted((a, b) => a.api.key - b.api.key).map(({ api }) => api.name))]
+}
+
+/** The served APIs of which no request was sent over the network. */
+export function neverCalled({ coverage }: Pick<ChaosReport, 'coverage'>): readonly string[] {
+  return servedApis().filter((name) => !coverage.has(requestCounter({ name })))
+}

@@ -1,0 +1,67 @@
+/**
+ * The features of Kafka that a run exercised. An invariant about a feature holds trivially in a run without it, so reports count
+ * only the runs that had it. Features and requests are counted in the run's `coverage`.
+ */
+
+import { apis } from '../../protocol/apis.ts'
+import type { Plan } from '../plan/plan.ts'
+import { isCluster, nodesIn } from '../plan/topology.ts'
+import type { RunTallies } from './verdict.ts'
+
+type Seen = Pick<RunTallies, 'coverage' | 'struck'>
+type Test = (plan: Plan, seen: Seen) => boolean
+
+const saw =
+  (...names: readonly string[]): Test =>
+  (_plan, { coverage }) =>
+    names.some((name) => coverage.has(name))
+const called = (...some: readonly { readonly name: string }[]): Test => saw(...some.map(requestCounter))
+const injected =
+  (...kinds: readonly string[]): Test =>
+  (_plan, { struck }) =>
+    kinds.some((kind) => struck.has(kind))
+const ran =
+  (service: string): Test =>
+  ({ services = [] }) =>
+    services.some(({ kind }) => kind === service)
+
+const produced = called(apis.produce)
+
+const tests = {
+  brokers: (plan) => nodesIn(plan, 'broker').length > 0,
+  'several nodes': isCluster,
+  records: produced,
+  'replicated records': (plan, seen) => produced(plan, seen) && Number(plan.settings['default.replication.factor']) > 1,
+  'idempotent producers': called(apis.initProducerId),
+  'offset lookups': called(apis.listOffsets),
+  'deleted records': saw('SegmentDeleted', 'LogStartMoved'),
+  'deleted topics': called(apis.deleteTopics),
+  compaction: saw('LogCleaned'),
+  'metadata snapshots': saw('SnapshotWritten'),
+  'consumer groups': called(apis.joinGroup, apis.consumerGroupHeartbeat),
+  'the consumer group protocol': called(apis.consumerGroupHeartbeat),
+  'offset commits': called(apis.offsetCommit),
+  'a full disk': saw('DiskFilled'),
+  'a damaged disk': injected('rot', 'wiped-disk'),
+  'a mirror': ran('mirror'),
+  'a registry': ran('registry'),
+  'stream processors': ran('processors'),
+  services: ({ services = [] }) => services.length > 0,
+} satisfies Readonly<Record<string, Test>>
+
+export type Feature = keyof typeof tests
+
+/** Returns the features that a finished run exercised. */
+export function featuresOf(plan: Plan, seen: Seen): readonly Feature[] {
+  return (Object.keys(tests) as Feature[]).filter((feature) => tests[feature](plan, seen))
+}
+
+/** The name under which `coverage` counts the runs that exercised a feature. */
+export function featureCounter(feature: Feature): string {
+  return `runs with ${feature}`
+}
+
+/** The name under which `coverage` counts the requests of an API. */
+export function requestCounter({ name }: { readonly name: string }): string {
+  return `${name} requests`
+}
