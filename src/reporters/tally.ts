@@ -44,9 +44,11 @@ export function tallyLines(report: ChaosReport): readonly string[] {
   const missing = [...new Set(unchecked.flatMap(({ needs }) => needs ?? []))]
   const listed = (label: string, names: readonly string[]) =>
     names.length === 0 ? [] : [`${label}: ${names.join(', ')}.`]
+  const injected = ['Faults injected:', ...(lines.length > 0 ? lines : ['          none'])]
+  // The gaps qualify a campaign that passes. After a failure they would only distract from it.
+  if (report.broken.length > 0) return [...injected, summaryLine(report)]
   return [
-    'Faults injected:',
-    ...(lines.length > 0 ? lines : ['          none']),
+    ...injected,
     ...listed('Never happened', unseen(report)),
     ...listed('APIs never called', neverCalled(report)),
     ...listed(`${counted(unchecked.length, 'invariant')} not checked, because no run had`, missing),

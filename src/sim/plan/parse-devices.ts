@@ -10,8 +10,8 @@ const MILLION = 1_000_000
 const DRIFT_PPM_END = 100_000
 const TIMEOUT_US_MAX = 3600 * MILLION
 const BUFFER_BYTES_MAX = 2 ** 30
-/** Late enough that no skew moves a clock to before 1970. */
-const EPOCH_MS = { min: Date.UTC(1990, 0), max: Date.UTC(2200, 0) }
+/** The years 1990 to 2200: no skew moves a clock to before 1970. */
+const EPOCH_MS = { min: 631_152_000_000, max: 7_258_118_400_000 }
 
 const latency = integer(0, planLimits.latencyUs, 'a whole number of microseconds')
 const timeout = integer(1, TIMEOUT_US_MAX, 'a whole number of microseconds')
