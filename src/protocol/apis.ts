@@ -1,8 +1,8 @@
 /**
- * The table of APIs: key, schemas, versions. What is in it is what this program can read and write; whether a broker
- * advertises it is the broker's to say.
+ * The APIs that samsa can encode and decode, with their keys, schemas and versions. The broker decides which of them to
+ * advertise.
  *
- * Source: Kafka 4.2's `ApiKeys` and message definitions. Keys that are absent are not implemented yet.
+ * Source: Kafka 4.2's `ApiKeys` and message definitions. Missing keys are not implemented.
  */
 
 import { produceRequest, produceResponse } from './messages/00-produce.ts'
@@ -78,9 +78,9 @@ export interface Api<Request extends Message = Message, Response extends Message
   readonly name: string
   readonly request: Request
   readonly response: Response
-  /** The versions that are understood. */
+  /** The supported versions. */
   readonly versions: VersionRange
-  /** What ApiVersions says: `versions`, but for Produce, which begins at 0 there. */
+  /** The range in ApiVersions responses. It equals `versions`, except that Produce starts at 0. */
   readonly advertised: VersionRange
   /** The first version with compact lengths and tagged fields, in body and header. */
   readonly flexibleFrom: number
@@ -183,7 +183,7 @@ export const apis = {
 
 const byKey: ReadonlyMap<number, Api> = new Map(Object.values(apis).map((each): [number, Api] => [each.key, each]))
 
-/** The API with this key, or undefined where it is unknown. */
+/** The API with this key, or undefined if it is unknown. */
 export function apiByKey(key: number): Api | undefined {
   return byKey.get(key)
 }

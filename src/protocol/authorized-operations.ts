@@ -1,16 +1,13 @@
-/**
- * Authorized operations: bits that tell what a client may do with a topic or the cluster (KIP-430). Which bit means what
- * is for whoever authorizes.
- */
+/** The bit sets that say which operations a client may perform on a topic, a group or the cluster (KIP-430). */
 
-/** Operations that were not asked for: the smallest int32. */
+/** The value if the client did not ask for its operations: the smallest int32. */
 export const NO_AUTHORIZED_OPERATIONS = -0x8000_0000
 
-/** Everything that can be done to a topic: read, write, create, delete, alter, describe, and the two of its settings. */
+/** All topic operations: read, write, create, delete, alter, describe, describe configs, alter configs. */
 export const ALL_TOPIC_OPERATIONS = 0b1101_1111_1000
 
-/** Everything that can be done to a group: read, delete, describe, and the two of its settings. */
+/** All group operations: read, delete, describe, describe configs, alter configs. */
 export const ALL_GROUP_OPERATIONS = 0b1101_0100_1000
 
-/** Everything that can be done to a cluster: create, alter, describe, act as a node, its settings, idempotent writes. */
+/** All cluster operations: create, alter, describe, cluster action, describe configs, alter configs, idempotent write. */
 export const ALL_CLUSTER_OPERATIONS = 0b1_1111_1010_0000

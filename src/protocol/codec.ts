@@ -1,8 +1,8 @@
 /**
- * Messages from bytes and to bytes, at one version of their schema.
+ * Encodes and decodes messages at one version of their schema.
  *
- * Malformed bytes and values that cannot be carried are `ProtocolError`s; nothing else is thrown. Decoded byte fields are
- * views of the input. A version is compiled when it is first used and kept with its schema.
+ * Malformed bytes and values that cannot be encoded raise a `ProtocolError`; nothing else is thrown. Decoded byte
+ * fields are views of the input. Each version is compiled on first use and cached with its schema.
  */
 
 import { compileStruct, type MessageCodec } from './compile.ts'
@@ -27,11 +27,11 @@ export function decodeMessage<M extends Message>(
 
 /** Reads the message at the reader's position and leaves the reader after it. */
 export function readMessage<M extends Message>(schema: M, version: number, reader: Reader): Decoded<M> {
-  // The schema's type was inferred from the very fields that the codec was compiled from.
+  // The cast is safe, because the type and the codec come from the same fields.
   return codecOf(schema, version, reader.position).read(reader) as Decoded<M>
 }
 
-/** Encodes a message into one new array, which may be a view of a larger buffer that nobody else has. */
+/** Encodes a message into one new array, which may be a view of a larger private buffer. */
 export function encodeMessage<M extends Message>(schema: M, version: number, value: Encodable<M>): Uint8Array {
   const writer = new Writer({ splits: false })
   writeMessage(schema, version, value, writer)
@@ -39,8 +39,8 @@ export function encodeMessage<M extends Message>(schema: M, version: number, val
 }
 
 /**
- * Encodes a message into parts, in order: byte fields of 1 KiB or more are parts of their own, uncopied, and belong to
- * the output until it was sent. `prefix` is copied before the message.
+ * Encodes a message into a list of parts, after a copy of `prefix`. Byte fields of 1 KiB or more become separate parts
+ * without copying, and must not change until they are sent.
  */
 export function encodeMessageParts<M extends Message>(
   schema: M,
@@ -59,7 +59,7 @@ export function writeMessage<M extends Message>(schema: M, version: number, valu
   codecOf(schema, version, writer.length).write(writer, value)
 }
 
-/** True where the version has compact lengths and tagged fields. */
+/** Whether the version has compact lengths and tagged fields. */
 function isFlexible(schema: Message, version: number): boolean {
   return hasVersion(schema.flexible, version)
 }

@@ -1,7 +1,7 @@
 /**
- * How each type of value is read and written, as closures for one flexibility: the leaves of a compiled message.
+ * The codecs of individual values, which are the leaves of a compiled message.
  *
- * Nothing here looks at a version: `compile.ts` has decided by then whether lengths are compact and a value may be null.
+ * They do not know the version. `compile.ts` tells them whether lengths are compact and whether null is allowed.
  */
 
 import type { StoredBytes } from '../world/stored-bytes.ts'
@@ -11,16 +11,16 @@ import type { Primitive } from './schema.ts'
 import type { Uuid } from './uuid.ts'
 import type { Writer } from './writer.ts'
 
-/** Reads and writes one type of value; `null` too, where it was compiled to be nullable. */
+/** Reads and writes one type of value, including `null` if it was compiled as nullable. */
 export interface ValueCodec {
-  /** Bytes that the shortest value takes: bounds what a length read from the wire may promise. */
+  /** The size of the shortest value, used to reject array lengths that cannot fit in the input. */
   readonly bytesMin: number
   read(reader: Reader): unknown
   /** Bad values are a `ProtocolError`. */
   write(writer: Writer, value: unknown): void
 }
 
-/** Whether lengths are compact, and whether null is a value. */
+/** Whether lengths are compact, and whether null is allowed. */
 export interface ValueShape {
   readonly compact: boolean
   readonly nullable: boolean
@@ -102,7 +102,7 @@ function bytesCodec({ compact, nullable }: ValueShape): ValueCodec {
   }
 }
 
-/** As `bytesCodec`; what is written may still be stored. */
+/** Like `bytesCodec`, but it can also write bytes that are still on disk. */
 function recordsCodec(shape: ValueShape): ValueCodec {
   const inMemory = bytesCodec(shape)
   return {
@@ -140,8 +140,8 @@ export function arrayCodec(element: ValueCodec, { compact, nullable }: ValueShap
 }
 
 /**
- * The codec of a nullable structure: a byte before it, 1 where it is there. Null is −1 (KIP-893), and 0 in a tagged field, as
- * Kafka writes it.
+ * The codec of a nullable structure, which has a marker byte: 1 if it is present, and −1 for null (KIP-893). As in
+ * Kafka, null is 0 in a tagged field.
  */
 export function nullableStructCodec(struct: ValueCodec, isTagged: boolean): ValueCodec {
   const none = isTagged ? 0 : -1
@@ -156,7 +156,7 @@ export function nullableStructCodec(struct: ValueCodec, isTagged: boolean): Valu
 }
 
 function readElements(reader: Reader, count: number, element: ValueCodec): readonly unknown[] {
-  // Elements may take no bytes at all; counting those as one keeps the array no longer than the frame.
+  // An element may have zero bytes. Count it as one, so that the frame's size still limits the array's length.
   if (count * Math.max(1, element.bytesMin) > reader.remaining) {
     reader.fail('TOO_LARGE', `an array of ${count} elements does not fit in the ${reader.remaining} bytes left`)
   }
@@ -183,7 +183,7 @@ function readNull(reader: Reader, nullable: boolean): null {
   return null
 }
 
-/** A null is the length -1, in `width` bytes, or compact the varint 0. */
+/** Null is the length -1 in `width` bytes, or the varint 0 in compact form. */
 function writeNull(writer: Writer, compact: boolean, width: 2 | 4): void {
   if (compact) writer.unsignedVarint(0)
   else if (width === 2) writer.int16(-1)

@@ -1,12 +1,12 @@
 /**
- * What consumers of a classic group tell each other: subscriptions, which travel as the metadata of JoinGroup, and
- * assignments, which travel through SyncGroup. Both are `[version i16][body]`, in versions 0 to 3:
- * - 1: the partitions that the member has (KIP-429).
+ * The consumer protocol of classic groups: subscriptions, which are the metadata of JoinGroup, and
+ * assignments, which are the payload of SyncGroup. Both are `[version i16][body]`, in versions 0 to 3:
+ * - 1: the partitions that the member owns (KIP-429).
  * - 2: the generation in which it got them (KIP-792).
  * - 3: the member's rack (KIP-881).
  *
- * The broker hands them on unread, but for the topics of a subscription. A newer version only adds to the end: it is read
- * as the newest known one. Groups of other types of protocol (Kafka Connect) put other things there.
+ * The broker reads only the topics of a subscription. Newer versions only append fields, so they are read
+ * as the newest known one. Other protocol types, such as Kafka Connect's, use different payloads.
  */
 
 import { readMessage, writeMessage } from './codec.ts'
@@ -48,7 +48,7 @@ export const consumerProtocolAssignment = message(
   },
 )
 
-/** A subscription or an assignment, by its schema, behind its version. */
+/** Encodes a subscription or an assignment, prefixed by its version. */
 export function encodeConsumerProtocol<M extends Message>(schema: M, version: number, value: Encodable<M>): Uint8Array {
   const writer = new Writer({ splits: false })
   writer.int16(version)
@@ -56,7 +56,7 @@ export function encodeConsumerProtocol<M extends Message>(schema: M, version: nu
   return writer.whole()
 }
 
-/** The version in front of a subscription or an assignment. Errors: `ProtocolError`. */
+/** Reads the version prefix of a subscription or an assignment. Errors: `ProtocolError`. */
 export function consumerProtocolVersion(bytes: Uint8Array): number {
   return new Reader(bytes).int16()
 }
@@ -74,7 +74,7 @@ export function decodeSubscription(bytes: Uint8Array): Decoded<typeof consumerPr
   }
 }
 
-/** The subscription or assignment in the bytes. Errors: `ProtocolError`. */
+/** Decodes a subscription or an assignment. Errors: `ProtocolError`. */
 export function decodeConsumerProtocol<M extends Message>(schema: M, bytes: Uint8Array): Decoded<M> {
   const reader = new Reader(bytes)
   const version = reader.int16()

@@ -1,10 +1,11 @@
 /**
- * Control records: what brokers write between the data, and consumers are never shown.
+ * Control records, which brokers write between the data and consumers never see.
  *
- * The key is `[version i16][type i16]`, and may grow: what follows is ignored. The value depends on the type:
+ * The key is `[version i16][type i16]`; further bytes are ignored. The value depends on the type:
  * - ABORT, COMMIT: `[version i16][coordinator epoch i32]`, the end of a transaction in one partition (KIP-98).
- * - the others belong to the quorum, its log and its snapshots, and are in `quorum-control-records.ts`.
- * A type that is unknown is no error: it is skipped, as Kafka's clients do.
+ * - The other types belong to the metadata log and its snapshots; see `quorum-control-records.ts`.
+ *
+ * Unknown types are skipped, as in Kafka's clients.
  */
 
 import { assert } from '../world/assert.ts'
@@ -29,7 +30,7 @@ export type ControlType = keyof typeof CONTROL_TYPES
 
 const CONTROL_KEY_VERSION = 0
 
-/** The value of an ABORT or COMMIT, behind its version. */
+/** The value of an ABORT or COMMIT, after its version. */
 export const endTxnMarker = message(
   { name: 'EndTxnMarker', versions: '0', flexible: 'none' },
   { coordinatorEpoch: int32({ versions: '0+' }) },
@@ -45,7 +46,7 @@ export interface EndTxnMarkerInput {
   readonly timestamp: number
 }
 
-/** What the ABORT or COMMIT in a batch says besides the batch's header. */
+/** The contents of an ABORT or COMMIT marker, apart from the batch header. */
 export interface EndTxnMarker {
   readonly isAborted: boolean
   readonly coordinatorEpoch: number
@@ -54,8 +55,8 @@ export interface EndTxnMarker {
 }
 
 /**
- * The marker in the control batch at `at`; undefined where it holds none: it is of the quorum, compaction has taken the
- * marker, or it is damaged.
+ * Reads the marker in the control batch at `at`. Returns undefined if the batch belongs to the quorum, was emptied by
+ * compaction, or is damaged.
  */
 export function readEndTxnMarker(bytes: Uint8Array, at: number): EndTxnMarker | undefined {
   const record = new RecordCursor(bytes, at)
@@ -67,7 +68,7 @@ export function readEndTxnMarker(bytes: Uint8Array, at: number): EndTxnMarker | 
   return { isAborted: type === CONTROL_TYPES.ABORT, coordinatorEpoch, timestamp: record.timestamp }
 }
 
-/** A control record's key: which type it is of, or undefined where this program does not know it. Errors: `ProtocolError`. */
+/** Returns the type in a control record's key, or undefined if it is unknown. Errors: `ProtocolError`. */
 export function decodeControlType(key: Uint8Array | null): ControlType | undefined {
   const reader = new Reader(key ?? new Uint8Array(0))
   const version = reader.int16()

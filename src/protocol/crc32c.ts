@@ -1,8 +1,8 @@
 /**
  * CRC-32C (Castagnoli), the checksum of record batches and of producer snapshots, in portable code.
  *
- * For worlds without a native one: the simulation and the page. Eight tables, so that eight bytes are folded in per step
- * ("slicing by 8", Kounavis and Berry 2005): about 0.85 GB/s where native code does 5.
+ * It is used in the simulator and the lab, which have no native code. Eight tables process eight bytes per step
+ * ("slicing by 8", Kounavis and Berry 2005): about 0.85 GB/s, against 5 GB/s for native code.
  * Reflected polynomial 0x82f63b78; initial value and final xor are 0xffffffff (RFC 3720, appendix B.4).
  */
 
@@ -14,10 +14,10 @@ const POLYNOMIAL = 0x82f63b78 | 0
 /** Below this many bytes a view costs more than it saves. */
 const VIEW_BYTES_MIN = 32
 
-/** Table k, at `256 k`, advances a byte over k further zero bytes. A constant, though its type cannot say so. */
+/** Table k, at `256 k`, advances a byte over k further zero bytes. Never modified; typed arrays cannot be frozen. */
 const TABLES = buildTables()
 
-/** See `Crc32c`. `[start, end)` lies within `bytes`. */
+/** See `Crc32c`. `[start, end)` must be within `bytes`. */
 export function crc32c(bytes: Uint8Array, start: number, end: number): number {
   let crc = -1
   let at = start

@@ -1,12 +1,11 @@
 /**
- * The answer to a request that failed as a whole: its error code wherever the answer's version has a place for one, at the
- * top, for each topic, for each partition, as the request names them. What Kafka's `AbstractRequest.getErrorResponse` is
- * for each API by hand, here once for all, from the schemas.
+ * Builds the response to a request that failed as a whole. The error code is set wherever the response's version has a
+ * field for one: at the top level, and for each topic and partition in the request. Kafka writes
+ * `AbstractRequest.getErrorResponse` by hand for each API; this derives it from the schemas.
  *
- * An array of the answer is filled from the array of the request that is about the same: the one of its name, else the
- * first one; an element of it stands for the same thing where a name, an id or a number carries over. Everything else is at
- * its default; counts and offsets that nobody knows are -1. Where the request names nothing (metadata of all topics, a
- * fetch that goes on with its session) only the top can carry the code.
+ * Each response array is filled from the request array with the same name, or else from the first one. Names, ids and
+ * partition numbers are copied. All other fields have their defaults, and unknown counts and offsets are -1. If the
+ * request lists nothing (Metadata for all topics, an incremental fetch), only the top level has the code.
  */
 
 import type { Api } from './apis.ts'
@@ -22,12 +21,12 @@ interface Failure {
   readonly message: string | null
 }
 
-/** What Kafka calls the number of a partition in one message or another. */
+/** The field names that Kafka uses for a partition number. */
 const PARTITION_NUMBERS: readonly string[] = ['partitionIndex', 'partition', 'index', 'partitionId']
-/** Numbers whose "unknown" is -1, though their schema has no default. */
+/** Fields that use -1 for "unknown", although their schemas have no default. */
 const UNKNOWN_IS_NEGATIVE: readonly string[] = ['leaderId', 'nodeId', 'producerEpoch', 'generationId']
 
-/** See the head of this file. `request` was decoded at `version`; `message` is for people, null says nothing. */
+/** Builds the error response. `request` was decoded at `version`. `message` is the error message, or null for none. */
 export function errorAnswer<Request extends Message, Response extends Message>(
   api: Api<Request, Response>,
   version: number,
@@ -36,11 +35,14 @@ export function errorAnswer<Request extends Message, Response extends Message>(
   message: string | null = null,
 ): Encodable<Response> {
   const failure = { version, code, message }
-  // The fields are walked as data here; that they fit was inferred from the same schema.
+  // The cast is safe, because the value is built from the schema that defines the type.
   return failed(api.response.fields, api.request.fields, request as Values, {}, failure) as Encodable<Response>
 }
 
-/** A structure of the answer; `asked` is what the request says of it, `carried` the values that it has from there. */
+/**
+ * Builds one structure of the response. `asked` is the matching part of the request, and `carried` the values copied
+ * from it.
+ */
 function failed(fields: Fields, askedFields: Fields, asked: Values, carried: Values, failure: Failure): Values {
   const { version, code, message } = failure
   const answer: Record<string, unknown> = {}
@@ -70,7 +72,7 @@ function failedElements(name: string, field: Field, askedFields: Fields, asked: 
   })
 }
 
-/** The array of the request that the answer's array `name` is about. */
+/** The name of the request array that corresponds to the response array `name`. */
 function sourceOf(name: string, askedFields: Fields, version: number): string | undefined {
   const arrays = Object.entries(askedFields).filter(
     ([, { type, versions }]) => type.kind === 'array' && hasVersion(versions, version),
@@ -87,13 +89,13 @@ function carriedFields(fields: Fields, about: Values, version: number): Values {
     const from = isNumber ? PARTITION_NUMBERS.find((each) => Object.hasOwn(about, each)) : name
     const isKey = isNumber || type.primitive === 'string' || type.primitive === 'uuid' || name === 'resourceType'
     if (from === undefined || !isKey || !Object.hasOwn(about, from)) continue
-    // A request may name a topic by its id alone where the answer has no null for its name.
+    // The request may have only a topic id, while the response requires a name.
     carried[name] = about[from] ?? (hasVersion(nullable, version) ? null : implicitDefault(type, false))
   }
   return carried
 }
 
-/** A topic's name, or a partition's number, stands for the element. */
+/** For a primitive request element, copies it as the topic name or partition number. */
 function carriedPrimitive(fields: Fields, element: unknown): Values {
   const wanted = typeof element === 'string' ? 'string' : 'int32'
   const place = Object.entries(fields).find(([, { type }]) => type.kind === 'primitive' && type.primitive === wanted)
@@ -113,7 +115,7 @@ function elementFields({ type }: Field): Fields | undefined {
 function unknownValue(name: string, field: Field): unknown {
   const { type } = field
   if (type.kind === 'primitive') {
-    // Not null, where there are none: librdkafka takes null for a protocol error.
+    // Use empty records, because librdkafka treats null as a protocol error.
     if (type.primitive === 'records') return implicitDefault(type, false)
     const isUnknown = type.primitive === 'int64' || UNKNOWN_IS_NEGATIVE.includes(name)
     if (!field.optional && isUnknown) return -1

@@ -1,13 +1,13 @@
 /**
- * The table of Kafka 4.2's error codes: the only place that has them.
+ * Kafka 4.2's error codes.
  *
- * A code travels as an int16 in responses, per request, topic or partition. Errors are *retriable* where the same
- * request may succeed later; some of those tell besides that what the client believes about leaders and topics may be
- * out of date, so that it must ask for metadata before it tries again. The codes and both properties are those of
- * Apache Kafka's `Errors` (retriable: `RetriableException`; stale: `InvalidMetadataException`); the texts are ours.
+ * A code is an int16 in a response, for the whole request, a topic or a partition. An error is _retriable_ if the same
+ * request may succeed later. Some retriable errors also mean that the client's metadata may be stale and must be
+ * refreshed first. The codes and both properties come from Apache Kafka's `Errors` (`RetriableException`,
+ * `InvalidMetadataException`); the messages are ours.
  */
 
-/** How a client goes on: not at all, by trying again, or by asking for metadata and trying again. */
+/** What a client should do: give up, retry, or refresh its metadata and retry. */
 type Remedy = 'none' | 'retry' | 'refresh'
 
 function error<const Code extends number>(code: Code, remedy: Remedy, message: string) {
@@ -156,7 +156,7 @@ export const errors = {
 /** Kafka's name of an error. */
 export type ErrorName = keyof typeof errors
 
-/** The code of an error of Kafka 4.2. What is decoded is a plain number: a newer broker may know more codes. */
+/** An error code of Kafka 4.2. Decoded codes are plain numbers, because a newer broker may have more. */
 export type ErrorCode = (typeof errors)[ErrorName]['code']
 
 /** Codes by name: `errorCode.NOT_LEADER_OR_FOLLOWER` is 6. */
@@ -180,17 +180,17 @@ export function errorName(code: number): string {
   return byCode.get(code)?.[0] ?? `UNKNOWN_ERROR_${code}`
 }
 
-/** What the code says, in a clause; for an unknown one, that it is unknown. */
+/** A short description of the code, or a note that it is unknown. */
 export function errorMessage(code: number): string {
   return byCode.get(code)?.[1].message ?? `the error code ${code} is not known`
 }
 
-/** True where the same request may succeed later. False for unknown codes. */
+/** Whether the same request may succeed later. False for unknown codes. */
 export function isRetriable(code: number): boolean {
   return byCode.get(code)?.[1].retriable ?? false
 }
 
-/** True where the client should ask for metadata before it tries again. False for unknown codes. */
+/** Whether the client should refresh its metadata before it retries. False for unknown codes. */
 export function impliesStaleMetadata(code: number): boolean {
   return byCode.get(code)?.[1].staleMetadata ?? false
 }

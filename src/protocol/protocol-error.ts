@@ -1,9 +1,9 @@
 /**
- * The one error of this module: bytes that are not what the protocol says, or a value that it cannot carry.
+ * The only error of this module: malformed bytes, or a value that cannot be encoded.
  *
- * It is an operating failure, never a bug: whoever reads from a socket or a file catches it in one place (and closes the
- * connection, or ends the log there). It says at which byte and in which field it happened; the path is put together
- * while the error travels outward, so that reading without errors pays nothing for it.
+ * It is an operating failure, not a bug. Code that reads a socket or a file catches it in one place, and closes the
+ * connection or ends the log there. It has the byte position and the field path. The path is built while the error
+ * propagates, so successful reads pay nothing for it.
  */
 
 /**
@@ -15,13 +15,13 @@
  */
 export type ProtocolErrorCode = 'TRUNCATED' | 'MALFORMED' | 'TOO_LARGE' | 'UNSUPPORTED_VERSION' | 'OUT_OF_RANGE'
 
-/** See the head of this file. The message is for people, `code` is for decisions. */
+/** A protocol error. Programs should check `code`, not the message. */
 export class ProtocolError extends Error {
   override readonly name = 'ProtocolError'
   readonly code: ProtocolErrorCode
   /** Index of the byte at which the error was found: into the input when decoding, into the output when encoding. */
   readonly position: number
-  /** What happened, without place. */
+  /** The description without the position. */
   readonly detail: string
   private location = ''
 
@@ -32,7 +32,7 @@ export class ProtocolError extends Error {
     this.detail = detail
   }
 
-  /** The field, as in `topicData[2].partitionData[0].index`; empty where the error belongs to no field. */
+  /** The field, as in `topicData[2].partitionData[0].index`. Empty if the error is not in a field. */
   get path(): string {
     return this.location
   }

@@ -1,13 +1,13 @@
 /**
- * The control records of the metadata log and its snapshots: what the quorum writes for itself.
+ * The control records that the quorum writes to the metadata log and its snapshots.
  *
  * - LEADER_CHANGE: the first record of a leader's epoch (KIP-595); version 1 adds directories (KIP-853).
- * - SNAPSHOT_HEADER, SNAPSHOT_FOOTER: the first and the last record of a snapshot; without the footer it is not whole
+ * - SNAPSHOT_HEADER, SNAPSHOT_FOOTER: the first and last record of a snapshot. Without the footer it is incomplete
  *   (KIP-630).
- * - KRAFT_VERSION, KRAFT_VOTERS: the finalized `kraft.version`, and who votes. In the log they count from where they
- *   stand on, committed or not; in a snapshot they follow the header in its batch (KIP-853).
+ * - KRAFT_VERSION, KRAFT_VOTERS: the finalized `kraft.version` and the voter set. In the log they take effect when
+ *   appended, even before they are committed. In a snapshot they follow the header in its batch (KIP-853).
  *
- * Each value begins with its version. Several may stand in one batch, as at the start of a leader's epoch.
+ * Each value starts with its version. A batch may have several, as at the start of a leader's epoch.
  */
 
 import { assert } from '../world/assert.ts'
@@ -36,7 +36,7 @@ const voter = {
   voterDirectoryId: uuid({ versions: '1+' }),
 }
 
-/** The value of a LEADER_CHANGE: who leads, who votes, and who voted for it. */
+/** The value of a LEADER_CHANGE: the leader, all voters, and those that voted for it. */
 const leaderChangeMessage = message(
   { name: 'LeaderChangeMessage', versions: '0-1', flexible: '0+' },
   {
@@ -120,7 +120,7 @@ export type QuorumControlRecord = {
   readonly [T in QuorumControlType]: { readonly type: T } & Decoded<Schemas[T]>
 }[QuorumControlType]
 
-/** A record to encode. `version` defaults to 0, which is the only one of all but LEADER_CHANGE. */
+/** A record to encode. `version` defaults to 0; only LEADER_CHANGE has another. */
 export type QuorumControlRecordInput = {
   readonly [T in QuorumControlType]: { readonly type: T } & Encodable<Schemas[T]>
 }[QuorumControlType]
@@ -136,7 +136,7 @@ export function encodeQuorumControlBatch(
   return encodeBatch({ baseOffset: 0, isControl: true, records: encoded }, crc32c)
 }
 
-/** The control record of this key and value; undefined where it is none of the quorum's. Errors: `ProtocolError`. */
+/** Decodes a control record. Returns undefined if it is not one of the quorum's. Errors: `ProtocolError`. */
 export function decodeQuorumControlRecord(
   key: Uint8Array | null,
   value: Uint8Array | null,
@@ -150,7 +150,7 @@ export function decodeQuorumControlRecord(
 
 function encodeValue(record: QuorumControlRecordInput): Uint8Array {
   const schema: Message = quorumControlRecords[record.type]
-  // The type says which schema's fields the record has.
+  // The cast is safe, because the type selects the schema.
   return encodeMessage(schema, record.version ?? 0, record as Encodable<Message>)
 }
 

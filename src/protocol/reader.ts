@@ -1,9 +1,9 @@
 /**
- * A position in bytes, and the protocol's primitive types read from there.
+ * Reads the protocol's primitive types from a position in a byte array.
  *
- * Every read checks that the bytes are there, so nothing but `ProtocolError` comes out, whatever the bytes are. Integers
- * are big-endian. Lengths and array sizes: int16 or int32 with -1 for null, or compact: an unsigned varint of the length
- * plus one, 0 for null (KIP-482). Bytes are handed out as views of the input, never copied.
+ * Every read is bounds-checked, so any input raises at most a `ProtocolError`. Integers are big-endian. Lengths and
+ * array sizes are an int16 or int32 with -1 for null or, in compact form, an unsigned varint of the length plus one,
+ * with 0 for null (KIP-482). Byte fields are views of the input, never copies.
  */
 
 import { ProtocolError, type ProtocolErrorCode } from './protocol-error.ts'
@@ -71,7 +71,7 @@ export class Reader {
     return value
   }
 
-  /** As `int64`, but the largest int64 is "no bound" and comes back as `Number.MAX_SAFE_INTEGER`. */
+  /** Like `int64`, but the largest int64 means "no bound" and is returned as `Number.MAX_SAFE_INTEGER`. */
   int64OrUnbounded(): number {
     if (this.remaining >= 8) {
       const at = this.position
@@ -153,7 +153,7 @@ export class Reader {
     return text
   }
 
-  /** `length` >= 0 bytes as a view of the input: valid as long as the input's owner leaves it alone. */
+  /** `length` >= 0 bytes as a view of the input, valid until the input is changed. */
   view(length: number): Uint8Array {
     const at = this.take(length)
     return this.bytes.subarray(at, at + length)
@@ -174,7 +174,7 @@ export class Reader {
     if (this.remaining > 0) this.fail('MALFORMED', `${this.remaining} bytes are left after the ${what}`)
   }
 
-  /** Steps over `count` >= 0 bytes and returns where they began. */
+  /** Skips `count` >= 0 bytes and returns their start position. */
   take(count: number): number {
     const at = this.position
     if (count > this.end - at) {

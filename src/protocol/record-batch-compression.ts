@@ -1,9 +1,8 @@
 /**
- * Compressed record batches: the header as ever, and the records, all of them together, as one compressed stream.
+ * Compressed record batches, which have the usual header followed by all records in one compressed stream.
  *
- * A compressed batch is read by making an uncompressed one of it; everything that reads records reads that. Offsets,
- * timestamps and the producer's numbers stay what they are, whichever way. Decompression is handed in (`Codecs` of a world),
- * and so is the limit of its output. Source: KIP-98; KIP-110 for zstd.
+ * To read one, it is converted to an uncompressed batch. Offsets, timestamps and producer fields are the same in both
+ * forms. The caller supplies the codecs (`Codecs` of a world). Source: KIP-98; KIP-110 for zstd.
  */
 
 import { assert } from '../world/assert.ts'
@@ -21,18 +20,18 @@ import {
 } from './record-batch.ts'
 import { writeCrc, writeInt16, writeInt32 } from './record-batch-patch.ts'
 
-/** What is needed of a world's codecs to read compressed batches. */
+/** The part of a world's codecs that reading compressed batches needs. */
 export type Decompressor = Pick<Codecs, 'decompress'>
 
 /**
- * The most bytes that the records of one batch may decompress to: as many as the largest request a broker takes by default.
- * Kafka has no such bound; a batch beyond it is a bomb, or its producer's mistake.
+ * The maximum decompressed size of a batch's records, equal to a broker's default request size limit. Kafka has no such
+ * limit; a larger batch is a compression bomb or a producer's mistake.
  */
 const DECOMPRESSED_BYTES_MAX = 104_857_600
 
 /**
- * The whole batch at `at` as an uncompressed one that begins at 0: a view where it was not compressed, else an array of its
- * own whose checksum is not right. Errors: of the codec; `MALFORMED` for a codec there is none of.
+ * Returns the complete batch at `at` as an uncompressed batch at position 0: a view if it was not compressed, and
+ * otherwise a new array whose checksum is invalid. Errors: those of the codec; `MALFORMED` for an unknown codec.
  */
 export function decompressBatch(
   bytes: Uint8Array,
@@ -45,7 +44,10 @@ export function decompressBatch(
   return records instanceof CompressionError ? records : withRecords(bytes, at, records, 'none')
 }
 
-/** The records alone of the compressed whole batch at `at`. `isBorrowed`: see `Codecs`. Errors: as `decompressBatch`. */
+/**
+ * Decompresses only the records of the complete batch at `at`. `isBorrowed`: see `Codecs`. Errors: as
+ * `decompressBatch`.
+ */
 export function decompressRecords(
   bytes: Uint8Array,
   at: number,
@@ -61,8 +63,8 @@ export function decompressRecords(
 }
 
 /**
- * The records of the whole batch at `at` where they were compressed, in an array of their own for a `RecordCursor`; undefined
- * where they lie in the batch itself. @throws {CompressionError} as `decompressBatch`.
+ * Decompresses the records of the complete batch at `at` into a new array for a `RecordCursor`. Returns undefined if
+ * the batch is not compressed. @throws {CompressionError} as `decompressBatch` does.
  */
 export function plainRecords(bytes: Uint8Array, at: number, codecs: Decompressor): Uint8Array | undefined {
   if (batchCompression(bytes, at) === 'none') return undefined
@@ -72,8 +74,8 @@ export function plainRecords(bytes: Uint8Array, at: number, codecs: Decompressor
 }
 
 /**
- * The uncompressed batch at 0 with its records compressed, as an array of its own with the right checksum. As a batch that
- * is written anew it has no delete horizon, and none of the attributes that mean nothing yet.
+ * Compresses the uncompressed batch at position 0 into a new array with a valid checksum. Like any newly written batch,
+ * the result has no delete horizon and no unused attribute bits.
  */
 export function compressBatch(batch: Uint8Array, codecs: Codecs, compression: Compression, level?: number): Uint8Array {
   assert(batchCompression(batch, 0) === 'none', 'a batch is compressed once')

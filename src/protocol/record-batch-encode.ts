@@ -1,9 +1,9 @@
 /**
- * Record batches from records: what producers send, and what a broker writes of its own (markers, metadata, offsets).
+ * Encodes record batches, for producers and for the broker's own records (markers, metadata, offsets).
  *
- * Sizes are known before the first byte is written, so a batch is one array of exactly its size. Offsets are consecutive
- * from the base offset. Not here: compression, and batches whose offsets have gaps (only compaction makes them).
- * Source: KIP-98; the layouts are in `record-batch.ts` and `records.ts`.
+ * The size is computed first, so a batch is one array of exactly that size. Offsets are consecutive from the base
+ * offset. Compression and batches with offset gaps are handled elsewhere. Source: KIP-98; the layouts are in
+ * `record-batch.ts` and `records.ts`.
  */
 
 import { assert } from '../world/assert.ts'
@@ -39,7 +39,7 @@ export interface BatchInput {
   readonly leaderEpoch?: number
   /** Default: CreateTime. Under LogAppendTime all records share the largest timestamp given. */
   readonly timestampType?: TimestampType
-  /** Default: -1, none; so for the two that follow. */
+  /** Default: -1 (none), as for the next two fields. */
   readonly producerId?: number
   readonly producerEpoch?: number
   readonly baseSequence?: number
@@ -51,7 +51,7 @@ export interface BatchInput {
   readonly records: readonly RecordInput[]
 }
 
-/** The batch, in an array of its own. */
+/** Encodes a batch into a new array. */
 export function encodeBatch(batch: BatchInput, crc32c: Crc32c): Uint8Array {
   const { records } = batch
   assert(records.length > 0, 'a batch that is encoded has a record')

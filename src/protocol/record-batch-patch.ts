@@ -1,10 +1,9 @@
 /**
- * What a leader changes in a batch that it appends, in place: offsets and epoch, and where the topic or the producer's
- * carelessness ask for it, the timestamps.
+ * The changes that a leader makes in place to a batch that it appends: offsets and epoch, and timestamps if the topic
+ * uses LogAppendTime or the header's maximum is wrong.
  *
- * The batch has passed `validateBatch`. Offset and epoch are outside the checksum; timestamps are inside, so changing
- * them computes it anew, and nothing is computed where nothing changes.
- * Source: KIP-98; KIP-32 for the timestamp types.
+ * The batch must have passed `validateBatch`. The checksum covers the timestamps but not the offset or epoch, so it is
+ * recomputed only if a timestamp changes. Source: KIP-98; KIP-32 for the timestamp types.
  */
 
 import { assert } from '../world/assert.ts'
@@ -26,9 +25,9 @@ export function setLogAppendTime(bytes: Uint8Array, at: number, timestamp: numbe
 }
 
 /**
- * Makes the header's maximum timestamp what the records say, as Kafka does silently for a producer that got it wrong.
- * Costs a walk over the records: those of `plain`, the same batch at 0 as an uncompressed one, where it is compressed.
- * Errors: `ProtocolError`, the batch left as it was.
+ * Sets the header's maximum timestamp from the records, as Kafka silently does if a producer got it wrong. This reads
+ * all records; for a compressed batch, pass its uncompressed form as `plain`. Errors: `ProtocolError`, which leaves the
+ * batch unchanged.
  */
 export function correctMaxTimestamp(bytes: Uint8Array, at: number, crc32c: Crc32c, plain?: Uint8Array): void {
   const cursor = plain === undefined ? new RecordCursor(bytes, at) : new RecordCursor(plain, 0)

@@ -1,9 +1,9 @@
 /**
- * Record batches without some of their records, as a log cleaner leaves them.
+ * Removes records from a batch, for the log cleaner.
  *
- * What a batch says of its place stays: base and last offset, leader epoch, the producer's numbers. So do the records that
- * stay, byte for byte, and the codec. Only where a batch gets a delete horizon, which takes the place of its base timestamp, are
- * the timestamps written anew, that count from there. Sources: KIP-98; KIP-534; Kafka's `MemoryRecords.filterTo`.
+ * The batch keeps its base and last offset, leader epoch, producer fields and codec. Retained records are copied byte
+ * for byte, unless the batch gets a delete horizon. That replaces the base timestamp, so the timestamp deltas are
+ * rewritten. Sources: KIP-98; KIP-534; Kafka's `MemoryRecords.filterTo`.
  */
 
 import type { Codecs } from '../world/codecs.ts'
@@ -24,22 +24,25 @@ import { varintBytes, varlongBytes, writeVarint, writeVarlong } from './record-b
 import { writeCrc, writeInt16, writeInt32, writeInt64 } from './record-batch-patch.ts'
 import { RecordCursor, type RecordPlace } from './records.ts'
 
-/** The latest delete horizon that any timestamp near our times can be told from, in milliseconds since the Unix epoch. */
+/**
+ * The largest delete horizon from which realistic timestamps can still be encoded as deltas, in ms since the Unix
+ * epoch.
+ */
 export const DELETE_HORIZON_MAX = 2 ** 51
 
-/** What is to stay of a batch. */
+/** Decides which records of a batch are retained. */
 export interface Selection {
-  /** Whether a record stays, whose place is one in `records`. */
+  /** Whether to retain a record. Its positions refer to `records`. */
   keeps(record: RecordPlace, records: Uint8Array): boolean
-  /** What the batch gets where a tombstone stays and it has none yet; in [0, `DELETE_HORIZON_MAX`]. */
+  /** The horizon for a batch that retains a tombstone and has none yet; in [0, `DELETE_HORIZON_MAX`]. */
   readonly deleteHorizon: number
-  /** Whether it gets one though no tombstone stays: it holds a marker that may go. */
+  /** Whether to set the horizon even without a tombstone, because the batch has a removable transaction marker. */
   readonly isMarkerToGo: boolean
 }
 
 /**
- * The whole batch at `at` with what is to stay of it: a view of it, where nothing changes, else an array of its own; undefined
- * where no record stays. @throws {ProtocolError | CompressionError} where its records cannot be read.
+ * Filters the complete batch at `at`. Returns a view if nothing changes, undefined if no record is retained, and
+ * otherwise a new array. @throws {ProtocolError | CompressionError} if its records cannot be read.
  */
 export function selectRecords(
   bytes: Uint8Array,
@@ -62,7 +65,7 @@ export function selectRecords(
   return withRecords(bytes, at, { records: joined(parts), kept, horizon }, codecs)
 }
 
-/** The batch at `at` without any record: what it says of offsets and its producer stays. */
+/** Returns the batch at `at` without records, keeping its offsets and producer fields. */
 export function emptiedBatch(bytes: Uint8Array, at: number, crc32c: Crc32c): Uint8Array {
   const batch = bytes.slice(at, at + BATCH_HEADER_BYTES)
   const { logAppendTime, transactional, control } = BATCH_ATTRIBUTE
@@ -72,19 +75,19 @@ export function emptiedBatch(bytes: Uint8Array, at: number, crc32c: Crc32c): Uin
   return finished(batch, crc32c)
 }
 
-/** The records that stay. */
+/** The retained records. */
 interface Kept {
   count: number
-  /** Whether they are all there were. */
+  /** Whether no record was removed. */
   isWhole: boolean
   hasTombstone: boolean
   timestampMin: number
   timestampMax: number
-  /** Where they lie, `[start, end)`, those that touch as one. */
+  /** Their byte ranges `[start, end)`, with adjacent ones merged. */
   readonly ranges: [start: number, end: number][]
 }
 
-/** Whether the timestamps that stay can be told as counted from there; what a client made up may lie too far off. */
+/** Whether the retained timestamps can be encoded as deltas from `horizon`. A client's timestamps may be too far away. */
 function isTold({ timestampMin, timestampMax }: Kept, horizon: number): boolean {
   return Math.max(horizon - timestampMin, timestampMax - horizon) < 2 ** 52
 }
@@ -116,7 +119,7 @@ function keptRecords(bytes: Uint8Array, at: number, records: Uint8Array | undefi
   return kept
 }
 
-/** The records that stay, in parts, with timestamps that count from `horizon`. */
+/** The retained records, in parts, with timestamp deltas relative to `horizon`. */
 function retimed(cursor: RecordCursor, source: Uint8Array, { ranges }: Kept, horizon: number): Uint8Array[] {
   const parts: Uint8Array[] = []
   let range = 0
@@ -124,7 +127,7 @@ function retimed(cursor: RecordCursor, source: Uint8Array, { ranges }: Kept, hor
     const { start, end, timestamp } = cursor
     while (range < ranges.length && ranges[range]![1] <= start) range++
     if (range === ranges.length || start < ranges[range]![0]) continue
-    // Behind length, attributes and timestamp nothing depends on the time.
+    // Everything after the length, attributes and timestamp is copied unchanged.
     const rest = behindVarint(source, behindVarint(source, start) + 1)
     const delta = timestamp - horizon
     const length = 1 + varlongBytes(delta) + end - rest
@@ -148,7 +151,7 @@ interface Selected {
   readonly horizon: number | undefined
 }
 
-/** The batch at `at` with these records in place of its own, compressed as they were. */
+/** Rebuilds the batch at `at` with these records, using its original codec. */
 function withRecords(bytes: Uint8Array, at: number, { records, kept, horizon }: Selected, codecs: Codecs): Uint8Array {
   const codec = batchCompression(bytes, at)
   const stored = codec === 'none' || codec === undefined ? records : codecs.compress(codec, records)

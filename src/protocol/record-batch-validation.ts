@@ -1,11 +1,13 @@
 /**
- * Whether bytes are a record batch, and one that may be appended.
+ * Validates record batches, at two levels.
  *
- * Two depths. `checkBatchFrame` is for batches that a leader has already taken: recovery, replication, consumers. It
- * looks at size, magic, checksum and the numbers everything else counts on. `validateBatch` is what a leader checks
- * before it takes a batch from a producer, record by record but without making objects.
- * Compressed records are looked into where a decompressor is handed in.
- * Findings are values, never exceptions; the broker turns their kinds into error codes. Source: KIP-98, and the behaviour of Kafka 4.2's `LogValidator`.
+ * `checkBatchFrame` is for batches that a leader has already accepted, in recovery, replication and consumers. It
+ * checks the size, magic, checksum, and the numbers that other code relies on. `validateBatch` is the leader's check of
+ * a produced batch. It examines every record without creating objects, including compressed records if it is given a
+ * decompressor.
+ *
+ * Problems are returned, never thrown, and the broker maps them to error codes. Source: KIP-98, and the behaviour of
+ * Kafka 4.2's `LogValidator`.
  */
 
 import { CompressionError } from '../world/codecs.ts'
@@ -38,15 +40,15 @@ import { type Decompressor, decompressRecords } from './record-batch-compression
 import { RecordCursor } from './records.ts'
 
 /**
- * - `TRUNCATED`: the bytes end before the batch does. INVALID_RECORD to a producer; to a reader of a log its end.
- * - `CORRUPT`: size, magic or checksum is wrong. CORRUPT_MESSAGE.
- * - `UNSUPPORTED_MAGIC`: format v0 or v1, gone since Kafka 4.0. INVALID_RECORD to a producer.
- * - `INVALID_RECORD`: the checksum is right, so the writer meant it, but it breaks the format or the topic's rules. Kafka
- *   lets some of it pass: offset deltas with gaps, a producer id without an epoch, LogAppendTime from a producer.
- * - `TOO_LARGE`: the records decompress to more than is allowed. Kafka has no such limit.
- * - `INVALID_TIMESTAMP`: a timestamp, or its type, that the topic does not take.
- * - `MAX_TIMESTAMP`: nothing but the header's maximum timestamp is wrong. Kafka corrects it silently
- *   (`correctMaxTimestamp`) and takes the batch.
+ * - `TRUNCATED`: the bytes end before the batch does. A producer gets INVALID_RECORD; in a log, it marks the end.
+ * - `CORRUPT`: the size, magic or checksum is wrong. A producer gets CORRUPT_MESSAGE.
+ * - `UNSUPPORTED_MAGIC`: format v0 or v1, removed in Kafka 4.0. A producer gets INVALID_RECORD.
+ * - `INVALID_RECORD`: the checksum matches, but the batch violates the format or the topic's rules. Kafka accepts some
+ *   of these: gaps in offset deltas, a producer id without an epoch, LogAppendTime from a producer.
+ * - `TOO_LARGE`: the decompressed records exceed the limit. Kafka has no such limit.
+ * - `INVALID_TIMESTAMP`: the topic does not accept a timestamp or its type.
+ * - `MAX_TIMESTAMP`: only the header's maximum timestamp is wrong. Kafka corrects it silently (`correctMaxTimestamp`)
+ *   and accepts the batch.
  */
 export type BatchProblemKind =
   | 'TRUNCATED'
@@ -57,34 +59,34 @@ export type BatchProblemKind =
   | 'INVALID_TIMESTAMP'
   | 'MAX_TIMESTAMP'
 
-/** Why a batch is refused: the first thing found. */
+/** The first problem found in a batch. */
 export interface BatchProblem {
   readonly kind: BatchProblemKind
-  /** For people. */
+  /** A readable description. */
   readonly message: string
-  /** Index of the byte at which it was found; within compressed records, as if they were not. */
+  /** The byte position of the problem. For compressed records, it is the position after decompression. */
   readonly position: number
-  /** The record's place in its batch, from 0, where the problem is one record's. */
+  /** The index of the record in its batch, if the problem is in one record. */
   readonly recordIndex: number | undefined
 }
 
-/** What a topic, or a listener, asks of a batch beyond its form. Nothing, where left out. */
+/** Additional requirements of a topic or a listener. Omitted ones are not checked. */
 export interface BatchLimits {
-  /** The base offset is 0, and neither control records nor LogAppendTime, which are the brokers' to write. */
+  /** Requires base offset 0, and forbids control records and LogAppendTime, which only brokers may write. */
   readonly isFromClient?: boolean
-  /** Every record has a key: the topic is compacted. */
+  /** Requires a key in every record, for a compacted topic. */
   readonly requiresKeys?: boolean
   /** Earliest timestamp (inclusive, ms since the Unix epoch) of a record that has one. */
   readonly timestampMin?: number
   /** Latest timestamp (inclusive, ms since the Unix epoch) of a record that has one. */
   readonly timestampMax?: number
-  /** What decompresses; without it compressed records are not looked into. */
+  /** Without a decompressor, compressed records are not checked. */
   readonly decompressor?: Decompressor
 }
 
 /**
- * Checks size, magic, checksum, and that offsets and timestamps are safe integers, of the batch at `at`, which must end
- * within `[at, end)`. Reads every byte once. Undefined: nothing is wrong.
+ * Checks the size, magic and checksum of the batch in `[at, end)`, and that its offsets and timestamps are safe
+ * integers. Reads every byte once. Returns undefined if the batch is valid.
  */
 export function checkBatchFrame(bytes: Uint8Array, at: number, end: number, crc32c: Crc32c): BatchProblem | undefined {
   const available = end - at
@@ -112,8 +114,8 @@ export function checkBatchFrame(bytes: Uint8Array, at: number, end: number, crc3
 }
 
 /**
- * Checks everything about the batch at `at` that can be known without the log: `checkBatchFrame`, then that its fields
- * agree, then every record and `limits`. Undefined: nothing is wrong.
+ * Checks everything that does not depend on the log: `checkBatchFrame`, the consistency of the header, every record,
+ * and `limits`. Returns undefined if the batch is valid.
  */
 export function validateBatch(
   bytes: Uint8Array,
@@ -181,7 +183,7 @@ function checkFields(bytes: Uint8Array, at: number): BatchProblem | undefined {
     const message = `producer id ${producerId} with epoch ${batchProducerEpoch(bytes, at)}`
     return problem('INVALID_RECORD', message, at + BATCH_FIELD.producerId)
   }
-  // Every first number in [0, 2^31) is right: the ones after it wrap around to 0. Markers are not numbered.
+  // Any base sequence in [0, 2^31) is valid, because later ones wrap around to 0. Markers have no sequence.
   const sequence = batchBaseSequence(bytes, at)
   if (sequence < 0 && !isControlBatch(bytes, at)) {
     return problem('INVALID_RECORD', `base sequence ${sequence}`, at + BATCH_FIELD.baseSequence)
@@ -200,7 +202,7 @@ function checkPlainOrCompressed(bytes: Uint8Array, at: number, limits: BatchLimi
   return checkRecords(bytes, at, limits, records)
 }
 
-/** `records`: those of the batch where they were compressed. */
+/** `records` has the decompressed records, if the batch is compressed. */
 function checkRecords(
   bytes: Uint8Array,
   at: number,
@@ -238,7 +240,7 @@ function checkRecords(
     const kind = cursor.problemCode === 'OUT_OF_RANGE' ? 'INVALID_TIMESTAMP' : 'INVALID_RECORD'
     return problem(kind, cursor.problem, cursor.problemPosition + shift, cursor.index)
   }
-  // A batch that is no batch is told before a record that comes at the wrong time.
+  // Format problems take precedence, so an out-of-range timestamp is reported only now.
   if (strangeTime !== undefined) return strangeTime
   if (latest === batchMaxTimestamp(bytes, at)) return undefined
   const message = `the maximum timestamp is ${latest} and the header says ${batchMaxTimestamp(bytes, at)}`

@@ -8,8 +8,8 @@
  * ```
  * The checksum covers `[21, end)`, so that a leader sets base offset and epoch without touching it. Attributes: bits 0–2
  * compression, 3 timestamp type, 4 transactional, 5 control, 6 the base timestamp is a delete horizon (KIP-534).
- * Every function takes the array and `at`, where the batch begins; nothing is copied and nothing checked: bytes from
- * outside go through `record-batch-validation.ts` first. A 64-bit value beyond 2^53 comes out as a number that is not safe.
+ * Every function takes the array and the batch's position `at`. Nothing is copied or checked, so untrusted bytes
+ * must pass `record-batch-validation.ts` first. A 64-bit value beyond 2^53 comes out as a number that is not safe.
  * Source: KIP-98; Kafka protocol guide, "Record Batch".
  */
 
@@ -19,7 +19,7 @@ export const BATCH_HEADER_BYTES = 61
 export const LOG_OVERHEAD = 12
 /** The only format that is read and written here. */
 export const MAGIC = 2
-/** Producer id, producer epoch, base sequence and leader epoch where there is none. */
+/** The value of a missing producer id, producer epoch, base sequence or leader epoch. */
 export const NONE = -1
 /** The timestamp of a record that has none. */
 export const NO_TIMESTAMP = -1
@@ -61,21 +61,21 @@ export type TimestampType = 'CreateTime' | 'LogAppendTime'
 export interface BatchHeader {
   readonly baseOffset: number
   readonly lastOffset: number
-  /** Of the whole batch. */
+  /** The size of the whole batch. */
   readonly sizeBytes: number
-  /** -1 where no leader has appended it yet. */
+  /** -1 until a leader appends it. */
   readonly leaderEpoch: number
   readonly magic: number
   readonly crc: number
   readonly attributes: number
-  /** Undefined for a number that no compression has. */
+  /** Undefined for an unknown codec number. */
   readonly compression: Compression | undefined
   readonly timestampType: TimestampType
   readonly isTransactional: boolean
   readonly isControl: boolean
   readonly baseTimestamp: number
   readonly maxTimestamp: number
-  /** -1 for a batch of a producer that is not idempotent; so are the two that follow. */
+  /** -1 if the producer is not idempotent, as are the next two fields. */
   readonly producerId: number
   readonly producerEpoch: number
   readonly baseSequence: number
@@ -105,7 +105,7 @@ export function readBatchHeader(bytes: Uint8Array, at: number): BatchHeader {
   }
 }
 
-/** Offset of the first record, or before compaction took it, of what was the first. */
+/** The offset of the original first record, even if compaction has removed it. */
 export function batchBaseOffset(bytes: Uint8Array, at: number): number {
   return readInt64(bytes, at)
 }
@@ -130,49 +130,49 @@ export function batchCrc(bytes: Uint8Array, at: number): number {
   return readInt32(bytes, at + BATCH_FIELD.crc) >>> 0
 }
 
-/** The attributes as they are; see `BATCH_ATTRIBUTE`. */
+/** The raw attributes; see `BATCH_ATTRIBUTE`. */
 export function batchAttributes(bytes: Uint8Array, at: number): number {
   return readInt16(bytes, at + BATCH_FIELD.attributes)
 }
 
-/** How the records are compressed; undefined for a number that no compression has. */
+/** The compression codec, or undefined for an unknown codec number. */
 export function batchCompression(bytes: Uint8Array, at: number): Compression | undefined {
   return COMPRESSIONS[batchAttributes(bytes, at) & BATCH_ATTRIBUTE.compression]
 }
 
-/** Whose clock the timestamps are from. */
+/** Whether the timestamps are the producer's or the leader's. */
 export function batchTimestampType(bytes: Uint8Array, at: number): TimestampType {
   return (batchAttributes(bytes, at) & BATCH_ATTRIBUTE.logAppendTime) === 0 ? 'CreateTime' : 'LogAppendTime'
 }
 
-/** True where the batch belongs to a transaction: as its data, or as its marker. */
+/** Whether the batch is data or a marker of a transaction. */
 export function isTransactionalBatch(bytes: Uint8Array, at: number): boolean {
   return (batchAttributes(bytes, at) & BATCH_ATTRIBUTE.transactional) !== 0
 }
 
-/** True where the records are control records, which consumers are never shown. */
+/** Whether the batch has control records, which consumers never see. */
 export function isControlBatch(bytes: Uint8Array, at: number): boolean {
   return (batchAttributes(bytes, at) & BATCH_ATTRIBUTE.control) !== 0
 }
 
-/** Offset of the last record (inclusive); compaction keeps it even where it takes that record. */
+/** The offset of the original last record (inclusive), even if compaction has removed it. */
 export function batchLastOffset(bytes: Uint8Array, at: number): number {
   return readInt64(bytes, at) + batchLastOffsetDelta(bytes, at)
 }
 
-/** The last offset less the base offset. */
+/** The last offset minus the base offset. */
 export function batchLastOffsetDelta(bytes: Uint8Array, at: number): number {
   return readInt32(bytes, at + BATCH_FIELD.lastOffsetDelta)
 }
 
-/** What the records' timestamp deltas count from; in milliseconds since the Unix epoch. */
+/** The base of the records' timestamp deltas, in milliseconds since the Unix epoch. */
 export function batchBaseTimestamp(bytes: Uint8Array, at: number): number {
   return readInt64(bytes, at + BATCH_FIELD.baseTimestamp)
 }
 
 /**
- * The time from which a cleaner may remove the tombstones, or the marker, of the batch, in milliseconds since the Unix epoch;
- * undefined where none has met them yet. KIP-534.
+ * The time after which the cleaner may remove the batch's tombstones or marker, in milliseconds since the Unix epoch.
+ * Undefined until a cleaner has set it. KIP-534.
  */
 export function batchDeleteHorizon(bytes: Uint8Array, at: number): number | undefined {
   const isSet = (batchAttributes(bytes, at) & BATCH_ATTRIBUTE.deleteHorizon) !== 0
@@ -194,18 +194,18 @@ export function batchProducerEpoch(bytes: Uint8Array, at: number): number {
   return readInt16(bytes, at + BATCH_FIELD.producerEpoch)
 }
 
-/** The sequence number of the first record, or -1; also in markers, which have none. */
+/** The sequence number of the first record, or -1 if there is none, as in markers. */
 export function batchBaseSequence(bytes: Uint8Array, at: number): number {
   return readInt32(bytes, at + BATCH_FIELD.baseSequence)
 }
 
-/** The sequence number of the last record, or -1 where there are none. Needs a base sequence in [0, 2^31). */
+/** The sequence number of the last record, or -1 if there is none. Requires a base sequence in [0, 2^31). */
 export function batchLastSequence(bytes: Uint8Array, at: number): number {
   const first = batchBaseSequence(bytes, at)
   return first === NONE ? NONE : nextSequence(first, batchLastOffsetDelta(bytes, at))
 }
 
-/** How many records there are; less than the span of offsets after compaction, even 0. */
+/** The number of records. After compaction it can be less than the offset range, or 0. */
 export function batchRecordCount(bytes: Uint8Array, at: number): number {
   return readInt32(bytes, at + BATCH_FIELD.recordCount)
 }

@@ -1,5 +1,5 @@
 /**
- * The records of a batch, walked in place.
+ * The records of a batch, read in place.
  *
  * ```
  * record: [length varint][attributes i8 = 0][timestamp delta varlong][offset delta varint]
@@ -7,8 +7,8 @@
  * header: [key length varint][key: UTF-8][value length varint][value]
  * ```
  * Varints are zigzag, least significant group first; a length of -1 is null, which a header's key may not be.
- * A cursor makes no object per record: a broker looks at millions. Nothing is trusted: whatever the bytes are, the walk
- * ends or tells what is wrong. Not here: compressed records, and the checksum (`record-batch-validation.ts`).
+ * A cursor creates no object per record, because a broker reads millions. On any input, it either reaches the
+ * end or reports a problem. It does not decompress or verify the checksum (`record-batch-validation.ts`).
  * Source: KIP-98; Kafka protocol guide, "Record".
  */
 
@@ -29,7 +29,7 @@ import {
 import { numberOf, shortVarint, sizeOf, TOO_LONG } from './short-varint.ts'
 import { decodeUtf8 } from './utf8.ts'
 
-/** A record header: a note beside key and value. */
+/** A record header: a key and a value with application metadata. */
 export interface RecordHeader {
   readonly key: string
   readonly value: Uint8Array | null
@@ -45,11 +45,11 @@ export interface DecodedRecord {
   readonly headers: readonly RecordHeader[]
 }
 
-/** Where the parts of one record are: indexes into the array that is walked. Lengths are -1 for null. */
+/** The positions of one record's fields in the array being read. Lengths are -1 for null. */
 export interface RecordPlace {
-  /** Its place among the batch's records, from 0. */
+  /** The record's index in its batch. */
   readonly index: number
-  /** Where the record lies, `[start, end)`, its length included. */
+  /** The record's byte range `[start, end)`, including its length field. */
   readonly start: number
   readonly end: number
   readonly offset: number
@@ -64,8 +64,8 @@ export interface RecordPlace {
 }
 
 /**
- * Calls `visit` for every record of the batch at `at`, in order. The place handed over changes with the next record.
- * Errors: `ProtocolError`, after the records before it were visited.
+ * Calls `visit` for every record of the batch at `at`, in order, reusing one `RecordPlace` object.
+ * Errors: `ProtocolError`, after the earlier records were visited.
  */
 export function walkRecords(bytes: Uint8Array, at: number, visit: (record: RecordPlace) => void): void {
   const cursor = new RecordCursor(bytes, at)
@@ -82,15 +82,12 @@ export function decodeRecords(bytes: Uint8Array, at: number): DecodedRecord[] {
   return records
 }
 
-/**
- * A place in a batch that `next` moves from record to record. It stops at the end or at the first thing that is wrong,
- * and `problem` tells which.
- */
+/** A cursor over the records of a batch. `next` stops at the end, or at the first malformed record and sets `problem`. */
 export class RecordCursor implements RecordPlace {
   index = -1
   start = 0
   offset = -1
-  /** The offset less the base offset; greater than that of the record before. */
+  /** The offset minus the base offset. It increases with every record. */
   offsetDelta = -1
   timestamp = -1
   keyStart = 0
@@ -99,10 +96,10 @@ export class RecordCursor implements RecordPlace {
   valueLength = -1
   headersStart = 0
   headersCount = 0
-  /** What stopped the walk; undefined while nothing is wrong. */
+  /** Why the cursor stopped. Undefined if there is no problem. */
   problem: string | undefined
   problemCode: ProtocolErrorCode = 'MALFORMED'
-  /** Where it went wrong; for a record, where it begins or which of its bytes it is. */
+  /** The byte position of the problem, or the start of the record that has it. */
   problemPosition = 0
   private readonly bytes: Uint8Array
   /** End of the records, exclusive. */
@@ -115,12 +112,12 @@ export class RecordCursor implements RecordPlace {
   private position: number
   /** End of the record that is being read, exclusive. */
   private limit: number
-  /** Whether `readSimple` has taken every record so far; those of one batch tend to be alike. */
+  /** Whether `readSimple` has handled every record so far. The records of a batch tend to be alike. */
   private isSimple = true
 
   /**
-   * Places the cursor before the first record of the batch at `at`. `records`: those of the batch, all of that array, where
-   * they were compressed; places are in that array then.
+   * Places the cursor before the first record of the batch at `at`. For a compressed batch, pass the decompressed
+   * `records`; positions then refer to that array.
    */
   constructor(bytes: Uint8Array, at: number, records?: Uint8Array) {
     const isWhole = bytes.length - at >= BATCH_HEADER_BYTES && batchBytes(bytes, at) <= bytes.length - at
@@ -152,7 +149,7 @@ export class RecordCursor implements RecordPlace {
     return this.limit
   }
 
-  /** Moves to the next record. False: there is none, or it is damaged. */
+  /** Moves to the next record. Returns false at the end or at a damaged record. */
   next(): boolean {
     if (this.problem !== undefined) return false
     if (this.index + 1 >= this.count) {
@@ -167,7 +164,10 @@ export class RecordCursor implements RecordPlace {
     return this.readAny()
   }
 
-  /** The present record as an object; its byte fields are views. Errors: `ProtocolError` for a key that is not UTF-8. */
+  /**
+   * The current record as an object, whose byte fields are views. Errors: `ProtocolError` for a header key that is not
+   * UTF-8.
+   */
   record(): DecodedRecord {
     return {
       offset: this.offset,
@@ -178,7 +178,7 @@ export class RecordCursor implements RecordPlace {
     }
   }
 
-  /** Does nothing unless something was wrong. Errors: `ProtocolError`. */
+  /** Throws a `ProtocolError` if the cursor has a problem. */
   throwProblem(): void {
     if (this.problem === undefined) return
     const error = new ProtocolError(this.problemCode, this.problemPosition, this.problem)
@@ -210,7 +210,7 @@ export class RecordCursor implements RecordPlace {
     if (time === TOO_LONG || numberOf(key) < -1 || numberOf(value) < -1) return false
     const timestamp = this.baseTimestamp + numberOf(time)
     if (!Number.isSafeInteger(timestamp)) return false
-    // Not `??`, for which the engine would put each timestamp on the heap.
+    // Do not use `??` here: it makes the engine allocate each timestamp on the heap.
     if (this.appendTime === undefined) this.timestamp = timestamp
     else this.timestamp = this.appendTime
     this.offsetDelta = offsetDelta
@@ -244,7 +244,7 @@ export class RecordCursor implements RecordPlace {
   }
 
   private readBody(): void {
-    // Attributes are unused, and ignored so that they may come to mean something.
+    // Record attributes are unused. Ignore them, for compatibility with future versions.
     this.skip(1, 'attributes')
     const timestamp = this.baseTimestamp + this.varlong()
     if (!Number.isSafeInteger(timestamp)) this.stop('OUT_OF_RANGE', "a record's timestamp is beyond 2^53 - 1")
@@ -298,7 +298,7 @@ export class RecordCursor implements RecordPlace {
     return length
   }
 
-  /** Steps over `count` bytes, or over none where it is negative; returns where they begin. */
+  /** Skips `count` bytes, or none if it is negative, and returns their start position. */
   private skip(count: number, what: string): number {
     const at = this.position
     if (count <= 0) return at
@@ -326,7 +326,7 @@ export class RecordCursor implements RecordPlace {
     return 0
   }
 
-  /** A zigzag int64; where it is no safe integer, neither is what comes back. */
+  /** A zigzag int64. A value beyond the safe integers gives an unsafe number. */
   private varlong(): number {
     let low = 0
     let high = 0
@@ -343,7 +343,7 @@ export class RecordCursor implements RecordPlace {
     return 0
   }
 
-  /** Keeps what went wrong first. */
+  /** Records the first problem. */
   private stop(code: ProtocolErrorCode, problem: string, position = this.position): false {
     if (this.problem === undefined) {
       this.problem = problem

@@ -1,16 +1,16 @@
 /**
- * What a field is where nobody said anything: Kafka's implicit defaults, and structures made of nothing but defaults.
+ * Kafka's implicit field defaults, and structures that consist only of defaults.
  *
- * The values are shared by all messages that were decoded, so they cannot be changed: frozen, or without content.
+ * All decoded messages share these values, so they are frozen or empty.
  */
 
 import type { Fields, FieldType } from './schema.ts'
 import { ZERO_UUID } from './uuid.ts'
 
-/** The hash of nothing. */
+/** The default of a `hash64`. */
 const ZERO_HASH = '0'.repeat(16)
 
-/** The default of a field of this type that declares none; `isNullable` in any of its versions. */
+/** The default of a field that declares none. `isNullable` means nullable in any version. */
 export function implicitDefault(type: FieldType, isNullable: boolean): unknown {
   if (type.kind === 'array') return Object.freeze([])
   if (type.kind === 'struct') return defaultsOf(type.fields)
@@ -32,7 +32,7 @@ export function implicitDefault(type: FieldType, isNullable: boolean): unknown {
   }
 }
 
-/** A structure with every field at its default; frozen, for it is shared. */
+/** A structure with every field at its default. It is frozen because it is shared. */
 export function defaultsOf(fields: Fields): Readonly<Record<string, unknown>> {
   return Object.freeze(Object.fromEntries(Object.entries(fields).map(([name, { default: value }]) => [name, value])))
 }

@@ -1,12 +1,12 @@
 /**
- * The schema language: all versions of a message as one table of fields, each with the versions that have it.
+ * The schema language: one table of fields describes all versions of a message.
  *
- * A schema is data. `codec.ts` turns it into functions for one version at a time, and the TypeScript types of a message
- * are inferred from it: `Decoded` is what reading gives (every field, with its default where the version lacks it),
- * `Encodable` is what writing takes (fields with a default may be left out).
+ * A schema is plain data. `codec.ts` compiles it for one version at a time, and a message's TypeScript types are
+ * inferred from it. `Decoded` is the result of reading; fields that the version lacks have their defaults. `Encodable`
+ * is the input for writing; fields with a default are optional.
  *
- * Names are Kafka's in camelCase. What is not here: the meaning of a field, and any check beyond its type.
- * Source: the message definitions of Apache Kafka 4.2; KIP-482 for flexible versions and tagged fields.
+ * Names are Kafka's, in camelCase. A schema checks only the types of values, not their meaning. Source: the message
+ * definitions of Apache Kafka 4.2; KIP-482 for flexible versions and tagged fields.
  */
 
 import { assert } from '../world/assert.ts'
@@ -34,8 +34,8 @@ export const ANY_LATER = 0x7fff
 export const UNBOUNDED = Number.MAX_SAFE_INTEGER
 
 /**
- * The primitive types by name, and what each is in memory. `records` are bytes that hold record batches; a `hash64` is an int64
- * that is compared, never counted with, as 16 hexadecimal digits.
+ * The primitive types and their in-memory representations. `records` are bytes that contain record batches. A `hash64`
+ * is an int64 that is only compared, and is held as 16 hexadecimal digits.
  */
 export interface PrimitiveValues {
   readonly bool: boolean
@@ -65,7 +65,7 @@ export type FieldType =
 /** Fields in the order in which they are written. */
 export type Fields = Readonly<Record<string, Field>>
 
-/** One field. `Value` is what decoding gives, `Input` what encoding takes; `Optional` whether it may be left out there. */
+/** One field. `Value` is its decoded type, `Input` its type for encoding, and `Optional` whether encoding may omit it. */
 export interface Field<Value = unknown, Input = unknown, Optional extends boolean = boolean> {
   readonly type: FieldType
   readonly versions: VersionRange
@@ -74,22 +74,22 @@ export interface Field<Value = unknown, Input = unknown, Optional extends boolea
   /** The versions in which it is a tagged field. */
   readonly tagged: VersionRange | undefined
   readonly tag: number | undefined
-  /** Its value where a version lacks the field, or a tagged field is absent. */
+  /** The value if a version lacks the field, or a tagged field is absent. */
   readonly default: unknown
-  /** A value other than the default may be dropped silently where a version lacks the field. */
+  /** Whether a non-default value may be dropped silently in a version that lacks the field. */
   readonly ignorable: boolean
-  /** Elements of the array around it are told apart by it. Only documents; an array stays an array. */
+  /** Whether this field identifies the elements of the enclosing array. It is only documentation. */
   readonly mapKey: boolean
   readonly optional: Optional
-  /** Only for inference; never there. */
+  /** Exists only for type inference, never at run time. */
   readonly inferred?: { readonly value: Value; readonly input: Input }
 }
 
-/** See the properties of the same names in `Field`. Unless told otherwise a field is not nullable and not tagged. */
+/** See the properties of the same names in `Field`. By default, a field is neither nullable nor tagged. */
 export interface FieldOptions<Default = unknown> {
   readonly versions: Versions
   readonly nullable?: Versions
-  /** Kafka's implicit defaults, where left out: false, 0, '', the zero UUID, no bytes, no elements; records: null. */
+  /** If omitted, Kafka's implicit default: false, 0, '', the zero UUID, no bytes, no elements, or null for records. */
   readonly default?: Default | null
   readonly ignorable?: boolean
   readonly tag?: number
@@ -124,31 +124,31 @@ type OptionalKeys<F extends Fields> = { [K in keyof F]: F[K]['optional'] extends
 
 type InputOf<F extends Field> = F extends Field<unknown, infer Input> ? Input : never
 
-/** What decoding gives for these fields. */
+/** The decoded type of these fields. */
 export type DecodedFields<F extends Fields> = {
   readonly [K in keyof F]: F[K] extends Field<infer Value> ? Value : never
 }
 
-/** What encoding takes for these fields. */
+/** The input type for encoding these fields. */
 export type EncodableFields<F extends Fields> = {
   readonly [K in Exclude<keyof F, OptionalKeys<F>>]: InputOf<F[K]>
 } & {
   readonly [K in OptionalKeys<F>]?: InputOf<F[K]> | undefined
 }
 
-/** What decoding a message gives: every field, in every version. */
+/** The decoded type of a message. It has the fields of all versions. */
 export type Decoded<M extends Message> = M extends Message<infer F> ? DecodedFields<F> : never
 
-/** What encoding a message takes: fields that are tagged, ignorable or have a `default` may be left out. */
+/** The input type for encoding a message. Fields that are tagged, ignorable or have a `default` are optional. */
 export type Encodable<M extends Message> = M extends Message<infer F> ? EncodableFields<F> : never
 
 /** The schema of a request, a response, or of data in a record. */
 export interface Message<F extends Fields = Fields> {
   readonly name: string
-  /** The key of the API, or for data in a record the record's type, where there is one. */
+  /** The API key, or the record type for data in a record, if there is one. */
   readonly apiKey: number | undefined
   readonly versions: VersionRange
-  /** The versions with compact lengths and tagged fields; undefined where none has them. */
+  /** The versions with compact lengths and tagged fields, if any. */
   readonly flexible: VersionRange | undefined
   readonly fields: F
   /** The versions compiled so far, by version; a cache that `codec.ts` keeps. */
@@ -175,12 +175,12 @@ export function message<const F extends Fields>(
   }
 }
 
-/** True where the range has the version; an absent range has none. */
+/** Whether the range contains the version. An undefined range is empty. */
 export function hasVersion(range: VersionRange | undefined, version: number): boolean {
   return range !== undefined && version >= range.min && version <= range.max
 }
 
-/** The range that `text` spells. */
+/** Parses a version range. */
 export function versionRange(text: Versions): VersionRange {
   const [min = '', max = min] = text.endsWith('+') ? [text.slice(0, -1), String(ANY_LATER)] : text.split('-')
   const range = { min: Number(min), max: Number(max) }
@@ -233,7 +233,7 @@ export function nearestSafeInteger(value: number | bigint): number {
   return Math.max(Number.MIN_SAFE_INTEGER, Math.min(Number(value), Number.MAX_SAFE_INTEGER))
 }
 
-/** An int64 that is a hash: 16 hexadecimal digits, for it needs all of its bits. */
+/** An int64 hash, held as 16 hexadecimal digits so that no bits are lost. */
 export function hash64<const O extends FieldOptions<string>>(options: O) {
   return primitive('hash64', options)
 }
@@ -243,7 +243,7 @@ export function float64<const O extends FieldOptions<number>>(options: O) {
   return primitive('float64', options)
 }
 
-/** A text of at most 32767 bytes in UTF-8. */
+/** A string of at most 32767 bytes in UTF-8. */
 export function string<const O extends FieldOptions<string>>(options: O) {
   return primitive('string', options)
 }
@@ -263,7 +263,7 @@ export function records<const O extends FieldOptions<Uint8Array>>(options: O) {
   return primitive('records', options)
 }
 
-/** As `records`; what is encoded may still be stored, and is then a part of its own. */
+/** Like `records`, but the input may still be on disk, and then becomes a separate part. */
 export function storableRecords<const O extends FieldOptions<Uint8Array>>(
   options: O,
 ): FieldOf<Uint8Array, Uint8Array | StoredBytes, O> {
@@ -307,7 +307,7 @@ function field<Value, Input, O extends FieldOptions>(type: FieldType, options: O
     default: options.default === undefined ? implicitDefault(type, nullable !== undefined) : options.default,
     ignorable: options.ignorable ?? false,
     mapKey: options.mapKey ?? false,
-    // The type says the same as this value: both follow from which options are there.
+    // The cast is safe, because the type and the value depend on the same options.
     optional: optional as MayBeLeftOut<O>,
   }
 }

@@ -1,9 +1,9 @@
 /**
- * Zigzag varints of up to three bytes, for loops that read millions. Number and size come back in one small integer, so nothing
- * is allocated and no position is stored. Not here: bounds. A byte beyond the array reads as 0.
+ * Zigzag varints of up to three bytes, for hot loops. The value and the size are packed into one small integer, so
+ * nothing is allocated. There are no bounds checks: a byte past the end of the array reads as 0.
  */
 
-/** Stands for a varint of more than three bytes. Its number is below that of any short one. */
+/** The result for a varint of more than three bytes. Its value is below that of any short varint. */
 export const TOO_LONG = -0x80_0000
 
 /** The varint at `at`, for `numberOf` and `sizeOf`. */

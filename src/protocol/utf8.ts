@@ -1,15 +1,15 @@
 /**
- * UTF-8, strict in both directions: no overlong forms, no surrogates, nothing above U+10FFFF (RFC 3629).
+ * Strict UTF-8 in both directions: no overlong forms, no surrogates, nothing above U+10FFFF (RFC 3629).
  *
- * Written here because the core has no platform to ask. Topic names, client ids and config keys are ASCII nearly always,
- * so that is the fast path. Kafka's Java code replaces what is invalid; here it is an error, for a name that silently
- * changed would name something else.
+ * The core cannot use the platform's codecs. Topic names, client ids and config keys are nearly always ASCII, so that
+ * is the fast path. Kafka replaces invalid sequences. Here they are errors, because a silently changed name would refer
+ * to something else.
  */
 
 /** Longest run of bytes handed to `String.fromCharCode` at once; well below any engine's argument limit. */
 const CHUNK = 4096
 
-/** Number of bytes of `text` in UTF-8, or -1 where it holds half a surrogate pair. */
+/** The size of `text` in UTF-8, or -1 if it has an unpaired surrogate. */
 export function utf8Length(text: string): number {
   const count = text.length
   let length = count
@@ -55,7 +55,7 @@ export function writeUtf8(text: string, bytes: Uint8Array, position: number): nu
   return at
 }
 
-/** The text in bytes `[start, end)`, or undefined where they are not valid UTF-8. */
+/** Decodes bytes `[start, end)`. Returns undefined if they are not valid UTF-8. */
 export function decodeUtf8(bytes: Uint8Array, start: number, end: number): string | undefined {
   for (let index = start; index < end; index++) {
     if (bytes[index]! >= 0x80) return decodeBeyondAscii(bytes, start, end)
@@ -92,7 +92,7 @@ function decodeBeyondAscii(bytes: Uint8Array, start: number, end: number): strin
   return text + textOfUnits(units)
 }
 
-/** The code point of the `length` (2, 3 or 4) bytes at `index`, or -1 where they are not one. */
+/** The code point of the `length` (2, 3 or 4) bytes at `index`, or -1 if they are invalid. */
 function pointOf(bytes: Uint8Array, index: number, length: number): number {
   const lead = bytes[index]!
   if (lead < 0xc2 || lead > 0xf4) return -1

@@ -1,13 +1,14 @@
 /**
  * Kafka's UUIDs: topic ids, directory ids, incarnation ids.
  *
- * 16 bytes on the wire. In memory the 22 characters that Kafka's tools print: URL-safe base64 without padding. A text
- * compares, sorts as a map key and prints without help. Nothing here draws random ones: chance belongs to the world.
+ * A UUID is 16 bytes on the wire. In memory it is the 22 characters that Kafka's tools print, URL-safe base64 without
+ * padding, because a string is easy to compare, print and use as a map key. Random ids need the world and are generated
+ * elsewhere.
  */
 
 declare const uuidBrand: unique symbol
 
-/** 22 characters of URL-safe base64, canonical: two texts are equal exactly when the 16 bytes are. */
+/** 22 characters of canonical URL-safe base64. Two strings are equal exactly when their 16 bytes are. */
 export type Uuid = string & { readonly [uuidBrand]: 'Uuid' }
 
 const ALPHABET = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_'
@@ -19,18 +20,18 @@ const VALUE_OF_UNIT: readonly number[] = Array.from({ length: 128 }, (_, unit) =
 /** Sixteen zero bytes: "none". */
 export const ZERO_UUID = 'AAAAAAAAAAAAAAAAAAAAAA' as Uuid
 
-/** The characters of the zero id: what a text begins as, for an array that grows costs more than the text. */
+/** The character codes of the zero id. Copying this array is cheaper than growing an empty one. */
 const UNITS_OF_ZERO: readonly number[] = Array.from(ZERO_UUID, (letter) => letter.charCodeAt(0))
 
 /** The topic id of `__cluster_metadata`: Kafka's `Uuid(0, 1)`. */
 export const METADATA_TOPIC_ID = 'AAAAAAAAAAAAAAAAAAAAAQ' as Uuid
 
-/** True for the ids that must never be drawn for a topic: zero and that of the metadata topic. */
+/** Whether the id must never be generated for a topic: zero, or the metadata topic's id. */
 export function isReservedUuid(uuid: Uuid): boolean {
   return uuid === ZERO_UUID || uuid === METADATA_TOPIC_ID
 }
 
-/** The id whose 16 bytes begin at `start`, all of which must be there. */
+/** Reads the 16 bytes at `start`, which must be in bounds. */
 export function uuidFromBytes(bytes: Uint8Array, start = 0): Uuid {
   const units = UNITS_OF_ZERO.slice()
   let at = 0
@@ -54,7 +55,7 @@ export function uuidToBytes(uuid: Uuid): Uint8Array {
   return bytes
 }
 
-/** Writes the id's 16 bytes at `position`, where there must be room. */
+/** Writes the id's 16 bytes at `position`, which must have room for them. */
 export function writeUuid(uuid: Uuid, bytes: Uint8Array, position: number): void {
   let at = position
   for (let index = 0; index < 20; index += 4) {
@@ -70,17 +71,17 @@ export function writeUuid(uuid: Uuid, bytes: Uint8Array, position: number): void
   bytes[at] = (valueAt(uuid, 20) << 2) | (valueAt(uuid, 21) >> 4)
 }
 
-/** The id that `text` spells, or undefined where it is not the canonical 22 characters of one. */
+/** Parses an id. Returns undefined unless `text` is 22 canonical characters. */
 export function parseUuid(text: string): Uuid | undefined {
   if (text.length !== 22) return undefined
   for (let index = 0; index < 22; index++) {
     if (valueAt(text, index) < 0) return undefined
   }
-  // The last character carries two bits; another one in it would spell the same bytes a second way.
+  // The last character has only two data bits. Other bits would give a second spelling of the same bytes.
   return (valueAt(text, 21) & 15) === 0 ? (text as Uuid) : undefined
 }
 
-/** The six bits of the character, or -1 where it is none of the alphabet. */
+/** The six bits of the character, or -1 if it is not in the alphabet. */
 function valueAt(text: string, index: number): number {
   return VALUE_OF_UNIT[text.charCodeAt(index)] ?? -1
 }

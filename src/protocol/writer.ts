@@ -1,9 +1,9 @@
 /**
- * A growing buffer, and the protocol's primitive types written to its end.
+ * Appends the protocol's primitive types to a growing buffer.
  *
- * Integers are big-endian; the layouts are those of `reader.ts`. A value that its type cannot hold is a `ProtocolError`.
- * A writer that splits keeps large byte fields as parts of their own, uncopied: the output is then a list of parts, and
- * those byte fields belong to it until it has been sent. Bytes that are still stored are always such a part.
+ * Integers are big-endian; `reader.ts` describes the layouts. A value that does not fit its type raises a
+ * `ProtocolError`. A splitting writer outputs a list of parts, and large byte fields become separate parts without
+ * copying; they must not change until they are sent. Bytes that are still on disk are always a separate part.
  */
 
 import { assert } from '../world/assert.ts'
@@ -13,34 +13,34 @@ import { MAX_STRING_BYTES } from './reader.ts'
 import { utf8Length, writeUtf8 } from './utf8.ts'
 import { parseUuid, type Uuid, writeUuid } from './uuid.ts'
 
-/** Byte fields of this many bytes or more are not copied by a writer that splits. */
+/** A splitting writer does not copy byte fields of this size or larger. */
 const PART_BYTES_MIN = 1024
 
-/** Enough for most answers, and engines keep arrays of no more within their own heap, where they cost little. */
+/** Enough for most responses, and small enough for engines to allocate cheaply on the JavaScript heap. */
 const INITIAL_BYTES = 64
 const GROWN_BYTES_MIN = 256
 const UPPER = 0x1_0000_0000
 const MAX_INT32 = 0x7fff_ffff
 
-/** What is sent one behind the other: bytes, and such as are read when it is their turn. */
+/** A part of the output: bytes in memory, or bytes that are read from disk when they are sent. */
 export type Part = Uint8Array | StoredBytes
 
-/** The same parts, of what cannot have had stored bytes in it. */
+/** Narrows the type of parts that cannot contain stored bytes. */
 export function inMemory(parts: Part[]): Uint8Array[] {
   assert(!parts.some(areStored), 'nothing of it is stored')
   return parts as Uint8Array[]
 }
 
-/** Writes at the end of its own buffer. The results may be views of that buffer: take them when done, and write no more. */
+/** The results may be views of the writer's buffer, so do not write any more after taking them. */
 export class Writer {
   private readonly splits: boolean
   private buffer: Uint8Array
   private position = 0
-  /** Where, in the buffer, each of `apart` belongs; ascending. */
+  /** The buffer position of each part in `apart`, ascending. */
   private readonly cuts: number[] = []
   private readonly apart: Part[] = []
   private apartBytes = 0
-  /** Tagged fields being written: their size precedes them, so nothing in them is kept apart. */
+  /** The number of open tagged fields. Their size precedes them, so their contents are always copied. */
   private openSizes = 0
 
   constructor(options: { readonly splits: boolean }) {
@@ -48,7 +48,7 @@ export class Writer {
     this.buffer = new Uint8Array(INITIAL_BYTES)
   }
 
-  /** Bytes written, those kept apart included. */
+  /** The number of bytes written, including separate parts. */
   get length(): number {
     return this.position + this.apartBytes
   }
@@ -175,7 +175,7 @@ export class Writer {
     else this.raw(value)
   }
 
-  /** As `bytes`, of bytes that are still stored. Only for a writer that splits, and not in tagged fields. */
+  /** Like `bytes`, for bytes that are still on disk. Requires a splitting writer, and is not allowed in tagged fields. */
   stored(value: StoredBytes, compact: boolean): void {
     assert(this.splits && this.openSizes === 0, 'stored bytes are parts of their own')
     this.bytesLength(value.length, compact)
@@ -188,13 +188,13 @@ export class Writer {
     this.buffer.set(value, at)
   }
 
-  /** Begins a run of bytes whose size, an unsigned varint, goes before it. Returns the mark to hand to `closeSize`. */
+  /** Starts a section that is prefixed by its size as an unsigned varint. Returns the mark for `closeSize`. */
   openSize(): number {
     this.openSizes++
     return this.grow(1)
   }
 
-  /** Ends the run: what was written since `mark` gets its size put before it. */
+  /** Ends the section that started at `mark`, and inserts its size. */
   closeSize(mark: number): void {
     assert(this.openSizes > 0, 'a size that is closed was opened')
     this.openSizes--
@@ -225,7 +225,7 @@ export class Writer {
     return this.written(0, this.position)
   }
 
-  /** Everything written, in order, and between it the byte fields kept apart. */
+  /** The whole output in order, with large byte fields as separate parts. */
   parts(): Part[] {
     const parts: Part[] = []
     let from = 0
@@ -250,13 +250,13 @@ export class Writer {
     this.apartBytes += value.length
   }
 
-  /** A view; or a copy where that costs less, for a view takes a small array out of the engine's own heap. */
+  /** Returns a view, or a copy if that is cheaper: a view moves a small array out of the JavaScript heap. */
   private written(start: number, end: number): Uint8Array {
     const { buffer } = this
     return buffer.length > INITIAL_BYTES ? buffer.subarray(start, end) : buffer.slice(start, end)
   }
 
-  /** Makes room for `count` bytes at the end, takes it, and returns where it begins. */
+  /** Extends the output by `count` bytes and returns their start position. */
   private grow(count: number): number {
     const at = this.position
     const end = at + count

@@ -1,5 +1,5 @@
 /**
- * ConsumerGroupCurrentMemberAssignment (type 8): what a member has now, in which epoch, and what it is to give back.
+ * ConsumerGroupCurrentMemberAssignment (type 8): a member's epoch, its partitions, and those that it must revoke.
  *
  * The value has version 0 only.
  */

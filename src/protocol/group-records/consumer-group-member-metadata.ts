@@ -1,5 +1,6 @@
 /**
- * ConsumerGroupMemberMetadata (type 5): a member of a group of the new protocol, and what it reads. Without a value: it has left.
+ * ConsumerGroupMemberMetadata (type 5): a member of the new protocol and its subscription. A tombstone means that it
+ * left.
  *
  * The value has version 0 only.
  */
@@ -20,13 +21,16 @@ const classicProtocol = {
   metadata: bytes({ versions: '0+' }),
 }
 
-/** What else there is of a member that speaks the classic protocol. */
+/** The extra metadata of a member that uses the classic protocol. */
 const classicMemberMetadata = {
   sessionTimeoutMs: int32({ versions: '0+' }),
   supportedProtocols: array(classicProtocol, { versions: '0+' }),
 }
 
-/** The value's schema. `classicMemberMetadata` is null for a member of the new protocol; left out it says that there is some. */
+/**
+ * The value's schema. `classicMemberMetadata` must be an explicit null for a member of the new protocol; its default is
+ * not null.
+ */
 export const consumerGroupMemberMetadataValue = message(
   { name: 'ConsumerGroupMemberMetadataValue', apiKey: 5, versions: '0', flexible: '0+' },
   {

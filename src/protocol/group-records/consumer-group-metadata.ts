@@ -1,5 +1,5 @@
 /**
- * ConsumerGroupMetadata (type 3): the epoch of a group of the new protocol. Without a value: the group is gone.
+ * ConsumerGroupMetadata (type 3): the epoch of a group of the new protocol. A tombstone deletes the group.
  *
  * The value has version 0 only.
  */
@@ -15,8 +15,8 @@ export const consumerGroupMetadataKey = message(
 )
 
 /**
- * The value's schema. The hash is of the topics that members read: another one means that they have changed. Each program has a
- * hash of its own; one that takes over from another finds that it differs, and raises the epoch once (KIP-1101).
+ * The value's schema. The hash covers the subscribed topics and detects changes to them. Each implementation has its
+ * own hash function, so a coordinator that takes over from another implementation bumps the epoch once (KIP-1101).
  */
 export const consumerGroupMetadataValue = message(
   { name: 'ConsumerGroupMetadataValue', apiKey: 3, versions: '0', flexible: '0+' },

@@ -1,5 +1,6 @@
 /**
- * ConsumerGroupPartitionMetadata (type 4): the topics of a group, as brokers before Kafka 4.1 kept them. Only read, and deleted.
+ * ConsumerGroupPartitionMetadata (type 4): a group's topics, as stored before Kafka 4.1. samsa only reads and deletes
+ * it.
  *
  * The value has version 0 only.
  */

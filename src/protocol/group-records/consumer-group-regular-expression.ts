@@ -1,7 +1,7 @@
 /**
- * ConsumerGroupRegularExpression (type 16): which topics a pattern has matched that members subscribe to.
+ * ConsumerGroupRegularExpression (type 16): the topics that match a subscription pattern.
  *
- * The value has version 0 only. It has a field `version`, which stands where other values say of which version they are.
+ * The value has version 0 only. Unlike in other values, its `version` field is data, not the schema version.
  */
 
 import { array, int64, message, string } from '../schema.ts'
@@ -15,7 +15,10 @@ export const consumerGroupRegularExpressionKey = message(
   },
 )
 
-/** The value's schema. `version` is the offset of the cluster's metadata that was looked at, `timestamp` in ms since the Unix epoch. */
+/**
+ * The value's schema. `version` is the metadata offset at which the pattern was resolved; `timestamp` is in ms since
+ * the Unix epoch.
+ */
 export const consumerGroupRegularExpressionValue = message(
   { name: 'ConsumerGroupRegularExpressionValue', apiKey: 16, versions: '0', flexible: '0+' },
   {

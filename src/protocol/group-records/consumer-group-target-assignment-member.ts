@@ -1,5 +1,5 @@
 /**
- * ConsumerGroupTargetAssignmentMember (type 7): what a member is to have in the end.
+ * ConsumerGroupTargetAssignmentMember (type 7): a member's target assignment.
  *
  * The value has version 0 only.
  */

@@ -1,5 +1,5 @@
 /**
- * ConsumerGroupTargetAssignmentMetadata (type 6): of which epoch of the group the target assignment is.
+ * ConsumerGroupTargetAssignmentMetadata (type 6): the group epoch for which the target assignment was computed.
  *
  * The value has version 0 only.
  */

@@ -1,5 +1,6 @@
 /**
- * GroupMetadata (type 2): a classic group as it was when its leader handed in an assignment. Without a value: it is gone.
+ * GroupMetadata (type 2): a classic group's state when its leader submitted an assignment. A tombstone deletes the
+ * group.
  *
  * The value has versions 0 to 4; flexible from 4.
  * - 0: generation, protocol, leader, members with subscriptions and assignments.

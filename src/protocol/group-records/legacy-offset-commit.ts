@@ -1,5 +1,5 @@
 /**
- * LegacyOffsetCommit (type 0): as OffsetCommit, by brokers before Kafka 0.9. Only read.
+ * LegacyOffsetCommit (type 0): an OffsetCommit from before Kafka 0.9. samsa only reads it.
  *
  * The value has version 0 only.
  */

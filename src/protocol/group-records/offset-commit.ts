@@ -1,9 +1,9 @@
 /**
- * OffsetCommit (type 1): a group's position in a partition. Without a value: the position is deleted.
+ * OffsetCommit (type 1): a group's committed offset in a partition. A tombstone deletes it.
  *
  * The value has versions 0 to 4; flexible from 4.
  * - 0: offset, metadata, time of the commit.
- * - 1: a time at which the offset expires, for clients that asked for one; gone again in 2.
+ * - 1: the expiry time, for clients that asked for one; removed in 2.
  * - 3: leader epoch (KIP-320).
  * - 4: topic id (KIP-848).
  */

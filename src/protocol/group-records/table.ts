@@ -1,11 +1,10 @@
 /**
- * The records of `__consumer_offsets`, and how one lies in a record's key and value:
+ * The record types of `__consumer_offsets`, and their framing:
  *
  * key: `[type i16][body]`, value: `[version i16][body]`, or null for a tombstone.
  *
- * Types that are missing here (share groups, streams groups) are no error: such a record
- * belongs to somebody else, and whoever compacts or copies the topic keeps it.
- * Source: Apache Kafka's `CoordinatorRecordSerde` and the definitions of its group coordinator.
+ * Other types (share groups, streams groups) are not an error. They are not decoded, and compaction and replication
+ * keep them. Source: Apache Kafka's `CoordinatorRecordSerde` and the definitions of its group coordinator.
  */
 
 import { readMessage, writeMessage } from '../codec.ts'
@@ -72,7 +71,7 @@ type Schemas = typeof groupRecords
 /** The name of a type. */
 export type GroupRecordType = keyof Schemas
 
-/** A record as decoded: every field of its value, with its default where the version lacks it; null for a tombstone. */
+/** A decoded record. Fields that its version lacks have their defaults. The value is null for a tombstone. */
 export type GroupRecord = {
   readonly [T in GroupRecordType]: {
     readonly type: T
@@ -90,7 +89,7 @@ export type GroupRecordInput = {
   }
 }[GroupRecordType]
 
-/** Keys have one version; what stands where a version would is the type. */
+/** Keys have only one version. Their prefix is the type, not a version. */
 const KEY_VERSION = 0
 
 const namesByNumber: ReadonlyMap<number | undefined, GroupRecordType> = new Map(
@@ -103,18 +102,18 @@ export function encodeGroupRecord({ type, key, value }: GroupRecordInput): {
   readonly value: Uint8Array | null
 } {
   const schemas: { readonly key: Message; readonly value: Message } = groupRecords[type]
-  // The type says which schemas' fields key and value have.
+  // The casts are safe, because the type selects the schemas.
   const keyBytes = prefixed(schemas.key.apiKey!, schemas.key, KEY_VERSION, key as Encodable<Message>)
   if (value === null) return { key: keyBytes, value: null }
   const { min, max } = schemas.value.versions
-  // Where there is only one, `version` may be a field of the value.
+  // If the schema has only one version, `version` may be an ordinary field of the value.
   const version = min === max ? min : value.version
   return { key: keyBytes, value: prefixed(version, schemas.value, version, value as Encodable<Message>) }
 }
 
 /**
- * The record in a key and a value, all of them; undefined where this program does not know the type. Errors:
- * `ProtocolError`, with the code `UNSUPPORTED_VERSION` for a newer version of a known type.
+ * Decodes a record, or returns undefined if its type is unknown. Errors: `ProtocolError`, with the code
+ * `UNSUPPORTED_VERSION` for a newer version of a known type.
  */
 export function decodeGroupRecord(key: Uint8Array, value: Uint8Array | null): GroupRecord | undefined {
   const keyReader = new Reader(key)

@@ -1,17 +1,17 @@
 /**
  * Produce (key 0): append record batches to partitions.
  *
- * Versions 3 to 13; flexible from 9. A broker advertises 0 to 13 nevertheless, for librdkafka takes a missing version 0
- * to mean that there is no compression (KAFKA-18659), and rejects 0 to 2.
+ * Versions 3 to 13; flexible from 9. A broker rejects 0 to 2 but still advertises them, because librdkafka disables
+ * compression if version 0 is missing (KAFKA-18659).
  * - 3: transactional id; record batches of format v2 only (KIP-98).
- * - 4: KAFKA_STORAGE_ERROR may come back (KIP-112).
+ * - 4: KAFKA_STORAGE_ERROR may be returned (KIP-112).
  * - 5: log start offset in the response (KIP-107).
  * - 6: throttled responses are sent before the throttling (KIP-219).
  * - 7: batches may be compressed with Zstandard (KIP-110).
  * - 8: which records of a batch were refused, and why (KIP-467).
  * - 9: flexible (KIP-482).
  * - 10: the current leader and its endpoint in the response (KIP-951).
- * - 11: TRANSACTION_ABORTABLE may come back (KIP-890).
+ * - 11: TRANSACTION_ABORTABLE may be returned (KIP-890).
  * - 12: adds the partition to the transaction implicitly (KIP-890).
  * - 13: topic ids in place of names (KIP-516).
  */
@@ -54,7 +54,7 @@ export const produceRequest = message(
   },
 )
 
-/** The response's schema. `logAppendTimeMs` is -1 where the topic keeps the producer's timestamps. */
+/** The response's schema. `logAppendTimeMs` is -1 if the topic keeps the producer's timestamps. */
 export const produceResponse = message(
   { name: 'ProduceResponse', apiKey: 0, versions: '3-13', flexible: '9+' },
   {

@@ -4,15 +4,15 @@
  * Versions 4 to 18; flexible from 12.
  * - 4: isolation level, last stable offset, aborted transactions (KIP-98).
  * - 5: log start offsets (KIP-107).
- * - 6: KAFKA_STORAGE_ERROR may come back (KIP-112).
+ * - 6: KAFKA_STORAGE_ERROR may be returned (KIP-112).
  * - 7: incremental fetch sessions (KIP-227).
  * - 8: throttled responses are sent before the throttling (KIP-219).
- * - 9: the leader epoch that the fetcher believes in (KIP-320).
+ * - 9: the fetcher's current leader epoch (KIP-320).
  * - 10: batches may be compressed with Zstandard (KIP-110).
  * - 11: rack of the consumer, preferred read replica (KIP-392).
  * - 12: flexible (KIP-482); last fetched epoch, diverging epoch, current leader, snapshot id (KIP-595, KIP-630).
  * - 13: topic ids in place of names (KIP-516).
- * - 14: OFFSET_MOVED_TO_TIERED_STORAGE may come back (KIP-405).
+ * - 14: OFFSET_MOVED_TO_TIERED_STORAGE may be returned (KIP-405).
  * - 15: the replica's state, with its epoch, in place of the replica's id (KIP-903).
  * - 16: endpoints of current leaders in the response (KIP-951).
  * - 17: the replica's directory id (KIP-853).
@@ -35,7 +35,10 @@ import {
   uuid,
 } from '../schema.ts'
 
-/** The request's schema. A partition's `highWatermark` is -1 where unknown, `UNBOUNDED` where the fetcher tells none. */
+/**
+ * The request's schema. A partition's `highWatermark` is -1 if unknown, and `UNBOUNDED` if the fetcher does not send
+ * one.
+ */
 export const fetchRequest = message(
   { name: 'FetchRequest', apiKey: 1, versions: '4-18', flexible: '12+' },
   {

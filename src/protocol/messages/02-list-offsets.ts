@@ -1,12 +1,12 @@
 /**
- * ListOffsets (key 2): the offset of a partition that goes with a timestamp, or with one of the special negative ones.
+ * ListOffsets (key 2): finds a partition's offset for a timestamp, or for one of the special negative values.
  *
  * Versions 1 to 11; flexible from 6.
  * - 1: one offset per partition, with its timestamp (KIP-79).
  * - 2: isolation level (KIP-98).
  * - 3: throttled responses are sent before the throttling (KIP-219).
  * - 4: leader epochs in request and response (KIP-320).
- * - 5: OFFSET_NOT_AVAILABLE may come back (KIP-207).
+ * - 5: OFFSET_NOT_AVAILABLE may be returned (KIP-207).
  * - 6: flexible (KIP-482).
  * - 7: timestamp -3, the record with the largest timestamp (KIP-734).
  * - 8: timestamp -4, the earliest local offset (KIP-405).

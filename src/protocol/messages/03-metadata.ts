@@ -38,7 +38,7 @@ export const metadataRequest = message(
   },
 )
 
-/** The response's schema. A topic asked for by id and not found has no name; by name and not found, no id. */
+/** The response's schema. An unknown topic has no name if it was requested by id, and no id if it was requested by name. */
 export const metadataResponse = message(
   { name: 'MetadataResponse', apiKey: 3, versions: '0-13', flexible: '9+' },
   {

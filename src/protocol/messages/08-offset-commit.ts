@@ -1,5 +1,5 @@
 /**
- * OffsetCommit (key 8): a group's positions in partitions are kept by its coordinator.
+ * OffsetCommit (key 8): stores a group's offsets at its coordinator.
  *
  * Versions 2 to 10; flexible from 8.
  * - 2: a retention time with each request; the commit's own timestamp is gone.
@@ -9,13 +9,13 @@
  * - 6: leader epochs (KIP-320).
  * - 7: static members (KIP-345).
  * - 8: flexible (KIP-482).
- * - 9: members of the new protocol; STALE_MEMBER_EPOCH and GROUP_ID_NOT_FOUND may come back (KIP-848).
+ * - 9: members of the new protocol; STALE_MEMBER_EPOCH and GROUP_ID_NOT_FOUND may be returned (KIP-848).
  * - 10: topic ids instead of names (KIP-848).
  */
 
 import { array, type Decoded, type Encodable, exactInt64, int16, int32, message, string, uuid } from '../schema.ts'
 
-/** The request's schema. Who commits without a group has generation -1 and no member id. */
+/** The request's schema. A consumer that is not a group member commits with generation -1 and no member id. */
 export const offsetCommitRequest = message(
   { name: 'OffsetCommitRequest', apiKey: 8, versions: '2-10', flexible: '8+' },
   {

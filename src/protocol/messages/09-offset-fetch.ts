@@ -1,5 +1,5 @@
 /**
- * OffsetFetch (key 9): the positions that groups have committed.
+ * OffsetFetch (key 9): returns the committed offsets of groups.
  *
  * Versions 1 to 10; flexible from 6.
  * - 1: offsets that the coordinator keeps.
@@ -8,7 +8,7 @@
  * - 4: throttled responses are sent before the throttling (KIP-219).
  * - 5: leader epochs (KIP-320).
  * - 6: flexible (KIP-482).
- * - 7: whether offsets of an open transaction are worth waiting for (KIP-447).
+ * - 7: whether to wait for the offsets of open transactions (KIP-447).
  * - 8: several groups at once (KIP-709).
  * - 9: the member that asks and its epoch (KIP-848).
  * - 10: topic ids instead of names (KIP-848).
@@ -27,7 +27,7 @@ import {
   uuid,
 } from '../schema.ts'
 
-/** The request's schema. Up to version 7 one group is asked for by `groupId` and `topics`, then several by `groups`. */
+/** The request's schema. Up to version 7 it names one group in `groupId` and `topics`; later versions use `groups`. */
 export const offsetFetchRequest = message(
   { name: 'OffsetFetchRequest', apiKey: 9, versions: '1-10', flexible: '6+' },
   {
@@ -59,7 +59,7 @@ export const offsetFetchRequest = message(
   },
 )
 
-/** The response's schema. An offset of -1 stands for none committed. */
+/** The response's schema. An offset of -1 means that none is committed. */
 export const offsetFetchResponse = message(
   { name: 'OffsetFetchResponse', apiKey: 9, versions: '1-10', flexible: '6+' },
   {

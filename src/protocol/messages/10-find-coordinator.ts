@@ -7,7 +7,7 @@
  * - 2: throttled responses are sent before the throttling (KIP-219).
  * - 3: flexible (KIP-482).
  * - 4: several at once (KIP-699).
- * - 5: TRANSACTION_ABORTABLE may come back (KIP-890).
+ * - 5: TRANSACTION_ABORTABLE may be returned (KIP-890).
  * - 6: of a share group's partition, by `group:topic id:partition` (KIP-932).
  */
 

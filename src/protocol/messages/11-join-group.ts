@@ -1,17 +1,17 @@
 /**
- * JoinGroup (key 11): a member enters its group's next generation. The answer waits until the others have joined too.
+ * JoinGroup (key 11): a member joins its group's next generation. The response waits until all members have joined.
  *
  * Versions 0 to 9; flexible from 6.
  * - 0: the session timeout bounds the rebalance too.
  * - 1: a rebalance timeout of its own (KIP-62).
  * - 2: throttle time (KIP-124).
  * - 3: throttled responses are sent before the throttling (KIP-219).
- * - 4: who joins without a member id is given one, and joins again with it (KIP-394).
+ * - 4: a member without an id receives one, and must join again with it (KIP-394).
  * - 5: static members (KIP-345).
  * - 6: flexible (KIP-482).
  * - 7: the protocol's type in the response (KIP-559).
  * - 8: a reason for joining (KIP-800).
- * - 9: a leader may be told to leave the assignment as it is (KIP-814).
+ * - 9: the response can tell the leader to skip the assignment (KIP-814).
  */
 
 import { array, bool, bytes, type Decoded, type Encodable, int16, int32, message, string } from '../schema.ts'

@@ -1,5 +1,5 @@
 /**
- * Heartbeat (key 12): a member is alive, and hears whether its group rebalances.
+ * Heartbeat (key 12): keeps a member's session alive, and reports whether its group is rebalancing.
  *
  * Versions 0 to 4; flexible from 4.
  * - 0: group, generation and member.

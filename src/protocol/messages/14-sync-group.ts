@@ -1,5 +1,5 @@
 /**
- * SyncGroup (key 14): the leader hands in the assignment of its generation, and every member gets its part.
+ * SyncGroup (key 14): the leader submits its generation's assignment, and every member receives its part.
  *
  * Versions 0 to 5; flexible from 4.
  * - 0: group, generation, member, assignments.
@@ -12,7 +12,7 @@
 
 import { array, bytes, type Decoded, type Encodable, int16, int32, message, string } from '../schema.ts'
 
-/** The request's schema. Only the leader's `assignments` count. */
+/** The request's schema. Only the leader's `assignments` are used. */
 export const syncGroupRequest = message(
   { name: 'SyncGroupRequest', apiKey: 14, versions: '0-5', flexible: '4+' },
   {

@@ -12,7 +12,7 @@
 
 import { array, type Decoded, type Encodable, int16, int32, message, string } from '../schema.ts'
 
-/** The request's schema. An empty filter lets every group pass. */
+/** The request's schema. An empty filter matches all groups. */
 export const listGroupsRequest = message(
   { name: 'ListGroupsRequest', apiKey: 16, versions: '0-5', flexible: '3+' },
   {

@@ -1,8 +1,8 @@
 /**
- * ApiVersions (key 18): which APIs and versions a broker speaks, and its features; the first request on a connection.
+ * ApiVersions (key 18): a broker's APIs, versions and features; the first request on a connection.
  *
  * Versions 0 to 4; flexible from 3, but the response's header never is: a client that guessed its version too high
- * must be able to read the answer, which then is a version 0 body with UNSUPPORTED_VERSION (KIP-511).
+ * must be able to read the response, which is then a version 0 body with UNSUPPORTED_VERSION (KIP-511).
  * - 0: the ranges of versions (KIP-35).
  * - 1: throttle time (KIP-124).
  * - 2: throttled responses are sent before the throttling (KIP-219).
@@ -21,7 +21,7 @@ export const apiVersionsRequest = message(
   },
 )
 
-/** The response's schema. `finalizedFeatures` count only where `finalizedFeaturesEpoch` is not -1. */
+/** The response's schema. `finalizedFeatures` are valid only if `finalizedFeaturesEpoch` is not -1. */
 export const apiVersionsResponse = message(
   { name: 'ApiVersionsResponse', apiKey: 18, versions: '0-4', flexible: '3+' },
   {

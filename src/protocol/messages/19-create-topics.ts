@@ -5,8 +5,8 @@
  * - 2: validate only, error messages, throttle time (KIP-4, KIP-124).
  * - 3: throttled responses are sent before the throttling (KIP-219).
  * - 4: partitions and replication factor may be left to the broker, as -1 (KIP-464).
- * - 5: flexible (KIP-482); the response tells partitions, replication factor and configurations (KIP-525).
- * - 6: THROTTLING_QUOTA_EXCEEDED may come back (KIP-599).
+ * - 5: flexible (KIP-482); the response has partitions, replication factor and configurations (KIP-525).
+ * - 6: THROTTLING_QUOTA_EXCEEDED may be returned (KIP-599).
  * - 7: the topic's id in the response (KIP-516).
  */
 
@@ -43,7 +43,7 @@ export const createTopicsRequest = message(
   },
 )
 
-/** The response's schema. `topicConfigErrorCode` says why `configs` are missing, where the client may not see them. */
+/** The response's schema. `topicConfigErrorCode` says why `configs` are missing if the client may not see them. */
 export const createTopicsResponse = message(
   { name: 'CreateTopicsResponse', apiKey: 19, versions: '2-7', flexible: '5+' },
   {

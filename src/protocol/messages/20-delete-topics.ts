@@ -1,12 +1,12 @@
 /**
  * DeleteTopics (key 20): topics to delete, by name or id.
  *
- * Versions 1 to 6; flexible from 4. A broker passes it on; only the active controller decides.
+ * Versions 1 to 6; flexible from 4. Brokers forward it to the active controller.
  * - 1: throttle time (KIP-124).
  * - 2: throttled responses are sent before the throttling (KIP-219).
- * - 3: TOPIC_DELETION_DISABLED may come back (KIP-322).
+ * - 3: TOPIC_DELETION_DISABLED may be returned (KIP-322).
  * - 4: flexible (KIP-482).
- * - 5: error messages; THROTTLING_QUOTA_EXCEEDED may come back (KIP-599).
+ * - 5: error messages; THROTTLING_QUOTA_EXCEEDED may be returned (KIP-599).
  * - 6: topics by name or by id (KIP-516).
  */
 

@@ -1,7 +1,7 @@
 /**
- * DeleteRecords (key 21): the log's start moves up to an offset; what is below is deleted.
+ * DeleteRecords (key 21): advances the log start offset, which deletes the records below it.
  *
- * Versions 0 to 2; flexible from 2. Only a partition's leader answers it.
+ * Versions 0 to 2; flexible from 2. Only a partition's leader serves it.
  * - 0: the offsets (KIP-107).
  * - 1: throttled responses are sent before the throttling (KIP-219).
  * - 2: flexible (KIP-482).
@@ -9,7 +9,7 @@
 
 import { array, type Decoded, type Encodable, int16, int32, int64, message, string } from '../schema.ts'
 
-/** The request's schema. `offset` -1 stands for the high watermark. */
+/** The request's schema. `offset` -1 means the high watermark. */
 export const deleteRecordsRequest = message(
   { name: 'DeleteRecordsRequest', apiKey: 21, versions: '0-2', flexible: '2+' },
   {

@@ -5,9 +5,9 @@
  * - 0: the id and epoch (KIP-98).
  * - 1: throttled responses are sent before the throttling (KIP-219).
  * - 2: flexible (KIP-482).
- * - 3: the producer's present id and epoch, to go on after INVALID_PRODUCER_EPOCH (KIP-360).
- * - 4: PRODUCER_FENCED may come back (KIP-588).
- * - 5: TRANSACTION_ABORTABLE may come back (KIP-890).
+ * - 3: the producer's current id and epoch, to continue after INVALID_PRODUCER_EPOCH (KIP-360).
+ * - 4: PRODUCER_FENCED may be returned (KIP-588).
+ * - 5: TRANSACTION_ABORTABLE may be returned (KIP-890).
  */
 
 import { type Decoded, type Encodable, int16, int32, int64, message, string } from '../schema.ts'

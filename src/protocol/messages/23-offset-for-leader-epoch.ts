@@ -1,8 +1,9 @@
 /**
- * OffsetForLeaderEpoch (key 23): where a leader epoch ends in the leader's log, so that a reader sees what was cut off.
+ * OffsetForLeaderEpoch (key 23): the end offset of a leader epoch in the leader's log, so that a reader can detect
+ * truncation.
  *
  * Versions 2 to 4; flexible from 4.
- * - 2: the leader epoch that the reader believes in, so that old metadata is found out (KIP-320).
+ * - 2: the reader's current leader epoch, to detect stale metadata (KIP-320).
  * - 3: the replica's id (KIP-392).
  * - 4: flexible (KIP-482).
  */
@@ -32,8 +33,8 @@ export const offsetForLeaderEpochRequest = message(
 )
 
 /**
- * The response's schema. `leaderEpoch` is the largest one that is not above what was asked for, `endOffset` the end of
- * it; both are -1 where it is unknown.
+ * The response's schema. `leaderEpoch` is the largest epoch not above the requested one, and `endOffset` is its end.
+ * Both are -1 if unknown.
  */
 export const offsetForLeaderEpochResponse = message(
   { name: 'OffsetForLeaderEpochResponse', apiKey: 23, versions: '2-4', flexible: '4+' },

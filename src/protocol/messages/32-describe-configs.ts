@@ -33,7 +33,7 @@ export const describeConfigsRequest = message(
 /**
  * The response's schema. `configSource` and `source` are 1 for a topic's own setting, 2 a broker's, 3 that of all
  * brokers, 4 the broker's file, 5 the default, 6 a logger, 7 client metrics, 8 a group; `configType` 1 boolean, 2
- * string, 3 int, 4 short, 5 long, 6 double, 7 list, 8 class, 9 password. `value` is null where it is sensitive.
+ * string, 3 int, 4 short, 5 long, 6 double, 7 list, 8 class, 9 password. `value` is null if it is sensitive.
  */
 export const describeConfigsResponse = message(
   { name: 'DescribeConfigsResponse', apiKey: 32, versions: '1-4', flexible: '4+' },

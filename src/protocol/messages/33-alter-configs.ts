@@ -1,7 +1,7 @@
 /**
  * AlterConfigs (key 33): all dynamic settings of a resource are replaced; those not named go back to their defaults.
  *
- * Versions 0 to 2; flexible from 2. A broker passes it on; only the active controller decides.
+ * Versions 0 to 2; flexible from 2. Brokers forward it to the active controller.
  * - 0: the settings (KIP-133).
  * - 1: throttled responses are sent before the throttling (KIP-219).
  * - 2: flexible (KIP-482).
@@ -9,7 +9,7 @@
 
 import { array, bool, type Decoded, type Encodable, int8, int16, int32, message, string } from '../schema.ts'
 
-/** The request's schema. `resourceType` as in DescribeConfigs; an empty name of a broker stands for all brokers. */
+/** The request's schema. `resourceType` as in DescribeConfigs; an empty name of a broker means all brokers. */
 export const alterConfigsRequest = message(
   { name: 'AlterConfigsRequest', apiKey: 33, versions: '0-2', flexible: '2+' },
   {

@@ -1,5 +1,5 @@
 /**
- * DescribeLogDirs (key 35): a broker's log directories, and how much the partitions in them take.
+ * DescribeLogDirs (key 35): a broker's log directories, and the sizes of their partitions.
  *
  * Versions 1 to 4; flexible from 2.
  * - 1: throttled responses are sent before the throttling (KIP-219); before it: the directories (KIP-113).
@@ -10,7 +10,7 @@
 
 import { array, bool, type Decoded, type Encodable, int16, int32, int64, message, string } from '../schema.ts'
 
-/** The request's schema. `topics` null stands for all. */
+/** The request's schema. `topics` null means all. */
 export const describeLogDirsRequest = message(
   { name: 'DescribeLogDirsRequest', apiKey: 35, versions: '1-4', flexible: '2+' },
   {
@@ -25,8 +25,8 @@ export const describeLogDirsRequest = message(
 )
 
 /**
- * The response's schema. Sizes are in bytes, those of a volume -1 where unknown; `offsetLag` is how far the log's end is
- * behind the high watermark, or for a replica that moves here, behind the end of the one that it will replace.
+ * The response's schema. Sizes are in bytes; a volume's are -1 if unknown. `offsetLag` is the distance from the log end
+ * to the high watermark or, for a future replica, to the end of the log that it will replace.
  */
 export const describeLogDirsResponse = message(
   { name: 'DescribeLogDirsResponse', apiKey: 35, versions: '1-4', flexible: '2+' },

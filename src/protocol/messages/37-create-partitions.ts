@@ -1,19 +1,16 @@
 /**
  * CreatePartitions (key 37): topics get more partitions.
  *
- * Versions 0 to 3; flexible from 2. A broker passes it on; only the active controller decides.
+ * Versions 0 to 3; flexible from 2. Brokers forward it to the active controller.
  * - 0: the partitions (KIP-195).
  * - 1: throttled responses are sent before the throttling (KIP-219).
  * - 2: flexible (KIP-482).
- * - 3: THROTTLING_QUOTA_EXCEEDED may come back (KIP-599).
+ * - 3: THROTTLING_QUOTA_EXCEEDED may be returned (KIP-599).
  */
 
 import { array, bool, type Decoded, type Encodable, int16, int32, message, string } from '../schema.ts'
 
-/**
- * The request's schema. `count` is that of all partitions afterwards; `assignments`, where not null, the replicas of
- * each new one.
- */
+/** The request's schema. `count` is the new total. `assignments`, if not null, has the replicas of each new partition. */
 export const createPartitionsRequest = message(
   { name: 'CreatePartitionsRequest', apiKey: 37, versions: '0-3', flexible: '2+' },
   {

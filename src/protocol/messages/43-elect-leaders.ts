@@ -1,7 +1,7 @@
 /**
- * ElectLeaders (key 43): partitions get their preferred leader, or any live one though records be lost.
+ * ElectLeaders (key 43): elects the preferred leader of partitions, or any live replica at the risk of losing records.
  *
- * Versions 0 to 2; flexible from 2. A broker passes it on; only the active controller decides.
+ * Versions 0 to 2; flexible from 2. Brokers forward it to the active controller.
  * - 0: the preferred leader (KIP-183).
  * - 1: the type of election; an error for the whole response (KIP-460).
  * - 2: flexible (KIP-482).
@@ -11,7 +11,7 @@ import { array, type Decoded, type Encodable, int8, int16, int32, message, strin
 
 /**
  * The request's schema. `electionType` is 0 for the preferred leader, 1 for an unclean election; `topicPartitions` null
- * stands for all partitions.
+ * means all partitions.
  */
 export const electLeadersRequest = message(
   { name: 'ElectLeadersRequest', apiKey: 43, versions: '0-2', flexible: '2+' },
@@ -28,7 +28,7 @@ export const electLeadersRequest = message(
   },
 )
 
-/** The response's schema. Where all were asked for, partitions that needed no election are left out. */
+/** The response's schema. If all partitions were requested, those that needed no election are omitted. */
 export const electLeadersResponse = message(
   { name: 'ElectLeadersResponse', apiKey: 43, versions: '0-2', flexible: '2+' },
   {

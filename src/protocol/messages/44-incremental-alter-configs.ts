@@ -1,7 +1,7 @@
 /**
  * IncrementalAlterConfigs (key 44): single settings of a resource are changed; the others stay.
  *
- * Versions 0 to 1; flexible from 1. A broker passes it on; only the active controller decides.
+ * Versions 0 to 1; flexible from 1. Brokers forward it to the active controller.
  * - 0: the changes (KIP-339).
  * - 1: flexible (KIP-482).
  */

@@ -1,14 +1,14 @@
 /**
- * AlterPartitionReassignments (key 45): partitions move to other replicas, or stay where they are after all.
+ * AlterPartitionReassignments (key 45): starts or cancels the reassignment of partitions to other replicas.
  *
- * Versions 0 to 1; flexible from 0. A broker passes it on; only the active controller decides.
+ * Versions 0 to 1; flexible from 0. Brokers forward it to the active controller.
  * - 0: the reassignments (KIP-455).
  * - 1: whether the number of replicas may change (KIP-860).
  */
 
 import { array, bool, type Decoded, type Encodable, int16, int32, message, string } from '../schema.ts'
 
-/** The request's schema. `replicas` null cancels what is going on. */
+/** The request's schema. `replicas` null cancels the reassignment in progress. */
 export const alterPartitionReassignmentsRequest = message(
   { name: 'AlterPartitionReassignmentsRequest', apiKey: 45, versions: '0-1', flexible: '0+' },
   {

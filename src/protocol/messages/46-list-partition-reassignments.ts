@@ -1,13 +1,13 @@
 /**
- * ListPartitionReassignments (key 46): the reassignments that are going on.
+ * ListPartitionReassignments (key 46): the reassignments in progress.
  *
- * Version 0; flexible. A broker passes it on; only the active controller answers.
+ * Version 0; flexible. Brokers forward it to the active controller.
  * - 0: the reassignments (KIP-455).
  */
 
 import { array, type Decoded, type Encodable, int16, int32, message, string } from '../schema.ts'
 
-/** The request's schema. `topics` null stands for all. */
+/** The request's schema. `topics` null means all. */
 export const listPartitionReassignmentsRequest = message(
   { name: 'ListPartitionReassignmentsRequest', apiKey: 46, versions: '0', flexible: '0+' },
   {

@@ -1,7 +1,7 @@
 /**
- * Vote (key 52): a node that wants to lead the quorum asks a voter for its vote, or first whether it would get it.
+ * Vote (key 52): a candidate asks a voter for its vote or pre-vote.
  *
- * Versions 0 to 2; flexible from 0. Only controllers speak it.
+ * Versions 0 to 2; flexible from 0. Only controllers use it.
  * - 0: the vote (KIP-595).
  * - 1: the voter's id and the directory ids of both sides; the leader's endpoint in the response (KIP-853).
  * - 2: pre-vote, which changes neither epoch nor vote; the candidate is now called a replica (KIP-996).
@@ -49,7 +49,7 @@ export const voteRequest = message(
   },
 )
 
-/** The response's schema. `leaderId` is -1 where the voter knows no leader of `leaderEpoch`. */
+/** The response's schema. `leaderId` is -1 if the voter knows no leader of `leaderEpoch`. */
 export const voteResponse = message(
   { name: 'VoteResponse', apiKey: 52, versions: '0-2', flexible: '0+' },
   {

@@ -1,7 +1,7 @@
 /**
- * BeginQuorumEpoch (key 53): the new leader of the quorum tells each voter that it was elected, until it has heard.
+ * BeginQuorumEpoch (key 53): a new leader of the quorum announces its election, until each voter has responded.
  *
- * Versions 0 to 1; flexible from 1. Only controllers speak it.
+ * Versions 0 to 1; flexible from 1. Only controllers use it.
  * - 0: leader and epoch (KIP-595).
  * - 1: flexible; the voter's id and directory id, the leader's endpoints in both directions (KIP-853).
  */
@@ -40,7 +40,7 @@ export const beginQuorumEpochRequest = message(
   },
 )
 
-/** The response's schema. Of an epoch that is over, FENCED_LEADER_EPOCH and the leader of the present one. */
+/** The response's schema. A stale epoch gets FENCED_LEADER_EPOCH and the current leader. */
 export const beginQuorumEpochResponse = message(
   { name: 'BeginQuorumEpochResponse', apiKey: 53, versions: '0-1', flexible: '1+' },
   {

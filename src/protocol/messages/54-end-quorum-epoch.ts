@@ -1,14 +1,14 @@
 /**
- * EndQuorumEpoch (key 54): a leader of the quorum that steps down tells the voters, so that none waits for a timeout.
+ * EndQuorumEpoch (key 54): a leader of the quorum announces its resignation, so that no voter waits for a timeout.
  *
- * Versions 0 to 1; flexible from 1. Only controllers speak it.
- * - 0: leader, epoch and who should follow (KIP-595).
- * - 1: flexible; directory ids of those who should follow, the leader's endpoints in both directions (KIP-853).
+ * Versions 0 to 1; flexible from 1. Only controllers use it.
+ * - 0: leader, epoch and preferred successors (KIP-595).
+ * - 1: flexible; directory ids of the successors, the leader's endpoints in both directions (KIP-853).
  */
 
 import { array, type Decoded, type Encodable, int16, int32, message, string, uint16, uuid } from '../schema.ts'
 
-/** The request's schema. Of the `preferredCandidates` the first may campaign at once. */
+/** The request's schema. The first of the `preferredCandidates` may start an election at once. */
 export const endQuorumEpochRequest = message(
   { name: 'EndQuorumEpochRequest', apiKey: 54, versions: '0-1', flexible: '1+' },
   {
@@ -46,7 +46,7 @@ export const endQuorumEpochRequest = message(
   },
 )
 
-/** The response's schema. `leaderId` is -1 where the voter knows no leader of `leaderEpoch`. */
+/** The response's schema. `leaderId` is -1 if the voter knows no leader of `leaderEpoch`. */
 export const endQuorumEpochResponse = message(
   { name: 'EndQuorumEpochResponse', apiKey: 54, versions: '0-1', flexible: '1+' },
   {

@@ -1,7 +1,7 @@
 /**
- * DescribeQuorum (key 55): leader, epoch, voters and observers of the quorum, and how far each replica is.
+ * DescribeQuorum (key 55): the quorum's leader, epoch, voters and observers, and each replica's progress.
  *
- * Versions 0 to 2; flexible from 0. A broker passes it on; only the leader answers it.
+ * Versions 0 to 2; flexible from 0. Brokers forward it to the quorum's leader.
  * - 0: the quorum (KIP-595).
  * - 1: when each replica fetched last, and when it was last caught up (KIP-836).
  * - 2: error messages, directory ids, the endpoints of the nodes (KIP-853).
@@ -9,7 +9,7 @@
 
 import { array, type Decoded, type Encodable, int16, int32, int64, message, string, uint16, uuid } from '../schema.ts'
 
-/** The request's schema. The one partition there is to ask for is that of `__cluster_metadata`. */
+/** The request's schema. The only valid partition is that of `__cluster_metadata`. */
 export const describeQuorumRequest = message(
   { name: 'DescribeQuorumRequest', apiKey: 55, versions: '0-2', flexible: '0+' },
   {
@@ -28,7 +28,7 @@ export const describeQuorumRequest = message(
   },
 )
 
-/** How far a replica is, as the leader knows it. `logEndOffset` is -1 where it is unknown. */
+/** A replica's progress, as the leader knows it. `logEndOffset` is -1 if unknown. */
 const replicaState = {
   replicaId: int32({ versions: '0+' }),
   replicaDirectoryId: uuid({ versions: '2+' }),
@@ -37,7 +37,7 @@ const replicaState = {
   lastCaughtUpTimestamp: int64({ versions: '1+', default: -1, ignorable: true }),
 }
 
-/** The response's schema. Timestamps are in milliseconds of the leader's wall clock, -1 where unknown. */
+/** The response's schema. Timestamps are in milliseconds of the leader's wall clock, -1 if unknown. */
 export const describeQuorumResponse = message(
   { name: 'DescribeQuorumResponse', apiKey: 55, versions: '0-2', flexible: '0+' },
   {

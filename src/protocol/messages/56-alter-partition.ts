@@ -1,8 +1,8 @@
 /**
  * AlterPartition (key 56): a partition's leader asks for another ISR, or reports that it has recovered.
  *
- * Versions 2 to 3; flexible. Only controllers answer it.
- * - 2: topic ids; INELIGIBLE_REPLICA and NEW_LEADER_ELECTED may come back (KIP-841). Before it: the ISR (KIP-497), the
+ * Versions 2 to 3; flexible. Only controllers serve it.
+ * - 2: topic ids; INELIGIBLE_REPLICA and NEW_LEADER_ELECTED may be returned (KIP-841). Before it: the ISR (KIP-497), the
  *   recovery of the leader (KIP-704).
  * - 3: the broker epochs of the new ISR (KIP-903).
  */
@@ -10,7 +10,7 @@
 import { array, type Decoded, type Encodable, int8, int16, int32, int64, message, uuid } from '../schema.ts'
 
 /**
- * The request's schema. `newIsr` is for version 2, `newIsrWithEpochs` for 3; a broker's epoch is -1 where it is
+ * The request's schema. `newIsr` is for version 2, `newIsrWithEpochs` for 3; a broker's epoch is -1 if it is
  * unknown. The change is made only if `partitionEpoch` is still the partition's.
  */
 export const alterPartitionRequest = message(

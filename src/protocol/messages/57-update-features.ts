@@ -1,7 +1,7 @@
 /**
  * UpdateFeatures (key 57): finalized feature levels are raised or lowered, among them `metadata.version`.
  *
- * Versions 0 to 2; flexible from 0. A broker passes it on; only the active controller decides.
+ * Versions 0 to 2; flexible from 0. Brokers forward it to the active controller.
  * - 0: the levels (KIP-584).
  * - 1: types of downgrade, validation only (KIP-778).
  * - 2: all updates or none, so no result for each (KIP-1022).
@@ -10,8 +10,8 @@
 import { array, bool, type Decoded, type Encodable, int8, int16, int32, message, string } from '../schema.ts'
 
 /**
- * The request's schema. `upgradeType` is 1 to raise, 2 to lower without loss, 3 to lower though metadata be lost;
- * version 0 has `allowDowngrade` for that. A level below 1 takes the feature away.
+ * The request's schema. `upgradeType` is 1 for an upgrade, 2 for a safe downgrade, and 3 for one that may lose
+ * metadata; version 0 has `allowDowngrade` instead. A level below 1 removes the feature.
  */
 export const updateFeaturesRequest = message(
   { name: 'UpdateFeaturesRequest', apiKey: 57, versions: '0-2', flexible: '0+' },

@@ -1,15 +1,15 @@
 /**
- * Envelope (key 58): a broker hands a client's request on to the active controller, with the client's name and address.
+ * Envelope (key 58): a broker forwards a client's request to the active controller, with the client's identity.
  *
- * Version 0; flexible. Only controllers answer it.
+ * Version 0; flexible. Only controllers serve it.
  * - 0: the request (KIP-590).
  */
 
 import { bool, bytes, type Decoded, type Encodable, int16, message, string } from '../schema.ts'
 
 /**
- * The request's schema. `requestData` is header and body as the client sent them; `requestPrincipal` a
- * `defaultPrincipalData` behind its version, an int16; `clientHostAddress` an IP address of 4 or 16 bytes.
+ * The request's schema. `requestData` is the client's header and body. `requestPrincipal` is an int16 version followed
+ * by a `defaultPrincipalData`. `clientHostAddress` is an IP address of 4 or 16 bytes.
  */
 export const envelopeRequest = message(
   { name: 'EnvelopeRequest', apiKey: 58, versions: '0', flexible: '0+' },
@@ -20,7 +20,10 @@ export const envelopeRequest = message(
   },
 )
 
-/** The response's schema. `errorCode` is the envelope's own; `responseData` the answer to the client, with header. */
+/**
+ * The response's schema. `errorCode` is the envelope's own. `responseData` is the response for the client, with its
+ * header.
+ */
 export const envelopeResponse = message(
   { name: 'EnvelopeResponse', apiKey: 58, versions: '0', flexible: '0+' },
   {
@@ -29,7 +32,7 @@ export const envelopeResponse = message(
   },
 )
 
-/** Who sent the request, as Kafka's own principal builder writes it. `type` is `User`. */
+/** The request's sender, in the format of Kafka's default principal builder. `type` is `User`. */
 export const defaultPrincipalData = message(
   { name: 'DefaultPrincipalData', versions: '0', flexible: '0+' },
   {

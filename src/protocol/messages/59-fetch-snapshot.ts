@@ -1,7 +1,7 @@
 /**
  * FetchSnapshot (key 59): a follower that is behind the start of the metadata log reads a snapshot, piece by piece.
  *
- * Versions 0 to 1; flexible from 0. Only controllers answer it.
+ * Versions 0 to 1; flexible from 0. Only controllers serve it.
  * - 0: the snapshot (KIP-630).
  * - 1: the replica's directory id; the leader's endpoint in the response (KIP-853).
  */
@@ -54,8 +54,8 @@ export const fetchSnapshotRequest = message(
 )
 
 /**
- * The response's schema. `size` is that of the whole snapshot in bytes; `unalignedRecords` may begin and end within a
- * batch. Where no `currentLeader` was sent it is leader 0 of epoch 0, for Kafka gives it no other default.
+ * The response's schema. `size` is the total size of the snapshot. `unalignedRecords` may start and end inside a batch.
+ * A missing `currentLeader` reads as leader 0 of epoch 0, because Kafka defines no other default.
  */
 export const fetchSnapshotResponse = message(
   { name: 'FetchSnapshotResponse', apiKey: 59, versions: '0-1', flexible: '0+' },

@@ -3,8 +3,8 @@
  *
  * Versions 0 to 2; flexible from 0.
  * - 0: the brokers (KIP-700).
- * - 1: the controllers instead, where asked for (KIP-919).
- * - 2: fenced brokers too, where asked for (KIP-1073).
+ * - 1: the controllers instead, on request (KIP-919).
+ * - 2: fenced brokers too, on request (KIP-1073).
  */
 
 import { NO_AUTHORIZED_OPERATIONS } from '../authorized-operations.ts'

@@ -22,7 +22,7 @@ export const describeProducersRequest = message(
 )
 
 /**
- * The response's schema. `currentTxnStartOffset` is -1 where no transaction is open; `producerEpoch` is an int32 here.
+ * The response's schema. `currentTxnStartOffset` is -1 if no transaction is open; `producerEpoch` is an int32 here.
  */
 export const describeProducersResponse = message(
   { name: 'DescribeProducersResponse', apiKey: 61, versions: '0', flexible: '0+' },

@@ -1,11 +1,11 @@
 /**
  * BrokerRegistration (key 62): a broker's process registers with the active controller, and gets its broker epoch.
  *
- * Versions 0 to 4; flexible from 0. Only controllers answer it.
+ * Versions 0 to 4; flexible from 0. Only controllers serve it.
  * - 0: incarnation, listeners, features, rack (KIP-631).
  * - 1: whether the broker is migrating from ZooKeeper (KIP-866).
  * - 2: its log directories (KIP-858).
- * - 3: the epoch that ended with a clean shutdown, -1 where it did not (KIP-966).
+ * - 3: the epoch that ended with a clean shutdown, or -1 (KIP-966).
  * - 4: features may be supported from level 0 on; until then those are left out (KAFKA-17011).
  */
 
@@ -23,9 +23,7 @@ import {
   uuid,
 } from '../schema.ts'
 
-/**
- * The request's schema. Each process draws a new `incarnationId`, so that its epoch is told from that of one before.
- */
+/** The request's schema. Each process has a new random `incarnationId`, which distinguishes it from earlier ones. */
 export const brokerRegistrationRequest = message(
   { name: 'BrokerRegistrationRequest', apiKey: 62, versions: '0-4', flexible: '0+' },
   {

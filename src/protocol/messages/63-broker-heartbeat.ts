@@ -1,7 +1,7 @@
 /**
- * BrokerHeartbeat (key 63): a broker shows that it lives, and says whether it wants to be fenced or to shut down.
+ * BrokerHeartbeat (key 63): keeps a broker's session alive, and says whether it wants to be fenced or to shut down.
  *
- * Versions 0 to 1; flexible from 0. Only controllers answer it.
+ * Versions 0 to 1; flexible from 0. Only controllers serve it.
  * - 0: the heartbeat (KIP-631).
  * - 1: log directories that are offline (KIP-858).
  */
@@ -21,7 +21,10 @@ export const brokerHeartbeatRequest = message(
   },
 )
 
-/** The response's schema. `shouldShutDown` lets a broker that wanted to shut down go: it leads nothing any more. */
+/**
+ * The response's schema. `shouldShutDown` means that a controlled shutdown is complete and the broker leads no
+ * partitions.
+ */
 export const brokerHeartbeatResponse = message(
   { name: 'BrokerHeartbeatResponse', apiKey: 63, versions: '0-1', flexible: '0+' },
   {

@@ -1,7 +1,7 @@
 /**
- * UnregisterBroker (key 64): a broker that is gone for good is forgotten.
+ * UnregisterBroker (key 64): removes the registration of a decommissioned broker.
  *
- * Version 0; flexible. A broker passes it on; only the active controller decides.
+ * Version 0; flexible. Brokers forward it to the active controller.
  * - 0: the broker (KIP-631).
  */
 

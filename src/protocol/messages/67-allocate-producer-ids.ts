@@ -1,7 +1,7 @@
 /**
  * AllocateProducerIds (key 67): a broker asks the active controller for a block of producer ids.
  *
- * Version 0; flexible. Only controllers answer it.
+ * Version 0; flexible. Only controllers serve it.
  * - 0: the block (KIP-730).
  */
 

@@ -1,9 +1,10 @@
 /**
- * ConsumerGroupHeartbeat (key 68): a member of the new protocol joins, tells what it has, hears what is its own, and leaves.
+ * ConsumerGroupHeartbeat (key 68): a member of the new protocol joins, reports its partitions, gets its assignment, or
+ * leaves.
  *
  * Versions 0 to 1; flexible from 0.
  * - 0: the heartbeat (KIP-848).
- * - 1: subscription by pattern; members make their ids themselves (KIP-848, KIP-1082).
+ * - 1: subscription by pattern; members generate their own ids (KIP-848, KIP-1082).
  */
 
 import { array, type Decoded, type Encodable, int16, int32, message, string, struct, uuid } from '../schema.ts'
@@ -14,7 +15,10 @@ const topicPartitions = {
   partitions: array('int32', { versions: '0+' }),
 }
 
-/** The request's schema. `memberEpoch` is 0 to join, -1 to leave, -2 for a static member that comes back; null and -1 mean unchanged. */
+/**
+ * The request's schema. `memberEpoch` is 0 to join, -1 to leave, and -2 if a static member leaves temporarily. In other
+ * fields, null and -1 mean unchanged.
+ */
 export const consumerGroupHeartbeatRequest = message(
   { name: 'ConsumerGroupHeartbeatRequest', apiKey: 68, versions: '0-1', flexible: '0+' },
   {
@@ -37,7 +41,7 @@ export const consumerGroupHeartbeatRequest = message(
   },
 )
 
-/** The response's schema. `assignment` is null where it is unchanged. */
+/** The response's schema. `assignment` is null if it is unchanged. */
 export const consumerGroupHeartbeatResponse = message(
   { name: 'ConsumerGroupHeartbeatResponse', apiKey: 68, versions: '0-1', flexible: '0+' },
   {

@@ -3,7 +3,7 @@
  *
  * Versions 0 to 1; flexible from 0.
  * - 0: the groups (KIP-848).
- * - 1: which protocol each member speaks (KIP-1099).
+ * - 1: which protocol each member uses (KIP-1099).
  */
 
 import { NO_AUTHORIZED_OPERATIONS } from '../authorized-operations.ts'
@@ -28,7 +28,7 @@ const topicPartitions = {
   partitions: array('int32', { versions: '0+' }),
 }
 
-/** What a member has, or is to have. */
+/** A member's current or target assignment. */
 const assignment = {
   topicPartitions: array(topicPartitions, { versions: '0+' }),
 }

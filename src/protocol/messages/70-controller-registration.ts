@@ -1,13 +1,13 @@
 /**
- * ControllerRegistration (key 70): a controller tells the active one its endpoints and features, as brokers do.
+ * ControllerRegistration (key 70): a controller registers its endpoints and features with the active controller.
  *
- * Version 0; flexible. Only controllers answer it.
+ * Version 0; flexible. Only controllers serve it.
  * - 0: the registration (KIP-919).
  */
 
 import { array, bool, type Decoded, type Encodable, int16, int32, message, string, uint16, uuid } from '../schema.ts'
 
-/** The request's schema. `zkMigrationReady` is a remnant, false from Kafka 4.0 on. */
+/** The request's schema. `zkMigrationReady` is obsolete, and false from Kafka 4.0 on. */
 export const controllerRegistrationRequest = message(
   { name: 'ControllerRegistrationRequest', apiKey: 70, versions: '0', flexible: '0+' },
   {

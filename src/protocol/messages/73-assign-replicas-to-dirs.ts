@@ -1,7 +1,7 @@
 /**
- * AssignReplicasToDirs (key 73): a broker with several log directories tells in which of them its replicas lie.
+ * AssignReplicasToDirs (key 73): a broker reports which log directory holds each of its replicas.
  *
- * Version 0; flexible. Only controllers answer it.
+ * Version 0; flexible. Only controllers serve it.
  * - 0: the assignment (KIP-858).
  */
 

@@ -8,7 +8,7 @@
 
 import { array, type Decoded, type Encodable, int8, int16, int32, message, string } from '../schema.ts'
 
-/** The request's schema. `resourceTypes` as in DescribeConfigs; none stands for all that are supported. */
+/** The request's schema. `resourceTypes` as in DescribeConfigs; an empty list means all supported types. */
 export const listConfigResourcesRequest = message(
   { name: 'ListConfigResourcesRequest', apiKey: 74, versions: '0-1', flexible: '0+' },
   {

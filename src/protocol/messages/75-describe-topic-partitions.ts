@@ -14,7 +14,7 @@ const cursor = {
   partitionIndex: int32({ versions: '0+' }),
 }
 
-/** The request's schema. No topics stands for all; `cursor` is the `nextCursor` of the page before. */
+/** The request's schema. An empty topic list means all; `cursor` is the `nextCursor` of the page before. */
 export const describeTopicPartitionsRequest = message(
   { name: 'DescribeTopicPartitionsRequest', apiKey: 75, versions: '0', flexible: '0+' },
   {

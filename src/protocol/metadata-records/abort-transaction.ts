@@ -1,12 +1,12 @@
 /**
- * AbortTransactionRecord (type 25): the records since BeginTransactionRecord do not count (KIP-868).
+ * AbortTransactionRecord (type 25): discards the records since BeginTransactionRecord (KIP-868).
  *
  * Version 0 only. A new controller writes it where the one before left a transaction open.
  */
 
 import { message, string } from '../schema.ts'
 
-/** The record's schema. `reason` is for people. */
+/** The record's schema. `reason` is only informational. */
 export const abortTransactionRecord = message(
   { name: 'AbortTransactionRecord', apiKey: 25, versions: '0', flexible: '0+' },
   {

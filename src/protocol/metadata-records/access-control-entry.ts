@@ -1,5 +1,5 @@
 /**
- * AccessControlEntryRecord (type 18): an entry of the access control list exists (KIP-801).
+ * AccessControlEntryRecord (type 18): adds an ACL (KIP-801).
  *
  * Version 0 only. The numbers are those of Kafka's enumerations of resource types, patterns, operations, permissions.
  */

@@ -1,5 +1,5 @@
 /**
- * BrokerRegistrationChangeRecord (type 17): a broker is fenced or not, shuts down, or has other log directories.
+ * BrokerRegistrationChangeRecord (type 17): changes a broker's fencing, shutdown state or log directories.
  *
  * Versions 0 to 2.
  * - 0: fenced or not (KIP-746).
@@ -9,7 +9,7 @@
 
 import { array, int8, int32, int64, message } from '../schema.ts'
 
-/** The record's schema. 0 is unchanged; `fenced` is 1 for fenced, -1 for unfenced; no `logDirs` is unchanged. */
+/** The record's schema. `fenced` is 1 for fenced and -1 for unfenced. A 0 or an empty `logDirs` means unchanged. */
 export const brokerRegistrationChangeRecord = message(
   { name: 'BrokerRegistrationChangeRecord', apiKey: 17, versions: '0-2', flexible: '0+' },
   {

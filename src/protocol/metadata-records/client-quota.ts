@@ -1,14 +1,12 @@
 /**
- * ClientQuotaRecord (type 14): a quota of a client entity is set, or taken away (KIP-546).
+ * ClientQuotaRecord (type 14): sets or removes a quota of a client entity (KIP-546).
  *
  * Version 0 only. An entity is a set of types (`user`, `client-id`, `ip`) with a name each.
  */
 
 import { array, bool, float64, message, string } from '../schema.ts'
 
-/**
- * The record's schema. `entityName` null stands for the default of its type; `value` is nothing where `remove` is true.
- */
+/** The record's schema. A null `entityName` means the default for its type. `value` is ignored if `remove` is true. */
 export const clientQuotaRecord = message(
   { name: 'ClientQuotaRecord', apiKey: 14, versions: '0', flexible: '0+' },
   {

@@ -1,5 +1,5 @@
 /**
- * EndTransactionRecord (type 24): the records since BeginTransactionRecord count (KIP-868).
+ * EndTransactionRecord (type 24): commits the records since BeginTransactionRecord (KIP-868).
  *
  * Version 0 only.
  */

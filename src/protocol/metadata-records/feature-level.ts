@@ -1,7 +1,7 @@
 /**
  * FeatureLevelRecord (type 12): the finalized level of a feature (KIP-584), among them `metadata.version`.
  *
- * Version 0 only, for ever: a log begins with it, and it tells which versions of the other records follow.
+ * It will always have version 0, because it starts a log and determines the versions of the other records.
  */
 
 import { int16, message, string } from '../schema.ts'

@@ -1,7 +1,7 @@
 /**
  * FenceBrokerRecord (type 7): a broker is fenced: it leads nothing and is in no ISR (KIP-631).
  *
- * Version 0 only. BrokerRegistrationChangeRecord has taken its place.
+ * Version 0 only. BrokerRegistrationChangeRecord has replaced it.
  */
 
 import { int32, int64, message } from '../schema.ts'

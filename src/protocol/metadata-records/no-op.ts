@@ -1,6 +1,5 @@
 /**
- * NoOpRecord (type 20): nothing. An idle controller writes it so that the log's end tells how far behind a replica is
- * (KIP-835).
+ * NoOpRecord (type 20): has no effect. An idle controller writes it so that a replica's lag can be measured (KIP-835).
  *
  * Version 0 only.
  */

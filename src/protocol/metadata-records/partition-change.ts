@@ -1,7 +1,7 @@
 /**
- * PartitionChangeRecord (type 5): what has changed in the state of one partition; what is not there stays.
+ * PartitionChangeRecord (type 5): changes the state of one partition. Omitted fields are unchanged.
  *
- * Versions 0 to 2. Each one raises the partition's epoch by one; a `leader` that is there, though it be the same,
+ * Versions 0 to 2. Each one raises the partition's epoch by one; setting `leader`, even to the same broker,
  * raises the leader epoch by one.
  * - 0: replicas, in-sync replicas, leader (KIP-631).
  * - 1: the log directory of each replica, in the order of `replicas` (KIP-858).
@@ -10,7 +10,10 @@
 
 import { array, int8, int32, message, uuid } from '../schema.ts'
 
-/** The record's schema. Unchanged is null, for `leader` -2 (-1 is none), for `leaderRecoveryState` -1. */
+/**
+ * The record's schema. Unchanged fields are null, except `leader` (-2; -1 means no leader) and `leaderRecoveryState`
+ * (-1).
+ */
 export const partitionChangeRecord = message(
   { name: 'PartitionChangeRecord', apiKey: 5, versions: '0-2', flexible: '0+' },
   {

@@ -1,7 +1,7 @@
 /**
  * ProducerIdsRecord (type 15): a block of producer ids was given to a broker (KIP-730).
  *
- * Version 0 only. The ids below `nextProducerId` are given away for good, used or not.
+ * Version 0 only. The ids below `nextProducerId` are never allocated again, even if they were not used.
  */
 
 import { int32, int64, message } from '../schema.ts'

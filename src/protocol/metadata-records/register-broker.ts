@@ -1,5 +1,5 @@
 /**
- * RegisterBrokerRecord (type 0): a broker's process has registered with the controller, and where it is to be found.
+ * RegisterBrokerRecord (type 0): registers a broker's incarnation and its endpoints.
  *
  * Versions 0 to 3. Its offset in the log is the broker's epoch; a later registration of the same id replaces it.
  * - 0: incarnation, endpoints, features, rack (KIP-631).

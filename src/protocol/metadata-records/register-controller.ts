@@ -1,12 +1,12 @@
 /**
- * RegisterControllerRecord (type 27): a controller's process has registered, and where it is to be found (KIP-919).
+ * RegisterControllerRecord (type 27): registers a controller's incarnation and its endpoints (KIP-919).
  *
  * Version 0 only. A later registration of the same id replaces it.
  */
 
 import { array, bool, int16, int32, message, string, uint16, uuid } from '../schema.ts'
 
-/** The record's schema. `zkMigrationReady` is a remnant, false from Kafka 4.0 on. */
+/** The record's schema. `zkMigrationReady` is obsolete, and false from Kafka 4.0 on. */
 export const registerControllerRecord = message(
   { name: 'RegisterControllerRecord', apiKey: 27, versions: '0', flexible: '0+' },
   {

@@ -1,5 +1,5 @@
 /**
- * RemoveAccessControlEntryRecord (type 19): an entry of the access control list is gone (KIP-801).
+ * RemoveAccessControlEntryRecord (type 19): removes an ACL (KIP-801).
  *
  * Version 0 only.
  */

@@ -1,5 +1,5 @@
 /**
- * RemoveDelegationTokenRecord (type 26): a delegation token is gone: expired or cancelled (KIP-48).
+ * RemoveDelegationTokenRecord (type 26): removes an expired or cancelled delegation token (KIP-48).
  *
  * Version 0 only.
  */

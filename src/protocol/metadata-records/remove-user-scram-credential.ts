@@ -1,5 +1,5 @@
 /**
- * RemoveUserScramCredentialRecord (type 22): a user's credential for one SCRAM mechanism is gone (KIP-900).
+ * RemoveUserScramCredentialRecord (type 22): removes a user's credential for one SCRAM mechanism (KIP-900).
  *
  * Version 0 only.
  */

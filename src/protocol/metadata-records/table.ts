@@ -1,11 +1,11 @@
 /**
- * The records of `__cluster_metadata`, and how one lies in a record's value:
+ * The record types of `__cluster_metadata`, and the framing of a record's value:
  *
  * `[frame version uvarint = 1][type uvarint][version uvarint][body]`
  *
- * A record in memory is flat: its type, its version and its fields, for folding over with a `switch`. A type or version
- * that this program does not know is an error, for to skip it would be to lose a decision of the controller.
- * Source: KIP-631. The types are all those of Kafka 4.2; the numbers that are missing were never used, or are no longer.
+ * In memory, a record is a flat object with its type, version and fields. An unknown type or version is an error,
+ * because skipping the record would lose a metadata change. These are all the types of Kafka 4.2; the missing numbers
+ * are unused. Source: KIP-631.
  */
 
 import { readMessage, writeMessage } from '../codec.ts'
@@ -75,7 +75,7 @@ type Schemas = typeof metadataRecords
 /** The name of a type. */
 export type MetadataRecordType = keyof Schemas
 
-/** A record as decoded: every field, with its default where its version lacks it. */
+/** A decoded record. Fields that its version lacks have their defaults. */
 export type MetadataRecord = {
   readonly [T in MetadataRecordType]: { readonly type: T; readonly version: number } & Decoded<Schemas[T]>
 }[MetadataRecordType]
@@ -98,15 +98,12 @@ export function encodeMetadataRecord(record: MetadataRecordInput): Uint8Array {
   writer.unsignedVarint(FRAME_VERSION)
   writer.unsignedVarint(schema.apiKey!)
   writer.unsignedVarint(record.version)
-  // The type says which schema's fields the record has.
+  // The cast is safe, because the type selects the schema.
   writeMessage(schema, record.version, record as Encodable<Message>, writer)
   return writer.whole()
 }
 
-/**
- * The record in a value, all of it. Errors: `ProtocolError`; where this program does not know the type or its version,
- * `UnknownMetadataRecord`.
- */
+/** Decodes a record's value. Errors: `ProtocolError`; `UnknownMetadataRecord` for an unknown type or version. */
 export function decodeMetadataRecord(value: Uint8Array): MetadataRecord {
   const reader = new Reader(value)
   const frameVersion = reader.unsignedVarint()

@@ -1,7 +1,7 @@
 /**
- * UnfenceBrokerRecord (type 8): a broker is fenced no longer (KIP-631).
+ * UnfenceBrokerRecord (type 8): unfences a broker (KIP-631).
  *
- * Version 0 only. BrokerRegistrationChangeRecord has taken its place.
+ * Version 0 only. BrokerRegistrationChangeRecord has replaced it.
  */
 
 import { int32, int64, message } from '../schema.ts'

@@ -1,13 +1,10 @@
-/**
- * The error for a metadata record of a type or version that this program does not know: somebody newer wrote it. Whoever
- * reads the log can say so, with number and version.
- */
+/** The error for a metadata record with an unknown type or version, which a newer Kafka version must have written. */
 
 import { ProtocolError } from '../protocol-error.ts'
 
-/** See the head of this file. Its `code` is `UNSUPPORTED_VERSION`. */
+/** Has the record's type and version. Its `code` is `UNSUPPORTED_VERSION`. */
 export class UnknownMetadataRecord extends ProtocolError {
-  /** The number of the type; it may be a known one. */
+  /** The type number, which may be a known one. */
   readonly recordType: number
   readonly recordVersion: number
 

@@ -1,5 +1,5 @@
 /**
- * UnregisterBrokerRecord (type 1): a broker was taken off the list for good (KIP-631).
+ * UnregisterBrokerRecord (type 1): removes a broker's registration (KIP-631).
  *
  * Version 0 only.
  */

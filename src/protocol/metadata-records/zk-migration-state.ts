@@ -1,7 +1,7 @@
 /**
- * ZkMigrationStateRecord (type 21): how far the migration from ZooKeeper was (KIP-866).
+ * ZkMigrationStateRecord (type 21): the progress of the migration from ZooKeeper (KIP-866).
  *
- * Version 0 only. Kafka 4.x migrates nothing any more, but a log that began before it has them.
+ * Version 0 only. Kafka 4.x no longer migrates, but older logs contain these records.
  */
 
 import { int8, message } from '../schema.ts'
