@@ -85,6 +85,8 @@ export class ConsumerGroupModel {
   readonly #counts = new Map(TOPICS.map((name, index) => [name, index + 2]))
   #records: ConsumerGroupRecord[] = []
   group = new ConsumerGroup('g')
+  /** Whether the coordinator collects changes before it assigns, as it does for large groups. */
+  defersAssignment = false
   #hasNewTopics = true
 
   /** Every third consumer is a static member; `haveOneName`: all are, and somebody gave them the same instance id. */
@@ -182,7 +184,7 @@ export class ConsumerGroupModel {
     const matching = matchTopics(this.group.patterns.keys(), TOPICS, re2Patterns)
     let step = matching.next()
     while (step.done !== true) step = matching.next()
-    this.#write(onMatched(this.group, step.value, { version: 0, timestamp: 0 }, this.#topics))
+    this.#write(onMatched(this.group, step.value, { version: 0, timestamp: 0 }, this.#topics).records)
   }
 
   /** Another coordinator reads what there is on record. */
@@ -193,6 +195,7 @@ export class ConsumerGroupModel {
 
   /** Nothing happens any more but heartbeats, and sessions that end. @returns how many rounds it took, at most `max`. */
   settle(max: number): number {
+    this.defersAssignment = false
     let quietRounds = 0
     for (let round = 0; round < max; round++) {
       this.#expireSilent()
@@ -251,7 +254,7 @@ export class ConsumerGroupModel {
     const times = { heartbeatIntervalMs: 5000, sessionTimeoutMs: 45_000 }
     const migration = { mayUpgrade: true, mayDowngrade: true, classicSizeMax: 100 }
     const settings = { patterns: re2Patterns, sizeMax: 100, assignors: ['uniform'], migration, nowMs: 0 }
-    return { rules: this.#rules, topics: this.#topics, ...settings, ...times }
+    return { rules: this.#rules, topics: this.#topics, defersAssignment: this.defersAssignment, ...settings, ...times }
   }
 
   #named({ id, instanceId }: ModelConsumer, memberEpoch: number): Heartbeat {
@@ -312,6 +315,9 @@ const acts = {
     model.expire(consumer, how % 2 === 0 ? 'session' : 'rebalance'),
   restart: (_model: ConsumerGroupModel, consumer: ModelConsumer) => consumer.restart(),
   grow: (model: ConsumerGroupModel, _consumer: ModelConsumer, how: number) => model.grow(TOPICS[how % TOPICS.length]!),
+  defer(model: ConsumerGroupModel, _consumer: ModelConsumer, how: number): void {
+    model.defersAssignment = how % 3 === 0
+  },
   look: (model: ConsumerGroupModel) => model.look(),
   failOver: (model: ConsumerGroupModel) => model.failOver(),
 }

@@ -168,7 +168,8 @@ export class GroupModel {
       else if (effect.type === 'write')
         this.#log.push({ write: effect.write, metadata: effect.metadata, isAwaited: true })
       else if (effect.type === 'cancel-timer') this.#timers.delete(JSON.stringify(effect.timer))
-      else this.#timers.set(JSON.stringify(effect.timer), { atMs: this.nowMs + effect.delayMs, timer: effect.timer })
+      else if (effect.type === 'set-timer')
+        this.#timers.set(JSON.stringify(effect.timer), { atMs: this.nowMs + effect.delayMs, timer: effect.timer })
     }
   }
 

@@ -24,8 +24,8 @@ import type {
   JoinAnswer,
   JoinRequest,
   LeaveAnswer,
+  LeavingMember,
   LoadedMetadata,
-  MemberName,
   SyncAnswer,
   SyncRequest,
 } from './classic/group-events.ts'
@@ -34,6 +34,7 @@ import { NO_ASSIGNMENT, refuseWaiting, type Surroundings } from './classic/group
 import { admitCommit } from './classic/members.ts'
 import { refuseRequest, step } from './classic/step.ts'
 import { encoded } from './encoded.ts'
+import type { GroupLines } from './group-lines.ts'
 import type { Committer, GroupMembers } from './group-members.ts'
 import type { GroupRules } from './rules.ts'
 
@@ -42,6 +43,7 @@ export interface ClassicGroupsOptions {
   readonly settings: BrokerSettings
   readonly rules: GroupRules
   readonly log: ShardLog
+  readonly lines: GroupLines
   /** Whether a group has committed offsets: that makes it a group without members. */
   readonly hasOffsets: (groupId: string) => boolean
 }
@@ -82,7 +84,7 @@ export class ClassicGroups implements GroupMembers {
     this.#take(groupId, { type: 'heartbeat', token: this.#await(answered), request })
   }
 
-  leave(groupId: string, members: readonly MemberName[], answered: (answer: LeaveAnswer) => void): void {
+  leave(groupId: string, members: readonly LeavingMember[], answered: (answer: LeaveAnswer) => void): void {
     this.#take(groupId, { type: 'leave', token: this.#await(answered), members })
   }
 
@@ -237,6 +239,9 @@ export class ClassicGroups implements GroupMembers {
         case 'write':
           this.#write(groupId, effect)
           break
+        case 'log':
+          this.#options.lines.info(groupId, effect.message)
+          break
         case 'set-timer':
           this.#setTimer(groupId, effect.timer, effect.delayMs)
           break
@@ -251,6 +256,7 @@ export class ClassicGroups implements GroupMembers {
     this.#isWriting = true
     this.#options.log.write(records, (error) => {
       this.#isSettled ||= error === errorCode.NONE
+      this.#options.lines.written(groupId, error)
       this.#take(groupId, { type: 'written', write, error })
     })
     this.#isWriting = false

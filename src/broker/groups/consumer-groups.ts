@@ -20,11 +20,12 @@ import type {
   JoinAnswer,
   JoinRequest,
   LeaveAnswer,
-  MemberName,
+  LeavingMember,
   SyncAnswer,
   SyncRequest,
 } from './classic/group-events.ts'
 import { failedJoin, failedSync } from './classic/group-step.ts'
+import { defersAssignment } from './consumer/assignment-pace.ts'
 import { servedAssignors } from './consumer/assignors/table.ts'
 import { ConsumerGroup, type ConsumerGroupRecord, type ConsumerGroupRecordInput } from './consumer/consumer-group.ts'
 import { commitProblem, fetchProblem } from './consumer/group-description.ts'
@@ -42,6 +43,7 @@ import {
 import { onHeartbeat, onStarted } from './consumer/heartbeat.ts'
 import { onLeave, onRemoval, onTimeout } from './consumer/leaving.ts'
 import { encoded } from './encoded.ts'
+import type { GroupLines } from './group-lines.ts'
 import type { Committer, GroupMembers } from './group-members.ts'
 import { onJoin } from './mixed/joining.ts'
 import { onHeartbeat as onClassicHeartbeat, onSync } from './mixed/requests.ts'
@@ -56,6 +58,7 @@ export interface ConsumerGroupsOptions {
   readonly rules: GroupRules
   readonly image: MetadataImage
   readonly log: ShardLog
+  readonly lines: GroupLines
   /** Takes a group over whose last member of the new protocol has left. */
   readonly becameClassic: (groupId: string, group: ClassicGroup) => void
 }
@@ -68,6 +71,8 @@ interface Served {
   readonly timers: Map<string, Timer>
   /** Topics of the cluster may have changed since a heartbeat looked at them. */
   hasNewTopics: boolean
+  /** When the target assignment was last computed or loaded, in monotonic time. */
+  assignedAtUs: number
 }
 
 export class ConsumerGroups implements GroupMembers {
@@ -81,7 +86,7 @@ export class ConsumerGroups implements GroupMembers {
     this.#matching = new TopicMatching({
       ...options,
       groupOf: (groupId) => this.get(groupId),
-      write: (groupId, records, done) => this.#write(groupId, { records }, done),
+      write: (groupId, change, done) => this.#write(groupId, change, done),
     })
   }
 
@@ -119,6 +124,7 @@ export class ConsumerGroups implements GroupMembers {
       records: [tombstone, ...upgrade, ...step.records],
       timers: [...onStarted(group, around), ...step.timers],
       answer: step.answer,
+      lines: [...(upgrade.length === 0 ? [] : ['upgraded to the consumer protocol']), ...(step.lines ?? [])],
     }
     this.#perform(groupId, whole, answered, (error) => refused(error).answer)
   }
@@ -145,7 +151,7 @@ export class ConsumerGroups implements GroupMembers {
   }
 
   /** Members leave by LeaveGroup, or an administrator removes them; a static one may be named by its instance id alone. */
-  remove(groupId: string, names: readonly MemberName[], answered: (answer: LeaveAnswer) => void): void {
+  remove(groupId: string, names: readonly LeavingMember[], answered: (answer: LeaveAnswer) => void): void {
     const { members, ...change } = onRemoval(this.get(groupId)!, names, this.#around(groupId))
     const answer: LeaveAnswer = { kind: 'leave', error: errorCode.NONE, members }
     this.#perform(groupId, { ...change, timers: [], answer }, answered, (error) => ({ ...answer, error, members: [] }))
@@ -169,11 +175,14 @@ export class ConsumerGroups implements GroupMembers {
     const { groupId } = record.key
     if (record.type === 'ConsumerGroupMetadata' && record.value === null) return this.#forget(groupId)
     const served = this.#groups.get(groupId)
+    if (served !== undefined && record.type === 'ConsumerGroupTargetAssignmentMetadata') {
+      served.assignedAtUs = this.#options.world.clock.monotonicUs()
+    }
     if (served !== undefined) return served.group.apply(record)
     // What is left of a group that is gone makes none.
     if (record.value === null || record.type === 'ConsumerGroupPartitionMetadata') return
     const group = new ConsumerGroup(groupId)
-    this.#groups.set(groupId, { group, timers: new Map(), hasNewTopics: true })
+    this.#groups.set(groupId, { group, timers: new Map(), hasNewTopics: true, assignedAtUs: Number.NEGATIVE_INFINITY })
     group.apply(record)
   }
 
@@ -226,8 +235,11 @@ export class ConsumerGroups implements GroupMembers {
   #around(groupId: string): Surroundings {
     const { world, settings, rules, image } = this.#options
     const own = image.settings(GROUP_RESOURCE, groupId)
+    const served = this.#groups.get(groupId)
+    const nowUs = world.clock.monotonicUs()
     return {
       rules,
+      defersAssignment: served !== undefined && defersAssignment(served.group, (nowUs - served.assignedAtUs) / 1000),
       topics: image,
       patterns: world.patterns,
       sizeMax: settings.value('group.consumer.max.size'),
@@ -262,10 +274,15 @@ export class ConsumerGroups implements GroupMembers {
     if (!isTaken) answered(answer)
   }
 
-  #write(groupId: string, { records, classic }: Change, done: (error: ErrorCode) => void): void {
-    this.#options.log.write(encoded(records), done)
-    // What could not be written has changed nothing.
-    if (classic !== undefined && !this.has(groupId)) this.#options.becameClassic(groupId, classic)
+  #write(groupId: string, { records, classic, lines: messages = [] }: Change, done: (error: ErrorCode) => void): void {
+    const { log, lines, becameClassic } = this.#options
+    const isApplied = log.write(encoded(records), (error) => {
+      lines.written(groupId, error)
+      done(error)
+    })
+    if (!isApplied) return
+    for (const message of messages) lines.info(groupId, message)
+    if (classic !== undefined) becameClassic(groupId, classic)
   }
 
   #setTimer(groupId: string, timer: GroupTimer): void {

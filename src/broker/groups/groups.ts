@@ -11,6 +11,7 @@ import type { AskController } from '../replication/ask-controller.ts'
 import type { Partitions } from '../replication/partitions.ts'
 import { ClassicGroups } from './classic-groups.ts'
 import { ConsumerGroups } from './consumer-groups.ts'
+import { GroupLines } from './group-lines.ts'
 import { GroupShard, type GroupShardOptions } from './group-shard.ts'
 import type { OffsetsRules } from './offsets/rules.ts'
 import { OFFSETS_TOPIC, OffsetsTopic } from './offsets-topic.ts'
@@ -44,11 +45,12 @@ export class Groups {
     const { rules, image, settings } = options
     this.topic = new OffsetsTopic(options)
     this.#clock = options.world.clock
+    const ofMembers = { ...options, rules: rules.groups, lines: new GroupLines(options.world.clock, options.observer) }
     const shardOptions: GroupShardOptions = {
       ...options,
       rules: rules.offsets,
-      newMembers: (log, hasOffsets) => new ClassicGroups({ ...options, rules: rules.groups, log, hasOffsets }),
-      newConsumers: (log, becameClassic) => new ConsumerGroups({ ...options, rules: rules.groups, log, becameClassic }),
+      newMembers: (log, hasOffsets) => new ClassicGroups({ ...ofMembers, log, hasOffsets }),
+      newConsumers: (log, becameClassic) => new ConsumerGroups({ ...ofMembers, log, becameClassic }),
     }
     this.#coordinator = new Coordinator({
       ...options,

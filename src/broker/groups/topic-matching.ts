@@ -11,7 +11,8 @@ import type { Written } from '../coordinator/shard.ts'
 import { inSlices } from '../delayed/slices.ts'
 import type { MetadataImage } from '../metadata/image.ts'
 import type { Observer } from '../observe/observer.ts'
-import type { ConsumerGroup, ConsumerGroupRecordInput } from './consumer/consumer-group.ts'
+import type { ConsumerGroup } from './consumer/consumer-group.ts'
+import type { Change } from './consumer/group-step.ts'
 import { matchTopics, onMatched } from './consumer/patterns.ts'
 
 /** Between two looks for a group: Kafka's `REGEX_BATCH_REFRESH_MIN_INTERVAL_MS`, so that many new topics are one rebalance. */
@@ -22,7 +23,7 @@ export interface TopicMatchingOptions {
   readonly observer: Observer
   readonly image: MetadataImage
   readonly groupOf: (groupId: string) => ConsumerGroup | undefined
-  readonly write: (groupId: string, records: readonly ConsumerGroupRecordInput[], done: Written) => void
+  readonly write: (groupId: string, change: Change, done: Written) => void
 }
 
 /** When topics were looked for, and how many had been created until then. */

@@ -62,6 +62,7 @@ function joining({ world }: Services, context: RequestContext, request: JoinGrou
     sessionTimeoutMs,
     protocolType,
     protocols,
+    reason: request.reason,
     rebalanceTimeoutMs: apiVersion < REBALANCE_TIMEOUT_SINCE ? sessionTimeoutMs : request.rebalanceTimeoutMs,
     freshId: memberId === '' ? newMemberId(world.random, instanceId ?? clientId) : '',
     canJoinAgain: apiVersion >= JOINS_AGAIN_SINCE,

@@ -21,7 +21,7 @@ export const handleLeaveGroup = handler(apis.leaveGroup, ({ groups }, { apiVersi
   const isOne = apiVersion < SEVERAL_SINCE
   const names = isOne
     ? [{ memberId, instanceId: null }]
-    : request.members.map((member) => ({ memberId: member.memberId, instanceId: member.groupInstanceId }))
+    : request.members.map(({ groupInstanceId: instanceId, ...member }) => ({ ...member, instanceId }))
   const answered = ({ error, members }: LeaveAnswer): void => {
     if (isOne) return refuse(error === errorCode.NONE ? (members[0]?.error ?? error) : error)
     answer({

@@ -6,7 +6,7 @@
 
 import { apis } from '../../protocol/apis.ts'
 import { errorCode } from '../../protocol/errors.ts'
-import { describeGroup } from '../groups/classic/group-description.ts'
+import { summarizeGroup } from '../groups/classic/group-description.ts'
 import { stateOf } from '../groups/consumer/group-description.ts'
 import type { GroupShard } from '../groups/group-shard.ts'
 import { handler } from './services.ts'
@@ -39,7 +39,7 @@ function summaryOf({ members, consumers }: GroupShard, groupId: string): Summary
     return { groupState: stateOf(consumerGroup), protocolType: CONSUMER, groupType: CONSUMER }
   }
   const group = members.get(groupId)
-  const { groupState, protocolType } = group === undefined ? NO_MEMBERS : describeGroup(group)
+  const { groupState, protocolType } = group === undefined ? NO_MEMBERS : summarizeGroup(group)
   return { groupState, protocolType, groupType: CLASSIC }
 }
 

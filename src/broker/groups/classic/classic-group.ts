@@ -1,7 +1,8 @@
 /**
  * A classic group as its coordinator knows it: members choose a protocol, one of them assigns, the coordinator keeps time.
  *
- * Values, never changed in place: a step returns the next one. Phases, and who goes from which to which:
+ * A step returns the next state of the group. It changes `members` and `expected` in place, because copying them would make a
+ * rebalance quadratic, so the earlier state must not be used afterwards. The phases and their transitions:
  *
  *     empty ─▶ preparing ─▶ completing ─▶ stable
  *       ▲       │  ▲  ▲         │           │
@@ -12,32 +13,7 @@
  * record is the last assignment, or that nobody is left; who is joining lives in memory alone.
  */
 
-/** What a member can speak, with what it has to say in it; for consumers the subscription. */
-export interface MemberProtocol {
-  readonly name: string
-  readonly metadata: Uint8Array
-}
-
-export interface ClassicMember {
-  readonly id: string
-  /** `group.instance.id` of a static member, which keeps its place while it restarts. KIP-345. */
-  readonly instanceId: string | null
-  readonly clientId: string
-  readonly clientHost: string
-  readonly rebalanceTimeoutMs: number
-  readonly sessionTimeoutMs: number
-  /** In the order in which the member prefers them. */
-  readonly protocols: readonly MemberProtocol[]
-  /** Its part of what the leader has assigned last; empty before. */
-  readonly assignment: Uint8Array
-  /** Who waits for the answer to its JoinGroup, to its SyncGroup. */
-  readonly joining: number | undefined
-  readonly syncing: number | undefined
-  /** It has not completed a rebalance: it does not know its id, and sends no heartbeats. */
-  readonly isNew: boolean
-  /** It was told of this generation, and has not asked for its assignment. */
-  readonly owesSync: boolean
-}
+import { MemberTable } from './member-table.ts'
 
 /** The first members of a group come one by one: the rebalance is held back while they do. KIP-134. */
 export interface InitialDelay {
@@ -65,9 +41,9 @@ export interface ClassicGroup {
   /** Since when the group is in its phase: wall time in ms; −1 where an old record does not say. */
   readonly sinceMs: number
   /** By id, in the order in which they came. */
-  readonly members: ReadonlyMap<string, ClassicMember>
+  readonly members: MemberTable
   /** Ids that were given out, and have not been joined with yet. KIP-394. */
-  readonly expected: ReadonlySet<string>
+  readonly expected: Set<string>
 }
 
 /** A group that nobody has joined. */
@@ -79,28 +55,9 @@ export function emptyGroup(nowMs: number): ClassicGroup {
     protocol: null,
     leaderId: null,
     sinceMs: nowMs,
-    members: new Map(),
+    members: new MemberTable(),
     expected: new Set(),
   }
-}
-
-/** The id of the static member with this instance id: the one that joined last, should there be two. */
-export function staticMemberId({ members }: ClassicGroup, instanceId: string): string | undefined {
-  let found: string | undefined
-  for (const member of members.values()) if (member.instanceId === instanceId) found = member.id
-  return found
-}
-
-/** The group with this member added, or in place of the one that has its id. */
-export function withMember(group: ClassicGroup, member: ClassicMember): ClassicGroup {
-  return { ...group, members: new Map(group.members).set(member.id, member) }
-}
-
-/** The group with a change to each member. */
-export function withEachMember(group: ClassicGroup, change: (member: ClassicMember) => ClassicMember): ClassicGroup {
-  const members = new Map<string, ClassicMember>()
-  for (const member of group.members.values()) members.set(member.id, change(member))
-  return { ...group, members }
 }
 
 /** How long the slowest member may take to join: the time that a rebalance takes at most. */
@@ -112,7 +69,5 @@ export function rebalanceTimeoutMs({ members }: ClassicGroup): number {
 
 /** Whether nobody else is expected in the next generation. */
 export function hasEverybodyJoined({ members, expected }: ClassicGroup): boolean {
-  if (expected.size > 0) return false
-  for (const member of members.values()) if (member.joining === undefined) return false
-  return true
+  return expected.size === 0 && members.joined === members.size
 }

@@ -8,9 +8,26 @@ import {
 } from '../../../protocol/consumer-protocol.ts'
 import { ProtocolError } from '../../../protocol/protocol-error.ts'
 import type { Decoded } from '../../../protocol/schema.ts'
+import type { MemberProtocol } from './classic-member.ts'
+import { areSameBytes } from './group-protocols.ts'
+
+/** Subscriptions that are decoded for one member at most. Clients offer two or three protocols. */
+const PROTOCOLS_MAX = 16
 
 export function readSubscription(metadata: Uint8Array): Decoded<typeof consumerProtocolSubscription> | undefined {
   return read(() => decodeSubscription(metadata))
+}
+
+/** The topics that a member subscribes to in any of its protocols. Returns undefined if a subscription cannot be decoded. */
+export function subscribedTopics(protocols: readonly MemberProtocol[]): readonly string[] | undefined {
+  let topics: readonly string[] = []
+  for (const [at, { metadata }] of protocols.entries()) {
+    if (at > 0 && areSameBytes(metadata, protocols[at - 1]!.metadata)) continue
+    const more = at < PROTOCOLS_MAX ? readSubscription(metadata)?.topics : undefined
+    if (more === undefined) return undefined
+    topics = at === 0 ? more : [...new Set([...topics, ...more])]
+  }
+  return topics
 }
 
 export function readAssignment(assignment: Uint8Array): Decoded<typeof consumerProtocolAssignment> | undefined {

@@ -1,7 +1,6 @@
 /** A classic group as people see it: DescribeGroups, ListGroups, and which topics it reads. */
 
 import type { ClassicGroup, Phase } from './classic-group.ts'
-import { readSubscription } from './consumer-metadata.ts'
 import { metadataOf } from './group-protocols.ts'
 import { NO_ASSIGNMENT } from './group-step.ts'
 
@@ -16,13 +15,17 @@ const stateNames: Readonly<Record<Phase['kind'], string>> = {
 /** The type of protocol whose members say which topics they read. */
 const CONSUMER = 'consumer'
 
+/** The group as ListGroups shows it. */
+export function summarizeGroup({ phase, protocolType }: ClassicGroup) {
+  return { groupState: stateNames[phase.kind], protocolType: protocolType ?? '' }
+}
+
 /** The group as DescribeGroups shows it: what members say in the chosen protocol only where they agree on one. */
 export function describeGroup(group: ClassicGroup) {
-  const { phase, protocolType, protocol, members } = group
+  const { phase, protocol, members } = group
   const isStable = phase.kind === 'stable'
   return {
-    groupState: stateNames[phase.kind],
-    protocolType: protocolType ?? '',
+    ...summarizeGroup(group),
     protocolData: (isStable ? protocol : null) ?? '',
     members: [...members.values()].map((member) => ({
       memberId: member.id,
@@ -41,17 +44,5 @@ export function describeGroup(group: ClassicGroup) {
  */
 export function isSubscribed(group: ClassicGroup, topic: string): boolean {
   if (group.protocolType !== CONSUMER || group.members.size === 0) return false
-  return subscribedTopics(group)?.has(topic) ?? true
-}
-
-/** The topics that the members read; undefined where it is not known. */
-function subscribedTopics({ members, protocol }: ClassicGroup): ReadonlySet<string> | undefined {
-  const topics = new Set<string>()
-  for (const member of members.values()) {
-    const metadata = metadataOf(member, protocol)
-    const read = metadata === undefined ? undefined : readSubscription(metadata)?.topics
-    if (read === undefined) return undefined
-    for (const topic of read) topics.add(topic)
-  }
-  return topics
+  return group.protocol === null || group.members.maySubscribeTo(topic)
 }

@@ -7,7 +7,7 @@
 
 import type { ErrorCode } from '../../../protocol/errors.ts'
 import type { GroupRecord, GroupRecordInput } from '../../../protocol/group-records/table.ts'
-import type { ClassicMember, MemberProtocol } from './classic-group.ts'
+import type { ClassicMember, MemberProtocol } from './classic-member.ts'
 
 /** Who sends a request: a member by its id, and by its instance id where it is a static one. */
 export interface MemberName {
@@ -29,6 +29,13 @@ export interface JoinRequest extends MemberName {
   readonly canJoinAgain: boolean
   /** Whether a leader can be told to leave the assignment as it is. KIP-814, from version 9. */
   readonly canSkipAssignment: boolean
+  /** Why the client joins, for the log. KIP-800, from version 8. */
+  readonly reason?: string | null
+}
+
+export interface LeavingMember extends MemberName {
+  /** Why it leaves, for the log. KIP-800, from version 5. */
+  readonly reason?: string | null
 }
 
 export interface SyncRequest extends MemberName {
@@ -116,7 +123,7 @@ export type GroupRequest =
   | { readonly type: 'join'; readonly token: number; readonly request: JoinRequest }
   | { readonly type: 'sync'; readonly token: number; readonly request: SyncRequest }
   | { readonly type: 'heartbeat'; readonly token: number; readonly request: HeartbeatRequest }
-  | { readonly type: 'leave'; readonly token: number; readonly members: readonly MemberName[] }
+  | { readonly type: 'leave'; readonly token: number; readonly members: readonly LeavingMember[] }
 
 export type GroupEvent =
   | GroupRequest
@@ -132,4 +139,5 @@ export type GroupEffect =
   | { readonly type: 'answer'; readonly token: number; readonly answer: Answer }
   | { readonly type: 'write'; readonly write: GroupWrite; readonly metadata: GroupMetadata }
   | { readonly type: 'set-timer'; readonly timer: GroupTimer; readonly delayMs: number }
+  | { readonly type: 'log'; readonly message: string }
   | { readonly type: 'cancel-timer'; readonly timer: GroupTimer }

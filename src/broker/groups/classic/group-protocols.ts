@@ -1,26 +1,30 @@
 /** Which protocol a group speaks: one that every member has, and that most would choose. Not here: what it says. */
 
-import { assert } from '../../../world/assert.ts'
-import type { ClassicGroup, ClassicMember, MemberProtocol } from './classic-group.ts'
+import type { ClassicMember, MemberProtocol } from './classic-member.ts'
 
-/** Whether a member with these protocols could join: it has one that everybody has. */
-export function canSpeakWith(group: ClassicGroup, type: string, protocols: readonly MemberProtocol[]): boolean {
-  if (group.phase.kind === 'empty') return type !== '' && protocols.length > 0
-  if (group.protocolType !== type) return false
-  const spoken = spokenByAll(group)
-  return protocols.some(({ name }) => spoken === undefined || spoken.has(name))
+/** The members of a group, as far as the choice of a protocol depends on them. */
+interface Voters {
+  values(): Iterable<ClassicMember>
+  allSupport(protocol: string): boolean
 }
 
-/** The protocol of the next generation. Each member votes for the one it likes best of those that all have. */
-export function chooseProtocol(group: ClassicGroup): string {
-  const spoken = spokenByAll(group)
-  assert(spoken !== undefined && spoken.size > 0, 'members of a group have a protocol in common')
+/**
+ * The protocol of the next generation. Each member votes for its favourite among the protocols that all members support.
+ * Returns undefined if there is none, which JoinGroup prevents and only stored records can cause.
+ */
+export function chooseProtocol(members: Voters): string | undefined {
   const votes = new Map<string, number>()
-  for (const { protocols } of group.members.values()) {
-    const { name } = protocols.find((each) => spoken.has(each.name))!
+  for (const { protocols } of members.values()) {
+    const name = protocols.find((each) => members.allSupport(each.name))?.name
+    if (name === undefined) return undefined
     votes.set(name, (votes.get(name) ?? 0) + 1)
   }
-  return [...votes].reduce((best, each) => (each[1] > best[1] ? each : best))[0]
+  return votes.size === 0 ? undefined : [...votes].reduce((best, each) => (each[1] > best[1] ? each : best))[0]
+}
+
+/** The distinct names of the protocols. */
+export function protocolNames(protocols: readonly MemberProtocol[]): ReadonlySet<string> {
+  return new Set(protocols.map(({ name }) => name))
 }
 
 /** What a member says in a protocol; undefined where it does not speak it. */
@@ -30,20 +34,13 @@ export function metadataOf({ protocols }: ClassicMember, protocol: string | null
 
 /** Whether a member says what it said before: the same protocols, in the same order, with the same metadata. */
 export function areSameProtocols(one: readonly MemberProtocol[], other: readonly MemberProtocol[]): boolean {
+  if (one === other) return true
   if (one.length !== other.length) return false
-  return one.every(({ name, metadata }, index) => {
-    const { name: otherName, metadata: otherMetadata } = other[index]!
-    if (name !== otherName || metadata.length !== otherMetadata.length) return false
-    return metadata.every((byte, at) => byte === otherMetadata[at])
-  })
+  return one.every(({ name, metadata }, at) => name === other[at]!.name && areSameBytes(metadata, other[at]!.metadata))
 }
 
-/** The names of the protocols that every member has; undefined where there is no member. */
-function spokenByAll({ members }: ClassicGroup): ReadonlySet<string> | undefined {
-  let spoken: Set<string> | undefined
-  for (const { protocols } of members.values()) {
-    const names = protocols.map(({ name }) => name)
-    spoken = new Set(spoken === undefined ? names : names.filter((name) => spoken!.has(name)))
-  }
-  return spoken
+export function areSameBytes(one: Uint8Array, other: Uint8Array): boolean {
+  if (one.length !== other.length) return false
+  for (let at = 0; at < one.length; at++) if (one[at] !== other[at]) return false
+  return true
 }

@@ -6,10 +6,12 @@
  */
 
 import { assert } from '../../../world/assert.ts'
-import type { ClassicGroup, ClassicMember } from './classic-group.ts'
+import type { ClassicGroup } from './classic-group.ts'
+import type { ClassicMember } from './classic-member.ts'
 import type { GroupMetadata, LoadedMetadata } from './group-events.ts'
 import { metadataOf } from './group-protocols.ts'
 import { NO_ASSIGNMENT } from './group-step.ts'
+import { MemberTable } from './member-table.ts'
 
 const VERSION = 3
 
@@ -43,9 +45,8 @@ export function metadataToWrite(group: ClassicGroup, assignments: ReadonlyMap<st
 /** The group that is on record. Bytes are copied. */
 export function groupFrom(metadata: LoadedMetadata): ClassicGroup {
   const { protocolType, protocol, generation, leader, currentStateTimestamp } = metadata
-  const members = metadata.members.map((member): readonly [string, ClassicMember] => [
-    member.memberId,
-    {
+  const members = metadata.members.map(
+    (member): ClassicMember => ({
       id: member.memberId,
       instanceId: member.groupInstanceId,
       clientId: member.clientId,
@@ -58,16 +59,16 @@ export function groupFrom(metadata: LoadedMetadata): ClassicGroup {
       syncing: undefined,
       isNew: false,
       owesSync: false,
-    },
-  ])
+    }),
+  )
   return {
     phase: { kind: members.length === 0 ? 'empty' : 'stable' },
     generation,
-    protocol,
+    protocol: members.length === 0 ? protocol : (protocol ?? ''),
     protocolType: protocolType === '' ? null : protocolType,
     leaderId: leader,
     sinceMs: currentStateTimestamp,
-    members: new Map(members),
+    members: new MemberTable(members),
     expected: new Set(),
   }
 }

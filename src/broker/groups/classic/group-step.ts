@@ -1,8 +1,10 @@
 /** What all steps of a classic group are made of: the next group with its effects, and what a step looks at. */
 
 import { type ErrorCode, errorCode } from '../../../protocol/errors.ts'
+import { memberLabel } from '../group-lines.ts'
 import type { GroupRules } from '../rules.ts'
-import { type ClassicGroup, type ClassicMember, type Phase, withMember } from './classic-group.ts'
+import type { ClassicGroup, Phase } from './classic-group.ts'
+import type { ClassicMember } from './classic-member.ts'
 import type { GroupEffect, JoinAnswer, SyncAnswer } from './group-events.ts'
 
 export interface Step {
@@ -40,6 +42,11 @@ export function enter(group: ClassicGroup, around: Surroundings, phase: Phase): 
 /** The session of a member begins anew. */
 export function sessionOf(memberId: string, delayMs: number): GroupEffect {
   return { type: 'set-timer', timer: { memberId }, delayMs }
+}
+
+/** A line for the broker's log. */
+export function logged(message: string): GroupEffect {
+  return { type: 'log', message }
 }
 
 /** A JoinGroup that leads to nothing. */
@@ -86,22 +93,31 @@ export function refuseWaiting({ joining, syncing, id }: ClassicMember, error: Er
  * A member leaves the group, or an id is not expected any longer. What it waits for is answered UNKNOWN_MEMBER_ID, so that
  * who is alive joins again; where it led, the one that has been there longest does.
  */
-export function remove(group: ClassicGroup, memberId: string): Step {
-  const member = group.members.get(memberId)
-  if (member === undefined && !group.expected.has(memberId)) return unchanged(group)
-  const members = new Map(group.members)
+export function remove(group: ClassicGroup, memberId: string, reason: string): Step {
+  const { members, expected } = group
+  const member = members.get(memberId)
+  const cancel: GroupEffect = { type: 'cancel-timer', timer: { memberId } }
+  if (member === undefined) return expected.delete(memberId) ? unchanged(group, cancel) : unchanged(group)
   members.delete(memberId)
-  const expected = new Set(group.expected)
-  expected.delete(memberId)
   const leaderId = group.leaderId === memberId ? (members.keys().next().value ?? null) : group.leaderId
-  const effects: GroupEffect[] = [{ type: 'cancel-timer', timer: { memberId } }]
-  if (member !== undefined) effects.push(...refuseWaiting(member, errorCode.UNKNOWN_MEMBER_ID))
-  return { group: { ...group, members, expected, leaderId }, effects }
+  const line = logged(`removed ${memberLabel(member)}: ${reason}`)
+  return unchanged({ ...group, leaderId }, cancel, line, ...refuseWaiting(member, errorCode.UNKNOWN_MEMBER_ID))
 }
 
-/** Removes each of them. */
-export function removeAll(group: ClassicGroup, memberIds: readonly string[]): Step {
-  return memberIds.reduce((step, id) => andThen(step, (next) => remove(next, id)), unchanged(group))
+/** Takes a step for each item. Unlike a chain of `andThen`, it does not copy the effects each time. */
+export function forEach<T>(
+  group: ClassicGroup,
+  items: Iterable<T>,
+  next: (group: ClassicGroup, item: T) => Step,
+): Step {
+  const effects: GroupEffect[] = []
+  let current = group
+  for (const item of items) {
+    const step = next(current, item)
+    current = step.group
+    effects.push(...step.effects)
+  }
+  return { group: current, effects }
 }
 
 /**
@@ -111,5 +127,6 @@ export function removeAll(group: ClassicGroup, memberIds: readonly string[]): St
 export function awaitJoin(group: ClassicGroup, member: ClassicMember, token: number): Step {
   const { joining, id } = member
   const effects = joining === undefined ? [] : [refusedJoin(joining, errorCode.REBALANCE_IN_PROGRESS, id)]
-  return { group: withMember(group, { ...member, joining: token }), effects }
+  group.members.set({ ...member, joining: token })
+  return { group, effects }
 }

@@ -8,9 +8,11 @@
  */
 
 import { type ErrorCode, errorCode } from '../../../protocol/errors.ts'
-import { type ClassicGroup, type ClassicMember, emptyGroup, staticMemberId, withMember } from './classic-group.ts'
+import { memberLabel, withClientReason } from '../group-lines.ts'
+import { type ClassicGroup, emptyGroup } from './classic-group.ts'
+import type { ClassicMember } from './classic-member.ts'
 import type { GroupEffect, JoinRequest } from './group-events.ts'
-import { areSameProtocols, canSpeakWith } from './group-protocols.ts'
+import { areSameProtocols } from './group-protocols.ts'
 import { metadataToWrite } from './group-record.ts'
 import {
   andThen,
@@ -46,14 +48,20 @@ export function onJoin(group: ClassicGroup, token: number, request: JoinRequest,
   const { memberId } = request
   if (isFull(group, memberId, around)) {
     const refused = andThen(unchanged(group, refusedJoin(token, errorCode.GROUP_MAX_SIZE_REACHED)), (next) =>
-      remove(next, memberId),
+      remove(next, memberId, `the group has reached group.max.size (${around.sizeMax})`),
     )
     return andThen(refused, (next) => completeIfJoined(next, around))
   }
-  if (!canSpeakWith(group, request.protocolType, request.protocols)) {
+  if (!isCompatible(group, request)) {
     return unchanged(group, refusedJoin(token, errorCode.INCONSISTENT_GROUP_PROTOCOL, memberId))
   }
   return memberId === '' ? joinWithoutId(group, token, request, around) : joinWithId(group, token, request, around)
+}
+
+/** Whether the request has the group's protocol type, and a protocol that all members support. */
+function isCompatible(group: ClassicGroup, { protocolType, protocols }: JoinRequest): boolean {
+  if (group.phase.kind === 'empty') return protocolType !== '' && protocols.length > 0
+  return group.protocolType === protocolType && protocols.some(({ name }) => group.members.allSupport(name))
 }
 
 /**
@@ -64,21 +72,22 @@ function isFull({ phase, members }: ClassicGroup, memberId: string, { sizeMax }:
   if (phase.kind === 'empty') return false
   const member = members.get(memberId)
   if (phase.kind !== 'preparing') return member === undefined && members.size >= sizeMax
-  if (member?.joining !== undefined || members.size < sizeMax) return false
-  return [...members.values()].filter(({ joining }) => joining !== undefined).length >= sizeMax
+  return member?.joining === undefined && members.joined >= sizeMax
 }
 
 function joinWithoutId(group: ClassicGroup, token: number, request: JoinRequest, around: Surroundings): Step {
   const { instanceId, freshId, canJoinAgain, sessionTimeoutMs } = request
   if (instanceId !== null) {
-    const previous = around.rules.replacesStaticMembers ? staticMemberId(group, instanceId) : undefined
+    const previous = around.rules.replacesStaticMembers ? group.members.idOfInstance(instanceId) : undefined
     if (previous !== undefined) return replaceStaticMember(group, previous, token, request, around)
   } else if (canJoinAgain) {
-    const [oldest = ''] = group.expected
-    const room = group.expected.size < EXPECTED_MAX ? unchanged(group) : remove(group, oldest)
+    const isCrowded = group.expected.size >= EXPECTED_MAX
+    const room = isCrowded
+      ? remove(group, group.expected.values().next().value!, 'too many ids are pending')
+      : unchanged(group)
     return andThen(room, (next) =>
       unchanged(
-        { ...next, expected: new Set(next.expected).add(freshId) },
+        { ...next, expected: next.expected.add(freshId) },
         sessionOf(freshId, sessionTimeoutMs),
         refusedJoin(token, errorCode.MEMBER_ID_REQUIRED, freshId),
       ),
@@ -102,19 +111,20 @@ function addMember(group: ClassicGroup, id: string, token: number, request: Join
     isNew: true,
     owesSync: false,
   }
-  const expected = new Set(group.expected)
-  expected.delete(id)
+  const isFirst = group.members.size === 0
+  group.expected.delete(id)
+  group.members.set(member)
   const joined = {
-    ...withMember(group, member),
-    expected,
-    protocolType: group.members.size === 0 ? protocolType : group.protocolType,
+    ...group,
+    protocolType: isFirst ? protocolType : group.protocolType,
     leaderId: group.leaderId ?? id,
     phase:
       phase.kind === 'preparing' && phase.initial !== undefined
         ? { ...phase, initial: { ...phase.initial, hasNewMember: true } }
         : phase,
   }
-  return andThen(unchanged(joined, sessionOf(id, NEW_MEMBER_TIMEOUT_MS)), (next) => rebalance(next, around))
+  const reason = withClientReason(`${memberLabel(member)} joined`, request.reason)
+  return andThen(unchanged(joined, sessionOf(id, NEW_MEMBER_TIMEOUT_MS)), (next) => rebalance(next, reason, around))
 }
 
 /** What a member says of itself each time that it joins. */
@@ -158,5 +168,10 @@ function joinAgain(
   around: Surroundings,
 ): Step {
   const joined = awaitJoin(group, { ...member, ...saidBy(request) }, token)
-  return andThen(joined, (next) => rebalance(next, around))
+  const isSame = areSameProtocols(member.protocols, request.protocols)
+  const how = isSame
+    ? 'as the leader, which asks for a new assignment'
+    : 'with another subscription or other owned partitions'
+  const reason = withClientReason(`${memberLabel(member)} rejoined ${how}`, request.reason)
+  return andThen(joined, (next) => rebalance(next, reason, around))
 }

@@ -6,10 +6,11 @@
  */
 
 import { type ErrorCode, errorCode } from '../../../protocol/errors.ts'
+import { leaveReason, memberLabel, timeoutReasons } from '../group-lines.ts'
 import type { GroupRules } from '../rules.ts'
-import { type ClassicGroup, hasEverybodyJoined, staticMemberId } from './classic-group.ts'
-import type { GroupEffect, HeartbeatRequest, LeaveAnswer, MemberName } from './group-events.ts'
-import { andThen, remove, type Step, type Surroundings, sessionOf, unchanged } from './group-step.ts'
+import { type ClassicGroup, hasEverybodyJoined } from './classic-group.ts'
+import type { GroupEffect, HeartbeatRequest, LeaveAnswer, LeavingMember, MemberName } from './group-events.ts'
+import { andThen, forEach, remove, type Step, type Surroundings, sessionOf, unchanged } from './group-step.ts'
 import { completeJoin, rebalance } from './rebalance.ts'
 
 /** Why a request is not that of a member: it is not known, or its place was taken by its next life. */
@@ -19,7 +20,7 @@ export function memberProblem(
   rules: GroupRules,
 ): ErrorCode | undefined {
   if (instanceId !== null) {
-    const owner = staticMemberId(group, instanceId)
+    const owner = group.members.idOfInstance(instanceId)
     if (owner === undefined) return errorCode.UNKNOWN_MEMBER_ID
     if (rules.isReplaced(memberId, owner)) return errorCode.FENCED_INSTANCE_ID
   }
@@ -48,25 +49,27 @@ export function onHeartbeat(group: ClassicGroup, token: number, request: Heartbe
 export function onLeave(
   group: ClassicGroup,
   token: number,
-  leaving: readonly MemberName[],
+  leaving: readonly LeavingMember[],
   around: Surroundings,
 ): Step {
   const members: LeaveAnswer['members'][number][] = []
-  let step = unchanged(group)
-  for (const { memberId, instanceId } of leaving) {
-    const name = { memberId, instanceId }
-    const id = memberId === '' && instanceId !== null ? (staticMemberId(step.group, instanceId) ?? '') : memberId
-    const isExpected = step.group.expected.has(id)
-    const error = isExpected ? undefined : memberProblem(step.group, { memberId: id, instanceId }, around.rules)
-    members.push({ ...name, error: error ?? errorCode.NONE })
-    if (error === undefined) step = andThen(step, (next) => remove(next, id))
-  }
+  const labels: string[] = []
+  const step = forEach(group, leaving, (next, request) => {
+    const { memberId, instanceId } = request
+    const id = memberId === '' && instanceId !== null ? (next.members.idOfInstance(instanceId) ?? '') : memberId
+    const error = next.expected.has(id) ? undefined : memberProblem(next, { memberId: id, instanceId }, around.rules)
+    members.push({ memberId, instanceId, error: error ?? errorCode.NONE })
+    if (error !== undefined) return unchanged(next)
+    const member = next.members.get(id)
+    labels.push(member === undefined ? 'a member that had not finished joining' : memberLabel(member))
+    return remove(next, id, leaveReason(request))
+  })
   const answered = andThen(step, (next) =>
     unchanged(next, { type: 'answer', token, answer: { kind: 'leave', error: errorCode.NONE, members } }),
   )
-  const hasLeft = members.some(({ error }) => error === errorCode.NONE)
-  const isRebalanced = hasLeft && group.phase.kind !== 'empty'
-  return isRebalanced ? andThen(answered, (next) => rebalance(next, around)) : answered
+  if (labels.length === 0 || group.phase.kind === 'empty') return answered
+  const reason = `${labels.length === 1 ? labels[0] : `${labels.length} members`} left`
+  return andThen(answered, (next) => rebalance(next, reason, around))
 }
 
 /** Nothing was heard of a member, or of who was given an id, for as long as its session lasts. */
@@ -75,9 +78,14 @@ export function onSessionTimeout(group: ClassicGroup, memberId: string, around: 
   // Who waits for an answer cannot send heartbeats. Its session begins anew with the answer.
   const isWaiting = member?.joining !== undefined || member?.syncing !== undefined
   if (member !== undefined && isWaiting && !member.isNew) return unchanged(group)
-  return andThen(remove(group, memberId), (next) => {
+  const reason = member?.isNew
+    ? 'the rebalance that it joined took too long'
+    : timeoutReasons.session(member?.sessionTimeoutMs ?? 0)
+  return andThen(remove(group, memberId, reason), (next) => {
     if (next.phase.kind === 'preparing') return hasEverybodyJoined(next) ? completeJoin(next, around) : unchanged(next)
-    return member === undefined ? unchanged(next) : rebalance(next, around)
+    return member === undefined
+      ? unchanged(next)
+      : rebalance(next, `the session of ${memberLabel(member)} expired`, around)
   })
 }
 

@@ -6,46 +6,49 @@
  */
 
 import { type ErrorCode, errorCode } from '../../../protocol/errors.ts'
-import {
-  type ClassicGroup,
-  type ClassicMember,
-  hasEverybodyJoined,
-  rebalanceTimeoutMs,
-  withEachMember,
-} from './classic-group.ts'
+import { assert } from '../../../world/assert.ts'
+import { memberCount, timeoutReasons } from '../group-lines.ts'
+import { type ClassicGroup, hasEverybodyJoined, rebalanceTimeoutMs } from './classic-group.ts'
+import type { ClassicMember } from './classic-member.ts'
 import type { GroupEffect, JoinAnswer, JoinedMember } from './group-events.ts'
 import { chooseProtocol, metadataOf } from './group-protocols.ts'
 import { metadataToWrite } from './group-record.ts'
 import {
   andThen,
   enter,
+  forEach,
+  logged,
   NO_ASSIGNMENT,
   refusedSync,
-  removeAll,
+  remove,
   type Step,
   type Surroundings,
   sessionOf,
   unchanged,
 } from './group-step.ts'
 
-/** A rebalance begins; the one under way ends, where nobody else is expected. */
-export function rebalance(group: ClassicGroup, around: Surroundings): Step {
-  return group.phase.kind === 'preparing' ? completeIfJoined(group, around) : prepare(group, around)
+/** The shortest time to wait again if no member has joined, because a rebalance timeout may be zero or negative. */
+const WAIT_AGAIN_MS_MIN = 1000
+const GENERATION_MAX = 2 ** 31 - 1
+
+/** Starts a rebalance for this reason. If one is in progress, completes it if all members have joined. */
+export function rebalance(group: ClassicGroup, reason: string, around: Surroundings): Step {
+  if (group.phase.kind === 'preparing') return completeIfJoined(group, around)
+  const line = logged(`rebalancing after generation ${group.generation}, because ${reason}`)
+  return andThen(unchanged(group, line), (next) => prepare(next, around))
 }
 
-/** Everybody is to join again. Who waits for an assignment hears it now, the others with their next heartbeat. */
+/** Makes all members rejoin. Members that wait in SyncGroup learn it now, the others with their next heartbeat. */
 function prepare(group: ClassicGroup, around: Surroundings): Step {
   const { phase } = group
-  const told = phase.kind === 'completing' ? refuseSyncs(group, errorCode.REBALANCE_IN_PROGRESS) : unchanged(group)
-  const noSync = unchanged(
-    withEachMember(told.group, (member) => ({ ...member, owesSync: false })),
-    ...told.effects,
-    { type: 'cancel-timer', timer: 'sync' },
-  )
-  return andThen(noSync, (next) => {
+  const effects = phase.kind === 'completing' ? refuseSyncs(group, errorCode.REBALANCE_IN_PROGRESS).effects : []
+  group.members.update((member) => ({ ...member, owesSync: false }))
+  return andThen({ group, effects: [...effects, { type: 'cancel-timer', timer: 'sync' }] }, (next) => {
     if (phase.kind === 'empty') return holdBack(next, around)
     const preparing = enter(next, around, { kind: 'preparing', initial: undefined })
-    return hasEverybodyJoined(preparing) ? completeJoin(preparing, around) : waitForOthers(preparing)
+    return hasEverybodyJoined(preparing)
+      ? completeJoin(preparing, around)
+      : unchanged(preparing, until(rebalanceTimeoutMs(preparing)))
   })
 }
 
@@ -55,10 +58,6 @@ function holdBack(group: ClassicGroup, around: Surroundings): Step {
   const remainingMs = Math.max(rebalanceTimeoutMs(group) - delayMs, 0)
   const initial = { delayMs, remainingMs, hasNewMember: false }
   return unchanged(enter(group, around, { kind: 'preparing', initial }), until(delayMs))
-}
-
-function waitForOthers(group: ClassicGroup): Step {
-  return unchanged(group, until(rebalanceTimeoutMs(group)))
 }
 
 function until(delayMs: number): GroupEffect {
@@ -92,23 +91,33 @@ export function completeJoin(group: ClassicGroup, around: Surroundings): Step {
   const late = [...group.members.values()].filter(
     (member) => member.joining === undefined && member.instanceId === null,
   )
-  const left = removeAll(
-    group,
-    late.map(({ id }) => id),
+  const reason = timeoutReasons.join(rebalanceTimeoutMs(group))
+  const left = andThen(unchanged(group, { type: 'cancel-timer', timer: 'rebalance' }), (next) =>
+    forEach(next, late, (rest, { id }) => remove(rest, id, reason)),
   )
-  return andThen(unchanged(left.group, { type: 'cancel-timer', timer: 'rebalance' }, ...left.effects), (next) => {
+  return andThen(left, (next) => {
     if (next.members.size === 0) return becomeEmpty(next, around)
     const leaderId = joinedLeader(next)
-    return leaderId === undefined ? waitForOthers(next) : beginGeneration({ ...next, leaderId }, around)
+    if (leaderId !== undefined) return beginGeneration({ ...next, leaderId }, around)
+    return unchanged(next, until(Math.max(rebalanceTimeoutMs(next), WAIT_AGAIN_MS_MIN)))
   })
+}
+
+/** A generation is an int32, and a negative one means "not a member". */
+function nextGeneration({ generation }: ClassicGroup): number {
+  return generation < 0 || generation === GENERATION_MAX ? 1 : generation + 1
 }
 
 /** Nobody is left: that is put on record, so that the next coordinator waits for nobody. */
 function becomeEmpty(group: ClassicGroup, around: Surroundings): Step {
-  const generation = group.generation + 1
+  const generation = nextGeneration(group)
   const empty = enter({ ...group, generation, protocol: null, leaderId: null }, around, { kind: 'empty' })
   const metadata = metadataToWrite(empty, new Map())
-  return unchanged(empty, { type: 'write', write: { reason: 'empty' }, metadata })
+  return unchanged(
+    empty,
+    { type: 'write', write: { reason: 'empty' }, metadata },
+    logged(`generation ${generation} is empty`),
+  )
 }
 
 /** The leader if it has joined, else the first who has; undefined where nobody has. */
@@ -120,19 +129,20 @@ function joinedLeader({ members, leaderId }: ClassicGroup): string | undefined {
 
 /** Everybody hears of the generation, and has the time of a rebalance to ask for its assignment. */
 function beginGeneration(group: ClassicGroup, around: Surroundings): Step {
-  const chosen = { ...group, generation: group.generation + 1, protocol: chooseProtocol(group) }
+  const protocol = chooseProtocol(group.members)
+  assert(protocol !== undefined, 'the members of a group have a protocol in common')
+  const chosen = { ...group, generation: nextGeneration(group), protocol }
   const effects = [...chosen.members.values()].flatMap((member): readonly GroupEffect[] => [
     ...(member.joining === undefined
       ? []
       : [{ type: 'answer' as const, token: member.joining, answer: joinedAnswer(chosen, member) }]),
     sessionOf(member.id, member.sessionTimeoutMs),
   ])
-  const told = withEachMember(chosen, (member) => ({ ...member, joining: undefined, isNew: false, owesSync: true }))
-  return unchanged(enter(told, around, { kind: 'completing', isAssigning: false }), ...effects, {
-    type: 'set-timer',
-    timer: 'sync',
-    delayMs: rebalanceTimeoutMs(told),
-  })
+  chosen.members.update((member) => ({ ...member, joining: undefined, isNew: false, owesSync: true }))
+  return {
+    group: enter(chosen, around, { kind: 'completing', isAssigning: false }),
+    effects: [...effects, { type: 'set-timer', timer: 'sync', delayMs: rebalanceTimeoutMs(chosen) }],
+  }
 }
 
 /** What a member is told of the present generation; the leader is told of everybody. */
@@ -164,7 +174,9 @@ export function joinedMembers({ members, protocol }: ClassicGroup): readonly Joi
 export function onSyncTimeout(group: ClassicGroup, around: Surroundings): Step {
   const silent = [...group.members.values()].filter(({ owesSync }) => owesSync).map(({ id }) => id)
   if (silent.length === 0 || !around.rules.removesWhoNeverSyncs) return unchanged(group)
-  return andThen(removeAll(group, silent), (next) => rebalance(next, around))
+  const reason = timeoutReasons.sync(rebalanceTimeoutMs(group))
+  const left = forEach(group, silent, (next, id) => remove(next, id, reason))
+  return andThen(left, (next) => rebalance(next, `${memberCount(silent.length)} did not send SyncGroup`, around))
 }
 
 /** Nobody has an assignment; who waits for one is answered with the error. */
@@ -172,6 +184,6 @@ export function refuseSyncs(group: ClassicGroup, error: ErrorCode): Step {
   const effects = [...group.members.values()].flatMap(({ syncing, id, sessionTimeoutMs }) =>
     syncing === undefined ? [] : [refusedSync(syncing, error), sessionOf(id, sessionTimeoutMs)],
   )
-  const without = withEachMember(group, (member) => ({ ...member, syncing: undefined, assignment: NO_ASSIGNMENT }))
-  return unchanged(without, ...effects)
+  group.members.update((member) => ({ ...member, syncing: undefined, assignment: NO_ASSIGNMENT }))
+  return { group, effects }
 }

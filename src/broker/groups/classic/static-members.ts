@@ -6,11 +6,14 @@
  */
 
 import { type ErrorCode, errorCode } from '../../../protocol/errors.ts'
-import type { ClassicGroup, ClassicMember } from './classic-group.ts'
+import { memberLabel } from '../group-lines.ts'
+import { shortened } from '../shortened.ts'
+import type { ClassicGroup } from './classic-group.ts'
+import type { ClassicMember } from './classic-member.ts'
 import type { GroupWrite, JoinAnswer, JoinRequest } from './group-events.ts'
 import { chooseProtocol } from './group-protocols.ts'
 import { metadataToWrite } from './group-record.ts'
-import { andThen, refuseWaiting, type Step, type Surroundings, sessionOf, unchanged } from './group-step.ts'
+import { andThen, logged, refuseWaiting, type Step, type Surroundings, sessionOf, unchanged } from './group-step.ts'
 import { joinedAnswer, joinedMembers, rebalance } from './rebalance.ts'
 
 type Replacement = Extract<GroupWrite, { readonly reason: 'replaced' }>
@@ -40,10 +43,15 @@ export function replaceStaticMember(
     ...refuseWaiting(previous, errorCode.FENCED_INSTANCE_ID),
     { type: 'cancel-timer', timer: { memberId: previousId } },
     sessionOf(freshId, sessionTimeoutMs),
+    logged(`removed ${memberLabel(previous)}: member ${shortened(freshId)} joined with its instance id`),
   )
   return andThen(replaced, (next) => {
     // While the leader assigns, it assigns to the old id: the new one would get nothing.
-    if (next.phase.kind !== 'stable' || chooseProtocol(next) !== next.protocol) return rebalance(next, around)
+    const isStable = next.phase.kind === 'stable'
+    if (!isStable || chooseProtocol(next.members) !== next.protocol) {
+      const why = isStable ? 'with other protocols' : 'before the assignment was complete'
+      return rebalance(next, `static ${memberLabel(member)} rejoined ${why}`, around)
+    }
     const assignments = new Map([...next.members.values()].map(({ id, assignment }) => [id, assignment]))
     const { generation } = next
     const write: Replacement = { reason: 'replaced', generation, memberId: freshId, previous, canSkipAssignment }
@@ -51,7 +59,10 @@ export function replaceStaticMember(
   })
 }
 
-/** The new id is on record, or may not be: then the old one is valid again. A rebalance that began meanwhile answers. */
+/**
+ * The write of the new id has ended. The old id is restored only if nothing was appended: after a timeout the record is in the log
+ * and may still be committed. If a rebalance has started meanwhile, it sends the response.
+ */
 export function onReplaced(group: ClassicGroup, write: Replacement, error: ErrorCode): Step {
   const member = group.members.get(write.memberId)
   const isOver = group.phase.kind !== 'stable' || group.generation !== write.generation
@@ -63,13 +74,13 @@ export function onReplaced(group: ClassicGroup, write: Replacement, error: Error
   // Who cannot skip the assignment is told that its old life leads, so that it does not assign.
   const leaderId = isLeader && !canSkipAssignment ? previous.id : answer.leaderId
   if (error !== errorCode.NONE) {
-    const restored = inPlaceOf(group, id, { ...previous, joining: undefined, syncing: undefined })
     const refusal: JoinAnswer = { ...answer, error, memberId: '', leaderId, members: [] }
+    const kept = error === errorCode.COORDINATOR_NOT_AVAILABLE ? member : previous
     return unchanged(
-      restored,
+      inPlaceOf(group, id, { ...kept, joining: undefined, syncing: undefined }),
       { type: 'answer', token, answer: refusal },
       { type: 'cancel-timer', timer: { memberId: id } },
-      sessionOf(previous.id, previous.sessionTimeoutMs),
+      sessionOf(kept.id, kept.sessionTimeoutMs),
     )
   }
   const skipAssignment = isLeader && canSkipAssignment
@@ -84,6 +95,7 @@ export function onReplaced(group: ClassicGroup, write: Replacement, error: Error
 
 /** The group with another member where one was. */
 function inPlaceOf(group: ClassicGroup, id: string, member: ClassicMember): ClassicGroup {
-  const members = new Map([...group.members].map(([key, each]) => (key === id ? [member.id, member] : [key, each])))
-  return { ...group, members, leaderId: group.leaderId === id ? member.id : group.leaderId }
+  if (id !== member.id) group.members.delete(id)
+  group.members.set(member)
+  return { ...group, leaderId: group.leaderId === id ? member.id : group.leaderId }
 }

@@ -10,6 +10,7 @@ import { type ErrorCode, errorCode } from '../../../protocol/errors.ts'
 import type { ClassicGroup } from './classic-group.ts'
 import type { GroupEffect, GroupEvent, GroupRequest, GroupTimer, GroupWrite } from './group-events.ts'
 import {
+  andThen,
   refusedJoin,
   refusedSync,
   refuseWaiting,
@@ -70,7 +71,9 @@ export function refuseRequest(event: GroupRequest, error: ErrorCode): GroupEffec
       return { type: 'answer', token, answer: { kind: 'heartbeat', error } }
     case 'leave': {
       const isOfMembers = error === errorCode.UNKNOWN_MEMBER_ID
-      const members = isOfMembers ? event.members.map((name) => ({ ...name, error })) : []
+      const members = isOfMembers
+        ? event.members.map(({ memberId, instanceId }) => ({ memberId, instanceId, error }))
+        : []
       return { type: 'answer', token, answer: { kind: 'leave', error: isOfMembers ? errorCode.NONE : error, members } }
     }
   }
@@ -93,19 +96,28 @@ function onWritten(group: ClassicGroup, write: GroupWrite, error: ErrorCode, aro
   }
 }
 
-/**
- * Members get a new session: how long they have been silent is not known. A group that has become too large begins anew, as one does
- * that nobody leads: it spoke the new protocol before, and the part of who has left belongs to nobody yet.
- */
+/** Every member gets a new session, because the new coordinator does not know how long it has been silent. */
 function onStarted(group: ClassicGroup, around: Surroundings): Step {
-  const sessions = [...group.members.values()].map(({ id, sessionTimeoutMs }) => sessionOf(id, sessionTimeoutMs))
-  const isLed = group.members.size === 0 || group.leaderId !== null
-  const next = group.members.size > around.sizeMax || !isLed ? rebalance(group, around) : unchanged(group)
-  return unchanged(next.group, ...sessions, ...next.effects)
+  const effects = [...group.members.values()].map(({ id, sessionTimeoutMs }) => sessionOf(id, sessionTimeoutMs))
+  const reason = reasonToRebalance(group, around)
+  return reason === undefined
+    ? { group, effects }
+    : andThen({ group, effects }, (next) => rebalance(next, reason, around))
+}
+
+/** Why a group that was loaded or downgraded cannot keep its assignment. */
+function reasonToRebalance(
+  { members, leaderId, sinceMs }: ClassicGroup,
+  { sizeMax }: Surroundings,
+): string | undefined {
+  if (members.size === 0) return undefined
+  if (members.size > sizeMax) return `it has more members than group.max.size (${sizeMax})`
+  if (sinceMs < 0) return 'its stored assignment may be incomplete'
+  return leaderId !== null && members.has(leaderId) ? undefined : 'it has no leader'
 }
 
 /** Who waits looks for the new coordinator. */
 function onStopped(group: ClassicGroup): Step {
   const effects = [...group.members.values()].flatMap((member) => refuseWaiting(member, errorCode.NOT_COORDINATOR))
-  return unchanged(group, ...effects)
+  return { group, effects }
 }

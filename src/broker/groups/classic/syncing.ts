@@ -4,13 +4,18 @@
  * Each generation has one assignment. Source: Kafka's `GroupMetadataManager.classicGroupSyncToClassicGroup`.
  */
 
-import { type ErrorCode, errorCode } from '../../../protocol/errors.ts'
-import { type ClassicGroup, type ClassicMember, withEachMember, withMember } from './classic-group.ts'
+import { type ErrorCode, errorCode, errorName } from '../../../protocol/errors.ts'
+import { memberCount } from '../group-lines.ts'
+import { shortened } from '../shortened.ts'
+import type { ClassicGroup } from './classic-group.ts'
+import type { ClassicMember } from './classic-member.ts'
 import type { GroupEffect, GroupWrite, SyncRequest } from './group-events.ts'
 import { metadataToWrite } from './group-record.ts'
 import {
   andThen,
   enter,
+  forEach,
+  logged,
   NO_ASSIGNMENT,
   refusedSync,
   type Step,
@@ -29,7 +34,7 @@ export function onSync(group: ClassicGroup, token: number, request: SyncRequest,
   if (problem !== undefined) return unchanged(group, refusedSync(token, problem))
   const member = group.members.get(request.memberId)!
   const asked = awaitSync(group, member, token)
-  if (group.phase.kind === 'stable') return andThen(asked, answerSyncs)
+  if (group.phase.kind === 'stable') return andThen(asked, (next) => answerSync(next, member.id))
   return group.leaderId === member.id ? andThen(asked, (next) => assign(next, request.assignments, around)) : asked
 }
 
@@ -37,10 +42,9 @@ export function onSync(group: ClassicGroup, token: number, request: SyncRequest,
 function awaitSync(group: ClassicGroup, member: ClassicMember, token: number): Step {
   const effects: GroupEffect[] = []
   if (member.syncing !== undefined) effects.push(refusedSync(member.syncing, errorCode.REBALANCE_IN_PROGRESS))
-  const asked = withMember(group, { ...member, syncing: token, owesSync: false })
-  const isLast = member.owesSync && [...asked.members.values()].every(({ owesSync }) => !owesSync)
-  if (isLast) effects.push({ type: 'cancel-timer', timer: 'sync' })
-  return unchanged(asked, ...effects)
+  group.members.set({ ...member, syncing: token, owesSync: false })
+  if (member.owesSync && group.members.owingSync === 0) effects.push({ type: 'cancel-timer', timer: 'sync' })
+  return { group, effects }
 }
 
 /** The leader has assigned. */
@@ -57,27 +61,27 @@ function assign(group: ClassicGroup, assignments: ReadonlyMap<string, Uint8Array
 /** The assignment is on record, or may not be: then another generation has to agree on one. */
 export function onAssigned(group: ClassicGroup, write: Assigned, error: ErrorCode, around: Surroundings): Step {
   if (group.phase.kind !== 'completing' || group.generation !== write.generation) return unchanged(group)
-  if (error !== errorCode.NONE) return andThen(refuseSyncs(group, error), (next) => rebalance(next, around))
-  const assigned = withEachMember(group, (member) => ({
-    ...member,
-    assignment: write.assignments.get(member.id) ?? NO_ASSIGNMENT,
-  }))
-  return answerSyncs(enter(assigned, around, { kind: 'stable' }))
+  if (error !== errorCode.NONE) {
+    const reason = `the assignment could not be stored (${errorName(error)})`
+    return andThen(refuseSyncs(group, error), (next) => rebalance(next, reason, around))
+  }
+  const { members, generation, protocol, leaderId } = group
+  members.update((member) => ({ ...member, assignment: write.assignments.get(member.id) ?? NO_ASSIGNMENT }))
+  const about = `protocol ${shortened(protocol ?? '')}, leader ${shortened(leaderId ?? '')}`
+  const line = logged(`generation ${generation} is stable with ${memberCount(members.size)} (${about})`)
+  const stable = unchanged(enter(group, around, { kind: 'stable' }), line)
+  return andThen(stable, (next) => forEach(next, members.keys(), answerSync))
 }
 
-/** Everybody who waits gets its part. */
-function answerSyncs(group: ClassicGroup): Step {
-  const { protocolType, protocol } = group
-  const effects = [...group.members.values()].flatMap((member): readonly GroupEffect[] => {
-    const { syncing: token, assignment, id, sessionTimeoutMs } = member
-    if (token === undefined) return []
-    const answer = { kind: 'sync' as const, error: errorCode.NONE, protocolType, protocol, assignment }
-    return [{ type: 'answer', token, answer }, sessionOf(id, sessionTimeoutMs)]
-  })
-  return unchanged(
-    withEachMember(group, (member) => ({ ...member, syncing: undefined })),
-    ...effects,
-  )
+/** Sends the member its assignment if it waits in SyncGroup. */
+function answerSync(group: ClassicGroup, memberId: string): Step {
+  const { protocolType, protocol, members } = group
+  const member = members.get(memberId)!
+  const { syncing: token, assignment, sessionTimeoutMs } = member
+  if (token === undefined) return unchanged(group)
+  members.set({ ...member, syncing: undefined })
+  const answer = { kind: 'sync' as const, error: errorCode.NONE, protocolType, protocol, assignment }
+  return unchanged(group, { type: 'answer', token, answer }, sessionOf(memberId, sessionTimeoutMs))
 }
 
 function syncProblem(group: ClassicGroup, request: SyncRequest, { rules }: Surroundings): ErrorCode | undefined {

@@ -8,7 +8,9 @@
 
 import type { GroupRecord, GroupRecordInput } from '../../../protocol/group-records/table.ts'
 import type { Uuid } from '../../../protocol/uuid.ts'
-import type { MemberProtocol } from '../classic/classic-group.ts'
+import type { MemberProtocol } from '../classic/classic-member.ts'
+import { protocolNames } from '../classic/group-protocols.ts'
+import { count, TopicLists } from '../topic-lists.ts'
 import { type Assignment, assignmentFrom, keyOf, nothing } from './assignment.ts'
 
 /**
@@ -99,8 +101,11 @@ export class ConsumerGroup {
   readonly #instances = new Map<string, string>()
   /** Who has a partition, or has not given it back. */
   readonly #owners = new Map<string, string>()
-  /** How many members name a topic, and how many patterns match it. */
-  readonly #readers = new Map<string, number>()
+  /** The topics that members name, and those that patterns match. */
+  readonly #topicLists = new TopicLists()
+  /** The number of classic members that support each protocol. */
+  readonly #supporters = new Map<string, number>()
+  #classicMembers = 0
   /** How many members read by a pattern. */
   readonly #patterns = new Map<string, number>()
   readonly #matches = new Map<string, readonly string[]>()
@@ -128,7 +133,22 @@ export class ConsumerGroup {
 
   /** Names of the topics that members read, in no order. */
   get topics(): ReadonlyMap<string, number> {
-    return this.#readers
+    return this.#topicLists.topics
+  }
+
+  /** The number of members that use the classic protocol. */
+  get classicMembers(): number {
+    return this.#classicMembers
+  }
+
+  allClassicMembersSupport(protocol: string): boolean {
+    return (this.#supporters.get(protocol) ?? 0) === this.#classicMembers
+  }
+
+  /** The topics that the group would subscribe to without these members and without the matches of these patterns. */
+  topicsWithout(members: readonly ConsumerMember[], patterns: readonly string[]): Iterable<string> {
+    const matched = patterns.map((pattern) => this.#matches.get(pattern)!)
+    return this.#topicLists.topicsWithout([...members.map(({ topics }) => topics), ...matched])
   }
 
   /** Patterns by which members read, in no order. */
@@ -190,10 +210,10 @@ export class ConsumerGroup {
       }
       case 'ConsumerGroupRegularExpression': {
         const { regularExpression } = record.key
-        count(this.#readers, this.#matches.get(regularExpression) ?? [], -1)
-        count(this.#readers, record.value?.topics ?? [], 1)
+        const before = this.#matches.get(regularExpression)
         if (record.value === null) this.#matches.delete(regularExpression)
-        else this.#matches.set(regularExpression, record.value.topics)
+        else this.#matches.set(regularExpression, this.#topicLists.add(record.value.topics))
+        if (before !== undefined) this.#topicLists.remove(before)
         break
       }
     }
@@ -205,34 +225,33 @@ export class ConsumerGroup {
 
   #replace(memberId: string, next: ConsumerMember | undefined): void {
     const before = this.#members.get(memberId)
+    // The new list is added first, so that an unchanged one stays stored.
+    const member = next && { ...next, topics: this.#topicLists.add(next.topics) }
     if (before !== undefined) this.#forget(before)
-    if (next === undefined) {
+    if (member === undefined) {
       this.#members.delete(memberId)
       return
     }
-    this.#members.set(memberId, next)
-    if (next.instanceId !== null) this.#instances.set(next.instanceId, memberId)
-    count(this.#readers, next.topics, 1)
-    if (next.pattern !== '') count(this.#patterns, [next.pattern], 1)
-    for (const key of keysOf(next)) this.#owners.set(key, memberId)
+    this.#members.set(memberId, member)
+    if (member.instanceId !== null) this.#instances.set(member.instanceId, memberId)
+    this.#count(member, 1)
+    for (const key of keysOf(member)) this.#owners.set(key, memberId)
   }
 
-  /** Takes a member out of what is looked up; others may have its instance id or its partitions by now. */
+  /** Removes a member from the indexes. Its instance id or its partitions may belong to another member by now. */
   #forget(member: ConsumerMember): void {
-    const { id, instanceId, topics, pattern } = member
+    const { id, instanceId, topics } = member
     if (instanceId !== null && this.#instances.get(instanceId) === id) this.#instances.delete(instanceId)
-    count(this.#readers, topics, -1)
-    if (pattern !== '') count(this.#patterns, [pattern], -1)
+    this.#topicLists.remove(topics)
+    this.#count(member, -1)
     for (const key of keysOf(member)) if (this.#owners.get(key) === id) this.#owners.delete(key)
   }
-}
 
-/** Counts names up or down; one that nobody has is gone. */
-function count(counts: Map<string, number>, names: readonly string[], by: 1 | -1): void {
-  for (const name of names) {
-    const next = (counts.get(name) ?? 0) + by
-    if (next === 0) counts.delete(name)
-    else counts.set(name, next)
+  #count({ pattern, classic }: ConsumerMember, by: 1 | -1): void {
+    if (pattern !== '') count(this.#patterns, [pattern], by)
+    if (classic === null) return
+    this.#classicMembers += by
+    count(this.#supporters, protocolNames(classic.protocols), by)
   }
 }
 
@@ -250,7 +269,8 @@ function subscriberFrom(value: MemberMetadata): Omit<Subscriber, 'id'> {
 }
 
 function classicSideFrom(value: MemberMetadata['classicMemberMetadata']): ClassicSide | null {
-  if (value === null) return null
+  // A classic member without a protocol cannot be served as one. It expires like any silent member.
+  if (value === null || value.supportedProtocols.length === 0) return null
   const { sessionTimeoutMs, supportedProtocols } = value
   return {
     sessionTimeoutMs,

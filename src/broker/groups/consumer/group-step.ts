@@ -24,6 +24,8 @@ export interface Surroundings {
   /** Of members of the new protocol; the others say how long theirs lasts. */
   readonly sessionTimeoutMs: number
   readonly migration: Migration
+  /** Whether a new target assignment must wait, so that it covers several changes. See `assignment-pace.ts`. */
+  readonly defersAssignment: boolean
   /** Wall time in ms, for what is on record. */
   readonly nowMs: number
 }
@@ -72,6 +74,8 @@ export interface Change {
   readonly records: readonly GroupRecordInput[]
   /** The classic group that the records make of it; undefined where it goes on as it is. */
   readonly classic?: ClassicGroup | undefined
+  /** Lines for the broker's log, if the records are written. */
+  readonly lines?: readonly string[]
 }
 
 /** A change, and an answer that is given when it is committed. */

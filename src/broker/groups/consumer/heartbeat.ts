@@ -8,6 +8,8 @@
 import { errorCode } from '../../../protocol/errors.ts'
 import type { Uuid } from '../../../protocol/uuid.ts'
 import { areSameProtocols } from '../classic/group-protocols.ts'
+import { memberLabel } from '../group-lines.ts'
+import { shortened } from '../shortened.ts'
 import { isSame } from './assignment.ts'
 import type { ClassicSide, ConsumerGroup, ConsumerGroupRecordInput, ConsumerMember } from './consumer-group.ts'
 import { sorted } from './consumer-group.ts'
@@ -24,8 +26,8 @@ import {
 import { type Identified, identify } from './membership.ts'
 import { patternProblem } from './patterns.ts'
 import { isReconciled, reconciled } from './reconciling.ts'
-import { abandonedPatterns, isSameList, type Resubscription, resubscription, topicsReadBy } from './subscriptions.ts'
-import { hashOf, membersWith, newTarget } from './target.ts'
+import { isSameList, type Resubscription, resubscription, subscriptionAfter, topicsReadBy } from './subscriptions.ts'
+import { epochToReach, hashOf, newTarget } from './target.ts'
 
 /** `hasNewTopics`: topics of the cluster may have changed since the group was looked at last. */
 export function onHeartbeat(
@@ -51,12 +53,11 @@ export function onHeartbeat(
       'The consumer group member is in a unknown state. The member must abandon all its partitions and rejoin.'
     return refused(errorCode.FENCED_MEMBER_EPOCH, message)
   }
-  const { member: after, records, timers } = next
+  const { member: after, ...change } = next
   const saysWhatItReads = heartbeat.topics !== null || heartbeat.pattern !== null
   const isFull = memberEpoch === 0 || (heartbeat.rebalanceTimeoutMs !== -1 && saysWhatItReads && owned !== null)
   return {
-    records,
-    timers,
+    ...change,
     answer: {
       ...accepted(memberId, after.epoch),
       heartbeatIntervalMs: around.heartbeatIntervalMs,
@@ -75,7 +76,7 @@ export interface News {
 }
 
 /** A member that is a step further, with its group. */
-export interface Advance extends Pick<Step, 'records' | 'timers'> {
+export interface Advance extends Pick<Step, 'records' | 'timers' | 'lines'> {
   readonly member: ConsumerMember
 }
 
@@ -89,11 +90,11 @@ export function advanced(
   const before = identified.member
   const reads = resubscription(before, said, group)
   const epoch = epochWith(group, { ...identified, member: said }, reads, hasNewTopics, around.topics)
+  const targetEpoch = epochToReach(group, around, epoch.value)
   const target =
-    epoch.value > group.targetEpoch
-      ? newTarget(group, epoch.value, { ...identified, member: said }, around)
+    targetEpoch > group.targetEpoch
+      ? newTarget(group, targetEpoch, { ...identified, member: said }, around)
       : { records: [], ofMember: group.targetOf(identified.replacedId ?? said.id) }
-  const targetEpoch = Math.max(epoch.value, group.targetEpoch)
   const member =
     !reads.isNew && isReconciled(said, targetEpoch)
       ? said
@@ -114,13 +115,32 @@ export function advanced(
     records: [
       ...replacement(group, identified),
       ...(isKnown && isSameSubscriber(before, said) ? [] : [subscriberRecord(group.id, said)]),
-      ...(reads.isNew ? abandonedPatterns(group, membersWith(group, said, identified.replacedId)) : []),
       ...epoch.records,
       ...target.records,
       ...(hasNewHolding ? [holdingRecord(group.id, member)] : []),
     ],
     timers: [sessionOf(member, around), ...(hasNewHolding ? rebalanceOf(member) : [])],
+    lines: linesOf(group, { ...identified, member }, reads, epoch.value),
   }
+}
+
+function linesOf(
+  group: ConsumerGroup,
+  { member, replacedId }: Identified,
+  reads: Resubscription,
+  epoch: number,
+): readonly string[] {
+  const lines: string[] = []
+  if (replacedId !== undefined) {
+    lines.push(
+      `removed ${memberLabel(group.members.get(replacedId)!)}: member ${shortened(member.id)} joined with its instance id`,
+    )
+  }
+  if (epoch === group.epoch) return lines
+  let reason = 'subscribed topics were created, deleted or given more partitions'
+  if (!group.members.has(replacedId ?? member.id)) reason = `${memberLabel(member)} joined`
+  else if (reads.isKnown) reason = `${memberLabel(member)} changed its subscription`
+  return [...lines, `rebalancing to epoch ${epoch}, because ${reason}`]
 }
 
 /** A group is served from now on. How long its members have been silent is not known. */
@@ -158,7 +178,7 @@ function updated(member: ConsumerMember, heartbeat: Heartbeat): ConsumerMember {
   }
 }
 
-/** The epoch of the group after this heartbeat, and the record that raises it. */
+/** The epoch of the group after this heartbeat, and the records that raise it and delete unused patterns. */
 function epochWith(
   group: ConsumerGroup,
   { member, replacedId }: Identified,
@@ -167,12 +187,15 @@ function epochWith(
   topics: TopicsOfCluster,
 ): { readonly value: number; readonly records: readonly ConsumerGroupRecordInput[] } {
   const isRaised = reads.isKnown || group.epoch === 0
-  if (!isRaised && !hasNewTopics) return { value: group.epoch, records: [] }
-  const names = reads.isNew ? topicsReadBy(membersWith(group, member, replacedId), group.matches) : group.topics.keys()
-  const hash = hashOf(names, topics)
-  if (!isRaised && hash === group.topicsHash) return { value: group.epoch, records: [] }
+  const after = reads.isNew
+    ? subscriptionAfter(group, new Set([member.id, replacedId ?? member.id]), member)
+    : undefined
+  const same = { value: group.epoch, records: after?.tombstones ?? [] }
+  if (!isRaised && !hasNewTopics) return same
+  const hash = hashOf(after?.topics ?? group.topics.keys(), topics)
+  if (!isRaised && hash === group.topicsHash) return same
   const value = group.epoch + 1
-  return { value, records: [groupRecord(group.id, value, hash)] }
+  return { value, records: [...same.records, groupRecord(group.id, value, hash)] }
 }
 
 /** A static member has a new id: what was its goes over to that. */

@@ -6,8 +6,9 @@
  */
 
 import { errorCode } from '../../../protocol/errors.ts'
-import type { LeaveAnswer, MemberName } from '../classic/group-events.ts'
-import { downgrade } from '../mixed/downgrade.ts'
+import type { LeaveAnswer, LeavingMember, MemberName } from '../classic/group-events.ts'
+import { leaveReason, memberLabel, timeoutReasons } from '../group-lines.ts'
+import { downgrade, mayDowngradeWith } from '../mixed/downgrade.ts'
 import { nothing } from './assignment.ts'
 import { AWAY_EPOCH, type ConsumerGroup, type ConsumerMember } from './consumer-group.ts'
 import { groupRecord, holdingRecord, memberTombstones } from './group-records.ts'
@@ -21,7 +22,7 @@ import {
   type Surroundings,
 } from './group-step.ts'
 import { staticMember } from './membership.ts'
-import { abandonedPatterns, topicsReadBy } from './subscriptions.ts'
+import { subscriptionAfter } from './subscriptions.ts'
 import { hashOf } from './target.ts'
 
 /** A heartbeat with a negative epoch. */
@@ -34,7 +35,7 @@ export function onLeave(group: ConsumerGroup, heartbeat: Heartbeat, around: Surr
   if ('answer' in member) return member
   const answer = accepted(memberId, memberEpoch)
   if (memberEpoch !== AWAY_EPOCH) {
-    return { ...removed(group, new Set([memberId]), around), timers: [], answer }
+    return { ...removed(group, new Map([[member, 'it left the group']]), around), timers: [], answer }
   }
   // It keeps what it has until its session is over.
   const away = { ...member, epoch: AWAY_EPOCH, revoking: nothing() }
@@ -44,17 +45,18 @@ export function onLeave(group: ConsumerGroup, heartbeat: Heartbeat, around: Surr
 /** Members that leave by LeaveGroup, or that somebody else takes out of the group, and what becomes of each. */
 export function onRemoval(
   group: ConsumerGroup,
-  names: readonly MemberName[],
+  names: readonly LeavingMember[],
   around: Surroundings,
 ): Change & Pick<LeaveAnswer, 'members'> {
-  const ids = new Set<string>()
-  const members = names.map((name) => {
-    const member = named(group, name)
-    if ('answer' in member) return { ...name, error: member.answer.error }
-    ids.add(member.id)
-    return { ...name, error: errorCode.NONE }
+  const reasons = new Map<ConsumerMember, string>()
+  const members = names.map((request) => {
+    const { memberId, instanceId } = request
+    const member = named(group, request)
+    if ('answer' in member) return { memberId, instanceId, error: member.answer.error }
+    reasons.set(member, leaveReason(request))
+    return { memberId, instanceId, error: errorCode.NONE }
   })
-  return { ...(ids.size === 0 ? { records: [] } : removed(group, ids, around)), members }
+  return { ...(reasons.size === 0 ? { records: [] } : removed(group, reasons, around)), members }
 }
 
 function named(group: ConsumerGroup, { memberId, instanceId }: MemberName): ConsumerMember | Step {
@@ -63,19 +65,29 @@ function named(group: ConsumerGroup, { memberId, instanceId }: MemberName): Cons
 }
 
 /** The group without these members: in a new epoch, or a classic one where only members of that protocol are left. */
-function removed(group: ConsumerGroup, memberIds: ReadonlySet<string>, around: Surroundings): Change {
-  const members = [...group.members.values()].filter(({ id }) => !memberIds.has(id))
-  const classic = downgrade(group, { members, targetOf: (id) => group.targetOf(id), isSettled: false }, around)
-  if (classic !== undefined) return classic
+function removed(group: ConsumerGroup, reasons: ReadonlyMap<ConsumerMember, string>, around: Surroundings): Change {
+  const leaving = [...reasons.keys()]
+  const memberIds = new Set(leaving.map(({ id }) => id))
+  const lines = [...reasons].map(([member, reason]) => `removed ${memberLabel(member)}: ${reason}`)
+  const remaining = group.members.size - leaving.length
+  const remainingClassic = group.classicMembers - leaving.filter(({ classic }) => classic !== null).length
+  if (remaining === remainingClassic && mayDowngradeWith(remaining, around.migration)) {
+    const members = [...group.members.values()].filter(({ id }) => !memberIds.has(id))
+    const classic = downgrade(group, { members, targetOf: (id) => group.targetOf(id), isSettled: false }, around)
+    if (classic !== undefined) return { ...classic, lines: [...lines, ...(classic.lines ?? [])] }
+  }
+  const { topics, tombstones } = subscriptionAfter(group, memberIds)
+  const epoch = around.rules.epochWithout(group.epoch)
+  const who = leaving.length === 1 ? `${memberLabel(leaving[0]!)} was` : `${leaving.length} members were`
   return {
     records: [
-      ...[...memberIds].flatMap((memberId) => memberTombstones(group.id, memberId)),
-      ...abandonedPatterns(group, members),
-      groupRecord(
-        group.id,
-        around.rules.epochWithout(group.epoch),
-        hashOf(topicsReadBy(members, group.matches), around.topics),
-      ),
+      ...leaving.flatMap(({ id }) => memberTombstones(group.id, id)),
+      ...tombstones,
+      groupRecord(group.id, epoch, hashOf(topics, around.topics)),
+    ],
+    lines: [
+      ...lines,
+      remaining === 0 ? `epoch ${epoch} is empty` : `rebalancing to epoch ${epoch}, because ${who} removed`,
     ],
   }
 }
@@ -94,5 +106,8 @@ export function onTimeout(
     join: isClassic,
     sync: isClassic,
   }
-  return member !== undefined && isOver[kind] ? removed(group, new Set([memberId]), around) : { records: [] }
+  if (member === undefined || !isOver[kind]) return { records: [] }
+  const sessionMs = member.classic?.sessionTimeoutMs ?? around.sessionTimeoutMs
+  const reason = timeoutReasons[kind](kind === 'session' ? sessionMs : member.rebalanceTimeoutMs)
+  return removed(group, new Map([[member, reason]]), around)
 }

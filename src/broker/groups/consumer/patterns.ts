@@ -8,7 +8,7 @@
 import type { Patterns } from '../../../world/patterns.ts'
 import type { ConsumerGroup, ConsumerGroupRecordInput } from './consumer-group.ts'
 import { groupRecord, patternRecord } from './group-records.ts'
-import type { TopicsOfCluster } from './group-step.ts'
+import type { Change, TopicsOfCluster } from './group-step.ts'
 import { isSameList, topicsReadBy } from './subscriptions.ts'
 import { hashOf } from './target.ts'
 
@@ -68,7 +68,7 @@ export function onMatched(
   found: ReadonlyMap<string, readonly string[]>,
   looked: { readonly version: number; readonly timestamp: number },
   topics: TopicsOfCluster,
-): readonly ConsumerGroupRecordInput[] {
+): Change {
   const records: ConsumerGroupRecordInput[] = []
   const matches = new Map(group.matches)
   let readsOthers = false
@@ -82,14 +82,16 @@ export function onMatched(
     readsOthers ||= hasUnreadTarget(group, pattern, topics)
   }
   const hash = hashOf(topicsReadBy(group.members.values(), matches), topics)
-  if (!readsOthers && hash === group.topicsHash) return records
-  return [...records, groupRecord(group.id, group.epoch + 1, hash)]
+  if (!readsOthers && hash === group.topicsHash) return { records }
+  const epoch = group.epoch + 1
+  const lines = [`rebalancing to epoch ${epoch}, because the topics that match its patterns changed`]
+  return { records: [...records, groupRecord(group.id, epoch, hash)], lines }
 }
 
 /** A member that changed to a pattern without matches may still be the target of partitions, which nobody would read then. */
 function hasUnreadTarget(group: ConsumerGroup, pattern: string, topics: TopicsOfCluster): boolean {
   return [...group.members.values()].some((member) => {
-    if (member.pattern !== pattern) return false
+    if (member.pattern !== pattern || group.targetOf(member.id).size === 0) return false
     const named = new Set(member.topics.map((name) => topics.topic(name)?.id))
     return [...group.targetOf(member.id).keys()].some((topicId) => !named.has(topicId))
   })

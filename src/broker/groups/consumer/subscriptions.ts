@@ -1,5 +1,6 @@
 /** What members read: topics by their names, and those that their patterns have matched. */
 
+import { count } from '../topic-lists.ts'
 import type { ConsumerGroup, ConsumerGroupRecordInput, Subscriber } from './consumer-group.ts'
 import { patternTombstone } from './group-records.ts'
 
@@ -7,13 +8,14 @@ type Matches = ConsumerGroup['matches']
 
 /** Names of the topics that these members read, each once. */
 export function topicsReadBy(members: Iterable<Pick<Subscriber, 'topics' | 'pattern'>>, matches: Matches): Set<string> {
-  const names = new Set<string>()
-  const patterns = new Set<string>()
+  const lists = new Set<readonly string[]>()
   for (const { topics, pattern } of members) {
-    patterns.add(pattern)
-    for (const name of topics) names.add(name)
+    lists.add(topics)
+    const matched = matches.get(pattern)
+    if (matched !== undefined) lists.add(matched)
   }
-  for (const pattern of patterns) for (const name of matches.get(pattern) ?? []) names.add(name)
+  const names = new Set<string>()
+  for (const list of lists) for (const name of list) names.add(name)
   return names
 }
 
@@ -31,17 +33,34 @@ export function resubscription(before: Subscriber, after: Subscriber, { matches 
   return { isNew: hasNewNames || hasNewPattern, isKnown: hasNewNames || (hasNewPattern && isPatternKnown) }
 }
 
-/** What patterns have matched goes with the last member that reads by them. `others`: who stays. */
-export function abandonedPatterns(
+export interface GroupSubscription {
+  /** The names of the subscribed topics, each once. */
+  readonly topics: Iterable<string>
+  /** The records that delete the matches of patterns that no member uses any more. */
+  readonly tombstones: readonly ConsumerGroupRecordInput[]
+}
+
+/** What the group subscribes to once the members with these ids are removed and `added` is added. It visits no other member. */
+export function subscriptionAfter(
   group: ConsumerGroup,
-  others: Iterable<Subscriber>,
-): readonly ConsumerGroupRecordInput[] {
-  const used = new Set(Array.from(others, ({ pattern }) => pattern))
-  return [...group.matches.keys()]
-    .filter((pattern) => !used.has(pattern))
-    .map((each) => patternTombstone(group.id, each))
+  removedIds: ReadonlySet<string>,
+  added?: Subscriber,
+): GroupSubscription {
+  const removed = [...removedIds].flatMap((id) => group.members.get(id) ?? [])
+  const users = new Map(group.patterns)
+  count(
+    users,
+    removed.map(({ pattern }) => pattern),
+    -1,
+  )
+  const abandoned = [...group.matches.keys()].filter((each) => (users.get(each) ?? 0) <= 0 && each !== added?.pattern)
+  const remaining = group.topicsWithout(removed, abandoned)
+  return {
+    topics: added === undefined ? remaining : new Set([...remaining, ...added.topics]),
+    tombstones: abandoned.map((pattern) => patternTombstone(group.id, pattern)),
+  }
 }
 
 export function isSameList(one: readonly string[], other: readonly string[]): boolean {
-  return one.length === other.length && one.every((each, place) => each === other[place])
+  return one === other || (one.length === other.length && one.every((each, place) => each === other[place]))
 }

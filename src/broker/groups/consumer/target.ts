@@ -19,6 +19,15 @@ export interface NewTarget {
   readonly ofMember: Assignment
 }
 
+/** The epoch whose target members follow now: the group's, unless computing that target is deferred. */
+export function epochToReach(
+  { epoch, targetEpoch }: ConsumerGroup,
+  { defersAssignment }: Pick<Surroundings, 'defersAssignment'>,
+  groupEpoch = epoch,
+): number {
+  return defersAssignment && targetEpoch > 0 ? targetEpoch : Math.max(groupEpoch, targetEpoch)
+}
+
 /** The target of an epoch, for the members as they are with `member`, which may take the place of another one. */
 export function newTarget(
   group: ConsumerGroup,
@@ -28,14 +37,17 @@ export function newTarget(
 ): NewTarget {
   const members = membersWith(group, member, replacedId)
   const counts = new Map<Uuid, number>()
+  /** Members with the same topic list and pattern share one set of ids. */
+  const resolved = new Map<readonly string[], Map<string, ReadonlySet<Uuid>>>()
+  const resolve = (subscriber: ConsumerMember): ReadonlySet<Uuid> => {
+    const found = [...topicsReadBy([subscriber], group.matches)].flatMap((name) => topics.topic(name) ?? [])
+    for (const { id, partitions } of found) counts.set(id, partitions.length)
+    return new Set(found.map(({ id }) => id))
+  }
   const applicants = members.map((each): Applicant => {
-    const topicIds = new Set<Uuid>()
-    for (const name of topicsReadBy([each], group.matches)) {
-      const topic = topics.topic(name)
-      if (topic === undefined) continue
-      topicIds.add(topic.id)
-      counts.set(topic.id, topic.partitions.length)
-    }
+    const byPattern = resolved.get(each.topics) ?? new Map<string, ReadonlySet<Uuid>>()
+    const topicIds = byPattern.get(each.pattern) ?? resolve(each)
+    resolved.set(each.topics, byPattern.set(each.pattern, topicIds))
     const { id, instanceId } = each
     return { id, instanceId, topicIds, target: group.targetOf(id === member.id ? (replacedId ?? id) : id) }
   })

@@ -4,13 +4,15 @@
  * Source: Kafka's `GroupMetadataManager` (`validateOnlineDowngrade…`, `convertToClassicGroup`) and `ClassicGroup.fromConsumerGroup`.
  */
 
-import type { ClassicGroup, ClassicMember } from '../classic/classic-group.ts'
+import type { ClassicGroup } from '../classic/classic-group.ts'
+import type { ClassicMember } from '../classic/classic-member.ts'
 import { chooseProtocol } from '../classic/group-protocols.ts'
 import { metadataToWrite } from '../classic/group-record.ts'
+import { MemberTable } from '../classic/member-table.ts'
 import type { Assignment } from '../consumer/assignment.ts'
 import type { ConsumerGroup, ConsumerMember } from '../consumer/consumer-group.ts'
 import { groupTombstones } from '../consumer/group-records.ts'
-import type { Change, Surroundings, TopicsOfCluster } from '../consumer/group-step.ts'
+import type { Change, Migration, Surroundings, TopicsOfCluster } from '../consumer/group-step.ts'
 import { assignmentFor, CONSUMERS } from './subscription.ts'
 
 /** Who stays. */
@@ -22,32 +24,40 @@ export interface Remaining {
   readonly isSettled: boolean
 }
 
+/** Whether the settings allow a group with this many classic members to become a classic group. */
+export function mayDowngradeWith(members: number, { mayDowngrade, classicSizeMax }: Migration): boolean {
+  return mayDowngrade && members > 0 && members <= classicSizeMax
+}
+
 /** What makes a classic group of those who stay; undefined where the group goes on as it is. */
 export function downgrade(
   group: ConsumerGroup,
   { members, targetOf, isSettled }: Remaining,
   { migration, topics, nowMs }: Pick<Surroundings, 'migration' | 'topics' | 'nowMs'>,
 ): Change | undefined {
-  if (!migration.mayDowngrade || members.length === 0 || members.length > migration.classicSizeMax) return undefined
+  if (!mayDowngradeWith(members.length, migration)) return undefined
   const classicMembers = members.map((member) => classicFrom(member, targetOf(member.id), topics))
   if (!classicMembers.every((member) => member !== undefined)) return undefined
-  const unnamed: ClassicGroup = {
+  const table = new MemberTable(classicMembers)
+  const protocol = chooseProtocol(table)
+  if (protocol === undefined) return undefined
+  const classic: ClassicGroup = {
     phase: { kind: 'stable' },
     generation: group.epoch,
     protocolType: CONSUMERS,
-    protocol: null,
-    // Without a leader its members join again, also where the next coordinator takes it over first.
-    leaderId: isSettled ? members[0]!.id : null,
-    sinceMs: nowMs,
+    protocol,
+    leaderId: members[0]!.id,
+    // A group without a timestamp rebalances when it is started, also if another coordinator loads it first.
+    sinceMs: isSettled ? nowMs : -1,
     expected: new Set(),
-    members: new Map(classicMembers.map((member) => [member.id, member])),
+    members: table,
   }
-  const classic = { ...unnamed, protocol: chooseProtocol(unnamed) }
   const assignments = new Map(classicMembers.map(({ id, assignment }) => [id, assignment]))
   const value = metadataToWrite(classic, assignments)
   return {
     records: [...groupTombstones(group), { type: 'GroupMetadata', key: { group: group.id }, value }],
     classic,
+    lines: ['downgraded to the classic protocol, because no member uses the consumer protocol any more'],
   }
 }
 

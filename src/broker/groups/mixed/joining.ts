@@ -49,16 +49,17 @@ export function onJoin(
     skipAssignment: false,
     members: [],
   })
-  const isLast = instanceId !== null && group.memberOfInstance(instanceId)?.classic === null
-  const remaining = remainingWith(group, identified, next.member)
-  const classic = isLast ? downgrade(group, remaining, around) : undefined
-  if (classic !== undefined) {
+  const replacesConsumer = instanceId !== null && group.memberOfInstance(instanceId)?.classic === null
+  const isLast = replacesConsumer && group.members.size - group.classicMembers === 1
+  const remaining = isLast ? remainingWith(group, identified, next.member) : undefined
+  const classic = remaining && downgrade(group, remaining, around)
+  if (remaining !== undefined && classic !== undefined) {
     // In its old epoch it finds that the generation is another, and joins again.
     const { epoch } = remaining.isSettled ? next.member : identified.member
     return { ...classic, timers: [], answer: joined(epoch) }
   }
   return {
-    records: next.records,
+    ...next,
     timers: [...next.timers, ...awaitSync(next.member.id, request.rebalanceTimeoutMs)],
     answer: joined(next.member.epoch),
   }
@@ -67,8 +68,7 @@ export function onJoin(
 /** Whether it has a protocol in common with all others that speak the classic one. */
 function canSpeakWith(group: ConsumerGroup, { protocolType, protocols }: JoinRequest): boolean {
   if (protocolType !== CONSUMERS) return false
-  const others = [...group.members.values()].flatMap(({ classic }) => (classic === null ? [] : [classic.protocols]))
-  return protocols.some(({ name }) => others.every((known) => known.some((each) => each.name === name)))
+  return protocols.some(({ name }) => group.allClassicMembersSupport(name))
 }
 
 /** Who joins; or why it is not the static member whose id it has. */

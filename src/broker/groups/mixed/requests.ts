@@ -13,6 +13,7 @@ import { type ClassicSide, type ConsumerGroup, type ConsumerMember, memberState 
 import type { GroupTimer, Step, Surroundings } from '../consumer/group-step.ts'
 import { sessionOf } from '../consumer/heartbeat.ts'
 import { staticMember } from '../consumer/membership.ts'
+import { epochToReach } from '../consumer/target.ts'
 import type { GroupRules } from '../rules.ts'
 import { assignmentFor, CONSUMERS } from './subscription.ts'
 
@@ -32,7 +33,7 @@ export function onSync(group: ConsumerGroup, request: SyncRequest, around: Surro
   const isOther = (protocolType ?? CONSUMERS) !== CONSUMERS || (protocol ?? name) !== name
   if (isOther) return refuse(errorCode.INCONSISTENT_GROUP_PROTOCOL)
   // Who is to give something back has joined already, and hears first what it keeps.
-  const isBehind = member.epoch < group.epoch && member.state !== memberState.revoking
+  const isBehind = member.epoch < epochToReach(group, around) && member.state !== memberState.revoking
   if (isBehind) return refuse(errorCode.REBALANCE_IN_PROGRESS, toJoin(member))
   const assignment = assignmentFor(member.classic, member.assigned, around.topics)
   return {
@@ -51,7 +52,7 @@ export function onHeartbeat(
   const member = memberOf(group, request, around.rules)
   if (typeof member === 'number') return { records: [], timers: [], answer: { kind: 'heartbeat', error: member } }
   const isToJoin =
-    member.epoch < group.epoch ||
+    member.epoch < epochToReach(group, around) ||
     member.state === memberState.revoking ||
     (member.state === memberState.waiting && !isWaiting(group, member, around.rules))
   return {

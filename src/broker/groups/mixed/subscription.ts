@@ -5,7 +5,7 @@ import {
   consumerProtocolVersion,
   encodeConsumerProtocol,
 } from '../../../protocol/consumer-protocol.ts'
-import type { MemberProtocol } from '../classic/classic-group.ts'
+import type { MemberProtocol } from '../classic/classic-member.ts'
 import { readSubscription } from '../classic/consumer-metadata.ts'
 import { type Assignment, listed, type TopicPartitions } from '../consumer/assignment.ts'
 import type { ClassicSide } from '../consumer/consumer-group.ts'
@@ -46,7 +46,10 @@ export function assignmentFor(
   assignment: Assignment,
   cluster: TopicsOfCluster,
 ): Uint8Array {
-  const version = Math.min(consumerProtocolVersion(protocols[0]!.metadata), consumerProtocolAssignment.versions.max)
+  const { metadata } = protocols[0]!
+  // JoinGroup checks the subscription, but a stored one can be anything.
+  const claimed = metadata.length < 2 ? 0 : consumerProtocolVersion(metadata)
+  const version = Math.max(0, Math.min(claimed, consumerProtocolAssignment.versions.max))
   const assignedPartitions = listed(assignment).flatMap(({ topicId, partitions }) => {
     const topic = cluster.topicById(topicId)?.name
     return topic === undefined ? [] : [{ topic, partitions }]

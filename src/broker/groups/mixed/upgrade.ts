@@ -8,7 +8,8 @@
  * Source: Kafka's `GroupMetadataManager` (`validateOnlineUpgrade`) and `ConsumerGroup.fromClassicGroup`.
  */
 
-import type { ClassicGroup, ClassicMember } from '../classic/classic-group.ts'
+import type { ClassicGroup } from '../classic/classic-group.ts'
+import type { ClassicMember } from '../classic/classic-member.ts'
 import { readAssignment } from '../classic/consumer-metadata.ts'
 import { assignmentFrom, keyOf, where } from '../consumer/assignment.ts'
 import {

@@ -1,6 +1,7 @@
 /** Groups with members of both protocols, through their APIs: how they come to be, and how they end. */
 
 import { describe, expect, it } from 'vitest'
+import type { GroupShard } from '../../../../src/broker/groups/group-shard.ts'
 import { apis } from '../../../../src/protocol/apis.ts'
 import { errorName } from '../../../../src/protocol/errors.ts'
 import { decoded } from '../metadata/records.ts'
@@ -188,6 +189,7 @@ describe('a group whose last member of the new protocol leaves', () => {
     await beat(broker, 'n', -1)
     await broker.topic.restart()
     expect(await look(broker)).toBe('classic PreparingRebalance')
+    expect((broker.groups.shardOf('g') as GroupShard).members.get('g')?.leaderId).toBe(classic)
     expect(await broker.heartbeat(classic, 2)).toBe('REBALANCE_IN_PROGRESS')
     expect(await rejoin(broker, classic)).toBe('3')
   })

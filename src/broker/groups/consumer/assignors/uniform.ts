@@ -32,12 +32,24 @@ export function assignUniform(
   const ordered = [...applicants].sort((a, b) => (a.id < b.id ? -1 : 1))
   const taken = new Set<string>()
   const shares = ordered.map((applicant) => shareOf(applicant, counts, taken))
-  const topics = topicsOf(shares, counts)
-  const isAlike = topics.every(({ readers }) => readers.length === shares.length)
-  if (isAlike) takeSurplus(shares, topics, taken)
-  for (const topic of topics) hand(topic, taken)
-  if (!isAlike) evenOut(topics)
+  const common = commonTopics(shares)
+  if (common === undefined) {
+    const topics = topicsOf(shares, counts)
+    for (const topic of topics) hand([topic], topic.readers, taken)
+    evenOut(topics)
+  } else {
+    const topics = [...common].sort().map((id) => ({ id, count: counts.get(id)!, readers: shares }))
+    takeSurplus(shares, topics, taken)
+    hand(topics, shares, taken)
+  }
   return new Map(shares.map(({ id, partitions }) => [id, withoutEmpty(partitions)]))
+}
+
+/** The topics that all members subscribe to. Returns undefined if their subscriptions differ. */
+function commonTopics(shares: readonly Share[]): ReadonlySet<Uuid> | undefined {
+  const [first = new Set<Uuid>(), ...others] = new Set(shares.map(({ topicIds }) => topicIds))
+  const isSame = (other: ReadonlySet<Uuid>) => other.size === first.size && [...other].every((id) => first.has(id))
+  return others.every(isSame) ? first : undefined
 }
 
 /** What an applicant keeps: what it had, and still reads. */
@@ -46,7 +58,7 @@ function shareOf({ id, topicIds, target }: Applicant, counts: PartitionCounts, t
   for (const [topicId, partitions] of target) {
     if (!topicIds.has(topicId)) continue
     for (const partition of partitions) {
-      if (partition >= counts.get(topicId)! || taken.has(keyOf(topicId, partition))) continue
+      if (partition < 0 || partition >= counts.get(topicId)! || taken.has(keyOf(topicId, partition))) continue
       taken.add(keyOf(topicId, partition))
       give(share, topicId, partition)
     }
@@ -87,17 +99,20 @@ function takeSurplus(shares: readonly Share[], topics: readonly Topic[], taken: 
   }
 }
 
-/** Gives out what nobody has of a topic, always to the reader with the least. */
-function hand({ id, count, readers }: Topic, taken: Set<string>): void {
-  const ordered = [...readers].sort((a, b) => a.size - b.size)
+/** Assigns each unassigned partition of these topics to the subscriber that has the fewest partitions. */
+function hand(topics: readonly Topic[], readers: readonly Share[], taken: Set<string>): void {
+  let ordered: readonly Share[] | undefined
   let place = 0
-  for (let partition = 0; partition < count; partition++) {
-    if (taken.has(keyOf(id, partition))) continue
-    const share = ordered[place]!
-    give(share, id, partition)
-    // Those before this place have as much as it has now, and those behind it no less than it had.
-    const next = ordered[place + 1]
-    place = next !== undefined && next.size < share.size ? place + 1 : 0
+  for (const { id, count } of topics) {
+    for (let partition = 0; partition < count; partition++) {
+      if (taken.has(keyOf(id, partition))) continue
+      ordered ??= [...readers].sort((a, b) => a.size - b.size)
+      const share = ordered[place]!
+      give(share, id, partition)
+      // The members before this one have as many partitions as it has now, and those after it at least as many as it had.
+      const next = ordered[place + 1]
+      place = next !== undefined && next.size < share.size ? place + 1 : 0
+    }
   }
 }
 
@@ -115,8 +130,8 @@ function moveOne(topicId: Uuid, readers: readonly Share[]): boolean {
   let least = readers[0]!
   for (const share of readers) {
     if (share.size < least.size) least = share
-    const hasSome = (share.partitions.get(topicId)?.size ?? 0) > 0
-    if (hasSome && (most === undefined || share.size > most.size)) most = share
+    const isLarger = share.size > Math.max(most?.size ?? 0, 1)
+    if (isLarger && (share.partitions.get(topicId)?.size ?? 0) > 0) most = share
   }
   if (most === undefined || most.size - least.size < 2) return false
   let last = -1

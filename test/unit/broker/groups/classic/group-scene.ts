@@ -29,6 +29,7 @@ export class GroupScene {
   readonly writes: { readonly write: GroupWrite; readonly metadata: GroupMetadata }[] = []
   /** Delays of the timers that run: by `rebalance`, `sync`, or the id of a member. */
   readonly timers = new Map<string, number>()
+  readonly lines: string[] = []
   readonly #answers = new Map<number, Answer>()
   #token = 0
 
@@ -102,6 +103,7 @@ export class GroupScene {
       if (effect.type === 'write') this.writes.push(effect)
       else if (effect.type === 'set-timer') this.timers.set(keyOf(effect.timer), effect.delayMs)
       else if (effect.type === 'cancel-timer') this.timers.delete(keyOf(effect.timer))
+      else if (effect.type === 'log') this.lines.push(effect.message)
       else if (this.#answers.has(effect.token)) throw new Error(`request ${effect.token} is answered twice`)
       else this.#answers.set(effect.token, effect.answer)
     }

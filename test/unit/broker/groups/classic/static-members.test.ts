@@ -22,7 +22,7 @@ describe('a static member that comes back', () => {
     expect(scene.errorOf(token)).toBe('waits')
     expect(scene.writes.at(-1)?.metadata).toMatchObject({
       leader: id,
-      members: [{ memberId: id, groupInstanceId: 'a', assignment: Uint8Array.of(1) }, { memberId: 'id2' }],
+      members: [{ memberId: 'id2' }, { memberId: id, groupInstanceId: 'a', assignment: Uint8Array.of(1) }],
     })
     scene.written()
     expect(scene.answer(token, 'join')).toMatchObject({
@@ -87,11 +87,23 @@ describe('a static member that comes back', () => {
     expect(scene.answer(token, 'join')).toMatchObject({ generation: 2, protocol: 'sticky' })
   })
 
-  it('is refused where its new id may not be on record, and its last life goes on', () => {
+  it('keeps its new id if the write times out, because the record is in the log and may still be committed', () => {
     const scene = stable()
-    const token = scene.join({ instanceId: 'a', protocols: speaks('range', 'sticky') })
+    const token = scene.join({ instanceId: 'a' })
     scene.written(errorCode.COORDINATOR_NOT_AVAILABLE)
     expect(scene.errorOf(token)).toBe('COORDINATOR_NOT_AVAILABLE')
+    expect(scene.heartbeat('id1', { instanceId: 'a' })).toBe('FENCED_INSTANCE_ID')
+    expect(scene.timers.has(`id${token}`)).toBe(true)
+    const retry = scene.join({ instanceId: 'a' })
+    scene.written()
+    expect(scene.errorOf(retry)).toBe('NONE')
+  })
+
+  it('is refused if its new id was not appended, and the previous incarnation continues', () => {
+    const scene = stable()
+    const token = scene.join({ instanceId: 'a', protocols: speaks('range', 'sticky') })
+    scene.written(errorCode.NOT_COORDINATOR)
+    expect(scene.errorOf(token)).toBe('NOT_COORDINATOR')
     expect(scene.heartbeat('id1', { instanceId: 'a' })).toBe('NONE')
     expect(scene.group?.leaderId).toBe('id1')
     expect(scene.timers.has(`id${token}`)).toBe(false)

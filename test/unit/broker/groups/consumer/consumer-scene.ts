@@ -102,7 +102,7 @@ export class ConsumerScene {
     const matching = matchTopics(this.group.patterns.keys(), [...this.counts.keys()], re2Patterns)
     let step = matching.next()
     while (step.done !== true) step = matching.next()
-    this.write(onMatched(this.group, step.value, { version: 0, timestamp: 0 }, this.topics))
+    this.write(onMatched(this.group, step.value, { version: 0, timestamp: 0 }, this.topics).records)
   }
 
   write(records: readonly GroupRecordInput[]): void {
@@ -127,6 +127,7 @@ export class ConsumerScene {
     return {
       ...{ rules: groupRules, topics: this.topics, sizeMax: this.sizeMax, assignors: this.assignors, nowMs: 0 },
       patterns: re2Patterns,
+      defersAssignment: false,
       ...{ heartbeatIntervalMs: 5000, sessionTimeoutMs: 45_000 },
       migration: { mayUpgrade: true, mayDowngrade: true, classicSizeMax: 100 },
     }

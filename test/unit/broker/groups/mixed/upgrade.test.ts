@@ -1,9 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import {
-  type ClassicGroup,
-  type ClassicMember,
-  emptyGroup,
-} from '../../../../../src/broker/groups/classic/classic-group.ts'
+import { type ClassicGroup, emptyGroup } from '../../../../../src/broker/groups/classic/classic-group.ts'
+import type { ClassicMember } from '../../../../../src/broker/groups/classic/classic-member.ts'
+import { MemberTable } from '../../../../../src/broker/groups/classic/member-table.ts'
 import { upgraded } from '../../../../../src/broker/groups/mixed/upgrade.ts'
 import {
   consumerProtocolAssignment,
@@ -35,7 +33,7 @@ function member(id: string, { assigned, owned = [], userData }: Said = {}): Clas
 
 function group(phase: ClassicGroup['phase'], ...members: readonly ClassicMember[]): ClassicGroup {
   const about = { generation: 3, protocolType: 'consumer', protocol: 'range', leaderId: 'm1' }
-  return { ...emptyGroup(0), phase, ...about, members: new Map(members.map((each) => [each.id, each])) }
+  return { ...emptyGroup(0), phase, ...about, members: new MemberTable(members) }
 }
 
 /** What members have on record, as `2 a01`; or why the group stays as it is. */

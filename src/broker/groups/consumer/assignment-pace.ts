@@ -1,0 +1,19 @@
+/**
+ * How often a large group gets a new target assignment.
+ *
+ * Computing one visits every member, so doing it for each member that joins would make the start of a large application quadratic.
+ * A large group therefore collects changes: until a second has passed, or there is one for every tenth member. Meanwhile its state
+ * is Assigning, and members keep following the previous target. The next heartbeat after that computes the new one. See KIP-1263.
+ */
+
+import type { ConsumerGroup } from './consumer-group.ts'
+
+/** Groups up to this size get a new target with every change. */
+const SMALL_GROUP_MEMBERS = 100
+const INTERVAL_MS = 1000
+const MEMBERS_PER_CHANGE = 10
+
+export function defersAssignment({ members, epoch, targetEpoch }: ConsumerGroup, msSinceAssignment: number): boolean {
+  if (members.size <= SMALL_GROUP_MEMBERS || msSinceAssignment >= INTERVAL_MS) return false
+  return (epoch - targetEpoch) * MEMBERS_PER_CHANGE < members.size
+}
