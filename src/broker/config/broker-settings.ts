@@ -1,6 +1,6 @@
 /**
- * Settings that a broker obeys, under Kafka's names, with Kafka 4.2's defaults. What becomes of all others is in
- * `unserved-settings.ts`.
+ * The settings that a broker applies, with Kafka's names and Kafka 4.2's defaults. `unserved-settings.ts` handles all
+ * other names.
  */
 
 import { cleanerSettings } from './cleaner-settings.ts'
@@ -28,7 +28,7 @@ const week = 604_800_000
 
 const define = <const T extends Readonly<Record<string, Omit<Setting, 'name'>>>>(settings: T): T => settings
 
-/** Every served broker setting. */
+/** Every broker setting that is applied. */
 export const brokerSettings = define({
   'node.id': { type: 'int', default: 1, min: 0, doc: 'The id of this node.' },
   'process.roles': {
@@ -238,12 +238,12 @@ type ValueOf<N extends BrokerSettingName> = (typeof brokerSettings)[N]['type'] e
     ? number
     : string
 
-/** The broker setting with this name; undefined where none is served. */
+/** Returns undefined if the broker does not apply a setting with this name. */
 export function brokerSetting(name: string): Setting | undefined {
   return Object.hasOwn(brokerSettings, name) ? { ...brokerSettings[name as BrokerSettingName], name } : undefined
 }
 
-/** Whether neither Kafka nor anybody who is known has a setting with this name, or with one that is like it. */
+/** Whether a name is in none of the tables, and does not look like a misspelling of one that is. */
 export function isUnheardOf(name: string): boolean {
   return (
     brokerSetting(name) === undefined && !isKnownUnserved(name) && nearestSetting(name, settingNames()) === undefined
@@ -255,15 +255,15 @@ function settingNames(): readonly string[] {
 }
 
 /**
- * The settings of one broker, in layers, the first that has a value counting: set dynamically for this broker, set
- * dynamically for all brokers, set when it started, the default. KIP-226.
+ * The settings of one broker (KIP-226). In order of precedence: dynamic values for this broker, dynamic values for all
+ * brokers, static values from startup, and defaults.
  */
 export class BrokerSettings {
   readonly #static: ReadonlyMap<string, SettingValue>
   #ofCluster: ReadonlyMap<string, SettingValue> = new Map()
   #ofBroker: ReadonlyMap<string, SettingValue> = new Map()
   readonly #onChanged: (() => void)[] = []
-  /** Those that were set when it started and change nothing, by the reason. */
+  /** The static settings that have no effect, grouped by the reason. */
   readonly withoutEffect: ReadonlyMap<string, readonly string[]>
 
   /**
@@ -308,7 +308,7 @@ export class BrokerSettings {
     return messages.map((message) => ({ kind: 'conflict', message }))
   }
 
-  /** Whether the value is not just the default. */
+  /** Whether the setting has a dynamic or static value. */
   isSet(name: BrokerSettingName): boolean {
     return this.#ofBroker.has(name) || this.#ofCluster.has(name) || this.#static.has(name)
   }
@@ -318,14 +318,14 @@ export class BrokerSettings {
     return (set ?? brokerSettings[name].default) as ValueOf<N>
   }
 
-  /** What it was when the broker started, whatever was set dynamically since. */
+  /** The static value or the default, ignoring dynamic values. */
   valueAtStart(name: BrokerSettingName): SettingValue {
     return this.#static.get(name) ?? brokerSettings[name].default
   }
 
   /**
-   * Puts other dynamic settings in place of those there were, in text form: those for all brokers, and those for this
-   * one. What does not parse, or is not served, is passed over: another node may know more settings.
+   * Replaces all dynamic settings: those for the cluster and those for this broker. Unknown names and invalid values
+   * are ignored, because another node may support more settings.
    */
   changeDynamic(ofCluster: ReadonlyMap<string, string>, ofBroker: ReadonlyMap<string, string>): void {
     this.#ofCluster = parsedOnes(ofCluster)
@@ -338,7 +338,10 @@ export class BrokerSettings {
     this.#onChanged.push(changed)
   }
 
-  /** Every value of a setting that is told, the one that counts first; the sources are Kafka's (`ConfigSource`). */
+  /**
+   * All values of a setting that DescribeConfigs reports, in order of precedence. The sources are Kafka's
+   * `ConfigSource` numbers.
+   */
   layers(name: BrokerSettingName): readonly { readonly source: 2 | 3 | 4 | 5; readonly value: SettingValue }[] {
     const sets = [this.#ofBroker, this.#ofCluster, this.#static]
     const layers = sets.flatMap((set, index) => {

@@ -1,12 +1,9 @@
-/**
- * Settings of the log cleaner, which compacts logs. Part of `brokerSettings`; those that a topic may have of its own are its
- * defaults.
- */
+/** The log cleaner's part of `brokerSettings`. Some of these are the defaults of topic settings. */
 
 import type { BrokerSettingName } from './broker-settings.ts'
 import type { Setting } from './setting.ts'
 
-/** Under Kafka's names, with Kafka's defaults. */
+/** Kafka's names and defaults. */
 export const cleanerSettings = {
   'log.cleaner.enable': {
     type: 'boolean',
@@ -78,7 +75,7 @@ export const cleanerSettings = {
   },
 } as const satisfies Readonly<Record<string, Omit<Setting, 'name'>>>
 
-/** Those that count anew at each round, besides the defaults of topics. */
+/** The cleaner reads these again in each round, so they can be changed dynamically. So can the topic defaults. */
 export const DYNAMIC_CLEANER_SETTINGS: readonly string[] = [
   'log.cleaner.threads',
   'log.cleaner.backoff.ms',

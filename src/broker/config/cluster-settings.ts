@@ -1,6 +1,6 @@
 /**
- * What a node is in its cluster: its roles, its listeners, and the voters of the quorum with where their controllers listen.
- * Kafka's `process.roles` and `controller.quorum.voters` (`1@host:9093,2@host:9093,3@host:9093`).
+ * A node's place in its cluster: its roles, its listeners, and the voters of the quorum with their addresses. They come
+ * from `process.roles` and `controller.quorum.voters` (`1@host:9093,2@host:9093,3@host:9093`).
  */
 
 import type { Address } from '../../world/network.ts'
@@ -19,16 +19,16 @@ export interface ClusterPlace {
   readonly nodeId: number
   readonly isController: boolean
   readonly isBroker: boolean
-  /** By node, in ascending order. A node alone is its own voter, and has no address unless its controller listens. */
+  /** By node id, ascending. A single node is its own voter, and has an address only if it has a controller listener. */
   readonly voters: ReadonlyMap<number, Address | undefined>
   readonly listeners: NodeListeners
 }
 
-/** Where a node listens whose settings do not say it. */
+/** The addresses to bind if the settings name none. */
 export interface ListenAddresses {
-  /** Default: where Kafka's brokers do. */
+  /** Default: port 9092 on all interfaces, as in Kafka. */
   readonly listen?: Address
-  /** Default: as `controller.quorum.voters` has it; a node alone needs none. */
+  /** Default: this node's address in `controller.quorum.voters`. A single node needs none. */
   readonly controllerListen?: Address | undefined
 }
 
@@ -70,12 +70,12 @@ function resolvePlace(
   return { ...place, voters, listeners: { ...given, controller } }
 }
 
-/** Where the controller listener of this node is, as the others are told; undefined for a node alone. */
+/** The advertised address of this node's controller listener. Undefined for a single node without one. */
 export function ownControllerAddress({ nodeId, voters }: ClusterPlace): Address | undefined {
   return voters.get(nodeId)
 }
 
-/** The listener of a controller that `listeners` says nothing of. */
+/** The controller listener of a node whose `listeners` does not include one. */
 function unlistedController(
   settings: BrokerSettings,
   listen: Address | undefined,
@@ -111,7 +111,7 @@ function checkBootstrapServers(settings: BrokerSettings, listeners: NodeListener
   report({ kind: 'unsupported', setting, message })
 }
 
-/** Whether the only server of a list in the form `HOST:PORT` is this node's own controller, as far as the settings tell. */
+/** Whether a `HOST:PORT` list has exactly one server, which the settings show to be this node's own controller. */
 function isOwn(servers: string, { listen }: NodeListener, { broker, controller }: NodeListeners): boolean {
   const [, host, port] = /^\[?([^\s,\]]+?)\]?:(\d{1,5})$/.exec(servers) ?? []
   if (host === undefined || Number(port) !== listen.port) return false

@@ -1,6 +1,6 @@
 /**
- * Settings as DescribeConfigs tells them: value, where it comes from, what would count without it (the synonyms), type,
- * meaning, and whether it can be changed while the broker runs. Numbers are Kafka's (`ConfigSource`, `ConfigType`).
+ * Settings as DescribeConfigs reports them: the value, its source, the values that it overrides (synonyms), the type,
+ * the documentation, and whether it is read-only. The numbers are Kafka's `ConfigSource` and `ConfigType`.
  */
 
 import { type BrokerSettingName, type BrokerSettings, brokerSetting, brokerSettings } from './broker-settings.ts'
@@ -9,7 +9,7 @@ import { groupResourceSettings, groupResourceValue } from './group-resource-sett
 import { parseSetting, type Setting, type SettingType, settingText } from './setting.ts'
 import { topicSettings } from './topic-settings.ts'
 
-/** 1 a topic's, 2 a broker's, 3 all brokers', 8 a group's, each set dynamically; 4 set at the start, 5 the default. */
+/** Dynamic: 1 topic, 2 this broker, 3 all brokers, 8 group. Otherwise: 4 static, 5 default. */
 export type SettingSource = 1 | 2 | 3 | 4 | 5 | 8
 
 export interface SettingSynonym {
@@ -20,11 +20,11 @@ export interface SettingSynonym {
 
 export interface DescribedSetting {
   readonly name: string
-  /** Null: it is not set, and its default is not told. */
+  /** Null if the setting is not set and Kafka reports no default for it. */
   readonly value: string | null
   readonly source: SettingSource
   readonly isReadOnly: boolean
-  /** Every value there is, the one that counts first. */
+  /** All values of the setting, in order of precedence. */
   readonly synonyms: readonly SettingSynonym[]
   /** Kafka's number: 1 boolean, 2 string, 3 int, 4 short, 5 long, 6 double, 7 list. */
   readonly type: number
@@ -41,7 +41,7 @@ const TYPE_NUMBERS: Readonly<Record<SettingType, number>> = {
   list: 7,
 }
 
-/** Every setting of a topic, given what is set for it. */
+/** Describes every setting of a topic. `own` holds the topic's overrides. */
 export function describeTopic(broker: BrokerSettings, own: ReadonlyMap<string, string>): readonly DescribedSetting[] {
   const told = topicSettings().filter(({ name, isToldOnlyWhereSet }) => isToldOnlyWhereSet !== true || own.has(name))
   return told.map((setting) => {
@@ -50,13 +50,13 @@ export function describeTopic(broker: BrokerSettings, own: ReadonlyMap<string, s
     const inherited = synonym === undefined ? [] : synonymsOf(broker, synonym)
     const synonyms =
       text === undefined ? inherited : [{ name, value: asParsed(setting, text), source: 1 as const }, ...inherited]
-    // A setting without a synonym has its default from nowhere.
+    // A setting without a broker synonym falls back to its own default.
     const counting = synonyms[0] ?? { value: settingText(setting, setting.default), source: 5 as const }
     return described(setting, counting, synonyms, false)
   })
 }
 
-/** Every setting of a group, given what is set for it. */
+/** Describes every setting of a group. `own` holds the group's overrides. */
 export function describeGroupResource(
   broker: BrokerSettings,
   own: ReadonlyMap<string, string>,
@@ -69,7 +69,7 @@ export function describeGroupResource(
   })
 }
 
-/** Every setting of a broker. */
+/** Describes every setting of a broker. */
 export function describeBroker(broker: BrokerSettings): readonly DescribedSetting[] {
   const told = settingNames().filter((name) => brokerSetting(name)?.isToldOnlyWhereSet !== true || broker.isSet(name))
   return told.map((name) => {
@@ -79,7 +79,7 @@ export function describeBroker(broker: BrokerSettings): readonly DescribedSettin
   })
 }
 
-/** What is set dynamically for all brokers. */
+/** Describes the dynamic defaults of the cluster. */
 export function describeAllBrokers(ofCluster: ReadonlyMap<string, string>): readonly DescribedSetting[] {
   return [...ofCluster].flatMap(([name, text]) => {
     const setting = brokerSetting(name)
@@ -89,20 +89,20 @@ export function describeAllBrokers(ofCluster: ReadonlyMap<string, string>): read
   })
 }
 
-/** Quotas of replication. */
+/** The replication quotas. */
 const QUOTAS: readonly string[] = [
   'leader.replication.throttled.rate',
   'follower.replication.throttled.rate',
 ] satisfies readonly BrokerSettingName[]
 
-/** Limits that count anew whenever they are looked at. */
+/** These limits are read at each use, so a dynamic change takes effect at once. */
 const DYNAMIC_LIMITS: readonly string[] = [
   'max.connections',
   'max.connections.per.ip',
   'max.connections.per.ip.overrides',
 ] satisfies readonly BrokerSettingName[]
 
-/** Whether a broker setting can be changed while the broker runs: defaults of topics, and some limits. */
+/** Whether a broker setting can be changed at runtime: topic defaults, quotas, connection limits and cleaner settings. */
 export function isDynamic(name: string): boolean {
   return (
     [...QUOTAS, ...DYNAMIC_LIMITS, ...DYNAMIC_CLEANER_SETTINGS].includes(name) ||
@@ -110,7 +110,7 @@ export function isDynamic(name: string): boolean {
   )
 }
 
-/** Kafka tells that quotas are read-only, though they can be changed at any time. */
+/** Kafka reports quotas as read-only, although they can be changed at any time. */
 function isToldReadOnly(name: string): boolean {
   return QUOTAS.includes(name) || !isDynamic(name)
 }

@@ -1,8 +1,8 @@
-/** Settings of the controller's elections. Part of `brokerSettings`. */
+/** The settings for partition leader elections. Part of `brokerSettings`. */
 
 import type { Setting } from './setting.ts'
 
-/** Under Kafka's names, with Kafka's defaults. */
+/** Kafka's names and defaults. */
 export const electionSettings = {
   'unclean.leader.election.enable': {
     type: 'boolean',

@@ -1,9 +1,9 @@
 /**
- * Names that people have in their configurations and Kafka 4.2's brokers pass over: settings of earlier versions, and those of
- * plugins. They are passed over here too, with a word, so that one file does for both.
+ * Common settings that Kafka 4.2 ignores: those of earlier versions and of plugins. samsa ignores them too, with a log
+ * line, so that one file works for both.
  */
 
-/** Names, or beginnings of names with a `*`, and why they have no effect. */
+/** Names, or prefixes that end in `*`, with the reason why they have no effect. */
 const foreignSettings: readonly { readonly names: readonly string[]; readonly because: string }[] = [
   {
     names: ['host.name', 'port', 'advertised.host.name', 'advertised.port'],
@@ -29,7 +29,7 @@ const foreignSettings: readonly { readonly names: readonly string[]; readonly be
   },
 ]
 
-/** Why the broker passes over a setting with this name; undefined where it is not a known one of others. */
+/** Returns the reason why the broker ignores this setting, or undefined if it is not in the table. */
 export function whyForeign(name: string): string | undefined {
   const isMeant = (known: string): boolean =>
     known.endsWith('*') ? name.startsWith(known.slice(0, -1)) : name === known

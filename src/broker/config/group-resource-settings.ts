@@ -1,13 +1,12 @@
 /**
- * Settings of a single group (KIP-1043's resource GROUP), each with the broker settings that are its default and its bounds.
- *
- * Those of share groups and of streams groups are not served.
+ * The settings of a single group (the config resource GROUP, KIP-1043). Broker settings give each its default and its
+ * bounds. Settings of share groups and streams groups are not supported.
  */
 
 import type { BrokerSettingName, BrokerSettings } from './broker-settings.ts'
 import { parseSetting, type Setting } from './setting.ts'
 
-/** The broker settings of this kind, all of them numbers. */
+/** The broker settings that serve as defaults and bounds. All are numbers. */
 type Bound = Extract<BrokerSettingName, `group.consumer.${string}.ms`>
 
 export type GroupResourceSettingName = 'consumer.session.timeout.ms' | 'consumer.heartbeat.interval.ms'
@@ -47,7 +46,7 @@ export function groupResourceSettings(): readonly GroupResourceSetting[] {
   return Object.values(table)
 }
 
-/** The value for a group, given what is set for it. */
+/** The effective value for a group. `own` holds the group's overrides. */
 export function groupResourceValue(
   broker: BrokerSettings,
   own: ReadonlyMap<string, string>,
@@ -58,7 +57,7 @@ export function groupResourceValue(
   return parsed?.ok ? Number(parsed.value) : broker.value(table[name].synonym)
 }
 
-/** What is wrong with the settings that a group would have: they are out of the bounds that all groups have. */
+/** Returns a message if an override is outside the bounds that the broker settings give. */
 export function groupResourceConflict(broker: BrokerSettings, own: ReadonlyMap<string, string>): string | undefined {
   for (const { name, atLeast, atMost } of groupResourceSettings()) {
     if (!own.has(name)) continue

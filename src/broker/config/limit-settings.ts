@@ -1,11 +1,11 @@
 /**
- * Settings that bound what peers can make a broker hold: connections, requests, answers. Part of `brokerSettings`; what
- * happens at each limit is told in `docs/limits.md`.
+ * The limits on connections, requests and responses. Part of `brokerSettings`. `docs/limits.md` says what happens at
+ * each limit.
  */
 
 import type { Setting } from './setting.ts'
 
-/** Under Kafka's names, with Kafka's defaults. */
+/** Kafka's names and defaults. */
 export const limitSettings = {
   'socket.request.max.bytes': { type: 'int', default: 104_857_600, min: 1, doc: 'The largest request that is read.' },
   'connections.max.idle.ms': { type: 'long', default: 600_000, min: 1, doc: 'How long a connection may be silent.' },

@@ -1,12 +1,12 @@
 /**
- * The settings that say where a node listens and what others are told of it, and the forms they are written in:
- * `NAME://HOST:PORT,…` for listeners, `NAME:PROTOCOL,…` for what they speak. `node-listeners.ts` says what they come to.
+ * The listener settings and their syntax: `NAME://HOST:PORT,…` for addresses and `NAME:PROTOCOL,…` for security
+ * protocols. `node-listeners.ts` resolves and validates them.
  */
 
 import type { BrokerSettings } from './broker-settings.ts'
 import type { ReportProblem } from './setting.ts'
 
-/** Where controllers listen, as far as `controller.listener.names` says nothing; Kafka has no default. */
+/** The default of `controller.listener.names`. Kafka has none. */
 export const CONTROLLER_LISTENER = 'CONTROLLER'
 
 const PROTOCOLS = ['PLAINTEXT', 'SSL', 'SASL_PLAINTEXT', 'SASL_SSL'] as const
@@ -55,17 +55,17 @@ export const listenerSettings = {
   },
 } as const
 
-/** A listener as it is written. */
+/** One entry of `listeners` or `advertised.listeners`. */
 export interface Endpoint {
-  /** In capitals: Kafka does not tell `internal` from `INTERNAL`. */
+  /** In upper case, because listener names are case-insensitive. */
   readonly name: string
-  /** Empty: every address of this machine. */
+  /** Empty means all interfaces. */
   readonly host: string
-  /** 0: a free one. */
+  /** 0 means a free port. */
   readonly port: number
 }
 
-/** The form that Kafka takes; brackets around an IPv6 address may be left out. */
+/** Kafka's syntax. The brackets around an IPv6 address are optional. */
 const ENDPOINT = /^([^,\s]+?):\/\/\[?([0-9a-zA-Z\-%._:]*)\]?:(\d{1,5})$/
 
 /** Parses a list of listeners. Returns undefined after it has reported what is malformed. */
@@ -89,7 +89,7 @@ export function endpointsIn(
   return messages.length === 0 ? [...endpoints.values()] : undefined
 }
 
-/** Names of listeners, in capitals. */
+/** Parses a list of listener names, and converts them to upper case. */
 export function namesIn(text: string): readonly string[] {
   return text
     .split(',')

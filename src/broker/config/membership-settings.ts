@@ -1,4 +1,4 @@
-/** Settings of a broker as a member of its cluster: registration, heartbeats, its session. Part of `brokerSettings`. */
+/** The settings for a broker's registration, heartbeats and session. Part of `brokerSettings`. */
 
 import type { Setting } from './setting.ts'
 

@@ -1,8 +1,8 @@
-/** Which of many names was probably meant by one that is not among them. */
+/** Finds the name that a misspelt one probably means. */
 
-/** The nearest of the names by single letters that are missing, added, wrong or swapped; undefined where none is near. */
+/** Returns the name with the smallest edit distance, or undefined if none is close. */
 export function nearestName(name: string, names: Iterable<string>): string | undefined {
-  // One slip in a short name, and no more than three in a long one.
+  // Allow one edit in a short name, and up to three in a long one.
   let least = Math.min(3, Math.ceil(name.length / 5)) + 1
   let nearest: string | undefined
   for (const candidate of names) {
@@ -13,7 +13,7 @@ export function nearestName(name: string, names: Iterable<string>): string | und
   return nearest
 }
 
-/** The Damerau–Levenshtein distance, with each pair of letters swapped once at most. */
+/** The optimal string alignment distance: insertions, deletions, substitutions, and swaps of adjacent letters. */
 function slipsBetween(a: string, b: string): number {
   let [before, row] = [[] as number[], Array.from({ length: b.length + 1 }, (_, index) => index)]
   for (let i = 1; i <= a.length; i++) {

@@ -1,4 +1,4 @@
-/** Settings of committed offsets and of the topic they lie in. Part of `brokerSettings`. */
+/** The settings for committed offsets and `__consumer_offsets`. Part of `brokerSettings`. */
 
 import type { Setting } from './setting.ts'
 

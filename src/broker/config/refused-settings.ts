@@ -1,11 +1,11 @@
 /**
- * Settings of Kafka 4.2's brokers that are refused unless they have Kafka's default, by the reason: whoever sets one relies on
- * it, and a broker that took it without effect would be open where it should be closed.
+ * Kafka 4.2 broker settings that are rejected unless they have Kafka's default, grouped by the reason. An operator who
+ * sets one relies on it: ignoring it could, for example, leave a broker open that was meant to be secured.
  */
 
 import type { UnservedSettings } from './unserved-settings.ts'
 
-/** Under Kafka's names, with Kafka's defaults; null where it has none. */
+/** Kafka's names and defaults. The default is null if Kafka has none. */
 export const refusedSettings: readonly UnservedSettings[] = [
   {
     because: 'TLS is not served',

@@ -1,13 +1,11 @@
-/**
- * Settings of followers and of leaders that wait for them. Part of `brokerSettings`.
- */
+/** The replication settings of followers and leaders. Part of `brokerSettings`. */
 
 import type { Setting } from './setting.ts'
 
-/** Kafka's name of the only selector that it brings along. */
+/** The only replica selector that ships with Kafka. */
 export const RACK_AWARE_SELECTOR = 'org.apache.kafka.common.replica.RackAwareReplicaSelector'
 
-/** Under Kafka's names, with Kafka's defaults. */
+/** Kafka's names and defaults. */
 export const replicationSettings = {
   'replica.lag.time.max.ms': {
     type: 'long',

@@ -1,21 +1,21 @@
 /**
- * Settings that have several names in Kafka, with Kafka's precedence among them: `log.retention.ms` goes before
- * `log.retention.minutes`, that before `log.retention.hours`. Each is served under the first name.
+ * Settings that have several names in Kafka. The precedence is Kafka's: `log.retention.ms` overrides
+ * `log.retention.minutes`, which overrides `log.retention.hours`. The broker uses only the primary name.
  */
 
 import { parseSetting, type ReportProblem, type Setting } from './setting.ts'
 
 export interface SettingAlias extends Setting {
-  /** The name under which it is served. */
+  /** The primary name. */
   readonly of: string
-  /** What one of its units is of that one's. */
+  /** Multiplying by this converts a value to the unit of the primary name. */
   readonly factor: number
 }
 
 const minute = 60_000
 const hour = 60 * minute
 
-/** Of several for one setting, the first that is set counts. */
+/** If several aliases of one setting are set, the first in this list wins. */
 export const settingAliases: readonly SettingAlias[] = [
   {
     name: 'log.retention.minutes',
@@ -83,7 +83,7 @@ export function withoutAliases(
   return served
 }
 
-/** Any negative time is "without limit", which has one form in the smaller unit. */
+/** Every negative duration means "no limit", which is -1 in the primary unit. */
 function inUnitsOf({ factor }: SettingAlias, value: number): string {
   return String(value < 0 && factor > 1 ? -1 : value * factor)
 }
@@ -95,12 +95,12 @@ function checkSameId(set: Readonly<Record<string, string>>, report: ReportProble
   report({ kind: 'conflict', setting: 'broker.id', message })
 }
 
-/** The name under which it is served. */
+/** The primary name of a setting. */
 function servedName(name: string): string {
   return settingAliases.find((alias) => alias.name === name)?.of ?? name
 }
 
-/** Settings of two sources, one of which goes before the other, whichever of its names each of them uses. */
+/** Merges two sources. A setting in `upper` replaces that in `lower`, even if they use different aliases. */
 export function overlaid<T>(
   lower: Readonly<Record<string, T>>,
   upper: Readonly<Record<string, T>>,

@@ -1,6 +1,6 @@
 /**
- * What a setting is: a name of Kafka's, a type, a default, a documented meaning, and the values it takes.
- * One value in text form becomes one value of the type, or a sentence that says what is wrong with it.
+ * The definition of a setting: Kafka's name, a type, a default, documentation and the valid values. Parsing turns text
+ * into a value of that type, or into a message that says what is wrong.
  */
 
 export type SettingType = 'short' | 'int' | 'long' | 'double' | 'boolean' | 'string' | 'list'
@@ -12,22 +12,22 @@ export interface Setting {
   readonly type: SettingType
   readonly default: SettingValue
   readonly doc: string
-  /** The default is not told: in Kafka it stands under another name, in a coarser unit (`log.retention.hours`). */
+  /** DescribeConfigs reports no default, because Kafka has none or keeps it under another name (`log.retention.hours`). */
   readonly defaultIsUntold?: boolean
-  /** It is told of where it is set, and nowhere else: in Kafka it is internal, or a quota. */
+  /** DescribeConfigs lists the setting only if it is set, because in Kafka it is internal or a quota. */
   readonly isToldOnlyWhereSet?: boolean
   /** Inclusive bounds of numbers. */
   readonly min?: number
   readonly max?: number
-  /** What a request must at least ask for. What is on record, and what a broker is started with, is obeyed from `min` on. */
+  /** The minimum in an admin request. Persisted and static values only have to reach `min`. */
   readonly minAsked?: number
-  /** Numbers within the bounds that are refused all the same. */
+  /** Numbers that are invalid although they are within the bounds. */
   readonly except?: readonly number[]
-  /** The only strings (or list elements) allowed; an empty one stands for the list without elements. */
+  /** The valid strings or list elements. An empty string allows the empty list. */
   readonly oneOf?: readonly string[]
-  /** Those, which are in lower case, may be written in any. */
+  /** The values of `oneOf`, which are in lower case, match in any case. */
   readonly ignoresCase?: boolean
-  /** What the text, or each element of a list, looks like where not every text will do. */
+  /** The pattern that the string, or each element of the list, must match. */
   readonly each?: RegExp
 }
 
@@ -63,7 +63,7 @@ export function parseSetting(setting: Setting, text: string): Parsed {
   }
 }
 
-/** As `parseSetting`, for a value that a request asks for. */
+/** As `parseSetting`, but with the stricter minimum for admin requests. */
 export function parseAsked(setting: Setting, text: string): Parsed {
   return parseSetting(setting.minAsked === undefined ? setting : { ...setting, min: setting.minAsked }, text)
 }
@@ -75,7 +75,7 @@ function parseInteger(setting: Setting, text: string): Parsed {
     /^[+-]?\d{1,19}$/.test(text) && BigInt.asIntN(64, BigInt(text.replace('+', ''))) === BigInt(text.replace('+', ''))
   const value = isInteger ? Number(text) : Number.NaN
   const widest = LARGEST[setting.type as keyof typeof LARGEST]
-  // Kafka's largest long is a common way to say "never"; it is beyond exact integers here and means the same.
+  // Long.MAX_VALUE commonly means "never". It is not a safe integer, so the largest safe integer stands for it.
   const bounded = setting.type === 'long' && value > widest ? widest : value
   if (Number.isNaN(bounded)) return refuse(setting, text, 'it takes an integer')
   const min = setting.min ?? -widest - 1
@@ -85,7 +85,7 @@ function parseInteger(setting: Setting, text: string): Parsed {
   return { ok: true, value: bounded }
 }
 
-/** Decimal, as people and Java write it. */
+/** A decimal number, with Java's optional suffix. */
 const DOUBLE = /^[+-]?(\d+\.?\d*|\.\d+)(e[+-]?\d+)?[fd]?$/i
 
 function parseDouble(setting: Setting, text: string): Parsed {
@@ -97,7 +97,7 @@ function parseDouble(setting: Setting, text: string): Parsed {
   return { ok: true, value }
 }
 
-/** A value in Kafka's text form, that of Java: `0.5`, `1.0`, `1.0E-4`. "Never" is its largest long, beyond exact integers here. */
+/** Formats a value as Java does: `0.5`, `1.0`, `1.0E-4`. The largest safe integer is written as Long.MAX_VALUE. */
 export function settingText({ type }: Pick<Setting, 'type'>, value: SettingValue): string {
   if (type !== 'double') return value === Number.MAX_SAFE_INTEGER ? '9223372036854775807' : String(value)
   const size = Math.abs(Number(value))

@@ -1,13 +1,12 @@
 /**
- * Settings of Kafka 4.2's brokers that this one takes and does not need, by the reason. Whoever sets one is told, in one log
- * line for all, and the broker starts: nobody who uses it can tell the difference.
- *
- * What somebody would rely on (a password, a rule, a limit) is in `refused-settings.ts` instead.
+ * Kafka 4.2 broker settings that samsa accepts but does not need, grouped by the reason. Clients cannot observe a
+ * difference. The broker starts, and lists those that are set in one log line. Settings that an operator relies on,
+ * such as a password, an access rule or a limit, are in `refused-settings.ts`.
  */
 
 import type { UnservedSettings } from './unserved-settings.ts'
 
-/** Under Kafka's names, with Kafka's defaults; null where it has none. */
+/** Kafka's names and defaults. The default is null if Kafka has none. */
 export const settingsWithoutEffect: readonly UnservedSettings[] = [
   {
     because: 'one thread does all the work',

@@ -1,7 +1,6 @@
 /**
- * Settings of a topic, each with the broker setting that is its default (Kafka 4.2's `LogConfig`).
- *
- * Listed here is what the log and its replicas obey.
+ * The topic settings that logs and replicas apply, each with the broker setting that is its default (Kafka 4.2's
+ * `LogConfig`).
  */
 
 import type { Compression } from '../../protocol/record-batch.ts'
@@ -11,7 +10,7 @@ import { parseAsked, parseSetting, type Setting, type SettingValue } from './set
 
 const forever = Number.MAX_SAFE_INTEGER
 
-/** How one log is kept. Times in milliseconds, sizes in bytes, −1 = without limit where said. */
+/** The effective configuration of one log. Times are in milliseconds and sizes in bytes. */
 export interface LogConfig {
   readonly segmentBytes: number
   readonly segmentMs: number
@@ -21,32 +20,32 @@ export interface LogConfig {
   readonly retentionMs: number
   /** −1: no limit. */
   readonly retentionBytes: number
-  /** `delete`, `compact` or both, in a list of words; empty: all is kept. */
+  /** A comma-separated list of `delete` and `compact`. If it is empty, all records are kept. */
   readonly cleanupPolicy: string
-  /** How long a tombstone stays in a compacted log, from the first cleaning that met it. */
+  /** How long a compacted log keeps a tombstone after the first cleaning that covered it. */
   readonly deleteRetentionMs: number
   /** Records younger than this are not compacted. */
   readonly minCompactionLagMs: number
-  /** Records older than this are, as soon as their segment is finished, however few they are. */
+  /** Records older than this are compacted once their segment is rolled, whatever the dirty ratio is. */
   readonly maxCompactionLagMs: number
-  /** The share of a log's bytes, from 0 to 1, that must be new since the last cleaning for the next one. */
+  /** The fraction of a log's bytes, from 0 to 1, that must be uncleaned before it is cleaned again. */
   readonly minCleanableDirtyRatio: number
   readonly maxMessageBytes: number
-  /** How many replicas must be in sync for a record to be acknowledged by all. */
+  /** The minimum size of the ISR for a write with acks=all. */
   readonly minInsyncReplicas: number
-  /** Replicas whose copies are throttled where they leave, as `PARTITION:BROKER,…`; `*`: all; empty: none. */
+  /** The replicas that are throttled on the leader side, as `PARTITION:BROKER,…`. `*` means all, and empty means none. */
   readonly leaderThrottled: string
-  /** And where they arrive. */
+  /** The same for the follower side. */
   readonly followerThrottled: string
-  /** How long the files of a removed partition stay, under another name. */
+  /** How long the renamed files of a deleted partition are kept. */
   readonly fileDeleteDelayMs: number
-  /** A flush is asked for once so many records are unflushed; 1 makes the log vouch for flushed records only. */
+  /** The number of unflushed records that triggers a flush. With 1, only flushed records are acknowledged and visible. */
   readonly flushMessages: number
   readonly flushMs: number
   readonly timestampType: 'CreateTime' | 'LogAppendTime'
   readonly timestampBeforeMaxMs: number
   readonly timestampAfterMaxMs: number
-  /** How batches are kept: as their producer sent them, or in one way, whichever way they come. */
+  /** `producer` stores batches as they arrive. Any other value recompresses them. */
   readonly compressionType: 'producer' | 'uncompressed' | CompressionCodec
   /** −1: the codec's own default. */
   readonly gzipLevel: number
@@ -57,7 +56,7 @@ export interface LogConfig {
 /** A setting of a topic. */
 export interface TopicSetting extends Setting {
   readonly field?: keyof LogConfig
-  /** The broker setting a topic without a value of its own follows. */
+  /** The broker setting that applies if the topic has no override. */
   readonly synonym?: BrokerSettingName
 }
 
@@ -313,7 +312,7 @@ const table: readonly TopicSetting[] = [
 
 const byName = new Map(table.map((setting) => [setting.name, setting]))
 
-/** What is wrong with a topic's setting, or undefined. A null value is refused as Kafka refuses it. */
+/** Returns what is wrong with a topic setting, or undefined if it is valid. A null value is invalid, as in Kafka. */
 export function topicSettingProblem(name: string, value: string | null): string | undefined {
   const setting = byName.get(name)
   if (setting === undefined) return `Unknown topic config name: ${name}`
@@ -322,7 +321,7 @@ export function topicSettingProblem(name: string, value: string | null): string 
   return parsed.ok ? undefined : parsed.problem
 }
 
-/** The log configuration of a topic: its own settings over the broker's. Settings that do not parse are passed over. */
+/** Applies a topic's overrides to the broker's settings. Invalid overrides are ignored. */
 export function logConfigOf(broker: BrokerSettings, overrides: ReadonlyMap<string, string>): LogConfig {
   const config: Record<string, SettingValue> = {}
   for (const setting of table) {
@@ -338,29 +337,29 @@ export function logConfigOf(broker: BrokerSettings, overrides: ReadonlyMap<strin
   return config as unknown as LogConfig
 }
 
-/** What is wrong between the settings a topic would have; undefined where nothing is. */
+/** Returns a message if the effective settings of a topic contradict each other. */
 export function topicConflict(broker: BrokerSettings, overrides: ReadonlyMap<string, string>): string | undefined {
   const { minCompactionLagMs: min, maxCompactionLagMs: max } = logConfigOf(broker, overrides)
   if (min <= max) return undefined
   return `conflict topic config setting min.compaction.lag.ms (${min}) > max.compaction.lag.ms (${max})`
 }
 
-/** Whether of each key the last record is to stay, and what came before it may go. */
+/** Whether the log is compacted: the last record of each key is kept, and earlier ones may be removed. */
 export function isCompacted({ cleanupPolicy }: Pick<LogConfig, 'cleanupPolicy'>): boolean {
   return cleanupPolicy.includes('compact')
 }
 
-/** Whether old segments go by age and size. */
+/** Whether retention deletes old segments by age and size. */
 export function isDeleted({ cleanupPolicy }: Pick<LogConfig, 'cleanupPolicy'>): boolean {
   return cleanupPolicy.includes('delete')
 }
 
-/** Whether clients may delete records below an offset: not where only compaction deletes any. */
+/** Whether DeleteRecords is allowed. It is not if the policy is only `compact`. */
 export function mayDeleteRecords({ cleanupPolicy }: Pick<LogConfig, 'cleanupPolicy'>): boolean {
   return isDeleted({ cleanupPolicy }) || !isCompacted({ cleanupPolicy })
 }
 
-/** How the topic's batches are to be compressed; undefined: as they come. */
+/** The codec for the topic's batches, or undefined if they are stored as they arrive. */
 export function compressionOf(config: LogConfig): { readonly codec: Compression; readonly level?: number } | undefined {
   switch (config.compressionType) {
     case 'producer':
@@ -383,7 +382,7 @@ export function topicSettings(): readonly TopicSetting[] {
   return table
 }
 
-/** The setting of a topic with this name; undefined where none is served. */
+/** Returns undefined if there is no supported topic setting with this name. */
 export function topicSetting(name: string): TopicSetting | undefined {
   return byName.get(name)
 }

@@ -1,6 +1,6 @@
 /**
- * What becomes of a setting that is not served: it is taken without effect, or refused with the reason. Never is anything
- * taken silently, nor refused with a list of all that there is.
+ * Handles settings that the broker does not apply. Each is either accepted without effect and logged, or rejected with
+ * the reason.
  */
 
 import { whyForeign } from './foreign-settings.ts'
@@ -11,20 +11,20 @@ import { settingAliases } from './setting-aliases.ts'
 import { settingsWithoutEffect } from './settings-without-effect.ts'
 import { topicSetting } from './topic-settings.ts'
 
-/** Kafka's, null where it has none. */
+/** Kafka's type, bounds and default. The default is null if Kafka has none. */
 export type UnservedSetting = Pick<Setting, 'type' | 'min' | 'max'> & {
   readonly default: SettingValue | null
-  /** Other values that ask for what there is. */
+  /** Other values that ask only for supported behaviour. */
   readonly alsoTaken?: readonly string[]
 }
 
-/** Several settings that are not served for one reason. */
+/** Settings that are not applied, all for the same reason. */
 export interface UnservedSettings {
   readonly because: string
   readonly settings: Readonly<Record<string, UnservedSetting>>
 }
 
-/** Of a single listener, such as `listener.name.internal.ssl.keystore.location`. */
+/** The prefix of a per-listener setting, such as `listener.name.internal.ssl.keystore.location`. */
 const OF_LISTENER = /^listener\.name\.[^.]+\./
 
 /**
@@ -60,19 +60,19 @@ export function judgeUnserved(
   return { kind: 'invalid', setting: name, message }
 }
 
-/** Whether it is a setting of Kafka's that is not served, or one of others that is passed over. */
+/** Whether the name is a Kafka setting that is not applied, or a known setting of a plugin or an earlier version. */
 export function isKnownUnserved(name: string): boolean {
   const known = [...settingsWithoutEffect, ...refusedSettings].some(({ settings }) => Object.hasOwn(settings, name))
   return known || OF_LISTENER.test(name) || whyForeign(name) !== undefined
 }
 
-/** One line for all that have no effect, given by the reason. */
+/** The log line that lists the settings without effect, grouped by the reason. */
 export function sayWithoutEffect(names: ReadonlyMap<string, readonly string[]>): string {
   const parts = [...names].map(([because, some]) => `${some.join(', ')} (${because})`)
   return `settings without effect here: ${parts.join('; ')}`
 }
 
-/** Which setting was probably meant by an unknown name; a topic's name stands for the broker's default of it. */
+/** The setting that an unknown name probably means. For a topic setting, that is its broker synonym. */
 export function nearestSetting(name: string, served: readonly string[]): string | undefined {
   const known = [
     ...[...served, ...settingAliases.map((alias) => alias.name)],
@@ -86,12 +86,12 @@ function found(table: readonly UnservedSettings[], name: string) {
   return group && { because: group.because, setting: group.settings[name]! }
 }
 
-/** Whether the value is Kafka's default, or asks for what there is. */
+/** Whether the value is Kafka's default, or asks only for supported behaviour. */
 function asksForNothing({ type, default: value, alsoTaken = [] }: UnservedSetting, text: string): boolean {
   return [String(value ?? ''), ...alsoTaken].some((taken) => comparable(type, taken) === comparable(type, text))
 }
 
-/** The same text for values that mean the same. */
+/** Normalises a value, so that equivalent values compare equal. */
 function comparable(type: Setting['type'], text: string): string {
   if (type === 'list') {
     const words = text.split(',').map((word) => word.trim())
