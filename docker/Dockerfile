@@ -1,9 +1,9 @@
-# An image that takes the place of Kafka's: docker build -f docker/Dockerfile -t samsa .
+# A replacement for Kafka's image: docker build -f docker/Dockerfile -t samsa .
 
 FROM node:24-slim AS build
 WORKDIR /opt/samsa
 COPY . .
-# Installing builds into dist/; what is only needed for that is left behind.
+# npm ci builds dist/. The development dependencies are removed afterwards.
 RUN npm ci && npm prune --omit=dev --ignore-scripts
 
 FROM node:24-slim

@@ -1,6 +1,6 @@
 #!/bin/sh
-# What the container runs: a broker with the settings that its KAFKA_… variables have, as in Kafka's images. Further arguments are
-# options of samsa up. Where no variable says where to listen, clients reach it at localhost:9092, to which the port is mapped.
+# The entry point: a broker that is configured by KAFKA_… variables, as in Kafka's images. Arguments are passed to samsa up.
+# If no variable names a listener, the broker listens on all interfaces and advertises localhost:9092.
 set -eu
 
 . "$(dirname "$0")/listeners.sh"
@@ -10,5 +10,5 @@ else
   set -- --host 0.0.0.0 --advertise localhost "$@"
 fi
 
-# The broker takes the place of this shell: signals are for it.
+# exec replaces this shell, so that the broker receives the container's signals.
 exec node "$(dirname "$0")/../bin/samsa.js" up --env "$@"

@@ -1,6 +1,6 @@
-# One broker with the settings that are usual for Kafka's images: docker compose -f docker/compose.yaml up
+# One broker with the usual settings of Kafka's images: docker compose -f docker/compose.yaml up
 #
-# Programs on this machine connect to localhost:9092, containers of this file to broker:29092.
+# Programs on this machine connect to localhost:9092. Other containers in this file connect to broker:29092.
 
 services:
   broker:
@@ -10,7 +10,7 @@ services:
       dockerfile: docker/Dockerfile
     hostname: broker
     ports:
-      # There is no authentication: only programs on this machine may use it.
+      # There is no authentication, so the port is published only to this machine.
       - 127.0.0.1:9092:9092
     environment:
       KAFKA_NODE_ID: 1

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Whether the broker of this container answers, at the first of its listeners for clients. A node that is controller only has none.
+# Checks that the broker responds on its first listener for clients. A controller-only node has none, and always passes.
 set -eu
 
 . "$(dirname "$0")/listeners.sh"

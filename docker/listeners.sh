@@ -1,5 +1,5 @@
-# Sets $listeners to where the broker listens: as the variables say, or else, as in Confluent's images, at the ports that clients are
-# told. Empty: nothing says it.
+# Sets $listeners from the variables. If only the advertised listeners are set, the broker listens on their ports on all
+# interfaces, as in Confluent's images. If neither is set, $listeners is empty.
 
 advertised=${KAFKA_ADVERTISED_LISTENERS:-${KAFKA_CFG_ADVERTISED_LISTENERS:-}}
 everywhere=$(echo "$advertised" | sed -E 's#://[^,]*:#://0.0.0.0:#g')

@@ -7,7 +7,7 @@
 const foreignSettings: readonly { readonly names: readonly string[]; readonly because: string }[] = [
   {
     names: ['host.name', 'port', 'advertised.host.name', 'advertised.port'],
-    because: 'Kafka has not had them since 3.0: listeners and advertised.listeners say it',
+    because: 'Kafka 3.0 replaced them with listeners and advertised.listeners',
   },
   {
     names: [
@@ -17,7 +17,7 @@ const foreignSettings: readonly { readonly names: readonly string[]; readonly be
       ...['controlled.shutdown.max.retries', 'controlled.shutdown.retry.backoff.ms', 'group.coordinator.new.enable'],
       ...['quota.producer.default', 'quota.consumer.default', 'eligible.leader.replicas.enable'],
     ],
-    because: 'Kafka 4.2 does not have them either',
+    because: 'Kafka 4.2 ignores them too',
   },
   {
     names: ['super.users', 'allow.everyone.if.no.acl.found'],

@@ -27,7 +27,7 @@ const table = {
     synonym: 'group.consumer.session.timeout.ms',
     atLeast: 'group.consumer.min.session.timeout.ms',
     atMost: 'group.consumer.max.session.timeout.ms',
-    doc: 'How long a member of this group may be silent before it is removed.',
+    doc: 'How long a member of this group may go without a heartbeat before it is removed.',
   },
   'consumer.heartbeat.interval.ms': {
     name: 'consumer.heartbeat.interval.ms',

@@ -7,43 +7,48 @@ import type { Setting } from './setting.ts'
 
 /** Kafka's names and defaults. */
 export const limitSettings = {
-  'socket.request.max.bytes': { type: 'int', default: 104_857_600, min: 1, doc: 'The largest request that is read.' },
-  'connections.max.idle.ms': { type: 'long', default: 600_000, min: 1, doc: 'How long a connection may be silent.' },
+  'socket.request.max.bytes': { type: 'int', default: 104_857_600, min: 1, doc: 'The maximum size of a request.' },
+  'connections.max.idle.ms': {
+    type: 'long',
+    default: 600_000,
+    min: 1,
+    doc: 'How long a connection may be idle before it is closed.',
+  },
   'max.connections': {
     type: 'int',
     default: 2 ** 31 - 1,
     min: 0,
-    doc: 'Connections served at one time, of clients, and of controllers; more of them wait, as many as may be pending.',
+    doc: 'The maximum number of connections, counted separately for broker and controller listeners. Further ones wait in the backlog.',
   },
   'max.connections.per.ip': {
     type: 'int',
     default: 2 ** 31 - 1,
     min: 0,
-    doc: 'Connections of one address at one time, of clients, and of controllers; more of them are reset.',
+    doc: 'The maximum number of connections from one address, counted separately for broker and controller listeners. Further ones are reset.',
   },
   'max.connections.per.ip.overrides': {
     type: 'string',
     default: '',
     each: /^(|[^,]+:\d{1,9}(,[^,]+:\d{1,9})*)$/,
-    doc: 'Addresses with a number of connections of their own, as ADDRESS:NUMBER,…',
+    doc: 'Overrides of max.connections.per.ip, as ADDRESS:NUMBER,…',
   },
   'socket.listen.backlog.size': {
     type: 'int',
     default: 50,
     min: 1,
-    doc: 'Connections that may wait while max.connections are served; more of them are reset.',
+    doc: 'How many connections may wait once max.connections is reached. Further ones are reset.',
   },
   'queued.max.request.bytes': {
     type: 'long',
     default: -1,
     min: -1,
-    doc: 'Bytes of requests, from their arrival to their answer, above which no more are read; -1: no limit.',
+    doc: 'The total size of requests in progress above which no more are read. -1 means no limit.',
   },
-  'fetch.max.bytes': { type: 'int', default: 57_671_680, min: 1024, doc: 'The most bytes one fetch is answered with.' },
+  'fetch.max.bytes': { type: 'int', default: 57_671_680, min: 1024, doc: 'The maximum size of a fetch response.' },
   'max.incremental.fetch.session.cache.slots': {
     type: 'int',
     default: 1000,
     min: 0,
-    doc: 'Fetch sessions kept at one time.',
+    doc: 'The maximum number of fetch sessions.',
   },
 } as const satisfies Readonly<Record<string, Omit<Setting, 'name'>>>

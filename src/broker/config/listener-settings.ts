@@ -17,13 +17,13 @@ export const listenerSettings = {
     type: 'list',
     default: 'PLAINTEXT://:9092',
     defaultIsUntold: true,
-    doc: 'Where this node listens, as NAME://HOST:PORT,…; no host: at every address of the machine.',
+    doc: 'The addresses to listen on, as NAME://HOST:PORT,… An empty host means all interfaces. If not set, there is one PLAINTEXT listener at --host and --port.',
   },
   'advertised.listeners': {
     type: 'list',
     default: '',
     defaultIsUntold: true,
-    doc: 'The advertised address of each listener, as NAME://HOST:PORT,…; not set: as listeners has it.',
+    doc: 'The advertised address of each listener, as NAME://HOST:PORT,… If not set, the addresses of listeners are advertised.',
   },
   'listener.security.protocol.map': {
     type: 'string',
@@ -34,24 +34,24 @@ export const listenerSettings = {
     type: 'list',
     default: '',
     defaultIsUntold: true,
-    doc: 'Which of the listeners are for controllers; not set: CONTROLLER.',
+    doc: 'The names of the controller listeners. If not set, CONTROLLER.',
   },
   'inter.broker.listener.name': {
     type: 'string',
     default: '',
     defaultIsUntold: true,
-    doc: 'The listener by which brokers connect to one another; not set: the one named as security.inter.broker.protocol.',
+    doc: 'The listener that brokers use to connect to each other. If not set, the one named by security.inter.broker.protocol.',
   },
   'security.inter.broker.protocol': {
     type: 'string',
     default: 'PLAINTEXT',
     oneOf: PROTOCOLS,
-    doc: 'The protocol between brokers, where inter.broker.listener.name is not set; only PLAINTEXT is supported.',
+    doc: 'The protocol between brokers if inter.broker.listener.name is not set. Only PLAINTEXT is supported.',
   },
   'controller.quorum.bootstrap.servers': {
     type: 'list',
     default: '',
-    doc: 'Where to find a controller, as HOST:PORT. Accepted for a node that is the only voter; others need controller.quorum.voters.',
+    doc: 'The address of a controller, as HOST:PORT. Accepted if this node is the only voter; other nodes need controller.quorum.voters.',
   },
 } as const
 

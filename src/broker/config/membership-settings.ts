@@ -14,12 +14,12 @@ export const membershipSettings = {
     type: 'int',
     default: 9000,
     min: 1,
-    doc: 'How long a broker may be silent before the controller fences it.',
+    doc: 'How long a broker may go without a heartbeat before the controller fences it.',
   },
   'initial.broker.registration.timeout.ms': {
     type: 'int',
     default: 60_000,
     min: 1,
-    doc: 'How long a broker that starts tries to register with a controller before it gives up and ends.',
+    doc: 'How long a starting broker tries to register with the controller before it exits.',
   },
 } as const satisfies Readonly<Record<string, Omit<Setting, 'name'>>>

@@ -43,6 +43,6 @@ export const offsetsSettings = {
     type: 'int',
     default: 5000,
     min: 1,
-    doc: 'How long a commit may take to reach all replicas in sync before it fails.',
+    doc: 'How long an offset commit may take to reach all in-sync replicas before it fails.',
   },
 } as const satisfies Readonly<Record<string, Omit<Setting, 'name'>>>

@@ -8,7 +8,7 @@ import type { UnservedSettings } from './unserved-settings.ts'
 /** Kafka's names and defaults. The default is null if Kafka has none. */
 export const refusedSettings: readonly UnservedSettings[] = [
   {
-    because: 'TLS is not served',
+    because: 'TLS is not supported',
     settings: {
       'ssl.allow.dn.changes': { type: 'boolean', default: false },
       'ssl.allow.san.changes': { type: 'boolean', default: false },
@@ -37,7 +37,7 @@ export const refusedSettings: readonly UnservedSettings[] = [
     },
   },
   {
-    because: 'clients are not authenticated, neither by SASL nor by delegation tokens',
+    because: 'SASL and delegation tokens are not supported',
     settings: {
       'sasl.client.callback.handler.class': { type: 'string', default: null },
       'sasl.enabled.mechanisms': { type: 'list', default: 'GSSAPI' },
@@ -103,13 +103,13 @@ export const refusedSettings: readonly UnservedSettings[] = [
     },
   },
   {
-    because: 'there are no access rules, so everybody may do everything',
+    because: 'ACLs are not supported, so every client may do everything',
     settings: {
       'authorizer.class.name': { type: 'string', default: '' },
     },
   },
   {
-    because: 'classes of Java cannot be loaded',
+    because: 'Java classes cannot be loaded',
     settings: {
       'alter.config.policy.class.name': { type: 'string', default: null },
       'create.topic.policy.class.name': { type: 'string', default: null },
@@ -117,25 +117,25 @@ export const refusedSettings: readonly UnservedSettings[] = [
     },
   },
   {
-    because: 'values are taken as they are written, and no provider is asked for them',
+    because: 'config providers are not supported',
     settings: {
       'config.providers': { type: 'list', default: '' },
     },
   },
   {
-    because: 'there is no tiered storage',
+    because: 'tiered storage is not supported',
     settings: {
       'remote.log.storage.system.enable': { type: 'boolean', default: false },
     },
   },
   {
-    because: 'the voters of a quorum are static',
+    because: 'only static quorums are supported',
     settings: {
       'controller.quorum.auto.join.enable': { type: 'boolean', default: false },
     },
   },
   {
-    because: 'groups have the classic protocol and that of consumers, and no other',
+    because: 'the group protocols are always classic and consumer',
     settings: {
       'group.coordinator.rebalance.protocols': {
         type: 'list',
@@ -146,26 +146,26 @@ export const refusedSettings: readonly UnservedSettings[] = [
     },
   },
   {
-    because: 'there are no transactions yet',
+    because: 'transactions are not supported',
     settings: {
       'transaction.two.phase.commit.enable': { type: 'boolean', default: false },
     },
   },
   {
-    because: 'only what is stable in Kafka 4.2 is served',
+    because: 'only the stable features of Kafka 4.2 are supported',
     settings: {
       'unstable.api.versions.enable': { type: 'boolean', default: false },
       'unstable.feature.versions.enable': { type: 'boolean', default: false },
     },
   },
   {
-    because: 'the rate of new connections is not bounded; max.connections bounds their number',
+    because: 'the rate of new connections is not limited; max.connections limits their number',
     settings: {
       'max.connection.creation.rate': { type: 'int', default: 2_147_483_647, min: 0 },
     },
   },
   {
-    because: 'samsa up alone takes the directory from it; startCluster has the option directory',
+    because: 'only the samsa command reads the directory from the settings; startCluster has the option directory',
     settings: {
       'log.dir': { type: 'list', default: '/tmp/kafka-logs' },
       'log.dirs': { type: 'list', default: null },

@@ -52,7 +52,7 @@ export const settingAliases: readonly SettingAlias[] = [
     type: 'long',
     default: Number.MAX_SAFE_INTEGER,
     min: 0,
-    doc: 'log.flush.interval.ms, where that is not set.',
+    doc: 'log.flush.interval.ms, if that is not set.',
   },
   {
     name: 'broker.id',
@@ -61,7 +61,7 @@ export const settingAliases: readonly SettingAlias[] = [
     type: 'int',
     default: -1,
     min: 0,
-    doc: 'node.id; where both are set, they must be the same.',
+    doc: 'node.id. If both are set, they must be equal.',
   },
 ]
 

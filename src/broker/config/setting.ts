@@ -57,7 +57,7 @@ export function parseSetting(setting: Setting, text: string): Parsed {
       const stranger = allowed && words.find((word) => !allowed.includes(word))
       if (stranger !== undefined) return refuse(setting, text, `it takes ${setting.oneOf?.join(', ')}`)
       const odd = words.find((word) => setting.each?.test(word) === false)
-      if (odd !== undefined) return refuse(setting, text, `${odd} is not of the form that is documented`)
+      if (odd !== undefined) return refuse(setting, text, `${odd} does not have the documented form`)
       return { ok: true, value: (setting.oneOf === undefined ? words : [...new Set(words)]).join(',') }
     }
   }

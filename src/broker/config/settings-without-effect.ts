@@ -23,7 +23,7 @@ export const settingsWithoutEffect: readonly UnservedSettings[] = [
     },
   },
   {
-    because: 'the system sizes the buffers of sockets',
+    because: 'the operating system sizes socket buffers',
     settings: {
       'replica.socket.receive.buffer.bytes': { type: 'int', default: 65_536 },
       'socket.receive.buffer.bytes': { type: 'int', default: 102_400 },
@@ -31,7 +31,7 @@ export const settingsWithoutEffect: readonly UnservedSettings[] = [
     },
   },
   {
-    because: 'a request that waits is forgotten as soon as it is answered',
+    because: 'delayed requests are removed as soon as they complete',
     settings: {
       'delete.records.purgatory.purge.interval.requests': { type: 'int', default: 1 },
       'fetch.purgatory.purge.interval.requests': { type: 'int', default: 1000 },
@@ -40,7 +40,7 @@ export const settingsWithoutEffect: readonly UnservedSettings[] = [
     },
   },
   {
-    because: 'nothing reports metrics',
+    because: 'metrics are not reported',
     settings: {
       'metric.reporters': { type: 'list', default: 'org.apache.kafka.common.metrics.JmxReporter' },
       'metrics.num.samples': { type: 'int', default: 2, min: 1 },
@@ -54,7 +54,7 @@ export const settingsWithoutEffect: readonly UnservedSettings[] = [
     },
   },
   {
-    because: 'rates are measured in another way',
+    because: 'rates are measured differently',
     settings: {
       'alter.log.dirs.replication.quota.window.num': { type: 'int', default: 11, min: 1 },
       'alter.log.dirs.replication.quota.window.size.seconds': { type: 'int', default: 1, min: 1 },
@@ -67,7 +67,7 @@ export const settingsWithoutEffect: readonly UnservedSettings[] = [
     },
   },
   {
-    because: 'there are no transactions yet',
+    because: 'transactions are not supported',
     settings: {
       'transaction.abort.timed.out.transaction.cleanup.interval.ms': { type: 'int', default: 10_000, min: 1 },
       'transaction.max.timeout.ms': { type: 'int', default: 900_000, min: 1 },
@@ -84,7 +84,7 @@ export const settingsWithoutEffect: readonly UnservedSettings[] = [
     },
   },
   {
-    because: 'there are no share groups',
+    because: 'share groups are not supported',
     settings: {
       'group.share.assignors': { type: 'list', default: 'simple' },
       'group.share.delivery.count.limit': { type: 'int', default: 5, min: 2, max: 10 },
@@ -119,7 +119,7 @@ export const settingsWithoutEffect: readonly UnservedSettings[] = [
     },
   },
   {
-    because: 'there are no streams groups',
+    because: 'streams groups are not supported',
     settings: {
       'group.streams.heartbeat.interval.ms': { type: 'int', default: 5000, min: 1 },
       'group.streams.initial.rebalance.delay.ms': { type: 'int', default: 3000, min: 0 },
@@ -134,7 +134,7 @@ export const settingsWithoutEffect: readonly UnservedSettings[] = [
     },
   },
   {
-    because: 'there is no tiered storage',
+    because: 'tiered storage is not supported',
     settings: {
       'remote.log.manager.copy.quota.window.num': { type: 'int', default: 11, min: 1 },
       'remote.log.manager.copy.quota.window.size.seconds': { type: 'int', default: 1, min: 1 },
@@ -171,7 +171,7 @@ export const settingsWithoutEffect: readonly UnservedSettings[] = [
     },
   },
   {
-    because: 'nobody is authenticated',
+    because: 'authentication is not supported',
     settings: {
       'connection.failed.authentication.delay.ms': { type: 'int', default: 100, min: 0 },
       'delegation.token.expiry.check.interval.ms': { type: 'long', default: 3_600_000, min: 1 },
@@ -181,14 +181,14 @@ export const settingsWithoutEffect: readonly UnservedSettings[] = [
     },
   },
   {
-    because: 'records are written at once',
+    because: 'records are appended without lingering',
     settings: {
       'controller.quorum.append.linger.ms': { type: 'int', default: 25, min: 0 },
       'group.coordinator.append.linger.ms': { type: 'int', default: -1, min: -1 },
     },
   },
   {
-    because: 'the metadata log is kept in its own way',
+    because: 'the metadata log uses its own limits',
     settings: {
       'metadata.log.segment.bytes': { type: 'int', default: 1_073_741_824, min: 8388608 },
       'metadata.log.segment.ms': { type: 'long', default: 604_800_000 },
@@ -228,14 +228,14 @@ export const settingsWithoutEffect: readonly UnservedSettings[] = [
     },
   },
   {
-    because: 'committed offsets are written uncompressed, and are read in pieces of a fixed size',
+    because: 'committed offsets are written uncompressed, and are loaded in chunks of a fixed size',
     settings: {
       'offsets.load.buffer.size': { type: 'int', default: 5_242_880, min: 1 },
       'offsets.topic.compression.codec': { type: 'int', default: 0 },
     },
   },
   {
-    because: 'a broker that stops always hands its partitions over first',
+    because: 'controlled shutdown is always enabled',
     settings: {
       'controlled.shutdown.enable': { type: 'boolean', default: true },
     },

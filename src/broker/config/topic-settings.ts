@@ -81,7 +81,7 @@ const table: readonly TopicSetting[] = [
     type: 'int',
     default: 1073741824,
     min: 14,
-    doc: 'As segment.bytes, which it overrides, for tests that want small segments.',
+    doc: 'Overrides segment.bytes, for tests that need small segments.',
   },
   {
     name: 'segment.ms',
@@ -90,7 +90,7 @@ const table: readonly TopicSetting[] = [
     type: 'long',
     default: 604800000,
     min: 1,
-    doc: 'Age, by its records, after which the active segment is rolled.',
+    doc: 'The age, measured by record timestamps, at which the active segment is rolled.',
   },
   {
     name: 'segment.index.bytes',
@@ -117,7 +117,7 @@ const table: readonly TopicSetting[] = [
     type: 'long',
     default: 604800000,
     min: -1,
-    doc: 'Age after which segments are deleted; -1 keeps them for ever.',
+    doc: 'The age at which segments are deleted. -1 means no limit.',
   },
   {
     name: 'retention.bytes',
@@ -125,7 +125,7 @@ const table: readonly TopicSetting[] = [
     synonym: 'log.retention.bytes',
     type: 'long',
     default: -1,
-    doc: 'Size of a partition above which its oldest segments are deleted; -1 is without limit.',
+    doc: 'The size of a partition above which its oldest segments are deleted. -1 means no limit.',
   },
   {
     name: 'max.message.bytes',
@@ -134,7 +134,7 @@ const table: readonly TopicSetting[] = [
     type: 'int',
     default: 1048588,
     min: 0,
-    doc: 'The largest batch that is taken.',
+    doc: 'The maximum size of a record batch.',
   },
   {
     name: 'file.delete.delay.ms',
@@ -143,7 +143,7 @@ const table: readonly TopicSetting[] = [
     type: 'long',
     default: 60000,
     min: 0,
-    doc: 'How long the files of a removed partition stay before they are deleted.',
+    doc: 'How long the files of a deleted partition are kept.',
   },
   {
     name: 'flush.messages',
@@ -152,7 +152,7 @@ const table: readonly TopicSetting[] = [
     type: 'long',
     default: forever,
     min: 1,
-    doc: 'Records between flushes; with 1 only flushed records are acknowledged and shown.',
+    doc: 'The number of records between flushes. With 1, only flushed records are acknowledged and visible.',
   },
   {
     name: 'flush.ms',
@@ -170,7 +170,7 @@ const table: readonly TopicSetting[] = [
     type: 'string',
     default: 'CreateTime',
     oneOf: ['CreateTime', 'LogAppendTime'],
-    doc: 'Whether records keep the time of their producer or get that of the append.',
+    doc: 'Whether records keep the timestamp of the producer or get the time of the append.',
   },
   {
     name: 'message.timestamp.before.max.ms',
@@ -179,7 +179,7 @@ const table: readonly TopicSetting[] = [
     type: 'long',
     default: forever,
     min: 0,
-    doc: 'How far a timestamp may lie before the wall time of the broker.',
+    doc: 'How far a timestamp may be behind the clock of the broker.',
   },
   {
     name: 'message.timestamp.after.max.ms',
@@ -188,7 +188,7 @@ const table: readonly TopicSetting[] = [
     type: 'long',
     default: 3600000,
     min: 0,
-    doc: 'How far a timestamp may lie after the wall time of the broker.',
+    doc: 'How far a timestamp may be ahead of the clock of the broker.',
   },
   {
     name: 'cleanup.policy',
@@ -197,7 +197,7 @@ const table: readonly TopicSetting[] = [
     type: 'list',
     default: 'delete',
     oneOf: ['', 'delete', 'compact'],
-    doc: 'What happens to old segments: delete removes them by age and size, compact keeps the last record of each key; nothing, where it is empty.',
+    doc: 'delete removes old segments by age and size; compact keeps the last record of each key. If empty, all records are kept.',
   },
   {
     name: 'min.cleanable.dirty.ratio',
@@ -207,7 +207,7 @@ const table: readonly TopicSetting[] = [
     default: 0.5,
     min: 0,
     max: 1,
-    doc: 'The share of a compacted log, by bytes, that must be new since it was last cleaned for it to be cleaned again.',
+    doc: 'The fraction of a compacted log, in bytes, that must be uncleaned before it is cleaned again.',
   },
   {
     name: 'delete.retention.ms',
@@ -216,7 +216,7 @@ const table: readonly TopicSetting[] = [
     type: 'long',
     default: 86400000,
     min: 0,
-    doc: 'How long a compacted log keeps a tombstone, so that whoever reads from the beginning hears of it.',
+    doc: 'How long a compacted log keeps a tombstone, so that consumers that read from the beginning see it.',
   },
   {
     name: 'min.compaction.lag.ms',
@@ -225,7 +225,7 @@ const table: readonly TopicSetting[] = [
     type: 'long',
     default: 0,
     min: 0,
-    doc: 'How long each record stays at least, though a later one has its key.',
+    doc: 'The minimum time before a record can be compacted.',
   },
   {
     name: 'max.compaction.lag.ms',
@@ -234,7 +234,7 @@ const table: readonly TopicSetting[] = [
     type: 'long',
     default: forever,
     min: 1,
-    doc: 'Time after which a record is compacted, however little of the log is new; its segment is rolled by then.',
+    doc: 'The time after which a record is compacted whatever the dirty ratio is. Its segment is rolled by then.',
   },
   {
     name: 'min.insync.replicas',
@@ -250,7 +250,7 @@ const table: readonly TopicSetting[] = [
     synonym: 'unclean.leader.election.enable',
     type: 'boolean',
     default: false,
-    doc: 'Whether a replica that was not in sync may lead if no other is alive, even if acknowledged records are lost.',
+    doc: 'Whether an out-of-sync replica may become leader if no other is alive, even if acknowledged records are lost.',
   },
   {
     name: 'leader.replication.throttled.replicas',
@@ -258,7 +258,7 @@ const table: readonly TopicSetting[] = [
     type: 'list',
     default: '',
     each: THROTTLED_REPLICA,
-    doc: 'Replicas, as PARTITION:BROKER,…, of which the broker sends no more than leader.replication.throttled.rate; * for all.',
+    doc: 'The replicas, as PARTITION:BROKER,… or *, to which leader.replication.throttled.rate applies.',
   },
   {
     name: 'follower.replication.throttled.replicas',
@@ -266,7 +266,7 @@ const table: readonly TopicSetting[] = [
     type: 'list',
     default: '',
     each: THROTTLED_REPLICA,
-    doc: 'Replicas, as PARTITION:BROKER,…, of which the broker takes no more than follower.replication.throttled.rate; * for all.',
+    doc: 'The replicas, as PARTITION:BROKER,… or *, to which follower.replication.throttled.rate applies.',
   },
   {
     name: 'compression.type',
@@ -275,7 +275,7 @@ const table: readonly TopicSetting[] = [
     type: 'string',
     default: 'producer',
     oneOf: ['uncompressed', 'zstd', 'lz4', 'snappy', 'gzip', 'producer'],
-    doc: 'How batches are kept: as their producer sent them (producer), or all in one way, compressed anew if need be.',
+    doc: 'producer stores batches as they arrive. Any other value recompresses them if necessary.',
   },
   {
     name: 'compression.gzip.level',
@@ -286,7 +286,7 @@ const table: readonly TopicSetting[] = [
     min: -1,
     max: 9,
     except: [0],
-    doc: 'Level of gzip where compression.type is gzip; -1 leaves it to the codec.',
+    doc: 'The level if compression.type is gzip. -1 is the default of the codec.',
   },
   {
     name: 'compression.lz4.level',
@@ -296,7 +296,7 @@ const table: readonly TopicSetting[] = [
     default: 9,
     min: 1,
     max: 17,
-    doc: 'Level of LZ4 where compression.type is lz4. There is one compressor: the level changes nothing.',
+    doc: 'The level if compression.type is lz4. It has no effect, because the LZ4 compressor has one level.',
   },
   {
     name: 'compression.zstd.level',
@@ -306,7 +306,7 @@ const table: readonly TopicSetting[] = [
     default: 3,
     min: -131072,
     max: 22,
-    doc: 'Level of zstd where compression.type is zstd; needs Node 22.15 or later, which have a compressor with levels.',
+    doc: 'The level if compression.type is zstd. It has an effect on Node 22.15 and later.',
   },
 ]
 

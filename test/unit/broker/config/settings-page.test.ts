@@ -1,4 +1,4 @@
-/** `docs/settings.md` has the tables that the broker goes by. `npx vitest run settings-page -u` writes them anew. */
+/** `docs/settings.md` has the same tables as the broker. `npx vitest run settings-page -u` regenerates them. */
 
 import { it } from 'vitest'
 import { brokerSettings } from '../../../../src/broker/config/broker-settings.ts'
@@ -7,21 +7,30 @@ import { type Setting, settingText } from '../../../../src/broker/config/setting
 import { settingAliases } from '../../../../src/broker/config/setting-aliases.ts'
 import { settingsWithoutEffect } from '../../../../src/broker/config/settings-without-effect.ts'
 import type { UnservedSettings } from '../../../../src/broker/config/unserved-settings.ts'
+import { UP_DEFAULTS } from '../../../../src/cli/option-values.ts'
+import { endpointOf } from '../../../../src/cluster/endpoint.ts'
 import { expectParts, markdownTable } from '../../../page-parts.ts'
 
 const code = (text: string): string => (text === '' ? '' : `\`${text}\``)
+
+/** `samsa up` replaces Kafka's default listener with the address of its options. */
+function defaultOf(name: string, setting: Omit<Setting, 'name'>): string {
+  return name === 'listeners' ? `PLAINTEXT://${endpointOf(UP_DEFAULTS)}` : settingText(setting, setting.default)
+}
 
 function served(): string {
   const all: Readonly<Record<string, Omit<Setting, 'name'>>> = brokerSettings
   const rows = Object.entries(all)
     .filter(([, { isToldOnlyWhereSet }]) => isToldOnlyWhereSet !== true)
     .sort(([a], [b]) => (a < b ? -1 : 1))
-    .map(([name, setting]) => [code(name), code(settingText(setting, setting.default)), setting.doc])
+    .map(([name, setting]) => [code(name), code(defaultOf(name, setting)), setting.doc])
   return markdownTable(['setting', 'default', 'meaning'], rows)
 }
 
 function unserved(groups: readonly UnservedSettings[]): string {
-  const items = groups.map(({ because, settings }) => {
+  // `samsa up` applies the directory settings before the broker sees them; the page describes them with the directory.
+  const listed = groups.filter(({ settings }) => !Object.hasOwn(settings, 'log.dirs'))
+  const items = listed.map(({ because, settings }) => {
     const names = Object.keys(settings).sort().map(code)
     return `- ${because}: ${names.join(', ')}`
   })

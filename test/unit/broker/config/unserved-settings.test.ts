@@ -23,8 +23,8 @@ describe('a setting of Kafka’s', () => {
     })
     expect(sayWithoutEffect(withoutEffect)).toBe(
       'settings without effect here: num.io.threads, num.network.threads (one thread does all the work); ' +
-        'socket.send.buffer.bytes (the system sizes the buffers of sockets); ' +
-        'zookeeper.connect (Kafka 4.2 does not have them either)',
+        'socket.send.buffer.bytes (the operating system sizes socket buffers); ' +
+        'zookeeper.connect (Kafka 4.2 ignores them too)',
     )
   })
 
@@ -34,14 +34,14 @@ describe('a setting of Kafka’s', () => {
   })
 
   it.each([
-    ['ssl.keystore.location', '/etc/kafka/keystore.jks', 'TLS is not served'],
-    ['ssl.key.password', 'secret', 'TLS is not served'],
-    ['listener.name.internal.ssl.keystore.location', '/etc/k.jks', 'TLS is not served'],
-    ['sasl.enabled.mechanisms', 'PLAIN', 'clients are not authenticated'],
-    ['authorizer.class.name', 'org.apache.kafka.metadata.authorizer.StandardAuthorizer', 'there are no access rules'],
-    ['client.quota.callback.class', 'org.example.Quotas', 'classes of Java cannot be loaded'],
-    ['remote.log.storage.system.enable', 'true', 'there is no tiered storage'],
-    ['group.coordinator.rebalance.protocols', 'classic', 'groups have the classic protocol'],
+    ['ssl.keystore.location', '/etc/kafka/keystore.jks', 'TLS is not supported'],
+    ['ssl.key.password', 'secret', 'TLS is not supported'],
+    ['listener.name.internal.ssl.keystore.location', '/etc/k.jks', 'TLS is not supported'],
+    ['sasl.enabled.mechanisms', 'PLAIN', 'SASL and delegation tokens are not supported'],
+    ['authorizer.class.name', 'org.apache.kafka.metadata.authorizer.StandardAuthorizer', 'ACLs are not supported'],
+    ['client.quota.callback.class', 'org.example.Quotas', 'Java classes cannot be loaded'],
+    ['remote.log.storage.system.enable', 'true', 'tiered storage is not supported'],
+    ['group.coordinator.rebalance.protocols', 'classic', 'the group protocols are always classic'],
     ['listener.name.internal.max.connections', '5', 'per-listener settings are not supported'],
   ])('somebody would rely on is refused: %s=%s', (name, value, reason) => {
     expect(() => started({ [name]: value })).toThrow(`${name} cannot be set: ${reason}`)
