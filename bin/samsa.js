@@ -1,7 +1,12 @@
 #!/usr/bin/env node
 import * as nodeModule from 'node:module'
 
-// Half of what starting takes is compiling; from 22.8 on Node can keep the result for the next time.
+// These commands run from a bundle, which starts faster (build/command.mjs). The others run from single modules, so that
+// a stack trace from a simulation names the source files.
+const BUNDLED = ['up', 'format', 'info', 'doctor', 'topics', 'produce', 'consume', 'groups', 'mirror', 'registry']
+
+// From 22.8 on, Node can cache compiled code for the next start.
 nodeModule.enableCompileCache?.()
-const { main } = await import('../dist/cli/main.js')
-await main(process.argv.slice(2))
+const args = process.argv.slice(2)
+const { main } = await (BUNDLED.includes(args[0]) ? import('../dist/command/main.js') : import('../dist/cli/main.js'))
+await main(args)

@@ -9,6 +9,7 @@ import { dirname, join, relative, sep } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { build } from 'esbuild'
 import ts from 'typescript'
+import { copyPublicDeclarations } from './declarations.mjs'
 
 const dist = fileURLToPath(new URL('../dist', import.meta.url))
 const shared = join(dist, 'shared.cjs')
@@ -77,6 +78,7 @@ await writeFile(
   join(dist, 'index.cjs'),
   "module.exports = Object.defineProperty(require('./shared.cjs')['index.js'], '__esModule', { value: true })\n",
 )
+copyPublicDeclarations()
 await writeFile(join(dist, 'index.d.cts'), typesOf(join(dist, 'index.d.ts')))
 // Its types are made of those of fast-check, of which `require` gets others than `import`.
 for (const file of await readdir(join(dist, 'fast-check'))) {
