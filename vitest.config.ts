@@ -1,5 +1,6 @@
 import { defineConfig } from 'vitest/config'
 import { builtModules } from './test/built-modules.ts'
+import { workerSettings } from './test/workers.ts'
 import { thoroughOnly } from './vitest.thorough.config.ts'
 
 interface Options {
@@ -10,12 +11,12 @@ interface Options {
 const exclude = ['**/node_modules/**', ...thoroughOnly]
 
 const project = (name: string, include: readonly string[], testTimeout = 30_000, options: Options = {}) => ({
-  test: { name, include: [...include], exclude, testTimeout, hookTimeout: testTimeout, ...options },
+  test: { name, include: [...include], exclude, testTimeout, hookTimeout: testTimeout, ...workerSettings, ...options },
 })
 
 /**
- * For projects of many files. Modules have no state, so the files that a worker runs can share them; to load them anew for
- * each takes longer than most tests.
+ * For projects with many files. Modules have no state, so the files that a worker runs can share them. Loading them again
+ * for each file would take longer than most tests.
  */
 const shared: Options = { isolate: false }
 /** For projects that run Apache Kafka. */
@@ -23,8 +24,8 @@ const quickJava: Options = { globalSetup: ['test/compatibility/quick-java.ts'] }
 
 export default defineConfig(({ mode }) => ({
   test: {
-    // Of two cores vitest would use one.
-    maxWorkers: 3,
+    // Many tests wait for other programs, so it takes four workers to keep two cores busy.
+    maxWorkers: 4,
     projects: [
       project('unit', ['test/unit/**/*.test.ts', 'test/architecture.test.ts'], 30_000, shared),
       project('conformance', ['test/conformance/**/*.test.ts']),

@@ -12,12 +12,15 @@ const run = promisify(execFile)
 /** The root of this repository. */
 export const root = fileURLToPath(new URL('../..', import.meta.url))
 
-/** Without what an npm that has started this process has set: the repository's own settings and lifecycle. */
-const env = Object.fromEntries(
-  Object.entries(process.env).filter(
-    ([name]) => !/^npm_(config_(?!registry|cache|userconfig)|package|lifecycle)/i.test(name),
+/** The environment without the repository's npm settings, and with the certificates that `test/workers.ts` hides. */
+const env = {
+  ...Object.fromEntries(
+    Object.entries(process.env).filter(
+      ([name]) => !/^npm_(config_(?!registry|cache|userconfig)|package|lifecycle)/i.test(name),
+    ),
   ),
-)
+  NODE_EXTRA_CA_CERTS: process.env['SAMSA_EXTRA_CA_CERTS'] ?? process.env['NODE_EXTRA_CA_CERTS'],
+}
 
 /** What says that no registry was to be had, which is nobody's fault. */
 const NO_REGISTRY = /ENOTFOUND|ENOTCACHED|ETIMEDOUT|ECONNREFUSED|ECONNRESET|EAI_AGAIN|ENETUNREACH|E40[13]|E50\d|network/
