@@ -18,7 +18,10 @@ import { messageOf, operatingFailure } from './command-error.ts'
 import { ExitCode } from './exit-codes.ts'
 import { resultOf } from './kafka/connection.ts'
 import { say, sayLogLine } from './log-lines.ts'
+import { packageVersion } from './provenance.ts'
+import { clusterIdOf } from './registry/cluster-id.ts'
 import { INSTALL_LINE, loadFormats } from './registry/formats/load-formats.ts'
+import { withTimeLimit } from './registry/formats/time-limit.ts'
 import { httpForward } from './registry/http-forward.ts'
 import { registryServer } from './registry/http-server.ts'
 
@@ -57,12 +60,11 @@ export async function registry(options: RegistryCommandOptions): Promise<ExitCod
     const { port } = server.address() as AddressInfo
     const isWildcard = host === '0.0.0.0' || host === '::' || host === ''
     const address = { host: advertise?.host ?? (isWildcard ? hostname() : host), port: advertise?.port || port }
-    const starting = Registry.start(world, client, {
-      ...settings,
-      address,
-      formats,
-      forward: httpForward,
-      log: sayLogLine,
+    const starting = clusterIdOf(client).then((id) => {
+      if (id.kind === 'failed') return id
+      const identity = { kafkaClusterId: id.value, version: packageVersion() }
+      const supplied = { formats, forward: httpForward, timeLimit: withTimeLimit, log: sayLogLine }
+      return Registry.start(world, client, { ...settings, ...supplied, address, identity })
     })
     const started = await Promise.race([starting, ended])
     if (!('kind' in started)) return ExitCode.ok

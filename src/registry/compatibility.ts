@@ -41,12 +41,15 @@ interface NewVersion {
 export interface EarlierVersion {
   readonly version: number
   readonly type: string
+  /** Whether it differs from the new schema at most in its metadata and rules. */
+  readonly isIdentical: boolean
   /** Parsed when it is needed. */
   read(): ReadableSchema
 }
 
 /** At most so many problems are reported. */
 const PROBLEMS_MAX = 50
+const PROBLEM_LENGTH_MAX = 2000
 
 /** Why the new schema does not fit the earlier versions, which come in ascending order; none where it does. */
 export function evolutionProblems(
@@ -59,6 +62,8 @@ export function evolutionProblems(
   const problems: string[] = []
   if (!isBackward && !isForward) return problems
   for (const each of rules.comparedVersions(earlier, isTransitive)) {
+    if (problems.length >= PROBLEMS_MAX) break
+    if (each.isIdentical) continue
     if (each.type !== type) {
       problems.push(`version ${each.version} is of the type ${each.type}, and the new schema of the type ${type}`)
       continue
@@ -74,5 +79,7 @@ export function evolutionProblems(
       ...forward.map((problem) => `version ${each.version} cannot read data of the new schema: ${problem}`),
     )
   }
-  return problems.slice(0, PROBLEMS_MAX)
+  return problems
+    .slice(0, PROBLEMS_MAX)
+    .map((problem) => (problem.length > PROBLEM_LENGTH_MAX ? `${problem.slice(0, PROBLEM_LENGTH_MAX)}…` : problem))
 }

@@ -1,8 +1,9 @@
 /**
- * JSON with nothing lost: numbers keep their digits, objects the order of their names. Schemas are kept and compared as
- * text, and `JSON.parse` would round a default of 2^63 − 1, and move names that look like numbers to the front.
+ * A lossless JSON parser: numbers keep their digits, and objects keep the order of their keys. Schemas are stored and compared
+ * as text, and `JSON.parse` would round a default of 2^63 − 1 and move numeric keys to the front.
  *
- * A name that comes twice in an object is an error, and so is nesting deeper than `DEPTH_MAX`.
+ * It accepts what Jackson accepts: if an object has a key twice, the last value counts. Unlike Jackson, it refuses text after
+ * the value.
  */
 
 /** A number as it was written. */
@@ -22,7 +23,18 @@ export class SchemaError extends Error {
   override readonly name = 'SchemaError'
 }
 
-export const DEPTH_MAX = 200
+/** Extensions of JSON that Jackson is configured to accept. */
+export interface JsonDialect {
+  /** Comments in the style of Java, as in Apache Avro. */
+  readonly allowsComments?: boolean
+  /** `NaN` and the infinities, as in Confluent's JSON Schemas. They become strings, which is how Jackson writes them. */
+  readonly allowsNonNumbers?: boolean
+}
+
+/** Jackson's default limit. */
+export const DEPTH_MAX = 1000
+/** Objects and arrays in one text. Each takes a hundred times its size in memory. */
+const CONTAINERS_MAX = 100_000
 
 export function isObject(value: Json | undefined): value is JsonObject {
   return value instanceof Map
@@ -33,8 +45,8 @@ export function isArray(value: Json | undefined): value is readonly Json[] {
 }
 
 /** @throws {SchemaError} with the line and what is wrong there. */
-export function parseJson(text: string): Json {
-  return new Reader(text).whole()
+export function parseJson(text: string, dialect: JsonDialect = {}): Json {
+  return new Reader(text, dialect).whole()
 }
 
 /** Without any space. */
@@ -56,7 +68,7 @@ export function sortedJson(value: Json): Json {
 
 /** Whole numbers with all their digits, others as the nearest double. */
 function plainNumber(text: string): string {
-  if (/^-?\d+$/.test(text)) return String(BigInt(text))
+  if (/^-?\d+$/.test(text)) return text === '-0' ? '0' : text
   const value = Number(text)
   if (!Number.isFinite(value)) return text
   return Number.isSafeInteger(value) ? String(BigInt(value)) : String(value)
@@ -65,37 +77,50 @@ function plainNumber(text: string): string {
 const SPACE = /[ \t\r\n]*/y
 const LITERAL = /(?:true|false|null)(?!\w)/y
 const NUMBER = /-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?(?![\w.])/y
-const STRING = /"(?:[^"\\\p{Cc}]|[\u007f-\u009f]|\\(?:["\\/bfnrt]|u[0-9a-fA-F]{4}))*"/uy
+// biome-ignore lint/suspicious/noControlCharactersInRegex: JSON forbids them in strings.
+const UNESCAPED = /[^"\\\u0000-\u001f]*/y
+const ESCAPE = /\\(?:["\\/bfnrt]|u[0-9a-fA-F]{4})/y
+const NON_NUMBER = /(?:NaN|[+-]?Infinity|[+-]INF)(?!\w)/y
+const LINE_COMMENT = /\/\/[^\r\n]*/y
 const literals: Readonly<Record<string, Json>> = { true: true, false: false, null: null }
 
 /** Goes through a text once. */
 class Reader {
   readonly #text: string
+  readonly #dialect: JsonDialect
   #at = 0
+  #containers = 0
 
-  constructor(text: string) {
+  constructor(text: string, dialect: JsonDialect) {
     this.#text = text
+    this.#dialect = dialect
   }
 
   whole(): Json {
     const value = this.#value(0)
-    this.#take(SPACE)
-    if (this.#at < this.#text.length) this.#fail('the end')
+    this.#skipSpace()
+    if (this.#at < this.#text.length) this.#fail('the end of the text')
     return value
   }
 
   #value(depth: number): Json {
     if (depth > DEPTH_MAX) throw new SchemaError(`the JSON is nested deeper than ${DEPTH_MAX} levels`)
-    this.#take(SPACE)
+    this.#skipSpace()
     const first = this.#text[this.#at]
+    if ((first === '{' || first === '[') && ++this.#containers > CONTAINERS_MAX)
+      throw new SchemaError(
+        `the JSON has more than ${CONTAINERS_MAX} objects and arrays; split the schema with references`,
+      )
     if (first === '{') return this.#object(depth)
     if (first === '[') return this.#array(depth)
-    if (first === '"') return this.#string('a text without raw control characters')
+    if (first === '"') return this.#string('a string')
     const literal = this.#take(LITERAL)
     if (literal !== '') return literals[literal]!
     const number = this.#take(NUMBER)
-    if (number === '') this.#fail('a value')
-    return new JsonNumber(number)
+    if (number !== '') return new JsonNumber(number)
+    const nonNumber = this.#dialect.allowsNonNumbers === true ? this.#take(NON_NUMBER) : ''
+    if (nonNumber === '') this.#fail('a value')
+    return nonNumber.replace('+', '').replace('INF', 'Infinity')
   }
 
   #object(depth: number): JsonObject {
@@ -103,9 +128,8 @@ class Reader {
     this.#at++
     if (this.#comes('}')) return members
     do {
-      this.#take(SPACE)
-      const name = this.#string('a name in double quotes')
-      if (members.has(name)) throw new SchemaError(`${this.#line()}: ${JSON.stringify(name)} comes twice in one object`)
+      this.#skipSpace()
+      const name = this.#string('a key in double quotes')
       if (!this.#comes(':')) this.#fail('a colon')
       members.set(name, this.#value(depth + 1))
     } while (this.#comes(','))
@@ -123,15 +147,33 @@ class Reader {
     return items
   }
 
-  #string(wanted: string): string {
-    const token = this.#take(STRING)
-    if (token === '') this.#fail(wanted)
-    return JSON.parse(token) as string
+  #string(expected: string): string {
+    const start = this.#at
+    if (this.#text[start] !== '"') this.#fail(expected)
+    this.#at++
+    do this.#take(UNESCAPED)
+    while (this.#take(ESCAPE) !== '')
+    if (this.#text[this.#at] !== '"')
+      this.#fail('a closing quote (escape line breaks, tabs and backslashes in a string)')
+    return JSON.parse(this.#text.slice(start, ++this.#at)) as string
+  }
+
+  #skipSpace(): void {
+    do this.#take(SPACE)
+    while (this.#dialect.allowsComments === true && this.#skipComment())
+  }
+
+  #skipComment(): boolean {
+    if (!this.#text.startsWith('/*', this.#at)) return this.#take(LINE_COMMENT) !== ''
+    const end = this.#text.indexOf('*/', this.#at + 2)
+    if (end < 0) this.#fail('a comment that ends with */')
+    this.#at = end + 2
+    return true
   }
 
   /** Takes the mark if it is next. */
   #comes(mark: string): boolean {
-    this.#take(SPACE)
+    this.#skipSpace()
     if (this.#text[this.#at] !== mark) return false
     this.#at++
     return true
@@ -144,13 +186,11 @@ class Reader {
     return token
   }
 
-  #line(): string {
-    return `line ${this.#text.slice(0, this.#at).split('\n').length}`
-  }
-
-  #fail(wanted: string): never {
-    const found = this.#text.slice(this.#at, this.#at + 20)
-    const what = found === '' ? 'the text ends' : `there is ${JSON.stringify(found)}`
-    throw new SchemaError(`no JSON: in ${this.#line()} ${what} where ${wanted} belongs`)
+  #fail(expected: string): never {
+    let line = 1
+    for (let at = 0; at < this.#at; at++) if (this.#text[at] === '\n') line++
+    const rest = this.#text.slice(this.#at, this.#at + 20)
+    const found = rest === '' ? 'the end of the text' : JSON.stringify(rest)
+    throw new SchemaError(`invalid JSON in line ${line}: expected ${expected}, but found ${found}`)
   }
 }

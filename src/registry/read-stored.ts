@@ -7,16 +7,25 @@ import type { SchemaReference, SchemaType, StoredSchema } from './stored-schema.
 
 /** A schema may use so many others, counting those that these use. */
 const DEPENDENCIES_MAX = 1000
+/** Of all of them together, because they are parsed together. */
+const DEPENDENCIES_LENGTH_MAX = 8 * 1024 * 1024
 
 /** What is referred to, and what that refers to, each once, after those that it uses itself. @throws {SchemaError} */
 export function dependenciesOf(state: RegistryState, references: readonly SchemaReference[]): readonly Dependency[] {
   const found = new Map<string, Dependency | undefined>()
+  const counted = new Set<string>()
+  let length = 0
   const visit = ({ name, subject, version }: SchemaReference): void => {
     const place = JSON.stringify([name, subject, version])
     if (found.has(place)) return
     if (found.size >= DEPENDENCIES_MAX) throw new SchemaError(`it uses more than ${DEPENDENCIES_MAX} other schemas`)
     const schema = version === -1 ? state.versions(subject, 'existing').at(-1) : state.find(subject, version)
-    if (schema === undefined) throw new SchemaError(`it refers to version ${version} of ${subject}, which is not there`)
+    if (schema === undefined)
+      throw new SchemaError(`it refers to version ${version} of ${subject}, which does not exist`)
+    if (!counted.has(schema.schema)) length += schema.schema.length
+    counted.add(schema.schema)
+    if (length > DEPENDENCIES_LENGTH_MAX)
+      throw new SchemaError(`the schemas that it uses have more than ${DEPENDENCIES_LENGTH_MAX} characters`)
     // Marks it first, so that a cycle ends here.
     found.set(place, undefined)
     for (const each of schema.references) visit(each)
@@ -42,9 +51,38 @@ export function readStored(
   isNormalised = false,
 ): ReadableSchema | undefined {
   const format = formatOf(formats, stored.type)
+  return unlessInvalid(() =>
+    format.read(stored.schema, { dependencies: dependenciesOf(state, stored.references), isNormalised, isNew: false }),
+  )
+}
+
+/** How a schema is written. */
+export interface Spelling {
+  readonly isNormalised: boolean
+  /** With its references written out. */
+  readonly isResolved: boolean
+}
+
+/** A stored schema as this registry would write it. Returns undefined if it is invalid here, or has no such spelling. */
+export function spellingOf(
+  state: RegistryState,
+  stored: StoredSchema,
+  formats: SchemaFormats,
+  { isNormalised, isResolved }: Spelling,
+): string | undefined {
+  const key = `${isNormalised} ${isResolved}`
+  const known = state.spellings.get(stored) ?? new Map<string, string>()
+  if (known.has(key)) return known.get(key)
+  const readable = readStored(state, stored, formats, isNormalised)
+  const text = isResolved ? unlessInvalid(() => readable?.resolvedText?.()) : readable?.text
+  // Mostly it is the stored text, which need not be kept twice.
+  if (text !== undefined) state.spellings.set(stored, known.set(key, text === stored.schema ? stored.schema : text))
+  return text
+}
+
+function unlessInvalid<T>(work: () => T): T | undefined {
   try {
-    const dependencies = dependenciesOf(state, stored.references)
-    return format.read(stored.schema, { dependencies, isNormalised, isNew: false })
+    return work()
   } catch (error) {
     if (error instanceof SchemaError) return undefined
     throw error

@@ -16,10 +16,16 @@ export class RegistryState {
   readonly #subjects = new Map<string, Map<number, StoredSchema>>()
   readonly #byId = new Map<number, Set<StoredSchema>>()
   readonly #idOfContent = new Map<string, number>()
+  /** The versions that have a reference, by `placeKey` of what it points to. */
+  readonly #referrers = new Map<string, Set<StoredSchema>>()
+  /** The highest version that each subject has had since it was last empty. */
+  readonly #highestVersions = new Map<string, number>()
   readonly #configs = new Map<string | null, StoredSettings>()
   readonly #modes = new Map<string | null, StoredSettings>()
   readonly #claims = new Set<number>()
   #maxId = 0
+  /** Other spellings of stored schemas, which `read-stored.ts` computes once. */
+  readonly spellings = new WeakMap<StoredSchema, Map<string, string>>()
 
   /** Returns the reason if the record is ignored. */
   apply(record: RegistryRecord): string | undefined {
@@ -60,8 +66,7 @@ export class RegistryState {
 
   /** In ascending order; none of a subject that is not there. */
   versions(subject: string, which: WhichVersions): readonly StoredSchema[] {
-    const all = [...(this.#subjects.get(subject)?.values() ?? [])]
-    return which === 'all' ? all : all.filter(({ isDeleted }) => isDeleted === (which === 'deleted'))
+    return selected(this.#subjects.get(subject)?.values() ?? [], which)
   }
 
   /** Also a deleted one. */
@@ -83,14 +88,9 @@ export class RegistryState {
     return this.#maxId
   }
 
-  /** Versions that use this one. */
-  referencesTo({ subject, version }: Pick<StoredSchema, 'subject' | 'version'>): readonly StoredSchema[] {
-    return [...this.#subjects.values()].flatMap((versions) =>
-      [...versions.values()].filter(
-        ({ isDeleted, references }) =>
-          !isDeleted && references.some((each) => each.subject === subject && each.version === version),
-      ),
-    )
+  /** The versions that have a reference to this one. */
+  referencesTo(place: Pick<StoredSchema, 'subject' | 'version'>, which: WhichVersions): readonly StoredSchema[] {
+    return selected(this.#referrers.get(placeKey(place)) ?? [], which)
   }
 
   /** Of that subject alone; null is for all that have none of their own. */
@@ -109,7 +109,7 @@ export class RegistryState {
       if (before !== undefined) this.#remove(before)
       return undefined
     }
-    const [other] = this.withId(value.id)
+    const [other] = this.#byId.get(value.id) ?? []
     if (other !== undefined && other !== before && other.schema !== value.schema) {
       return `its id ${value.id} belongs to version ${other.version} of ${other.subject} already, which is another schema`
     }
@@ -122,10 +122,14 @@ export class RegistryState {
     const before = this.find(subject, version)
     if (before !== undefined) this.#forget(before)
     const versions = this.#subjects.get(subject) ?? new Map<number, StoredSchema>()
-    const isLast = before !== undefined || [...versions.keys()].every((each) => each < version)
+    const highest = this.#highestVersions.get(subject) ?? 0
+    const isLast = before !== undefined || version > highest
+    this.#highestVersions.set(subject, Math.max(highest, version))
     versions.set(version, schema)
     this.#subjects.set(subject, isLast ? versions : new Map([...versions].sort(([a], [b]) => a - b)))
     this.#byId.set(id, (this.#byId.get(id) ?? new Set()).add(schema))
+    for (const key of schema.references.map(placeKey))
+      this.#referrers.set(key, (this.#referrers.get(key) ?? new Set()).add(schema))
     this.#idOfContent.set(contentKey(schema), id)
     this.#maxId = Math.max(this.#maxId, id)
   }
@@ -134,10 +138,16 @@ export class RegistryState {
     this.#forget(schema)
     const versions = this.#subjects.get(schema.subject)
     versions?.delete(schema.version)
-    if (versions?.size === 0) this.#subjects.delete(schema.subject)
+    if (versions?.size !== 0) return
+    this.#subjects.delete(schema.subject)
+    this.#highestVersions.delete(schema.subject)
   }
 
   #forget(schema: StoredSchema): void {
+    for (const key of schema.references.map(placeKey)) {
+      this.#referrers.get(key)?.delete(schema)
+      if (this.#referrers.get(key)?.size === 0) this.#referrers.delete(key)
+    }
     const others = this.#byId.get(schema.id)
     others?.delete(schema)
     if (others?.size !== 0) return
@@ -147,9 +157,17 @@ export class RegistryState {
   }
 }
 
+function selected(schemas: Iterable<StoredSchema>, which: WhichVersions): readonly StoredSchema[] {
+  return [...schemas].filter(({ isDeleted }) => which === 'all' || isDeleted === (which === 'deleted'))
+}
+
 function set(settings: Map<string | null, StoredSettings>, subject: string | null, value: StoredSettings | null): void {
   if (value === null) settings.delete(subject)
   else settings.set(subject, value)
+}
+
+function placeKey({ subject, version }: Pick<StoredSchema, 'subject' | 'version'>): string {
+  return `${version}/${subject}`
 }
 
 function contentKey({ type, references, metadata = null, ruleSet = null, schema }: SchemaContent): string {

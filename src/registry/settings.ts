@@ -3,7 +3,7 @@
 import type { Outcome } from '../client/outcomes.ts'
 import type { Address } from '../world/network.ts'
 import type { SchemaFormats } from './formats/format.ts'
-import type { Answer } from './requests/answers.ts'
+import type { Answer, RegistryIdentity, TimeLimit } from './requests/answers.ts'
 import type { RegistryRequest } from './requests/dispatch.ts'
 import { type RegistryRules, registryRules } from './rules.ts'
 
@@ -25,6 +25,10 @@ export interface RegistryOptions {
   readonly changeTimeoutMs?: number
   /** Receives elections (`info`), ignored records and problems with the cluster (`warn`). Default: discards them. */
   readonly log?: (level: 'info' | 'warn', message: string) => void
+  /** Bounds the time of each request that parses schemas. Default: no limit. */
+  readonly timeLimit?: TimeLimit
+  /** Reported at `/v1/metadata`. Default: both `unknown`. */
+  readonly identity?: RegistryIdentity
   readonly rules?: RegistryRules
 }
 
@@ -41,6 +45,8 @@ export function registrySettings(options: RegistryOptions): RegistrySettings {
     sessionTimeoutMs: 10_000,
     changeTimeoutMs: 30_000,
     log: () => undefined,
+    timeLimit: (work) => work(),
+    identity: { kafkaClusterId: 'unknown', version: 'unknown' },
     rules: registryRules,
     ...options,
   }

@@ -36,7 +36,7 @@ test('samsa registry answers over HTTP until a signal ends it', async () => {
   expect(await ask('GET', '/subjects/shop%2Forders%20%C3%A9/versions/1')).toMatchObject({ body: { id: 1 } })
   expect(await ask('GET', '/subjects/%zz')).toMatchObject({ status: 400, body: { error_code: 400 } })
   expect(await ask('POST', '/subjects/a/versions', '{"sch')).toMatchObject({
-    ...{ status: 400, body: { message: expect.stringContaining('the body is no JSON') } },
+    ...{ status: 400, body: { message: expect.stringContaining('the body is not valid JSON') } },
   })
   expect(await ask('GET', '/schemas/ids/7')).toMatchObject({ status: 404, body: { error_code: 40403 } })
   expect(await ask('GET', '/schemas/ids/1/schema')).toMatchObject({ body: 'string' })
@@ -49,7 +49,11 @@ test('samsa registry answers over HTTP until a signal ends it', async () => {
   const large = JSON.stringify({ schema: JSON.stringify({ type: 'string', doc: 'x'.repeat(5_000_000) }) })
   expect(await ask('POST', '/subjects/a/versions', large)).toMatchObject({ status: 422, body: { error_code: 42209 } })
   expect(await tooLarge(`${address}/subjects/a/versions`)).toBe(413)
-  expect(await ask('GET', '/subjects')).toMatchObject({ status: 200 })
+  expect(await ask('POST', '/subjects/a/versions', `[${'0,'.repeat(200_000)}0]`)).toMatchObject({ status: 413 })
+  expect(await fetch(`${address}/subjects`, { method: 'HEAD' })).toMatchObject({ status: 200 })
+  expect(await ask('GET', '/v1/metadata/id')).toMatchObject({
+    body: { scope: { clusters: { 'kafka-cluster': cluster.clusterId, 'schema-registry-cluster': 'schema-registry' } } },
+  })
   registry.child.kill('SIGTERM')
   expect(await registry.ended).toMatchObject({ code: 0 })
   expect(registry.stderr).not.toMatch(/warn|error/)

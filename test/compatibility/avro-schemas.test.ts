@@ -6,13 +6,17 @@
 import { expect, it } from 'vitest'
 import { drawnPairs } from './avro/drawn-schemas.ts'
 import { avroIsMissing, compareWithAvro } from './avro/oracle.ts'
+import { unusualSchemas } from './avro/unusual-schemas.ts'
 
 const missing = await avroIsMissing()
 
 it.skipIf(missing !== undefined)(
   `Apache Avro answers as the registry does${missing === undefined ? '' : ` (${missing})`}`,
   async () => {
-    const { counts, differences } = await compareWithAvro(drawnPairs(300, 1))
+    const { counts, differences } = await compareWithAvro([
+      ...drawnPairs(300, 1),
+      ...unusualSchemas.map(([, schema, text]) => [schema, text] as const),
+    ])
     expect(differences).toEqual([])
     expect(Math.min(counts.yes, counts.no, counts.refused)).toBeGreaterThan(30)
   },

@@ -82,7 +82,7 @@ const family = fc
 
 function parsed(keywords: Keywords): JsonSchema {
   const text = JSON.stringify({ $schema: 'https://json-schema.org/draft/2020-12/schema', ...keywords })
-  return new JsonSchema(text, { dependencies: [], isNew: true, isNormalised: false }, (work) => work())
+  return new JsonSchema(text, { dependencies: [], isNew: true, isNormalised: false })
 }
 
 function verdictsOf(keywords: Keywords): readonly boolean[] {

@@ -3,7 +3,7 @@
 import { request as httpRequest } from 'node:http'
 import type { Forward } from '../../registry/settings.ts'
 import { messageOf } from '../command-error.ts'
-import { bodyOf, CONTENT_TYPE, FORWARDED_HEADER } from './http-messages.ts'
+import { bytesOf, CONTENT_TYPE, FORWARDED_HEADER } from './http-messages.ts'
 
 /** A writer whose machine is gone never refuses a connection; its successor should get the change in time. */
 const CONNECT_MS = 3000
@@ -30,7 +30,7 @@ export const httpForward: Forward = ({ host, port }, { method, path, query, body
       agent: false,
       signal,
       timeout: CONNECT_MS,
-      path: `/${path.map(encodeURIComponent).join('/')}?${new URLSearchParams([...query])}`,
+      path: `/${path.map(encodeURIComponent).join('/')}?${new URLSearchParams(query as Iterable<[string, string]>)}`,
       headers: {
         'content-type': CONTENT_TYPE,
         'content-length': Buffer.byteLength(text),
@@ -45,9 +45,9 @@ export const httpForward: Forward = ({ host, port }, { method, path, query, body
     request.on('timeout', () => isConnected || request.destroy(new Error(`no connection within ${CONNECT_MS} ms`)))
     request.on('error', fail)
     request.on('response', (response) => {
-      bodyOf(response)
+      bytesOf(response)
         .then((answer) =>
-          resolve({ kind: 'ok', value: { status: response.statusCode!, body: JSON.parse(answer ?? '') } }),
+          resolve({ kind: 'ok', value: { status: response.statusCode!, body: JSON.parse(answer?.toString() ?? '') } }),
         )
         .catch(fail)
     })

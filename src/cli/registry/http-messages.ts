@@ -7,14 +7,17 @@ export const CONTENT_TYPE = 'application/vnd.schemaregistry.v1+json'
 export const FORWARDED_HEADER = 'x-samsa-forwarded-to'
 export const BODY_BYTES_MAX = 10 * 1024 * 1024
 
-/** Without a byte order mark. Undefined if the body is too large; the rest of it is dropped. */
-export async function bodyOf(message: IncomingMessage): Promise<string | undefined> {
+/** Reads the body for as long as `admits` accepts its size so far. Otherwise it drops the rest and returns undefined. */
+export async function bytesOf(
+  message: IncomingMessage,
+  admits = (bytes: number) => bytes <= BODY_BYTES_MAX,
+): Promise<Buffer | undefined> {
   const chunks: Buffer[] = []
   let bytes = 0
   for await (const chunk of message as AsyncIterable<Buffer>) {
     bytes += chunk.length
-    if (bytes > BODY_BYTES_MAX) return undefined
+    if (!admits(bytes)) return undefined
     chunks.push(chunk)
   }
-  return new TextDecoder().decode(Buffer.concat(chunks))
+  return Buffer.concat(chunks)
 }

@@ -1,77 +1,81 @@
-/**
- * The registry over HTTP: what is in a request is decoded, bounded and handed on; answers are JSON in the content type that
- * Confluent's clients know.
- */
+/** The registry's HTTP server. It decodes and limits requests, and sends JSON with the content type that Confluent's clients expect. */
 
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http'
-import { DEPTH_MAX } from '../../registry/json.ts'
-import { type Answer, refusal } from '../../registry/requests/answers.ts'
+import { type Answer, Refusal, refusal } from '../../registry/requests/answers.ts'
 import type { RegistryRequest } from '../../registry/requests/dispatch.ts'
 import { sayLogLine } from '../log-lines.ts'
-import { BODY_BYTES_MAX, bodyOf, CONTENT_TYPE, FORWARDED_HEADER } from './http-messages.ts'
+import { BODY_BYTES_MAX, bytesOf, CONTENT_TYPE, FORWARDED_HEADER } from './http-messages.ts'
+import { parseBody } from './json-body.ts'
 
 type Handle = (request: RegistryRequest) => Promise<Answer>
 
+/** The bodies of all requests in progress. Small bodies are always accepted. */
+const HELD_BYTES_MAX = 64 * 1024 * 1024
+const SMALL_BODY_BYTES = 65_536
+
 /** A server that is not listening yet. */
 export function registryServer(handle: Handle): Server {
+  let heldBytes = 0
   return createServer((request, response) => {
-    respond(handle, request).then(
-      (answer) => send(response, request, answer),
-      (error: unknown) => {
-        // A client that went away while it was sending wants no answer.
-        if (request.destroyed && !request.complete) return
-        sayLogLine('error', `${request.method} ${request.url}: ${error instanceof Error ? error.stack : String(error)}`)
-        send(response, request, refusal('topicFailed', 'a bug in samsa; its log says more'))
-      },
-    )
+    let ownBytes = 0
+    const admits = (bytes: number): boolean => {
+      heldBytes += bytes - ownBytes
+      ownBytes = bytes
+      return bytes <= SMALL_BODY_BYTES || (bytes <= BODY_BYTES_MAX && heldBytes <= HELD_BYTES_MAX)
+    }
+    bytesOf(request, admits)
+      .then((bytes) => (bytes === undefined ? notAdmitted(ownBytes) : handle(decoded(request, bytes))))
+      .finally(() => admits(0))
+      .then(
+        (answer) => send(response, request, answer),
+        (error: unknown) => fail(response, request, error),
+      )
   })
 }
 
-async function respond(handle: Handle, request: IncomingMessage): Promise<Answer> {
-  const address = decodedAddress(request.url ?? '/')
-  if (address === undefined) return refusal('badRequest', `the address ${request.url} has a % that is no code`)
-  const text = await bodyOf(request)
-  if (text === undefined) {
-    return refusal('bodyTooLarge', `the body has more than ${BODY_BYTES_MAX} bytes, and topics take no such records`)
-  }
-  const body = text.trim() === '' ? undefined : parsed(text)
-  if (body instanceof SyntaxError) return refusal('badRequest', `the body is no JSON: ${body.message}`)
-  if (isDeeperThan(DEPTH_MAX, body)) return refusal('badRequest', `the body is nested deeper than ${DEPTH_MAX} levels`)
-  const forwardedTo = request.headers[FORWARDED_HEADER]
-  return handle({
-    method: request.method ?? 'GET',
-    ...address,
-    body,
+function notAdmitted(bytes: number): Answer {
+  if (bytes <= BODY_BYTES_MAX) return refusal('timedOut', 'too many large requests are in progress; try again later')
+  return refusal('bodyTooLarge', `the body has more than ${BODY_BYTES_MAX} bytes; split the schema with references`)
+}
+
+/** @throws {Refusal} */
+function decoded({ method = 'GET', url = '/', headers }: IncomingMessage, bytes: Buffer): RegistryRequest {
+  const forwardedTo = headers[FORWARDED_HEADER]
+  return {
+    method,
+    ...decodedUrl(url),
+    body: parseBody(bytes, headers['content-type']),
     ...(typeof forwardedTo === 'string' ? { forwardedTo } : {}),
-  })
+  }
 }
 
-/** Split before it is decoded, because a subject may have slashes. Undefined where it cannot be decoded. */
-function decodedAddress(url: string): Pick<RegistryRequest, 'path' | 'query'> | undefined {
-  const [path = '', query = ''] = url.split(/\?(.*)/s)
+/** The path is split before it is decoded, because a subject may contain slashes. @throws {Refusal} */
+function decodedUrl(url: string): Pick<RegistryRequest, 'path' | 'query'> {
+  // Node reads unescaped bytes as Latin-1, but clients mean UTF-8.
+  const escaped = url.replace(/[\x80-\xff]/g, (byte) => `%${byte.charCodeAt(0).toString(16)}`)
+  const [path = '', query = ''] = escaped.split(/\?(.*)/s)
   try {
     const parts = path.replace(/^\/|\/$/g, '').split('/')
-    return { path: parts.map(decodeURIComponent), query: new Map(new URLSearchParams(query)) }
+    return { path: parts.map(decodeURIComponent), query: new URLSearchParams(query) }
   } catch {
-    return undefined
+    throw new Refusal('badRequest', `the path ${path} is not percent-encoded UTF-8`)
   }
 }
 
-function isDeeperThan(levels: number, json: unknown): boolean {
-  if (typeof json !== 'object' || json === null) return false
-  return levels === 0 || Object.values(json).some((each) => isDeeperThan(levels - 1, each))
+function fail(response: ServerResponse, request: IncomingMessage, error: unknown): void {
+  if (error instanceof Refusal) return send(response, request, error.answer)
+  // The client went away while it was sending.
+  if (request.destroyed && !request.complete) return
+  sayLogLine('error', `${request.method} ${request.url}: ${error instanceof Error ? error.stack : String(error)}`)
+  send(response, request, refusal('topicFailed', 'this is a bug in samsa; the log of the registry has the details'))
 }
 
-function parsed(text: string): unknown {
-  try {
-    return JSON.parse(text)
-  } catch (error) {
-    return error
-  }
-}
-
-function send(response: ServerResponse, request: IncomingMessage, { status, body, isVerbatim }: Answer): void {
-  const isWhole = request.complete
-  response.writeHead(status, { 'content-type': CONTENT_TYPE, ...(isWhole ? {} : { connection: 'close' }) })
+/** Node leaves out the body of a response to HEAD. */
+function send(response: ServerResponse, request: IncomingMessage, { status, body, isVerbatim, allow }: Answer): void {
+  response.writeHead(status, {
+    'content-type': CONTENT_TYPE,
+    ...(allow === undefined ? {} : { allow }),
+    ...(request.complete ? {} : { connection: 'close' }),
+  })
   response.end(isVerbatim === true ? body : `${JSON.stringify(body)}\n`)
 }

@@ -1,36 +1,48 @@
-/**
- * Whether the default of a field is a value of its type, as Apache Avro 1.12 sees it: of a union any branch will do, and a
- * record that is not complete yet has no values.
- */
+/** Checks that the default of a field is a value of its type. As in Apache Avro 1.12, it may belong to any branch of a union. */
 
-import { isArray, isObject, type Json, JsonNumber, type JsonObject, jsonText, SchemaError } from '../json.ts'
-import type { AvroType, Field, RecordType } from './schema.ts'
+import { isArray, isObject, type Json, JsonNumber, type JsonObject, SchemaError } from '../json.ts'
+import { excerpt } from './attributes.ts'
+import { type AvroType, type Field, fullName, type RecordType } from './schema.ts'
 
-/** Records that have records as their defaults make a short text stand for very much, and very deep. */
-const VALUES_MAX = 200_000
-const RECORDS_DEEP_MAX = 200
+/** A default of a record takes missing fields from their own defaults, so a short text can expand to a huge or deep value. */
+const VALUES_MAX = 1_000_000
+const DEPTH_MAX = 1000
 
 /** Checks the defaults of one schema. */
 export class DefaultCheck {
-  readonly #open: ReadonlySet<AvroType>
-  #left = VALUES_MAX
-  #recordsDeep = 0
+  /** The fields whose defaults are being expanded. A default that needs itself is not a value. */
+  readonly #expanding = new Set<Field>()
+  #valuesLeft = VALUES_MAX
+  #depth = 0
 
-  /** `open` are the records whose fields are being parsed. */
-  constructor(open: ReadonlySet<AvroType>) {
-    this.#open = open
+  /** @throws {SchemaError} if a field of the record has an invalid default. */
+  check(record: RecordType): void {
+    for (const field of record.fields.values()) {
+      if (field.default === undefined || this.#hasValidDefault(field)) continue
+      const what = `the field ${field.name} of the record ${fullName(record)}`
+      throw new SchemaError(
+        `${what} has the default ${excerpt(field.default)}, which is not a valid ${field.type.kind}`,
+      )
+    }
   }
 
-  /** @throws {SchemaError} where the field has a default that is none. */
-  check({ name, type, default: value }: Field, where: string): void {
-    if (value === undefined || this.#isValueOf(type, value)) return
-    const text = jsonText(value)
-    const shown = text.length > 80 ? `${text.slice(0, 80)}…` : text
-    throw new SchemaError(`the field ${name} ${where} has the default ${shown}, which is no ${type.kind}`)
+  #hasValidDefault(field: Field): boolean {
+    if (field.default === undefined || this.#expanding.has(field)) return false
+    this.#expanding.add(field)
+    const isValid = this.#isValueOf(field.type, field.default)
+    this.#expanding.delete(field)
+    return isValid
   }
 
   #isValueOf(type: AvroType, value: Json): boolean {
-    if (this.#left-- <= 0) throw new SchemaError(`its defaults stand for more than ${VALUES_MAX} values`)
+    if (this.#valuesLeft-- <= 0) throw new SchemaError(`its defaults expand to more than ${VALUES_MAX} values`)
+    if (++this.#depth > DEPTH_MAX) throw new SchemaError(`a default is nested deeper than ${DEPTH_MAX} levels`)
+    const isValid = this.#matches(type, value)
+    this.#depth--
+    return isValid
+  }
+
+  #matches(type: AvroType, value: Json): boolean {
     switch (type.kind) {
       case 'null':
         return value === null
@@ -55,21 +67,16 @@ export class DefaultCheck {
       case 'union':
         return type.branches.some((branch) => this.#isValueOf(branch, value))
       case 'record':
-        return !this.#open.has(type) && isObject(value) && this.#isRecord(type, value)
+        return isObject(value) && this.#isRecord(type, value)
     }
   }
 
   #isRecord({ fields }: RecordType, record: JsonObject): boolean {
-    if (++this.#recordsDeep > RECORDS_DEEP_MAX)
-      throw new SchemaError(`a default is deeper than ${RECORDS_DEEP_MAX} records`)
-    const isWhole = fields.every((field) => this.#isMember(field, record))
-    this.#recordsDeep--
-    return isWhole
-  }
-
-  #isMember({ name, type, default: fallback }: Field, record: JsonObject): boolean {
-    const value = record.get(name) ?? fallback
-    return value !== undefined && this.#isValueOf(type, value)
+    for (const field of fields.values()) {
+      const value = record.get(field.name)
+      if (!(value === undefined ? this.#hasValidDefault(field) : this.#isValueOf(field.type, value))) return false
+    }
+    return true
   }
 }
 

@@ -5,8 +5,16 @@
  * (`SchemaCompatibility`): names are compared without their namespaces, and the aliases of the reader count.
  */
 
-import type { AvroType, EnumType, Field, RecordType } from './schema.ts'
-import { fullName, isNamed } from './schema.ts'
+import { SchemaError } from '../json.ts'
+import {
+  type AvroType,
+  type EnumType,
+  type Field,
+  fullName,
+  isNamed,
+  type RecordType,
+  type UnionType,
+} from './schema.ts'
 
 /** What a reader's type also takes. */
 const promotions: Readonly<Record<string, readonly string[]>> = {
@@ -19,6 +27,8 @@ const promotions: Readonly<Record<string, readonly string[]>> = {
 
 /** Named types that hold one another in a longer chain than this are not compared to their end. */
 const DEPTH_MAX = 1000
+/** Each comparison of two types is remembered. A schema that fits into a record has fewer types. */
+const PAIRS_MAX = 500_000
 const PROBLEMS_MAX = 50
 
 /** Why `reader` cannot read all that `writer` writes, a sentence each; none where it can. */
@@ -29,6 +39,8 @@ export function readingProblems(reader: AvroType, writer: AvroType): readonly st
 class Comparison {
   /** By reader and writer; of those that are being compared, nothing is held against them yet. */
   readonly #known = new Map<AvroType, Map<AvroType, readonly string[]>>()
+  readonly #branches = new Map<UnionType, ReadonlyMap<string, readonly AvroType[]>>()
+  #pairs = 0
 
   problems(reader: AvroType, writer: AvroType, place: string, depth: number): readonly string[] {
     const ofReader = this.#known.get(reader) ?? new Map<AvroType, readonly string[]>()
@@ -36,6 +48,8 @@ class Comparison {
     const known = ofReader.get(writer)
     if (known !== undefined) return known
     if (depth > DEPTH_MAX) return [`${at(place)}types hold one another in a chain longer than ${DEPTH_MAX}`]
+    if (++this.#pairs > PAIRS_MAX)
+      throw new SchemaError('the schemas are too complex to compare; simplify them, or set the level to NONE')
     ofReader.set(writer, [])
     // What is wrong in a type is wrong wherever it is used.
     const found = this.#compare(reader, writer, place, depth + 1).slice(0, PROBLEMS_MAX)
@@ -48,7 +62,8 @@ class Comparison {
       return writer.branches.flatMap((branch) => this.problems(reader, branch, place, depth))
     }
     if (reader.kind === 'union') {
-      if (reader.branches.some((branch) => this.problems(branch, writer, place, depth).length === 0)) return []
+      if (this.#candidates(reader, writer).some((branch) => this.problems(branch, writer, place, depth).length === 0))
+        return []
       return [`${at(place)}${shown(writer)} is written, and no branch of the reader's union takes it`]
     }
     if (reader.kind === 'array' && writer.kind === 'array') {
@@ -67,19 +82,27 @@ class Comparison {
     return [...(isSame ? [] : [renamed]), ...this.#contentProblems(reader, writer, place, depth)]
   }
 
+  /** The branches that could read the type: those with its name or an alias for it, or else those without a name. */
+  #candidates(union: UnionType, writer: AvroType): readonly AvroType[] {
+    const byName = this.#branches.get(union) ?? branchesByName(union)
+    this.#branches.set(union, byName)
+    const names = isNamed(writer) ? [writer.name, fullName(writer)] : ['']
+    return names.flatMap((name) => byName.get(name) ?? [])
+  }
+
   #contentProblems(reader: AvroType, writer: AvroType, place: string, depth: number): readonly string[] {
     if (reader.kind === 'fixed' && writer.kind === 'fixed' && reader.size !== writer.size) {
       return [`${at(place)}${shown(writer)} has ${writer.size} bytes, and the reader wants ${reader.size}`]
     }
     if (reader.kind === 'enum' && writer.kind === 'enum') return unknownSymbols(reader, writer, place)
     if (reader.kind !== 'record' || writer.kind !== 'record') return []
-    return reader.fields.flatMap((field) => this.#fieldProblems(field, writer, place, depth))
+    return [...reader.fields.values()].flatMap((field) => this.#fieldProblems(field, writer, place, depth))
   }
 
   #fieldProblems(field: Field, writer: RecordType, place: string, depth: number): readonly string[] {
     const inside = place === '' ? field.name : `${place}.${field.name}`
     const names = new Set([field.name, ...field.aliases])
-    const written = writer.fields.filter(({ name }) => names.has(name))
+    const written = [...names].flatMap((name) => writer.fields.get(name) ?? [])
     if (written.length > 1) {
       const which = written.map(({ name }) => name).join(' and ')
       return [`${at(inside)}the writer has ${which}, and by its aliases the reader's field could be either`]
@@ -90,10 +113,23 @@ class Comparison {
   }
 }
 
+function branchesByName({ branches }: UnionType): ReadonlyMap<string, readonly AvroType[]> {
+  const byName = new Map<string, AvroType[]>()
+  for (const branch of branches) {
+    for (const name of isNamed(branch) ? [branch.name, ...branch.aliases] : ['']) {
+      if (!byName.has(name)) byName.set(name, [])
+      byName.get(name)!.push(branch)
+    }
+  }
+  return byName
+}
+
 function unknownSymbols(reader: EnumType, writer: EnumType, place: string): readonly string[] {
-  const unknown = writer.symbols.filter((symbol) => !reader.symbols.includes(symbol))
+  const unknown = [...writer.symbols].filter((symbol) => !reader.symbols.has(symbol))
   if (unknown.length === 0 || reader.default !== undefined) return []
-  return [`${at(place)}the reader's ${shown(reader)} does not know ${unknown.join(', ')}, and has no default`]
+  return [
+    `${at(place)}the reader's ${shown(reader)} does not know ${unknown.slice(0, 20).join(', ')}${unknown.length > 20 ? ' and more' : ''}, and has no default`,
+  ]
 }
 
 function shown(type: AvroType): string {

@@ -44,12 +44,12 @@ export interface RecordType extends Named {
   /** Declared as an `error`, which is the same but for its name. */
   readonly isError: boolean
   /** Complete once the schema is parsed: a record may hold itself. */
-  readonly fields: readonly Field[]
+  readonly fields: ReadonlyMap<string, Field>
 }
 
 export interface EnumType extends Named {
   readonly kind: 'enum'
-  readonly symbols: readonly string[]
+  readonly symbols: ReadonlySet<string>
   /** What a reader takes a symbol for that it does not know. */
   readonly default: string | undefined
 }

@@ -5,8 +5,17 @@
  * A *normalised* text goes further: full names everywhere, and additional properties in alphabetical order.
  */
 
-import { isArray, isObject, type Json, JsonNumber, type JsonObject, sortedJson } from '../json.ts'
-import { type AvroType, type Field, fullName, isNamed, type NamedType, type Names } from './schema.ts'
+import {
+  DEPTH_MAX,
+  isArray,
+  isObject,
+  type Json,
+  JsonNumber,
+  type JsonObject,
+  SchemaError,
+  sortedJson,
+} from '../json.ts'
+import { type AvroType, type Field, fullName, isNamed, type NamedType, type Names, primitives } from './schema.ts'
 
 export interface TextOptions {
   /** Declared elsewhere, and so only named here. Default: none. */
@@ -24,13 +33,27 @@ type Member = readonly [name: string, text: string]
 class Writer {
   readonly #declared: Set<string>
   readonly #isNormalised: boolean
+  #depth = 0
 
   constructor(declared: Set<string>, isNormalised: boolean) {
     this.#declared = declared
     this.#isNormalised = isNormalised
   }
 
+  /** A type is written out where it is first used, so types that are declared side by side may nest without limit. */
   type(type: AvroType, around: string): string {
+    const levels = type.kind === 'record' ? 3 : 1
+    this.#depth += levels
+    if (this.#depth > DEPTH_MAX)
+      throw new SchemaError(
+        `with each type declared where it is first used, it is nested deeper than ${DEPTH_MAX} levels`,
+      )
+    const text = this.#textOf(type, around)
+    this.#depth -= levels
+    return text
+  }
+
+  #textOf(type: AvroType, around: string): string {
     if (type.kind === 'union') return `[${type.branches.map((branch) => this.type(branch, around)).join(',')}]`
     if (isNamed(type)) return this.#named(type, around)
     const parts: Member[] = []
@@ -46,7 +69,10 @@ class Writer {
     if (this.#declared.has(name)) return quoted(this.#relative(name, around))
     this.#declared.add(name)
     const kind = type.kind === 'record' && type.isError ? 'error' : type.kind
-    const aliases = type.aliases.map((alias) => quoted(this.#relative(alias, type.namespace)))
+    // A leading dot marks an alias without a namespace.
+    const aliases = type.aliases.map((alias) =>
+      quoted(type.namespace === '' || alias.includes('.') ? this.#relative(alias, type.namespace) : `.${alias}`),
+    )
     return object([
       ['type', quoted(kind)],
       ...this.#nameOf(type, around),
@@ -66,9 +92,9 @@ class Writer {
   #content(type: NamedType): Member[] {
     if (type.kind === 'fixed') return [['size', String(type.size)]]
     if (type.kind === 'record') {
-      return [['fields', `[${type.fields.map((field) => this.#field(field, type.namespace)).join(',')}]`]]
+      return [['fields', `[${[...type.fields.values()].map((field) => this.#field(field, type.namespace)).join(',')}]`]]
     }
-    return [['symbols', `[${type.symbols.map(quoted).join(',')}]`], ...text('default', type.default)]
+    return [['symbols', `[${[...type.symbols].map(quoted).join(',')}]`], ...text('default', type.default)]
   }
 
   #field(field: Field, around: string): string {
@@ -91,7 +117,9 @@ class Writer {
   /** Without the namespace that is around it anyway. */
   #relative(name: string, around: string): string {
     const dot = name.lastIndexOf('.')
-    return !this.#isNormalised && dot >= 0 && name.slice(0, dot) === around ? name.slice(dot + 1) : name
+    const short = name.slice(dot + 1)
+    const isAmbiguous = primitives.some((each) => each === short)
+    return !this.#isNormalised && dot >= 0 && name.slice(0, dot) === around && !isAmbiguous ? short : name
   }
 }
 
@@ -121,6 +149,7 @@ function valueText(value: Json): string {
 
 /** `Double.toString`: plain from 10⁻³ to 10⁷, else with an exponent; always with a digit after the point. */
 function javaDouble(value: number): string {
+  if (!Number.isFinite(value)) return quoted(String(value))
   if (value === 0) return Object.is(value, -0) ? '-0.0' : '0.0'
   const size = Math.abs(value)
   if (size >= 1e-3 && size < 1e7) return Number.isInteger(value) ? `${value}.0` : String(value)

@@ -1,28 +1,31 @@
-/** Avro schemas for the registry. What they use are the types that their references declare. */
+/** Avro schemas for the registry. A schema may use the types that its references declare. */
 
 import { assert } from '../../world/assert.ts'
-import { parseAvro } from '../avro/parse.ts'
+import { type ParsedAvro, parseAvro } from '../avro/parse.ts'
 import { readingProblems } from '../avro/reading.ts'
-import type { AvroType, Names } from '../avro/schema.ts'
+import type { AvroType } from '../avro/schema.ts'
 import { avroText } from '../avro/text.ts'
 import type { ReadableSchema, ReadOptions } from './format.ts'
 
 export function readAvro(schema: string, { dependencies, isNormalised, isNew }: ReadOptions): ReadableSchema {
-  let known: Names = new Map()
   // One schema may be referenced under the names of several of its types.
-  for (const used of new Set(dependencies.map((each) => each.schema)))
-    known = parseAvro(used, { known, checkDefaults: false }).names
-  const { type } = parseAvro(schema, { known, checkDefaults: isNew })
-  return new AvroSchema(type, avroText(type, { known, isNormalised }))
+  const texts = new Set(dependencies.map((each) => each.schema))
+  return new AvroSchema(parseAvro(schema, { dependencies: texts, checkDefaults: isNew }), isNormalised)
 }
 
 class AvroSchema implements ReadableSchema {
   readonly #type: AvroType
+  readonly #isNormalised: boolean
   readonly text: string
 
-  constructor(type: AvroType, text: string) {
+  constructor({ type, known }: ParsedAvro, isNormalised: boolean) {
     this.#type = type
-    this.text = text
+    this.#isNormalised = isNormalised
+    this.text = avroText(type, { known, isNormalised })
+  }
+
+  resolvedText(): string {
+    return avroText(this.#type, { isNormalised: this.#isNormalised })
   }
 
   problemsReading(writer: ReadableSchema): readonly string[] {

@@ -22,6 +22,8 @@ export interface ReadOptions {
 export interface ReadableSchema {
   /** The text that is stored. */
   readonly text: string
+  /** The text with all references written out. Absent if the type has no such form. */
+  resolvedText?(): string
   /** Why it cannot read data written with another schema of its type, one sentence each. Absent if the type has no such rules. */
   problemsReading?(writer: ReadableSchema): readonly string[]
 }

@@ -7,24 +7,19 @@ import { readingProblems } from '../json-schema/reading.ts'
 import type { Schema } from '../json-schema/schema.ts'
 import type { ReadableSchema, ReadOptions } from './format.ts'
 
-/** Runs work that matches users' regular expressions, and may abort it with a {SchemaError}. */
-export type TimeLimit = <T>(work: () => T) => T
-
 export class JsonSchema implements ReadableSchema {
   readonly #root: Schema
-  readonly #limit: TimeLimit
   readonly text: string
 
   /** @throws {SchemaError} */
-  constructor(schema: string, { isNormalised, dependencies }: ReadOptions, limit: TimeLimit) {
-    const json = parseJson(schema)
+  constructor(schema: string, { isNormalised, dependencies }: ReadOptions) {
+    const json = parseJson(schema, { allowsNonNumbers: true })
     this.#root = parseJsonSchema(json, dependencies)
-    this.#limit = limit
     this.text = jsonText(isNormalised ? sortedJson(json) : json)
   }
 
   problemsReading(writer: ReadableSchema): readonly string[] {
     assert(writer instanceof JsonSchema, 'schemas of one type are compared')
-    return this.#limit(() => readingProblems(this.#root, writer.#root))
+    return readingProblems(this.#root, writer.#root)
   }
 }

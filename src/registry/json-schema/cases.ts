@@ -4,6 +4,7 @@ import {
   ANYTHING,
   child,
   children,
+  hasValue,
   kindOf,
   type NumericKeyword,
   type Schema,
@@ -26,6 +27,9 @@ export type Compare = (writers: readonly Schema[], reader: Schema, path: string)
 /** Counts work, and throws when there is too much. */
 export type Spend = (steps: number) => void
 
+/** Copying a reference to a schema takes far less time and memory than a step. */
+const COPIES_PER_STEP = 16
+
 const onlyValues: Partial<Record<ValueKind, readonly string[]>> = { null: ['null'], boolean: ['true', 'false'] }
 
 const everything = valueKinds.flatMap((kind): Case[] => {
@@ -43,14 +47,19 @@ export function narrow(from: Case, schema: Schema, spend: Spend): readonly Case[
   const { kinds, values } = schema.assertions
   if (!kinds.includes(from.kind)) return []
   if (from.all.includes(schema)) return [from]
-  spend(from.all.length)
+  spend(from.all.length + from.none.length / COPIES_PER_STEP)
   const own = { ...without(from, children(schema, 'not')), all: [...from.all, schema] }
-  const possible = values?.filter((value) => (from.value ?? value) === value && kindOf(value) === from.kind)
+  const possible = values && valuesOf(from, values)
+  spend(possible?.length ?? 0)
   let cases = narrowAll(possible?.map((value) => ({ ...own, value })) ?? [own], children(schema, 'allOf'), spend)
   for (const keyword of ['anyOf', 'oneOf'] as const) {
     const branches = children(schema, keyword)
     if (branches.length === 0) continue
-    const others = (index: number) => (keyword === 'oneOf' ? branches.toSpliced(index, 1) : [])
+    const others = (index: number): readonly Schema[] => {
+      if (keyword === 'anyOf') return []
+      spend(branches.length / COPIES_PER_STEP)
+      return branches.toSpliced(index, 1)
+    }
     cases = cases.flatMap((each) =>
       branches.flatMap((branch, index) => narrow(each, branch, spend).map((part) => without(part, others(index)))),
     )
@@ -71,6 +80,11 @@ export function without(from: Case, schemas: readonly Schema[]): Case {
 /** Every value that the schemas of a case give the keyword. */
 export function limitsOf({ all }: Case, keyword: NumericKeyword): readonly number[] {
   return all.flatMap(({ assertions }) => assertions[keyword] ?? [])
+}
+
+function valuesOf({ kind, value }: Case, values: readonly string[]): readonly string[] {
+  if (value === undefined) return values.filter((each) => kindOf(each) === kind)
+  return hasValue(values, value) ? [value] : []
 }
 
 function narrowAll(cases: readonly Case[], schemas: readonly Schema[], spend: Spend): readonly Case[] {

@@ -7,7 +7,7 @@ import { child, type Schema } from './schema.ts'
 export class Identities {
   readonly #spend: Spend
   readonly #known = new Map<Schema, { readonly id: number; readonly shape: number }>()
-  readonly #shapes = new Map<string, number>()
+  readonly #numbers = new Map<string, number>()
   readonly #verdicts = new Map<string, boolean>()
 
   constructor(spend: Spend) {
@@ -47,10 +47,17 @@ export class Identities {
   #describe(schema: Schema) {
     if (!this.#known.has(schema)) {
       const names = [...schema.children].map(([keyword, named]) => [keyword, [...named.keys()].sort()])
-      const text = JSON.stringify([schema.assertions, names])
-      if (!this.#shapes.has(text)) this.#shapes.set(text, this.#shapes.size)
-      this.#known.set(schema, { id: this.#known.size, shape: this.#shapes.get(text)! })
+      const { opaque } = schema.assertions
+      // The documents are long, and the same for many schemas.
+      const short = opaque && { ...opaque, documents: this.#numberOf(opaque.documents) }
+      const shape = this.#numberOf(JSON.stringify([{ ...schema.assertions, opaque: short }, names]))
+      this.#known.set(schema, { id: this.#known.size, shape })
     }
     return this.#known.get(schema)!
+  }
+
+  #numberOf(text: string): number {
+    if (!this.#numbers.has(text)) this.#numbers.set(text, this.#numbers.size)
+    return this.#numbers.get(text)!
   }
 }

@@ -5,7 +5,6 @@
 
 import type { Dependency } from '../formats/format.ts'
 import {
-  DEPTH_MAX,
   isArray,
   isObject,
   type Json,
@@ -30,6 +29,8 @@ import {
   type Schema,
   valueKinds,
 } from './schema.ts'
+
+const IN_PLACE_STEPS_MAX = 200
 
 type Subschema = readonly [keyword: Applicator, name: string, json: Json]
 
@@ -95,22 +96,32 @@ export function parseJsonSchema(document: Json, dependencies: readonly Dependenc
   const root = schemaAt(references.add('', document))
   // The map grows while it is walked, so a long chain of references needs no stack.
   for (const { place, keywords, schema } of found.values()) {
-    const link = (keyword: Applicator, name: string, to: Place): void => {
-      schema.children.set(keyword, (schema.children.get(keyword) ?? new Map<string, Schema>()).set(name, schemaAt(to)))
+    const link = (keyword: Applicator, name: string, to: Schema): void => {
+      schema.children.set(keyword, (schema.children.get(keyword) ?? new Map<string, Schema>()).set(name, to))
     }
-    for (const [keyword, name, json] of subschemasOf(keywords)) link(keyword, name, inside(place, json))
+    for (const [keyword, name, json] of subschemasOf(keywords)) link(keyword, name, schemaAt(inside(place, json)))
     const reference = keywords.get('$ref')
-    if (typeof reference === 'string') link('allOf', '$ref', references.resolve(place, reference))
+    if (typeof reference !== 'string') continue
+    const target = references.resolve(place, reference)
+    link('allOf', '$ref', target === 'meta-schema' ? metaSchema(reference) : schemaAt(target))
   }
   const checked = new Set<Schema>()
   for (const { schema } of found.values()) checkNoLoop(schema, checked, 0)
   return root
 }
 
+/** The text of a meta-schema is not at hand, so only the same reference is known to satisfy it. */
+function metaSchema(target: string): Schema {
+  const opaque = { keyword: 'a $ref to a meta-schema', target, documents: '' }
+  return { assertions: { kinds: valueKinds, opaque }, children: new Map() }
+}
+
 function checkNoLoop(schema: Schema, checked: Set<Schema>, depth: number): void {
   if (checked.has(schema)) return
-  if (depth > DEPTH_MAX) {
-    throw new SchemaError(`$ref loops, or takes more than ${DEPTH_MAX} steps, without entering a property or an item`)
+  if (depth > IN_PLACE_STEPS_MAX) {
+    throw new SchemaError(
+      `$ref loops, or takes more than ${IN_PLACE_STEPS_MAX} steps, without entering a property or an item`,
+    )
   }
   for (const keyword of inPlaceKeywords)
     for (const each of children(schema, keyword)) checkNoLoop(each, checked, depth + 1)
@@ -186,14 +197,16 @@ function assertionsOf(keywords: JsonObject, everything: string): Assertions {
     opaque:
       opaque === undefined
         ? undefined
-        : { keyword: opaque, context: opaque.startsWith('$') ? keywords.get(opaque) + everything : '' },
+        : opaque.startsWith('$')
+          ? { keyword: opaque, target: jsonText(keywords.get(opaque)!), documents: everything }
+          : { keyword: opaque, target: '', documents: '' },
   }
 }
 
 function valuesOf(keywords: JsonObject): readonly string[] | undefined {
   const canonical = (json: Json): string => jsonText(sortedJson(json))
   const listed = keywords.get('enum')
-  const values = isArray(listed) ? listed.map(canonical) : undefined
+  const values = isArray(listed) ? [...new Set(listed.map(canonical))].sort() : undefined
   if (!keywords.has('const')) return values
   return [canonical(keywords.get('const')!)].filter((value) => values?.includes(value) ?? true)
 }

@@ -12,7 +12,7 @@ import { type Case, type Compare, casesOf, narrow, type Spend, without } from '.
 import { Identities } from './identities.ts'
 import { isAbsent, isEmptyObject, objectProblems } from './objects.ts'
 import { isEmptyScalar, numberProblems, stringProblems, unmet } from './scalars.ts'
-import { ANYTHING, child, children, NOTHING, namedChildren, type Schema } from './schema.ts'
+import { ANYTHING, child, children, hasValue, NOTHING, namedChildren, type Schema } from './schema.ts'
 
 /** Alternatives multiply, so the work is exponential at worst. */
 const STEPS_MAX = 1_000_000
@@ -152,7 +152,7 @@ function valueProblems(writer: Case, { assertions: { values, opaque } }: Schema,
     return [`${path}: a schema with ${opaque.keyword} has changed, and such changes cannot be checked`]
   if (values === undefined) return []
   if (writer.value === undefined) return [unmet(path, 'a value from its enum or const')]
-  return values.includes(writer.value) ? [] : [notAccepted(writer, path)]
+  return hasValue(values, writer.value) ? [] : [notAccepted(writer, path)]
 }
 
 function notAccepted({ kind, value }: Case, path: string): string {

@@ -9,6 +9,10 @@ export interface Place {
   readonly draft: Draft
 }
 
+/** A longer `$id` is ignored, because it would be repeated in the URI of every schema and anchor inside it. */
+const URI_LENGTH_MAX = 1000
+const META_SCHEMA = /^https?:\/\/json-schema\.org\/(draft-0[467]|draft\/(2019-09|2020-12))\/schema$/
+
 export type Draft = 4 | 7 | 2019 | 2020
 
 /** Draft 6 counts as 7, which is also the default, as in Confluent's registry. */
@@ -22,7 +26,8 @@ export function draftOf(document: Json): Draft {
 /** The place of a value inside another. */
 export function inside({ base, draft }: Place, json: Json): Place {
   const [uri = ''] = idOf(json, draft).split('#')
-  return { json, draft, base: resolveUri(base, uri) }
+  const own = resolveUri(base, uri)
+  return { json, draft, base: own.length > URI_LENGTH_MAX ? base : own }
 }
 
 /** See the head of this file. */
@@ -39,9 +44,10 @@ export class References {
   }
 
   /** @throws {SchemaError} if it points to nothing. */
-  resolve(from: Place, reference: string): Place {
+  resolve(from: Place, reference: string): Place | 'meta-schema' {
     const [uri = '', fragment = ''] = reference.split('#')
     let place = this.#places.get(resolveUri(from.base, uri)) ?? this.#places.get(uri)
+    if (place === undefined && META_SCHEMA.test(uri)) return 'meta-schema'
     const [anchor, ...steps] = decoded(fragment).split('/')
     if (anchor !== '') place = place && this.#places.get(`${place.base}#${anchor}`)
     for (const step of steps) place = place && follow(place, step.replaceAll('~1', '/').replaceAll('~0', '~'))
@@ -71,7 +77,9 @@ function idOf(json: Json, draft: Draft): string {
 function follow(place: Place, step: string): Place | undefined {
   const { json } = place
   const next = isObject(json) ? json.get(step) : isArray(json) ? json[Number(step)] : undefined
-  return next === undefined ? undefined : inside(place, next)
+  if (next !== undefined) return inside(place, next)
+  // Confluent's registry also finds `definitions` under their later name.
+  return step === '$defs' ? follow(place, 'definitions') : undefined
 }
 
 function decoded(fragment: string): string {

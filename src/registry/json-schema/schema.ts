@@ -13,7 +13,7 @@ export type NumericKeyword = (typeof numericKeywords)[number]
 /** The keywords without subschemas. Plain data, so that two of them can be compared as JSON. */
 export interface Assertions extends Partial<Readonly<Record<NumericKeyword, number>>> {
   readonly kinds: readonly ValueKind[]
-  /** `enum` and `const`, as canonical JSON texts. */
+  /** `enum` and `const`, as canonical JSON texts in sorted order. */
   readonly values?: readonly string[] | undefined
   readonly pattern?: string | undefined
   readonly uniqueItems?: boolean
@@ -21,7 +21,14 @@ export interface Assertions extends Partial<Readonly<Record<NumericKeyword, numb
   /** If the first property is present, the second is required. */
   readonly dependentRequired?: readonly (readonly [string, string])[]
   /** A keyword whose meaning depends on its surroundings. Only an equal schema is known to satisfy it. */
-  readonly opaque?: { readonly keyword: string; readonly context: string } | undefined
+  readonly opaque?: Opaque | undefined
+}
+
+export interface Opaque {
+  readonly keyword: string
+  /** For a reference: its value, and the text of all documents that it may lead into. */
+  readonly target: string
+  readonly documents: string
 }
 
 /** Keywords whose subschemas apply to the value itself. `$ref` counts as `allOf`. */
@@ -55,6 +62,17 @@ export function children(schema: Schema, keyword: Applicator): readonly Schema[]
 /** All subschemas of a keyword, with their names. */
 export function namedChildren(schema: Schema, keyword: Applicator): readonly (readonly [string, Schema])[] {
   return [...(schema.children.get(keyword) ?? [])]
+}
+
+/** Whether a sorted list has the value. */
+export function hasValue(sorted: readonly string[], value: string): boolean {
+  let [low, high] = [0, sorted.length]
+  while (low < high) {
+    const middle = (low + high) >>> 1
+    if (sorted[middle]! < value) low = middle + 1
+    else high = middle
+  }
+  return sorted[low] === value
 }
 
 /** The kind of a value that is given as canonical JSON. */

@@ -15,6 +15,8 @@ export interface Answer {
   readonly body: unknown
   /** The body is a string that is sent as it is. */
   readonly isVerbatim?: boolean
+  /** The methods of the path, for HTTP's `Allow` header. */
+  readonly allow?: string
 }
 
 /** Records to write, all or none. */
@@ -86,8 +88,20 @@ export class Refusal extends Error {
 /** Answers a request by what the registry knows. @throws {Refusal} */
 export type Handler = (state: RegistryState, request: Parameters) => Answer | Change
 
-/** How schemas are parsed and judged. */
+/** Runs work on users' schemas, and may abort it at any point with a {SchemaError}. */
+export type TimeLimit = <T>(work: () => T) => T
+
+/** What a registry says about itself. */
+export interface RegistryIdentity {
+  readonly kafkaClusterId: string
+  readonly version: string
+}
+
+/** The settings that requests depend on. */
 export interface Policy {
+  readonly timeLimit: TimeLimit
+  readonly identity: RegistryIdentity
+  readonly group: string
   readonly formats: SchemaFormats
   readonly rules: RegistryRules
 }
@@ -96,7 +110,10 @@ export interface Policy {
 export interface Parameters extends Policy {
   /** The parts of the path that have names. */
   readonly path: Readonly<Record<string, string>>
+  /** The last value of each parameter. */
   readonly query: ReadonlyMap<string, string>
+  /** All parameters in their order, including repeated ones. */
+  readonly queryPairs: readonly (readonly [string, string])[]
   /** The parsed JSON; undefined where there was none. */
   readonly body: unknown
 }

@@ -3,7 +3,7 @@
  * messages; what is deleted a second time, with `permanent=true`, is gone.
  */
 
-import type { RegistryState } from '../registry-state.ts'
+import type { RegistryState, WhichVersions } from '../registry-state.ts'
 import type { StoredSchema } from '../stored-schema.ts'
 import type { RegistryRecord } from '../topic/topic-records.ts'
 import { answer, type Change, type Parameters, Refusal } from './answers.ts'
@@ -20,12 +20,13 @@ export function deleteSubject(state: RegistryState, request: Parameters): Change
     if (existing.length > 0) {
       throw new Refusal('subjectIsNotDeleted', `delete ${subject} first without permanent=true, then with it`)
     }
+    checkUnreferenced(state, all, 'all')
     return changed([...highestId(state, request), ...all.map(tombstone)], versionNumbers(all))
   }
   if (existing.length === 0) {
     throw new Refusal('subjectIsDeleted', `${subject} is deleted already; permanent=true deletes it permanently`)
   }
-  for (const schema of existing) checkUnused(state, schema)
+  checkUnreferenced(state, existing, 'existing')
   return changed(
     [{ kind: 'delete-subject', subject, version: all.at(-1)!.version }, ...settingsOf(state, subject)],
     versionNumbers(existing),
@@ -43,12 +44,15 @@ export function deleteVersion(state: RegistryState, request: Parameters): Change
     const first = `delete version ${version} of ${subject} first without permanent=true, then with it`
     throw new Refusal('versionIsNotDeleted', first)
   }
-  if (isPermanent) return changed([...highestId(state, request), tombstone(schema)], version)
+  if (isPermanent) {
+    checkUnreferenced(state, [schema], 'all')
+    return changed([...highestId(state, request), tombstone(schema)], version)
+  }
   if (schema.isDeleted) {
     const already = `version ${version} of ${subject} is deleted already; permanent=true deletes it permanently`
     throw new Refusal('versionIsDeleted', already)
   }
-  checkUnused(state, schema)
+  checkUnreferenced(state, [schema], 'existing')
   const isLast = state.versions(subject, 'existing').length === 1
   return changed(
     [
@@ -68,7 +72,8 @@ function highestId(state: RegistryState, { rules }: Parameters): readonly Regist
   return rules.recordsHighestId ? [{ kind: 'highest-id', id: state.maxId }] : []
 }
 
-function tombstone({ subject, version }: StoredSchema): RegistryRecord {
+/** The record that deletes a version permanently. */
+export function tombstone({ subject, version }: StoredSchema): RegistryRecord {
   return { kind: 'schema', subject, version, value: null }
 }
 
@@ -84,9 +89,16 @@ function settingsOf(state: RegistryState, subject: string): readonly RegistryRec
   ]
 }
 
-function checkUnused(state: RegistryState, schema: StoredSchema): void {
-  const [user] = state.referencesTo(schema)
-  if (user === undefined) return
-  const what = `version ${schema.version} of ${schema.subject}`
-  throw new Refusal('isReferenced', `${what} is used by version ${user.version} of ${user.subject}; delete that first`)
+/**
+ * Refuses to delete versions that others refer to. A soft-deleted schema is still served by id, so it protects its references
+ * from permanent deletion. References among the versions themselves do not count.
+ */
+function checkUnreferenced(state: RegistryState, schemas: readonly StoredSchema[], referrers: WhichVersions): void {
+  const deleted = new Set(schemas)
+  for (const schema of schemas) {
+    const user = state.referencesTo(schema, referrers).find((each) => !deleted.has(each))
+    if (user === undefined) continue
+    const what = `version ${schema.version} of ${schema.subject} is used by version ${user.version} of ${user.subject}`
+    throw new Refusal('isReferenced', `${what}; delete that ${referrers === 'all' ? 'permanently ' : ''}first`)
+  }
 }

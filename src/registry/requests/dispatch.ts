@@ -3,7 +3,7 @@
 import { assert } from '../../world/assert.ts'
 import { SchemaError } from '../json.ts'
 import type { RegistryState } from '../registry-state.ts'
-import { type Answer, type Change, type Handler, type Policy, Refusal, refusal } from './answers.ts'
+import { type Answer, answer, type Change, type Handler, type Policy, Refusal, refusal } from './answers.ts'
 import { changeHandlers, methods, table } from './table.ts'
 
 /** A request as HTTP has it, but for its encodings. */
@@ -11,7 +11,7 @@ export interface RegistryRequest {
   readonly method: string
   /** What stands between the slashes, decoded: a subject may have slashes of its own. */
   readonly path: readonly string[]
-  readonly query: ReadonlyMap<string, string>
+  readonly query: Iterable<readonly [name: string, value: string]>
   /** The parsed JSON; undefined where there was none. */
   readonly body: unknown
   /** Set by an instance that forwards the request: the member id of the writer it is meant for. */
@@ -35,12 +35,18 @@ export function answerLookUp(state: RegistryState, request: RegistryRequest, pol
 }
 
 /** Decides by the state as it is now. */
-export function dispatch(state: RegistryState, request: RegistryRequest, { formats, rules }: Policy): Answer | Change {
-  const { query, body } = request
+export function dispatch(state: RegistryState, request: RegistryRequest, policy: Policy): Answer | Change {
   const found = find(request)
   if ('status' in found) return found
   try {
-    return found.handler(state, { path: found.path, query, body, formats, rules })
+    const { formats, rules, identity, group, timeLimit } = policy
+    const queryPairs = [...request.query]
+    const query = new Map(queryPairs)
+    const { body } = request
+    const handle = () =>
+      found.handler(state, { path: found.path, query, queryPairs, body, formats, rules, identity, group, timeLimit })
+    // Only these requests parse schemas. The limit would slow down the others.
+    return request.method === 'POST' || query.get('format') === 'resolved' ? timeLimit(handle) : handle()
   } catch (error) {
     if (error instanceof Refusal) return error.answer
     if (error instanceof SchemaError) return refusal('invalidSchema', error.message)
@@ -58,9 +64,15 @@ function find({ method, path }: RegistryRequest): Found | Answer {
   for (const { pattern, handlers } of routes) {
     const named = match(pattern, path)
     if (named === undefined) continue
-    const handler = handlers[methods.find((each) => each === method) ?? 'GET']
-    if (handler !== undefined && methods.some((each) => each === method)) return { handler, path: named }
-    return refusal('methodNotAllowed', `${shown} takes ${Object.keys(handlers).join(', ')}, not ${method}`)
+    const known = methods.find((each) => each === (method === 'HEAD' ? 'GET' : method))
+    const handler = known && handlers[known]
+    if (handler !== undefined) return { handler, path: named }
+    const allow = [...Object.keys(handlers), ...('GET' in handlers ? ['HEAD'] : []), 'OPTIONS'].join(', ')
+    if (method === 'OPTIONS') return { ...answer({}), allow }
+    return {
+      ...refusal('methodNotAllowed', `${shown} takes ${Object.keys(handlers).join(', ')}, not ${method}`),
+      allow,
+    }
   }
   return refusal('notFound', `there is nothing at ${shown}; docs/registry.md lists what there is`)
 }

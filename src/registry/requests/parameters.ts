@@ -22,15 +22,19 @@ export function subjectOf({ path }: Parameters): string {
   return plain
 }
 
-/** `true` and `false`, in any case; what is not given is false. */
+/** A parameter that is `true` or `false`, in any case. Default false. @throws {Refusal} for another value. */
 export function flagOf({ query }: Parameters, name: string): boolean {
-  return query.get(name)?.toLowerCase() === 'true'
+  const text = query.get(name)?.toLowerCase() ?? ''
+  if (text === 'true' || text === 'false' || text === '') return text === 'true'
+  throw new Refusal('badRequest', `the parameter ${name} must be true or false, not ${query.get(name)}`)
 }
 
-/** A number that is given as text; `byDefault` where there is none. */
+/** A numeric parameter; `byDefault` if it is missing or negative. @throws {Refusal} if it is not an integer. */
 export function countOf({ query }: Parameters, name: string, byDefault: number): number {
   const text = query.get(name) ?? ''
-  return /^\d{1,9}$/.test(text) ? Number(text) : byDefault
+  if (/^\d+$/.test(text)) return Number(text)
+  if (/^(-\d+)?$/.test(text)) return byDefault
+  throw new Refusal('badRequest', `the parameter ${name} must be an integer, not ${text}`)
 }
 
 /** What `deleted` and `deletedOnly` ask for. */

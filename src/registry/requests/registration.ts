@@ -4,11 +4,13 @@ import { type EarlierVersion, evolutionProblems, isLevelName, type LevelName } f
 import type { ReadableSchema } from '../formats/format.ts'
 import { formatOf, readStored } from '../read-stored.ts'
 import type { RegistryState } from '../registry-state.ts'
-import type { StoredSchema } from '../stored-schema.ts'
+import type { SchemaContent, StoredSchema } from '../stored-schema.ts'
 import { type Answer, answer, type Change, type Parameters, Refusal, refusal } from './answers.ts'
+import { inherited } from './data-contract.ts'
+import { tombstone } from './deletions.ts'
 import { asksForLatest, flagOf, subjectOf, versionOf, versionsOf } from './parameters.ts'
-import { type GivenSchema, givenSchema, sameAs } from './schema-request.ts'
-import { described } from './schemas.ts'
+import { type GivenSchema, givenSchema, isSameSchema, sameAs } from './schema-request.ts'
+import { described, resolvedIfAsked } from './schemas.ts'
 import { modeOf } from './settings.ts'
 
 /** POST /subjects/:subject/versions. What is there already is answered with the id that it has. */
@@ -27,24 +29,20 @@ export function register(state: RegistryState, request: Parameters): Answer | Ch
       `the schema is incompatible with ${subject}, whose level is ${level}: ${problems.join('; ')}`,
     )
   }
-  const schema: StoredSchema = {
-    subject,
-    version: versionFor(state, subject, given, isImport),
-    id: idFor(state, given),
-    ...given.content,
-    isDeleted: false,
-  }
-  // Deleted versions with the same schema are not needed any more to find it by its id.
-  const needless = state
-    .versions(subject, 'deleted')
-    .filter(({ id, version }) => id === schema.id && version < schema.version)
+  const version = versionFor(state, subject, given, isImport)
+  const content = { ...given.content, ...(isImport ? {} : inherited(given.content, existing.at(-1), version)) }
+  const schema: StoredSchema = { subject, version, id: idFor(state, given.id, content), ...content, isDeleted: false }
   return {
-    records: [
-      { kind: 'schema', subject, version: schema.version, value: schema },
-      ...needless.map(({ version }) => ({ kind: 'schema', subject, version, value: null }) as const),
-    ],
+    records: [{ kind: 'schema', subject, version, value: schema }, ...supersededBy(state, schema).map(tombstone)],
     answer: answer({ id: schema.id }),
   }
+}
+
+/** Deleted versions with the same id are no longer needed to find the schema by id, unless a reference points to them. */
+function supersededBy(state: RegistryState, { subject, id, version }: StoredSchema): readonly StoredSchema[] {
+  return state
+    .versions(subject, 'deleted')
+    .filter((each) => each.id === id && each.version < version && state.referencesTo(each, 'all').length === 0)
 }
 
 /** POST /subjects/:subject: under which version and id a schema is registered. */
@@ -54,7 +52,7 @@ export function lookUp(state: RegistryState, request: Parameters): Answer {
   const same = sameAs(state, givenSchema(state, request, subject), versions, request.formats)
   return same === undefined
     ? refusal('schemaNotFound', `the subject ${subject} has no such schema`)
-    : answer(described(same))
+    : answer(described(resolvedIfAsked(state, request, same)))
 }
 
 /** POST /compatibility/subjects/:subject/versions: as `register` would judge. */
@@ -88,15 +86,32 @@ function problemsWith(
   { content, readable }: GivenSchema,
   versions: readonly StoredSchema[],
 ): readonly string[] {
+  refuseDeletedReferences(state, content)
   const earlier = versions.map((stored): EarlierVersion => {
     const { version, type } = stored
-    return { version, type, read: () => readStored(state, stored, request.formats) ?? unreadable(stored) }
+    return {
+      version,
+      type,
+      isIdentical: isSameSchema(stored, content),
+      read: () => readStored(state, stored, request.formats) ?? unreadable(stored),
+    }
   })
   return evolutionProblems(
     levelOf(state, subjectOf(request)),
     { type: content.type, format: formatOf(request.formats, content.type), schema: readable },
     earlier,
     request.rules,
+  )
+}
+
+/** An import may have such references, because it copies deleted versions too. */
+function refuseDeletedReferences(state: RegistryState, { references }: SchemaContent): void {
+  const deleted = references.find(({ subject, version }) => state.find(subject, version)?.isDeleted)
+  if (deleted === undefined) return
+  const what = `version ${deleted.version} of ${deleted.subject}`
+  throw new Refusal(
+    'invalidSchema',
+    `the schema refers to ${what}, which is deleted; register it again and refer to the new version`,
   )
 }
 
@@ -137,16 +152,9 @@ function nextId({ maxId }: RegistryState): number {
 }
 
 /** The same content has the same id everywhere. */
-function idFor(state: RegistryState, { id, content }: GivenSchema): number {
+function idFor(state: RegistryState, id: number | undefined, content: SchemaContent): number {
   if (id === undefined) return state.idOf(content) ?? nextId(state)
-  const other = state
-    .withId(id)
-    .find(
-      ({ schema, type, references }) =>
-        schema !== content.schema ||
-        type !== content.type ||
-        JSON.stringify(references) !== JSON.stringify(content.references),
-    )
+  const other = state.withId(id).find((each) => !isSameSchema(each, content))
   if (other === undefined) return id
   throw new Refusal(
     'notPermitted',

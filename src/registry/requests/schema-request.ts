@@ -2,7 +2,7 @@
 
 import type { ReadableSchema, SchemaFormats } from '../formats/format.ts'
 import { SchemaError } from '../json.ts'
-import { dependenciesOf, formatOf, readStored } from '../read-stored.ts'
+import { dependenciesOf, formatOf, spellingOf } from '../read-stored.ts'
 import type { RegistryState } from '../registry-state.ts'
 import {
   type SchemaContent,
@@ -14,10 +14,15 @@ import {
 import { BATCH_BYTES_MAX } from '../topic/batch-producer.ts'
 import { parseReferences } from '../topic/topic-records.ts'
 import { type Parameters, Refusal } from './answers.ts'
+import { bodyOf, type Fields, refuseOtherFields } from './body.ts'
+import { contractIn, type DataContract, hasContract } from './data-contract.ts'
 import { flagOf } from './parameters.ts'
 
-/** Longer schemas are not even parsed. It leaves room for white space, which is not stored. */
+/** White space is mostly not stored, so it has room beyond the size of a record. */
 const SCHEMA_LENGTH_MAX = 4 * BATCH_BYTES_MAX
+const FIELDS = ['schema', 'schemaType', 'references', 'metadata', 'ruleSet', 'id', 'version']
+/** Responses have these, and tools send a response back to copy a schema. */
+const DESCRIPTIVE_FIELDS = ['subject', 'guid', 'ts', 'deleted', 'schemaTags']
 
 export interface GivenSchema {
   readonly content: SchemaContent
@@ -28,42 +33,28 @@ export interface GivenSchema {
   readonly version: number | undefined
 }
 
-/** @throws {Refusal} where it makes no sense. */
+/** @throws {Refusal} if the request or its schema is invalid. */
 export function givenSchema(state: RegistryState, request: Parameters, subject: string): GivenSchema {
-  const fields = fieldsOf(request)
-  const { schema, metadata, ruleSet } = fields
-  if (typeof schema !== 'string') {
-    throw new Refusal(
-      'invalidSchema',
-      'the request has no "schema"; it is a text, such as {"schema": "{\\"type\\": …}"}',
-    )
-  }
-  if (schema.length > SCHEMA_LENGTH_MAX) {
-    throw new Refusal(
-      'schemaTooLarge',
-      `the schema has ${schema.length} characters, and a record holds ${BATCH_BYTES_MAX} bytes; split it with references`,
-    )
-  }
+  const body = bodyOf(request)
+  const contract = contractIn(body)
+  const fields: Fields = { ...body, ...latestIfOmitted(state, subject, body['schema'], contract) }
+  const schema = checkedText(fields['schema'])
+  refuseOtherFields(body, FIELDS, DESCRIPTIVE_FIELDS)
+  const [id, version] = [numberOf(body, 'id'), numberOf(body, 'version')]
   const type = typeOf(fields['schemaType'])
   const references = parseReferences(fields['references'])?.map((reference) => pinned(state, reference))
   if (references === undefined) {
-    throw new Refusal('invalidSchema', 'each of the "references" has a name, a subject and a version')
+    throw new Refusal(
+      'invalidSchema',
+      '"references" must be a list of objects, each with a name, a subject and a numeric version',
+    )
   }
   const config = { ...state.config(null), ...state.config(subject) }
   const isNormalised = flagOf(request, 'normalize') || config['normalize'] === true
   const format = formatOf(request.formats, type)
   try {
-    const dependencies = dependenciesOf(state, references)
-    // A schema file may begin with a byte order mark.
-    const readable = format.read(schema.replace(/^\ufeff/, ''), { dependencies, isNormalised, isNew: true })
-    const content = {
-      type,
-      references,
-      schema: readable.text,
-      ...given('metadata', metadata),
-      ...given('ruleSet', ruleSet),
-    }
-    return { content, readable, isNormalised, id: numberOf(fields['id']), version: numberOf(fields['version']) }
+    const readable = format.read(schema, { dependencies: dependenciesOf(state, references), isNormalised, isNew: true })
+    return { content: { type, references, schema: readable.text, ...contract }, readable, isNormalised, id, version }
   } catch (error) {
     if (error instanceof SchemaError)
       throw new Refusal('invalidSchema', `the schema is not valid ${type}: ${error.message}`)
@@ -71,28 +62,63 @@ export function givenSchema(state: RegistryState, request: Parameters, subject: 
   }
 }
 
-/** The version among these that means the same, the last one first. */
+/** The last of these versions that has the given schema. */
 export function sameAs(
   state: RegistryState,
-  { content, readable, isNormalised }: GivenSchema,
+  { content, isNormalised }: GivenSchema,
   versions: readonly StoredSchema[],
   formats: SchemaFormats,
 ): StoredSchema | undefined {
   const id = state.idOf(content)
   const known = id === undefined ? undefined : versions.findLast((each) => each.id === id)
   if (known !== undefined) return known
-  // Another registry may have stored it with different formatting, or with metadata.
+  // It may be stored with other formatting, with metadata, or with references that the request has written out.
   return versions.findLast((each) => {
-    if (each.type !== content.type || !isSame(each.references, content.references)) return false
-    if (content.metadata !== undefined && !isSame(each.metadata, content.metadata)) return false
-    if (content.ruleSet !== undefined && !isSame(each.ruleSet, content.ruleSet)) return false
-    return each.schema === readable.text || readStored(state, each, formats, isNormalised)?.text === readable.text
+    const isResolved = content.references.length === 0 && each.references.length > 0
+    if (each.type !== content.type || !(isResolved || hasSameReferences(each, content))) return false
+    const isSameText = !isResolved && each.schema === content.schema
+    if (!isSameText && spellingOf(state, each, formats, { isNormalised, isResolved }) !== content.schema) return false
+    return hasContract(each, content)
   })
 }
 
-export function fieldsOf({ body }: Parameters): Readonly<Record<string, unknown>> {
-  if (typeof body === 'object' && body !== null && !Array.isArray(body)) return body as Record<string, unknown>
-  throw new Refusal('badRequest', 'the request has no body that is a JSON object')
+/** Whether two versions differ at most in their metadata and rules. */
+export function isSameSchema(one: SchemaContent, other: SchemaContent): boolean {
+  return one.type === other.type && one.schema === other.schema && hasSameReferences(one, other)
+}
+
+function hasSameReferences(one: SchemaContent, other: SchemaContent): boolean {
+  return (
+    one.references.length === other.references.length &&
+    JSON.stringify(one.references) === JSON.stringify(other.references)
+  )
+}
+
+/** A request with only metadata or rules applies them to the subject's latest schema. */
+function latestIfOmitted(state: RegistryState, subject: string, schema: unknown, contract: DataContract): Fields {
+  const isOmitted = (schema ?? '') === '' && Object.keys(contract).length > 0
+  const latest = isOmitted ? state.versions(subject, 'existing').at(-1) : undefined
+  return latest === undefined ? {} : { schema: latest.schema, schemaType: latest.type, references: latest.references }
+}
+
+/** Checks the size before anything is parsed. Removes a byte order mark, with which a schema file may begin. */
+function checkedText(schema: unknown): string {
+  if (typeof schema !== 'string') {
+    const example = '{"schema": "{\\"type\\": …}"}'
+    throw new Refusal('invalidSchema', `the request has no "schema" that is a string, as in ${example}`)
+  }
+  if (schema.length <= SCHEMA_LENGTH_MAX && lengthWithoutSpace(schema) <= BATCH_BYTES_MAX)
+    return schema.replace(/^\ufeff/, '')
+  throw new Refusal(
+    'schemaTooLarge',
+    `the schema has ${schema.length} characters, but a record holds only ${BATCH_BYTES_MAX} bytes; split it with references`,
+  )
+}
+
+function lengthWithoutSpace(text: string): number {
+  let length = 0
+  for (let at = 0; at < text.length; at++) if (text.charCodeAt(at) > 0x20) length++
+  return length
 }
 
 /** Version −1 means the latest at registration; what an id stands for must not change afterwards. */
@@ -110,15 +136,11 @@ function typeOf(given: unknown): SchemaType {
   )
 }
 
-/** Java's clients send null, 0 or −1 for what they do not mean. */
-function numberOf(value: unknown): number | undefined {
-  return typeof value === 'number' && Number.isSafeInteger(value) && value > 0 && value < 2 ** 31 ? value : undefined
-}
-
-function given(name: 'metadata' | 'ruleSet', value: unknown): Partial<SchemaContent> {
-  return value === undefined || value === null ? {} : { [name]: value }
-}
-
-function isSame(a: unknown, b: unknown): boolean {
-  return JSON.stringify(a) === JSON.stringify(b)
+/** Java's clients send null, 0 or −1 if they mean none. Like Jackson, this accepts a number in a string. */
+function numberOf(fields: Fields, name: 'id' | 'version'): number | undefined {
+  const value = fields[name] ?? 0
+  const number = typeof value === 'string' && /^-?\d+$/.test(value) ? Number(value) : value
+  if (typeof number === 'number' && Number.isInteger(number) && number >= -1 && number < 2 ** 31)
+    return number > 0 ? number : undefined
+  throw new Refusal('badRequest', `"${name}" must be an integer from 1 to 2147483647, or be left out`)
 }

@@ -1,9 +1,11 @@
 /** Requests that read schemas, by subject and by id. */
 
 import { isSerializedDescriptor } from '../formats/protobuf-descriptor.ts'
+import { spellingOf } from '../read-stored.ts'
 import type { RegistryState } from '../registry-state.ts'
 import { type StoredSchema, schemaTypes } from '../stored-schema.ts'
 import { type Answer, answer, type Parameters, Refusal } from './answers.ts'
+import { propertiesOf } from './data-contract.ts'
 import { countOf, flagOf, subjectOf, versionOf, versionsOf, whichOf } from './parameters.ts'
 
 /** GET /subjects */
@@ -30,17 +32,34 @@ export function listVersions(state: RegistryState, request: Parameters): Answer 
 
 /** GET /subjects/:subject/versions/:version */
 export function showVersion(state: RegistryState, request: Parameters): Answer {
-  return answer(described(inFormat(request, versionOf(state, request, whichOf(request)))))
+  return answer(described(inFormat(state, request, versionOf(state, request, whichOf(request)))))
+}
+
+/** GET /subjects/:subject/metadata?key=K&value=V: the latest version whose metadata has all these properties. */
+export function showVersionWithMetadata(state: RegistryState, request: Parameters): Answer {
+  const valuesOf = (name: string) => request.queryPairs.filter(([key]) => key === name).map(([, value]) => value)
+  const [keys, values] = [valuesOf('key'), valuesOf('value')]
+  if (keys.length !== values.length)
+    throw new Refusal('badRequest', 'each "key" parameter needs a "value" parameter, as in ?key=owner&value=billing')
+  const subject = subjectOf(request)
+  const found = versionsOf(state, subject, whichOf(request)).findLast(({ metadata }) => {
+    const properties = propertiesOf(metadata)
+    const hasPair = (key: string, at: number) =>
+      typeof properties[key] !== 'object' && Object.hasOwn(properties, key) && String(properties[key]) === values[at]
+    return metadata !== undefined && keys.every(hasPair)
+  })
+  if (found === undefined) throw new Refusal('schemaNotFound', `no version of ${subject} has this metadata`)
+  return answer(described(inFormat(state, request, found)))
 }
 
 /** GET /subjects/:subject/versions/:version/schema: the schema alone. */
 export function showVersionText(state: RegistryState, request: Parameters): Answer {
-  return rawSchema(versionOf(state, request, whichOf(request)))
+  return rawSchema(inFormat(state, request, versionOf(state, request, whichOf(request))))
 }
 
 /** GET /subjects/:subject/versions/:version/referencedby: ids of the schemas that use it. */
 export function listReferences(state: RegistryState, request: Parameters): Answer {
-  const users = state.referencesTo(versionOf(state, request, 'all'))
+  const users = state.referencesTo(versionOf(state, request, 'all'), 'existing')
   return answer([...new Set(users.map(({ id }) => id))].sort((a, b) => a - b))
 }
 
@@ -51,13 +70,13 @@ export function showId(state: RegistryState, request: Parameters): Answer {
     version: _version,
     id: _id,
     ...schema
-  } = described(inFormat(request, withId(state, request)[0]!))
+  } = described(inFormat(state, request, withId(state, request)[0]!))
   return answer(flagOf(request, 'fetchMaxId') ? { ...schema, maxId: state.maxId } : schema)
 }
 
 /** GET /schemas/ids/:id/schema: the schema alone. */
 export function showIdText(state: RegistryState, request: Parameters): Answer {
-  return rawSchema(withId(state, request)[0]!)
+  return rawSchema(inFormat(state, request, withId(state, request)[0]!))
 }
 
 /** GET /schemas/ids/:id/subjects */
@@ -113,20 +132,35 @@ function usesOfId(state: RegistryState, request: Parameters): readonly StoredSch
   return withId(state, request).filter(({ isDeleted }) => wantsDeleted || !isDeleted)
 }
 
-/** Schemas are never converted. `serialized` concerns only Protobuf, and is served if the schema was registered in that form. */
-function inFormat({ query }: Parameters, stored: StoredSchema): StoredSchema {
-  const format = query.get('format') ?? ''
+/** `format=resolved` writes out the references of an Avro schema. As in Confluent's registry, other types stay as they are. */
+export function resolvedIfAsked(
+  state: RegistryState,
+  { query, formats }: Parameters,
+  stored: StoredSchema,
+): StoredSchema {
+  if (query.get('format') !== 'resolved' || stored.type !== 'AVRO' || stored.references.length === 0) return stored
+  const schema = spellingOf(state, stored, formats, { isNormalised: false, isResolved: true })
+  if (schema !== undefined) return { ...stored, schema }
+  const what = `the references of version ${stored.version} of ${stored.subject}`
+  throw new Refusal('invalidSchema', `${what} are missing, invalid or nested too deeply; ask without format=resolved`)
+}
+
+/** `format=serialized` concerns only Protobuf, and is served if the schema was registered in that form. */
+function inFormat(state: RegistryState, request: Parameters, stored: StoredSchema): StoredSchema {
+  const format = request.query.get('format') ?? ''
   const isSerialized = stored.type !== 'PROTOBUF' || isSerializedDescriptor(stored.schema)
-  if (format === '' || (format === 'serialized' && isSerialized)) return stored
+  if (['', 'default', 'resolved'].includes(format) || (format === 'serialized' && isSerialized))
+    return resolvedIfAsked(state, request, stored)
   throw new Refusal(
     'badRequest',
-    `schemas are not converted to the format ${format}; leave it out, or register the schema in it`,
+    `schemas are not converted to the format ${format}; leave it out, or register the schema in that format`,
   )
 }
 
 function prefixOf({ query }: Parameters): string {
   const prefix = query.get('subjectPrefix') ?? ''
-  return prefix.startsWith(':.:') ? prefix.slice(3) : prefix === ':*:' ? '' : prefix
+  // The default context, and all contexts.
+  return prefix.replace(/^:[.*]:/, '')
 }
 
 /** Without `limit`, or with −1, all. */

@@ -5,8 +5,8 @@ import { formatOf } from '../read-stored.ts'
 import type { RegistryState } from '../registry-state.ts'
 import type { StoredSettings } from '../topic/topic-records.ts'
 import { type Answer, answer, type Change, type Parameters, Refusal } from './answers.ts'
+import { bodyOf, refuseOtherFields } from './body.ts'
 import { flagOf, subjectOf } from './parameters.ts'
-import { fieldsOf } from './schema-request.ts'
 
 const modes = ['READWRITE', 'READONLY', 'READONLY_OVERRIDE', 'IMPORT'] as const
 export type Mode = (typeof modes)[number]
@@ -41,11 +41,12 @@ export function showConfig(state: RegistryState, request: Parameters): Answer {
 /** PUT /config and /config/:subject */
 export function changeConfig(state: RegistryState, request: Parameters): Change {
   const subject = scopeOf(request)
-  const { compatibility: level, normalize, ...others } = fieldsOf(request)
+  const { compatibility: level, normalize, ...others } = bodyOf(request)
   const compatibility = typeof level === 'string' ? level.toUpperCase() : level
   const unserved = Object.keys(others).find((name) => others[name] !== null)
   if (unserved !== undefined)
     throw new Refusal('invalidLevel', `${unserved} is not served; set compatibility or normalize`)
+  if (typeof (normalize ?? false) !== 'boolean') throw new Refusal('invalidLevel', '"normalize" must be true or false')
   if (typeof (compatibility ?? normalize) !== 'string' && typeof normalize !== 'boolean') {
     throw new Refusal('invalidLevel', 'the request has no "compatibility"')
   }
@@ -93,10 +94,11 @@ export function showMode(state: RegistryState, request: Parameters): Answer {
 /** PUT /mode and /mode/:subject. IMPORT needs an empty scope, or `force=true`. */
 export function changeMode(state: RegistryState, request: Parameters): Change {
   const subject = scopeOf(request)
-  const { mode } = fieldsOf(request)
+  const { mode } = bodyOf(request)
   if (!modes.some((each) => each === mode)) {
     throw new Refusal('invalidMode', `there is no mode ${JSON.stringify(mode)}; there are ${modes.join(', ')}`)
   }
+  refuseOtherFields(bodyOf(request), ['mode'])
   const isEmpty = (subject === null ? state.subjects('existing') : state.versions(subject, 'existing')).length === 0
   if (mode === 'IMPORT' && !isEmpty && !flagOf(request, 'force')) {
     const where = subject === null ? 'there are schemas' : `${subject} has schemas`

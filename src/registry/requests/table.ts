@@ -1,6 +1,7 @@
 /** Every request that the registry answers, by method and path; it is Confluent's REST API. */
 
-import { answer, type Handler } from './answers.ts'
+import type { RegistryState } from '../registry-state.ts'
+import { type Answer, answer, type Handler, type Parameters } from './answers.ts'
 import { deleteSubject, deleteVersion } from './deletions.ts'
 import { lookUp, register, testAll, testOne } from './registration.ts'
 import {
@@ -15,6 +16,7 @@ import {
   showIdText,
   showVersion,
   showVersionText,
+  showVersionWithMetadata,
 } from './schemas.ts'
 import { changeConfig, changeMode, deleteConfig, deleteMode, showConfig, showMode } from './settings.ts'
 import { validateMessage } from './validation.ts'
@@ -35,9 +37,10 @@ export const changeHandlers: ReadonlySet<Handler> = new Set([
 
 /** By path, whose parts that begin with a colon have names. */
 export const table: Readonly<Record<string, Partial<Readonly<Record<Method, Handler>>>>> = {
-  '/': { GET: () => answer({}) },
+  '/': { GET: () => answer({}), POST: () => answer({}) },
   '/subjects': { GET: listSubjects },
   '/subjects/:subject': { POST: lookUp, DELETE: deleteSubject },
+  '/subjects/:subject/metadata': { GET: showVersionWithMetadata },
   '/subjects/:subject/versions': { GET: listVersions, POST: register },
   '/subjects/:subject/versions/:version': { GET: showVersion, DELETE: deleteVersion },
   '/subjects/:subject/versions/:version/schema': { GET: showVersionText },
@@ -56,4 +59,12 @@ export const table: Readonly<Record<string, Partial<Readonly<Record<Method, Hand
   '/mode': { GET: showMode, PUT: changeMode },
   '/mode/:subject': { GET: showMode, PUT: changeMode, DELETE: deleteMode },
   '/contexts': { GET: () => answer(['.']) },
+  '/v1/metadata/id': { GET: showClusterIds },
+  '/v1/metadata/version': { GET: (_, { identity }) => answer({ version: identity.version, commitId: 'unknown' }) },
+}
+
+/** As in Confluent's registry, the group is the id of the registry's own cluster. */
+function showClusterIds(_: RegistryState, { identity, group }: Parameters): Answer {
+  const clusters = { 'kafka-cluster': identity.kafkaClusterId, 'schema-registry-cluster': group }
+  return answer({ scope: { path: [], clusters }, id: '' })
 }

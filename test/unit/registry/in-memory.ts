@@ -1,6 +1,7 @@
 /** A registry without a cluster: requests are answered at once, and what they write is applied as it would be read back. */
 
 import { loadFormats } from '../../../src/cli/registry/formats/load-formats.ts'
+import { withTimeLimit } from '../../../src/cli/registry/formats/time-limit.ts'
 import { RegistryState } from '../../../src/registry/registry-state.ts'
 import type { Answer } from '../../../src/registry/requests/answers.ts'
 import { dispatch } from '../../../src/registry/requests/dispatch.ts'
@@ -8,6 +9,7 @@ import { registryRules } from '../../../src/registry/rules.ts'
 import { parseRecord, type RecordText, recordText } from '../../../src/registry/topic/topic-records.ts'
 
 const formats = await loadFormats()
+const identity = { kafkaClusterId: 'cluster', version: '1.2.3' }
 
 export class InMemoryRegistry {
   /** Of the topic, in their order. */
@@ -21,8 +23,8 @@ export class InMemoryRegistry {
     const path = pathname.split('/').slice(1).map(decodeURIComponent)
     const decided = dispatch(
       this.state,
-      { method, path, query: new Map(searchParams), body },
-      { formats, rules: registryRules },
+      { method, path, query: searchParams, body },
+      { formats, rules: registryRules, timeLimit: withTimeLimit, identity, group: 'schema-registry' },
     )
     if ('status' in decided) return decided
     for (const record of decided.records) this.write(recordText(record))

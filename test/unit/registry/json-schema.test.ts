@@ -116,3 +116,17 @@ test('a number beyond the range of doubles is still JSON after normalization', (
   registry.ok('POST /subjects/a/versions?normalize=true', { schemaType: 'JSON', schema: '{"maximum":1e999}' })
   expect(registry.ok('GET /schemas/ids/1/schema')).toBe('{"maximum":1e999}')
 })
+
+test.each([
+  ['a repeated key', '{"type":"integer","type":"string"}', '{"type":"string"}'],
+  ['NaN', '{"default":NaN}', '{"default":"NaN"}'],
+  ['a repeated entry', '{"enum":[1,1],"required":["a","a"]}', undefined],
+  ['a reference to a meta-schema', '{"items":{"$ref":"http://json-schema.org/draft-07/schema#"}}', undefined],
+  ['definitions under the name $defs', '{"items":{"$ref":"#/$defs/a"},"definitions":{"a":true}}', undefined],
+])('a schema with %s is accepted, and can evolve', (_, schema, stored) => {
+  const registry = new InMemoryRegistry()
+  registry.ok('POST /subjects/a/versions', { schemaType: 'JSON', schema })
+  expect(registry.ok('GET /schemas/ids/1/schema')).toBe(stored ?? schema)
+  const described = schema.replace('{', '{"title":"next",')
+  expect(registry.ok('POST /subjects/a/versions', { schemaType: 'JSON', schema: described })).toEqual({ id: 2 })
+})

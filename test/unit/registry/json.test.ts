@@ -16,15 +16,27 @@ test('what means the same becomes the same', () => {
 })
 
 test.each([
-  ['', 'in line 1 the text ends where a value belongs'],
-  ['{"a":1,\n"b" 2}', 'in line 2 there is "2}" where a colon belongs'],
-  ['{"a":1,}', 'a name in double quotes belongs'],
-  ['[1 2]', 'where a comma or ] belongs'],
-  ['[01]', 'a value belongs'],
-  ['{} {}', 'where the end belongs'],
-  ['"a\tb"', 'a text without raw control characters'],
-  ['{"a":1,"a":2}', 'line 1: "a" comes twice in one object'],
-  ['['.repeat(DEPTH_MAX + 2), 'nested deeper than 200 levels'],
+  ['', 'line 1: expected a value, but found the end of the text'],
+  ['{"a":1,\n"b" 2}', 'line 2: expected a colon, but found "2}"'],
+  ['{"a":1,}', 'expected a key in double quotes'],
+  ['[1 2]', 'expected a comma or ]'],
+  ['[01]', 'expected a value'],
+  ['{} {}', 'expected the end of the text'],
+  ['"a\tb"', 'escape line breaks, tabs and backslashes'],
+  ['/* a */ 1', 'expected a value'],
+  ['NaN', 'expected a value'],
+  ['['.repeat(DEPTH_MAX + 2), 'nested deeper than 1000 levels'],
 ])('%j is refused with the place and the reason', (text, problem) => {
   expect(() => parseJson(text)).toThrow(problem)
+})
+
+test('as in Jackson, the last value of a repeated key counts, at the position of the first', () => {
+  expect(jsonText(parseJson('{"a":1,"b":2,"a":3}'))).toBe('{"a":3,"b":2}')
+})
+
+test('comments and non-numbers are accepted if the dialect has them', () => {
+  const commented = '/* licence */ [1, // one\r "/* two */" /**/] // end'
+  expect(jsonText(parseJson(commented, { allowsComments: true }))).toBe('[1,"/* two */"]')
+  expect(() => parseJson('1 /* open', { allowsComments: true })).toThrow('a comment that ends with */')
+  expect(jsonText(parseJson('[NaN,+INF,-Infinity]', { allowsNonNumbers: true }))).toBe('["NaN","Infinity","-Infinity"]')
 })

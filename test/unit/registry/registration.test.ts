@@ -65,7 +65,7 @@ test('a schema uses types of others by reference, and those cannot be deleted th
   const references = [{ name: 'shop.Customer', subject: 'customer', version: 1 }]
   const invoice = { type: 'record', name: 'Invoice', fields: [{ name: 'to', type: 'shop.Customer' }] }
   expect(registry.refused('POST /subjects/invoice/versions', { schema: JSON.stringify(invoice) })).toMatch(
-    /^42201 .*the type shop.Customer is not known/,
+    /^42201 .*the type shop.Customer is unknown/,
   )
   expect(registry.register('invoice', invoice, { references })).toEqual({ id: 2 })
   expect(registry.ok('GET /schemas/ids/2')).toEqual({ schema: JSON.stringify(invoice), references })
@@ -104,13 +104,20 @@ test.each([
 
 test.each([
   [{}, '42201 the request has no "schema"'],
-  [{ schema: '{' }, '42201 the schema is not valid AVRO: no JSON: in line 1 the text ends'],
+  [{ schema: '{' }, '42201 the schema is not valid AVRO: invalid JSON in line 1'],
   [{ schema: '{"type":"record","name":"R","fields":[{"name":"a","type":"integer"}]}' }, '42201 '],
   [{ schema: '"int"', schemaType: 'THRIFT' }, '42201 the type of the schema is "THRIFT"; it is one of AVRO, JSON'],
-  [{ schema: '"int"', references: [{}] }, '42201 each of the "references" has a name'],
+  [{ schema: '"int"', references: [{}] }, '42201 "references" must be a list of objects'],
   [{ schema: ' ', schemaType: 'XML' }, '42201 the schema is not valid XML: line 1: Start tag expected'],
-  [[], '400 the request has no body that is a JSON object'],
+  [[], '400 the body of the request must be a JSON object'],
   [undefined, '400 '],
+  [{ schema: '"int"', schematype: 'JSON' }, '400 the field "schematype" is not supported'],
+  [{ schema: '"int"', schemaTagsToAdd: [{ tags: ['PII'] }] }, '400 the field "schemaTagsToAdd" is not supported'],
+  [{ schema: '"int"', id: 'seven' }, '400 "id" must be an integer'],
+  [{ schema: '"int"', version: 1.5 }, '400 "version" must be an integer'],
+  [{ schema: '"int"', metadata: 'PII' }, '42201 "metadata" must be a JSON object'],
+  [{ schema: '"int"', metadata: { properties: { n: 2 ** 60 } } }, '42201 "metadata" has a number that is too large'],
+  [{ metadata: {} }, '42201 the request has no "schema"'],
 ])('a request that makes no sense is refused: %j', (body, message) => {
   expect(new InMemoryRegistry().refused('POST /subjects/orders/versions', body)).toContain(message)
 })
@@ -167,4 +174,12 @@ test('deleting the latest version twice deletes two versions', () => {
   const registry = new InMemoryRegistry()
   for (const type of ['int', 'long']) registry.register('a', type)
   expect([1, 2].map(() => registry.ok('DELETE /subjects/a/versions/latest'))).toEqual([2, 1])
+})
+
+test('a response can be sent back to copy its schema, and unused fields may be null', () => {
+  const registry = new InMemoryRegistry()
+  registry.register('a', 'int')
+  const { id: _, ...response } = registry.ok('GET /subjects/a/versions/1') as { id: number }
+  const body = { ...response, guid: 'x', propagateSchemaTags: false, schemaTagsToAdd: [], other: null }
+  expect(registry.ok('POST /subjects/b/versions', body)).toEqual({ id: 1 })
 })

@@ -109,3 +109,22 @@ test('what is not there, or takes another method, is told apart', () => {
   expect(registry.refused('GET /topics')).toMatch(/^404 /)
   expect(registry.refused('PATCH /subjects')).toBe('405 /subjects takes GET, not PATCH')
 })
+
+test.each([
+  ['DELETE /subjects/orders?permanent=1', undefined, '400 the parameter permanent must be true or false'],
+  ['GET /subjects?limit=ten', undefined, '400 the parameter limit must be an integer'],
+  ['PUT /config', { compatibility: 'FULL', normalize: 'true' }, '42203 "normalize" must be true or false'],
+  ['PUT /mode', { mode: 'READONLY', force: true }, '400 the field "force" is not supported'],
+])('%s %j is refused instead of being half understood', (request, body, message) => {
+  expect(withTwoVersions().refused(request, body)).toContain(message)
+})
+
+test('the requests by which tools probe a registry are served', () => {
+  const registry = withTwoVersions()
+  expect(registry.ok('HEAD /subjects/orders/versions')).toEqual([1, 2])
+  expect(registry.ask('HEAD /subjects/missing/versions').status).toBe(404)
+  expect(registry.ask('OPTIONS /subjects')).toMatchObject({ status: 200, allow: 'GET, HEAD, OPTIONS' })
+  expect(registry.ok('POST /')).toEqual({})
+  expect(registry.ok('GET /subjects?subjectPrefix=:*:ord')).toEqual(['orders'])
+  expect(registry.ok('GET /v1/metadata/version')).toMatchObject({ version: '1.2.3' })
+})

@@ -1,6 +1,6 @@
 /** JSON Schema with `ajv`, which validates schemas and messages. Evolution is in `src/registry/json-schema`. */
 
-import { Ajv, type AnySchema, type ErrorObject, type Options } from 'ajv'
+import { Ajv, type AnySchema, type ErrorObject, type Options, type ValidateFunction } from 'ajv'
 import { Ajv2019 } from 'ajv/dist/2019.js'
 import { Ajv2020 } from 'ajv/dist/2020.js'
 import type { Dependency, SchemaFormat } from '../../../registry/formats/format.ts'
@@ -9,7 +9,6 @@ import { parseJson, SchemaError } from '../../../registry/json.ts'
 import { type Draft, draftOf } from '../../../registry/json-schema/references.ts'
 import { compilePattern } from '../../../registry/json-schema/scalars.ts'
 import { messageOf } from '../../command-error.ts'
-import { withTimeLimit } from './time-limit.ts'
 
 /** Unknown keywords and `format` are annotations. */
 const options: Options = {
@@ -21,13 +20,13 @@ const options: Options = {
   code: { regExp: Object.assign((pattern: string) => compilePattern(pattern), { code: 'compilePattern' }) },
 }
 const validators = { 7: Ajv, 2019: Ajv2019, 2020: Ajv2020 } as const
-/** They only hold their meta-schemas, which are slow to compile. */
-const metaValidators = new Map<Draft, Ajv>()
+/** Meta-schemas are slow to compile. */
+const metaValidators = new Map<Draft, ValidateFunction>()
 
 export const jsonSchemaFormat: SchemaFormat = {
   read(schema, readOptions) {
-    const parsed = new JsonSchema(schema, readOptions, withTimeLimit)
-    if (readOptions.isNew) checkAgainstMetaSchema(schema)
+    const parsed = new JsonSchema(schema, readOptions)
+    if (readOptions.isNew) checkAgainstMetaSchema(parsed.text)
     return parsed
   },
   validate(message, schema, dependencies) {
@@ -37,7 +36,7 @@ export const jsonSchemaFormat: SchemaFormat = {
     } catch (error) {
       return [`the message is not JSON: ${messageOf(error)}`]
     }
-    return withTimeLimit(() => problemsOf(value, schema, dependencies))
+    return problemsOf(value, schema, dependencies)
   },
 }
 
@@ -45,9 +44,16 @@ export const jsonSchemaFormat: SchemaFormat = {
 function checkAgainstMetaSchema(schema: string): void {
   const draft = draftOf(parseJson(schema))
   if (draft === 4) return
-  const ajv = metaValidators.get(draft) ?? new validators[draft](options)
-  metaValidators.set(draft, ajv)
-  if (!ajv.validate(ajv.defaultMeta()!, JSON.parse(schema))) throw new SchemaError(described(ajv.errors).join('; '))
+  const validate = metaValidators.get(draft) ?? compileMetaSchema(draft)
+  metaValidators.set(draft, validate)
+  if (!validate(JSON.parse(schema))) throw new SchemaError(described(validate.errors).slice(0, 10).join('; '))
+}
+
+function compileMetaSchema(draft: keyof typeof validators): ValidateFunction {
+  const ajv = new validators[draft](options)
+  // It takes quadratic time, and a repeated entry of `enum` or `required` does no harm.
+  ajv.removeKeyword('uniqueItems')
+  return ajv.getSchema(ajv.defaultMeta() as string) as ValidateFunction
 }
 
 function problemsOf(value: unknown, schema: string, dependencies: readonly Dependency[]): readonly string[] {

@@ -1,65 +1,18 @@
-/**
- * XML Schema 1.0 with `libxml2-wasm`, which checks schemas and validates messages. It runs in WebAssembly without access to files
- * or the network: `schemaLocation` finds only the schema's references, by their names.
- */
+/** XML Schemas for the registry. `libxml.ts` checks them, in a thread of its own. */
 
-import {
-  ParseOption,
-  XmlBufferInputProvider,
-  XmlDocument,
-  XmlError,
-  XmlLibError,
-  XsdValidator,
-  xmlCleanupInputProvider,
-  xmlRegisterInputProvider,
-} from 'libxml2-wasm'
-import type { Dependency, SchemaFormat } from '../../../registry/formats/format.ts'
-import { SchemaError } from '../../../registry/json.ts'
+import type { SchemaFormat } from '../../../registry/formats/format.ts'
+import { checkXml } from './libxml.ts'
+import { XmlThread } from './xml-thread.ts'
+
+const thread = new XmlThread()
+/** A worker cannot load TypeScript, so the sources run the check in this thread. */
+const check: typeof checkXml = import.meta.url.endsWith('.js') ? (work) => thread.check(work) : checkXml
 
 export const xmlFormat: SchemaFormat = {
   whyIncomparable: 'XML Schema has no rules for reading data that was written with another schema',
   read(schema, { dependencies, isNew }) {
-    if (isNew) withValidator(schema, dependencies, () => undefined)
+    if (isNew) check({ schema, dependencies })
     return { text: schema }
   },
-  validate: (message, schema, dependencies) =>
-    withValidator(schema, dependencies, (validator) => {
-      try {
-        disposing(parse(message), (document) => validator.validate(document))
-        return []
-      } catch (error) {
-        return problemsOf(error)
-      }
-    }),
-}
-
-function withValidator<T>(schema: string, dependencies: readonly Dependency[], use: (validator: XsdValidator) => T): T {
-  const files = Object.fromEntries(dependencies.map((each) => [each.name, Buffer.from(each.schema)]))
-  xmlRegisterInputProvider(new XmlBufferInputProvider(Object.setPrototypeOf(files, null)))
-  try {
-    return disposing(parse(schema), (document) => disposing(XsdValidator.fromDoc(document), use))
-  } catch (error) {
-    throw new SchemaError(problemsOf(error).slice(0, 10).join('; '))
-  } finally {
-    xmlCleanupInputProvider()
-  }
-}
-
-/** The text is already decoded, whatever encoding it declares. */
-function parse(text: string): XmlDocument {
-  return XmlDocument.fromString(text, { encoding: 'utf-8', option: ParseOption.XML_PARSE_NO_XXE })
-}
-
-function disposing<Resource extends { dispose(): void }, T>(resource: Resource, use: (resource: Resource) => T): T {
-  try {
-    return use(resource)
-  } finally {
-    resource.dispose()
-  }
-}
-
-function problemsOf(error: unknown): readonly string[] {
-  if (!(error instanceof XmlError)) throw error
-  const details = error instanceof XmlLibError ? error.details : []
-  return details.length === 0 ? [error.message] : details.map(({ line, message }) => `line ${line}: ${message.trim()}`)
+  validate: (message, schema, dependencies) => check({ schema, dependencies, message }),
 }

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest'
 import { parseAvro } from '../../../../src/registry/avro/parse.ts'
 import { avroText } from '../../../../src/registry/avro/text.ts'
+import { unusualSchemas } from '../../../compatibility/avro/unusual-schemas.ts'
 
 const textOf = (schema: unknown): string => avroText(parseAvro(JSON.stringify(schema)).type)
 
@@ -22,27 +23,37 @@ test('a schema has one text, with its parts in Avro’s order', () => {
 test.each([
   [
     { type: 'record', name: 'R', fields: [{ name: 'a', type: 'int', default: 'x' }] },
-    'has the default "x", which is no int',
+    'has the default "x", which is not a valid int',
   ],
   [
     { type: 'record', name: 'R', fields: [{ name: 'a', type: 'R', default: {} }] },
-    'has the default {}, which is no record',
+    'has the default {}, which is not a valid record',
   ],
-  [{ type: 'record', name: 'R', fields: [{ name: 'a-b', type: 'int' }] }, 'has the name "a-b"; names have letters'],
-  [{ type: 'record', name: 'R', fields: [1] }, 'a field of the record R is no object: 1'],
+  [
+    { type: 'record', name: 'R', fields: [{ name: 'a-b', type: 'int' }] },
+    'has the name "a-b"; a name consists of letters',
+  ],
+  [{ type: 'record', name: 'R', fields: [1] }, 'a field of the record R is not an object: 1'],
   [{ type: 'record', name: 'R' }, 'the record R has no list of "fields"'],
   [{ type: 'record', name: 'R', fields: ['a', 'a'].map((name) => ({ name, type: 'int' })) }, 'the field a twice'],
-  [{ type: 'record', name: 'int', fields: [] }, 'named as the primitive int'],
+  [{ type: 'record', name: 'int', fields: [] }, 'the name of the primitive type int'],
   [{ type: 'enum', name: 'E', symbols: ['A', 'A'] }, 'the symbol A twice'],
-  [{ type: 'enum', name: 'E', symbols: ['A'], default: 'B' }, 'the default B, which is none of its symbols'],
-  [{ type: 'fixed', name: 'F', size: -1 }, 'the fixed F has no "size"'],
+  [{ type: 'enum', name: 'E', symbols: ['A'], default: 'B' }, 'the default B, which is not one of its symbols'],
+  [{ type: 'fixed', name: 'F', size: -1 }, 'the fixed type F needs a "size"'],
   [{ type: 'array' }, 'has no "items"'],
-  [{ type: { type: 'string' } }, 'has no "type" that is a name'],
-  [['null', ['int']], 'a union holds another union directly'],
+  [{ type: { type: 'string' } }, 'needs a "type" that is a string'],
+  [['null', ['int']], 'a union directly contains another union'],
   [['int', 'int'], 'a union has int twice'],
-  ['Order', 'the type Order is not known'],
-  [null, 'null is no type'],
-  [['F', 'G'].map(() => ({ type: 'fixed', name: 'F', size: 1 })), 'the type F is declared twice'],
+  ['Order', 'the type Order is unknown'],
+  [null, 'null is not a type'],
+  [
+    [1, 2].map((size) => ({
+      type: 'record',
+      name: `R${size}`,
+      fields: [{ name: 'f', type: { type: 'fixed', name: 'F', size } }],
+    })),
+    'the type F is declared twice',
+  ],
 ])('%j is refused with the reason', (schema, problem) => {
   expect(() => parseAvro(JSON.stringify(schema))).toThrow(problem)
 })
@@ -60,5 +71,10 @@ test('a short schema whose defaults stand for very much is refused, and soon', (
       ],
     })
   }
-  expect(() => parseAvro(JSON.stringify(types))).toThrow('its defaults stand for more than 200000 values')
+  expect(() => parseAvro(JSON.stringify(types))).toThrow('its defaults expand to more than 1000000 values')
+})
+
+test.each(unusualSchemas)('a schema with %s is accepted, and its text is stable', (_, schema, text) => {
+  expect(avroText(parseAvro(schema).type)).toBe(text)
+  expect(avroText(parseAvro(text).type)).toBe(text)
 })
