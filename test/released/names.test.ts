@@ -1,4 +1,4 @@
-/** Commands, options, defaults, exit codes, mutants and settings of the released version are all still there. */
+/** Commands, options, defaults, exit codes, mutants and settings of the released versions are all still there. */
 
 import { readFileSync } from 'node:fs'
 import type { Command, Option } from 'commander'
@@ -8,6 +8,7 @@ import { topicSetting } from '../../src/broker/config/topic-settings.ts'
 import { configured } from '../../src/cli/configuration/configured.ts'
 import { ExitCode } from '../../src/cli/exit-codes.ts'
 import { samsaProgram } from '../../src/cli/program.ts'
+import { promiseOf } from '../../src/reporters/promises.ts'
 import { mutantNamed } from '../../src/sim/mutants/table.ts'
 
 interface Released {
@@ -24,9 +25,12 @@ interface Released {
   readonly mutants: readonly string[]
   readonly brokerSettings: readonly string[]
   readonly topicSettings: readonly string[]
+  readonly invariants?: readonly string[]
 }
 
-const released = JSON.parse(readFileSync(new URL('names.json', import.meta.url), 'utf8')) as Released
+const releases = Object.entries({ '2582f0b': 'names.json', '265845d': '265845d/names.json' }).map(([commit, file]) => {
+  return { commit, released: JSON.parse(readFileSync(new URL(file, import.meta.url), 'utf8')) as Released }
+})
 const program = samsaProgram([], () => undefined)
 
 /** `-t, --cluster-id <id>`: its names, and whether it takes a value, always or not. */
@@ -43,8 +47,14 @@ const gathered: Readonly<Record<string, unknown>> = { ...configured({ set: {} },
 const defaultOf = (command: Command, option: Option | undefined): unknown =>
   option?.defaultValue ?? (command.name() === 'up' && option ? gathered[option.attributeName()] : undefined)
 
-test.for(Object.entries(released.commands))('samsa %s', ([name, was]) => {
-  const command = program.commands.find((one) => one.name() === name)
+const commands = releases.flatMap(({ commit, released }) =>
+  Object.entries(released.commands).map(([name, was]) => [name, commit, was] as const),
+)
+
+test.for(commands)('samsa %s of %s', ([name, , was]) => {
+  const command = name
+    .split(' ')
+    .reduce<Command | undefined>((parent, word) => parent?.commands.find((one) => one.name() === word), program)
   if (command === undefined) throw new Error('the command is gone')
   // What had to be given may be left out in a later version, never the other way round.
   const required = command.registeredArguments.filter((argument) => argument.required)
@@ -63,7 +73,8 @@ test.for(Object.entries(released.commands))('samsa %s', ([name, was]) => {
   expect(command.options.filter((option) => option.mandatory && isNew(option))).toEqual([])
 })
 
-test('exit codes, mutants and settings', () => {
+test.for(releases)('exit codes, mutants, invariants and settings of $commit', ({ released }) => {
+  expect((released.invariants ?? []).filter((name) => promiseOf(name) === undefined)).toEqual([])
   expect(ExitCode).toMatchObject(released.exitCodes)
   expect(released.mutants.filter((name) => mutantNamed(name) === undefined)).toEqual([])
   expect(released.brokerSettings.filter((name) => brokerSetting(name) === undefined)).toEqual([])

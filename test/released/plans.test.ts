@@ -19,3 +19,19 @@ test.for(readdirSync(folder))('%s', async (name) => {
   )
   expect([...struck.values()].reduce((sum, count) => sum + count, 0)).toBeGreaterThan(0)
 })
+
+const ofServices = new URL('265845d/plans/', import.meta.url)
+
+test.for(readdirSync(ofServices))('265845d/%s', async (name) => {
+  const json: unknown = JSON.parse(readFileSync(new URL(name, ofServices), 'utf8'))
+  const parsed = parsePlan(json)
+  if ('problem' in parsed) throw new Error(parsed.problem)
+  expect(parsed.plan).toEqual(json)
+  const { mutant, faults, version } = parsed.plan
+  const { violations, struck } = await realSimulator().run(parsed.plan)
+  expect(version).toBe(3)
+  expect(violations.map(({ invariant }) => invariant)).toEqual(
+    mutant === null ? [] : ['no incompatible schema is accepted'],
+  )
+  expect(struck.size > 0).toBe(faults.length > 0)
+})

@@ -12,3 +12,12 @@ test('everything that the package exported', async () => {
     ['useCluster', 'useBroker', 'useSimulator', 'useBenchmark'].map((use) => `${use}: as it was\n`).join(''),
   )
 })
+
+test('the exports of 265845d load, and its stream processor prints what it did', async () => {
+  const [exports, program] = ['exports', 'stream-processing'].map(
+    (name) => new URL(`265845d/programs/${name}.ts`, import.meta.url),
+  )
+  const args = ['--import', 'tsx', '--import', exports!.href, fileURLToPath(program!)]
+  const { stdout } = await promisify(execFile)(process.execPath, args)
+  expect(stdout).toBe('/cart, minute 0: 1\n/home, minute 0: 3\n/cart at second 20 is late\n')
+})
