@@ -14,6 +14,7 @@ import { promised } from '../../world/promises.ts'
 import type { World } from '../../world/world.ts'
 import type { BrokerSettings } from '../config/broker-settings.ts'
 import type { LogConfig } from '../config/topic-settings.ts'
+import { inSlices } from '../delayed/slices.ts'
 import type { Observer } from '../observe/observer.ts'
 import { readMarker, removeMarker, writeMarker } from './clean-shutdown.ts'
 import { Cleaner, type CleanerOptions } from './cleaner/cleaner.ts'
@@ -47,6 +48,8 @@ export const METADATA_DIRECTORY = '__cluster_metadata-0'
 
 /** Small files that are read at the same time at a start. */
 const READS_AT_ONCE = 16
+/** Logs whose expired segments are deleted in one event. */
+const REMOVALS_PER_EVENT = 10
 
 export class LogDirectory {
   readonly meta: MetaProperties
@@ -63,6 +66,7 @@ export class LogDirectory {
   #hasRecord = true
   /** Whether something is on record of a log that is gone. */
   #isOutdated = false
+  #isStopping = false
   /** What the life before put on record of logs that are not loaded yet. */
   #knownRecoveryPoints = new Map<string, number>()
   #knownStartOffsets = new Map<string, number>()
@@ -165,7 +169,7 @@ export class LogDirectory {
       directory,
       config,
       onFailed: (error) => this.fail(error),
-      checkpoint: (done) => this.checkpoint(done),
+      checkpoint: (done, sufficient) => this.#checkpointFor(directory, sufficient, done),
       recoveryPoint: isMetadata ? 0 : recoveryPoint,
       startOffset: isMetadata ? metadataStart : (this.#knownStartOffsets.get(directory) ?? 0),
       cleanedTo: this.#knownCleaned.get(directory) ?? 0,
@@ -202,7 +206,7 @@ export class LogDirectory {
       isDurable: false,
       unsynced: [metadata],
       onFailed: (error) => this.fail(error),
-      checkpoint: (done) => this.checkpoint(done),
+      checkpoint: (done, sufficient) => this.#checkpointFor(directory, sufficient, done),
     })
     return this.#hold(log)
   }
@@ -210,7 +214,9 @@ export class LogDirectory {
   /** What compacts logs of this directory; it has not begun yet. */
   newCleaner(settings: BrokerSettings, logs: CleanerOptions['logs']): Cleaner {
     const { world, observer, rules } = this.#options
-    return new Cleaner({ world, observer, rules, settings, logs, tolerate: (error) => this.tolerate(error) })
+    const tolerate = (error: DiskError): void => this.tolerate(error)
+    const checkpoint = (): void => this.checkpoint((error) => error && tolerate(error))
+    return new Cleaner({ world, observer, rules, settings, logs, tolerate, checkpoint })
   }
 
   /** Whether there is a log of that directory, or one on its way out, so that another cannot be created yet. */
@@ -252,6 +258,22 @@ export class LogDirectory {
     next(undefined)
   }
 
+  /** Implements `LogParts.checkpoint`. */
+  #checkpointFor(
+    directory: string,
+    sufficient: number | undefined,
+    done: (error: DiskError | undefined) => void,
+  ): void {
+    const log = this.#logs.get(directory)
+    const isPersisted =
+      log !== undefined &&
+      sufficient !== undefined &&
+      (this.#recoveryPoints.onRecord(directory) ?? 0) >= sufficient &&
+      this.startOnRecord(log) >= log.startOffset
+    if (isPersisted) done(undefined)
+    else this.checkpoint(done)
+  }
+
   /** Puts the log start offsets on record, for good. */
   checkpointStarts(done: (error: DiskError | undefined) => void): void {
     this.#startOffsets.write(done)
@@ -266,17 +288,24 @@ export class LogDirectory {
   removeDeleted(): void {
     this.#startOffsets.write((error) => {
       if (error !== undefined) return this.tolerate(error)
-      try {
-        for (const [directory, log] of this.#logs) {
-          // A start that has moved since the write began is not on record yet; nor may the snapshot of the producers at
-          // the first segment that stays be durable yet, where that was begun since the last flush.
-          const start = this.#startOffsets.onRecord(directory)
-          if (start !== undefined && log.recoveryPoint >= start) log.removeBelow(start)
-        }
-      } catch (failed) {
-        this.tolerate(asDiskError(failed))
-      }
+      const slices = { clock: this.#options.world.clock, stepsMax: REMOVALS_PER_EVENT, goesOn: () => !this.#isStopping }
+      inSlices(slices, this.#removeBelowStarts(), () => undefined)
     })
+  }
+
+  *#removeBelowStarts(): Generator<void, void> {
+    try {
+      for (const [directory, log] of this.#logs) {
+        // A start offset that has moved since the write began is not persisted yet. The producer snapshot of the first
+        // remaining segment may not be durable either, if that segment was created after the last flush.
+        const start = this.#startOffsets.onRecord(directory)
+        if (start === undefined || log.recoveryPoint < start || !log.hasRemovable) continue
+        log.removeBelow(start)
+        yield
+      }
+    } catch (failed) {
+      this.tolerate(asDiskError(failed))
+    }
   }
 
   /**
@@ -285,6 +314,7 @@ export class LogDirectory {
    */
   async stop(brokerEpoch = -1): Promise<void> {
     const { world, observer, room } = this.#options
+    this.#isStopping = true
     observer.tell({ type: 'LogsClosing' })
     const waitsUntilUs = world.clock.monotonicUs() + STOP_WAIT_US
     let isFlushed = true

@@ -32,6 +32,9 @@ export interface LogParts {
   readonly unsynced?: readonly DiskFile[]
   /** Told of operating failures after which the log directory must not be used any more. */
   readonly onFailed: (error: DiskError) => void
-  /** Puts the log's recovery point on record, durably, where the log directory keeps one. */
-  readonly checkpoint: (done: (error: DiskError | undefined) => void) => void
+  /**
+   * Persists the log's recovery point and start offset, if the log directory keeps them. The write covers all logs, so it is
+   * skipped if `sufficientRecoveryPoint` is given and the checkpoint files already have that offset or a later one.
+   */
+  readonly checkpoint: (done: (error: DiskError | undefined) => void, sufficientRecoveryPoint?: number) => void
 }

@@ -334,7 +334,8 @@ export class PartitionLog {
       this.#segments.replace(old, cleaned, this.#config.fileDeleteDelayMs)
     }
     try {
-      const checkpoint = () => this.#checkpointed()
+      const next = this.segments[this.segments.indexOf(old.at(-1)!) + 1]
+      const checkpoint = () => this.#checkpointed(next?.baseOffset)
       await swapSegments({ world, cleaned, checkpoint, setOldAside, steps: rules.swapSteps })
     } catch (error) {
       if (isSetAside || asDiskError(error).code !== 'FULL') throw this.#failedWith(error, 'for good')
@@ -348,13 +349,12 @@ export class PartitionLog {
     return true
   }
 
-  /** A cleaner has gone through everything below `offset`; resolves when that is on record. @throws {DiskError} */
-  async cleaned(offset: number): Promise<void> {
+  /** Notes that the log is compacted below `offset`. If a crash comes before the next checkpoint, the work is repeated. */
+  cleaned(offset: number): void {
     assert(offset <= this.recoveryPoint, 'only what is durable is cleaned')
     this.#cleanedTo = offset
     const { observer, directory } = this.#parts
     if (observer.watching) observer.tell({ type: 'LogCleaned', partition: directory, endOffset: offset })
-    await this.#checkpointed()
   }
 
   /** For a clean stop, after a last flush: what a next life needs not to look at the batches again. */
@@ -460,9 +460,9 @@ export class PartitionLog {
   }
 
   /** Puts the recovery points on record. @throws {DiskError} */
-  #checkpointed(): Promise<void> {
+  #checkpointed(sufficientRecoveryPoint?: number): Promise<void> {
     return promised<void>(this.#parts.world.promises, (done) =>
-      this.#parts.checkpoint((error) => done(error, undefined)),
+      this.#parts.checkpoint((error) => done(error, undefined), sufficientRecoveryPoint),
     )
   }
 

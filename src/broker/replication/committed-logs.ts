@@ -5,11 +5,17 @@ import type { CommittedLog } from '../log/cleaner/dirtiness.ts'
 import type { MetadataImage } from '../metadata/image.ts'
 import type { Partition } from './partition.ts'
 
-/** Those of compacted topics. */
-export function* committedLogs(partitions: Iterable<Partition>, image: MetadataImage): Generator<CommittedLog, void> {
+/** For each log of a compacted topic, a function that returns its current state. */
+export function* committedLogs(
+  partitions: Iterable<Partition>,
+  image: MetadataImage,
+): Generator<() => CommittedLog, void> {
   for (const partition of partitions) {
-    const { log, highWatermark } = partition
-    if (isCompacted(log.config)) yield { log, highWatermark, areAllInSync: areAllInSync(partition, image) }
+    const { log } = partition
+    const now = (): CommittedLog => {
+      return { log, highWatermark: partition.highWatermark, areAllInSync: areAllInSync(partition, image) }
+    }
+    if (isCompacted(log.config)) yield now
   }
 }
 

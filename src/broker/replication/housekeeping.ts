@@ -6,6 +6,7 @@
 import type { Timer } from '../../world/clock.ts'
 import type { World } from '../../world/world.ts'
 import type { BrokerSettings } from '../config/broker-settings.ts'
+import { inSlices } from '../delayed/slices.ts'
 import { asDiskError } from '../log/files.ts'
 import type { LogDirectory } from '../log/log-directory.ts'
 import { OffsetCheckpoint } from '../log/offset-checkpoint.ts'
@@ -19,6 +20,9 @@ const FIRST_AFTER_MS = 30_000
 
 /** While the disk is full retention is applied so often at least: it is what makes room. */
 const FULL_DISK_CHECK_MS = 5000
+
+/** Logs to which retention is applied in one event; each may need a new segment. */
+const LOGS_PER_EVENT = 10
 
 export interface HousekeepingOptions {
   readonly world: World
@@ -42,6 +46,7 @@ export class Housekeeping {
   readonly #timers = new Set<Timer>()
   /** Flushes that must be done before the last pass of retention may remove files. */
   #flushesDue = 0
+  #isStopped = false
   readonly #removalAwaited: (() => void)[] = []
 
   constructor(options: HousekeepingOptions) {
@@ -69,6 +74,7 @@ export class Housekeeping {
   }
 
   stop(): void {
+    this.#isStopped = true
     for (const timer of this.#timers) timer.cancel()
     this.#timers.clear()
   }
@@ -107,49 +113,54 @@ export class Housekeeping {
   }
 
   #retain(done: () => void = () => undefined): void {
-    const { world, settings } = this.#options
+    const { world, settings, partitions } = this.#options
     const nowMs = world.clock.wallMs()
-    // While files wait to be removed no start moves: they would go with them.
-    if (this.#flushesDue === 0) this.#moveStarts(nowMs)
-    for (const { log } of this.#options.partitions.all())
-      log.producers.expire(nowMs, settings.value('producer.id.expiration.ms'))
-    done()
+    for (const { log } of partitions.all()) log.producers.expire(nowMs, settings.value('producer.id.expiration.ms'))
+    // No start offset may move while files wait to be removed, because the removal would take its files too.
+    if (this.#flushesDue > 0) return done()
+    const slices = { clock: world.clock, stepsMax: LOGS_PER_EVENT, goesOn: () => !this.#isStopped }
+    inSlices(slices, this.#moveStarts(nowMs), done)
   }
 
   /**
-   * Deletes what has expired and is durable. What is not is flushed first, and goes in a later pass: a start on record
-   * above what a power loss leaves would make the log begin without a trace of the producers that wrote to it. For the
-   * same reason no file goes before the snapshot of the producers at the new start is durable.
+   * Deletes expired records that are durable. Others are flushed first and deleted in a later pass: if a power loss cut the
+   * log below its persisted start offset, the log would lose the state of its producers. For the same reason, no file is
+   * removed before the producer snapshot at the new start offset is durable. Yields after each log that needed work.
    */
-  #moveStarts(nowMs: number): void {
-    const { directory } = this.#options
-    const due: PartitionLog[] = []
-    for (const { log, highWatermark } of this.#options.partitions.all()) {
-      if (log.retainedStart(nowMs, highWatermark) > log.recoveryPoint) log.flush()
-      const start = log.retainedStart(nowMs, Math.min(highWatermark, log.recoveryPoint))
-      try {
-        if (start > log.startOffset) {
-          this.#lines.info(`retention deletes of ${log.directory} ${log.whyDeleted(start)}`)
-          log.moveStart(start)
-        }
-        // A client may have moved the start too.
-        if (log.hasRemovable) due.push(log)
-      } catch (error) {
-        directory.tolerate(asDiskError(error))
+  *#moveStarts(nowMs: number): Generator<void, void> {
+    const { directory, partitions } = this.#options
+    let hasRemovable = false
+    const flushed = (): void => {
+      if (--this.#flushesDue > 0) return
+      if (hasRemovable) directory.removeDeleted()
+      for (const act of this.#removalAwaited.splice(0)) this.#afterRemoval(act)
+    }
+    // The pass itself counts as one, so that nothing is removed before it has ended.
+    this.#flushesDue = 1
+    for (const { log, highWatermark } of partitions.all()) {
+      const expiredEnd = log.retainedStart(nowMs, highWatermark)
+      // A client may have moved the start offset too.
+      if (!log.isOpen || (expiredEnd <= log.startOffset && !log.hasRemovable)) continue
+      if (expiredEnd > log.recoveryPoint) log.flush()
+      this.#moveStart(log, log.retainedStart(nowMs, Math.min(highWatermark, log.recoveryPoint)))
+      hasRemovable ||= log.hasRemovable
+      if (log.hasRemovable && log.recoveryPoint < log.startOffset) {
+        this.#flushesDue++
+        log.flush(flushed)
       }
+      yield
     }
-    if (due.length === 0) return
-    const undurable = due.filter((log) => log.recoveryPoint < log.startOffset)
-    this.#flushesDue = undurable.length
-    for (const log of undurable) {
-      log.flush(() => {
-        this.#flushesDue--
-        if (this.#flushesDue > 0) return
-        directory.removeDeleted()
-        for (const act of this.#removalAwaited.splice(0)) this.#afterRemoval(act)
-      })
+    flushed()
+  }
+
+  #moveStart(log: PartitionLog, start: number): void {
+    if (start <= log.startOffset) return
+    this.#lines.info(`retention deletes of ${log.directory} ${log.whyDeleted(start)}`)
+    try {
+      log.moveStart(start)
+    } catch (error) {
+      this.#options.directory.tolerate(asDiskError(error))
     }
-    if (undurable.length === 0) directory.removeDeleted()
   }
 
   #every(intervalMs: number, act: () => void): void {

@@ -10,6 +10,7 @@
 import { DiskError } from '../../../world/disk.ts'
 import type { World } from '../../../world/world.ts'
 import type { BrokerSettings } from '../../config/broker-settings.ts'
+import { isCompacted } from '../../config/topic-settings.ts'
 import type { Observer } from '../../observe/observer.ts'
 import type { PartitionLog } from '../partition-log.ts'
 import type { LogRules } from '../rules.ts'
@@ -22,8 +23,10 @@ export interface CleanerOptions {
   readonly observer: Observer
   readonly rules: LogRules
   readonly settings: BrokerSettings
-  /** The compacted logs of the broker, as they are when somebody looks. */
-  readonly logs: () => Iterable<CommittedLog>
+  /** The compacted logs of the broker, each as a function that returns its current state. */
+  readonly logs: () => Iterable<() => CommittedLog>
+  /** Persists how far each log is cleaned. */
+  readonly checkpoint: () => void
   /** Told of failures of the disk; a full one is lived with, and after any other this life ends. */
   readonly tolerate: (error: DiskError) => void
 }
@@ -45,6 +48,8 @@ export class Cleaner {
   #isStopped = false
   #isPausing = false
   readonly #inWork = new Set<PartitionLog>()
+  /** The logs that the last scan found dirty and that have not had their turn, the dirtiest last. */
+  #queue: (() => CommittedLog)[] = []
   readonly #uncleanable = new WeakSet<PartitionLog>()
   /** Rounds in a row that a failed read ended. */
   readonly #failedReads = new WeakMap<PartitionLog, number>()
@@ -74,8 +79,7 @@ export class Cleaner {
   cleanNow(done: () => void): void {
     if (!this.#options.settings.value('log.cleaner.enable')) return done()
     this.#awaitingIdle.push(done)
-    this.#left = new WeakSet()
-    this.#cleanNext()
+    this.#startOver()
   }
 
   /** Looks for dirty logs after a pause. */
@@ -87,9 +91,15 @@ export class Cleaner {
     const pauseUs = Math.max(settings.value('log.cleaner.backoff.ms') * 1000, WAIT_MIN_US)
     world.clock.setTimer(pauseUs, () => {
       this.#isPausing = false
-      this.#left = new WeakSet()
-      this.#cleanNext()
+      this.#startOver()
     })
+  }
+
+  /** Ranks all logs again, including those whose last round was abandoned. */
+  #startOver(): void {
+    this.#left = new WeakSet()
+    this.#queue = []
+    this.#cleanNext()
   }
 
   /** Begins with the dirtiest logs, as many as may be cleaned at a time. */
@@ -116,17 +126,27 @@ export class Cleaner {
     })
   }
 
+  /** Takes the next log from the queue. All logs are scanned only when the queue is empty, not once for each round. */
   #dirtiest(): DirtyLog | undefined {
-    const { world, rules, logs } = this.#options
-    const nowMs = world.clock.wallMs()
-    let dirtiest: DirtyLog | undefined
-    for (const committed of logs()) {
-      const { log } = committed
-      if (!log.isOpen || this.#isPassedOver(log)) continue
-      const dirtiness = dirtinessOf(committed, nowMs, rules)
-      if (dirtiness.isWorthIt && dirtiness.ratio > (dirtiest?.dirtiness.ratio ?? 0)) dirtiest = { log, dirtiness }
+    for (let next = this.#queue.pop(); next !== undefined; next = this.#queue.pop()) {
+      const dirty = this.#ifDirty(next())
+      if (dirty !== undefined) return dirty
     }
-    return dirtiest
+    const found = [...this.#options.logs()].flatMap((current) => {
+      const dirty = this.#ifDirty(current())
+      return dirty === undefined ? [] : [{ current, dirty }]
+    })
+    const [dirtiest, ...others] = found.sort((a, b) => b.dirty.dirtiness.ratio - a.dirty.dirtiness.ratio)
+    this.#queue = others.map(({ current }) => current).reverse()
+    return dirtiest?.dirty
+  }
+
+  #ifDirty(committed: CommittedLog): DirtyLog | undefined {
+    const { log } = committed
+    if (!log.isOpen || !isCompacted(log.config) || this.#isPassedOver(log)) return undefined
+    const { world, rules } = this.#options
+    const dirtiness = dirtinessOf(committed, world.clock.wallMs(), rules)
+    return dirtiness.isWorthIt ? { log, dirtiness } : undefined
   }
 
   #isPassedOver(log: PartitionLog): boolean {
@@ -153,6 +173,8 @@ export class Cleaner {
     })
     if (await round.clean()) this.#failedReads.delete(log)
     else this.#left.add(log)
+    // A checkpoint lists all logs, so one is written for the whole queue.
+    if (this.#queue.length === 0 && !this.#isStopped) this.#options.checkpoint()
   }
 
   #failed(log: PartitionLog, error: unknown): void {

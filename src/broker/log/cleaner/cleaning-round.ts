@@ -94,7 +94,7 @@ export class CleaningRound {
       if (!(await log.whileCleaned(() => this.#cleanGroup(group, known)))) return false
     }
     if (this.#isOver) return false
-    await log.cleaned(mappedEnd)
+    log.cleaned(mappedEnd)
     return true
   }
 

@@ -26,7 +26,8 @@ function startCleaner(settings: Readonly<Record<string, string>> = {}, logs = [l
   const cleaner = new Cleaner({
     ...{ world, rules: logRules, settings: new BrokerSettings(settings) },
     observer: new Observer(world.trace, (_level, line) => lines.push(line)),
-    logs: () => logs.map((each) => ({ log: each, highWatermark: each.endOffset, areAllInSync: true })),
+    logs: () => logs.map((each) => () => ({ log: each, highWatermark: each.endOffset, areAllInSync: true })),
+    checkpoint: () => undefined,
     tolerate: (error) => failures.push(error),
   })
   cleaner.start()
