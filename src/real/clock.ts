@@ -15,6 +15,9 @@ import { type HeapTimer, TimerHeap } from './timer-heap.ts'
 /** The host takes delays up to 2^31 - 1 ms and treats longer ones as none; a longer wait is made of several. */
 const nativeDelayMsMax = 0x7fff_ffff
 
+/** If more timers are due at once, the rest wait for the next turn of the event loop, so that I/O is served in between. */
+const TIMERS_PER_TURN = 32
+
 /** The clock of one life; its timers end with it. */
 export class RealClock implements Clock {
   readonly #life: Life
@@ -40,7 +43,7 @@ export class RealClock implements Clock {
   }
 
   setTimer(delayUs: number, fire: () => void): Timer {
-    assert(Number.isSafeInteger(delayUs) && delayUs >= 0, 'the delay of a timer is an integer of at least 0')
+    assert(Number.isInteger(delayUs) && delayUs >= 0, 'the delay of a timer is an integer of at least 0')
     if (this.#life.isOver) return { cancel: () => undefined }
     const timer = {
       deadlineUs: this.monotonicUs() + delayUs,
@@ -81,7 +84,7 @@ export class RealClock implements Clock {
     const nowUs = this.monotonicUs()
     const due: HeapTimer[] = []
     for (let first = this.#timers.first; first !== undefined; first = this.#timers.first) {
-      if (first.deadlineUs > nowUs) {
+      if (first.deadlineUs > nowUs || due.length === TIMERS_PER_TURN) {
         this.#arm(first.deadlineUs)
         break
       }

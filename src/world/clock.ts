@@ -13,6 +13,7 @@ export interface Clock {
   /**
    * Calls `fire` once, as an event of its own, not before `delayUs` (an integer >= 0) of monotonic time have passed.
    * Timers of equal deadline fire in the order in which they were set. A real timer rounds up to whole milliseconds.
+   * The delay has no upper limit, because settings such as `Long.MAX_VALUE` milliseconds mean "never".
    */
   setTimer(delayUs: number, fire: () => void): Timer
 }

@@ -85,6 +85,22 @@ export function clockSuite(kind: ArmKind): void {
       }
     })
 
+    it('a timer of Long.MAX_VALUE milliseconds does not fire', async () => {
+      let fired = 0
+      const never = world.clock.setTimer(Number.MAX_SAFE_INTEGER * 1000, () => fired++)
+      await arm.settle()
+      never.cancel()
+      expect(fired).toBe(0)
+    })
+
+    it('many timers that are due at once fire in order', async () => {
+      const fired: number[] = []
+      const indexes = Array.from({ length: 200 }, (_, index) => index)
+      for (const index of indexes) world.clock.setTimer(0, () => fired.push(index))
+      await arm.until('the timers', () => fired.length === indexes.length)
+      expect(fired).toEqual(indexes)
+    })
+
     it('a timer without delay fires after the step that set it, once', async () => {
       let fired = 0
       let isInside = true

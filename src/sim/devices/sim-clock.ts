@@ -94,7 +94,7 @@ export class SimClock implements Clock {
   }
 
   setTimer(delayUs: number, fire: () => void): Timer {
-    assert(Number.isSafeInteger(delayUs) && delayUs >= 0, 'a timer has a delay of whole microseconds, at least 0')
+    assert(Number.isInteger(delayUs) && delayUs >= 0, 'a timer has a delay of whole microseconds, at least 0')
     const loop = this.#loop
     const now = loop.nowOf(this.#life)
     if (!this.#life.alive || delayUs > NEVER - 2 * now) return { cancel: () => undefined }
