@@ -12,7 +12,7 @@
 
 import { arrayCodec, nullableStructCodec, primitiveCodec, type ValueCodec } from './compile-values.ts'
 import { located } from './protocol-error.ts'
-import type { Reader } from './reader.ts'
+import { MAX_STRING_BYTES, type Reader } from './reader.ts'
 import { type Field, type Fields, hasVersion, UNBOUNDED } from './schema.ts'
 import { defaultsOf } from './schema-defaults.ts'
 import type { Writer } from './writer.ts'
@@ -75,7 +75,20 @@ export function compileStruct(fields: Fields, version: number, flexible: boolean
 function compileField(name: string, field: Field, version: number, flexible: boolean): CompiledField {
   const nullable = hasVersion(field.nullable, version)
   const tagged = flexible && hasVersion(field.tagged, version)
-  return { name, field, nullable, codec: compileType(field, version, { compact: flexible, nullable, tagged }) }
+  const codec = compileType(field, version, { compact: flexible, nullable, tagged })
+  return { name, field, nullable, codec: name === 'errorMessage' ? shortening(codec) : codec }
+}
+
+/** An error message may quote a string of the greatest length. It is then cut, so that the response can still be sent. */
+function shortening(codec: ValueCodec): ValueCodec {
+  // One UTF-16 unit takes up to three bytes; the cut must not split a surrogate pair.
+  const unitsMax = Math.floor(MAX_STRING_BYTES / 3)
+  const shorten = (text: string): string => `${text.slice(0, unitsMax - 1).replace(/[\ud800-\udbff]$/, '')}…`
+  return {
+    ...codec,
+    write: (writer, text) =>
+      codec.write(writer, typeof text === 'string' && text.length > unitsMax ? shorten(text) : text),
+  }
 }
 
 function compileType(

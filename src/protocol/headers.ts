@@ -52,7 +52,18 @@ export function decodeRequestBody<Request extends Message, Response extends Mess
   start: number,
   end: number = bytes.length,
 ): Decoded<Request> {
-  return readMessage(api.request, version, new Reader(bytes, start, end))
+  return readMessage(api.request, version, new RequestReader(bytes, start, end))
+}
+
+/**
+ * Reads an int64 beyond the safe integers as the nearest safe one. Clients send `Long.MAX_VALUE` as an offset or a time
+ * that is later than any other, and must get a response.
+ */
+class RequestReader extends Reader {
+  override int64(): number {
+    const value = this.int32() * 2 ** 32 + this.uint32()
+    return Math.max(Number.MIN_SAFE_INTEGER, Math.min(value, Number.MAX_SAFE_INTEGER))
+  }
 }
 
 /** A whole request, length included, in one array. Errors: `ProtocolError`. */

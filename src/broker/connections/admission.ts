@@ -4,15 +4,21 @@
  * An address that has its number of connections gets no other. While `max.connections` are served, others wait unread, in
  * order, as in Kafka they wait to be accepted; only as many as Kafka's backlog would hold. Limits that change count from
  * the next decision on: nobody who is served is ended by them.
+ *
+ * Controller listeners ignore dynamic changes. Otherwise a limit of 0 would cut off the quorum, and with it every way to
+ * undo the change.
  */
 
-import type { BrokerSettings } from '../config/broker-settings.ts'
+import type { BrokerSettingName, BrokerSettings } from '../config/broker-settings.ts'
+import type { SettingValue } from '../config/setting.ts'
+import type { ListenerKind } from '../handlers/table.ts'
 
 export type Admitted = 'served' | 'waits' | 'turned away'
 
 /** One per listener. `C` is a connection. */
 export class Admission<C> {
   readonly #settings: BrokerSettings
+  readonly #kind: ListenerKind
   readonly #serve: (connection: C) => void
   readonly #served = new Set<C>()
   readonly #waiting = new Set<C>()
@@ -21,8 +27,9 @@ export class Admission<C> {
   readonly #ofHost = new Map<string, number>()
 
   /** `serve` is called for those that have waited. */
-  constructor(settings: BrokerSettings, serve: (connection: C) => void) {
+  constructor(settings: BrokerSettings, kind: ListenerKind, serve: (connection: C) => void) {
     this.#settings = settings
+    this.#kind = kind
     this.#serve = serve
   }
 
@@ -30,7 +37,7 @@ export class Admission<C> {
   arrive(connection: C, host: string): Admitted {
     const count = this.#ofHost.get(host) ?? 0
     if (count >= this.#maxOf(host)) return 'turned away'
-    const isFull = this.#served.size >= this.#settings.value('max.connections')
+    const isFull = this.#served.size >= Number(this.#limit('max.connections'))
     if (isFull && this.#waiting.size >= this.#settings.value('socket.listen.backlog.size')) return 'turned away'
     this.#ofHost.set(host, count + 1)
     this.#hosts.set(connection, host)
@@ -55,7 +62,7 @@ export class Admission<C> {
   /** Serves those who wait, as far as there is room. */
   admitWaiting(): void {
     for (const connection of this.#waiting) {
-      if (this.#served.size >= this.#settings.value('max.connections')) return
+      if (this.#served.size >= Number(this.#limit('max.connections'))) return
       this.#waiting.delete(connection)
       this.#served.add(connection)
       this.#serve(connection)
@@ -63,10 +70,14 @@ export class Admission<C> {
   }
 
   #maxOf(host: string): number {
-    for (const override of this.#settings.value('max.connections.per.ip.overrides').split(',')) {
+    for (const override of String(this.#limit('max.connections.per.ip.overrides')).split(',')) {
       const colon = override.lastIndexOf(':')
       if (colon > 0 && override.slice(0, colon).trim() === host) return Number(override.slice(colon + 1))
     }
-    return this.#settings.value('max.connections.per.ip')
+    return Number(this.#limit('max.connections.per.ip'))
+  }
+
+  #limit(name: BrokerSettingName): SettingValue {
+    return this.#kind === 'controller' ? this.#settings.valueAtStart(name) : this.#settings.value(name)
   }
 }

@@ -47,7 +47,7 @@ export class Connections {
     this.#services = services
     this.#kind = kind
     const { settings, world, observer } = services
-    this.#admission = new Admission(settings, (connection) => this.#serve(connection))
+    this.#admission = new Admission(settings, kind, (connection) => this.#serve(connection))
     this.#memory = new ConnectionMemory(settings)
     this.#complaints = new Complaints(world.clock, observer)
     settings.onChanged(() => this.#admission.admitWaiting())

@@ -31,7 +31,10 @@ export function describeClusterHandler(kind: typeof BROKERS | typeof CONTROLLERS
       const errorMessage = known
         ? `The request was sent to an endpoint of type ${KIND_NAMES[kind]}, but we wanted an endpoint of type ${KIND_NAMES[endpointType]}`
         : `Unsupported endpoint type ${endpointType}`
-      return answer({ errorCode: code, errorMessage, clusterId: '', endpointType: kind, brokers: [] })
+      const refusal = { errorMessage, clusterId: '', brokers: [] }
+      // Version 0 has neither the field nor these error codes.
+      if (context.apiVersion === 0) return answer({ ...refusal, errorCode: errorCode.INVALID_REQUEST })
+      return answer({ ...refusal, errorCode: code, endpointType: kind })
     }
     const { includeFencedBrokers, includeClusterAuthorizedOperations: asksOperations } = request
     answer({

@@ -9,6 +9,13 @@ import type { PeerAnswer } from '../quorum/raft/raft-events.ts'
 import { METADATA_TOPIC, type Understood } from '../quorum/raft-wire.ts'
 import type { Services } from './services.ts'
 
+/**
+ * Epochs are 32-bit and never decrease, so a voter that adopted the largest one could never hold another election. Beyond
+ * half of the range, a request may therefore raise the epoch only by a small step.
+ */
+const TRUSTED_EPOCH_MAX = 2 ** 30
+const EPOCH_JUMP_MAX = 1000
+
 /** Has the quorum answer; `rest` is what the API adds to the partition. */
 export function askQuorum<Rest extends object>(
   { quorum }: Services,
@@ -17,6 +24,9 @@ export function askQuorum<Rest extends object>(
   answer: (response: QuorumResponse<Rest>) => void,
 ): void {
   if ('error' in understood) return answer({ errorCode: understood.error, topics: [] })
+  if (understood.request.epoch > Math.max(TRUSTED_EPOCH_MAX, quorum.leader.epoch + EPOCH_JUMP_MAX)) {
+    return answer({ errorCode: errorCode.INVALID_REQUEST, topics: [] })
+  }
   quorum.handle(understood.request, 0, (answered) => {
     const { error, leaderId, epoch } = answered
     const partition = { partitionIndex: 0, errorCode: error, leaderId, leaderEpoch: epoch, ...rest(answered) }

@@ -6,7 +6,11 @@ import { Admission } from '../../../../src/broker/connections/admission.ts'
 function admission(settings: Record<string, string>) {
   const served: string[] = []
   const all = new BrokerSettings(settings)
-  return { settings: all, served, admission: new Admission<string>(all, (connection) => served.push(connection)) }
+  return {
+    settings: all,
+    served,
+    admission: new Admission<string>(all, 'broker', (connection) => served.push(connection)),
+  }
 }
 
 describe('connections beyond max.connections', () => {
@@ -69,5 +73,17 @@ describe('connections of one address', () => {
   it('are not given a number that is none', () => {
     const set = () => new BrokerSettings({ 'max.connections.per.ip.overrides': '10.0.0.1' })
     expect(set).toThrow(SettingError)
+  })
+})
+
+describe('a controller listener', () => {
+  it('ignores dynamic limits, so that a limit of 0 can be undone', () => {
+    const settings = new BrokerSettings({})
+    settings.changeDynamic(
+      new Map(Object.entries({ 'max.connections': '0', 'max.connections.per.ip': '0' })),
+      new Map(),
+    )
+    expect(new Admission(settings, 'broker', () => undefined).arrive('a', 'here')).toBe('turned away')
+    expect(new Admission(settings, 'controller', () => undefined).arrive('a', 'here')).toBe('served')
   })
 })
