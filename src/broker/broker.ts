@@ -1,11 +1,14 @@
 /**
- * One node of a cluster, broker or controller or both: the parts list, and the order in which they start and stop.
+ * One node of a cluster (a broker, a controller, or both), and the order in which its components start and stop.
  *
- * Start: the log directory is taken and the life before is judged clean or not; the quorum loads the metadata log and
- * takes part in elections, the controller's listener opens; once the node has caught up with what is committed, the
- * partitions of the image are loaded; the clients' listener opens; the broker registers and is ready when it is unfenced.
- * Stop: the broker asks the controller to be let go, listeners close, connections end, a leader of the quorum resigns,
- * logs are flushed, the marker is left.
+ * Startup:
+ * 1. Lock the log directory, and check whether the last shutdown was clean.
+ * 2. Load the metadata log, join the quorum, and open the controller listener.
+ * 3. After catching up with the committed metadata, register the broker and load its partitions.
+ * 4. Open the client listeners. The broker is ready once it is unfenced.
+ *
+ * Shutdown: request a controlled shutdown, close the client connections, resign from leading the quorum, flush the
+ * logs, and write the clean-shutdown marker.
  */
 
 import type { MetadataRecord } from '../protocol/metadata-records/table.ts'
@@ -38,25 +41,25 @@ import { correctRules, type Rules } from './rules.ts'
 
 export interface BrokerOptions {
   /**
-   * Where clients connect, on a broker whose settings have no `listeners`; port 0 takes a free one, an empty host or
-   * `0.0.0.0` every address of this machine, whose name clients are told then.
+   * The client listener, if the settings have no `listeners`. Port 0 picks a free port. An empty host or `0.0.0.0`
+   * listens on all interfaces and advertises the machine's host name.
    */
   readonly listen: Address
-  /** Where the log directory lies, for those who ask (DescribeLogDirs). Default: `/`, the root of the world's disk. */
+  /** The path that DescribeLogDirs reports. Default: `/`, the root of the world's disk. */
   readonly logDirectoryPath?: string
-  /** Where the controller listens. Default: as `controller.quorum.voters` has it; a node alone needs none. */
+  /** The controller listener. Default: this node's address in `controller.quorum.voters`. A single node needs none. */
   readonly controllerListen?: Address
-  /** The cluster that an empty directory is formatted for. Default: a new one. */
+  /** The cluster id for formatting an empty directory. Default: a new one. */
   readonly clusterId?: string
-  /** Broker settings by Kafka's names, in text form. Default: none set. */
+  /** Broker settings under Kafka's names, as strings. Default: none. */
   readonly settings?: Readonly<Record<string, string>>
-  /** Default: the correct book. */
+  /** Default: `correctRules`. */
   readonly rules?: Rules
-  /** Where log lines go. Default: nowhere. */
+  /** Receives the log lines. Default: they are dropped. */
   readonly onLogLine?: LogLine
-  /** See `BeforeApply`. Default: nothing. */
+  /** See `BeforeApply`. Default: none. */
   readonly beforeApply?: BeforeApply
-  /** Who may answer clients' requests in the place of their handlers, or hold answers back. Default: nobody. */
+  /** Can respond to client requests instead of their handlers, or delay responses. Default: none. */
   readonly intercept?: Interceptor
 }
 
@@ -77,19 +80,19 @@ function settingsProblem({ settings = {} }: BrokerOptions): string | undefined {
 }
 
 /**
- * Called with its type before a metadata record is applied to the controller's state or to the image; a `MetadataError` that it throws
- * is a failed apply. A simulation injects failures with it.
+ * Called with a metadata record's type before the record is applied to the controller's state or to the image. The
+ * simulator injects failures by throwing a `MetadataError` from it.
  */
 export type BeforeApply = PartsOptions['beforeApply']
 
-/** What of a broker could leak; all of it returns to zero when nobody uses the broker. */
+/** Counts of resources that could leak. All return to zero when the broker is idle. */
 export interface BrokerLoad {
   readonly connections: number
   readonly delayedProduces: number
   readonly delayedFetches: number
   readonly fetchSessions: number
   readonly waitingDecisions: number
-  /** Bytes of answers that clients do not take, of requests that are not answered, and of what fetches have read. */
+  /** The bytes held in unsent responses, in pending requests, and in the reads of fetches. */
   readonly unsentBytes: number
   readonly requestBytes: number
   readonly fetchBytes: number
@@ -103,9 +106,9 @@ export class Broker {
   #snapshots: SnapshotKeeper | undefined
   #listeners: readonly OpenListener[] = []
   #controllerAddress: Address | undefined
-  /** The name of this machine, where others are told it. */
+  /** This machine's host name, if a listener advertises it. */
   #ownName: string | undefined
-  /** Settled when the controller has let this broker go. */
+  /** Settles when the controlled shutdown has finished. */
   #left: Promise<void> | undefined
 
   private constructor(parts: Parts, directory: LogDirectory) {
@@ -115,7 +118,10 @@ export class Broker {
     this.#controllerListener = new Connections(parts, 'controller')
   }
 
-  /** Starts a node. @throws {TypeError | SettingError | DirectoryError | DiskError | NetworkError} with what to do about it. */
+  /**
+   * Starts a node. @throws {TypeError | SettingError | DirectoryError | DiskError | NetworkError} with advice on the
+   * cause.
+   */
   static async start(surroundings: World, options: BrokerOptions): Promise<Broker> {
     const problem = fieldProblem(options, 'what Broker.start takes', fields) ?? settingsProblem(options)
     if (problem !== undefined) throw new TypeError(problem)
@@ -139,7 +145,7 @@ export class Broker {
       mayFound: place.voters.size === 1 && place.isController,
       ...(clusterId === undefined ? {} : { clusterId }),
     })
-    // Judged before anything is written.
+    // Validate the bootstrap records before anything is written.
     const records = place.isController ? await firstRecords(world) : []
     const given = { logDirectoryPath, beforeApply, intercept }
     const parts = makeParts({ world, observer, settings, place, rules, directory, ...given })
@@ -149,33 +155,33 @@ export class Broker {
     return broker
   }
 
-  /** Where clients connect, on a broker: what they are told of its first listener. Elsewhere it means nothing. */
+  /** The advertised address of the broker's first listener. Meaningless on a controller-only node. */
   get address(): Address {
     const told = this.#parts.place.listeners.broker.find(({ advertised }) => advertised !== undefined)
     return told?.advertised ?? { host: '', port: 0 }
   }
 
-  /** Where it listens for clients and other brokers. */
+  /** The listeners for clients and other brokers. */
   get listeners(): readonly OpenListener[] {
     return this.#listeners
   }
 
-  /** Where the controller listens; undefined where it does not. */
+  /** The address of the controller listener, if there is one. */
   get controllerAddress(): Address | undefined {
     return this.#controllerAddress
   }
 
-  /** Whether clients can connect: a node that is controller only has no listener for them. */
+  /** Whether this node has the broker role. A controller-only node has no client listener. */
   get isBroker(): boolean {
     return this.#parts.place.isBroker
   }
 
-  /** What this node knows of the cluster; for looking at, it goes on changing. */
+  /** This node's live metadata image. Callers must not modify it. */
   get image(): MetadataImage {
     return this.#parts.image
   }
 
-  /** The partitions of which this broker has a replica; for looking at. */
+  /** The partitions of which this broker has a replica. Callers must not modify them. */
   get partitions(): Partitions {
     return this.#parts.partitions
   }
@@ -208,16 +214,16 @@ export class Broker {
   }
 
   /**
-   * Asks the controller to let this broker go, which moves its leaderships away; the node still takes part in the quorum.
-   * Nodes that stop together do this first, all of them, and only then `stop`: else the last ones wait in vain for a
-   * quorum that has gone. Harmless when repeated.
+   * Performs the controlled shutdown, which moves this broker's leaderships away. The node stays in the quorum. To stop
+   * several nodes, call this on all of them before `stop`, or the last ones wait for a quorum that no longer exists.
+   * Safe to call more than once.
    */
   leave(): Promise<void> {
     this.#left ??= this.#askToGo()
     return this.#left
   }
 
-  /** Stops cleanly: the next start recovers nothing. */
+  /** Shuts down cleanly, so that the next start needs no recovery. */
   async stop(): Promise<void> {
     const { world, observer, partitions, groups, lifecycle, channel, quorumPeers, peers, replicaPeers, quorum } =
       this.#parts
@@ -245,14 +251,14 @@ export class Broker {
     if (place.isBroker) await this.#until((done) => lifecycle.shutDown(done))
   }
 
-  /** Takes part in the quorum until this node knows what is committed, then loads what it has of it. */
+  /** Joins the quorum, catches up with the committed metadata, registers, and loads the local partitions. */
   async #join(records: readonly MetadataRecord[]): Promise<void> {
     const { world, observer, settings, directory, rules, image, quorum, controller } = this.#parts
     const { partitions, place, lifecycle, registration, beforeApply } = this.#parts
     const toImage = (type: MetadataRecord['type']) => beforeApply('image', type)
     this.#ownName = await nameHosts(world, [...place.listeners.broker, ...place.listeners.controller])
     followQuorum(image, quorum, { world, observer, rules: rules.metadata, beforeApply: toImage })
-    // A node that is no voter is never elected; its controller only follows, and answers what is asked of any node.
+    // A non-voter is never elected. Its controller only follows the log, and serves requests that any node can answer.
     quorum.listen(controller)
     quorum.listen({ elected: () => bootstrap(controller, image, records) })
     const voters = [...place.voters.keys()]
@@ -274,7 +280,7 @@ export class Broker {
     nameUnservedFeatures(image, observer)
     registration?.start()
     if (place.isBroker) {
-      // Who is to be told the port must know it.
+      // Listeners on port 0 must be bound now, because the registration includes their ports.
       await this.#listen(({ listen }) => listen.port === 0)
       lifecycle.start()
       await this.#until((done) => lifecycle.whenKnown(done))
@@ -289,13 +295,13 @@ export class Broker {
     this.#controllerAddress = first?.bound
   }
 
-  /** Opens those of the listeners for clients and other brokers. */
+  /** Opens the selected listeners for clients and other brokers. */
   async #listen(which: (listener: NodeListener) => boolean): Promise<void> {
     const listeners = this.#parts.place.listeners.broker.filter(which)
     if (listeners.length > 0) this.#listeners = [...this.#listeners, ...(await openListeners(this.#clients, listeners))]
   }
 
-  /** Opens for clients, and is ready when the controller lets this broker lead. */
+  /** Starts serving clients, and waits until the broker is unfenced. */
   async #serve(): Promise<void> {
     const { observer, partitions, place, lifecycle } = this.#parts
     if (place.isBroker) {

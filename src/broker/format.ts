@@ -1,10 +1,10 @@
 /**
- * Formats a log directory for one node of a cluster, as Kafka's storage tool does for a fixed set of voters: first
- * `bootstrap.checkpoint` with the feature levels the cluster begins with, then `meta.properties`, by which a directory
- * counts as formatted. A crash in between leaves a directory that can be formatted again.
+ * Formats a log directory for one node, as Kafka's storage tool does for static voters. It writes
+ * `bootstrap.checkpoint` with the initial feature levels, and then `meta.properties`, which marks the directory as
+ * formatted. After a crash in between, the directory can be formatted again.
  *
- * A formatted directory is never changed. Not here: dynamic voters (`--standalone`, `--initial-controllers`), SCRAM
- * credentials. KIP-631, KIP-778, KIP-785.
+ * A formatted directory is never changed. Dynamic voters (`--standalone`, `--initial-controllers`) and SCRAM
+ * credentials are not supported. KIP-631, KIP-778, KIP-785.
  */
 
 import type { Uuid } from '../protocol/uuid.ts'
@@ -37,18 +37,18 @@ export interface FormatOptions {
   readonly clusterId: string
   /** Default: `INITIAL_LEVELS`. */
   readonly levels?: ReadonlyMap<string, number>
-  /** Whether a directory that is formatted already is left as it is, and that is no error. Default: false. */
+  /** Whether to accept an already formatted directory without changing it. Default: false. */
   readonly ignoreFormatted?: boolean
 }
 
-/** Feature levels that nobody can begin a cluster with; the message says which there are. */
+/** The requested initial feature levels are invalid. The message lists the valid ones. */
 export class FeatureChoiceError extends Error {
   override readonly name = 'FeatureChoiceError'
 }
 
 /**
- * The levels that a release's name and single features stand for. A feature wins over the release, but that of
- * metadata.version is named only once. @throws {FeatureChoiceError}
+ * Computes the initial levels from a release name and individual features. A feature overrides the release's level, but
+ * metadata.version cannot be given together with a release. @throws {FeatureChoiceError}
  */
 export function chosenLevels(
   release: string | undefined,
@@ -62,7 +62,7 @@ export function chosenLevels(
     throw new FeatureChoiceError(`unknown release ${release}; supported are: ${[...RELEASES.keys()].join(', ')}`)
   }
   const levels = new Map(metadataVersion === undefined ? INITIAL_LEVELS : levelsWith(metadataVersion))
-  // What is off needs no record; so kraft.version=0, which none of these records could set, is taken too.
+  // A disabled feature needs no record, so kraft.version=0 is accepted although these records cannot set it.
   for (const [name, level] of features) {
     const problem = levelProblem(SERVED_FEATURES, name, level)
     if (problem !== undefined) throw new FeatureChoiceError(`a cluster cannot begin with that: ${problem}`)
@@ -72,8 +72,9 @@ export function chosenLevels(
 }
 
 /**
- * Formats the directory, whole and durably. @throws {DirectoryError} where it is formatted already or is something
- * else's, with nothing changed; {DiskError} where it cannot be written.
+ * Formats the directory atomically and durably.
+ * @throws {DirectoryError} without changing anything, if it is already formatted or has unrelated files.
+ * @throws {DiskError} if it cannot be written.
  */
 export async function formatDirectory(world: World, options: FormatOptions): Promise<'formatted' | 'was-formatted'> {
   const lock = await takeDirectory(world)
@@ -96,12 +97,15 @@ export async function formatDirectory(world: World, options: FormatOptions): Pro
   }
 }
 
-/** A new cluster's id, or any other id. */
+/** Generates a random id, such as a new cluster id. */
 export function randomUuid(world: World): Uuid {
   return newUuid(world.random)
 }
 
-/** Whose directory it is; undefined where it is not formatted. @throws {DirectoryError} where it cannot be told. */
+/**
+ * Reads `meta.properties`. Returns undefined if the directory is not formatted. @throws {DirectoryError} if it is
+ * unreadable.
+ */
 export function directoryInfo(world: World): Promise<MetaProperties | undefined> {
   return readMetaProperties(world)
 }

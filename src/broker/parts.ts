@@ -1,6 +1,4 @@
-/**
- * The parts of a node, made and tied together; nothing has started yet. `broker.ts` says in which order they do.
- */
+/** Creates the components of a node and connects them, without starting any. `broker.ts` starts them in order. */
 
 import { apis } from '../protocol/apis.ts'
 import { errorCode } from '../protocol/errors.ts'
@@ -52,16 +50,16 @@ export interface Parts extends Services {
   readonly place: ClusterPlace
   readonly rules: Rules
   readonly beforeApply: PartsOptions['beforeApply']
-  /** Connections of the quorum, and of requests to the active controller. */
+  /** The quorum's connections. Requests to the active controller use `peers`. */
   readonly quorumPeers: Peers
-  /** Of a controller that others can reach. */
+  /** Set if this node is a controller with a listener. */
   readonly registration: ControllerRegistration | undefined
   readonly peers: Peers
-  /** Connections by which this broker follows others. */
+  /** The connections of the replica fetchers. */
   readonly replicaPeers: readonly Peers[]
 }
 
-/** Kept of buffers that are not in use: what a few clients with large batches need at a time. */
+/** The size limit of the buffer pool: enough for a few clients with large batches. */
 const IDLE_BUFFER_BYTES_MAX = 32 * 1024 * 1024
 
 export function makeParts(options: PartsOptions): Parts {
@@ -70,11 +68,11 @@ export function makeParts(options: PartsOptions): Parts {
   const { nodeId, voters } = place
   const { clusterId, directoryId } = directory.meta
   const requestTimeoutMs = settings.value('controller.quorum.request.timeout.ms')
-  // Requests on a connection are answered in order: a registration that waits for its commit must not hold up the fetch
-  // by which it is committed.
+  // The quorum needs separate connections. Responses are ordered, so a registration that waits for its commit would
+  // otherwise block the fetch that commits it.
   const about = { world, clientId: `node-${nodeId}`, setupTimeoutMs: requestTimeoutMs }
   const newPeers = (): Peers => new Peers(about)
-  // Whoever watches a broker looks for its mistakes too.
+  // When the broker is traced, overwrite returned buffers to expose use-after-release bugs.
   const buffers = new BufferPool({ idleBytesMax: IDLE_BUFFER_BYTES_MAX, poisons: () => observer.watching })
   const [quorumPeers, peers] = [newPeers(), newPeers()]
   const replicaPeers = { peers: new Peers({ ...about, buffers }), peersBeside: new Peers({ ...about, buffers }) }
@@ -94,7 +92,7 @@ export function makeParts(options: PartsOptions): Parts {
   const controller = new Controller({
     ...{ world, observer, settings, rules: rules.controller, quorum, clusterId, nodeId },
     otherVoters: [...voters.keys()].filter((id) => id !== nodeId),
-    // A node alone has nobody who follows its log.
+    // A single node has no followers, so it needs no no-op records.
     idleIntervalMs: ownControllerAddress(place) === undefined ? 0 : settings.value('metadata.max.idle.interval.ms'),
     isDiskFull: () => directory.isFull,
     beforeApply: (type) => beforeApply('controller', type),
@@ -147,7 +145,7 @@ export function makeParts(options: PartsOptions): Parts {
   return parts
 }
 
-/** How a controller that others can reach makes itself known. */
+/** Creates the controller's registration, if this node has a controller listener. */
 function registrationOf(parts: Parts): ControllerRegistration | undefined {
   const { world, observer, nodeId, channel, image, place } = parts
   if (!place.isController || ownControllerAddress(place) === undefined) return undefined
@@ -155,7 +153,7 @@ function registrationOf(parts: Parts): ControllerRegistration | undefined {
   return new ControllerRegistration({ world, observer, nodeId, listeners, channel, image })
 }
 
-/** Says something of each node once, though it comes up again and again. */
+/** Wraps a function so that it runs only once per node id. */
 function oncePerNode(say: (id: number) => void): (id: number) => void {
   const said = new Set<number>()
   return (id) => {
@@ -165,7 +163,7 @@ function oncePerNode(say: (id: number) => void): (id: number) => void {
   }
 }
 
-/** What partitions ask of other parts, once all are tied together. */
+/** The partitions' links to other components, resolved lazily because those are created later. */
 function linksOf(parts: () => Parts): Pick<PartitionsOptions, 'brokerEpoch' | 'askController'> {
   return {
     brokerEpoch: () => parts().lifecycle.epoch,
@@ -173,7 +171,7 @@ function linksOf(parts: () => Parts): Pick<PartitionsOptions, 'brokerEpoch' | 'a
   }
 }
 
-/** Bytes that all fetches together may have read and not yet handed to their connections. */
+/** The limit on the bytes that all fetches together have read but not yet handed to their connections. */
 const FETCH_BYTES_MAX = 67_108_864
 
 function foreignText(id: number, { host, port }: Address, clusterId: string): string {
@@ -181,7 +179,7 @@ function foreignText(id: number, { host, port }: Address, clusterId: string): st
   return `${what}; nothing is taken from it. See to controller.quorum.voters, and to whose directory this is`
 }
 
-/** How long a broker tries to get producer ids, in ms. */
+/** The timeout for allocating producer ids. */
 const ALLOCATE_MS = 30_000
 
 function allocate(

@@ -1,6 +1,7 @@
 /**
- * The whole book of rules a broker is composed with: each room keeps its own beside the state it guards.
- * `correctRules` is the default; simulated brokers may be composed with a mutant's.
+ * All replaceable rules of a broker. Each component defines its own, next to the state that they protect.
+ *
+ * `correctRules` is the default. A simulated broker may use a mutant's rules instead.
  */
 
 import { type ControllerRules, controllerRules } from './controller/rules.ts'
@@ -25,7 +26,7 @@ export interface Rules {
   readonly replication: ReplicationRules
 }
 
-/** The correct book. */
+/** The rules of the correct broker. */
 export const correctRules: Rules = {
   controller: controllerRules,
   coordinator: coordinatorRules,
