@@ -219,7 +219,7 @@ export class Broker {
    * Safe to call more than once.
    */
   leave(): Promise<void> {
-    this.#left ??= this.#askToGo()
+    this.#left ??= this.#controlledShutdown()
     return this.#left
   }
 
@@ -244,7 +244,7 @@ export class Broker {
     observer.tell({ type: 'BrokerStopped' })
   }
 
-  async #askToGo(): Promise<void> {
+  async #controlledShutdown(): Promise<void> {
     const { registration, observer, place, lifecycle } = this.#parts
     registration?.stop()
     observer.tell({ type: 'BrokerStopping' })

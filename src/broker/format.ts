@@ -55,7 +55,9 @@ export function chosenLevels(
   features: ReadonlyMap<string, number>,
 ): ReadonlyMap<string, number> {
   if (release !== undefined && features.has(METADATA_VERSION)) {
-    throw new FeatureChoiceError(`a release and ${METADATA_VERSION} say the same thing twice; name one of them`)
+    throw new FeatureChoiceError(
+      `a release and ${METADATA_VERSION} both set the metadata version; give only one of them`,
+    )
   }
   const metadataVersion = release === undefined ? features.get(METADATA_VERSION) : RELEASES.get(release)
   if (release !== undefined && metadataVersion === undefined) {
@@ -65,7 +67,7 @@ export function chosenLevels(
   // A disabled feature needs no record, so kraft.version=0 is accepted although these records cannot set it.
   for (const [name, level] of features) {
     const problem = levelProblem(SERVED_FEATURES, name, level)
-    if (problem !== undefined) throw new FeatureChoiceError(`a cluster cannot begin with that: ${problem}`)
+    if (problem !== undefined) throw new FeatureChoiceError(`a new cluster cannot use these features: ${problem}`)
     levels.set(name, level)
   }
   return levels
@@ -112,6 +114,6 @@ export function directoryInfo(world: World): Promise<MetaProperties | undefined>
 
 function alreadyFormatted({ nodeId, clusterId }: MetaProperties): DirectoryError {
   return new DirectoryError(
-    `it is formatted already, for node ${nodeId} of cluster ${clusterId}; nothing was changed. --ignore-formatted takes that for done`,
+    `it is already formatted, for node ${nodeId} of cluster ${clusterId}; nothing was changed. Use --ignore-formatted to accept this`,
   )
 }

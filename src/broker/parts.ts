@@ -76,7 +76,7 @@ export function makeParts(options: PartsOptions): Parts {
   const buffers = new BufferPool({ idleBytesMax: IDLE_BUFFER_BYTES_MAX, poisons: () => observer.watching })
   const [quorumPeers, peers] = [newPeers(), newPeers()]
   const replicaPeers = { peers: new Peers({ ...about, buffers }), peersBeside: new Peers({ ...about, buffers }) }
-  const sayForeign = oncePerNode((id) => observer.error(foreignText(id, voters.get(id)!, clusterId)))
+  const logForeignVoter = oncePerNode((id) => observer.error(foreignText(id, voters.get(id)!, clusterId)))
   const quorum = new QuorumNode({
     ...{ world, observer, rules: rules.quorum, directory, voters: [...voters.keys()] },
     timeouts: quorumTimeouts(settings),
@@ -84,7 +84,7 @@ export function makeParts(options: PartsOptions): Parts {
     askForPiece: (to, asked, done) =>
       askForPiece(quorumPeers, voters.get(to)!, clusterId, requestTimeoutMs, asked, done),
     send: (to, request, done) => {
-      const call = { clusterId, timeoutMs: requestTimeoutMs, onForeign: () => sayForeign(to) }
+      const call = { clusterId, timeoutMs: requestTimeoutMs, onForeign: () => logForeignVoter(to) }
       sendToVoter(quorumPeers, voters.get(to)!, call, request, done)
     },
   })
@@ -175,8 +175,8 @@ function linksOf(parts: () => Parts): Pick<PartitionsOptions, 'brokerEpoch' | 'a
 const FETCH_BYTES_MAX = 67_108_864
 
 function foreignText(id: number, { host, port }: Address, clusterId: string): string {
-  const what = `controller ${id} at ${host}:${port} belongs to another cluster than this node, whose is ${clusterId}`
-  return `${what}; nothing is taken from it. See to controller.quorum.voters, and to whose directory this is`
+  const what = `controller ${id} at ${host}:${port} belongs to another cluster than this node (cluster ${clusterId})`
+  return `${what}; its responses are ignored. Check controller.quorum.voters, and that this node uses the right data directory`
 }
 
 /** The timeout for allocating producer ids. */
@@ -192,6 +192,6 @@ function allocate(
       const { producerIdStart: first, producerIdLen } = response
       return done({ first, end: first + producerIdLen })
     }
-    done(new Refusal(errorCode.COORDINATOR_NOT_AVAILABLE, 'No producer ids could be had from the controller.'))
+    done(new Refusal(errorCode.COORDINATOR_NOT_AVAILABLE, 'The controller did not allocate producer ids.'))
   })
 }

@@ -17,7 +17,7 @@ export class BackwardBits {
   /** Reads the stream in `[start, end)`. Throws `MALFORMED` if it has no start marker. */
   constructor(bytes: Uint8Array, start: number, end: number) {
     const last = end > start ? bytes[end - 1]! : 0
-    if (last === 0) throw malformed('a zstd bit stream without its mark')
+    if (last === 0) throw malformed('a zstd bit stream has no start marker')
     this.#bytes = bytes
     this.#start = start
     this.left = (end - start) * 8 - 1 - Math.clz32(last << 24)

@@ -94,6 +94,6 @@ export function readFseTable(
       if (shares.length > symbolMax + 1) throw malformed('a zstd table has too many symbols')
     }
   }
-  if (remaining < 0 || shares.length > symbolMax + 1) throw malformed('the shares of a zstd table do not add up')
+  if (remaining < 0 || shares.length > symbolMax + 1) throw malformed('the probabilities of a zstd table do not add up')
   return { table: fseTable(shares, accuracyLog), next: (position + 7) >>> 3 }
 }

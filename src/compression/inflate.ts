@@ -44,7 +44,7 @@ export function inflate(input: Uint8Array, start: number, output: Output): numbe
     } else if (type === 2) {
       const { literals, distances } = ownCodes(reader)
       compressed(reader, output, from, literals, distances)
-    } else throw malformed('a DEFLATE block of no known type')
+    } else throw malformed('a DEFLATE block has an unknown type')
     if (isLast) return reader.at
   }
 }
@@ -93,7 +93,7 @@ class BitReader {
       first = (first + count) << 1
       code <<= 1
     }
-    throw malformed('a Huffman code that stands for nothing')
+    throw malformed('an invalid Huffman code')
   }
 }
 
@@ -125,10 +125,10 @@ function compressed(
     }
     if (symbol === END_OF_BLOCK) return
     const lengthCode = symbol - 257
-    if (lengthCode >= LENGTH_BASE.length) throw malformed('a length code that stands for nothing')
+    if (lengthCode >= LENGTH_BASE.length) throw malformed('an invalid length code')
     const length = LENGTH_BASE[lengthCode]! + reader.bits(LENGTH_EXTRA[lengthCode]!)
     const distanceCode = reader.symbol(distances)
-    if (distanceCode >= DISTANCE_BASE.length) throw malformed('a distance code that stands for nothing')
+    if (distanceCode >= DISTANCE_BASE.length) throw malformed('an invalid distance code')
     output.repeat(DISTANCE_BASE[distanceCode]! + reader.bits(DISTANCE_EXTRA[distanceCode]!), length, from)
   }
 }

@@ -93,7 +93,7 @@ export function decompressLz4Block(
     }
     if (to - from + length > countMax) throw malformed(`an LZ4 block holds more than ${countMax} bytes`)
     if (distance < 1 || distance > to - from) {
-      throw malformed(`a match ${distance} bytes back, of ${to - from} that are there`)
+      throw malformed(`a match ${distance} bytes back, but only ${to - from} bytes precede it`)
     }
     if (to + length > bytes.length) bytes = withRoom(output, length)
     repeatBytes(bytes, to, distance, length)

@@ -80,7 +80,7 @@ export class Output {
    */
   repeat(distance: number, count: number, from: number): void {
     if (distance < 1 || distance > this.length - from) {
-      throw malformed(`a match ${distance} bytes back, of ${this.length - from} that are there`)
+      throw malformed(`a match ${distance} bytes back, but only ${this.length - from} bytes precede it`)
     }
     this.reserve(count)
     repeatBytes(this.bytes, this.length, distance, count)

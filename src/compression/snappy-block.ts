@@ -52,7 +52,7 @@ export function decompressSnappyBlock(input: Uint8Array, start: number, end: num
   const { length, next } = snappyLength(input, start, end)
   if (length > output.limit - output.length) throw tooLarge(output.limit)
   // A three-byte element produces at most 64 bytes, so a short block cannot justify a large allocation.
-  if (length > (end - next) * 64) throw malformed(`${end - next} bytes of snappy cannot make ${length}`)
+  if (length > (end - next) * 64) throw malformed(`${end - next} bytes of snappy cannot decompress to ${length}`)
   output.reserve(length)
   const from = output.length
   let at = next

@@ -66,12 +66,12 @@ function readFrame(input: Uint8Array, start: number, output: Output): number {
       const literals = readLiterals(input, at, end, huffman)
       huffman = literals.table
       executeSequences(input, literals.next, end, literals.bytes, history, output, from)
-    } else throw malformed('a zstd block of no known type')
-    if (output.length - blockFrom > ZSTD_BLOCK_BYTES_MAX) throw malformed('a zstd block holds too much')
+    } else throw malformed('a zstd block has an unknown type')
+    if (output.length - blockFrom > ZSTD_BLOCK_BYTES_MAX) throw malformed('a zstd block is too large')
     at = end
   }
   if (contentBytes !== undefined && output.length - from !== contentBytes) {
-    throw malformed('a zstd frame does not hold what it says')
+    throw malformed('a zstd frame does not match its content size')
   }
   if (hasChecksum) littleEndian(input, at, 4)
   return hasChecksum ? at + 4 : at
@@ -80,7 +80,7 @@ function readFrame(input: Uint8Array, start: number, output: Output): number {
 function readHeader(input: Uint8Array, start: number): FrameHeader {
   const descriptor = littleEndian(input, start, 1)
   const isSingle = (descriptor & 0x20) !== 0
-  if ((descriptor & 0x08) !== 0) throw malformed('a zstd frame of an unknown form')
+  if ((descriptor & 0x08) !== 0) throw malformed('a zstd frame has an invalid header')
   const sizeCode = descriptor >>> 6
   const dictionaryBytes = [0, 1, 2, 4][descriptor & 3]!
   const sizeBytes = sizeCode === 0 ? (isSingle ? 1 : 0) : 1 << sizeCode

@@ -179,7 +179,7 @@ function writeElements(writer: Writer, elements: readonly unknown[], element: Va
 }
 
 function readNull(reader: Reader, nullable: boolean): null {
-  if (!nullable) reader.fail('MALFORMED', 'null where this version has no null')
+  if (!nullable) reader.fail('MALFORMED', 'this version does not allow null here')
   return null
 }
 

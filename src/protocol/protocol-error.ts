@@ -8,7 +8,7 @@
 
 /**
  * - `TRUNCATED`: the bytes end before the value does.
- * - `MALFORMED`: bytes that no encoder could have written (invalid UTF-8, a null where none may be, bytes left over, …).
+ * - `MALFORMED`: bytes that no encoder could have written (invalid UTF-8, an unexpected null, bytes left over, …).
  * - `TOO_LARGE`: a length that the frame cannot hold or that the protocol does not allow.
  * - `UNSUPPORTED_VERSION`: no such version of the message, or a value that this version of it cannot carry.
  * - `OUT_OF_RANGE`: a number outside its type, an int64 beyond 2^53 − 1, a text that is not valid Unicode.

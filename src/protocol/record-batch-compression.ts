@@ -55,9 +55,9 @@ export function decompressRecords(
   { outputLimit = DECOMPRESSED_BYTES_MAX, isBorrowed = false } = {},
 ): Uint8Array | CompressionError {
   const compression = batchCompression(bytes, at)
-  assert(compression !== 'none', 'only what is compressed is decompressed')
+  assert(compression !== 'none', 'only compressed batches are decompressed')
   if (compression === undefined)
-    return new CompressionError('MALFORMED', 'the records are compressed in an unknown way')
+    return new CompressionError('MALFORMED', 'the records use an unknown compression codec')
   const end = at + batchBytes(bytes, at)
   return codecs.decompress(compression, bytes.subarray(at + BATCH_HEADER_BYTES, end), outputLimit, isBorrowed)
 }

@@ -55,7 +55,7 @@ export function selectRecords(
   if (kept.count === 0) return undefined
   const { deleteHorizon, isMarkerToGo } = selection
   const isDue = (kept.hasTombstone || isMarkerToGo) && batchDeleteHorizon(bytes, at) === undefined
-  const horizon = isDue && isTold(kept, deleteHorizon) ? deleteHorizon : undefined
+  const horizon = isDue && fitsDeltas(kept, deleteHorizon) ? deleteHorizon : undefined
   if (kept.isWhole && horizon === undefined) return bytes.subarray(at, at + batchBytes(bytes, at))
   const source = records ?? bytes
   const parts =
@@ -88,7 +88,7 @@ interface Kept {
 }
 
 /** Whether the retained timestamps can be encoded as deltas from `horizon`. A client's timestamps may be too far away. */
-function isTold({ timestampMin, timestampMax }: Kept, horizon: number): boolean {
+function fitsDeltas({ timestampMin, timestampMax }: Kept, horizon: number): boolean {
   return Math.max(horizon - timestampMin, timestampMax - horizon) < 2 ** 52
 }
 
@@ -128,7 +128,7 @@ function retimed(cursor: RecordCursor, source: Uint8Array, { ranges }: Kept, hor
     while (range < ranges.length && ranges[range]![1] <= start) range++
     if (range === ranges.length || start < ranges[range]![0]) continue
     // Everything after the length, attributes and timestamp is copied unchanged.
-    const rest = behindVarint(source, behindVarint(source, start) + 1)
+    const rest = afterVarint(source, afterVarint(source, start) + 1)
     const delta = timestamp - horizon
     const length = 1 + varlongBytes(delta) + end - rest
     const head = new Uint8Array(varintBytes(length) + length - (end - rest))
@@ -139,7 +139,7 @@ function retimed(cursor: RecordCursor, source: Uint8Array, { ranges }: Kept, hor
   return parts
 }
 
-function behindVarint(bytes: Uint8Array, start: number): number {
+function afterVarint(bytes: Uint8Array, start: number): number {
   let at = start
   while (bytes[at]! >= 0x80) at++
   return at + 1

@@ -97,17 +97,17 @@ export function checkBatchFrame(bytes: Uint8Array, at: number, end: number, crc3
   if (magic === 0 || magic === 1) {
     return problem('UNSUPPORTED_MAGIC', `message format v${magic} was removed in Kafka 4.0`, at + BATCH_FIELD.magic)
   }
-  if (magic !== MAGIC) return problem('CORRUPT', `magic ${magic} is no message format`, at + BATCH_FIELD.magic)
+  if (magic !== MAGIC) return problem('CORRUPT', `magic ${magic} is not a known message format`, at + BATCH_FIELD.magic)
   const size = batchBytes(bytes, at)
   if (size < BATCH_HEADER_BYTES) {
     return problem('CORRUPT', `a batch length of ${size - LOG_OVERHEAD} is too small`, at + BATCH_FIELD.batchLength)
   }
   if (size > available) {
-    return problem('TRUNCATED', `a record batch of ${size} bytes, of which ${available} are there`, at)
+    return problem('TRUNCATED', `a record batch of ${size} bytes is truncated to ${available}`, at)
   }
   const crc = crc32c(bytes, at + BATCH_FIELD.attributes, at + size)
   if (crc !== batchCrc(bytes, at)) {
-    const message = `the checksum of the record batch is ${crc} and ${batchCrc(bytes, at)} is stored`
+    const message = `the checksum of the record batch is ${crc} but its header says ${batchCrc(bytes, at)}`
     return problem('CORRUPT', message, at + BATCH_FIELD.crc)
   }
   return checkNumbers(bytes, at)
@@ -140,7 +140,7 @@ function checkNumbers(bytes: Uint8Array, at: number): BatchProblem | undefined {
   const first = batchBaseOffset(bytes, at)
   const last = batchLastOffset(bytes, at)
   if (first < 0 || last < first || !Number.isSafeInteger(last)) {
-    return problem('INVALID_RECORD', `offsets ${first} to ${last} are no range in [0, 2^53)`, at)
+    return problem('INVALID_RECORD', `offsets ${first} to ${last} are not a valid range in [0, 2^53)`, at)
   }
   if (!Number.isSafeInteger(batchBaseTimestamp(bytes, at)) || !Number.isSafeInteger(batchMaxTimestamp(bytes, at))) {
     return problem('INVALID_TIMESTAMP', 'a timestamp is beyond 2^53 - 1', at + BATCH_FIELD.baseTimestamp)
@@ -166,7 +166,7 @@ function checkClientRules(bytes: Uint8Array, at: number): BatchProblem | undefin
 
 function checkFields(bytes: Uint8Array, at: number): BatchProblem | undefined {
   if (batchCompression(bytes, at) === undefined) {
-    return problem('INVALID_RECORD', 'the records are compressed in an unknown way', at + BATCH_FIELD.attributes)
+    return problem('INVALID_RECORD', 'the records use an unknown compression codec', at + BATCH_FIELD.attributes)
   }
   const count = batchRecordCount(bytes, at)
   const lastOffsetDelta = batchLastOffsetDelta(bytes, at)
@@ -215,7 +215,7 @@ function checkRecords(
   const cursor = new RecordCursor(bytes, at, records)
   const shift = records === undefined ? 0 : at + BATCH_HEADER_BYTES
   let latest = Number.MIN_SAFE_INTEGER
-  let strangeTime: BatchProblem | undefined
+  let timestampProblem: BatchProblem | undefined
   while (cursor.next()) {
     const { index, timestamp } = cursor
     if (cursor.offsetDelta !== index) {
@@ -225,14 +225,14 @@ function checkRecords(
     if (requiresKeys && cursor.keyLength < 0) {
       return problem(
         'INVALID_RECORD',
-        'a compacted topic takes no record without a key',
+        'a compacted topic requires a key in every record',
         cursor.keyStart + shift,
         index,
       )
     }
     if ((timestamp < timestampMin || timestamp > timestampMax) && timestamp !== NO_TIMESTAMP) {
       const message = `timestamp ${timestamp} is not between ${timestampMin} and ${timestampMax}`
-      strangeTime ??= problem('INVALID_TIMESTAMP', message, cursor.keyStart + shift, index)
+      timestampProblem ??= problem('INVALID_TIMESTAMP', message, cursor.keyStart + shift, index)
     }
     if (timestamp > latest) latest = timestamp
   }
@@ -241,7 +241,7 @@ function checkRecords(
     return problem(kind, cursor.problem, cursor.problemPosition + shift, cursor.index)
   }
   // Format problems take precedence, so an out-of-range timestamp is reported only now.
-  if (strangeTime !== undefined) return strangeTime
+  if (timestampProblem !== undefined) return timestampProblem
   if (latest === batchMaxTimestamp(bytes, at)) return undefined
   const message = `the maximum timestamp is ${latest} and the header says ${batchMaxTimestamp(bytes, at)}`
   return problem('MAX_TIMESTAMP', message, at + BATCH_FIELD.maxTimestamp)

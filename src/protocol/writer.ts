@@ -27,7 +27,7 @@ export type Part = Uint8Array | StoredBytes
 
 /** Narrows the type of parts that cannot contain stored bytes. */
 export function inMemory(parts: Part[]): Uint8Array[] {
-  assert(!parts.some(areStored), 'nothing of it is stored')
+  assert(!parts.some(areStored), 'all parts are in memory')
   return parts as Uint8Array[]
 }
 
@@ -158,7 +158,7 @@ export class Writer {
   /** A string's length and bytes; `compact` says how the length is written. */
   string(value: string, compact: boolean): void {
     const length = typeof value === 'string' ? utf8Length(value) : -1
-    if (length < 0) this.fail('OUT_OF_RANGE', `${String(value)} is not a text of valid Unicode`)
+    if (length < 0) this.fail('OUT_OF_RANGE', `${String(value)} is not a valid Unicode string`)
     if (length > MAX_STRING_BYTES)
       this.fail('TOO_LARGE', `a string of ${length} bytes; ${MAX_STRING_BYTES} are allowed`)
     if (compact) this.unsignedVarint(length + 1)

@@ -41,7 +41,7 @@ export class SocketConnection implements Connection, Reader {
   #queue: Uint8Array[] = []
   #queueBytes = 0
   /** Whether the current read filled its buffer, so that another will follow at once if there is more input. */
-  #readsOn = false
+  #isMoreToRead = false
   #readSinceWriteBytes = 0
   /** Whether the queued write waits until the available input has been read. */
   #isWriteLate = false
@@ -64,8 +64,8 @@ export class SocketConnection implements Connection, Reader {
     this.#socket = socket
     const forget = this.#life.whenOver(() => socket.destroy())
     if (reading === 'copied') socket.on('data', (bytes: Uint8Array) => this.#deliver(bytes))
-    socket.on('connect', () => this.#tell((owner) => owner.connected()))
-    socket.on('drain', () => this.#tell((owner) => owner.writable()))
+    socket.on('connect', () => this.#notify((owner) => owner.connected()))
+    socket.on('drain', () => this.#notify((owner) => owner.writable()))
     socket.on('end', () => this.#ended(socket))
     socket.on('error', (error) => {
       // Errors after our own reset are expected.
@@ -146,18 +146,18 @@ export class SocketConnection implements Connection, Reader {
     if (this.#isSilent) return
     this.#hasReceived = true
     this.#readSinceWriteBytes += count
-    this.#readsOn = count === buffer.length && this.#readSinceWriteBytes < readAheadOfWriteBytesMax
+    this.#isMoreToRead = count === buffer.length && this.#readSinceWriteBytes < readAheadOfWriteBytesMax
     if (buffer === this.#ownBuffer) this.#deliver(buffer.subarray(0, count))
     else this.#owner?.received(count)
-    if (this.#isWriteLate && !this.#readsOn) nativeNextTick(this.#flush)
-    this.#readsOn = false
+    if (this.#isWriteLate && !this.#isMoreToRead) nativeNextTick(this.#flush)
+    this.#isMoreToRead = false
   }
 
   get #isSilent(): boolean {
     return this.#isOver || this.#life.isOver
   }
 
-  #tell(what: (owner: ConnectionOwner) => void): void {
+  #notify(what: (owner: ConnectionOwner) => void): void {
     if (!this.#isSilent && this.#owner !== undefined) what(this.#owner)
   }
 
@@ -166,7 +166,7 @@ export class SocketConnection implements Connection, Reader {
     if (!this.#isEnded && !this.#isSilent && hasLostItsPeer(socket)) {
       this.#error ??= new NetworkError('RESET', 'the peer has reset the connection')
       socket.destroy()
-    } else this.#tell((owner) => owner.ended())
+    } else this.#notify((owner) => owner.ended())
   }
 
   #ownersBuffer(): Uint8Array {
@@ -197,8 +197,8 @@ export class SocketConnection implements Connection, Reader {
 
   /** Writes after the current event, or after the available input has been read. */
   #flushSoon(): void {
-    this.#isWriteLate = this.#readsOn
-    if (this.#readsOn) nativeSetImmediate(this.#flush)
+    this.#isWriteLate = this.#isMoreToRead
+    if (this.#isMoreToRead) nativeSetImmediate(this.#flush)
     else nativeNextTick(this.#flush)
   }
 

@@ -49,7 +49,7 @@ export class RealFile implements DiskFile {
     try {
       this.#handle.change((fd) => writeAll(fd, parts, bytes, this.#size))
     } catch (error) {
-      this.#cutBack(asError(error))
+      this.#undoAppend(asError(error))
     }
     this.#size += bytes
   }
@@ -146,11 +146,11 @@ export class RealFile implements DiskFile {
   }
 
   /** Truncates what a failed append wrote, and throws the append's error. */
-  #cutBack(cause: Error): never {
+  #undoAppend(cause: Error): never {
     try {
       this.#handle.change((fd) => ftruncateSync(fd, this.#size))
     } catch (error) {
-      const message = `${this.path}: ${cause.message}; what was written of it could not be cut off: ${asError(error).message}`
+      const message = `${this.path}: ${cause.message}; the partial write could not be truncated: ${asError(error).message}`
       this.#torn = new DiskError('IO', this.path, message, { cause, torn: true })
       throw this.#torn
     }

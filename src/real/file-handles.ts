@@ -13,9 +13,9 @@ import type { Life } from './life.ts'
 import { asError, diskError, orDiskError } from './system-errors.ts'
 
 /** The number of descriptors to close at once when the process hits its limit. */
-const SPARED = 32
+const EMERGENCY_CLOSE_COUNT = 32
 /** How many of the oldest descriptors are searched for one that can be closed without a sync. */
-const LOOKED_AT = 64
+const SEARCH_DEPTH = 64
 /** The maximum number of concurrent syncs that precede a close. */
 const SYNCING_MAX = 16
 /** How many descriptors above the limit may wait for a sync. Beyond that, the oldest is synced synchronously. */
@@ -79,7 +79,7 @@ export class FileHandles {
       // Connections have used up the process's descriptors, so give up some of ours.
       let spared = 0
       for (const handle of this.#open) {
-        if (spared === SPARED) break
+        if (spared === EMERGENCY_CLOSE_COUNT) break
         if (!handle.isIdle) continue
         handle.closeWithSync()
         spared++
@@ -93,7 +93,7 @@ export class FileHandles {
     let excess = this.#open.size - this.#handlesMax - this.#syncing
     let looked = 0
     for (const handle of this.#open) {
-      if (excess <= 0 || looked++ === LOOKED_AT) break
+      if (excess <= 0 || looked++ === SEARCH_DEPTH) break
       if (handle !== keep && handle.isIdle && handle.closeForNow()) excess--
     }
     for (const handle of this.#open) {
@@ -120,7 +120,7 @@ export class FileHandle {
   readonly #path: string
   readonly #handles: FileHandles
   #fd: number | undefined
-  #underWay = 0
+  #pendingOperations = 0
   /** Whether anything was written since the last sync began. */
   #isDirty = false
   #isClosed = false
@@ -140,7 +140,7 @@ export class FileHandle {
 
   /** Whether no read or sync is in progress. */
   get isIdle(): boolean {
-    return this.#underWay === 0
+    return this.#pendingOperations === 0
   }
 
   /** Runs a synchronous operation on the descriptor. */
@@ -158,13 +158,13 @@ export class FileHandle {
   /** Starts an asynchronous operation. The descriptor stays open until `finish`. @throws {DiskError} */
   begin(): number {
     orDiskError(this.#path, () => this.#handles.touch(this))
-    this.#underWay++
+    this.#pendingOperations++
     return this.#fd!
   }
 
   finish(): void {
-    this.#underWay--
-    if (this.#isClosed && this.#underWay === 0) this.#closeNow()
+    this.#pendingOperations--
+    if (this.#isClosed && this.#pendingOperations === 0) this.#closeNow()
   }
 
   /** Marks the start of a sync. Returns the error of an earlier sync that preceded a close, if any. */
@@ -176,7 +176,7 @@ export class FileHandle {
   /** Closes permanently, as soon as the handle is idle. */
   close(): void {
     this.#isClosed = true
-    if (this.#underWay === 0) this.#closeNow()
+    if (this.#pendingOperations === 0) this.#closeNow()
   }
 
   /** Closes the descriptor until the next use. Returns false if it needs a sync first. */
@@ -203,12 +203,12 @@ export class FileHandle {
 
   /** Syncs, and then closes the descriptor unless it was used in the meantime. */
   syncToClose(done: () => void): void {
-    this.#underWay++
+    this.#pendingOperations++
     this.#isDirty = false
     fdatasync(this.#fd!, (error) => {
       if (error !== null) this.#lost ??= diskError(asError(error), this.#path)
       this.finish()
-      if (this.#underWay === 0 && !this.#isDirty) this.#closeNow()
+      if (this.#pendingOperations === 0 && !this.#isDirty) this.#closeNow()
       done()
     })
   }

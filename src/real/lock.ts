@@ -36,7 +36,7 @@ export function takeDirectoryLock(life: Life, directory: string, name: string, d
     life.later(() => fail(diskError(asError(error), name)))
     return
   }
-  listenAlone(life, lockFile.address, (error, server) => {
+  listenExclusively(life, lockFile.address, (error, server) => {
     if (server === undefined) {
       fail(codeOf(error) === 'EADDRINUSE' ? locked(name) : diskError(error, name))
     } else if (isHeldByPosixLock(lockFile.stats)) {
@@ -83,11 +83,15 @@ function addressOf(path: string, stats: BigIntStats): string {
 }
 
 /** Listens on the address if it is free. If the node stops in the meantime, it closes again without calling `done`. */
-function listenAlone(life: Life, address: string, done: (error: Error, server: Server | undefined) => void): void {
+function listenExclusively(
+  life: Life,
+  address: string,
+  done: (error: Error, server: Server | undefined) => void,
+): void {
   const server = createServer((visitor) => visitor.destroy())
   server.once('error', (error) => {
     if (life.isOver) return
-    if (codeOf(error) === 'EADDRINUSE' && isSocketFile) clearLeavings(life, address, error, done)
+    if (codeOf(error) === 'EADDRINUSE' && isSocketFile) removeStaleSocket(life, address, error, done)
     else done(error, undefined)
   })
   server.listen({ path: address, exclusive: true }, () => {
@@ -102,7 +106,7 @@ const isSocketFile = process.platform !== 'linux' && process.platform !== 'win32
 const noError = new Error('no error')
 
 /** Probes a socket file. If nothing is listening, removes it and tries to listen again. */
-function clearLeavings(
+function removeStaleSocket(
   life: Life,
   address: string,
   inUse: Error,
@@ -118,7 +122,7 @@ function clearLeavings(
     if (codeOf(error) !== 'ECONNREFUSED' && codeOf(error) !== 'ENOENT') done(inUse, undefined)
     else {
       rmSync(address, { force: true })
-      listenAlone(life, address, done)
+      listenExclusively(life, address, done)
     }
   })
 }

@@ -45,20 +45,20 @@ function reasonFor(error: NodeJS.ErrnoException, wanted: string): string {
   const { code, path = wanted } = error
   switch (code) {
     case 'EEXIST': {
-      const inTheWay = lstatSync(path).isSymbolicLink() ? 'a link that leads nowhere' : 'a file'
+      const inTheWay = lstatSync(path).isSymbolicLink() ? 'a dangling link' : 'a file'
       return path === wanted ? `there is ${inTheWay} in its place` : `${path} is ${inTheWay}`
     }
     case 'ENOENT':
-      return `no directory can be made in ${dirname(path)} (${error.message})`
+      return `no directory can be created in ${dirname(path)} (${error.message})`
     case 'EACCES':
     case 'EPERM':
-      return `this user may not make ${path} (${error.message})`
+      return `this user may not create ${path} (${error.message})`
     case 'EROFS':
       return `its file system is mounted for reading only (${error.message})`
     case 'ENOSPC':
     case 'EDQUOT':
       return `the disk is full (${error.message})`
     default:
-      return `it cannot be made (${error.message})`
+      return `it cannot be created (${error.message})`
   }
 }

@@ -101,7 +101,7 @@ export class MemoryDisk implements Disk {
       () => {
         const directory = this.#directory(path, pathParts(path))
         if (directory.lockedBy?.isOver === false)
-          throw new DiskError('LOCKED', path, `${path} is locked by another life`)
+          throw new DiskError('LOCKED', path, `${path} is locked by another node`)
         if (!directory.entries.has('.lock')) directory.entries.set('.lock', new MemoryFile())
         directory.lockedBy = this.#life
         let isHeld = true
@@ -149,7 +149,7 @@ export class MemoryDisk implements Disk {
   #entry(path: string): { readonly directory: MemoryDirectory; readonly name: string } {
     const parts = pathParts(path)
     const name = parts.at(-1)
-    assert(name !== undefined, 'the root of a disk is no entry')
+    assert(name !== undefined, 'the path is not the root of the disk')
     return { directory: this.#directory(path, parts.slice(0, -1)), name }
   }
 

@@ -102,7 +102,7 @@ export class ClientConnection implements ConnectionOwner {
     const { clock, network, address, setupTimeoutMs } = this.#options
     this.#deferred = new DeferredCompletions(clock)
     this.#setupTimer = clock.setTimer(setupTimeoutMs * MICROSECONDS_PER_MS, () => {
-      this.#fail('TIMED_OUT', `${this.#name} did not agree on versions within ${setupTimeoutMs} ms`)
+      this.#fail('TIMED_OUT', `${this.#name} did not complete the version negotiation within ${setupTimeoutMs} ms`)
     })
     this.#connection = network.connect(address, this)
   }
@@ -270,7 +270,7 @@ export class ClientConnection implements ConnectionOwner {
     if (this.#queued.length < this.#options.requestsQueuedMax) return undefined
     return unsent(
       'TOO_MANY_IN_FLIGHT',
-      `${this.pendingRequests} requests to ${this.#name} are pending; no more are taken`,
+      `${this.pendingRequests} requests to ${this.#name} are pending, which is the limit`,
     )
   }
 
@@ -285,7 +285,7 @@ export class ClientConnection implements ConnectionOwner {
     const inFlight = this.#inFlight.indexOf(call)
     assert(inFlight >= 0, 'a call whose timer fires is pending')
     this.#inFlight.splice(inFlight, 1)
-    this.#fail('CLOSED', `the connection was given up: ${message}`)
+    this.#fail('CLOSED', `the connection was closed: ${message}`)
     call.fail(new WireError('TIMED_OUT', message, { sent: true }))
   }
 

@@ -22,10 +22,10 @@ const GROWTH = 4
 
 /** Recognises other protocols by their first two bytes. */
 const otherProtocols: ReadonlyMap<number, string> = new Map([
-  [0x1603, "the other side speaks TLS, and this is Kafka's protocol without it"],
-  [0x4745, "the other side speaks HTTP, and this is Kafka's protocol"],
-  [0x504f, "the other side speaks HTTP, and this is Kafka's protocol"],
-  [0x4854, "the other side speaks HTTP, and this is Kafka's protocol"],
+  [0x1603, 'the other side speaks TLS, but this is a plaintext Kafka connection'],
+  [0x4745, 'the other side speaks HTTP, not the Kafka protocol'],
+  [0x504f, 'the other side speaks HTTP, not the Kafka protocol'],
+  [0x4854, 'the other side speaks HTTP, not the Kafka protocol'],
 ])
 
 /** The frame parser of one connection. `receiveBuffer` and `received` match those of `ConnectionOwner`. */
@@ -80,11 +80,11 @@ export class FrameReceiver {
     const frame = this.#frame
     if (frame === undefined) {
       this.#to += count
-      assert(this.#to <= READ_AHEAD_BYTES, 'no more was received than there was room for')
+      assert(this.#to <= READ_AHEAD_BYTES, 'the received bytes fit in the buffer')
       return this.#cutFrames()
     }
     this.#filled += count
-    assert(this.#filled <= frame.length, 'no more was received than there was room for')
+    assert(this.#filled <= frame.length, 'the received bytes fit in the buffer')
     if (this.#filled === this.#frameLength) {
       this.#frame = undefined
       this.#deliver(frame)

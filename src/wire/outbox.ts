@@ -104,7 +104,7 @@ export class Outbox {
   /** Queues a response. */
   add(answer: readonly Part[]): void {
     for (const part of answer) this.#later.push(part)
-    this.#moveUp()
+    this.#promoteInMemoryParts()
   }
 
   /** Returns the buffers that have been sent to the pool. */
@@ -115,8 +115,8 @@ export class Outbox {
   /** Sends the in-memory parts, or starts reading the next stored part. */
   send(): void {
     if (this.#isOver) return
-    if (this.#later.length === 0) this.#handOver()
-    else this.#readOn()
+    if (this.#later.length === 0) this.#sendReady()
+    else this.#readNextPiece()
   }
 
   /** Called when the connection can send again. */
@@ -124,8 +124,8 @@ export class Outbox {
     this.#isBlocked = false
     if (this.#isOver) return
     this.#sent.reclaim()
-    this.#handOver()
-    this.#readOn()
+    this.#sendReady()
+    this.#readNextPiece()
     this.#endIfSent()
   }
 
@@ -148,7 +148,7 @@ export class Outbox {
   }
 
   /** Moves in-memory parts to `#ready`, up to the next stored part. */
-  #moveUp(): void {
+  #promoteInMemoryParts(): void {
     for (let part = this.#later[0]; part !== undefined && !areStored(part); part = this.#later[0]) {
       this.#later.shift()
       this.#ready.push(part)
@@ -156,7 +156,7 @@ export class Outbox {
     }
   }
 
-  #handOver(): void {
+  #sendReady(): void {
     if (this.#ready.length === 0) return
     const parts = this.#ready
     this.#handedOverBytes += this.#readyBytes
@@ -167,10 +167,10 @@ export class Outbox {
   }
 
   /** Reads the next piece, unless enough data is already waiting for the peer. */
-  #readOn(): void {
+  #readNextPiece(): void {
     const stored = this.#later[0]
     if (stored === undefined || this.#isReading) return
-    assert(areStored(stored), 'what lies in memory is ready')
+    assert(areStored(stored), 'the first waiting part is a stored one')
     const { reads, pieceBytes } = this.#options
     if (this.#isBlocked && (reads.isScarce || this.#readyBytes > 0)) return
     this.#isReading = true
@@ -179,7 +179,7 @@ export class Outbox {
     const taken = reads.tryTake(wanted)
     if (taken !== undefined) return this.#read(stored, taken)
     // Send what is ready instead of waiting for other connections' reads.
-    this.#handOver()
+    this.#sendReady()
     this.#stopWaiting = reads.takeLater(wanted, (bytes) => {
       this.#stopWaiting = undefined
       this.#read(stored, bytes)
@@ -210,10 +210,10 @@ export class Outbox {
     if (this.#position === stored.length) {
       this.#later.shift()
       this.#position = 0
-      this.#moveUp()
+      this.#promoteInMemoryParts()
     }
-    if (!this.#isBlocked) this.#handOver()
-    this.#readOn()
+    if (!this.#isBlocked) this.#sendReady()
+    this.#readNextPiece()
     this.#endIfSent()
   }
 

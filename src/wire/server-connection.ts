@@ -80,8 +80,8 @@ export class ServerConnection implements ConnectionOwner {
   /** Whether `hold` has paused reading. */
   #isHeld = false
   #receivedBytes = 0
-  #toldRequestBytes = 0
-  #toldUnsentBytes = 0
+  #reportedRequestBytes = 0
+  #reportedUnsentBytes = 0
   /** Whether the peer has half-closed. */
   #hasPeerEnded = false
   /** Whether this side is closing and waits only for `closed`. */
@@ -108,9 +108,9 @@ export class ServerConnection implements ConnectionOwner {
       buffers,
       pieceBytes,
       reads,
-      moved: () => (this.#isClosing ? this.#tellWhatIsHeld() : this.#advance()),
+      moved: () => (this.#isClosing ? this.#reportMemory() : this.#advance()),
       failed: (error) => {
-        this.#reason = unsent('ANSWER_LOST', `an answer cannot be sent to its end: ${error.message}`, error)
+        this.#reason = unsent('ANSWER_LOST', `the rest of a response cannot be sent: ${error.message}`, error)
         this.reset()
       },
     })
@@ -181,7 +181,7 @@ export class ServerConnection implements ConnectionOwner {
 
   writable(): void {
     this.#outbox.writable()
-    if (this.#isClosing) this.#tellWhatIsHeld()
+    if (this.#isClosing) this.#reportMemory()
     else this.#advance()
   }
 
@@ -210,7 +210,7 @@ export class ServerConnection implements ConnectionOwner {
     this.#isAdvancing = false
     if (this.#isClosing) return
     this.#outbox.send()
-    this.#tellWhatIsHeld()
+    this.#reportMemory()
     this.#pauseOrResume()
     if (this.#hasPeerEnded && this.#started.length === 0 && this.#waiting.length === 0) this.close()
   }
@@ -279,12 +279,12 @@ export class ServerConnection implements ConnectionOwner {
     return this.#waiting.length * share > queuedRequestsMax || this.#waitingBytes * share > queuedBytesMax
   }
 
-  #tellWhatIsHeld(): void {
+  #reportMemory(): void {
     const requestBytes = this.#receiver.longFrameBytes + this.#waitingBytes + this.#startedBytes
     const { unsentBytes } = this.#outbox
-    if (requestBytes === this.#toldRequestBytes && unsentBytes === this.#toldUnsentBytes) return
-    this.#toldRequestBytes = requestBytes
-    this.#toldUnsentBytes = unsentBytes
+    if (requestBytes === this.#reportedRequestBytes && unsentBytes === this.#reportedUnsentBytes) return
+    this.#reportedRequestBytes = requestBytes
+    this.#reportedUnsentBytes = unsentBytes
     this.#handler.holds?.(requestBytes, unsentBytes, this)
   }
 
@@ -295,6 +295,6 @@ export class ServerConnection implements ConnectionOwner {
     this.#waitingBytes = 0
     this.#startedBytes = 0
     for (const exchange of this.#started.splice(0)) exchange.abandon()
-    this.#tellWhatIsHeld()
+    this.#reportMemory()
   }
 }

@@ -41,7 +41,7 @@ export function readNegotiation(frame: Uint8Array, version: number): Negotiation
     return { kind: 'agreed', response: decodeResponse(apis.apiVersions, version, frame).body }
   } catch (error) {
     if (!(error instanceof ProtocolError)) throw error
-    const message = `the broker's answer to ApiVersions cannot be read: ${error.message}`
+    const message = `the broker's response to ApiVersions cannot be read: ${error.message}`
     return { kind: 'failed', error: unsent('MALFORMED_RESPONSE', message, error) }
   }
 }

@@ -170,7 +170,7 @@ test('a voter of another cluster is told so, votes nowhere, and the others go on
   for (const each of ours) await each.says(ready)
   await complains(
     foreign,
-    new RegExp(`controller 1 at \\S+ belongs to another cluster than this node, whose is ${FOREIGN}`),
+    new RegExp(`controller 1 at \\S+ belongs to another cluster than this node \\(cluster ${FOREIGN}\\)`),
   )
   await complains(foreign, /controller 2 at \S+ belongs to another cluster/)
   expect(foreign.stdout).toBe('')

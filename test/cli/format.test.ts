@@ -16,7 +16,7 @@ test('a directory is formatted once, and says for whom', async () => {
   })
   const again = await run(...args)
   expect(again).toMatchObject({ code: 1, stdout: '' })
-  expect(again.stderr).toMatch(/formatted already, for node 3 of cluster .*--ignore-formatted/)
+  expect(again.stderr).toMatch(/already formatted, for node 3 of cluster .*--ignore-formatted/)
   expect(await run(...args, '--ignore-formatted')).toMatchObject({ code: 0, stderr: '' })
   const info = await run('info', '--dir', 'data')
   expect(info.code).toBe(0)

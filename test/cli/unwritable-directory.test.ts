@@ -49,12 +49,14 @@ test.skipIf(!existsSync('/proc/self'))('a directory where none can be made ends 
   ]) {
     const { code, stderr } = await run(...command, '--dir', '/proc/samsa')
     expect(stderr).toMatch(
-      /^samsa: cannot use the directory \/proc\/samsa: no directory can be made in \/proc \(.*\); choose another with --dir DIR\n$/,
+      /^samsa: cannot use the directory \/proc\/samsa: no directory can be created in \/proc \(.*\); choose another with --dir DIR\n$/,
     )
     expect(code).toBe(1)
   }
   const { code, stderr } = await run('up', '--brokers', '2', '--port', '0', '--dir', '/proc/samsa')
-  expect(stderr).toMatch(/\/proc\/samsa cannot be used: no directory can be made in \/proc \(.*\); choose another\n$/)
+  expect(stderr).toMatch(
+    /\/proc\/samsa cannot be used: no directory can be created in \/proc \(.*\); choose another\n$/,
+  )
   expect(code).toBe(1)
 })
 

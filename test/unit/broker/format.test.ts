@@ -45,7 +45,7 @@ describe('formatting a directory', () => {
   it('is refused where it was done before, and changes nothing', async () => {
     await format()
     const before = machine.peek('meta.properties')
-    await expect(format({ nodeId: 2 })).rejects.toThrow(/formatted already, for node 1 of cluster .*--ignore-formatted/)
+    await expect(format({ nodeId: 2 })).rejects.toThrow(/already formatted, for node 1 of cluster .*--ignore-formatted/)
     expect(await format({ ignoreFormatted: true })).toBe('was-formatted')
     expect(machine.peek('meta.properties')).toEqual(before)
   })
@@ -98,7 +98,7 @@ describe('the levels a cluster begins with', () => {
     [undefined, [['metadata.version', 30]], /metadata\.version is set to level 30, and levels 25 to 29 are supported/],
     [undefined, [['share.version', 1]], /share\.version is set to level 1, which is not supported/],
     [undefined, [['kraft.version', 1]], /kraft\.version/],
-    ['4.0', [['metadata.version', 25]], /twice/],
+    ['4.0', [['metadata.version', 25]], /give only one/],
   ] as const)('are refused where this program cannot serve them: %s %j', (release, features, message) => {
     expect(() => chosenLevels(release, new Map(features))).toThrow(FeatureChoiceError)
     expect(() => chosenLevels(release, new Map(features))).toThrow(message)

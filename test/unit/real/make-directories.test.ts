@@ -24,15 +24,15 @@ test('a file in the way is named', () => {
   expect(refusalOf(join(file, 'a', 'b'))).toMatchObject({ message: `${file} is a file` })
 })
 
-test('a link that leads nowhere is said to be one', () => {
+test('a dangling link is reported as one', () => {
   symlinkSync('nowhere', join(folder, 'link'))
-  expect(refusalOf(join(folder, 'link'))).toMatchObject({ message: 'there is a link that leads nowhere in its place' })
+  expect(refusalOf(join(folder, 'link'))).toMatchObject({ message: 'there is a dangling link in its place' })
 })
 
 test.skipIf(!existsSync('/proc/self'))('where the system takes no directories, that is said at once', () => {
   const refusal = refusalOf('/proc/samsa/data')
   expect(refusal).toMatchObject({ code: 'NOT_FOUND' })
-  expect(refusal?.message).toMatch(/^no directory can be made in \/proc \(ENOENT: /)
+  expect(refusal?.message).toMatch(/^no directory can be created in \/proc \(ENOENT: /)
 })
 
 function refusalOf(path: string): DiskError | undefined {
