@@ -13,7 +13,6 @@ const text = (bytes: Uint8Array | null) => Buffer.from(bytes ?? []).toString()
 
 await using cluster = await startCluster({
   topics: { stock: { configs: { 'cleanup.policy': 'compact', 'max.compaction.lag.ms': '3600000' } } },
-  settings: { 'log.cleaner.backoff.ms': '50' },
 })
 await cluster.produce('stock', [
   { key: 'book', value: '10' },
@@ -36,7 +35,5 @@ await printReplica()
 await cluster.advance({ hours: 2 })
 // This change starts a new segment, so the cleaner can compact the previous one.
 await cluster.produce('stock', [{ key: 'desk', value: '1' }])
-for (let tries = 0; tries < 600 && (await cluster.records('stock')).length === 5; tries++) {
-  await new Promise((resolve) => setTimeout(resolve, 50))
-}
+await cluster.advance({ minutes: 1 })
 await printReplica()

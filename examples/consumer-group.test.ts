@@ -1,10 +1,10 @@
-/** A service that reads as a consumer group, tested through the death of one of its instances. */
+/** Tests a service that reads as a consumer group while one of its instances crashes. */
 
 import 'samsa/vitest'
 import { type Client, type Cluster, startCluster } from 'samsa'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 
-/** The application: each instance bills the orders of its partitions, and commits what is billed. */
+/** The application: each instance bills the orders of its partitions, and then commits them. */
 function openBilling(client: Client, billed: string[]) {
   const member = client.groupConsumer({ groupId: 'billing', topics: ['orders'], sessionTimeoutMs: 6_000 })
   let isOpen = true
@@ -22,7 +22,7 @@ function openBilling(client: Client, billed: string[]) {
     get partitions() {
       return member.assignment.length
     },
-    /** Without a word to the group, as a process that is killed. */
+    /** Stops without leaving the group, like a process that is killed. */
     die: async () => {
       isOpen = false
       member.close()
@@ -39,7 +39,7 @@ beforeAll(async () => {
 })
 afterAll(() => cluster.close())
 
-test('every order is billed, though an instance dies', { timeout: 30_000 }, async () => {
+test('every order is billed although an instance crashes', { timeout: 30_000 }, async () => {
   const billed: string[] = []
   const first = openBilling(cluster.client({ clientId: 'billing-1' }), billed)
   const second = openBilling(cluster.client({ clientId: 'billing-2' }), billed)

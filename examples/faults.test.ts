@@ -1,4 +1,4 @@
-/** An application under drawn faults: whatever happens to its Kafka, an order that it has confirmed is there once. */
+/** Tests an application under generated faults: every order that it has confirmed is in the topic exactly once. */
 
 import fc from 'fast-check'
 import type { Client } from 'samsa'
@@ -10,12 +10,12 @@ interface Order {
   readonly total: number
 }
 
-/** The application: it confirms an order by returning, and throws where it cannot tell. */
+/** The application: it confirms an order by returning, and throws if the send fails. */
 function openShop(client: Client) {
   const producer = client.producer({ lingerMs: 0 })
   return {
     place: async ({ id, total }: Order): Promise<void> => {
-      const outcome = await producer.send({ topic: 'orders', key: id, value: JSON.stringify({ total }) })
+      const outcome = await producer.send({ topic: 'orders', key: id, value: { total } })
       if (outcome.kind === 'failed') throw new Error(outcome.message)
     },
   }
@@ -29,18 +29,18 @@ const shopUnderFaults: Application<ReturnType<typeof openShop>, Order> = {
     const written = (await cluster.records('orders')).map(({ key }) => new TextDecoder().decode(key ?? undefined))
     const times = (order: Order) => written.filter((id) => id === order.id).length
     expect(done.map(times)).toEqual(done.map(() => 1))
-    // What was not confirmed may be there all the same.
+    // A failed order may have been written anyway.
     for (const order of failed) expect(times(order)).toBeLessThanOrEqual(1)
   },
 }
 
-test('whatever strikes', async () => {
-  // Ids that shrink would become the same.
+test('a confirmed order is written once, whatever the faults', async () => {
+  // Shrinking would make the ids equal.
   const acts = fc.record({ id: fc.noShrink(fc.uuid()), total: fc.nat(1000) })
   await assertUnderFaults({ ...shopUnderFaults, acts })
 }, 30_000)
 
-test('when an answer is lost: steps that failed once, kept as a test of their own', async () => {
+test('a regression test: the response to an order is lost', async () => {
   await assertUnderFaults({
     ...shopUnderFaults,
     steps: [{ fault: 'lost-answer', api: 'Produce' }, { act: { id: 'o-1', total: 30 } }],

@@ -1,6 +1,6 @@
 /**
- * A broker is killed while a producer is at work, and started again on what it had written. What was acknowledged before
- * is still there, and the producer goes on as if nothing had been.
+ * A broker is killed while a producer is sending, and restarted on its own data. The acknowledged record is still
+ * there, and the producer retries until the broker is back.
  *
  * It prints:
  *     before the kill: acknowledged

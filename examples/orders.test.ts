@@ -1,17 +1,15 @@
-/** A test of an application, which would live in files of its own and use whichever Kafka client it likes. */
+/** Tests an application with scripted errors. A real application would be in its own files, and could use any Kafka client. */
 
 import 'samsa/vitest'
 import { type Client, type Cluster, startCluster } from 'samsa'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 
-/** The application: it places orders, and says whether it could. */
+/** The application: it places orders, and returns whether that succeeded. */
 function openShop(client: Client) {
   const producer = client.producer({ deliveryTimeoutMs: 5_000 })
-  const text = new TextEncoder()
   return {
     place: async (id: string, total: number): Promise<boolean> => {
-      const value = text.encode(JSON.stringify({ total }))
-      const outcome = await producer.send({ topic: 'orders', key: text.encode(id), value })
+      const outcome = await producer.send({ topic: 'orders', key: id, value: { total } })
       return outcome.kind === 'acknowledged'
     },
   }
@@ -24,7 +22,7 @@ beforeAll(async () => {
 })
 afterAll(() => cluster.close())
 
-test('an order is placed once, though the leader was elsewhere for a moment', async () => {
+test('an order is placed once although the leader changes', async () => {
   const shop = openShop(cluster.client({ clientId: 'shop' }))
   expect(await shop.place('o-1', 30)).toBe(true)
   cluster.respond('Produce', { error: 'NOT_LEADER_OR_FOLLOWER', times: 2 })
@@ -35,7 +33,7 @@ test('an order is placed once, though the leader was elsewhere for a moment', as
   ])
 })
 
-test('an order that is refused is said to be', async () => {
+test('a refused order is reported as failed', async () => {
   const shop = openShop(cluster.client({ clientId: 'unlucky' }))
   cluster.respond('Produce', { error: 'TOPIC_AUTHORIZATION_FAILED', clientId: 'unlucky' })
   expect(await shop.place('o-3', 5)).toBe(false)

@@ -1,6 +1,6 @@
 /**
- * Answers are scripted per API: here an error that passes, which a client must retry by itself, and then one that does
- * not, which the application must hear of. Nothing is appended by a request that is answered so.
+ * Responses are scripted for each API. The client retries after a transient error by itself, and reports a permanent
+ * error to the application. A request that gets a scripted error appends nothing.
  *
  * It prints:
  *     acknowledged after 2 errors
@@ -14,9 +14,9 @@ await using cluster = await startCluster({ topics: ['orders'] })
 const producer = cluster.client().producer()
 const value = new TextEncoder().encode('3 books')
 
-const passing = cluster.respond('Produce', { error: 'NOT_LEADER_OR_FOLLOWER', topic: 'orders', times: 2 })
+const transient = cluster.respond('Produce', { error: 'NOT_LEADER_OR_FOLLOWER', topic: 'orders', times: 2 })
 const first = await producer.send({ topic: 'orders', value })
-console.log(`${first.kind} after ${passing.answered} errors`)
+console.log(`${first.kind} after ${transient.answered} errors`)
 
 cluster.respond('Produce', { error: 'TOPIC_AUTHORIZATION_FAILED' })
 const second = await producer.send({ topic: 'orders', value })

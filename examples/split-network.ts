@@ -1,6 +1,6 @@
 /**
- * The network between the brokers is cut, and the leader of a partition is alone on its side. The others have a new one soon;
- * the old one does not know. What it takes with acks=1 is gone when the network is healed: only acks=all waits for the others.
+ * A network partition isolates the leader. The other brokers elect a new one, and the old leader does not know that.
+ * What it acknowledges with acks=1 is lost when the network heals, because only acks=all waits for the other replicas.
  *
  * It prints:
  *     another broker leads: true
@@ -12,7 +12,7 @@
 import { setTimeout as pause } from 'node:timers/promises'
 import { type ClusterBroker, startCluster } from 'samsa'
 
-// A broker that is not heard of for a second is replaced; Kafka's default is nine.
+// A broker is fenced after one second without a heartbeat. Kafka's default is nine seconds.
 const settings = { 'broker.session.timeout.ms': '1000', 'broker.heartbeat.interval.ms': '200' }
 await using cluster = await startCluster({ brokers: 3, topics: ['orders'], settings })
 
@@ -20,13 +20,13 @@ const old = await cluster.leaderOf('orders', 0)
 const others = cluster.brokers.map(({ id }) => id).filter((id) => id !== old.id)
 cluster.partition([old.id], others)
 
-/** The partition as those have it who reach the controller. */
+/** The partition in the newest metadata, which the majority has. */
 const partition = async () => (await cluster.topics())[0]!.partitions[0]!
 while (!others.includes((await partition()).leader)) await pause(50)
 const leader = await cluster.leaderOf('orders', 0)
 console.log(`another broker leads: ${leader !== old}`)
 
-// Clients reach both sides; each of these asks one broker who leads.
+// Clients reach both sides. Each of these gets its metadata from one broker.
 const send = async ({ address }: ClusterBroker, acks: 1 | 'all') => {
   const producer = cluster.client({ bootstrap: [address] }).producer({ acks })
   return (await producer.send({ topic: 'orders', value: new TextEncoder().encode(String(acks)) })).kind

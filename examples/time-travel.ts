@@ -1,6 +1,6 @@
 /**
- * The brokers' wall clock can be moved forward: what retention no longer keeps is gone when `advance` resolves. Sessions
- * and timeouts go by another clock, which stands where it is: no client is thrown out.
+ * A test can move the brokers' wall clock forward. When `advance` resolves, retention has deleted the expired records.
+ * Sessions and timeouts use the monotonic clock, which is not moved, so no client is disconnected.
  *
  * It prints:
  *     after 6 days: 2 records

@@ -1,6 +1,6 @@
 /**
- * The hardest answer for a client is none: the request was carried out, and the connection ends before the answer. A
- * producer that is idempotent repeats itself, and the broker recognises it; one that is not appends the record twice.
+ * The broker executes a request, and the connection closes before the response. The producer cannot know the outcome
+ * and sends the record again. The broker recognizes the retry only if the producer is idempotent.
  *
  * It prints:
  *     idempotent: 1 record

@@ -93,6 +93,12 @@ export class ClusterBroker {
     return this.#life?.broker.image
   }
 
+  /** Whether it leads a partition whose last records its followers have not copied yet. */
+  get hasUncommittedRecords(): boolean {
+    const partitions = [...(this.#life?.broker.partitions.all() ?? [])]
+    return partitions.some(({ isLeader, highWatermark, log }) => isLeader && highWatermark < log.endOffset)
+  }
+
   /** Why it halted itself, if it did in this life. */
   get failure(): Error | undefined {
     return this.#failure

@@ -1,11 +1,13 @@
 /**
- * `import … from 'samsa/fast-check'`, or `require`: an application under drawn faults of a running cluster, and plans of the simulation as an
- * arbitrary.
+ * The package's `samsa/fast-check`: tests of applications under the faults of a running cluster, and an arbitrary of simulation
+ * plans.
  */
 
-export { assertUnderFaults, type FaultTest } from './assert-under-faults.ts'
-export { type ClusterFault, type ClusterFaultKind, type FaultOptions, faults } from './cluster-faults.ts'
+export { assertUnderFaults } from './assert-under-faults.ts'
+export type { FaultReport } from './fault-report.ts'
+export type { FaultTest } from './fault-test.ts'
+export { type ClusterFault, type ClusterFaultKind, type FaultOptions, faults } from './faults/cluster-faults.ts'
+export { Trouble } from './faults/trouble.ts'
 export { type PlanOptions, plans } from './plans.ts'
-export type { Acts, Application } from './run-steps.ts'
-export type { Step } from './steps.ts'
-export { Trouble } from './trouble.ts'
+export type { Acts, Application } from './run/run-steps.ts'
+export type { RecoveryStep, Step } from './run/steps.ts'

@@ -12,9 +12,10 @@ import { newFolder, pack, printed, root, unpack } from '../package/packed.ts'
 const RUNS = 20
 const { folder, remove } = newFolder()
 const clients = join(root, 'test', 'compatibility', 'clients', 'node_modules')
-const pages = ['README.md', 'docs/application-tests.md'].map((page) => readFileSync(join(root, page), 'utf8'))
+const pages = ['README.md', 'README.ko.md'].map((page) => readFileSync(join(root, page), 'utf8'))
 const blocksOf = (text: string) => [...text.matchAll(/```ts\n([\s\S]*?)```/g)].map(([, block]) => block!)
 const [example, ...others] = pages.map((text) => blocksOf(text).find((block) => block.includes('assertUnderFaults')))
+const withoutComments = (program = '') => program.replace(/^\/\*\*.*\*\/$/gm, '')
 
 beforeAll(async () => {
   if (kafkaJs === undefined) return
@@ -46,9 +47,9 @@ async function run(name: string, program: string, times: number) {
   return testResults.flatMap(({ assertionResults }) => assertionResults)
 }
 
-test('the README and its page have the same example', () => {
+test('both READMEs have the same example', () => {
   expect(example).toBeDefined()
-  expect(others).toEqual([example])
+  expect(others.map(withoutComments)).toEqual([withoutComments(example)])
 })
 
 test(`it finds its duplicate in ${RUNS} runs of ${RUNS}`, async ({ skip }) => {
@@ -67,9 +68,10 @@ test('an idempotent producer is the remedy', async ({ skip }) => {
   expect(await run('remedied', remedy, 1)).toMatchObject([{ status: 'passed' }])
 })
 
-test('plans are drawn and simulated as the page shows', async ({ skip }) => {
+test('plans are generated and simulated as the page shows', async ({ skip }) => {
   skip(kafkaJs === undefined, 'the project was not made')
-  const program = blocksOf(pages[1]!).find((block) => block.includes('plans({'))!
+  const page = readFileSync(join(root, 'docs/application-tests.md'), 'utf8')
+  const program = blocksOf(page).find((block) => block.includes('plans({'))!
   writeFileSync(join(folder, 'plans.mjs'), program.replace('numRuns: 20', 'numRuns: 3'))
   expect(await printed(process.execPath, ['plans.mjs'], folder)).toBe('')
 })

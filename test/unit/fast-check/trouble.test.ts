@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest'
 import { startCluster } from '../../../src/cluster/start-cluster.ts'
-import { Trouble } from '../../../src/fast-check/trouble.ts'
+import { Trouble } from '../../../src/fast-check/index.ts'
 
-test('faults of answers strike the next request, and what has not struck is called off in the end', async () => {
+test('a fault affects the next request, and is cancelled at the end if none came', async () => {
   await using cluster = await startCluster({ topics: ['orders'] })
   const trouble = new Trouble(cluster)
   const producer = cluster.client({ retryBackoffMs: 1 }).producer({ acks: 1, lingerMs: 0 })
@@ -15,6 +15,7 @@ test('faults of answers strike the next request, and what has not struck is call
   expect(await producer.send({ topic: 'orders', key: 'b', value: null })).toMatchObject({ kind: 'acknowledged' })
   await trouble.strike({ fault: 'error', api: 'Produce', error: 'TOPIC_AUTHORIZATION_FAILED' })
   await trouble.end()
+  expect(trouble.injected).toHaveLength(2)
   expect(await producer.send({ topic: 'orders', key: 'c', value: null })).toMatchObject({ kind: 'acknowledged' })
   await cluster.waitForRecords('orders', [{ key: 'b' }, { key: 'b' }, { key: 'c' }])
 })
@@ -45,9 +46,9 @@ test('brokers are cut off one by one and together, and reach one another in the 
   await cluster.waitForRecords('orders', [{ key: 'a' }])
 })
 
-test('a broker that there is not is named', async () => {
+test('an unknown broker is named', async () => {
   await using cluster = await startCluster()
   const trouble = new Trouble(cluster)
   await expect(trouble.strike({ fault: 'restart', broker: 2 })).rejects.toThrow('there is no broker 2')
-  await expect(trouble.strike({ fault: 'cut-off', broker: 1, forMs: 1 })).rejects.toThrow('it takes several brokers')
+  await expect(trouble.strike({ fault: 'cut-off', broker: 1, forMs: 1 })).rejects.toThrow('needs several brokers')
 })

@@ -1,20 +1,20 @@
 /**
- * Errors that brokers answer in trouble that passes: a leader or coordinator that has moved, replicas that are behind, a
- * request that took too long. A client is expected to try again, so an application should not notice them.
+ * The errors that brokers return during transient trouble: a leader or coordinator has moved, replicas lag, a group rebalances,
+ * or a request timed out. Clients retry after them, so an application should not notice them.
  *
- * By API, as Apache Kafka 4.2 answers them. Not here: errors that last (TOPIC_AUTHORIZATION_FAILED, MESSAGE_TOO_LARGE, …), which a
- * test asks for by name.
+ * They are listed by API, as Apache Kafka 4.2 returns them, with the most common one first. A test that wants a permanent error,
+ * such as MESSAGE_TOO_LARGE, names it in `faults.errors`.
  */
 
-import type { ApiName } from '../cluster/scripted-answers.ts'
-import type { ErrorName } from '../protocol/errors.ts'
+import type { ApiName } from '../../cluster/scripted-answers.ts'
+import type { ErrorName } from '../../protocol/errors.ts'
 
 type Errors = readonly Exclude<ErrorName, 'NONE'>[]
 
 const ofCoordinators: Errors = ['NOT_COORDINATOR', 'COORDINATOR_NOT_AVAILABLE', 'COORDINATOR_LOAD_IN_PROGRESS']
 const ofControllers: Errors = ['NOT_CONTROLLER', 'REQUEST_TIMED_OUT']
 
-export const passingErrors: Readonly<Partial<Record<ApiName, Errors>>> = {
+export const transientErrors: Readonly<Partial<Record<ApiName, Errors>>> = {
   Produce: [
     'NOT_LEADER_OR_FOLLOWER',
     'REQUEST_TIMED_OUT',
@@ -38,5 +38,11 @@ export const passingErrors: Readonly<Partial<Record<ApiName, Errors>>> = {
   DeleteTopics: ofControllers,
 }
 
-/** Answered after the deed: the request was carried out, and its client cannot know. */
-export const errorsAfterTheDeed: Errors = ['REQUEST_TIMED_OUT', 'NOT_ENOUGH_REPLICAS_AFTER_APPEND']
+/**
+ * The errors of OffsetCommit for a member of a classic group. After the first one, the member has lost its partitions in a
+ * rebalance, and its records are delivered again.
+ */
+export const commitErrorsOfMembers: Errors = ['ILLEGAL_GENERATION', ...ofCoordinators, 'REBALANCE_IN_PROGRESS']
+
+/** These errors are returned after the request was executed. */
+export const errorsAfterExecution: Errors = ['REQUEST_TIMED_OUT', 'NOT_ENOUGH_REPLICAS_AFTER_APPEND']

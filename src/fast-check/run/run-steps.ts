@@ -1,0 +1,199 @@
+/**
+ * One run: it starts a cluster and the application, takes the steps in order, ends every fault, and calls the test's `check`.
+ */
+
+import type { RequestCounts } from '../../cluster/client-requests.ts'
+import type { Cluster } from '../../cluster/cluster.ts'
+import { ClusterError } from '../../cluster/cluster-error.ts'
+import { type ClusterOptions, startCluster } from '../../cluster/start-cluster.ts'
+import { nativeClearTimeout, nativeMonotonicMs, nativeSetTimeout } from '../../real/native-timers.ts'
+import type { ClusterFault } from '../faults/cluster-faults.ts'
+import { Trouble } from '../faults/trouble.ts'
+import { type ActionFailure, awaitRecovery } from './recovery.ts'
+import { isSizeOpen, runCluster } from './run-cluster.ts'
+import { isFault, type RunStep } from './steps.ts'
+
+/** The outcomes of a run's actions, in order. */
+export interface Acts<Act> {
+  /** The actions that succeeded. */
+  readonly done: readonly Act[]
+  /** The actions that threw or were rejected. They may have had an effect anyway. */
+  readonly failed: readonly Act[]
+}
+
+/** An application, its actions, and what must be true afterwards. */
+export interface Application<App, Act> {
+  /**
+   * The cluster of each run, as for `startCluster`, in memory. Default: no topics, and one broker, or three in the runs that
+   * move leaders.
+   */
+  readonly cluster?: Omit<ClusterOptions, 'directory'>
+  /** Starts the application. Its Kafka client connects to `cluster.bootstrap`. */
+  readonly start: (cluster: Cluster) => App | Promise<App>
+  /** One action. It may fail after a fault. If it fails before any fault, the run fails. */
+  readonly act: (app: App, act: Act) => unknown
+  /** Throws or returns `false` if something is wrong. Every fault has ended when it is called. */
+  readonly check: (cluster: Cluster, app: App, acts: Acts<Act>) => unknown
+  /** Stops the application, also after a failure. Default: does nothing. */
+  readonly stop?: (app: App) => unknown
+  /** The timeout of each `start`, `act`, `check` and `stop`, in ms. Default 30 000. */
+  readonly eachWithinMs?: number
+  /** How long actions may keep failing after the faults, in ms. Slow actions get four attempts in any case. Default 5000. */
+  readonly recoverWithinMs?: number
+}
+
+/** What happened in a run. */
+export interface RunResult<Act> {
+  /** What `check` threw, or what kept the run from reaching it. Undefined if the run passed. */
+  readonly failure: { readonly cause: unknown } | undefined
+  /** The steps that had an effect: without faults that never fired, steps that were not reached, and a needless recovery. */
+  readonly effective: ReadonlySet<RunStep<Act>>
+  readonly injected: readonly ClusterFault[]
+  readonly acts: Acts<Act>
+  /** The application's requests so far: after its start, and after each action. */
+  readonly requests: readonly RequestCounts[]
+  readonly actingMs: number
+  readonly tookMs: number
+}
+
+const EACH_WITHIN_MS = 30_000
+const RECOVER_WITHIN_MS = 5000
+
+/** A function of the test did not finish in time. */
+class Unfinished extends ClusterError {}
+
+/**
+ * Resolves when everything is closed again. `moreActs` supplies the actions of a recovery step. No step may occur twice as the
+ * same object. @throws {ClusterError} if the cluster cannot be started
+ */
+export async function runSteps<App, Act>(
+  application: Application<App, Act>,
+  steps: readonly RunStep<Act>[],
+  moreActs: (() => Act) | undefined,
+): Promise<RunResult<Act>> {
+  const startMs = nativeMonotonicMs()
+  const cluster = await startCluster(runCluster(application.cluster, steps.filter(isFault)))
+  const run = new Run(application, cluster, moreActs)
+  const failure = await failureOf(run.perform(steps))
+  await cluster.close()
+  return { ...run.result, failure, tookMs: nativeMonotonicMs() - startMs }
+}
+
+class Run<App, Act> {
+  readonly #application: Application<App, Act>
+  readonly #cluster: Cluster
+  readonly #moreActs: (() => Act) | undefined
+  readonly #trouble: Trouble
+  readonly #acts = { done: [] as Act[], failed: [] as Act[] }
+  readonly #taken: RunStep<Act>[] = []
+  readonly #requests: RequestCounts[] = []
+  #actingMs = 0
+
+  constructor(application: Application<App, Act>, cluster: Cluster, moreActs: (() => Act) | undefined) {
+    this.#application = application
+    this.#cluster = cluster
+    this.#moreActs = moreActs
+    // A test that was written for one broker may give its application only the first address.
+    this.#trouble = new Trouble(cluster, isSizeOpen(application.cluster) ? { seedBroker: 1 } : {})
+  }
+
+  get result(): Omit<RunResult<Act>, 'failure' | 'tookMs'> {
+    const { injected } = this.#trouble
+    const effective = new Set([...this.#taken, ...injected])
+    return { effective, injected, acts: this.#acts, requests: this.#requests, actingMs: this.#actingMs }
+  }
+
+  async perform(steps: readonly RunStep<Act>[]): Promise<void> {
+    await this.#trouble.prepare(steps.filter(isFault))
+    const app = await this.#inTime('start', () => this.#application.start(this.#cluster))
+    this.#requests.push(this.#cluster.requestCounts)
+    const failure = await failureOf(this.#takeAndCheck(app, steps))
+    // An application may not be able to stop while a broker is down.
+    if (failure !== undefined) await failureOf(this.#trouble.end())
+    const stopping = await failureOf(this.#inTime('stop', () => this.#application.stop?.(app)))
+    const first = failure ?? stopping
+    if (first !== undefined) throw first.cause
+  }
+
+  async #takeAndCheck(app: App, steps: readonly RunStep<Act>[]): Promise<void> {
+    // A failing action may be slow. If only actions are left before the recovery step, that step takes their place.
+    const lastFault = steps.findLastIndex(isFault)
+    const endsInRecovery = steps.length > 0 && 'expect' in steps.at(-1)!
+    let skipsActs = false
+    for (const [index, step] of steps.entries()) {
+      if (isFault(step)) await this.#trouble.strike(step)
+      else if ('act' in step) {
+        if (skipsActs) continue
+        this.#taken.push(step)
+        skipsActs = (await this.#act(app, step.act)) !== undefined && endsInRecovery && index > lastFault
+      } else if (this.#acts.failed.length > 0) {
+        this.#taken.push(step)
+        await this.#expectRecovery(app)
+      }
+    }
+    await this.#trouble.end()
+    const verdict = await this.#inTime('check', () => this.#application.check(this.#cluster, app, this.#acts))
+    if (verdict === false) throw new Error('check returned false')
+  }
+
+  async #act(app: App, act: Act): Promise<ActionFailure> {
+    const startMs = nativeMonotonicMs()
+    try {
+      await this.#inTime('act', () => this.#application.act(app, act))
+      this.#acts.done.push(act)
+      return undefined
+    } catch (error) {
+      if (this.#trouble.injected.length === 0 || error instanceof Unfinished) throw error
+      this.#acts.failed.push(act)
+      return { error }
+    } finally {
+      this.#actingMs += nativeMonotonicMs() - startMs
+      this.#requests.push(this.#cluster.requestCounts)
+    }
+  }
+
+  async #expectRecovery(app: App): Promise<void> {
+    const moreActs = this.#moreActs
+    if (moreActs === undefined) throw new ClusterError('a recovery step needs further actions; give the option acts')
+    await this.#trouble.settle()
+    const { recoverWithinMs = RECOVER_WITHIN_MS } = this.#application
+    const stuck = await awaitRecovery(() => this.#act(app, moreActs()), recoverWithinMs)
+    if (stuck === undefined) return
+    const { failures, tookMs, lastError } = stuck
+    const lines = [
+      `the application did not recover. Every partition had a leader, but ${failures} more actions failed in ${Math.round(tookMs)} ms (recoverWithinMs).`,
+      `The last error: ${messageOf(lastError)}`,
+    ]
+    const status = (await this.#cluster.status()).filter((line) => !lines[1]!.includes(line))
+    throw new ClusterError([...lines, ...status].join('\n'), { cause: lastError })
+  }
+
+  /** @throws {Unfinished} after `eachWithinMs` */
+  async #inTime<T>(name: string, call: () => T | Promise<T>): Promise<T> {
+    const { eachWithinMs = EACH_WITHIN_MS } = this.#application
+    let timer: NodeJS.Timeout | undefined
+    const late = new Promise<undefined>((resolve) => {
+      timer = nativeSetTimeout(() => resolve(undefined), eachWithinMs)
+    })
+    try {
+      const finished = await Promise.race([(async () => ({ value: await call() }))(), late])
+      if (finished !== undefined) return finished.value
+    } finally {
+      if (timer !== undefined) nativeClearTimeout(timer)
+    }
+    const problem = `${name} had not ended after ${eachWithinMs} ms; eachWithinMs gives it more time`
+    throw new Unfinished([problem, ...(await this.#cluster.status())].join('\n'))
+  }
+}
+
+function failureOf(work: Promise<unknown>): Promise<{ readonly cause: unknown } | undefined> {
+  return work.then(
+    () => undefined,
+    (cause: unknown) => ({ cause }),
+  )
+}
+
+export function messageOf(error: unknown): string {
+  const hasMessage = typeof error === 'object' && error !== null && 'message' in error
+  return String(hasMessage ? error.message : error)
+}
