@@ -1,13 +1,13 @@
 /**
- * From a schema and a version to the functions that read and write it.
+ * Compiles one version of a schema into functions that read and write it.
  *
- * A structure becomes short lists: the fields that the version writes in order, its tagged fields by tag, and the fields
- * it lacks. No code is generated: the lists hold closures, and a decoded object gets all fields of its schema in order,
- * read or by default, so that all objects of a structure have one shape.
+ * A structure becomes three lists: the version's regular fields in order, its tagged fields by tag, and the fields that
+ * it lacks. No code is generated; the lists hold closures. A decoded object gets all fields of its schema in order,
+ * with defaults for missing ones, so that all objects of a structure have the same shape.
  *
- * Flexible versions (KIP-482) end each structure with its tagged fields: a varint count, then per field a varint tag, a
- * varint size, and the value. Tags that the schema does not know are skipped. They are written in ascending order, and
- * read in any order, as Kafka does.
+ * In flexible versions (KIP-482), each structure ends with its tagged fields: a varint count, then for each field a
+ * varint tag, a varint size and the value. Unknown tags are skipped. As in Kafka, tags are written in ascending order
+ * and accepted in any order.
  */
 
 import { arrayCodec, nullableStructCodec, primitiveCodec, type ValueCodec } from './compile-values.ts'
@@ -25,12 +25,12 @@ type Values = Record<string, unknown>
 interface CompiledField {
   readonly name: string
   readonly field: Field
-  /** Null is a value in this version. */
+  /** Whether this version allows null. */
   readonly nullable: boolean
   readonly codec: ValueCodec
 }
 
-/** A field of a decoded structure: read where the version writes it in order, else its default. */
+/** A field of a decoded structure. It is read if it is a regular field of this version, and otherwise gets its default. */
 interface Slot {
   readonly name: string
   readonly initial: unknown
@@ -38,7 +38,7 @@ interface Slot {
 }
 
 interface CompiledStruct {
-  /** All fields, in the order of the schema, which is also that of the bytes. */
+  /** All fields in schema order, which is also their order on the wire. */
   readonly slots: readonly Slot[]
   readonly plain: readonly CompiledField[]
   /** In ascending order of their tags. */
@@ -205,7 +205,7 @@ function checkLacking(writer: Writer, { name, field }: CompiledField, values: Va
   }
 }
 
-/** True for a value that says no more than leaving the field out does. */
+/** Whether omitting the field would give the same value. */
 function isDefault(field: Field, value: unknown): boolean {
   const { type, default: initial } = field
   if (value === undefined || value === initial) return true

@@ -5,9 +5,9 @@
  * - request header v1: `[api key i16][api version i16][correlation id i32][client id: nullable string]`; v2, of flexible
  *   versions, adds tagged fields. The client id has a two-byte length in both, so that a broker can read the header of
  *   an ApiVersions request that is newer than itself.
- * - response header v0: `[correlation id i32]`; v1, of flexible versions, adds tagged fields. ApiVersions keeps v0 always.
+ * - response header v0: `[correlation id i32]`; v1, of flexible versions, adds tagged fields. ApiVersions always uses v0.
  *
- * Source: Kafka protocol guide; KIP-482; KIP-511. Decoding begins behind the length: frames are cut by `wire`.
+ * Source: Kafka protocol guide; KIP-482; KIP-511. Decoding starts after the length, which `wire` removes.
  */
 
 import { type Api, apiByKey, apis } from './apis.ts'
@@ -24,7 +24,7 @@ export interface RequestHeader {
   readonly clientId: string | null
   /** Where the body begins: an index into the bytes that were decoded. */
   readonly bodyStart: number
-  /** The API of this key; undefined where it is unknown, and the header was read as v1. */
+  /** The API with this key. If it is unknown, this is undefined and the header was read as v1. */
   readonly api: Api | undefined
 }
 
@@ -42,8 +42,8 @@ export function decodeRequestHeader(bytes: Uint8Array, start = 0, end: number = 
 }
 
 /**
- * Reads the body of the request in bytes `[start, end)`. Bytes behind it are passed over, as Kafka does: librdkafka leaves
- * three behind a Metadata request from version 9 on that asks for all topics. Errors: `ProtocolError`.
+ * Reads the body of the request in bytes `[start, end)`. Trailing bytes are ignored, as in Kafka: librdkafka sends
+ * three after a Metadata request for all topics, from version 9 on. Errors: `ProtocolError`.
  */
 export function decodeRequestBody<Request extends Message, Response extends Message>(
   api: Api<Request, Response>,
@@ -79,7 +79,10 @@ export function encodeRequest<Request extends Message, Response extends Message>
   return writer.whole()
 }
 
-/** As `encodeRequest`, in parts: byte fields of 1 KiB or more are uncopied, and borrowed until the parts are sent. */
+/**
+ * Like `encodeRequest`, but in parts. Byte fields of 1 KiB or more are not copied, and are borrowed until they are
+ * sent.
+ */
 export function encodeRequestParts<Request extends Message, Response extends Message>(
   api: Api<Request, Response>,
   version: number,
@@ -92,7 +95,7 @@ export function encodeRequestParts<Request extends Message, Response extends Mes
   return inMemory(writer.parts())
 }
 
-/** As `encodeAnswer`, of a response in which nothing is stored. */
+/** Like `encodeAnswer`, for a response that is entirely in memory. */
 export function encodeResponse<Request extends Message, Response extends Message>(
   api: Api<Request, Response>,
   version: number,
@@ -103,8 +106,8 @@ export function encodeResponse<Request extends Message, Response extends Message
 }
 
 /**
- * A whole response, length included, in parts: byte fields of 1 KiB or more are uncopied, and borrowed until the parts
- * are sent; records that are still stored are read then. Errors: `ProtocolError`.
+ * Encodes a whole response, including its length, in parts. Byte fields of 1 KiB or more are not copied, and are
+ * borrowed until they are sent. Records on disk are read when they are sent. Errors: `ProtocolError`.
  */
 export function encodeAnswer<Request extends Message, Response extends Message>(
   api: Api<Request, Response>,
@@ -121,7 +124,7 @@ export function encodeAnswer<Request extends Message, Response extends Message>(
   return writer.parts()
 }
 
-/** The correlation id of the response in bytes `[start, end)`: it tells which request, thus which version, is answered. */
+/** The correlation id of the response in bytes `[start, end)`. It identifies the request, and so the version to decode. */
 export function correlationIdOf(bytes: Uint8Array, start = 0, end: number = bytes.length): number {
   return new Reader(bytes, start, end).int32()
 }
@@ -166,7 +169,7 @@ function hasFlexibleResponseHeader<Request extends Message, Response extends Mes
   return version >= api.flexibleFrom && api.key !== apis.apiVersions.key
 }
 
-/** No tag is known in a header yet: all are stepped over. */
+/** Headers have no known tags, so all are skipped. */
 function skipTaggedFields(reader: Reader): void {
   const count = reader.taggedFieldCount()
   for (let index = 0; index < count; index++) {

@@ -1,9 +1,9 @@
 /**
  * The machine's clocks, and timers on the monotonic one.
  *
- * All timers of a life share one native timer, armed for the earliest deadline. The host measures a delay from a time it
- * read before the present callback began, in whole milliseconds, so it may wake early; whoever is not due by the monotonic
- * clock then waits on. That keeps two promises native timers do not: never early, and in order of their deadlines.
+ * All timers of a node share one native timer, set for the earliest deadline. Node measures a delay in whole
+ * milliseconds from a time before the current callback, so it may wake early; timers that are not due yet then keep
+ * waiting. Unlike native timers, these never fire early and always fire in deadline order.
  */
 
 import { assert } from '../world/assert.ts'
@@ -12,13 +12,13 @@ import type { Life } from './life.ts'
 import { nativeClearTimeout, nativeMonotonicMs, nativeSetTimeout, nativeWallMs } from './native-timers.ts'
 import { type HeapTimer, TimerHeap } from './timer-heap.ts'
 
-/** The host takes delays up to 2^31 - 1 ms and treats longer ones as none; a longer wait is made of several. */
+/** Node treats delays above 2^31 - 1 ms as no delay, so a longer wait is split into several. */
 const nativeDelayMsMax = 0x7fff_ffff
 
 /** If more timers are due at once, the rest wait for the next turn of the event loop, so that I/O is served in between. */
 const TIMERS_PER_TURN = 32
 
-/** The clock of one life; its timers end with it. */
+/** The clock of one incarnation. Its timers are cancelled when the incarnation ends. */
 export class RealClock implements Clock {
   readonly #life: Life
   readonly #timers = new TimerHeap()
@@ -60,7 +60,7 @@ export class RealClock implements Clock {
   #cancel(timer: HeapTimer): void {
     timer.isCancelled = true
     this.#timers.remove(timer)
-    // A wake-up with nothing due is harmless, but with nothing to wait for it would keep the process alive.
+    // An early wake-up is harmless, but a native timer without pending timers would keep the process alive.
     if (this.#timers.first === undefined) this.#disarm()
   }
 
@@ -78,7 +78,7 @@ export class RealClock implements Clock {
     this.#armedForUs = Number.POSITIVE_INFINITY
   }
 
-  /** Fires the timers that are due, each as an event of its own; then waits for the rest. */
+  /** Fires each due timer in a separate event, and then waits for the rest. */
   readonly #wake = (): void => {
     this.#disarm()
     const nowUs = this.monotonicUs()

@@ -1,17 +1,16 @@
 /**
- * Time, as a node sees it.
+ * A node's two clocks, which must not be mixed. Both return integers.
  *
- * Two clocks, never mixed. Wall time is for what people and records see (timestamps, retention); it may jump in either
- * direction, and two nodes need not agree. Monotonic time is for durations and deadlines; it never goes back and starts
- * at an arbitrary point of each life. Both are integers.
+ * Wall time is for timestamps and retention. It may jump in either direction, and differ between nodes. Monotonic time
+ * is for durations and deadlines. It never decreases, and starts at an arbitrary value in each incarnation.
  */
 export interface Clock {
   /** Wall time in milliseconds since the Unix epoch; an integer; may jump. */
   wallMs(): number
-  /** Monotonic time in microseconds; an integer; never decreases within a life. */
+  /** Monotonic time in microseconds; an integer; never decreases within an incarnation. */
   monotonicUs(): number
   /**
-   * Calls `fire` once, as an event of its own, not before `delayUs` (an integer >= 0) of monotonic time have passed.
+   * Calls `fire` once, in a separate event, not before `delayUs` (an integer >= 0) of monotonic time have passed.
    * Timers of equal deadline fire in the order in which they were set. A real timer rounds up to whole milliseconds.
    * The delay has no upper limit, because settings such as `Long.MAX_VALUE` milliseconds mean "never".
    */
@@ -19,6 +18,6 @@ export interface Clock {
 }
 
 export interface Timer {
-  /** The timer will not fire any more. Harmless after it fired. */
+  /** Cancels the timer. Does nothing if it has already fired. */
   cancel(): void
 }
