@@ -1,38 +1,41 @@
-/** One partition as a consumer has it: where it stands, and what it has fetched and not handed out. */
+/** The state of one assigned partition: its position, and the fetched records that were not returned yet. */
 
 import type { FetchedRecords } from './fetched-records.ts'
 import type { Failure } from './outcomes.ts'
 
-/** Where to begin: the log's start, its end, an offset, or the first record at or after a time (ms, Unix epoch). */
+/** Where to start: the log's start or end, an offset, or the first record at or after a time (ms since the Unix epoch). */
 export type StartingPoint = 'earliest' | 'latest' | number | { readonly timestampMs: number }
 
 /**
- * States: *seeking* (`seek` is set: an offset is to be looked up), *fetching* (nothing set), *fetched* (`fetched` is set: to
- * be handed out before more is fetched), *failed* (`problem` is set: to be reported by the next poll, then fetching again).
+ * States: *seeking* (`seek` is set, and an offset must be looked up), *fetching* (nothing is set), *fetched* (`fetched`
+ * must be returned before the next fetch) and *failed* (the next poll reports `problem`, and fetching resumes).
  */
 export class AssignedPartition {
   readonly topic: string
   readonly partition: number
-  /** Offset of the next record to hand out. Means nothing while seeking. */
+  /** The offset of the next record to return. It has no meaning while seeking. */
   offset = 0
   /** What to look up. */
   seek: StartingPoint | undefined
-  /** The look-up is under way, since this monotonic time. */
+  /** Whether a lookup is in flight. The next field has its monotonic start time. */
   isLookingUp = false
   lookingUpSinceUs = 0
-  /** Leader epoch of the last batch handed out; -1 before that, and after a seek (KIP-320). */
+  /** The leader epoch of the last returned batch. -1 before the first one and after a seek (KIP-320). */
   lastEpoch = -1
-  /** Leader epoch of the last record before the position, as it was read or committed; -1 where unknown. */
+  /** The leader epoch of the last record before the position, as read or committed. -1 if unknown. */
   readEpoch = -1
-  /** A leader has served this assignment. Until then a deposed one may be asked, which lacks the position (KIP-320). */
+  /**
+   * Whether a leader has served this assignment. Until then a fetch may reach a deposed leader that lacks the position
+   * (KIP-320).
+   */
   wasServed = false
   fetched: FetchedRecords | undefined
   problem: Failure | undefined
-  /** Errors in a row that passed; for the back-off. */
+  /** Consecutive transient errors, for the backoff. */
   failures = 0
   /** Not fetched before this monotonic time, in microseconds. */
   retryAtUs = 0
-  /** False once another assignment has replaced this one: late answers are dropped. */
+  /** False once another assignment has replaced this one, so that late responses are dropped. */
   isAssigned = true
 
   constructor(topic: string, partition: number, from: StartingPoint, readEpoch = -1) {
@@ -43,7 +46,7 @@ export class AssignedPartition {
     this.readEpoch = readEpoch
   }
 
-  /** The next record to hand out is the first at or after this offset. */
+  /** Continues with the first record at or after this offset. */
   moveTo(offset: number): void {
     this.offset = offset
     this.seek = undefined

@@ -1,10 +1,10 @@
 /**
- * The consumer that people program against: partitions are assigned, `poll` gives their records in order.
+ * The public consumer: the application assigns partitions, and `poll` returns their records in order.
  *
- * A poll hands out what was fetched before and has the next fetch started, or waits for one, at most as long as it was
- * told to. Errors that pass are retried behind the scenes; a poll fails only for what the caller must decide about, once
- * for each occurrence, and the position stays where it was (but for `LOG_TRUNCATED`, see there).
- * Not here: groups and committed offsets.
+ * A poll returns records that were already fetched and starts the next fetch, or waits for one up to its timeout.
+ * Transient errors are retried internally. A poll fails only if the caller must decide what to do, and once per
+ * occurrence. The position then stays unchanged, except for `LOG_TRUNCATED`. Groups and committed offsets are in
+ * `group/`.
  */
 
 import { type Uuid, ZERO_UUID } from '../protocol/uuid.ts'
@@ -19,12 +19,15 @@ import { type ConsumerOptions, type ConsumerSettings, consumerSettings } from '.
 import { clientFailure, type Failure, type Outcome } from './outcomes.ts'
 import { type Services, wantedUntilUs } from './services.ts'
 
-/** A partition to read, and where to begin. */
+/** A partition to read, and where to start. */
 export interface Assignment {
   readonly topic: string
   readonly partition: number
   readonly from: StartingPoint
-  /** Leader epoch of the record before that offset, where known: no leader of an earlier epoch can put it out of range. */
+  /**
+   * The leader epoch of the record before that offset, if known. A leader of an earlier epoch cannot then declare it
+   * out of range.
+   */
   readonly leaderEpoch?: number
 }
 
@@ -38,7 +41,7 @@ export interface EndOffset extends TopicPartition {
   readonly offset: number
 }
 
-/** How a poll ends: with records, none if there were none in time; or with what the caller must decide about. */
+/** The result of a poll: records (none if it timed out), or a failure that the caller must handle. */
 export type PollOutcome = { readonly kind: 'records'; readonly records: readonly ConsumedRecord[] } | Failure
 
 interface PendingPoll {
@@ -46,12 +49,12 @@ interface PendingPoll {
   readonly timer: Timer
 }
 
-/** See the head of this file. */
+/** Reads explicitly assigned partitions. */
 export class Consumer {
   readonly #services: Services
   readonly #settings: ConsumerSettings
   readonly #fetcher: Fetcher
-  /** In the order in which they get their turn; whoever was handed out last is at the end. */
+  /** In round-robin order: the partition whose records were returned last is at the end. */
   #partitions: AssignedPartition[] = []
   #byName = new Map<string, AssignedPartition>()
   #poll: PendingPoll | undefined
@@ -65,7 +68,7 @@ export class Consumer {
     this.#fetcher = new Fetcher(services, this.#settings, { progressed: () => this.#progressed() })
   }
 
-  /** Replaces the assignment: these partitions are read, each from where it says, and no others. */
+  /** Replaces the assignment. Each partition is read from its given starting point. */
   assign(assignments: readonly Assignment[]): void {
     const untilUs = wantedUntilUs(this.#services, this.#services.world.clock.monotonicUs())
     for (const partition of this.#partitions) {
@@ -81,8 +84,8 @@ export class Consumer {
   }
 
   /**
-   * The next records, at most `maxPollRecords`; waits for at least one, at most `maxWaitMs`. Of each partition they come
-   * in order, each once. One poll at a time.
+   * Returns at most `maxPollRecords` records, and waits up to `maxWaitMs` for the first. The records of a partition
+   * come in order, each once. Only one poll may run at a time.
    */
   poll(maxWaitMs: number): Promise<PollOutcome> {
     assert(this.#poll === undefined, 'a consumer is polled by one caller at a time')
@@ -92,18 +95,18 @@ export class Consumer {
     })
   }
 
-  /** A poll under way ends at once, without records. */
+  /** Makes a pending poll return at once, without records. */
   wakeup(): void {
     this.#settle({ kind: 'records', records: [] })
   }
 
-  /** Offset of the next record of an assigned partition; undefined while it is still to be looked up. */
+  /** The offset of the next record of an assigned partition. Undefined until it has been looked up. */
   position(topic: string, partition: number): number | undefined {
     const assigned = this.#byName.get(`${topic}/${partition}`)
     return assigned?.seek === undefined ? assigned?.offset : undefined
   }
 
-  /** Leader epoch of the last record before the position; -1 where unknown. */
+  /** The leader epoch of the last record before the position, or -1 if unknown. */
   leaderEpoch(topic: string, partition: number): number {
     return this.#byName.get(`${topic}/${partition}`)?.readEpoch ?? -1
   }
@@ -128,7 +131,7 @@ export class Consumer {
     return this.#lastFailed
   }
 
-  /** The ends of partitions, assigned or not, in the order asked for; fails if one of them cannot be told. */
+  /** The end offsets of any partitions, in the requested order. Fails if one of them cannot be looked up. */
   endOffsets(partitions: readonly TopicPartition[]): Promise<Outcome<readonly EndOffset[]>> {
     return lookUpOffsets(this.#services, partitions, 'latest')
   }
@@ -138,7 +141,7 @@ export class Consumer {
     return this.#isClosed
   }
 
-  /** Ends the consumer and its connections; a poll under way fails as `CLOSED`. */
+  /** Closes the consumer and its connections. A pending poll fails with `CLOSED`. */
   close(): void {
     if (this.#isClosed) return
     this.#isClosed = true
@@ -155,7 +158,7 @@ export class Consumer {
     this.#progressed()
   }
 
-  /** Hands out what there is to the poll under way, if any, and sees to it that more comes. */
+  /** Completes the pending poll if there is something to return, and starts further fetches. */
   #progressed(): void {
     if (this.#isClosed || this.#poll === undefined) return
     const outcome = this.#collect()
@@ -174,7 +177,7 @@ export class Consumer {
     poll.done(outcome)
   }
 
-  /** Records if there are any, else a problem if there is one. */
+  /** Returns records if there are any, otherwise a pending failure, if any. */
   #collect(): PollOutcome | undefined {
     const buffer = new PollBuffer(this.#settings.maxPollRecords, this.#settings.maxPollBytes)
     for (const partition of [...this.#partitions]) {
@@ -190,7 +193,7 @@ export class Consumer {
     return this.takeProblem()
   }
 
-  /** Has the offsets of partitions looked up that do not know theirs. */
+  /** Starts offset lookups for the partitions whose position is unknown. */
   #lookUp(): void {
     const seeking = this.#partitions.filter(
       ({ seek, isLookingUp, problem }) => seek !== undefined && !isLookingUp && problem === undefined,
@@ -214,7 +217,7 @@ export class Consumer {
   #found(partition: AssignedPartition, offset: number | Failure): void {
     if (!partition.isAssigned) return
     if (typeof offset !== 'number') partition.problem = offset
-    // No record is at or after the time asked for: the next one to come will be.
+    // No record is at or after the requested time, so reading starts at the end.
     else if (offset < 0) partition.seek = 'latest'
     else partition.moveTo(offset)
     this.#progressed()

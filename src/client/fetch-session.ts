@@ -1,56 +1,56 @@
 /**
- * One consumer's fetch session with one broker: which partitions the broker remembers, so that a fetch names only those
- * that changed. Pure: no clock, no network.
+ * One consumer's fetch session with one broker. It tracks which partitions the broker has cached, so that a fetch lists
+ * only those that changed. It uses neither clock nor network.
  *
- * States: *none* (the next fetch names everything and asks for a session), *open* (epoch 1, 2, …: the next fetch names what
- * changed). An answer with a session id opens; an error, a lost answer or an id of 0 goes back to none. A broker without
- * room answers id 0, and every fetch names everything. Source: KIP-227.
+ * States: *none* (the next fetch lists all partitions and requests a session) and *open* (epoch 1, 2, …: the next fetch
+ * lists the changes). A response with a session id opens the session. An error, a lost response or the id 0 closes it.
+ * A broker whose cache is full returns id 0, so every fetch lists all partitions. Source: KIP-227.
  */
 
 import { errorCode } from '../protocol/errors.ts'
 import type { Uuid } from '../protocol/uuid.ts'
 
-/** The epoch of a fetch that asks for a new session. */
+/** The epoch of a fetch that requests a new session. */
 const newSession = 0
-/** The epoch of a fetch that wants none. */
+/** The epoch of a fetch without a session. */
 const sessionless = -1
 
-/** What a fetch says of one partition. */
+/** The fields of a fetch for one partition. */
 export interface FetchPosition {
   readonly topic: string
   readonly topicId: Uuid
   readonly partition: number
   readonly offset: number
-  /** -1 where unknown. */
+  /** -1 if unknown. */
   readonly currentLeaderEpoch: number
-  /** -1 where unknown. */
+  /** -1 if unknown. */
   readonly lastFetchedEpoch: number
 }
 
-/** What the next fetch is to say. */
+/** The session fields of the next fetch. */
 export interface FetchPlan {
   readonly sessionId: number
   readonly sessionEpoch: number
-  /** Partitions that the broker does not know, or not so. */
+  /** Partitions that are new to the session or have changed. */
   readonly named: readonly FetchPosition[]
-  /** Partitions that the broker is to forget. */
+  /** Partitions to remove from the session. */
   readonly forgotten: readonly FetchPosition[]
 }
 
-/** See the head of this file. */
+/** The client's side of a fetch session. */
 export class FetchSession {
   readonly #isWanted: boolean
   #id = 0
   #epoch = newSession
-  /** What the broker will know once it has the last plan, by topic and partition. */
+  /** The broker's cache after the last plan, by topic and partition. */
   #known = new Map<string, FetchPosition>()
 
-  /** With `isWanted` false every fetch stands alone. */
+  /** If `isWanted` is false, no session is used. */
   constructor(isWanted: boolean) {
     this.#isWanted = isWanted
   }
 
-  /** Plans a fetch of these partitions and no others. Each plan is followed by `answered` or `lost`. */
+  /** Plans a fetch of exactly these partitions. Each plan must be followed by `answered` or `lost`. */
   plan(wanted: readonly FetchPosition[]): FetchPlan {
     if (!this.#isWanted) return { sessionId: 0, sessionEpoch: sessionless, named: wanted, forgotten: [] }
     const before = this.#known
@@ -62,13 +62,13 @@ export class FetchSession {
     for (const [key, position] of this.#known) if (!isEqual(before.get(key), position)) named.push(position)
     const forgotten: FetchPosition[] = []
     for (const [key, position] of before) {
-      // A topic that was created anew is another topic to the broker.
+      // A recreated topic has a new id, so the old one must be removed from the session.
       if (this.#known.get(key)?.topicId !== position.topicId) forgotten.push(position)
     }
     return { sessionId, sessionEpoch, named, forgotten }
   }
 
-  /** The broker has answered the last plan with this error for the whole, and this session id. */
+  /** Applies the top-level error code and the session id of the response. */
   answered(code: number, sessionId: number): void {
     if (!this.#isWanted) return
     if (code !== errorCode.NONE) {
@@ -81,7 +81,10 @@ export class FetchSession {
     }
   }
 
-  /** The last plan got no answer: whether the broker has it is unknown. The old session is named so that it is closed. */
+  /**
+   * The last fetch got no response, so the broker's state is unknown. The next fetch names the old session in order to
+   * close it.
+   */
   lost(): void {
     this.#epoch = newSession
   }

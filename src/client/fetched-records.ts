@@ -1,9 +1,10 @@
 /**
- * The bytes that one fetch brought for one partition, handed out record by record.
+ * Iterates over the records that one fetch returned for one partition.
  *
- * A broker answers with whole batches as they are in the log: the first may begin below the position, the last may be cut
- * off, some are control batches or belong to aborted transactions. What is handed out are the data records at and above the position, in order. A batch whose
- * checksum is wrong, or that cannot be read, ends it; the position stays before that batch.
+ * A broker returns whole batches as they are stored. The first may start below the position, the last may be cut off,
+ * and some are control batches or belong to aborted transactions. Only data records at or above the position are
+ * returned, in order. A batch that has a wrong checksum or cannot be decoded ends the iteration, and the position stays
+ * before it.
  */
 
 import type { Crc32c } from '../protocol/crc32c.ts'
@@ -27,14 +28,17 @@ import { CompressionError } from '../world/codecs.ts'
 import type { AssignedPartition } from './assigned-partition.ts'
 import type { Failure } from './outcomes.ts'
 
-/** A record that was read. The byte fields are views of what was received, or of what that decompressed to, and the reader's to keep. */
+/**
+ * A consumed record. Its byte fields are views of the received or decompressed bytes, and the application may keep
+ * them.
+ */
 export interface ConsumedRecord {
   readonly topic: string
   readonly partition: number
   readonly offset: number
-  /** Milliseconds since the Unix epoch; -1 where the record has none. */
+  /** Milliseconds since the Unix epoch, or -1 if the record has no timestamp. */
   readonly timestampMs: number
-  /** Whether that is the producer's time, or the broker's, when it appended the record. KIP-32. */
+  /** Whether the producer set the timestamp, or the broker when it appended the record. KIP-32. */
   readonly timestampType: TimestampType
   readonly key: Uint8Array | null
   readonly value: Uint8Array | null
@@ -69,25 +73,28 @@ export class PollBuffer {
   }
 }
 
-/** A transaction whose records are left out: all of its producer from this offset to the next abort marker. */
+/** An aborted transaction. Its producer's records from this offset to the next abort marker are skipped. */
 interface AbortedTransaction {
   readonly producerId: number
   readonly firstOffset: number
 }
 
-/** Whether more may be had, all was had, or the rest cannot be read. */
+/** Whether more records remain, all were returned, or the rest cannot be decoded. */
 export type Handout = 'more' | 'all' | Failure
 
-/** See the head of this file. */
+/** The records of one partition in one fetch response. */
 export class FetchedRecords {
   readonly #bytes: Uint8Array
-  /** Undefined where checksums are not to be verified. */
+  /** Undefined if checksums are not verified. */
   readonly #crc32c: Crc32c | undefined
   readonly #decompressor: Decompressor
-  /** Aborted transactions that have not begun yet, the next one last; and the producers of those that have. */
+  /**
+   * Aborted transactions that have not started yet, in reverse order. The next field has the producers of those that
+   * have.
+   */
   readonly #abortedAhead: AbortedTransaction[]
   readonly #aborting = new Set<number>()
-  /** Where the batch begins that is being handed out, or is next. */
+  /** The start of the current or next batch. */
   #at = 0
   #cursor: RecordCursor | undefined
 
@@ -125,7 +132,7 @@ export class FetchedRecords {
     }
   }
 
-  /** Comes to the next batch, and sets the cursor unless there is nothing in it to hand out. */
+  /** Moves to the next batch, and sets the cursor if it has records to return. */
   #begin(partition: AssignedPartition): 'begun' | Handout {
     const bytes = this.#bytes
     const at = this.#at
@@ -133,7 +140,7 @@ export class FetchedRecords {
     const crc32c = this.#crc32c ?? (() => batchCrc(bytes, at))
     const problem = checkBatchFrame(bytes, at, bytes.length, crc32c)
     if (problem !== undefined) {
-      // A batch that is cut off is fetched again, but the first one always comes whole.
+      // A cut-off batch is fetched again, but the first batch of a response is always complete.
       if (problem.kind === 'TRUNCATED' && at > 0) return 'all'
       return unreadable(partition, errorCode.CORRUPT_MESSAGE, problem.message)
     }
@@ -152,7 +159,7 @@ export class FetchedRecords {
     return 'begun'
   }
 
-  /** Follows the aborted transactions up to the present batch; true where it belongs to one. */
+  /** Tracks the aborted transactions up to the current batch, and returns whether it belongs to one. */
   #passAborted(): boolean {
     const bytes = this.#bytes
     const at = this.#at
@@ -165,7 +172,7 @@ export class FetchedRecords {
     return isControlBatch(bytes, at) ? this.#aborting.delete(producerId) : this.#aborting.has(producerId)
   }
 
-  /** The batch is done with; compaction may have taken its last records, but not their offsets. */
+  /** Moves the position past the batch. Compaction may have removed its last records, but their offsets still count. */
   #finish(partition: AssignedPartition): void {
     const lastOffset = batchLastOffset(this.#bytes, this.#at)
     if (lastOffset >= partition.offset) partition.offset = lastOffset + 1

@@ -1,9 +1,10 @@
 /**
- * Fetches the records of a consumer's partitions from their leaders, one fetch per broker at a time.
+ * Fetches a consumer's partitions from their leaders, with one fetch in flight per broker.
  *
- * A broker is asked again when everything its last answer brought was handed out, so what is buffered is bounded by one
- * answer (`fetchMaxBytes`) per broker. Errors that pass lead to a refresh of metadata and a pause of that partition; others
- * become the partition's `problem`. Not here: which record is next (`fetched-records.ts`), looking offsets up.
+ * The next fetch goes to a broker only when all records of its last response have been returned, so at most one
+ * response (`fetchMaxBytes`) is buffered per broker. A transient error refreshes the metadata and pauses the partition.
+ * Any other error becomes the partition's `problem`. Decoding is in `fetched-records.ts`, and offset lookups are in
+ * `offset-query.ts`.
  *
  * Source: KIP-74 (bounds), KIP-227 (sessions), KIP-320 (leader epochs, truncation), KIP-516 (topic ids).
  */
@@ -20,13 +21,13 @@ import type { ConsumerSettings } from './options.ts'
 import { clientFailure, failureOfCode } from './outcomes.ts'
 import type { Services } from './services.ts'
 
-/** Who hands records out. Each call is an event of its own. */
+/** The consumer that the fetcher works for. Each call is a separate event. */
 export interface FetchOwner {
-  /** Something came in, or something may be tried again. */
+  /** A response has arrived, or a retry is due. */
   progressed(): void
 }
 
-/** The consumer's side of one broker. */
+/** The fetch state for one broker. */
 interface Source {
   readonly session: FetchSession
   isFetching: boolean
@@ -36,7 +37,7 @@ type PartitionAnswer = FetchResponse['responses'][number]['partitions'][number]
 
 const never = Number.MAX_SAFE_INTEGER
 
-/** See the head of this file. */
+/** The fetches of one consumer. */
 export class Fetcher {
   readonly #services: Services
   readonly #settings: ConsumerSettings
@@ -53,7 +54,10 @@ export class Fetcher {
     this.#crc32c = settings.checkCrcs ? (bytes, start, end) => codecs.crc32c(bytes, start, end) : undefined
   }
 
-  /** Starts a fetch at every broker that can be asked. Returns when to call again, in monotonic µs, if time is awaited. */
+  /**
+   * Starts a fetch at every broker that is ready. Returns the monotonic time in µs at which to call again, if a
+   * partition is paused.
+   */
   fetch(partitions: readonly AssignedPartition[], nowUs: number): number {
     const byLeader = new Map<number, AssignedPartition[]>()
     const held = new Set<number>()
@@ -83,14 +87,14 @@ export class Fetcher {
   }
 
   /**
-   * A broker answers in order, so a fetch that waits for records would hold up an offset's look-up behind it: the look-up
-   * goes first, unless it takes long.
+   * A broker responds in order, so a long-polling fetch would delay an offset lookup behind it. The lookup goes first,
+   * unless it is slow.
    */
   #holdUntilUs(partition: AssignedPartition): number {
     return partition.lookingUpSinceUs + this.#services.settings.retryBackoffMaxMs * 1000
   }
 
-  /** Asks for metadata, and tells the owner when that is done. */
+  /** Refreshes the metadata and then notifies the owner. */
   refresh(): void {
     if (this.#isRefreshing || this.#services.isClosed()) return
     this.#isRefreshing = true
@@ -160,14 +164,15 @@ export class Fetcher {
     const answers = new Map<string, PartitionAnswer>()
     for (const topic of response.responses) {
       for (const answer of topic.partitions) {
-        // Either the name or the id is there, as the version has it; the other is empty or zero.
+        // Depending on the version, either the name or the id is set.
         answers.set(`${topic.topic === '' ? topic.topicId : topic.topic}/${answer.partitionIndex}`, answer)
       }
     }
     for (const [index, partition] of group.entries()) {
       const { topic, topicId, offset, currentLeaderEpoch } = positions[index]!
       const answer = answers.get(`${topic}/${partition.partition}`) ?? answers.get(`${topicId}/${partition.partition}`)
-      // In a session the answer leaves out what has no news; and a partition may have been assigned anew meanwhile.
+      // In a session, the response omits partitions without changes. A partition may also have been reassigned since
+      // the request.
       if (answer === undefined || !partition.isAssigned || partition.offset !== offset) continue
       const isDeposed = !partition.wasServed && currentLeaderEpoch >= 0 && currentLeaderEpoch < partition.readEpoch
       if (answer.errorCode === errorCode.NONE) this.#accept(partition, answer)
@@ -183,7 +188,7 @@ export class Fetcher {
     if (epoch >= 0) {
       const { topic, partition: number, offset } = partition
       const message = `${topic}-${number} was truncated to offset ${endOffset} of leader epoch ${epoch}`
-      const detail = `${message}; records before offset ${offset} that were read are gone, reading goes on from there`
+      const detail = `${message}; records before offset ${offset} that were already read are gone, and reading continues from there`
       if (endOffset >= 0 && endOffset < offset) partition.moveTo(endOffset)
       partition.lastEpoch = -1
       partition.problem = clientFailure('definite', 'LOG_TRUNCATED', detail)
@@ -206,7 +211,7 @@ export class Fetcher {
     }
   }
 
-  /** Leaves the partitions alone for a while, and has a look at the cluster. */
+  /** Pauses the partitions and refreshes the metadata. */
   #pause(partitions: readonly AssignedPartition[]): void {
     const { world, settings } = this.#services
     const nowUs = world.clock.monotonicUs()
@@ -235,7 +240,7 @@ interface TopicPart<Part> {
   readonly partitions: Part[]
 }
 
-/** Groups `parts`, one for each position, by topic; topics in the order in which they first come. */
+/** Groups `parts`, one for each position, by topic, in the order of first appearance. */
 function byTopic<Part>(positions: readonly FetchPosition[], parts: readonly Part[]): readonly TopicPart<Part>[] {
   const topics = new Map<string, TopicPart<Part>>()
   for (const [index, { topic, topicId }] of positions.entries()) {

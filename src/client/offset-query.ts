@@ -1,9 +1,8 @@
 /**
- * Looks up offsets of partitions at their leaders: starts, ends, or the first record at or after a time.
+ * Looks up offsets at the leaders of partitions: the start, the end, or the first record at or after a time.
  *
- * One operation, with one deadline. It asks each leader once for all its partitions, and asks again, after a refresh of
- * metadata and a pause, for those that could not be told yet. Each partition's result is handed over as it comes.
- * Offsets are those of a reader of uncommitted records.
+ * A query has one deadline. It sends one request to each leader, and retries the partitions that failed after a pause
+ * and a metadata refresh. Each result is delivered as it arrives. The isolation level is read uncommitted.
  */
 
 import { apis } from '../protocol/apis.ts'
@@ -23,12 +22,12 @@ export interface OffsetTarget {
   readonly point: Exclude<StartingPoint, number>
 }
 
-/** Gets one target's offset, or why there is none. Once per target, never within the call that began the query. */
+/** Receives the offset of a target or a failure. It is called once per target, and never synchronously. */
 export type OffsetFound = (target: OffsetTarget, offset: number | Failure) => void
 
 const timestamps = { latest: -1, earliest: -2 } as const
 
-/** See the head of this file. */
+/** One lookup of several offsets. */
 export class OffsetQuery {
   readonly #services: Services
   readonly #found: OffsetFound
@@ -38,7 +37,7 @@ export class OffsetQuery {
   #unanswered = 0
   #rounds = 0
 
-  /** Begins the query; it ends by itself. */
+  /** Starts the query, which ends by itself. */
   constructor(services: Services, targets: readonly OffsetTarget[], timeoutMs: number, found: OffsetFound) {
     this.#services = services
     this.#found = found
@@ -101,12 +100,12 @@ export class OffsetQuery {
         .find(({ name }) => name === target.topic)
         ?.partitions.find(({ partitionIndex }) => partitionIndex === target.partition)
       if (answer === undefined || isRetriable(answer.errorCode)) continue
-      // A broker that has not caught up says so once; believing it at once would fail what a moment later succeeds.
+      // A broker that has not caught up returns these errors briefly, so they are retried.
       if (impliesStaleMetadata(answer.errorCode) || answer.errorCode === errorCode.UNKNOWN_SERVER_ERROR) continue
       this.#open.delete(target)
       if (answer.errorCode === errorCode.NONE) this.#found(target, answer.offset)
       else {
-        const context = `an offset of ${target.topic}-${target.partition} was asked for`
+        const context = `looking up an offset of ${target.topic}-${target.partition}`
         this.#found(target, failureOfCode(answer.errorCode, context, null))
       }
     }
@@ -132,13 +131,13 @@ export class OffsetQuery {
     for (const target of targets) {
       const isKnown = (this.#services.metadata.topic(target.topic)?.partitions.length ?? 0) > 0
       const reason = isKnown ? '' : ': no broker knows the topic'
-      const message = `no leader of ${target.topic}-${target.partition} told an offset in time${reason}`
+      const message = `no leader of ${target.topic}-${target.partition} returned an offset in time${reason}`
       this.#found(target, clientFailure('definite', this.#services.isClosed() ? 'CLOSED' : 'API_TIMED_OUT', message))
     }
   }
 }
 
-/** The offsets of these partitions, in their order; −1 where no record is as late as asked. Fails if one cannot be told. */
+/** The offsets of these partitions in order, with −1 if no record is at or after the time. Fails if any lookup fails. */
 export function lookUpOffsets(
   services: Services,
   partitions: readonly TopicPartition[],

@@ -41,7 +41,11 @@ const calls: readonly (readonly [string, () => unknown, string])[] = [
     () => cluster.client().groupConsumer(any({ groupId: 'a', topic: 'orders' })),
     'what a group consumer takes has no field topic',
   ],
-  ['groupConsumer', () => cluster.client().groupConsumer(any({ topics: ['orders'] })), 'a group has a name, `groupId`'],
+  [
+    'groupConsumer',
+    () => cluster.client().groupConsumer(any({ topics: ['orders'] })),
+    '`groupId` must be a string that is not empty',
+  ],
   ['createTopics', () => cluster.client().createTopics([any({ name: 'a', partitions: 3 })]), 'has no field partitions'],
   ['waitForRecords', () => cluster.waitForRecords('orders', [], any({ within: 1 })), 'has no field within'],
   [

@@ -1,10 +1,10 @@
 /**
- * The coordinator of this broker for an internal topic: it has a shard for each partition that is led here, and knows which one
- * an id belongs to.
+ * This broker's coordinator for an internal topic. It has one shard for each partition that the broker leads, and maps
+ * ids to shards.
  *
- * A term begins when this broker begins to lead a partition, and ends with that; an epoch in which it goes on to lead changes
- * nothing. The end of a term answers all who wait, and drops the shard. Not here: what the records mean. Source: Kafka's
- * `CoordinatorRuntime`.
+ * A term starts when the broker becomes the leader of a partition and ends when it stops being the leader. A new leader
+ * epoch with the same leader does not end it. When a term ends, all waiting requests get a response and the shard is
+ * dropped. The coordinator does not interpret records. Source: Kafka's `CoordinatorRuntime`.
  */
 
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
@@ -26,9 +26,9 @@ export interface CoordinatorOptions<S extends Shard> {
   readonly partitions: Pick<Partitions, 'get' | 'watch' | 'completeWaiting'>
   /** The internal topic. */
   readonly topic: string
-  /** How long records may take to be committed before whoever waits is answered COORDINATOR_NOT_AVAILABLE, in ms. */
+  /** How long a write may wait to be committed before it fails with COORDINATOR_NOT_AVAILABLE. */
   readonly commitTimeoutMs: () => number
-  /** Makes a shard without state; `log` is its partition's, and of use from `started` on. */
+  /** Creates an empty shard. It may use `log` once `started` has been called. */
   readonly newShard: (log: ShardLog) => S
 }
 
@@ -38,14 +38,14 @@ export class Coordinator<S extends Shard> {
   readonly #terms = new Map<Partition, Term<S>>()
   #isStopped = false
 
-  /** To be made before the partitions are loaded. */
+  /** Must be constructed before the partitions are loaded. */
   constructor(options: CoordinatorOptions<S>) {
     this.#options = options
     this.#termOptions = { ...options, completeWaiting: () => options.partitions.completeWaiting() }
-    options.partitions.watch(options.topic, (partition) => this.#look(partition))
+    options.partitions.watch(options.topic, (partition) => this.#onPartitionChanged(partition))
   }
 
-  /** The shard of an id, or why it is not served here: NOT_COORDINATOR, COORDINATOR_LOAD_IN_PROGRESS. */
+  /** Returns the shard of an id, or NOT_COORDINATOR or COORDINATOR_LOAD_IN_PROGRESS. */
   shardOf(id: string): S | ErrorCode {
     const { image, partitions, topic } = this.#options
     const count = image.topic(topic)?.partitions.length
@@ -54,24 +54,24 @@ export class Coordinator<S extends Shard> {
     return term === undefined ? errorCode.NOT_COORDINATOR : (term.refusal ?? term.shard)
   }
 
-  /** Every shard that is served here. */
+  /** The shards that are ready for requests. */
   shards(): readonly S[] {
     return [...this.#terms.values()].filter(({ refusal }) => refusal === undefined).map(({ shard }) => shard)
   }
 
-  /** Whether a shard is still being loaded: who asks for everything there is must ask again. */
+  /** Whether a shard is still loading. A request that covers all shards must then be retried. */
   get isLoading(): boolean {
     return [...this.#terms.values()].some(({ refusal }) => refusal === errorCode.COORDINATOR_LOAD_IN_PROGRESS)
   }
 
-  /** Before a clean stop: every term ends, and none begins. */
+  /** Ends all terms before a clean shutdown. No new term starts afterwards. */
   stop(): void {
     this.#isStopped = true
     for (const partition of [...this.#terms.keys()]) this.#end(partition)
   }
 
-  /** Something about a partition of the topic has changed: who leads it, its high watermark, whether it is here. */
-  #look(partition: Partition): void {
+  /** Handles a change of a partition: its leader, its high watermark, or whether this broker has a replica. */
+  #onPartitionChanged(partition: Partition): void {
     const term = this.#terms.get(partition)
     if (term?.isLasting === true) return term.settle()
     if (term !== undefined) this.#end(partition)

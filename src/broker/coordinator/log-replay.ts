@@ -1,9 +1,9 @@
 /**
- * Applies a partition's log to a shard, from its start to its end: a piece of it is read at a time, and its records are
- * applied in slices, an event each, whatever size the log has.
+ * Loads a shard by applying its partition's whole log. The log is read in pieces and applied in slices, so a large log
+ * does not block the event loop.
  *
- * Offsets that compaction took are skipped. Of control batches only those count that end a transaction. Not here: what
- * records mean. Source: Kafka's `CoordinatorLoaderImpl`.
+ * Offsets removed by compaction are skipped. Control batches are ignored, except for transaction markers. Source:
+ * Kafka's `CoordinatorLoaderImpl`.
  */
 
 import { readEndTxnMarker } from '../../protocol/control-records.ts'
@@ -25,11 +25,11 @@ import { inSlices } from '../delayed/slices.ts'
 import type { PartitionLog } from '../log/partition-log.ts'
 import type { Shard } from './shard.ts'
 
-/** Read at a time, but for a batch that is larger. */
+/** The size of one read, unless a single batch is larger. */
 const PIECE_BYTES = 256 * 1024
 /** Records applied in one event: about two milliseconds. */
 const EVENT_RECORDS = 1000
-/** A read may fail once and work the next time: it is tried this often, with pauses, before the log counts as damaged. */
+/** A failed read may succeed later, so it is tried this many times before the log counts as damaged. */
 const READ_ATTEMPTS = 10
 const READ_PAUSE_US = 200_000
 
@@ -37,11 +37,14 @@ export interface Replay {
   readonly world: Pick<World, 'clock' | 'codecs'>
   readonly log: Pick<PartitionLog, 'startOffset' | 'endOffset' | 'segments' | 'read'>
   readonly shard: Pick<Shard, 'apply' | 'transactionEnded'>
-  /** Where false, the rest is left undone and `done` never called. */
+  /** If this returns false, loading stops and `done` is never called. */
   readonly goesOn: () => boolean
 }
 
-/** `done` when everything there is was applied, within the call where there is nothing; or why that cannot be. */
+/**
+ * Calls `done` when the log is applied, or with the reason why it cannot be. For an empty log, it does so
+ * synchronously.
+ */
 export function replayLog(replay: Replay, done: (problem: string | undefined) => void): void {
   replayFrom(replay, replay.log.startOffset, done)
 }
@@ -49,7 +52,7 @@ export function replayLog(replay: Replay, done: (problem: string | undefined) =>
 function replayFrom(replay: Replay, from: number, done: (problem: string | undefined) => void, attempt = 1): void {
   const { world, log, goesOn } = replay
   const upTo = log.endOffset
-  // Records may be deleted meanwhile.
+  // The log start offset may advance during loading.
   const offset = Math.max(from, log.startOffset)
   if (offset >= upTo) return done(undefined)
   log.read({ offset, upTo, maxBytes: PIECE_BYTES, atLeastOne: true }, (error, batches) => {
@@ -68,7 +71,7 @@ function replayFrom(replay: Replay, from: number, done: (problem: string | undef
   })
 }
 
-/** Whether something is left at or above `offset`: compaction may have taken everything up to the end. */
+/** Whether there is a batch at or above `offset`. Compaction may have removed everything up to the log end. */
 function hasBatchAt({ segments }: Pick<PartitionLog, 'segments'>, offset: number): boolean {
   return segments.some(({ bytes, batchesEnd }) => bytes > 0 && batchesEnd > offset)
 }
@@ -77,7 +80,7 @@ function unreadable(offset: number): string {
   return `the batch after offset ${offset - 1} is damaged: its length cannot be right`
 }
 
-/** Applies what lies at or above `from`, a record a step; comes to the offset after it, or to what is wrong. */
+/** Applies the records at or above `from`, one per step. Returns the next offset, or a description of the damage. */
 function* applyBatches(replay: Replay, bytes: Uint8Array, from: number): Generator<void, number | string> {
   const { codecs } = replay.world
   let end = from
@@ -110,7 +113,7 @@ function* applyBatch(
   const cursor = new RecordCursor(plain, 0)
   while (cursor.next()) {
     const { offset, timestamp: timestampMs, key, value } = cursor.record()
-    // Nobody can say what a record without a key stands for.
+    // A record without a key has no meaning here.
     if (offset < from || key === null) continue
     try {
       shard.apply({ offset, timestampMs, producerId: writer, key, value })

@@ -1,19 +1,19 @@
-/** The rules of coordinators. `coordinatorRules` is the correct book; a mutant replaces one. */
+/** The rules of a coordinator that correctness depends on. A mutant replaces one of them. */
 
 export interface CoordinatorRules {
   /**
-   * Whether records below `endOffset` are safe from a failover, so that whoever wrote them is answered: an offset that was
-   * committed for a client and is gone after a change of leadership has its records processed again. KAFKA-16030.
+   * Whether the records below `endOffset` survive a failover, so that their write can be acknowledged. If an
+   * acknowledged offset commit is lost, records are processed again. KAFKA-16030.
    */
   isCommitted(endOffset: number, highWatermark: number): boolean
   /**
-   * Whether requests wait until everything is loaded: else a group has no offsets, and its consumers begin at the start or
-   * the end of their partitions. KAFKA-5600.
+   * Whether requests are refused until loading is complete. Otherwise a group could appear to have no offsets, and its
+   * consumers would reset to the start or end of their partitions. KAFKA-5600.
    */
   readonly waitsForLoading: boolean
 }
 
-/** The correct book. */
+/** The correct rules. */
 export const coordinatorRules: CoordinatorRules = {
   isCommitted: (endOffset, highWatermark) => endOffset <= highWatermark,
   waitsForLoading: true,

@@ -1,11 +1,11 @@
 /**
- * What is kept for one partition of an internal topic, and how it writes there. Its owner (`groups`, later `transactions`)
- * implements `Shard`; the coordinator hands it a `ShardLog`.
+ * The contract between the coordinator and the state of one partition of an internal topic. The owner of the state
+ * (`groups`) implements `Shard`, and the coordinator gives it a `ShardLog` to write to.
  */
 
 import type { ErrorCode } from '../../protocol/errors.ts'
 
-/** A record of the partition. Its bytes are borrowed: whoever keeps them copies them. */
+/** A record of the partition. Its bytes are borrowed, so a shard must copy what it keeps. */
 export interface LoggedRecord {
   readonly offset: number
   /** Milliseconds since the Unix epoch. */
@@ -13,25 +13,25 @@ export interface LoggedRecord {
   /** −1 outside of transactions. */
   readonly producerId: number
   readonly key: Uint8Array
-  /** Null: a tombstone. */
+  /** Null for a tombstone. */
   readonly value: Uint8Array | null
 }
 
 /**
- * State made of records. One is made for each term of leadership and dropped with it: what was applied and never committed
- * goes with it too, and the next one loads what the log has.
+ * State that is built from records. Each term has its own shard. Changes that were applied but never committed are
+ * dropped with it, and the next shard is loaded from the log.
  */
 export interface Shard {
   /**
-   * Applies a record, in the order of the log: one that is loaded, or that was just appended. A type that it does not know
-   * is passed over; the record stays in the log. @throws {ProtocolError} where one of a known type is damaged.
+   * Applies a loaded or newly appended record, in log order. Records of unknown types are ignored and stay in the log.
+   * @throws {ProtocolError} if a record is damaged and the shard cannot be loaded without it.
    */
   apply(record: LoggedRecord): void
-  /** The transaction that this producer had open here has ended: what it wrote counts from now on, or never. */
+  /** Ends the producer's open transaction. Its records take effect if it is committed, and are discarded otherwise. */
   transactionEnded(producerId: number, isCommitted: boolean, markerOffset: number): void
-  /** Everything is loaded: requests come from now on, and timers may start. */
+  /** Called when loading is complete. Requests arrive from now on, and the shard may start timers. */
   started(): void
-  /** This broker leads no longer, or stops: timers end. What waits for `ShardLog` was answered NOT_COORDINATOR before. */
+  /** Called when the term ends, after pending writes have failed with NOT_COORDINATOR. The shard must cancel its timers. */
   stopped(): void
 }
 
@@ -40,7 +40,7 @@ export interface NewRecord {
   readonly value: Uint8Array | null
 }
 
-/** Told once what became of a write, or of a wait; never within the call that asked. */
+/** Receives the outcome of a write or a wait. It is called once, and never synchronously. */
 export type Written = (error: ErrorCode) => void
 
 /** The partition that a shard writes to. */

@@ -1,9 +1,9 @@
 /**
- * One partition of an internal topic, for as long as this broker leads it without interruption: its shard, and who waits for
- * the high watermark.
+ * One uninterrupted period in which this broker leads a partition of an internal topic. It owns the shard and the
+ * writes that wait for the high watermark.
  *
- * loading → serving → over, or loading → failed → over. Records are appended and applied at once, so that the next request
- * sees them; answers wait until they are committed, in the order in which they were asked for, and each a bounded time.
+ * States: loading → serving → over, or loading → failed → over. Records are appended and applied at once, so that the
+ * next request sees them. Responses wait until the records are committed, in request order and for a bounded time.
  */
 
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
@@ -24,19 +24,19 @@ export interface TermOptions<S extends Shard> {
   readonly observer: Observer
   readonly rules: CoordinatorRules
   readonly newShard: (log: ShardLog) => S
-  /** How long records may take to be committed before whoever waits is answered without that, in ms. */
+  /** How long a write may wait to be committed before it fails. */
   readonly commitTimeoutMs: () => number
-  /** Ends a step in which something was appended: lets go on what waits for partitions. */
+  /** Completes the delayed operations that an append may have unblocked, such as fetches of followers. */
   readonly completeWaiting: () => void
 }
 
-/** Nothing is lost before somebody decides so: other brokers may have the records. */
+/** The operator decides what to delete, because other brokers may still have the records. */
 const REMEDY =
-  'Nothing of it was removed. If other brokers have replicas of it, stop this broker, remove that directory and start the broker again: ' +
-  'it copies theirs. If none has, the same makes the partition begin anew, without what was kept there'
+  'Nothing was deleted. If other brokers have replicas, stop this broker, remove that directory and start the broker again; ' +
+  'it then copies the partition from them. Without another replica, the same steps leave the partition empty, and its groups and offsets are lost'
 
 interface Waiting {
-  /** Exclusive: everything below is waited for. */
+  /** The write is complete when everything below this offset is committed. */
   readonly endOffset: number
   readonly deadlineUs: number
   readonly done: Written
@@ -49,12 +49,12 @@ export class Term<S extends Shard> implements ShardLog {
   readonly #partition: Partition
   readonly #since: number
   #state: 'loading' | 'serving' | 'failed' | 'over' = 'loading'
-  /** Everything below is applied. */
+  /** All records below this offset are applied. */
   #appliedEnd = 0
-  /** Offsets and deadlines ascend. */
+  /** Ordered by offset and by deadline. */
   readonly #waiting = new Fifo<Waiting>()
   #deadline: Timer | undefined
-  #isLookDue = false
+  #isSettleScheduled = false
 
   constructor(options: TermOptions<S>, partition: Partition) {
     this.#options = options
@@ -64,26 +64,28 @@ export class Term<S extends Shard> implements ShardLog {
     this.shard = options.newShard(this)
   }
 
-  /** Whether the partition is still led as it was when the term began. */
+  /** Whether this broker has led the partition since the term started. */
   get isLasting(): boolean {
     return this.#state !== 'over' && this.#partition.ledSince === this.#since
   }
 
-  /** Why nothing is asked of the shard now; undefined where it is. */
+  /** The error for requests to the shard, or undefined if it is ready. */
   get refusal(): ErrorCode | undefined {
     if (!this.isLasting || this.#state === 'failed') return errorCode.NOT_COORDINATOR
     const isAwaited = this.#state === 'loading' && this.#options.rules.waitsForLoading
     return isAwaited ? errorCode.COORDINATOR_LOAD_IN_PROGRESS : undefined
   }
 
-  /** Loads what the log has. */
+  /** Loads the shard from the log. */
   start(): void {
     const { world, observer } = this.#options
     const { log } = this.#partition
     replayLog({ world, log, shard: this.shard, goesOn: () => this.isLasting }, (problem) => {
       if (problem !== undefined) {
         this.#state = 'failed'
-        observer.error(`${log.directory} cannot be loaded, and nobody is served who needs it: ${problem}. ${REMEDY}`)
+        observer.error(
+          `${log.directory} cannot be loaded, so the groups that are stored in it are not served: ${problem}. ${REMEDY}`,
+        )
         return
       }
       this.#state = 'serving'
@@ -112,7 +114,7 @@ export class Term<S extends Shard> implements ShardLog {
     this.write([], done)
   }
 
-  /** Answers who waits for what is committed by now. */
+  /** Completes the writes that are now committed. */
   settle(): void {
     while (this.#waiting.first !== undefined && this.isCommitted(this.#waiting.first.endOffset)) {
       this.#waiting.shift()!.done(errorCode.NONE)
@@ -128,7 +130,7 @@ export class Term<S extends Shard> implements ShardLog {
     if (wasServing) this.shard.stopped()
   }
 
-  /** Appends and applies; or why nothing was. */
+  /** Appends and applies the records. Returns an error if it appended nothing. */
   #append(toWrite: Iterable<NewRecord>): ErrorCode | undefined {
     const records = collected(toWrite, this.batchBytesMax)
     if (records === undefined) return errorCode.UNKNOWN_SERVER_ERROR
@@ -153,16 +155,16 @@ export class Term<S extends Shard> implements ShardLog {
     const deadlineUs = world.clock.monotonicUs() + commitTimeoutMs() * 1000
     this.#waiting.push({ endOffset: this.#appliedEnd, deadlineUs, done })
     if (this.#deadline === undefined) this.#watchDeadlines()
-    if (this.#isLookDue) return
-    this.#isLookDue = true
+    if (this.#isSettleScheduled) return
+    this.#isSettleScheduled = true
     this.#later(() => {
-      this.#isLookDue = false
+      this.#isSettleScheduled = false
       this.#options.completeWaiting()
       this.settle()
     })
   }
 
-  /** One timer for all: it is set for who waits longest, and again where that one was answered. */
+  /** All writes share one timer, which is set for the oldest. */
   #watchDeadlines(): void {
     const { first } = this.#waiting
     this.#deadline = undefined

@@ -1,8 +1,9 @@
 /**
- * The classic groups of one partition of `__consumer_offsets`: takes their steps, and carries out what these ask for.
+ * Runs the classic groups of one partition of `__consumer_offsets`: it feeds events to the state machine in `classic/`
+ * and performs the effects.
  *
- * Steps of all groups happen one after the other: an answer may bring the next request at once, which then waits until the
- * effects before it are done. What is decided is in `classic/`.
+ * Steps never overlap. A response may trigger the next request synchronously, and that request waits until the effects
+ * of the current step are done.
  */
 
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
@@ -44,7 +45,7 @@ export interface ClassicGroupsOptions {
   readonly rules: GroupRules
   readonly log: ShardLog
   readonly lines: GroupLines
-  /** Whether a group has committed offsets: that makes it a group without members. */
+  /** Whether the group has committed offsets. If so, it exists even without members. */
   readonly hasOffsets: (groupId: string) => boolean
 }
 
@@ -56,14 +57,14 @@ interface Served {
 export class ClassicGroups implements GroupMembers {
   readonly #options: ClassicGroupsOptions
   readonly #groups = new Map<string, Served>()
-  /** Who waits for an answer, by token. */
+  /** The callbacks of pending requests, by token. */
   readonly #waiting = new Map<number, (answer: Answer) => void>()
   #nextToken = 1
-  /** Steps that have come due while the effects of another one were carried out. */
+  /** Steps that were triggered while the effects of another step were performed. */
   readonly #due: (() => void)[] = []
   #isBusy = false
   #isWriting = false
-  /** Whether everything is committed that was loaded. */
+  /** Whether all loaded records are committed. */
   #isSettled = false
   #isOver = false
 
@@ -76,8 +77,8 @@ export class ClassicGroups implements GroupMembers {
   }
 
   sync(groupId: string, request: SyncRequest, answered: (answer: SyncAnswer) => void): void {
-    const told = (answer: SyncAnswer): void => this.#tellCommitted(answer, answered)
-    this.#take(groupId, { type: 'sync', token: this.#await(told), request })
+    const respond = (answer: SyncAnswer): void => this.#respondWhenCommitted(answer, answered)
+    this.#take(groupId, { type: 'sync', token: this.#await(respond), request })
   }
 
   heartbeat(groupId: string, request: HeartbeatRequest, answered: (answer: HeartbeatAnswer) => void): void {
@@ -88,7 +89,7 @@ export class ClassicGroups implements GroupMembers {
     this.#take(groupId, { type: 'leave', token: this.#await(answered), members })
   }
 
-  /** Does something once the step that is under way, if one is, has been carried out. */
+  /** Runs `act` now, or after the current step if there is one. */
   inTurn(act: () => void): void {
     this.#due.push(act)
     if (this.#isBusy) return
@@ -97,7 +98,7 @@ export class ClassicGroups implements GroupMembers {
     this.#isBusy = false
   }
 
-  /** The group speaks the new protocol from now on: who waits in it joins again. */
+  /** Called after an upgrade to the consumer protocol. Members with a pending request must rejoin. */
   handedOver(groupId: string, { members }: ClassicGroup): void {
     const waiting = [...members.values()]
     this.#perform(
@@ -106,13 +107,13 @@ export class ClassicGroups implements GroupMembers {
     )
   }
 
-  /** A group that spoke the new protocol until now, and is on record as a classic one. */
+  /** Takes over a downgraded group, whose record has already been written. */
   takeOver(groupId: string, group: ClassicGroup): void {
     this.#groups.get(groupId)!.group = group
     this.#take(groupId, { type: 'started' })
   }
 
-  /** The group as it is now; undefined where it has and had no members. */
+  /** Returns undefined if the group has never had members, or was deleted. */
   get(groupId: string): ClassicGroup | undefined {
     return this.#groups.get(groupId)?.group
   }
@@ -125,9 +126,9 @@ export class ClassicGroups implements GroupMembers {
     return this.#groups.keys()
   }
 
-  /** Applies a record of a group's metadata; null: it is gone. Its bytes are borrowed. */
+  /** Applies a GroupMetadata record, or its tombstone if `metadata` is null. Its bytes are borrowed. */
   apply(groupId: string, metadata: LoadedMetadata | null): void {
-    // What is written here is known already.
+    // A record that this class writes describes state that it already has.
     if (this.#isWriting) return
     this.#forget(groupId)
     if (metadata !== null) this.#groups.set(groupId, { group: groupFrom(metadata), timers: new Map() })
@@ -147,13 +148,16 @@ export class ClassicGroups implements GroupMembers {
 
   commitProblem(groupId: string, committer: Committer): ErrorCode | undefined {
     const served = this.#groups.get(groupId)
-    assert(served !== undefined, 'whether somebody may commit is asked of a group that is there')
+    assert(served !== undefined, 'a commit is validated only against an existing group')
     const { error, effects } = admitCommit(served.group, { ...committer, isTransactional: false }, this.#around())
     this.#perform(groupId, effects)
     return error === errorCode.NONE ? undefined : error
   }
 
-  /** Offsets of consumers that are not in use can be deleted while the group is; nothing is known of other types. */
+  /**
+   * Unused offsets of an active group can be deleted only if its members are consumers, because other subscriptions are
+   * opaque.
+   */
   deletionProblem(groupId: string): ErrorCode | undefined {
     const group = this.get(groupId)
     const isInUse = group !== undefined && group.phase.kind !== 'empty' && group.protocolType !== 'consumer'
@@ -179,10 +183,10 @@ export class ClassicGroups implements GroupMembers {
   }
 
   /**
-   * What was loaded may have been written by a coordinator that fell before it was committed. The next one could know nothing of it:
-   * nobody begins with partitions on that account.
+   * Delays an assignment until the loaded records are committed. The previous coordinator may have failed before it
+   * committed them, and another failover could then lose an assignment that a member already uses.
    */
-  #tellCommitted(answer: SyncAnswer, answered: (answer: SyncAnswer) => void): void {
+  #respondWhenCommitted(answer: SyncAnswer, answered: (answer: SyncAnswer) => void): void {
     const { rules, log } = this.#options
     if (this.#isSettled || answer.error !== errorCode.NONE || !rules.tellsCommittedOnly) return answered(answer)
     log.whenCommitted((error) => {
@@ -191,7 +195,7 @@ export class ClassicGroups implements GroupMembers {
     })
   }
 
-  /** An answer is of the kind of its request. */
+  /** The state machine responds to each request with the matching kind of response. */
   #await<A extends Answer>(answered: (answer: A) => void): number {
     const token = this.#nextToken++
     this.#waiting.set(token, answered as (answer: Answer) => void)
@@ -280,7 +284,7 @@ export class ClassicGroups implements GroupMembers {
     timers?.delete(keyOf(timer))
   }
 
-  /** The group is gone, or not served here any more. */
+  /** Drops a group that was deleted or is no longer coordinated here. */
   #forget(groupId: string): void {
     for (const timer of this.#groups.get(groupId)?.timers.values() ?? []) timer.cancel()
     this.#groups.delete(groupId)

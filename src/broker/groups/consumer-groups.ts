@@ -1,6 +1,7 @@
 /**
- * The groups of the new protocol of one partition of `__consumer_offsets`: takes their steps, writes what these ask for, and answers once it is
- * committed. What is decided is in `consumer/`, and in `mixed/` where a member speaks the classic protocol.
+ * Runs the consumer groups (KIP-848) of one partition of `__consumer_offsets`: it computes a step, writes its records,
+ * and responds when they are committed. The logic is in `consumer/`, and in `mixed/` for members that use the classic
+ * protocol.
  */
 
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
@@ -59,7 +60,7 @@ export interface ConsumerGroupsOptions {
   readonly image: MetadataImage
   readonly log: ShardLog
   readonly lines: GroupLines
-  /** Takes a group over whose last member of the new protocol has left. */
+  /** Receives a group that was downgraded to the classic protocol. */
   readonly becameClassic: (groupId: string, group: ClassicGroup) => void
 }
 
@@ -69,7 +70,7 @@ const REMOVAL_RETRY_MS = 1000
 interface Served {
   readonly group: ConsumerGroup
   readonly timers: Map<string, Timer>
-  /** Topics of the cluster may have changed since a heartbeat looked at them. */
+  /** Whether the cluster's topics may have changed since a heartbeat last checked them. */
   hasNewTopics: boolean
   /** When the target assignment was last computed or loaded, in monotonic time. */
   assignedAtUs: number
@@ -103,10 +104,10 @@ export class ConsumerGroups implements GroupMembers {
     const step =
       memberEpoch < 0 ? onLeave(group, heartbeat, around) : onHeartbeat(group, heartbeat, hasNewTopics, around)
     this.#perform(groupId, step, answered, (error) => refused(error).answer)
-    if (memberEpoch >= 0) this.#looked(groupId, step)
+    if (memberEpoch >= 0) this.#topicsChecked(groupId, step)
   }
 
-  /** Somebody joins a group that was classic until now: it becomes one of the new protocol; where it was empty, one that begins anew. */
+  /** Handles a consumer-protocol member that joins a classic group. The group is upgraded, or replaced if it is empty. */
   takeOver(
     groupId: string,
     classic: ClassicGroup,
@@ -129,12 +130,12 @@ export class ConsumerGroups implements GroupMembers {
     this.#perform(groupId, whole, answered, (error) => refused(error).answer)
   }
 
-  /** JoinGroup, SyncGroup and Heartbeat of members of the classic protocol, in a group that has members. */
+  /** This method and the next two serve classic members of a consumer group. */
   join(groupId: string, request: JoinRequest, answered: (answer: JoinAnswer) => void): void {
     const { group, hasNewTopics } = this.#groups.get(groupId)!
     const step = onJoin(group, request, hasNewTopics, this.#around(groupId))
     this.#perform(groupId, step, answered, failedJoin)
-    this.#looked(groupId, step)
+    this.#topicsChecked(groupId, step)
   }
 
   sync(groupId: string, request: SyncRequest, answered: (answer: SyncAnswer) => void): void {
@@ -150,14 +151,13 @@ export class ConsumerGroups implements GroupMembers {
     this.#perform(groupId, step, answered, (error) => ({ kind: 'heartbeat' as const, error }))
   }
 
-  /** Members leave by LeaveGroup, or an administrator removes them; a static one may be named by its instance id alone. */
+  /** Handles LeaveGroup from members or from an administrator, who may name a static member by its instance id alone. */
   remove(groupId: string, names: readonly LeavingMember[], answered: (answer: LeaveAnswer) => void): void {
     const { members, ...change } = onRemoval(this.get(groupId)!, names, this.#around(groupId))
     const answer: LeaveAnswer = { kind: 'leave', error: errorCode.NONE, members }
     this.#perform(groupId, { ...change, timers: [], answer }, answered, (error) => ({ ...answer, error, members: [] }))
   }
 
-  /** The group as it is now. */
   get(groupId: string): ConsumerGroup | undefined {
     return this.#groups.get(groupId)?.group
   }
@@ -170,7 +170,7 @@ export class ConsumerGroups implements GroupMembers {
     return this.#groups.keys()
   }
 
-  /** Applies a record; its bytes are borrowed. */
+  /** Applies a record. Its bytes are borrowed. */
   apply(record: ConsumerGroupRecord): void {
     const { groupId } = record.key
     if (record.type === 'ConsumerGroupMetadata' && record.value === null) return this.#forget(groupId)
@@ -179,7 +179,7 @@ export class ConsumerGroups implements GroupMembers {
       served.assignedAtUs = this.#options.world.clock.monotonicUs()
     }
     if (served !== undefined) return served.group.apply(record)
-    // What is left of a group that is gone makes none.
+    // Leftover records of a deleted group do not create it again.
     if (record.value === null || record.type === 'ConsumerGroupPartitionMetadata') return
     const group = new ConsumerGroup(groupId)
     this.#groups.set(groupId, { group, timers: new Map(), hasNewTopics: true, assignedAtUs: Number.NEGATIVE_INFINITY })
@@ -198,7 +198,10 @@ export class ConsumerGroups implements GroupMembers {
     for (const groupId of [...this.#groups.keys()]) this.#forget(groupId)
   }
 
-  /** Topics were created, removed, or have other partitions: the next heartbeat of each group looks whether they are its own. */
+  /**
+   * Notes that topics were created, deleted or given more partitions. The next heartbeat of each group checks its
+   * subscription.
+   */
   topicsChanged(hasNewNames: boolean): void {
     if (hasNewNames) this.#matching.topicsCreated()
     for (const served of this.#groups.values()) served.hasNewTopics = true
@@ -208,13 +211,13 @@ export class ConsumerGroups implements GroupMembers {
     return commitProblem(this.#groups.get(groupId)!.group, committer, this.#options.rules)
   }
 
-  /** Why a member is not told positions; a group that is not here has none that is. */
+  /** The error for an OffsetFetch from this member, if any. Groups that are not consumer groups have no such check. */
   fetchProblem(groupId: string, memberId: string | null, epoch: number): ErrorCode | undefined {
     const group = this.get(groupId)
     return group === undefined ? undefined : fetchProblem(group, memberId, epoch, this.#options.rules)
   }
 
-  /** Offsets can be deleted while the group is in use, but those of topics that it reads. */
+  /** Offsets of an active group can be deleted, except those of subscribed topics. */
   deletionProblem(): ErrorCode | undefined {
     return undefined
   }
@@ -251,7 +254,7 @@ export class ConsumerGroups implements GroupMembers {
     }
   }
 
-  /** Carries a step out; `failed` is the answer where it cannot be written. */
+  /** Performs a step. `failed` builds the response if the write fails. */
   #perform<A extends { readonly error: ErrorCode }>(
     groupId: string,
     step: Step<A>,
@@ -263,8 +266,8 @@ export class ConsumerGroups implements GroupMembers {
     if (isTaken) {
       this.#write(groupId, step, (error) => {
         if (error === errorCode.NONE) return answered(answer)
-        // What was not written may have been a new epoch.
-        this.#lookAgain(groupId)
+        // The failed write may have contained a new epoch.
+        this.#recheckTopics(groupId)
         answered(failed(error))
       })
     }
@@ -309,26 +312,26 @@ export class ConsumerGroups implements GroupMembers {
     if (change.records.length === 0) return
     this.#write(groupId, change, () => undefined)
     if (change.classic !== undefined && group.members.has(timer.memberId)) {
-      // A classic group is one record, and this one does not fit: it goes on as it is.
+      // A classic group is stored as one record, which was too large. The group stays a consumer group.
       const migration = { ...around.migration, mayDowngrade: false }
       this.#write(groupId, onTimeout(group, timer, { ...around, migration }), () => undefined)
     }
-    // It could not be written: the member is removed later.
+    // The write failed, so the removal is retried.
     if (group.members.has(timer.memberId)) this.#setTimer(groupId, { ...timer, delayMs: REMOVAL_RETRY_MS })
   }
 
-  /** The step has seen which topics there are. */
-  #looked(groupId: string, { answer }: Step<{ readonly error: ErrorCode }>): void {
+  /** Notes that a successful step has checked the cluster's topics. */
+  #topicsChecked(groupId: string, { answer }: Step<{ readonly error: ErrorCode }>): void {
     const served = this.#groups.get(groupId)
     if (served !== undefined && answer.error === errorCode.NONE) served.hasNewTopics = false
   }
 
-  #lookAgain(groupId: string): void {
+  #recheckTopics(groupId: string): void {
     const served = this.#groups.get(groupId)
     if (served !== undefined) served.hasNewTopics = true
   }
 
-  /** The group is gone, or not served here any more. */
+  /** Drops a group that was deleted or is no longer coordinated here. */
   #forget(groupId: string): void {
     for (const timer of this.#groups.get(groupId)?.timers.values() ?? []) timer.cancel()
     this.#groups.delete(groupId)

@@ -1,4 +1,4 @@
-/** Deletes a group that nobody is a member of, with everything it has committed. */
+/** Deletes a group that has no members, with all its offsets. */
 
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
 import type { Written } from '../coordinator/shard.ts'
@@ -9,7 +9,10 @@ import { encoded } from './encoded.ts'
 import type { GroupShard } from './group-shard.ts'
 import { offsetTombstone } from './offsets/offset-records.ts'
 
-/** `done` gets NONE once the group is gone for good, else why it is not, or not known to be. */
+/**
+ * `done` receives NONE when the deletion is committed. After a timeout or a failover, the group may or may not be
+ * deleted.
+ */
 export function deleteGroup(shard: GroupShard, groupId: string, done: Written): void {
   const problem = deletionProblem(shard, groupId)
   if (problem !== undefined) return done(problem)

@@ -1,44 +1,43 @@
 /**
- * The members of the groups of one partition of `__consumer_offsets`, as far as committed offsets hang on them: of the classic groups,
- * and of those of the new protocol.
+ * What offset management needs to know about group membership. Classic groups and consumer groups both implement it.
  *
- * A group without members need not be known here: its offsets alone make it one.
+ * A group that has offsets but never had members is not known through this interface.
  */
 
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
 
-/** Who commits; generation −1 and no member id: somebody who is not in the group. */
+/** The sender of an OffsetCommit. A client outside the group sends generation −1 and no member id. */
 export interface Committer {
   readonly memberId: string
   readonly instanceId: string | null
-  /** Of the new protocol: the epoch of the member. */
+  /** The member epoch in the consumer protocol. */
   readonly generation: number
-  /** Whether the request is of a version that knows the new protocol. */
+  /** Whether the request version supports the consumer protocol. */
   readonly knowsEpochs: boolean
 }
 
 export interface GroupMembers {
-  /** As of a `Shard`. */
+  /** As in `Shard`. */
   started(): void
   stopped(): void
-  /** Whether the group has members or had any, and was not deleted since. */
+  /** Whether the group has or had members, and has not been deleted. */
   has(groupId: string): boolean
-  /** Of a group that is known here: why this commit is refused. One that is not is a sign of life of its member. */
+  /** The error for a commit to a known group, if any. In a classic group, an accepted commit also counts as a heartbeat. */
   commitProblem(groupId: string, committer: Committer): ErrorCode | undefined
-  /** Why nobody may delete offsets of the group; undefined where they may, and where it is not known. */
+  /** The error for deleting offsets of the group, if any. An unknown group has none. */
   deletionProblem(groupId: string): ErrorCode | undefined
-  /** Whether a member reads the topic: its offsets are in use. */
+  /** Whether a member subscribes to the topic, so that its offsets are in use. */
   isSubscribed(groupId: string, topic: string): boolean
   /**
-   * From when on an offset that was committed at a time is kept for `offsets.retention.minutes`, both in ms since the Unix
-   * epoch; undefined while it does not expire.
+   * The time at which `offsets.retention.minutes` starts for an offset that was committed at `committedMs`. Both are in
+   * ms since the Unix epoch. Returns undefined if the offset cannot expire at present.
    */
   retainedSinceMs(groupId: string, committedMs: number): number | undefined
   /** Deletes the group if it is known here and has no members, and returns whether it did. */
   deleteIfEmpty(groupId: string): boolean
 }
 
-/** Why a commit to a group that has nothing but offsets is refused: nobody is a member of it. */
+/** The error for a commit to a group that only has offsets: the sender must not claim to be a member. */
 export function problemWithoutMembers({ generation }: Committer): ErrorCode | undefined {
   return generation < 0 ? undefined : errorCode.UNKNOWN_MEMBER_ID
 }

@@ -1,8 +1,8 @@
 /**
- * What is kept for one partition of `__consumer_offsets`: the offsets of its groups, and their members.
+ * The state of one partition of `__consumer_offsets`: its groups with their members and offsets.
  *
- * A group is a classic one, or one of the new protocol, which can have members of both. Records of other kinds (share
- * groups, streams groups) are passed over, and stay in the log.
+ * A group is either a classic group or a consumer group (KIP-848), which can have members of both protocols. Records of
+ * share groups and streams groups are ignored and stay in the log.
  */
 
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
@@ -36,12 +36,15 @@ export class GroupShard implements Shard {
   readonly log: ShardLog
   readonly offsets: CommittedOffsets
   readonly replicatedOffsets: ReplicatedOffsets
-  /** Groups whose members agree among themselves who reads what. */
+  /** The classic groups. */
   readonly members: ClassicGroups
-  /** Groups of the new protocol. */
+  /** The consumer groups. */
   readonly consumers: ConsumerGroups
   readonly upkeep: OffsetUpkeep
-  /** Groups for which somebody has committed who is in none; as in Kafka they are there for a while without an offset. */
+  /**
+   * Groups that were created by an offset commit. As in Kafka, they outlive their last offset until the next retention
+   * check.
+   */
   readonly #simple = new Set<string>()
   readonly #unreadable: UnreadableRecords
   #isLoaded = false
@@ -100,24 +103,24 @@ export class GroupShard implements Shard {
     this.consumers.stopped()
   }
 
-  /** Every group there is. */
+  /** The id of every group, each once. */
   *ids(): Generator<string, void> {
     yield* this.consumers.ids()
     for (const group of this.members.ids()) if (!this.consumers.has(group)) yield group
     for (const group of this.#simple) if (!this.membersOf(group).has(group)) yield group
   }
 
-  /** Whether there is such a group: it has or had members, or offsets. */
+  /** Whether the group exists: it has or had members or offsets. */
   has(group: string): boolean {
     return this.membersOf(group).has(group) || this.#simple.has(group)
   }
 
-  /** The members of this group, whichever protocol they speak. */
+  /** The membership that is responsible for the group's protocol. */
   membersOf(group: string): GroupMembers {
     return this.consumers.has(group) ? this.consumers : this.members
   }
 
-  /** Why a commit is refused: GROUP_ID_NOT_FOUND where a member commits for a group that is not there. */
+  /** The error for a commit, if any. It is GROUP_ID_NOT_FOUND if a member commits for a group that does not exist. */
   commitProblem(group: string, committer: Committer): ErrorCode | undefined {
     const members = this.membersOf(group)
     if (members.has(group)) return members.commitProblem(group, committer)

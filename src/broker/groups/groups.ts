@@ -1,4 +1,4 @@
-/** The groups that this broker coordinates, and the topic in which they are kept. */
+/** The group coordinator of this broker, and the topic that stores its groups. */
 
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
 import type { World } from '../../world/world.ts'
@@ -40,7 +40,7 @@ export class Groups {
   readonly #coordinator: Coordinator<GroupShard>
   readonly #clock: World['clock']
 
-  /** To be made before the partitions are loaded. */
+  /** Must be constructed before the partitions are loaded. */
   constructor(options: GroupsOptions) {
     const { rules, image, settings } = options
     this.topic = new OffsetsTopic(options)
@@ -67,12 +67,12 @@ export class Groups {
     })
   }
 
-  /** The shard that has a group, or why it is not served here: NOT_COORDINATOR, COORDINATOR_LOAD_IN_PROGRESS. */
+  /** Returns the shard of a group, or NOT_COORDINATOR or COORDINATOR_LOAD_IN_PROGRESS. */
   shardOf(group: string): GroupShard | ErrorCode {
     return this.#coordinator.shardOf(group)
   }
 
-  /** Every shard that is served here; COORDINATOR_LOAD_IN_PROGRESS while one is still being loaded. */
+  /** Returns all shards, or COORDINATOR_LOAD_IN_PROGRESS if one is still loading. */
   shards(): readonly GroupShard[] | ErrorCode {
     return this.#coordinator.isLoading ? errorCode.COORDINATOR_LOAD_IN_PROGRESS : this.#coordinator.shards()
   }
@@ -89,13 +89,13 @@ export class Groups {
     finished()
   }
 
-  /** Before a clean stop. */
+  /** Called before a clean shutdown. */
   stop(): void {
     this.#coordinator.stop()
   }
 
   #topicsRemoved(names: ReadonlySet<string>): void {
-    // One that is still being loaded looks for such topics when it starts.
+    // A shard that is still loading checks for deleted topics when it starts.
     for (const { upkeep } of this.#coordinator.shards()) upkeep.topicsRemoved(names)
   }
 }

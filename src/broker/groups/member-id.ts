@@ -1,9 +1,9 @@
-/** Ids of members: who it is, as people know it, and a UUID in the form that Kafka gives them. */
+/** Generates member ids in Kafka's format: a name followed by a UUID. */
 
 import { drawBytes, type Random } from '../../world/random.ts'
 import { shortened } from './shortened.ts'
 
-/** A new id; `name` is the client id, or the instance id of a static member. */
+/** `name` is the client id, or the instance id of a static member. */
 export function newMemberId(random: Random, name: string): string {
   const bytes = drawBytes(random, 16)
   bytes[6] = (bytes[6]! & 0x0f) | 0x40

@@ -28,29 +28,32 @@ export interface OffsetsTopicOptions {
 
 /** How long a broker tries to reach a controller, in ms. */
 const CREATE_MS = 30_000
-/** Apache Kafka does not start where a topic has a smaller `segment.bytes`. */
+/** Apache Kafka does not start if a topic has a smaller `segment.bytes`. */
 const SEGMENT_BYTES_MIN = 2 ** 20
 
 export class OffsetsTopic {
   readonly #options: OffsetsTopicOptions
-  #isAskedFor = false
-  /** What was last said about a creation that failed. */
-  #told: string | undefined
+  #isRequested = false
+  /** The last reason for a failed creation that was logged. */
+  #loggedProblem: string | undefined
 
   constructor(options: OffsetsTopicOptions) {
     this.#options = options
   }
 
-  /** Has it created, unless that is under way. Nobody waits: who needs it asks until it is there. */
+  /**
+   * Requests the creation, unless a request is in flight. It does not wait, because clients retry until the topic
+   * exists.
+   */
   create(): void {
-    if (this.#isAskedFor) return
-    this.#isAskedFor = true
+    if (this.#isRequested) return
+    this.#isRequested = true
     const body = { topics: [this.#topic()], timeoutMs: CREATE_MS, validateOnly: false }
     this.#options.askController(apis.createTopics, body, CREATE_MS, (response) => {
-      this.#isAskedFor = false
+      this.#isRequested = false
       const outcome = response?.topics[0]
       if (outcome === undefined || outcome.errorCode === errorCode.NONE) return
-      if (outcome.errorCode !== errorCode.TOPIC_ALREADY_EXISTS) this.#tell(outcome.errorMessage ?? 'it was refused')
+      if (outcome.errorCode !== errorCode.TOPIC_ALREADY_EXISTS) this.#warn(outcome.errorMessage ?? 'it was refused')
     })
   }
 
@@ -81,13 +84,14 @@ export class OffsetsTopic {
     return Math.min(factor, [...image.brokers()].length)
   }
 
-  /** Says why there is no topic, once for each reason. */
-  #tell(problem: string): void {
-    if (problem === this.#told) return
-    this.#told = problem
-    const toDo = 'start as many brokers as offsets.topic.replication.factor says, or set it lower on all of them'
+  /** Logs why the topic cannot be created, once for each reason. */
+  #warn(problem: string): void {
+    if (problem === this.#loggedProblem) return
+    this.#loggedProblem = problem
+    const toDo =
+      'start as many brokers as offsets.topic.replication.factor requires, or lower that setting on all brokers'
     this.#options.observer.warn(
-      `groups are not served yet, for ${OFFSETS_TOPIC} cannot be created: ${problem}; ${toDo}`,
+      `groups are not served yet, because ${OFFSETS_TOPIC} cannot be created: ${problem}; ${toDo}`,
     )
   }
 }

@@ -1,7 +1,7 @@
 /**
- * Requests of members, whichever protocol their group speaks. The first member of the new protocol makes it one of that; the last one
- * that leaves makes it a classic group again (`mixed/`). An empty group speaks the protocol of who joins next. What it has committed
- * stays.
+ * Routes the requests of members by the type of their group. The first member that uses the consumer protocol upgrades
+ * a classic group, and the group is downgraded when the last such member leaves (see `mixed/`). An empty group takes
+ * the protocol of the next member that joins. Committed offsets are kept in all cases.
  */
 
 import { errorCode } from '../../protocol/errors.ts'
@@ -17,7 +17,7 @@ import { failedJoin } from './classic/group-step.ts'
 import { type Heartbeat, type HeartbeatAnswer, refused } from './consumer/group-step.ts'
 import type { GroupShard } from './group-shard.ts'
 
-/** A heartbeat of the new protocol. */
+/** Handles ConsumerGroupHeartbeat. */
 export function takeHeartbeat(
   { members, consumers }: GroupShard,
   groupId: string,
@@ -43,7 +43,7 @@ export function takeJoin(
 ): void {
   const group = consumers.get(groupId)
   if (group !== undefined && group.members.size > 0) return consumers.join(groupId, request, answered)
-  // Who has an id already was in another group, and is told so.
+  // A new member replaces the empty consumer group. A member that already has an id gets UNKNOWN_MEMBER_ID.
   if (group !== undefined && request.memberId === '' && !consumers.deleteIfEmpty(groupId)) {
     return answered(failedJoin(errorCode.COORDINATOR_NOT_AVAILABLE))
   }

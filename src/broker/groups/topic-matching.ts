@@ -1,8 +1,9 @@
 /**
- * Looks for the topics that members of the groups of one partition read by pattern. A heartbeat begins it: where a pattern is new, or topics of
- * the cluster are; one group after the other.
+ * Resolves the subscription patterns of the groups of one partition, one group at a time. A heartbeat starts the
+ * matching if the group has a new pattern or the cluster has new topics.
  *
- * Left out: Kafka's `group.consumer.regex.refresh.interval.ms`, which is for permissions that have changed.
+ * Kafka's `group.consumer.regex.refresh.interval.ms` is not implemented, because it only serves to pick up changed
+ * permissions.
  */
 
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
@@ -15,7 +16,10 @@ import type { ConsumerGroup } from './consumer/consumer-group.ts'
 import type { Change } from './consumer/group-step.ts'
 import { matchTopics, onMatched } from './consumer/patterns.ts'
 
-/** Between two looks for a group: Kafka's `REGEX_BATCH_REFRESH_MIN_INTERVAL_MS`, so that many new topics are one rebalance. */
+/**
+ * The minimum time between two refreshes of a group, so that many new topics cause one rebalance. Kafka's
+ * `REGEX_BATCH_REFRESH_MIN_INTERVAL_MS`.
+ */
 const INTERVAL_US = 10_000_000
 
 export interface TopicMatchingOptions {
@@ -26,20 +30,20 @@ export interface TopicMatchingOptions {
   readonly write: (groupId: string, change: Change, done: Written) => void
 }
 
-/** When topics were looked for, and how many had been created until then. */
-interface Look {
+/** When a group's patterns were last matched, and the value of `#creations` at that time. */
+interface Refresh {
   readonly atUs: number
   readonly creations: number
-  /** What was found may not be on record: the look is repeated. */
+  /** The result may not have been committed, so the refresh is repeated. */
   readonly hasFailed?: true
 }
 
 export class TopicMatching {
   readonly #options: TopicMatchingOptions
-  readonly #looks = new Map<string, Look>()
-  /** Groups whose turn comes; the first one is being looked at. */
+  readonly #refreshes = new Map<string, Refresh>()
+  /** The groups that wait for a refresh. The first one is being refreshed. */
   readonly #waiting = new Set<string>()
-  /** Counts how often topics were created. */
+  /** The number of metadata updates that created topics. */
   #creations = 0
   #isOver = false
 
@@ -47,11 +51,11 @@ export class TopicMatching {
     this.#options = options
   }
 
-  /** A member was heard. */
+  /** Called for each heartbeat of the group. */
   heard(group: ConsumerGroup): void {
     if (!this.#isDue(group) || this.#waiting.has(group.id)) return
     this.#waiting.add(group.id)
-    if (this.#waiting.size === 1) this.#goOn()
+    if (this.#waiting.size === 1) this.#scheduleNext()
   }
 
   topicsCreated(): void {
@@ -59,7 +63,7 @@ export class TopicMatching {
   }
 
   forget(groupId: string): void {
-    this.#looks.delete(groupId)
+    this.#refreshes.delete(groupId)
   }
 
   stop(): void {
@@ -69,44 +73,45 @@ export class TopicMatching {
   #isDue({ id, patterns, matches }: ConsumerGroup): boolean {
     if (patterns.size === 0) this.forget(id)
     if (patterns.size === 0) return false
-    const last = this.#looks.get(id)
-    // Who has loaded the group does not know what topics there were before.
+    const last = this.#refreshes.get(id)
+    // After loading, the coordinator does not know which topics existed at the last refresh.
     if (last === undefined) return true
     if (this.#options.world.clock.monotonicUs() - last.atUs <= INTERVAL_US) return false
     if (last.hasFailed) return true
     return last.creations < this.#creations || [...patterns.keys()].some((pattern) => !matches.has(pattern))
   }
 
-  #goOn(): void {
+  #scheduleNext(): void {
     this.#options.world.clock.setTimer(0, () => {
       const [groupId] = this.#waiting
-      if (groupId !== undefined && !this.#isOver) this.#look(groupId)
+      if (groupId !== undefined && !this.#isOver) this.#refresh(groupId)
     })
   }
 
-  #look(groupId: string): void {
+  #refresh(groupId: string): void {
     const { world, image, groupOf, write } = this.#options
     const { clock, patterns } = world
     const looked = { version: image.endOffset - 1, timestamp: clock.wallMs() }
     const names = Array.from(image.topics(), ({ name }) => name)
     const wanted = [...(groupOf(groupId)?.patterns.keys() ?? [])]
-    this.#looks.set(groupId, { atUs: clock.monotonicUs(), creations: this.#creations })
+    this.#refreshes.set(groupId, { atUs: clock.monotonicUs(), creations: this.#creations })
     const slices = { clock, stepsMax: 1, goesOn: () => !this.#isOver }
     inSlices(slices, matchTopics(wanted, names, patterns), (found) => {
       this.#waiting.delete(groupId)
       const group = groupOf(groupId)
-      if (group === undefined) this.#looks.delete(groupId)
+      if (group === undefined) this.#refreshes.delete(groupId)
       else write(groupId, onMatched(group, found, looked, image), (error) => this.#written(groupId, error))
-      if (this.#waiting.size > 0) this.#goOn()
+      if (this.#waiting.size > 0) this.#scheduleNext()
     })
   }
 
   #written(groupId: string, error: ErrorCode): void {
-    const last = this.#looks.get(groupId)
+    const last = this.#refreshes.get(groupId)
     if (error === errorCode.UNKNOWN_SERVER_ERROR) {
       this.#options.observer.warn(
-        `the patterns of group ${groupId} match more topics than fit a batch: it does not get them`,
+        `the patterns of group ${groupId} match more topics than fit in one record batch, so they are not assigned; narrow the patterns, or raise max.message.bytes of __consumer_offsets`,
       )
-    } else if (error !== errorCode.NONE && last !== undefined) this.#looks.set(groupId, { ...last, hasFailed: true })
+    } else if (error !== errorCode.NONE && last !== undefined)
+      this.#refreshes.set(groupId, { ...last, hasFailed: true })
   }
 }

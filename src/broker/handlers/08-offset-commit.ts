@@ -1,8 +1,8 @@
 /**
- * OffsetCommit (key 8), versions 2 to 10: keeps a group's positions, and answers when they are safe from a failover.
+ * OffsetCommit (key 8), versions 2 to 10: stores a group's offsets, and responds when they are safe from a failover.
  *
- * Who is in no group commits with generation −1 while the group has no members. Topics are named by their id from version 10
- * on; versions 2 to 4 may say how long an offset is kept. Partitions that do not exist are refused each for itself.
+ * A client outside the group commits with generation −1, which is allowed while the group is empty. Version 10 names
+ * topics by id. Versions 2 to 4 may set a retention time. A partition that does not exist gets its own error.
  */
 
 import { apis } from '../../protocol/apis.ts'
@@ -13,14 +13,14 @@ import { encoded } from '../groups/encoded.ts'
 import { offsetRecord } from '../groups/offsets/offset-records.ts'
 import { handler, type Services } from './services.ts'
 
-/** The first version that names topics by their id. */
+/** The first version that names topics by id. */
 const TOPIC_IDS_SINCE = 10
-/** The first version for members of the new protocol, whose clients know GROUP_ID_NOT_FOUND too. */
+/** The first version that supports the consumer protocol and GROUP_ID_NOT_FOUND. */
 const EPOCHS_SINCE = 9
 
 type AskedTopic = OffsetCommitRequest['topics'][number]
 
-/** A partition of the request, and what becomes of it. */
+/** A partition of the request, with its error code. */
 interface Answer {
   readonly asked: AskedTopic['partitions'][number]
   readonly partitionIndex: number
@@ -31,7 +31,7 @@ export const handleOffsetCommit = handler(apis.offsetCommit, (services, { apiVer
   const { groupId, memberId, groupInstanceId, generationIdOrMemberEpoch: generation } = request
   const topics = request.topics.map((topic) => {
     const name = apiVersion < TOPIC_IDS_SINCE ? topic.name : services.image.topicById(topic.topicId)?.name
-    return { name, asked: topic, partitions: topic.partitions.map((one) => judged(services, name, one)) }
+    return { name, asked: topic, partitions: topic.partitions.map((one) => checked(services, name, one)) }
   })
   const respond = (): void =>
     answer({
@@ -46,7 +46,7 @@ export const handleOffsetCommit = handler(apis.offsetCommit, (services, { apiVer
   )
   if (there.length === 0) return respond()
   const end = (error: ErrorCode): void => {
-    // Where all have failed, also those with which something else was wrong are told why.
+    // An error of the whole commit replaces OFFSET_METADATA_TOO_LARGE.
     if (error !== errorCode.NONE) for (const { one } of there) one.errorCode = error
     respond()
   }
@@ -73,8 +73,8 @@ export const handleOffsetCommit = handler(apis.offsetCommit, (services, { apiVer
   shard.log.write(encoded(records), end)
 })
 
-/** Whether there is such a partition. */
-function judged({ image }: Services, topic: string | undefined, asked: Answer['asked']): Answer {
+/** Checks that the partition exists. */
+function checked({ image }: Services, topic: string | undefined, asked: Answer['asked']): Answer {
   const { partitionIndex } = asked
   const isThere = topic !== undefined && image.topic(topic)?.partitions[partitionIndex] !== undefined
   const missing = topic === undefined ? errorCode.UNKNOWN_TOPIC_ID : errorCode.UNKNOWN_TOPIC_OR_PARTITION

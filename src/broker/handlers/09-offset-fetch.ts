@@ -1,12 +1,13 @@
 /**
- * OffsetFetch (key 9), versions 1 to 10: the positions that groups have committed; −1 where there is none.
+ * OffsetFetch (key 9), versions 1 to 10: returns committed offsets, and −1 for a partition without one.
  *
- * Null topics ask for all offsets of the group (version 2). Several groups can be requested at once (version 8, KIP-709). A member
- * of a consumer group sends its epoch (version 9, KIP-848).
+ * Null topics ask for all offsets of the group (version 2). Several groups can be requested at once (version 8,
+ * KIP-709). A member of a consumer group sends its epoch (version 9, KIP-848).
  *
- * Every returned offset survives a failover. Without `requireStable`, the response has the offsets as of the high watermark and does
- * not wait for commits in progress. With it (version 7, KIP-447), the response waits for them, and a partition with an offset in
- * an open transaction gets UNSTABLE_OFFSET_COMMIT. A group or partition that is requested twice is returned once.
+ * Every returned offset survives a failover. Without `requireStable`, the response has the offsets as of the high
+ * watermark and does not wait for commits in progress. With it (version 7, KIP-447), the response waits for them, and a
+ * partition with an offset in an open transaction gets UNSTABLE_OFFSET_COMMIT. A group or partition that is requested
+ * twice is returned once.
  */
 
 import { apis } from '../../protocol/apis.ts'
@@ -20,7 +21,7 @@ import { handler, type Services } from './services.ts'
 
 /** The first version that asks for several groups. */
 const SEVERAL_SINCE = 8
-/** The first version that names topics by their id. */
+/** The first version that names topics by id. */
 const TOPIC_IDS_SINCE = 10
 /** The first version with an error for the whole group. */
 const GROUP_ERRORS_SINCE = 2
@@ -30,7 +31,7 @@ type TopicAnswer = GroupAnswer['topics'][number]
 type PartitionAnswer = TopicAnswer['partitions'][number]
 
 interface AskedTopic {
-  /** Undefined where nobody knows the id. */
+  /** Undefined if the topic id is unknown. */
   readonly name: string | undefined
   readonly topicId: Uuid
   readonly partitionIndexes: readonly number[]
@@ -38,9 +39,9 @@ interface AskedTopic {
 
 interface AskedGroup {
   readonly groupId: string
-  /** Null: all. */
+  /** Null requests all topics. */
   readonly topics: readonly AskedTopic[] | null
-  /** Null and −1: somebody who does not say who it is. */
+  /** Null and −1 if the client does not claim to be a member. */
   readonly memberId: string | null
   readonly memberEpoch: number
 }
@@ -166,7 +167,7 @@ function nothing(partitionIndex: number, code: ErrorCode = errorCode.NONE): Part
   return { partitionIndex, committedOffset: -1, committedLeaderEpoch: -1, metadata: '', errorCode: code }
 }
 
-/** A version without room for the error of a group has it with each partition. */
+/** A version without a group-level error repeats the error for each partition. */
 function failure(apiVersion: number, { groupId, topics }: AskedGroup, code: ErrorCode): GroupAnswer {
   if (apiVersion >= GROUP_ERRORS_SINCE) return { groupId, topics: [], errorCode: code }
   const each = (topics ?? []).map(({ name = '', topicId, partitionIndexes }) => ({

@@ -1,9 +1,10 @@
 /**
- * FindCoordinator (key 10), versions 0 to 6: the broker that coordinates a group, which is the one that leads the group's
- * partition of `__consumer_offsets`. The first question has that topic created.
+ * FindCoordinator (key 10), versions 0 to 6: returns the leader of the group's partition of `__consumer_offsets`. The
+ * first request triggers the creation of that topic.
  *
- * Several keys at once from version 4 (KIP-699). Transactions are not served: UNSUPPORTED_VERSION, after which clients give up;
- * COORDINATOR_NOT_AVAILABLE would have them ask again until their time is up. Left out: share groups.
+ * Version 4 accepts several keys (KIP-699). Transactions are not supported and get UNSUPPORTED_VERSION, which makes
+ * clients fail at once; with COORDINATOR_NOT_AVAILABLE they would retry until they time out. Share groups are not
+ * supported either.
  */
 
 import { apis } from '../../protocol/apis.ts'
@@ -16,7 +17,7 @@ import { handler, type Services } from './services.ts'
 const GROUP = 0
 const TRANSACTION = 1
 
-/** The first version that asks for several at once. */
+/** The first version that accepts several keys. */
 const SEVERAL_SINCE = 4
 
 interface Coordinator {

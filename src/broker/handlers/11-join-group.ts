@@ -1,6 +1,6 @@
 /**
- * JoinGroup (key 11), versions 0 to 9: a member enters the next generation of a classic group, and hears of it when the others have
- * joined too; in a group of the new protocol it hears at once.
+ * JoinGroup (key 11), versions 0 to 9: adds a member to the next generation of a classic group. The response waits
+ * until the other members have joined. In a consumer group (KIP-848) it does not wait for them.
  */
 
 import { apis } from '../../protocol/apis.ts'
@@ -11,7 +11,7 @@ import { newMemberId } from '../groups/member-id.ts'
 import { takeJoin } from '../groups/protocol-change.ts'
 import { handler, type RequestContext, type Services } from './services.ts'
 
-/** The first versions with a rebalance timeout of its own, with ids given out first, and of what may be null or skipped. */
+/** The first versions with a separate rebalance timeout, MEMBER_ID_REQUIRED, a nullable protocol and `skipAssignment`. */
 const REBALANCE_TIMEOUT_SINCE = 1
 const JOINS_AGAIN_SINCE = 4
 const NULL_PROTOCOL_SINCE = 7
@@ -19,7 +19,7 @@ const SKIPS_ASSIGNMENT_SINCE = 9
 
 export const handleJoinGroup = handler(apis.joinGroup, (services, context, request, answer) => {
   const { groupId, memberId } = request
-  // Before version 7 there is no null.
+  // The protocol name is not nullable before version 7.
   const noProtocol = context.apiVersion < NULL_PROTOCOL_SINCE ? '' : null
   const refuse = (code: ErrorCode, id: string): void =>
     answer({ errorCode: code, memberId: id, protocolName: noProtocol, leader: '', members: [] })

@@ -1,7 +1,8 @@
 /**
- * Heartbeat (key 12), versions 0 to 4: a member of a classic group is alive, and hears whether it is to join again.
+ * Heartbeat (key 12), versions 0 to 4: keeps the session of a classic member alive, and tells it whether it must
+ * rejoin.
  *
- * While the group is still being loaded all is well, as in Kafka: nobody can tell yet that it is not.
+ * As in Kafka, a heartbeat succeeds while the group is loading, because it cannot be validated yet.
  */
 
 import { apis } from '../../protocol/apis.ts'

@@ -1,7 +1,7 @@
 /**
- * LeaveGroup (key 13), versions 0 to 5: members of the classic protocol leave, or an administrator removes members of either protocol.
+ * LeaveGroup (key 13), versions 0 to 5: classic members leave, or an administrator removes members of either protocol.
  *
- * Up to version 2 there is one member, whose error is that of the whole answer.
+ * Up to version 2 the request names one member, and its error is the error of the response.
  */
 
 import { apis } from '../../protocol/apis.ts'

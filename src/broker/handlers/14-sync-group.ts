@@ -1,6 +1,6 @@
 /**
- * SyncGroup (key 14), versions 0 to 5: the leader of a classic group hands in the assignment of its generation, and everybody gets
- * its part once that is committed.
+ * SyncGroup (key 14), versions 0 to 5: the leader of a classic group submits the assignment, and each member gets its
+ * part once the assignment is committed.
  */
 
 import { apis } from '../../protocol/apis.ts'

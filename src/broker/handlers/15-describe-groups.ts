@@ -1,7 +1,8 @@
 /**
- * DescribeGroups (key 15), versions 0 to 6: classic groups with their members, as their coordinator sees them.
+ * DescribeGroups (key 15), versions 0 to 6: returns classic groups with their members.
  *
- * A group that is not there, or speaks the new protocol, is dead, and from version 6 on not found (KIP-1043).
+ * A group that does not exist or is a consumer group (KIP-848) has the state Dead. From version 6 it also gets
+ * GROUP_ID_NOT_FOUND (KIP-1043).
  */
 
 import { apis } from '../../protocol/apis.ts'
@@ -12,7 +13,7 @@ import { describeGroup } from '../groups/classic/group-description.ts'
 import { shortened } from '../groups/shortened.ts'
 import { handler, type Services } from './services.ts'
 
-/** The first version whose clients are told that a group is not there. */
+/** The first version that returns GROUP_ID_NOT_FOUND. */
 const NOT_FOUND_SINCE = 6
 
 type Described = DescribeGroupsResponseInput['groups'][number]
@@ -34,8 +35,8 @@ function describe({ groups }: Services, groupId: string, apiVersion: number): De
   if (group !== undefined) return { groupId, errorCode: errorCode.NONE, ...describeGroup(group) }
   const isNew = shard.consumers.has(groupId)
   if (shard.has(groupId) && !isNew) return { ...unknown, errorCode: errorCode.NONE, groupState: 'Empty' }
-  const isTold = apiVersion >= NOT_FOUND_SINCE
+  const hasNotFound = apiVersion >= NOT_FOUND_SINCE
   const errorMessage = `Group ${shortened(groupId)} ${isNew ? 'is not a classic group.' : 'not found.'}`
   const notFound = { errorCode: errorCode.GROUP_ID_NOT_FOUND, errorMessage }
-  return { ...unknown, groupState: 'Dead', ...(isTold ? notFound : { errorCode: errorCode.NONE }) }
+  return { ...unknown, groupState: 'Dead', ...(hasNotFound ? notFound : { errorCode: errorCode.NONE }) }
 }

@@ -1,7 +1,7 @@
 /**
- * ListGroups (key 16), versions 0 to 5: the groups that this broker coordinates, with their states and types.
+ * ListGroups (key 16), versions 0 to 5: returns the groups that this broker coordinates, with their states and types.
  *
- * Filters take names in any case; one that does not exist lets nothing pass.
+ * Filters ignore case. An unknown state or type matches no group.
  */
 
 import { apis } from '../../protocol/apis.ts'
@@ -43,5 +43,5 @@ function summaryOf({ members, consumers }: GroupShard, groupId: string): Summary
   return { groupState, protocolType, groupType: CLASSIC }
 }
 
-/** A group that has nothing but offsets. */
+/** The summary of a group that only has offsets. */
 const NO_MEMBERS = { groupState: 'Empty', protocolType: '' }

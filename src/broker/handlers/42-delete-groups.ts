@@ -1,6 +1,6 @@
 /**
- * DeleteGroups (key 42), versions 0 to 2: groups without members are deleted, with the offsets they have committed. Each is judged
- * for itself, once however often it is named.
+ * DeleteGroups (key 42), versions 0 to 2: deletes empty groups with their offsets. Each group gets one result, even if
+ * it is named twice.
  */
 
 import { apis } from '../../protocol/apis.ts'

@@ -1,7 +1,8 @@
 /**
- * OffsetDelete (key 47), version 0: deletes offsets that a group has committed, but for topics that its members read (KIP-496).
+ * OffsetDelete (key 47), version 0: deletes committed offsets, except those of topics that the group subscribes to
+ * (KIP-496).
  *
- * Without an offset there is nothing to do, and no error. An error of the group stands for the whole answer.
+ * A partition without an offset is not an error. An error of the group applies to the whole response.
  */
 
 import { apis } from '../../protocol/apis.ts'

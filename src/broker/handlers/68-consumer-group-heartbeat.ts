@@ -1,8 +1,8 @@
 /**
- * ConsumerGroupHeartbeat (key 68), versions 0 and 1: a member of the new protocol joins, says what it reads and what it has, and hears
- * what is its own. Served where the cluster has group.version 1.
+ * ConsumerGroupHeartbeat (key 68), versions 0 and 1: a member of a consumer group (KIP-848) joins or leaves, reports
+ * its subscription and partitions, and receives its assignment. It requires the feature group.version 1.
  *
- * Messages are Kafka's.
+ * The error messages are Kafka's.
  */
 
 import { apis } from '../../protocol/apis.ts'
@@ -17,7 +17,7 @@ import { shortened } from '../groups/shortened.ts'
 import { GROUP_VERSION } from '../metadata/features.ts'
 import { handler } from './services.ts'
 
-/** The first version whose members make their ids themselves. KIP-1082. */
+/** The first version in which members generate their own ids. KIP-1082. */
 const OWN_IDS_SINCE = 1
 
 export const handleConsumerGroupHeartbeat = handler(
@@ -62,7 +62,7 @@ function problemOf(
   apiVersion: number,
   assignors: readonly string[],
 ): readonly [ErrorCode, string] | undefined {
-  const wrong = wordOf(request, apiVersion)
+  const wrong = validationError(request, apiVersion)
   if (wrong !== undefined) return [errorCode.INVALID_REQUEST, wrong]
   const { serverAssignor } = request
   if (serverAssignor === null || assignors.includes(serverAssignor)) return undefined
@@ -70,8 +70,8 @@ function problemOf(
   return [errorCode.UNSUPPORTED_ASSIGNOR, message]
 }
 
-/** What is wrong with the request, whatever its group is like. */
-function wordOf(request: ConsumerGroupHeartbeatRequest, apiVersion: number): string | undefined {
+/** Validates the request without looking at its group. */
+function validationError(request: ConsumerGroupHeartbeatRequest, apiVersion: number): string | undefined {
   const { groupId, memberId, memberEpoch, instanceId, rackId, topicPartitions } = request
   const needsMemberId = apiVersion >= OWN_IDS_SINCE || memberEpoch > 0 || memberEpoch === -1
   if (needsMemberId && isBlank(memberId)) return "MemberId can't be empty."

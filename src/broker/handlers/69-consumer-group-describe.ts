@@ -1,6 +1,6 @@
 /**
- * ConsumerGroupDescribe (key 69), versions 0 and 1: groups of the new protocol with their members, what these have and what they are to
- * have.
+ * ConsumerGroupDescribe (key 69), versions 0 and 1: returns consumer groups (KIP-848) with the current and target
+ * assignment of each member.
  */
 
 import { apis } from '../../protocol/apis.ts'
@@ -17,7 +17,7 @@ import { GROUP_VERSION } from '../metadata/features.ts'
 import type { MetadataImage } from '../metadata/image.ts'
 import { handler, type Services } from './services.ts'
 
-/** Kafka's numbers of the protocols that a member may speak. */
+/** Kafka's codes for the protocol of a member. */
 const memberType = Object.freeze({ classic: 0, consumer: 1 })
 
 type Described = ConsumerGroupDescribeResponseInput['groups'][number]
@@ -76,7 +76,7 @@ function describeMember(member: ConsumerMember, target: Assignment, image: Metad
   }
 }
 
-/** Topics that are gone have no name, and are left out. */
+/** Deleted topics are omitted, because they have no name. */
 function named(assignment: Assignment, image: MetadataImage) {
   const topicPartitions = listed(assignment).flatMap(({ topicId, partitions }) => {
     const topic = image.topicById(topicId)

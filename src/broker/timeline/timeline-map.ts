@@ -1,8 +1,8 @@
-/** A map whose changes can be taken back: each is noted in an undo log, which it may share with other state. */
+/** A map whose changes can be reverted. It records each change in an undo log, which it may share with other state. */
 
 import type { UndoLog } from './undo-log.ts'
 
-/** Keys iterate in the order of their (latest) insertion. Values must not be `undefined`. */
+/** Keys iterate in the order of their latest insertion. Values must not be `undefined`. */
 export class TimelineMap<K, V> {
   readonly #current = new Map<K, V>()
   readonly #undo: UndoLog
@@ -37,7 +37,7 @@ export class TimelineMap<K, V> {
     this.#current.set(key, value)
   }
 
-  /** Does nothing where the key is absent. */
+  /** Does nothing if the key is absent. */
   delete(key: K): void {
     const previous = this.#current.get(key)
     if (previous === undefined) return

@@ -1,10 +1,10 @@
 /**
- * What was changed on behalf of each record of the metadata log, and how to take it back.
+ * Records how to undo the changes that each record of the metadata log has caused.
  *
- * The active controller applies a record as soon as it has appended it, before it is committed. All the state that it
- * changes notes here how each change is undone, under the offset of the record: `commitTo` forgets what can no longer be
- * taken back, `revertTo` takes back what was not committed. One log serves any number of maps, so that a commit costs what
- * it commits. Memory is proportional to the changes above the committed offset.
+ * The active controller applies a record as soon as it has appended it, before it is committed. Each change registers
+ * its undo action here, under the offset of the record. `commitTo` discards the actions of committed records, and
+ * `revertTo` runs those of uncommitted ones. One log serves any number of maps, so the cost of a commit depends only on
+ * the changes that it commits. Memory is proportional to the uncommitted changes.
  */
 
 import { assert } from '../../world/assert.ts'
@@ -21,19 +21,19 @@ export class UndoLog {
   #offset = -1
   #isReverting = false
 
-  /** What is noted from now on belongs to the record at `offset`. Offsets must not decrease. */
+  /** Assigns the following changes to the record at `offset`. Offsets must not decrease. */
   begin(offset: number): void {
     const newest = this.#changes.at(-1)
     assert(newest === undefined || newest.offset <= offset, 'records are applied in the order of their offsets')
     this.#offset = offset
   }
 
-  /** Notes a change that is being made; `undo` makes the opposite one, through the same methods, which note it too. */
+  /** Registers a change. `undo` must reverse it through the same methods, which register the reversal too. */
   note(undo: () => void): void {
     if (!this.#isReverting) this.#changes.push({ offset: this.#offset, undo })
   }
 
-  /** Changes up to and including `offset` can no longer be taken back. */
+  /** Makes the changes up to and including `offset` permanent. */
   commitTo(offset: number): void {
     const changes = this.#changes
     while (this.#committed < changes.length && changes[this.#committed]!.offset <= offset) this.#committed++
@@ -43,18 +43,18 @@ export class UndoLog {
     }
   }
 
-  /** Takes back every change above `offset`, the newest first. */
+  /** Reverts every change above `offset`, newest first. */
   revertTo(offset: number): void {
     this.#isReverting = true
     while (this.#changes.length > this.#committed && this.#changes.at(-1)!.offset > offset) this.#changes.pop()!.undo()
     this.#isReverting = false
     const newest = this.#changes.at(-1)
-    assert(newest === undefined || newest.offset <= offset, 'a committed change is never taken back')
+    assert(newest === undefined || newest.offset <= offset, 'a committed change is never reverted')
   }
 
   /**
-   * Undoes every change from offset `from` on, on behalf of the record that was begun last: a change forward, that can
-   * itself be taken back. Nothing at or above `from` may be committed.
+   * Undoes every change at or above offset `from`, as part of the current record. Unlike `revertTo`, this is itself a
+   * change that can be reverted. Nothing at or above `from` may be committed.
    */
   undoFrom(from: number): void {
     for (let index = this.#changes.length - 1; index >= this.#committed; index--) {

@@ -1,12 +1,12 @@
 /**
- * How the leader of a classic group shares partitions out. Every assignor is a function of the members' subscriptions and the
- * topics' partitions alone, so that any member can lead.
+ * The assignors that the leader of a classic group runs. Each depends only on the subscriptions and the partition
+ * counts, so any member can be the leader.
  *
- * - `range`: topic by topic, each member gets partitions that lie side by side. Members give everything up before they join.
- * - `cooperative-sticky` (KIP-429, KIP-54): members keep what they have as far as the balance allows. What moves is given to
- *   nobody until who has it has given it up: the group joins once more then.
+ * - `range`: each member gets a contiguous range of each topic. Members revoke all partitions before they rejoin.
+ * - `cooperative-sticky` (KIP-429, KIP-54): members keep their partitions as far as the balance allows. A partition
+ *   that moves stays unassigned until its owner has revoked it, which triggers a second rebalance.
  *
- * Members that share an instance id or, without one, a member id keep their place in the order.
+ * Members are ordered by instance id, or by member id if they have none.
  */
 
 import type { TopicPartition } from '../consumer.ts'
@@ -18,7 +18,7 @@ export interface Subscriber {
   readonly memberId: string
   readonly instanceId: string | null
   readonly topics: readonly string[]
-  /** What it says it has, and since which generation; −1 where it does not say. */
+  /** The partitions that it reports as its own, and their generation (−1 if not reported). */
   readonly owned: readonly TopicPartition[]
   readonly generation: number
 }
@@ -26,7 +26,7 @@ export interface Subscriber {
 /** By member id; every member has an entry. */
 export type Assignments = ReadonlyMap<string, readonly TopicPartition[]>
 
-/** How many partitions a topic has; 0 where it is not known. */
+/** The number of partitions of a topic, or 0 if it is unknown. */
 export type PartitionCount = (topic: string) => number
 
 export interface Assignor {
@@ -55,7 +55,7 @@ function assignRanges(members: readonly Subscriber[], countOf: PartitionCount): 
   return assigned
 }
 
-/** A partition, who may read it, and who does. */
+/** A partition with its subscribers, its current owner and the member that it is assigned to. */
 interface Place extends TopicPartition {
   readonly readers: readonly string[]
   readonly owner: string | undefined
@@ -73,14 +73,14 @@ function assignSticky(members: readonly Subscriber[], countOf: PartitionCount): 
     readers.reduce((least, one) => (load.get(one)! < load.get(least)! ? one : least))
   const places = placesOf(ordered, countOf, owners)
   for (const { member } of places) if (member !== '') add(member, 1)
-  // Who can be read by few is given away first: those that everybody may read even out what is left.
+  // Partitions with few subscribers are assigned first, so that the others can restore the balance.
   for (const place of places
     .filter(({ member }) => member === '')
     .sort((a, b) => a.readers.length - b.readers.length)) {
     place.member = leastLoaded(place.readers)
     add(place.member, 1)
   }
-  // Each move takes a partition from a member to one that has at least two fewer: the sum of squares falls, and it ends.
+  // Each move goes to a member with at least two fewer partitions. That lowers the sum of squares, so the loop ends.
   for (let hasMoved = true; hasMoved; ) {
     hasMoved = false
     for (const place of places) {
@@ -113,7 +113,10 @@ function placesOf(
   })
 }
 
-/** Who has each partition. Of two that say so, the one that got it later; of the same generation neither is believed. */
+/**
+ * The owner of each partition. If two members claim one, the later generation wins; in the same generation, neither
+ * does.
+ */
 function ownersOf(members: readonly Subscriber[]): ReadonlyMap<string, string> {
   const claims = new Map<string, { readonly memberId: string | undefined; readonly generation: number }>()
   for (const { memberId, owned, generation } of members) {

@@ -1,9 +1,9 @@
 /**
- * One member of a classic consumer group: it joins, learns what it is to read, makes itself heard, and leaves.
+ * Membership in a classic group: joining, syncing, heartbeats and leaving.
  *
- * States: *outside* → *joining* (JoinGroup, then SyncGroup) → *inside*. While it is inside, heartbeats go out by a timer, and
- * their answers may say that the group rebalances (`mustJoin`) or that the member is out of it (`isLost`): its partitions may
- * be another's by then.
+ * States: *outside* → *joining* (JoinGroup, then SyncGroup) → *inside*. While inside, the member sends heartbeats on a
+ * timer. A response may say that the group is rebalancing (`mustJoin`) or that the member was removed (`isLost`), in
+ * which case another member may already own its partitions.
  *
  * Source: Kafka's consumer protocol (KIP-62, KIP-345, KIP-394, KIP-429).
  */
@@ -19,29 +19,32 @@ import type { Services } from '../services.ts'
 import { type AssignorName, assignors, type Subscriber } from './assignors.ts'
 import type { CoordinatorCalls } from './coordinator-calls.ts'
 import type { GroupSettings } from './group-options.ts'
-import { assignmentOf, partitionsIn, subscriberOf, subscriptionOf } from './members-words.ts'
+import { assignmentOf, partitionsIn, subscriberOf, subscriptionOf } from './member-metadata.ts'
 import type { Joined, Membership } from './membership.ts'
 import { TopicSelection } from './topic-selection.ts'
 
 const PROTOCOL_TYPE = 'consumer'
-/** A broker answers a member that joins when the rebalance is over, at the latest; this much the answer may take besides. */
+/**
+ * The broker responds to JoinGroup within the rebalance timeout. This is the extra time allowed for the response to
+ * arrive.
+ */
 const JOIN_GRACE_MS = 5000
 
-/** `again`: the member joins once more, with what it was just told. */
+/** `again`: the member must send JoinGroup again. */
 type JoinStep = Joined | 'again'
 
-/** What the leader gives each member. */
+/** The leader's assignment for each member. */
 type Assigned = readonly { readonly memberId: string; readonly assignment: Uint8Array }[]
 
-/** After these the member is unknown to the group, and joins as a new one, unless it is fenced. */
+/** After these errors the member has lost its partitions. It rejoins, unless it is fenced. */
 const outsideCodes: ReadonlySet<number> = new Set([
   ...[errorCode.UNKNOWN_MEMBER_ID, errorCode.ILLEGAL_GENERATION, errorCode.FENCED_INSTANCE_ID],
 ])
 
-/** See the head of this file. */
+/** Implements `Membership` with JoinGroup, SyncGroup and Heartbeat. */
 export class ClassicMembership implements Membership {
   readonly isCooperative: boolean
-  /** Nobody else gets them before this member has joined again. */
+  /** Always false: no other member gets these partitions before this one has rejoined. */
   readonly isOutdated = false
   readonly #services: Services
   readonly #calls: CoordinatorCalls
@@ -57,12 +60,12 @@ export class ClassicMembership implements Membership {
   #lastPollUs: number
   readonly #changed: () => void
   readonly #topics: TopicSelection
-  /** What the group was told that this member reads. */
-  #toldTopics: readonly string[] = []
-  /** Of each topic as the last assignment was made; kept by the leader alone. */
+  /** The topics in the last JoinGroup. */
+  #joinedTopics: readonly string[] = []
+  /** The partition count of each topic in the last assignment. Only the leader has it. */
   #counts: ReadonlyMap<string, number> = new Map()
 
-  /** `changed` is called when a heartbeat has told something: `mustJoin` or `isLost`. */
+  /** `changed` is called when a heartbeat response sets `mustJoin` or `isLost`. */
   constructor(services: Services, calls: CoordinatorCalls, settings: GroupSettings, changed: () => void) {
     this.#services = services
     this.#changed = changed
@@ -75,7 +78,7 @@ export class ClassicMembership implements Membership {
 
   get mustJoin(): boolean {
     if (this.#state !== 'inside') return this.#state === 'outside'
-    return this.#mustJoin || this.#topics.names !== this.#toldTopics || this.#hasTopicGrown()
+    return this.#mustJoin || this.#topics.names !== this.#joinedTopics || this.#hasTopicGrown()
   }
 
   get isLost(): boolean {
@@ -112,7 +115,7 @@ export class ClassicMembership implements Membership {
       if (step === 'again') {
         const { world, settings } = this.#services
         const { retryBackoffMs, retryBackoffMaxMs } = settings
-        // The first time it was only overtaken; whoever is sent back time after time waits.
+        // The first retry is immediate, because it usually just met another rebalance. Later retries back off.
         const pauseMs = times === 0 ? 0 : backoffMs(world.random, retryBackoffMs, retryBackoffMaxMs, times)
         times++
         world.clock.setTimer(pauseMs * 1000, () => this.#joinOnce(goOn))
@@ -136,7 +139,7 @@ export class ClassicMembership implements Membership {
     done(false)
   }
 
-  /** What an answer says of the member as it was in that generation: nothing, where it has joined again since. */
+  /** Applies the error of a response. It is ignored if the member has rejoined since that generation. */
   #noteCode(code: number, generation: number): void {
     if (this.#state !== 'inside' || generation !== this.#generation) return
     if (code === errorCode.FENCED_INSTANCE_ID) this.#isFenced = true
@@ -168,8 +171,8 @@ export class ClassicMembership implements Membership {
 
   #joinOnce(done: (step: JoinStep) => void): void {
     const { groupId, groupInstanceId, sessionTimeoutMs, maxPollIntervalMs, assignors: names } = this.#settings
-    this.#toldTopics = this.#topics.names
-    const metadata = subscriptionOf(this.#toldTopics, this.#owned, this.#generation)
+    this.#joinedTopics = this.#topics.names
+    const metadata = subscriptionOf(this.#joinedTopics, this.#owned, this.#generation)
     const body = {
       groupId,
       groupInstanceId,
@@ -190,7 +193,7 @@ export class ClassicMembership implements Membership {
       if (code === errorCode.MEMBER_ID_REQUIRED) {
         const isNew = body.memberId === ''
         this.#memberId = memberId
-        // The id is kept for no longer than a session: who waits before it is used may find it forgotten, time after time.
+        // The broker keeps a new id for one session timeout only, so it is used without a backoff.
         return isNew ? this.#joinOnce(done) : done('again')
       }
       if (outsideCodes.has(code)) return done(this.#forgotten(code))
@@ -218,12 +221,12 @@ export class ClassicMembership implements Membership {
       if (code === errorCode.REBALANCE_IN_PROGRESS) return done('again')
       if (code !== errorCode.NONE) return done(this.#refused(code))
       const value = partitionsIn(assignment)
-      const what = 'what the leader gives this member cannot be read'
+      const what = 'the assignment from the group leader cannot be decoded'
       done(value === undefined ? this.#refused(errorCode.INCONSISTENT_GROUP_PROTOCOL, what) : { kind: 'ok', value })
     })
   }
 
-  /** As the leader: shares the partitions out, once those of all topics are known. */
+  /** As the leader, computes the assignment after refreshing the metadata of all subscribed topics. */
   #share({ members, protocolName }: JoinGroupResponse, done: (assignments: Assigned) => void): void {
     const subscribers = members.map(subscriberOf)
     this.#watchTopics(subscribers, () => {
@@ -270,7 +273,7 @@ export class ClassicMembership implements Membership {
     this.#beat()
   }
 
-  /** Makes itself heard, again and again while it is inside. */
+  /** Sends heartbeats for as long as the member is in the group. */
   #beat(): void {
     const { clock } = this.#services.world
     const { heartbeatIntervalMs, sessionTimeoutMs, maxPollIntervalMs, groupId, groupInstanceId } = this.#settings
@@ -286,7 +289,7 @@ export class ClassicMembership implements Membership {
       const body = { groupId, groupInstanceId, generationId: generation, memberId: this.#memberId }
       const call = { api: apis.heartbeat, body, timeoutMs: sessionTimeoutMs, attemptMs: heartbeatIntervalMs }
       this.#calls.call({ ...call, codesOf: ({ errorCode: code }) => [code] }, (_failure, response) => {
-        // The member has joined again meanwhile, or left.
+        // The member has rejoined or left since it sent the heartbeat.
         if (this.#state !== 'inside' || this.#generation !== generation || this.#heartbeat !== undefined) return
         if (response !== undefined) this.#noteCode(response.errorCode, generation)
         if (this.#state === 'inside') this.#beat()
@@ -300,7 +303,10 @@ export class ClassicMembership implements Membership {
     this.#heartbeat = undefined
   }
 
-  /** The group does not know the member: it joins as a new one, at once where it has nothing that could be another's. */
+  /**
+   * The group has rejected the member. It rejoins at once if it owns no partitions, and otherwise reports them as lost
+   * first.
+   */
   #forgotten(code: number): JoinStep {
     this.#forgetMemberId(code)
     this.#isFenced = code === errorCode.FENCED_INSTANCE_ID
@@ -319,13 +325,13 @@ export class ClassicMembership implements Membership {
     this.#isLost = true
   }
 
-  /** A leader sees to it that partitions which were added since are read. */
+  /** Whether a topic has more partitions than were assigned. The leader must then start a rebalance. */
   #hasTopicGrown(): boolean {
     const { metadata } = this.#services
     return [...this.#counts].some(([topic, count]) => (metadata.topic(topic)?.partitions.length ?? 0) > count)
   }
 
   #refused(code: number, detail: string | null = null): Failure {
-    return failureOfCode(code, `a consumer wanted to join the group ${this.#settings.groupId}`, detail)
+    return failureOfCode(code, `joining the group ${this.#settings.groupId}`, detail)
   }
 }

@@ -1,4 +1,4 @@
-/** The committed offsets of a group: committing them, and asking for them. Source: KIP-447 for stable offsets. */
+/** Commits and fetches the offsets of a group. Fetches ask for stable offsets (KIP-447). */
 
 import { apis } from '../../protocol/apis.ts'
 import { errorCode } from '../../protocol/errors.ts'
@@ -10,13 +10,13 @@ import type { CoordinatorCalls } from './coordinator-calls.ts'
 
 /** The offset of the next record to process. */
 export interface CommittedOffset extends EndOffset {
-  /** What the application stored with it; absent where that is nothing. */
+  /** The text that the application stored with the offset. Absent if it is empty. */
   readonly metadata?: string
-  /** Leader epoch of the record before it (KIP-320). Members commit and use it themselves. */
+  /** The leader epoch of the preceding record (KIP-320). Group members commit and use it automatically. */
   readonly leaderEpoch?: number
 }
 
-/** As who is committed; a group without members has neither id nor generation. */
+/** The identity under which offsets are committed. A client outside the group has no member id and no generation. */
 export interface Committer {
   readonly groupId: string
   readonly memberId: string
@@ -24,11 +24,11 @@ export interface Committer {
   readonly groupInstanceId: string | null
 }
 
-/** Versions after these name topics by their ids. */
+/** Later versions name topics by id. */
 const VERSION_MAX = 9
 const NO_EPOCH = -1
 
-/** Commits offsets, all at once; `done` also gets the first code that is not NONE, for it tells of the member. */
+/** Commits the offsets in one request. `done` also receives the first error code, which may concern the membership. */
 export function commitOffsets(
   calls: CoordinatorCalls,
   { generation, ...who }: Committer,
@@ -61,7 +61,10 @@ export function commitOffsets(
   })
 }
 
-/** The committed offsets of these partitions or of all, those without one left out. Waits for transactions that hold some. */
+/**
+ * Fetches the offsets of these partitions, or all offsets. Partitions without one are omitted. It waits for open
+ * transactions.
+ */
 export function fetchOffsets(
   calls: CoordinatorCalls,
   groupId: string,
@@ -84,7 +87,7 @@ export function fetchOffsets(
   calls.call(call, (failure, response) => {
     if (response === undefined) return done(failure!)
     const code = codesOf(response).find((one) => one !== errorCode.NONE)
-    if (code !== undefined) return done(failureOfCode(code, `the offsets of the group ${groupId} were asked for`, null))
+    if (code !== undefined) return done(failureOfCode(code, `fetching the offsets of the group ${groupId}`, null))
     const value = groupIn(response).topics.flatMap(({ name, partitions: answers }) =>
       answers
         .filter(({ committedOffset }) => committedOffset >= 0)

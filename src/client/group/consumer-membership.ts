@@ -1,13 +1,14 @@
 /**
- * One member of a group of the new protocol (KIP-848): it says what it reads and has, and its coordinator tells it what is its own.
+ * Membership in a consumer group (KIP-848). The member reports its subscription and partitions, and the coordinator
+ * sends its assignment.
  *
- * States: *outside* → *joining* (a heartbeat with epoch 0) → *inside*. There is one kind of request, and one of them at a time: by a timer,
- * as often as the broker wants it, and at once where the member has given something up, for others wait for that. An answer brings the
- * member's epoch, and what it is to have where that has changed. Only what the member does not read any longer, and says so, is given
- * to others.
+ * States: *outside* → *joining* (a heartbeat with epoch 0) → *inside*. One heartbeat is in flight at a time. Heartbeats
+ * are sent at the broker's interval, and at once after a revocation, because other members wait for it. A response has
+ * the member's epoch, and its assignment if that has changed. A partition is reassigned only after the member has
+ * reported that it revoked it.
  *
- * A broker that does not answer may have done what was asked: who asks again says everything, so that the member is known in its
- * epoch before. Source: KIP-848, KIP-1082 (members make their ids).
+ * A request without a response may still have been processed. A retry therefore sends all fields, so that the
+ * coordinator accepts the previous epoch. Source: KIP-848, KIP-1082 (members generate their ids).
  */
 
 import { apis } from '../../protocol/apis.ts'
@@ -24,18 +25,18 @@ import { type Failure, failureOfCode } from '../outcomes.ts'
 import type { Services } from '../services.ts'
 import type { CoordinatorCalls } from './coordinator-calls.ts'
 import type { GroupSettings } from './group-options.ts'
-import { byTopic } from './members-words.ts'
+import { byTopic } from './member-metadata.ts'
 import type { Joined, Membership } from './membership.ts'
 
 const JOINING_EPOCH = 0
 const LEAVING_EPOCH = -1
-/** A static member means to come back, and keeps its partitions until its session is over. */
+/** A static member intends to return, and keeps its partitions until its session expires. */
 const AWAY_EPOCH = -2
 const OUTSIDE = -1
-/** Until the broker has said how often it wants to hear of the member, in milliseconds: its default. */
+/** The broker's default heartbeat interval, used until the first response. */
 const FIRST_INTERVAL_MS = 5000
 
-/** After these the member is unknown to the group as it is, and joins anew. */
+/** After these errors the member has lost its partitions, and must rejoin. */
 const outsideCodes: ReadonlySet<number> = new Set([
   ...[errorCode.UNKNOWN_MEMBER_ID, errorCode.FENCED_MEMBER_EPOCH, errorCode.FENCED_INSTANCE_ID],
   errorCode.GROUP_ID_NOT_FOUND,
@@ -43,7 +44,7 @@ const outsideCodes: ReadonlySet<number> = new Set([
 
 type Assigned = NonNullable<ConsumerGroupHeartbeatResponse['assignment']>['topicPartitions']
 
-/** See the head of this file. */
+/** Implements `Membership` with ConsumerGroupHeartbeat. */
 export class ConsumerMembership implements Membership {
   readonly isCooperative = true
   readonly #services: Services
@@ -53,34 +54,37 @@ export class ConsumerMembership implements Membership {
   readonly #memberId: Uuid
   #state: 'outside' | 'joining' | 'inside' = 'outside'
   #epoch = OUTSIDE
-  /** In which it has joined. */
+  /** The epoch in which it joined. */
   #firstEpoch = OUTSIDE
   #isLost = false
   #isFenced = false
   #mustJoin = false
-  /** What the group has for the member, as it last said. */
+  /** The last assignment from the coordinator. */
   #assigned: Assigned = []
-  /** The same as the caller was told last. */
-  #told: Assigned = []
-  /** Of the topics that it was given partitions of. */
+  /** The last assignment that `join` returned. */
+  #delivered: Assigned = []
+  /** The ids of the topics that were assigned. */
   readonly #ids = new Map<string, Uuid>()
   #owned: readonly TopicPartition[] = []
-  /** What the coordinator was told last, and has answered; undefined where that is not known. */
-  #said: readonly TopicPartition[] | undefined
-  /** It was told what to have since: the coordinator waits to hear what it has, though that may be the same. */
+  /** The partitions in the last heartbeat that got a response. Undefined if a later one may have been processed. */
+  #reported: readonly TopicPartition[] | undefined
+  /**
+   * Whether an assignment has arrived since. The coordinator then waits for the member's partitions, even if they are
+   * unchanged.
+   */
   #mustConfirm = false
   #intervalMs = FIRST_INTERVAL_MS
   #timer: Timer | undefined
   #isAsking = false
-  /** The heartbeat that is under way says what the member reads. */
-  #isSaying = false
-  /** The answer that is under way does not do. */
+  /** Whether the heartbeat in flight lists the member's partitions. */
+  #isReporting = false
+  /** Whether another heartbeat must follow the one in flight. */
   #mustAskAgain = false
-  /** They wait for the answer to a heartbeat that was sent since. */
+  /** Callers that wait for the response to the next heartbeat. */
   #waiting: ((failure: Failure | undefined) => void)[] = []
   #lastPollUs: number
 
-  /** `changed` is called when a heartbeat has told something: `mustJoin` or `isLost`. */
+  /** `changed` is called when a heartbeat response sets `mustJoin` or `isLost`. */
   constructor(services: Services, calls: CoordinatorCalls, settings: GroupSettings, changed: () => void) {
     this.#services = services
     this.#calls = calls
@@ -89,7 +93,7 @@ export class ConsumerMembership implements Membership {
     this.#memberId = uuidFromBytes(drawBytes(services.world.random, 16))
     this.#lastPollUs = services.world.clock.monotonicUs()
     for (const topic of settings.topics) services.metadata.want(topic)
-    // The broker matches the pattern; it tells ids, and this member needs names.
+    // The broker matches the pattern and returns topic ids, so the member needs the names of all topics.
     if (settings.pattern !== null) services.metadata.wantAll()
   }
 
@@ -97,9 +101,9 @@ export class ConsumerMembership implements Membership {
     return this.#state === 'outside' || (this.#state === 'inside' && this.#mustJoin)
   }
 
-  /** Who says what it reads has given back the rest, though it may have been given that a moment ago. */
+  /** A heartbeat that lists partitions revokes all others, even those that were assigned a moment ago. */
   get isOutdated(): boolean {
-    return this.#assigned !== this.#told || (this.#isAsking && this.#isSaying)
+    return this.#assigned !== this.#delivered || (this.#isAsking && this.#isReporting)
   }
 
   get isLost(): boolean {
@@ -134,7 +138,7 @@ export class ConsumerMembership implements Membership {
     this.#askNow((failure) => {
       if (this.#isLost) return done('lost')
       this.#mustJoin = failure !== undefined
-      if (failure === undefined) return this.#tellAssigned(done)
+      if (failure === undefined) return this.#deliverAssignment(done)
       if (this.#state === 'joining') this.#state = 'outside'
       done(failure)
     })
@@ -147,7 +151,7 @@ export class ConsumerMembership implements Membership {
   committed(code: number, generation: number, done: (mayRepeat: boolean) => void): void {
     if (this.#state === 'inside' && generation === this.#epoch && outsideCodes.has(code)) this.#lose(code)
     if (code !== errorCode.STALE_MEMBER_EPOCH || this.#state !== 'inside') return done(false)
-    // A new epoch takes nothing from a member that it has not given up, unless it has joined anew.
+    // A new epoch takes no partition that the member has not revoked, unless the member has rejoined.
     const hasGoneOn = (): boolean => generation >= this.#firstEpoch && generation < this.#epoch
     if (generation !== this.#epoch) return done(hasGoneOn())
     this.#askNow(() => done(hasGoneOn()))
@@ -162,10 +166,10 @@ export class ConsumerMembership implements Membership {
     const wasOutside = this.#state === 'outside'
     this.close()
     if (wasOutside) done()
-    else this.#sayGoodbye(done)
+    else this.#sendLeave(done)
   }
 
-  #sayGoodbye(done: () => void): void {
+  #sendLeave(done: () => void): void {
     const { groupId, groupInstanceId: instanceId } = this.#settings
     const memberEpoch = instanceId === null ? LEAVING_EPOCH : AWAY_EPOCH
     const body = { groupId, memberId: this.#memberId, memberEpoch, instanceId }
@@ -173,7 +177,7 @@ export class ConsumerMembership implements Membership {
     this.#calls.call(call, () => done())
   }
 
-  /** Sends a heartbeat, behind the one that is under way; `done` hears of its answer. */
+  /** Sends a heartbeat, after the one in flight if there is one, and calls `done` with its outcome. */
   #askNow(done: (failure: Failure | undefined) => void): void {
     this.#waiting.push(done)
     if (this.#isAsking) this.#mustAskAgain = true
@@ -190,24 +194,24 @@ export class ConsumerMembership implements Membership {
     let owned = this.#owned
     let isFirst = true
     const body = (): ConsumerGroupHeartbeatRequestInput => {
-      const saysAll = !isFirst || this.#said === undefined
+      const isFull = !isFirst || this.#reported === undefined
       isFirst = false
       owned = this.#owned
-      const heartbeat = this.#heartbeat(epoch, saysAll)
-      this.#isSaying = heartbeat.topicPartitions !== undefined
+      const heartbeat = this.#heartbeat(epoch, isFull)
+      this.#isReporting = heartbeat.topicPartitions !== undefined
       return heartbeat
     }
     const call = { api: apis.consumerGroupHeartbeat, body, timeoutMs: this.#services.settings.defaultApiTimeoutMs }
     this.#calls.call({ ...call, codesOf: ({ errorCode: code }) => [code] }, (failure, response) => {
       this.#isAsking = false
-      // The member was closed meanwhile, or has lost its place.
+      // The response is ignored if the member was closed or removed since the request.
       const isMeant = this.#state !== 'outside' && this.#epoch === epoch
       let problem = failure
-      if (isMeant && response === undefined) this.#said = undefined
+      if (isMeant && response === undefined) this.#reported = undefined
       if (isMeant && response !== undefined) {
-        this.#said = owned
+        this.#reported = owned
         this.#mustConfirm = false
-        problem = this.#hear(response)
+        problem = this.#onResponse(response)
       }
       for (const done of waiting) done(problem)
       this.#goOn()
@@ -229,32 +233,33 @@ export class ConsumerMembership implements Membership {
     this.#changed()
   }
 
-  /** What has not changed need not be said; who joins, and who was not answered, says everything. */
-  #heartbeat(epoch: number, saysAll: boolean): ConsumerGroupHeartbeatRequestInput {
+  /** Unchanged fields are omitted, except when joining and after a request without a response. */
+  #heartbeat(epoch: number, isFull: boolean): ConsumerGroupHeartbeatRequestInput {
     const { groupId, groupInstanceId: instanceId, topics, pattern, remoteAssignor, maxPollIntervalMs } = this.#settings
     const isJoining = epoch === OUTSIDE
     const memberEpoch = isJoining ? JOINING_EPOCH : epoch
     const who = { groupId, memberId: this.#memberId, memberEpoch, instanceId }
     const topicPartitions = isJoining ? [] : this.#byId(this.#owned)
-    if (!saysAll && !isJoining) {
-      const isKnown = this.#owned === this.#said && !this.#mustConfirm
+    if (!isFull && !isJoining) {
+      const isKnown = this.#owned === this.#reported && !this.#mustConfirm
       return isKnown ? who : { ...who, topicPartitions }
     }
     const reads = { subscribedTopicNames: topics, subscribedTopicRegex: pattern, serverAssignor: remoteAssignor }
     return { ...who, ...reads, rebalanceTimeoutMs: maxPollIntervalMs, topicPartitions }
   }
 
-  /** Takes in an answer; gives what is wrong with the member. */
-  #hear(response: ConsumerGroupHeartbeatResponse): Failure | undefined {
+  /** Applies a response. Returns the failure if it has an error. */
+  #onResponse(response: ConsumerGroupHeartbeatResponse): Failure | undefined {
     const { errorCode: code, errorMessage, memberEpoch, heartbeatIntervalMs, assignment } = response
     if (code !== errorCode.NONE) {
       if (this.#state === 'inside' && outsideCodes.has(code)) {
         this.#lose(code)
         this.#changed()
       }
-      // The name may be this member's own, by an attempt that was not answered: the next one can have it then.
-      if (code === errorCode.UNRELEASED_INSTANCE_ID) this.#sayGoodbye(() => undefined)
-      return failureOfCode(code, `a consumer is in the group ${this.#settings.groupId}, or joins it`, errorMessage)
+      // An attempt without a response may have taken the instance id for this member. Leaving releases it for the next
+      // attempt.
+      if (code === errorCode.UNRELEASED_INSTANCE_ID) this.#sendLeave(() => undefined)
+      return failureOfCode(code, `sending a heartbeat to the group ${this.#settings.groupId}`, errorMessage)
     }
     if (this.#state === 'joining') this.#firstEpoch = memberEpoch
     this.#state = 'inside'
@@ -269,8 +274,8 @@ export class ConsumerMembership implements Membership {
     return undefined
   }
 
-  /** Tells the caller what the group has for it; of topics that are not known yet it hears later. */
-  #tellAssigned(done: (joined: Joined) => void): void {
+  /** Returns the assignment to the caller. Topics whose names are still unknown follow in a later `join`. */
+  #deliverAssignment(done: (joined: Joined) => void): void {
     const { refresher } = this.#services
     if (this.#assigned.every(({ topicId }) => this.#nameOf(topicId) !== undefined)) return done(this.#named())
     refresher.refresh(() => {
@@ -280,7 +285,7 @@ export class ConsumerMembership implements Membership {
   }
 
   #named(): Joined {
-    this.#told = this.#assigned
+    this.#delivered = this.#assigned
     const value = this.#assigned.flatMap(({ topicId, partitions }) => {
       const topic = this.#nameOf(topicId)
       if (topic === undefined || this.#isExcluded(topic)) return []
@@ -314,7 +319,7 @@ export class ConsumerMembership implements Membership {
   #lose(code: number): void {
     this.close()
     this.#epoch = OUTSIDE
-    this.#said = undefined
+    this.#reported = undefined
     this.#isLost = true
     this.#isFenced = code === errorCode.FENCED_INSTANCE_ID
   }

@@ -1,6 +1,6 @@
 /**
- * Requests to the coordinator of one group, wherever it is: it is looked up before the first request, and again before each
- * further attempt of one, for who answered badly or not at all may be the coordinator no longer.
+ * Sends requests to the coordinator of one group. The coordinator is looked up before the first request and again
+ * before each retry, because a broker that failed may no longer be the coordinator.
  */
 
 import { apis } from '../../protocol/apis.ts'
@@ -10,12 +10,12 @@ import type { Decoded, Message } from '../../protocol/schema.ts'
 import { type ApiCall, type ApiCallDone, callApi } from '../api-call.ts'
 import type { Services } from '../services.ts'
 
-/** Another coordinator, or the same one a moment later, may answer otherwise. */
+/** Errors that a retry may resolve. */
 const passing: ReadonlySet<number> = new Set([
   errorCode.COORDINATOR_LOAD_IN_PROGRESS,
   errorCode.COORDINATOR_NOT_AVAILABLE,
   errorCode.NOT_COORDINATOR,
-  // A transaction that has committed offsets is still open.
+  // A transaction with offsets is still open.
   errorCode.UNSTABLE_OFFSET_COMMIT,
 ])
 
@@ -23,11 +23,11 @@ type CoordinatorCall<Request extends Message, Response extends Message> = Omit<
   ApiCall<Request, Response>,
   'pickNode' | 'findNode' | 'isFinal'
 > & {
-  /** Codes that the answer carries for all it is about. */
+  /** All error codes in the response. */
   readonly codesOf: (response: Decoded<Response>) => readonly number[]
 }
 
-/** See the head of this file. */
+/** The requests of one group, and its coordinator as last found. */
 export class CoordinatorCalls {
   readonly #services: Services
   readonly #groupId: string
@@ -38,7 +38,7 @@ export class CoordinatorCalls {
     this.#groupId = groupId
   }
 
-  /** Makes a call; `done` is called once, never within this call. */
+  /** `done` is called once, and never synchronously. */
   call<Request extends Message, Response extends Message>(
     { codesOf, ...call }: CoordinatorCall<Request, Response>,
     done: ApiCallDone<Response>,
@@ -62,10 +62,9 @@ export class CoordinatorCalls {
       (version) => (version >= 4 ? byKeys : { key: this.#groupId }),
       {},
       (error, response) => {
-        if (response === undefined) return found(error?.message ?? 'no broker tells who coordinates the group')
+        if (response === undefined) return found(error?.message ?? 'no broker responded to FindCoordinator')
         const { errorCode: code, nodeId, host, port } = coordinatorIn(response)
-        if (code !== errorCode.NONE)
-          return found(`the broker that was asked for the coordinator said ${errorName(code)}`)
+        if (code !== errorCode.NONE) return found(`FindCoordinator failed with ${errorName(code)}`)
         metadata.learnNode({ nodeId, host, port })
         this.#node = nodeId
         found(undefined)

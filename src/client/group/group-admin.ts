@@ -1,4 +1,4 @@
-/** Consumer groups as administrators see them: which there are, who is in them, what they have committed; deleting them. */
+/** Admin calls for consumer groups: listing, describing and deleting them, and reading and setting their offsets. */
 
 import { apis } from '../../protocol/apis.ts'
 import { errorCode } from '../../protocol/errors.ts'
@@ -12,34 +12,34 @@ import { type Failure, failureOfCode, type Outcome } from '../outcomes.ts'
 import type { Services } from '../services.ts'
 import { type CommittedOffset, commitOffsets, fetchOffsets } from './committed-offsets.ts'
 import { CoordinatorCalls } from './coordinator-calls.ts'
-import { partitionsIn } from './members-words.ts'
+import { partitionsIn } from './member-metadata.ts'
 
-/** The state of a group that is not there. */
+/** The state of a group that does not exist. */
 const DEAD = 'Dead'
 
-/** A group as the list of its coordinator has it. */
+/** A group as ListGroups returns it. */
 export interface GroupListing {
   readonly groupId: string
-  /** `Stable`, `Empty`, …; empty where the broker does not tell. */
+  /** `Stable`, `Empty`, … An empty string if the broker does not report it. */
   readonly state: string
 }
 
 export interface GroupDescription extends GroupListing {
-  /** How partitions are shared out, as its members call it; empty while that is open. */
+  /** The name of the assignor. An empty string until one is chosen. */
   readonly assignor: string
   readonly members: readonly GroupMember[]
 }
 
 export interface GroupMember {
   readonly memberId: string
-  /** Of a static member. */
+  /** The instance id of a static member. */
   readonly instanceId: string | null
   readonly clientId: string
   readonly clientHost: string
   readonly partitions: readonly TopicPartition[]
 }
 
-/** All groups, by name; fails where one of the brokers does not tell its own. */
+/** All groups, sorted by name. Fails if any broker does not return its groups. */
 export function listGroups(services: Services): Promise<Outcome<readonly GroupListing[]>> {
   const { world, refresher, metadata, settings } = services
   return promised(world.promises, (done) => {
@@ -51,7 +51,7 @@ export function listGroups(services: Services): Promise<Outcome<readonly GroupLi
       const answered = (failure: Failure | undefined, response: ListGroupsResponse | undefined): void => {
         failed ??= failure
         if (response !== undefined && response.errorCode !== errorCode.NONE) {
-          failed ??= failureOfCode(response.errorCode, 'the groups were asked for', null)
+          failed ??= failureOfCode(response.errorCode, 'listing the groups', null)
         }
         for (const { groupId, groupState } of response?.groups ?? []) found.set(groupId, { groupId, state: groupState })
         if (--waiting > 0) return
@@ -61,14 +61,14 @@ export function listGroups(services: Services): Promise<Outcome<readonly GroupLi
       const isFinal = ({ errorCode: code }: ListGroupsResponse): boolean =>
         code !== errorCode.COORDINATOR_LOAD_IN_PROGRESS
       const call = { api: apis.listGroups, body: {}, isFinal, timeoutMs: settings.defaultApiTimeoutMs }
-      // Without a broker that answers, one is asked all the same: it tells why not.
+      // If no broker is known, a request is sent anyway, so that its failure gives the reason.
       if (nodes.length === 0) waiting = nodes.push(services.connections.pickNode())
       for (const node of nodes) callApi(services, { ...call, pickNode: () => node }, answered)
     })
   })
 }
 
-/** Who is in a group; one that is not there has the state `Dead` and nobody in it, as in Kafka. */
+/** Describes a group. As in Kafka, one that does not exist has the state `Dead` and no members. */
 export function describeGroup(services: Services, groupId: string): Promise<Outcome<GroupDescription>> {
   const { world, settings } = services
   const codesOf = ({ groups }: DescribeGroupsResponse): readonly number[] => groups.map((group) => group.errorCode)
@@ -94,14 +94,14 @@ export function describeGroup(services: Services, groupId: string): Promise<Outc
         partitions: partitionsIn(member.memberAssignment) ?? [],
       }))
       const value = { groupId, state, assignor, members }
-      // A group of the new protocol is dead to who asks for a classic one.
+      // DescribeGroups reports a consumer group (KIP-848) as dead.
       if (state !== DEAD) return done(undefined, { kind: 'ok', value })
       describeNewGroup(services, groupId, (found) => done(undefined, found ?? { kind: 'ok', value }))
     })
   })
 }
 
-/** A group of the new protocol (KIP-848); undefined where there is none, or the broker knows none. */
+/** Describes a consumer group (KIP-848). Gives undefined if there is none, or the broker does not support them. */
 function describeNewGroup(
   services: Services,
   groupId: string,
@@ -114,7 +114,7 @@ function describeNewGroup(
     codesOf: ({ groups }: ConsumerGroupDescribeResponse) => groups.map((group) => group.errorCode),
   }
   new CoordinatorCalls(services, groupId).call(call, (failure, response) => {
-    // No answer does not mean that there is no group.
+    // A missing response does not mean that the group does not exist.
     if (failure !== undefined && failure.error !== 'UNSUPPORTED_VERSION') return done(failure)
     const group = response?.groups[0]
     if (group?.errorCode !== errorCode.NONE) return done(undefined)
@@ -132,7 +132,7 @@ function describeNewGroup(
   })
 }
 
-/** Everything that a group has committed. */
+/** All committed offsets of a group. */
 export function committedOffsets(services: Services, groupId: string): Promise<Outcome<readonly CommittedOffset[]>> {
   const { world, settings } = services
   return promised(world.promises, (done) => {
@@ -141,7 +141,7 @@ export function committedOffsets(services: Services, groupId: string): Promise<O
   })
 }
 
-/** Sets offsets of a group that has no members; with members it is refused. */
+/** Sets offsets of a group. The broker refuses this if the group has members. */
 export function setCommittedOffsets(
   services: Services,
   groupId: string,
@@ -155,7 +155,7 @@ export function setCommittedOffsets(
   })
 }
 
-/** Deletes a group that has no members, with all it has committed. */
+/** Deletes an empty group with all its offsets. */
 export function deleteGroup(services: Services, groupId: string): Promise<Outcome<undefined>> {
   const { world, settings } = services
   const call = {

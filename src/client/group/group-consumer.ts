@@ -1,14 +1,15 @@
 /**
- * A consumer that shares topics with the other members of its group: `poll` gives records, and tells what the group does.
+ * A consumer that shares topics with the other members of its group. `poll` returns records or one of these events:
  *
- * - `assigned`: these partitions are this member's from now on, and read from their committed offsets.
- * - `revoking`: these are given up when `poll` is called next. Who commits what was processed before that repeats nothing.
- * - `lost`: these were taken away, for the group did not hear of this member in time; others may have them by now.
+ * - `assigned`: the member now owns these partitions, and reads them from their committed offsets.
+ * - `revoking`: the next `poll` gives up these partitions. Commit before it, and no record is processed twice.
+ * - `lost`: the group removed this member, for example because its session expired. Other members may already own these
+ *   partitions.
  *
- * A member that another one with its `groupInstanceId` has replaced fails with FENCED_INSTANCE_ID from then on.
+ * If another member joins with the same `groupInstanceId`, every later poll fails with FENCED_INSTANCE_ID.
  *
- * Offsets are committed by `commit` alone, and joining happens within `poll`: a member that stops to poll has its partitions
- * taken over. Who passes over everything but records gets each record at least once.
+ * Only `commit` commits offsets, and only `poll` joins the group, so a member that stops polling loses its partitions.
+ * An application that ignores the events still gets each record at least once.
  */
 
 import { errorCode } from '../../protocol/errors.ts'
@@ -27,7 +28,7 @@ export type GroupPollOutcome =
   | PollOutcome
   | { readonly kind: 'assigned' | 'revoking' | 'lost'; readonly partitions: readonly TopicPartition[] }
 
-/** What a join has brought, until the caller knows. */
+/** The result of a join that `poll` has not reported yet. */
 interface News {
   readonly dropped: readonly TopicPartition[]
   readonly added: readonly Assignment[]
@@ -35,16 +36,16 @@ interface News {
 
 const POLL_PART_MS_MAX = 5000
 
-/** See the head of this file. */
+/** A member of a consumer group, with either protocol. */
 export class GroupConsumer {
-  /** Connections of their own, so that no fetch that waits for records holds up a heartbeat. */
+  /** The group has its own connections, so that a waiting fetch does not delay a heartbeat. */
   readonly #services: Services
   readonly #settings: GroupSettings
   readonly #consumer: Consumer
   readonly #calls: CoordinatorCalls
   readonly #membership: Membership
   #owned: readonly TopicPartition[] = []
-  /** Told as `revoking` by the last poll. */
+  /** The partitions that the last poll reported as `revoking`. */
   #revoking: readonly TopicPartition[] = []
   #news: News | undefined
   #problem: Failure | undefined
@@ -53,7 +54,7 @@ export class GroupConsumer {
   #wake: (() => void) | undefined
   #isClosed = false
 
-  /** `services` are for the group alone; the consumer has others. */
+  /** `services` are used only for the group. The consumer has its own. */
   constructor(services: Services, consumer: Consumer, options: GroupConsumerOptions) {
     this.#services = services
     this.#consumer = consumer
@@ -68,12 +69,12 @@ export class GroupConsumer {
     return this.#owned
   }
 
-  /** Offset of the next record of an own partition; undefined while it is still to be looked up. */
+  /** The offset of the next record of an assigned partition. Undefined until it has been looked up. */
   position(topic: string, partition: number): number | undefined {
     return this.#consumer.position(topic, partition)
   }
 
-  /** The generation of the group that this member was last told of; −1 while it is in none. */
+  /** The member's current generation or epoch, or −1 if it is not in the group. */
   get generation(): number {
     return this.#membership.identity.generation
   }
@@ -83,7 +84,10 @@ export class GroupConsumer {
     return this.#isClosed
   }
 
-  /** The next records, or what the group does; no records where there was nothing in time. One poll at a time. */
+  /**
+   * Returns the next records or a group event, or no records if nothing arrives in time. Only one poll may run at a
+   * time.
+   */
   async poll(maxWaitMs: number): Promise<GroupPollOutcome> {
     const { clock } = this.#services.world
     const deadlineUs = clock.monotonicUs() + maxWaitMs * 1000
@@ -94,8 +98,8 @@ export class GroupConsumer {
     for (;;) {
       // This is how the group leader learns that a topic has more partitions.
       this.#services.refresher.refreshIfOld(clock.monotonicUs())
-      const told = this.#followGroup()
-      if (told !== undefined) return told
+      const event = this.#followGroup()
+      if (event !== undefined) return event
       const waitMs = Math.min(partMs, Math.max(0, Math.ceil((deadlineUs - clock.monotonicUs()) / 1000)))
       // Without partitions there is nothing to read, and the poll waits for the group.
       const outcome = this.#owned.length > 0 ? await this.#consumer.poll(waitMs) : await this.#wait(waitMs)
@@ -105,7 +109,7 @@ export class GroupConsumer {
     }
   }
 
-  /** Commits these offsets, or where the member stands in all its partitions. */
+  /** Commits these offsets. The default is the member's position in each of its partitions. */
   commit(offsets: readonly CommittedOffset[] = this.#positions()): Promise<Outcome<readonly CommittedOffset[]>> {
     return promised(this.#services.world.promises, (done) => {
       if (this.#isClosed) return done(undefined, closedFailure())
@@ -130,7 +134,7 @@ export class GroupConsumer {
     })
   }
 
-  /** Closes the consumer without a word to the group, which takes its partitions back when its session is over. */
+  /** Closes the consumer without leaving the group, which reassigns its partitions when its session expires. */
   close(): void {
     if (this.#isClosed) return
     this.#isClosed = true
@@ -157,7 +161,7 @@ export class GroupConsumer {
     })
   }
 
-  /** Does what the group asks for, as far as it can be done now; gives what the caller must know first. */
+  /** Advances the rebalance as far as possible. Returns an event if the caller must see one first. */
   #followGroup(): GroupPollOutcome | undefined {
     if (this.#isClosed) return closedFailure()
     const problem = this.#problem
@@ -191,7 +195,7 @@ export class GroupConsumer {
     return { kind: 'revoking', partitions }
   }
 
-  /** Another member waits for what was kept until now: the group shares it out when this one joins once more. */
+  /** Gives up the revoked partitions and rejoins, so that the group can assign them to the member that waits for them. */
   #giveUpRevoked(): void {
     const revoked = this.#revoking
     this.#revoking = []
@@ -212,7 +216,10 @@ export class GroupConsumer {
     return { kind: 'assigned', partitions }
   }
 
-  /** Has the consumer read what is owned, the added partitions from where they say, the others on from where it stands. */
+  /**
+   * Assigns the owned partitions to the consumer. Added ones start at their given offsets, and the others keep their
+   * positions.
+   */
   #read(added: readonly Assignment[]): void {
     this.#membership.reads(this.#owned)
     const addedByKey = byKey(added)
@@ -248,14 +255,14 @@ export class GroupConsumer {
           }
           return ended(undefined)
         }
-        // It is a member all the same, and has to be told what it reads once more.
+        // The join succeeded but the offsets are unknown, so the member needs its assignment again.
         this.#membership.joinAgain()
         ended(committed)
       })
     })
   }
 
-  /** Where the member stands in each of its partitions, as far as that is known. */
+  /** The known positions of the member's partitions. */
   #positions(): readonly CommittedOffset[] {
     return this.#owned.flatMap(({ topic, partition }) => {
       const offset = this.#consumer.position(topic, partition)
@@ -263,7 +270,7 @@ export class GroupConsumer {
     })
   }
 
-  /** Waits until the group has something to tell, at most so long. */
+  /** Waits for a group event, for at most `maxWaitMs`. */
   #wait(maxWaitMs: number): Promise<PollOutcome> {
     const { world } = this.#services
     return promised(world.promises, (done) => {
@@ -300,13 +307,14 @@ function resumedAt(at: CommittedOffset | undefined): Assignment | undefined {
   return at && { topic: at.topic, partition: at.partition, from: at.offset, leaderEpoch: at.leaderEpoch ?? -1 }
 }
 
-/** Without an id it would be taken for somebody who commits on behalf of the whole group. */
+/** A commit without a member id would count as one from an administrator. */
 function notMemberFailure(): Failure {
-  const message = 'this consumer is no member of its group now, and others may have its partitions; poll to join again'
+  const message =
+    'this consumer is not a member of its group now, and others may have its partitions; poll to join again'
   return clientFailure('definite', 'NOT_A_MEMBER', message)
 }
 
-/** Coming back would take the place of the other, which would do the same. */
+/** The member does not rejoin, because the two instances would keep fencing each other. */
 function fencedFailure({ groupId, groupInstanceId }: GroupSettings): Failure {
   const context = `another member of the group ${groupId} has joined as ${groupInstanceId}`
   return failureOfCode(errorCode.FENCED_INSTANCE_ID, context, 'one of the two must be closed')

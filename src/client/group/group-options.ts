@@ -1,4 +1,4 @@
-/** Settings of a member of a consumer group, with their defaults. Names are Kafka's, in camel case. */
+/** The options of a group consumer, with their defaults. The names are Kafka's, in camel case. */
 
 import { assert } from '../../world/assert.ts'
 import type { ConsumerOptions } from '../options.ts'
@@ -8,41 +8,47 @@ export type GroupProtocol = 'classic' | 'consumer'
 
 export interface GroupConsumerOptions extends ConsumerOptions {
   readonly groupId: string
-  /** What the group reads; members of one group may read different topics. At least one, or a pattern. */
+  /** The topics to subscribe to. Members of a group may subscribe to different ones. Required unless there is a pattern. */
   readonly topics?: readonly string[]
   /**
-   * Besides, it reads every topic whose whole name matches this, in RE2's syntax, also those that are created later: in the classic protocol after
-   * `metadataMaxAgeMs` at the latest, else when the broker has looked. Default: none. Since 0.1.
+   * Also subscribes to every topic whose whole name matches this pattern, in RE2 syntax, except internal topics. A new
+   * topic is found within `metadataMaxAgeMs` in the classic protocol, and at the broker's next refresh in the consumer
+   * protocol. Default: none. Since 0.1.
    */
   readonly pattern?: string
   /**
-   * `classic`: the members agree among themselves who reads what. `consumer`: the coordinator assigns, and only what moves is given up
-   * (KIP-848; Kafka 4.0 and newer). A running group changes over member by member. Default `classic`. Since 0.1.
+   * `classic`: the leader of the group assigns partitions. `consumer`: the coordinator assigns, and members revoke only
+   * the partitions that move (KIP-848; Kafka 4.0 and newer). A running group can switch one member at a time. Default
+   * `classic`. Since 0.1.
    */
   readonly protocol?: GroupProtocol
-  /** Names a member that keeps its partitions while it restarts (KIP-345). Default: none. Since 0.1. */
+  /** Makes the member static, so that it keeps its partitions across a restart (KIP-345). Default: none. Since 0.1. */
   readonly groupInstanceId?: string
   /**
-   * How partitions may be shared out, the preferred way first; the group takes one that all its members know. Partitions are
-   * kept during a rebalance only where every one of these allows it. Classic protocol only. Default `['range', 'cooperative-sticky']`. Since 0.1.
+   * The supported assignors in order of preference. The group picks one that all members support. The member keeps its
+   * partitions during a rebalance only if all of these are cooperative. Classic protocol only. Default
+   * `['range', 'cooperative-sticky']`. Since 0.1.
    */
   readonly assignors?: readonly AssignorName[]
-  /** How the coordinator shall assign: `uniform` or `range`. `consumer` protocol only. Default: as most members ask for. Since 0.1. */
+  /**
+   * The server-side assignor: `uniform` or `range`. Consumer protocol only. Default: the one that most members prefer.
+   * Since 0.1.
+   */
   readonly remoteAssignor?: string
   /**
-   * A member that is not heard of for so long is taken out of the group, in ms. Classic protocol only: in the other one the broker
-   * decides. Default 45000. Since 0.1.
+   * The member is removed if it sends no heartbeat for this long, in ms. Classic protocol only; in the consumer
+   * protocol the broker sets it. Default 45000. Since 0.1.
    */
   readonly sessionTimeoutMs?: number
-  /** How often the member makes itself heard, in ms. Classic protocol only, likewise. Default 3000. Since 0.1. */
+  /** The time between heartbeats, in ms. Classic protocol only. Default 3000. Since 0.1. */
   readonly heartbeatIntervalMs?: number
-  /** A member that does not poll for so long leaves the group, in ms. Default 300000. Since 0.1. */
+  /** The member leaves the group if this much time passes between two polls, in ms. Default 300000. Since 0.1. */
   readonly maxPollIntervalMs?: number
-  /** Where to begin in a partition without a committed offset. Default 'earliest' (Kafka: latest). Since 0.1. */
+  /** Where to start in a partition without a committed offset. Default 'earliest' (Kafka: latest). Since 0.1. */
   readonly startAt?: 'earliest' | 'latest'
 }
 
-/** What of the options concerns membership, with nothing left open. */
+/** The options that concern membership, with the defaults applied. */
 export interface GroupSettings {
   readonly groupId: string
   readonly topics: readonly string[]
@@ -57,14 +63,15 @@ export interface GroupSettings {
   readonly startAt: 'earliest' | 'latest'
 }
 
-/** What the coordinator decides in the other protocol. */
+/** Options that the coordinator controls in the consumer protocol. */
 const ofClassic = ['assignors', 'sessionTimeoutMs', 'heartbeatIntervalMs'] as const
 
-/** Fills in the defaults, and holds what must go together. */
+/** Applies the defaults and validates the options. */
 export function groupSettings(options: GroupConsumerOptions): GroupSettings {
   const { protocol = 'classic', remoteAssignor = null } = options
   const ofOther = protocol === 'classic' ? (['remoteAssignor'] as const) : ofClassic
-  for (const name of ofOther) assert(options[name] === undefined, `${name} is not for the ${protocol} protocol`)
+  for (const name of ofOther)
+    assert(options[name] === undefined, `${name} cannot be used with the ${protocol} protocol`)
   const {
     groupId,
     topics = [],
@@ -73,10 +80,10 @@ export function groupSettings(options: GroupConsumerOptions): GroupSettings {
     assignors = ['range', 'cooperative-sticky'],
   } = options
   const { sessionTimeoutMs = 45_000, heartbeatIntervalMs = 3000, maxPollIntervalMs = 300_000 } = options
-  assert(typeof groupId === 'string' && groupId !== '', 'a group has a name, `groupId`')
-  assert(topics.length > 0 || pattern !== null, 'a member reads at least one topic')
-  assert(assignors.length > 0, 'partitions are shared out in at least one way')
-  assert(heartbeatIntervalMs < sessionTimeoutMs, 'a member makes itself heard more often than it must')
+  assert(typeof groupId === 'string' && groupId !== '', '`groupId` must be a string that is not empty')
+  assert(topics.length > 0 || pattern !== null, 'a member needs at least one topic in `topics`, or a `pattern`')
+  assert(assignors.length > 0, '`assignors` must name at least one assignor')
+  assert(heartbeatIntervalMs < sessionTimeoutMs, '`heartbeatIntervalMs` must be less than `sessionTimeoutMs`')
   return {
     groupId,
     topics: [...new Set(topics)],

@@ -1,46 +1,55 @@
 /**
- * How a member stands to its group, whichever protocol it speaks: what `GroupConsumer` asks and tells.
+ * The interface between `GroupConsumer` and the two group protocols.
  *
- * Nothing is joined by itself: `join` is called by whoever polls, so that nobody takes partitions who does not read them. A member that is
- * not polled for `maxPollIntervalMs` leaves.
+ * A member never joins in the background. `poll` calls `join`, so only a member that is consuming gets partitions. A
+ * member that is not polled for `maxPollIntervalMs` leaves.
  */
 
 import type { TopicPartition } from '../consumer.ts'
 import type { Outcome } from '../outcomes.ts'
 
-/** What a member is to read; `lost`: the group does not know it any more, and others may have what it kept. */
+/** The member's assignment, or `lost` if the group has removed it and other members may own its partitions. */
 export type Joined = Outcome<readonly TopicPartition[]> | 'lost'
 
 export interface Membership {
-  /** Whether partitions are kept while the group shares them out anew. */
+  /** Whether the member keeps its partitions during a rebalance. */
   readonly isCooperative: boolean
-  /** Whether `join` is called for: the member is outside, or the group may have other partitions for it. */
+  /** Whether `join` must be called, because the member is not in the group or its assignment may have changed. */
   readonly mustJoin: boolean
-  /** Whether partitions that the last `join` gave, and that are not read yet, may be another's by now. */
+  /**
+   * Whether partitions that the last `join` returned, and that are not consumed yet, may already belong to another
+   * member.
+   */
   readonly isOutdated: boolean
-  /** Whether the member was thrown out since it last joined: what it had may be another's. */
+  /** Whether the member was removed since it last joined, so that other members may own its partitions. */
   readonly isLost: boolean
-  /** Whether another member has come with the same `groupInstanceId`: it has this one's place for good. KIP-345. */
+  /** Whether another member with the same `groupInstanceId` has permanently replaced this one. KIP-345. */
   readonly isFenced: boolean
-  /** Whether the group knows it, as far as it was told. */
+  /** Whether it is a member, as far as it knows. */
   readonly isMember: boolean
-  /** As who offsets are committed; the generation is −1 outside. */
+  /** The identity for offset commits. The generation is −1 outside the group. */
   readonly identity: { readonly memberId: string; readonly generation: number }
-  /** The caller is still there. */
+  /** Notes that the application is polling. */
   polled(): void
-  /** These are what the member reads from now on. */
+  /** Sets the partitions that the member consumes. */
   reads(partitions: readonly TopicPartition[]): void
-  /** Joins the group with what the member reads; gives what it is to read, or why it cannot be a member. Never within this call. */
+  /**
+   * Joins the group with the current partitions. `done` receives the assignment or the failure, and is never called
+   * synchronously.
+   */
   join(done: (joined: Joined) => void): void
-  /** The group shall look again at who has what: partitions were given up that others wait for, or could not be taken. */
+  /** Requests another join, because partitions were revoked for other members or the assigned ones could not be started. */
   joinAgain(): void
   /**
-   * A commit was answered with this code, NONE included, which tells of the member as it was in that generation. `done` hears whether it may
-   * be made once more, in the generation that the member is in by then.
+   * Applies the error code of a commit that was sent in this generation, including NONE. `done` learns whether the
+   * commit may be retried in the member's current generation.
    */
   committed(code: number, generation: number, done: (mayRepeat: boolean) => void): void
-  /** Ends without a word to the group. */
+  /** Stops without leaving the group. */
   close(): void
-  /** Leaves the group, so that others get its partitions at once; a static member keeps them for a while, for it comes back. */
+  /**
+   * Leaves the group, so that its partitions are reassigned at once. A static member keeps them until its session
+   * expires.
+   */
   leave(done: () => void): void
 }

@@ -1,6 +1,6 @@
 /**
- * Which topics a member of a classic group reads: those that it names, and those that match its pattern, as far as metadata tells. Internal
- * topics match none.
+ * The subscription of a classic member: the topics that it names, and the topics in the metadata that match its
+ * pattern. Internal topics never match.
  */
 
 import { assert } from '../../world/assert.ts'
@@ -14,7 +14,7 @@ export class TopicSelection {
   readonly #named: readonly string[]
   readonly #pattern: Pattern | undefined
   #names: readonly string[]
-  /** The topics among which was chosen last. */
+  /** The topic list that was last matched. */
   #listed: readonly string[] | undefined
 
   constructor({ metadata, world }: Services, { topics, pattern }: GroupSettings) {
@@ -23,17 +23,17 @@ export class TopicSelection {
     this.#names = topics
     if (pattern === null) return
     const compiled = world.patterns.compile(pattern)
-    assert(typeof compiled !== 'string', `a member reads by a pattern of RE2: ${compiled}`)
+    assert(typeof compiled !== 'string', `\`pattern\` must be a valid RE2 pattern: ${compiled}`)
     this.#pattern = compiled
     metadata.wantAll()
   }
 
-  /** Whether it takes metadata to know the names. */
+  /** Whether the names depend on the metadata. */
   get isByPattern(): boolean {
     return this.#pattern !== undefined
   }
 
-  /** Each once. The same list as before where nothing has changed. */
+  /** The distinct names. Returns the same array as long as they are unchanged. */
   get names(): readonly string[] {
     const { listed } = this.#metadata
     if (this.#pattern === undefined || listed === this.#listed) return this.#names

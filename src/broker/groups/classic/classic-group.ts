@@ -1,24 +1,26 @@
 /**
- * A classic group as its coordinator knows it: members choose a protocol, one of them assigns, the coordinator keeps time.
+ * The state of a classic group. The members choose a protocol, their leader assigns, and the coordinator enforces the
+ * timeouts.
  *
- * A step returns the next state of the group. It changes `members` and `expected` in place, because copying them would make a
- * rebalance quadratic, so the earlier state must not be used afterwards. The phases and their transitions:
+ * A step returns the next state of the group. It changes `members` and `expected` in place, because copying them would
+ * make a rebalance quadratic, so the earlier state must not be used afterwards. The phases and their transitions:
  *
  *     empty ─▶ preparing ─▶ completing ─▶ stable
  *       ▲       │  ▲  ▲         │           │
  *       └───────┘  │  └─────────┘           │
  *                  └────────────────────────┘
  *
- * In `preparing` JoinGroups wait for the others, in `completing` SyncGroups wait for the leader's assignment. What is on
- * record is the last assignment, or that nobody is left; who is joining lives in memory alone.
+ * In `preparing`, JoinGroup requests wait for the other members. In `completing`, SyncGroup requests wait for the
+ * leader's assignment. Only the last assignment, or the fact that the group is empty, is persisted. A rebalance in
+ * progress exists only in memory.
  */
 
 import { MemberTable } from './member-table.ts'
 
-/** The first members of a group come one by one: the rebalance is held back while they do. KIP-134. */
+/** The first rebalance of a group is delayed while new members keep arriving. KIP-134. */
 export interface InitialDelay {
   readonly delayMs: number
-  /** How much longer it may be held back after this delay. */
+  /** How much longer it may be delayed after this delay. */
   readonly remainingMs: number
   readonly hasNewMember: boolean
 }
@@ -26,7 +28,7 @@ export interface InitialDelay {
 export type Phase =
   | { readonly kind: 'empty' }
   | { readonly kind: 'preparing'; readonly initial: InitialDelay | undefined }
-  /** `isAssigning`: the leader's assignment is being written; a second one in the same generation is not taken. */
+  /** `isAssigning`: the leader's assignment is being written, and a second one for the generation is ignored. */
   | { readonly kind: 'completing'; readonly isAssigning: boolean }
   | { readonly kind: 'stable' }
 
@@ -35,18 +37,20 @@ export interface ClassicGroup {
   readonly generation: number
   /** `consumer`, `connect`, …; null before the first member. */
   readonly protocolType: string | null
-  /** What all members speak in this generation. */
+  /** The protocol that was chosen for this generation. */
   readonly protocol: string | null
   readonly leaderId: string | null
-  /** Since when the group is in its phase: wall time in ms; −1 where an old record does not say. */
+  /**
+   * The wall time at which the phase began. −1 if the record has none: it is old, or was written by a downgrade that
+   * needs a rebalance.
+   */
   readonly sinceMs: number
-  /** By id, in the order in which they came. */
   readonly members: MemberTable
-  /** Ids that were given out, and have not been joined with yet. KIP-394. */
+  /** Member ids that were handed out but have not been used to join yet. KIP-394. */
   readonly expected: Set<string>
 }
 
-/** A group that nobody has joined. */
+/** A group that has never had a member. */
 export function emptyGroup(nowMs: number): ClassicGroup {
   return {
     phase: { kind: 'empty' },
@@ -60,14 +64,14 @@ export function emptyGroup(nowMs: number): ClassicGroup {
   }
 }
 
-/** How long the slowest member may take to join: the time that a rebalance takes at most. */
+/** The longest rebalance timeout of any member, which bounds the duration of a rebalance. */
 export function rebalanceTimeoutMs({ members }: ClassicGroup): number {
   let longestMs = 0
   for (const member of members.values()) longestMs = Math.max(longestMs, member.rebalanceTimeoutMs)
   return longestMs
 }
 
-/** Whether nobody else is expected in the next generation. */
+/** Whether all members have joined and no member id is pending. */
 export function hasEverybodyJoined({ members, expected }: ClassicGroup): boolean {
   return expected.size === 0 && members.joined === members.size
 }

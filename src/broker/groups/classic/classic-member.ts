@@ -1,6 +1,6 @@
 /** A member of a classic group, as an immutable value. */
 
-/** What a member can speak, with what it has to say in it; for consumers the subscription. */
+/** A protocol that a member supports, with its metadata. For consumers, the metadata is the subscription. */
 export interface MemberProtocol {
   readonly name: string
   readonly metadata: Uint8Array
@@ -8,21 +8,21 @@ export interface MemberProtocol {
 
 export interface ClassicMember {
   readonly id: string
-  /** `group.instance.id` of a static member, which keeps its place while it restarts. KIP-345. */
+  /** The `group.instance.id` of a static member, which keeps its assignment across a restart. KIP-345. */
   readonly instanceId: string | null
   readonly clientId: string
   readonly clientHost: string
   readonly rebalanceTimeoutMs: number
   readonly sessionTimeoutMs: number
-  /** In the order in which the member prefers them. */
+  /** In order of preference. */
   readonly protocols: readonly MemberProtocol[]
-  /** Its part of what the leader has assigned last; empty before. */
+  /** Its part of the last assignment. Empty before the first. */
   readonly assignment: Uint8Array
-  /** Who waits for the answer to its JoinGroup, to its SyncGroup. */
+  /** The tokens of its pending JoinGroup and SyncGroup requests. */
   readonly joining: number | undefined
   readonly syncing: number | undefined
-  /** It has not completed a rebalance: it does not know its id, and sends no heartbeats. */
+  /** Whether it has yet to complete a rebalance. Until then it sends no heartbeats, and may not know its id. */
   readonly isNew: boolean
-  /** It was told of this generation, and has not asked for its assignment. */
+  /** Whether it has yet to send SyncGroup in this generation. */
   readonly owesSync: boolean
 }

@@ -1,4 +1,7 @@
-/** What consumers say in JoinGroup and are assigned in SyncGroup, where it can be read; undefined where it cannot. */
+/**
+ * Decodes the subscriptions and assignments of consumers. The functions return undefined for bytes that cannot be
+ * decoded.
+ */
 
 import {
   consumerProtocolAssignment,

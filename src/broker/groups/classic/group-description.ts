@@ -1,4 +1,4 @@
-/** A classic group as people see it: DescribeGroups, ListGroups, and which topics it reads. */
+/** Read-only views of a classic group: for DescribeGroups, for ListGroups, and of its subscribed topics. */
 
 import type { ClassicGroup, Phase } from './classic-group.ts'
 import { metadataOf } from './group-protocols.ts'
@@ -12,7 +12,7 @@ const stateNames: Readonly<Record<Phase['kind'], string>> = {
   stable: 'Stable',
 }
 
-/** The type of protocol whose members say which topics they read. */
+/** The protocol type whose metadata lists topics. */
 const CONSUMER = 'consumer'
 
 /** The group as ListGroups shows it. */
@@ -20,7 +20,10 @@ export function summarizeGroup({ phase, protocolType }: ClassicGroup) {
   return { groupState: stateNames[phase.kind], protocolType: protocolType ?? '' }
 }
 
-/** The group as DescribeGroups shows it: what members say in the chosen protocol only where they agree on one. */
+/**
+ * The group as DescribeGroups shows it. The protocol and the members' metadata are included only if the group is
+ * stable.
+ */
 export function describeGroup(group: ClassicGroup) {
   const { phase, protocol, members } = group
   const isStable = phase.kind === 'stable'
@@ -39,8 +42,8 @@ export function describeGroup(group: ClassicGroup) {
 }
 
 /**
- * Whether members read the topic, so that positions in it are in use. True too where the members are consumers, and what
- * they read cannot be told.
+ * Whether the group subscribes to the topic, so that its offsets are in use. Also true if the members are consumers
+ * whose subscription is not known.
  */
 export function isSubscribed(group: ClassicGroup, topic: string): boolean {
   if (group.protocolType !== CONSUMER || group.members.size === 0) return false

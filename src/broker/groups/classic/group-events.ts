@@ -1,17 +1,17 @@
 /**
- * What a step of a classic group is told (events), and what it asks for (effects), as plain values.
+ * The inputs (events) and outputs (effects) of the state machine of a classic group, as plain values.
  *
- * Effects are carried out in their order. Every request is answered exactly once; `token` names who waits.
- * Requests and answers are those of the APIs JoinGroup to LeaveGroup, without what differs from version to version.
+ * Effects are performed in order. Every request gets exactly one response, which `token` identifies. Requests and
+ * responses are those of JoinGroup, Heartbeat, LeaveGroup and SyncGroup, without the differences between versions.
  */
 
 import type { ErrorCode } from '../../../protocol/errors.ts'
 import type { GroupRecord, GroupRecordInput } from '../../../protocol/group-records/table.ts'
 import type { ClassicMember, MemberProtocol } from './classic-member.ts'
 
-/** Who sends a request: a member by its id, and by its instance id where it is a static one. */
+/** The sender of a request: its member id, and its instance id if it is a static member. */
 export interface MemberName {
-  /** '' where it has none yet. */
+  /** Empty if it has no id yet. */
   readonly memberId: string
   readonly instanceId: string | null
 }
@@ -23,11 +23,11 @@ export interface JoinRequest extends MemberName {
   readonly sessionTimeoutMs: number
   readonly protocolType: string
   readonly protocols: readonly MemberProtocol[]
-  /** The id that it gets, should it be new. */
+  /** The id that it gets if it is new. */
   readonly freshId: string
-  /** Whether it can be sent back to join again with its id. KIP-394, from version 4. */
+  /** Whether it understands MEMBER_ID_REQUIRED. KIP-394, from version 4. */
   readonly canJoinAgain: boolean
-  /** Whether a leader can be told to leave the assignment as it is. KIP-814, from version 9. */
+  /** Whether it understands that a leader may have to skip the assignment. KIP-814, from version 9. */
   readonly canSkipAssignment: boolean
   /** Why the client joins, for the log. KIP-800, from version 8. */
   readonly reason?: string | null
@@ -40,10 +40,10 @@ export interface LeavingMember extends MemberName {
 
 export interface SyncRequest extends MemberName {
   readonly generation: number
-  /** Null where the version does not say. KIP-559. */
+  /** Null in versions without the field. KIP-559. */
   readonly protocolType: string | null
   readonly protocol: string | null
-  /** By the ids of members; only the leader's count. */
+  /** By member id. Ignored unless the sender is the leader. */
   readonly assignments: ReadonlyMap<string, Uint8Array>
 }
 
@@ -60,7 +60,7 @@ export interface JoinAnswer {
   readonly protocol: string | null
   readonly leaderId: string
   readonly skipAssignment: boolean
-  /** For the leader: everybody, with what each has to say in the chosen protocol. */
+  /** For the leader only: all members, with their metadata for the chosen protocol. */
   readonly members: readonly JoinedMember[]
 }
 
@@ -83,7 +83,7 @@ export interface HeartbeatAnswer {
 
 export interface LeaveAnswer {
   readonly kind: 'leave'
-  /** Of the whole request: NONE where each member has its own. */
+  /** The error of the whole request. Each member also has its own. */
   readonly error: ErrorCode
   readonly members: readonly (MemberName & { readonly error: ErrorCode })[]
 }
@@ -91,21 +91,21 @@ export interface LeaveAnswer {
 export type Answer = JoinAnswer | SyncAnswer | HeartbeatAnswer | LeaveAnswer
 
 /**
- * Timers of a group. `rebalance`: until when others may join. `sync`: until when members may ask for their assignment. One
- * for the session of each member, or of who was given an id. To set a timer is to set it anew.
+ * The timers of a group: `rebalance` is the deadline for JoinGroup, `sync` is the deadline for SyncGroup, and each
+ * member or pending member id has a session timer. Setting a running timer restarts it.
  */
 export type GroupTimer = 'rebalance' | 'sync' | { readonly memberId: string }
 
-/** What a record was written for: it comes back once it is known whether it is committed. */
+/** The purpose of a write. It comes back in the `written` event. */
 export type GroupWrite =
-  /** Nobody is in the group: it is new, or the last one has left. */
+  /** The group is new, or its last member has left. */
   | { readonly reason: 'empty' }
   | {
       readonly reason: 'assigned'
       readonly generation: number
       readonly assignments: ReadonlyMap<string, Uint8Array>
     }
-  /** A static member came back, and has the id `memberId` instead of that of `previous`. */
+  /** A static member has rejoined, and `memberId` replaces the id of `previous`. */
   | {
       readonly reason: 'replaced'
       readonly generation: number
@@ -114,11 +114,11 @@ export type GroupWrite =
       readonly canSkipAssignment: boolean
     }
 
-/** What is to be on record of a group, and what was loaded. */
+/** The value of a group's record, for writing and as loaded. */
 export type GroupMetadata = NonNullable<Extract<GroupRecordInput, { readonly type: 'GroupMetadata' }>['value']>
 export type LoadedMetadata = NonNullable<Extract<GroupRecord, { readonly type: 'GroupMetadata' }>['value']>
 
-/** A request of a member, or of who wants to be one. */
+/** A request from a member or a joining client. */
 export type GroupRequest =
   | { readonly type: 'join'; readonly token: number; readonly request: JoinRequest }
   | { readonly type: 'sync'; readonly token: number; readonly request: SyncRequest }
@@ -128,11 +128,11 @@ export type GroupRequest =
 export type GroupEvent =
   | GroupRequest
   | { readonly type: 'timeout'; readonly timer: GroupTimer }
-  /** What was written is committed (NONE), or may not be. */
+  /** A write has ended. With any error but NONE, it may or may not be committed. */
   | { readonly type: 'written'; readonly write: GroupWrite; readonly error: ErrorCode }
-  /** The group was loaded, and is served from now on. */
+  /** The group was loaded and is now served. */
   | { readonly type: 'started' }
-  /** The group is not served here any more. */
+  /** This broker no longer coordinates the group. */
   | { readonly type: 'stopped' }
 
 export type GroupEffect =

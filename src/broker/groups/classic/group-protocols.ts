@@ -1,4 +1,4 @@
-/** Which protocol a group speaks: one that every member has, and that most would choose. Not here: what it says. */
+/** Chooses and compares the protocols of members. It does not interpret their metadata. */
 
 import type { ClassicMember, MemberProtocol } from './classic-member.ts'
 
@@ -27,12 +27,12 @@ export function protocolNames(protocols: readonly MemberProtocol[]): ReadonlySet
   return new Set(protocols.map(({ name }) => name))
 }
 
-/** What a member says in a protocol; undefined where it does not speak it. */
+/** The member's metadata for a protocol, or undefined if it does not support it. */
 export function metadataOf({ protocols }: ClassicMember, protocol: string | null): Uint8Array | undefined {
   return protocols.find(({ name }) => name === protocol)?.metadata
 }
 
-/** Whether a member says what it said before: the same protocols, in the same order, with the same metadata. */
+/** Whether two lists have the same protocols with the same metadata, in the same order. */
 export function areSameProtocols(one: readonly MemberProtocol[], other: readonly MemberProtocol[]): boolean {
   if (one === other) return true
   if (one.length !== other.length) return false

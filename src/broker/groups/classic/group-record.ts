@@ -1,8 +1,9 @@
 /**
- * A classic group as it is on record, and back. A loaded group is stable, or empty: who was joining when its coordinator
- * fell joins again.
+ * Converts a classic group to and from its record. A loaded group is stable or empty. Members that were joining when
+ * the previous coordinator failed join again.
  *
- * Source: the definition of `GroupMetadataValue`. Version 3 is what Kafka writes, for 4 is not read before 4.0.
+ * Source: the definition of `GroupMetadataValue`. Kafka writes version 3, because releases before 4.0 cannot read
+ * version 4.
  */
 
 import { assert } from '../../../world/assert.ts'
@@ -15,7 +16,7 @@ import { MemberTable } from './member-table.ts'
 
 const VERSION = 3
 
-/** What is to be on record of the group, with these assignments; a member without one has nothing. */
+/** The record value for the group with these assignments. A member without one gets an empty assignment. */
 export function metadataToWrite(group: ClassicGroup, assignments: ReadonlyMap<string, Uint8Array>): GroupMetadata {
   const { protocol, protocolType, generation, leaderId, sinceMs, members } = group
   return {
@@ -27,7 +28,7 @@ export function metadataToWrite(group: ClassicGroup, assignments: ReadonlyMap<st
     currentStateTimestamp: sinceMs,
     members: [...members.values()].map((member) => {
       const subscription = metadataOf(member, protocol)
-      assert(subscription !== undefined, 'every member speaks the protocol of its group')
+      assert(subscription !== undefined, 'every member supports the protocol of its group')
       return {
         memberId: member.id,
         groupInstanceId: member.instanceId,
@@ -42,7 +43,7 @@ export function metadataToWrite(group: ClassicGroup, assignments: ReadonlyMap<st
   }
 }
 
-/** The group that is on record. Bytes are copied. */
+/** The group that a record describes. Bytes are copied. */
 export function groupFrom(metadata: LoadedMetadata): ClassicGroup {
   const { protocolType, protocol, generation, leader, currentStateTimestamp } = metadata
   const members = metadata.members.map(

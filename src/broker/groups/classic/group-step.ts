@@ -1,4 +1,4 @@
-/** What all steps of a classic group are made of: the next group with its effects, and what a step looks at. */
+/** The building blocks of the state machine of a classic group. A step is the next state with its effects. */
 
 import { type ErrorCode, errorCode } from '../../../protocol/errors.ts'
 import { memberLabel } from '../group-lines.ts'
@@ -12,10 +12,10 @@ export interface Step {
   readonly effects: readonly GroupEffect[]
 }
 
-/** What a step looks at besides its group and event. */
+/** The inputs of a step besides the group and the event. */
 export interface Surroundings {
   readonly rules: GroupRules
-  /** Wall time in ms, for what is on record. */
+  /** Wall time, for the timestamps in records. */
   readonly nowMs: number
   /** Kafka's `group.initial.rebalance.delay.ms`. */
   readonly initialDelayMs: number
@@ -23,23 +23,23 @@ export interface Surroundings {
   readonly sizeMax: number
 }
 
-/** Nothing changes; these effects, if any. */
+/** A step that results in this group, with these effects. */
 export function unchanged(group: ClassicGroup, ...effects: readonly GroupEffect[]): Step {
   return { group, effects }
 }
 
-/** A step, and another that goes on from where it ended. */
+/** Chains two steps and concatenates their effects. */
 export function andThen(step: Step, next: (group: ClassicGroup) => Step): Step {
   const { group, effects } = next(step.group)
   return { group, effects: [...step.effects, ...effects] }
 }
 
-/** The group in another phase, from now on. */
+/** Moves the group to another phase. */
 export function enter(group: ClassicGroup, around: Surroundings, phase: Phase): ClassicGroup {
   return { ...group, phase, sinceMs: around.nowMs }
 }
 
-/** The session of a member begins anew. */
+/** Restarts the session timer of a member. */
 export function sessionOf(memberId: string, delayMs: number): GroupEffect {
   return { type: 'set-timer', timer: { memberId }, delayMs }
 }
@@ -49,7 +49,7 @@ export function logged(message: string): GroupEffect {
   return { type: 'log', message }
 }
 
-/** A JoinGroup that leads to nothing. */
+/** An error response to JoinGroup. */
 export function refusedJoin(token: number, error: ErrorCode, memberId = ''): GroupEffect {
   return { type: 'answer', token, answer: failedJoin(error, memberId) }
 }
@@ -68,7 +68,7 @@ export function failedJoin(error: ErrorCode, memberId = ''): JoinAnswer {
   }
 }
 
-/** A SyncGroup that leads to nothing. */
+/** An error response to SyncGroup. */
 export function refusedSync(token: number, error: ErrorCode): GroupEffect {
   return { type: 'answer', token, answer: failedSync(error) }
 }
@@ -77,10 +77,10 @@ export function failedSync(error: ErrorCode): SyncAnswer {
   return { kind: 'sync', error, protocolType: null, protocol: null, assignment: NO_ASSIGNMENT }
 }
 
-/** The assignment of who was given nothing. */
+/** The assignment of a member that was given nothing. */
 export const NO_ASSIGNMENT = new Uint8Array(0)
 
-/** Answers what a member waits for with an error. */
+/** Fails the pending requests of a member. */
 export function refuseWaiting({ joining, syncing, id }: ClassicMember, error: ErrorCode): readonly GroupEffect[] {
   const isKnown = error !== errorCode.UNKNOWN_MEMBER_ID
   return [
@@ -90,8 +90,8 @@ export function refuseWaiting({ joining, syncing, id }: ClassicMember, error: Er
 }
 
 /**
- * A member leaves the group, or an id is not expected any longer. What it waits for is answered UNKNOWN_MEMBER_ID, so that
- * who is alive joins again; where it led, the one that has been there longest does.
+ * Removes a member or a pending member id. Its pending requests get UNKNOWN_MEMBER_ID, so that it rejoins if it is
+ * alive. If it was the leader, the oldest remaining member becomes the leader.
  */
 export function remove(group: ClassicGroup, memberId: string, reason: string): Step {
   const { members, expected } = group
@@ -121,8 +121,8 @@ export function forEach<T>(
 }
 
 /**
- * A member waits for the rebalance. Whom it has sent before, and lost patience with, is answered REBALANCE_IN_PROGRESS: the
- * same member asks again.
+ * Makes a member wait for the rebalance. If it has an earlier JoinGroup pending, the client has given up on that one,
+ * which gets REBALANCE_IN_PROGRESS.
  */
 export function awaitJoin(group: ClassicGroup, member: ClassicMember, token: number): Step {
   const { joining, id } = member

@@ -1,10 +1,10 @@
 /**
- * JoinGroup: who may come in, and whether that begins a rebalance.
+ * JoinGroup: decides whether a client may join, and whether that starts a rebalance.
  *
- * A new member is given its id, and joins again with it, so that one whose answer was lost does not stay as a ghost
- * (KIP-394). A member that joins again with nothing new to say is told of the present generation; a leader that does has
- * seen a change, and begins a rebalance. Static members: `static-members.ts`. Source: Kafka's `GroupMetadataManager`
- * (`classicGroupJoinToClassicGroup` and what it calls).
+ * A new member first gets its id and then joins with it, so that a lost response does not leave a ghost member
+ * (KIP-394). A follower that rejoins with unchanged metadata gets the current generation. A leader that rejoins has
+ * noticed a change, so it starts a rebalance. See `static-members.ts` for static members. Source: Kafka's
+ * `GroupMetadataManager` (`classicGroupJoinToClassicGroup` and what it calls).
  */
 
 import { type ErrorCode, errorCode } from '../../../protocol/errors.ts'
@@ -29,13 +29,13 @@ import { memberProblem } from './members.ts'
 import { completeIfJoined, joinedAnswer, rebalance } from './rebalance.ts'
 import { replaceStaticMember } from './static-members.ts'
 
-/** A member that does not know its id cannot send heartbeats; it joins again before this is over. As Kafka has it. */
+/** The session timeout of a new member, which cannot send heartbeats yet. The value is Kafka's. */
 const NEW_MEMBER_TIMEOUT_MS = 5 * 60 * 1000
 
-/** Ids that a group expects at most; the oldest is forgotten then, and its owner told UNKNOWN_MEMBER_ID when it joins. */
+/** The maximum number of pending member ids. Beyond it the oldest is dropped, and its owner gets UNKNOWN_MEMBER_ID. */
 const EXPECTED_MAX = 10_000
 
-/** Someone joins a group that is not there: without a member id, that makes it. */
+/** Creates a group for a client that joins without a member id. */
 export function joinNewGroup(token: number, request: JoinRequest, around: Surroundings): Step {
   const created = emptyGroup(around.nowMs)
   const metadata = metadataToWrite(created, new Map())
@@ -43,7 +43,7 @@ export function joinNewGroup(token: number, request: JoinRequest, around: Surrou
   return andThen(unchanged(created, write), (group) => onJoin(group, token, request, around))
 }
 
-/** Someone joins. */
+/** Handles JoinGroup for an existing group. */
 export function onJoin(group: ClassicGroup, token: number, request: JoinRequest, around: Surroundings): Step {
   const { memberId } = request
   if (isFull(group, memberId, around)) {
@@ -65,8 +65,8 @@ function isCompatible(group: ClassicGroup, { protocolType, protocols }: JoinRequ
 }
 
 /**
- * Whether there is no room for who joins. While a group rebalances those count who have joined, so that the last ones stay
- * outside of a group that was made smaller.
+ * Whether the group has no room for this member. During a rebalance only members that have rejoined count, so that the
+ * last ones are excluded if `group.max.size` was lowered.
  */
 function isFull({ phase, members }: ClassicGroup, memberId: string, { sizeMax }: Surroundings): boolean {
   if (phase.kind === 'empty') return false
@@ -104,7 +104,7 @@ function addMember(group: ClassicGroup, id: string, token: number, request: Join
     instanceId,
     clientId,
     clientHost,
-    ...saidBy(request),
+    ...fieldsFrom(request),
     assignment: NO_ASSIGNMENT,
     joining: token,
     syncing: undefined,
@@ -127,8 +127,8 @@ function addMember(group: ClassicGroup, id: string, token: number, request: Join
   return andThen(unchanged(joined, sessionOf(id, NEW_MEMBER_TIMEOUT_MS)), (next) => rebalance(next, reason, around))
 }
 
-/** What a member says of itself each time that it joins. */
-function saidBy({ protocols, rebalanceTimeoutMs, sessionTimeoutMs }: JoinRequest) {
+/** The fields of a member that every JoinGroup updates. */
+function fieldsFrom({ protocols, rebalanceTimeoutMs, sessionTimeoutMs }: JoinRequest) {
   return { protocols, rebalanceTimeoutMs, sessionTimeoutMs }
 }
 
@@ -136,25 +136,25 @@ function joinWithId(group: ClassicGroup, token: number, request: JoinRequest, ar
   const { memberId, instanceId } = request
   const refuse = (error: ErrorCode) => unchanged(group, refusedJoin(token, error, memberId))
   if (group.expected.has(memberId)) {
-    // Only dynamic members are given ids before they join.
+    // Only dynamic members get an id before they join.
     if (instanceId !== null) return unchanged(group, refusedJoin(token, errorCode.UNKNOWN_SERVER_ERROR))
     return addMember(group, memberId, token, request, around)
   }
   const problem = memberProblem(group, request, around.rules)
   if (problem !== undefined) return refuse(problem)
   const member = group.members.get(memberId)!
-  const isNews = !areSameProtocols(member.protocols, request.protocols)
+  const hasChanged = !areSameProtocols(member.protocols, request.protocols)
   switch (group.phase.kind) {
     case 'empty':
       return refuse(errorCode.UNKNOWN_MEMBER_ID)
     case 'preparing':
       return joinAgain(group, member, token, request, around)
     case 'completing':
-      // The answer to its last JoinGroup may have been lost.
-      if (!isNews) break
+      // The response to its last JoinGroup may have been lost.
+      if (!hasChanged) break
       return joinAgain(group, member, token, request, around)
     case 'stable':
-      if (!isNews && group.leaderId !== memberId) break
+      if (!hasChanged && group.leaderId !== memberId) break
       return joinAgain(group, member, token, request, around)
   }
   return unchanged(group, { type: 'answer', token, answer: joinedAnswer(group, member) })
@@ -167,7 +167,7 @@ function joinAgain(
   request: JoinRequest,
   around: Surroundings,
 ): Step {
-  const joined = awaitJoin(group, { ...member, ...saidBy(request) }, token)
+  const joined = awaitJoin(group, { ...member, ...fieldsFrom(request) }, token)
   const isSame = areSameProtocols(member.protocols, request.protocols)
   const how = isSame
     ? 'as the leader, which asks for a new assignment'

@@ -1,8 +1,8 @@
 /**
- * What members of a group may do between two rebalances: be alive, leave, commit. And what happens to who is silent.
+ * Heartbeats, leaves, session timeouts and the validation of offset commits in a classic group.
  *
- * Source: Kafka's `GroupMetadataManager` (`classicGroupHeartbeat…`, `classicGroupLeave…`, `expireClassicGroupMemberHeartbeat`)
- * and `ClassicGroup` (`validateMember`, `validateOffsetCommit`).
+ * Source: Kafka's `GroupMetadataManager` (`classicGroupHeartbeat…`, `classicGroupLeave…`,
+ * `expireClassicGroupMemberHeartbeat`) and `ClassicGroup` (`validateMember`, `validateOffsetCommit`).
  */
 
 import { type ErrorCode, errorCode } from '../../../protocol/errors.ts'
@@ -13,7 +13,7 @@ import type { GroupEffect, HeartbeatRequest, LeaveAnswer, LeavingMember, MemberN
 import { andThen, forEach, remove, type Step, type Surroundings, sessionOf, unchanged } from './group-step.ts'
 import { completeJoin, rebalance } from './rebalance.ts'
 
-/** Why a request is not that of a member: it is not known, or its place was taken by its next life. */
+/** The error for a sender that is unknown, or is a static member that has been replaced. Undefined for a valid member. */
 export function memberProblem(
   group: ClassicGroup,
   { memberId, instanceId }: MemberName,
@@ -27,7 +27,7 @@ export function memberProblem(
   return group.members.has(memberId) ? undefined : errorCode.UNKNOWN_MEMBER_ID
 }
 
-/** A member is alive, and hears whether it is to join again. */
+/** Restarts the member's session, and tells it whether it must rejoin. */
 export function onHeartbeat(group: ClassicGroup, token: number, request: HeartbeatRequest, around: Surroundings): Step {
   const { memberId, generation } = request
   const answer = (error: ErrorCode): GroupEffect => ({ type: 'answer', token, answer: { kind: 'heartbeat', error } })
@@ -45,7 +45,7 @@ export function onHeartbeat(group: ClassicGroup, token: number, request: Heartbe
   )
 }
 
-/** Members leave; an administrator may name a static one by its instance id alone. */
+/** Removes members. An administrator may name a static member by its instance id alone. */
 export function onLeave(
   group: ClassicGroup,
   token: number,
@@ -72,10 +72,10 @@ export function onLeave(
   return andThen(answered, (next) => rebalance(next, reason, around))
 }
 
-/** Nothing was heard of a member, or of who was given an id, for as long as its session lasts. */
+/** The session of a member or of a pending member id has expired. */
 export function onSessionTimeout(group: ClassicGroup, memberId: string, around: Surroundings): Step {
   const member = group.members.get(memberId)
-  // Who waits for an answer cannot send heartbeats. Its session begins anew with the answer.
+  // A member with a pending request cannot send heartbeats. Its session restarts with the response.
   const isWaiting = member?.joining !== undefined || member?.syncing !== undefined
   if (member !== undefined && isWaiting && !member.isNew) return unchanged(group)
   const reason = member?.isNew
@@ -89,16 +89,16 @@ export function onSessionTimeout(group: ClassicGroup, memberId: string, around: 
   })
 }
 
-/** Who commits positions, as the request says. */
+/** The sender of an offset commit. */
 export interface Committer extends MemberName {
-  /** Negative where no member of a group commits. */
+  /** Negative if the sender is not a member. */
   readonly generation: number
   readonly isTransactional: boolean
 }
 
 /**
- * Whether positions may be committed for the group: NONE, or why not. A member that commits is alive. Who belongs to no group
- * may commit only where nobody does.
+ * Validates an offset commit. A member's commit restarts its session. A client outside the group may commit only if the
+ * group is empty.
  */
 export function admitCommit(
   group: ClassicGroup,
@@ -115,7 +115,7 @@ export function admitCommit(
     if (problem !== undefined) return refuse(problem)
   } else if (!isTransactional && phase.kind !== 'empty') return refuse(errorCode.UNKNOWN_MEMBER_ID)
   if (isTransactional) return refuse(errorCode.NONE)
-  // It knows the generation from its JoinGroup, and has no partitions yet.
+  // The member knows the new generation from JoinGroup, but has no partitions yet.
   if (phase.kind === 'completing') return refuse(errorCode.REBALANCE_IN_PROGRESS)
   const member = group.members.get(memberId)
   return { error: errorCode.NONE, effects: member === undefined ? [] : [sessionOf(memberId, member.sessionTimeoutMs)] }

@@ -1,7 +1,7 @@
 /**
- * From one generation to the next: members are asked to join again, and who has not when the time is over is left behind.
+ * The rebalance of a classic group: members are asked to rejoin, and those that miss the deadline are removed.
  *
- * The first rebalance of a group is held back, for members of a new application come one by one (KIP-134). Source: Kafka's
+ * The first rebalance is delayed, because the members of a new application start one by one (KIP-134). Source: Kafka's
  * `GroupMetadataManager` (`prepareRebalance`, `completeClassicGroupJoin`, `expirePendingSync`).
  */
 
@@ -44,7 +44,7 @@ function prepare(group: ClassicGroup, around: Surroundings): Step {
   const effects = phase.kind === 'completing' ? refuseSyncs(group, errorCode.REBALANCE_IN_PROGRESS).effects : []
   group.members.update((member) => ({ ...member, owesSync: false }))
   return andThen({ group, effects: [...effects, { type: 'cancel-timer', timer: 'sync' }] }, (next) => {
-    if (phase.kind === 'empty') return holdBack(next, around)
+    if (phase.kind === 'empty') return startInitialDelay(next, around)
     const preparing = enter(next, around, { kind: 'preparing', initial: undefined })
     return hasEverybodyJoined(preparing)
       ? completeJoin(preparing, around)
@@ -52,8 +52,8 @@ function prepare(group: ClassicGroup, around: Surroundings): Step {
   })
 }
 
-/** The first rebalance waits, whoever has joined. */
-function holdBack(group: ClassicGroup, around: Surroundings): Step {
+/** The first rebalance waits for the initial delay, even if all members have joined. */
+function startInitialDelay(group: ClassicGroup, around: Surroundings): Step {
   const { initialDelayMs: delayMs } = around
   const remainingMs = Math.max(rebalanceTimeoutMs(group) - delayMs, 0)
   const initial = { delayMs, remainingMs, hasNewMember: false }
@@ -64,14 +64,14 @@ function until(delayMs: number): GroupEffect {
   return { type: 'set-timer', timer: 'rebalance', delayMs }
 }
 
-/** Ends the rebalance under way where everybody has joined; one that is held back goes on. */
+/** Completes the rebalance if all members have joined, unless it is in its initial delay. */
 export function completeIfJoined(group: ClassicGroup, around: Surroundings): Step {
   const { phase } = group
   const mayEnd = phase.kind === 'preparing' && phase.initial === undefined && hasEverybodyJoined(group)
   return mayEnd ? completeJoin(group, around) : unchanged(group)
 }
 
-/** The time to join is over; but a first rebalance is held back for longer while new members come. */
+/** The deadline for joining has passed. An initial delay is extended if new members have arrived during it. */
 export function onRebalanceTimeout(group: ClassicGroup, around: Surroundings): Step {
   const { phase } = group
   if (phase.kind !== 'preparing') return unchanged(group)
@@ -86,7 +86,10 @@ export function onRebalanceTimeout(group: ClassicGroup, around: Surroundings): S
   return unchanged({ ...group, phase: { kind: 'preparing', initial: next } }, until(next.delayMs))
 }
 
-/** Who has joined is the next generation. Static members keep their place though they have not: they may be restarting. */
+/**
+ * Forms the next generation from the members that have joined. Static members stay even if they have not, because they
+ * may be restarting.
+ */
 export function completeJoin(group: ClassicGroup, around: Surroundings): Step {
   const late = [...group.members.values()].filter(
     (member) => member.joining === undefined && member.instanceId === null,
@@ -108,7 +111,7 @@ function nextGeneration({ generation }: ClassicGroup): number {
   return generation < 0 || generation === GENERATION_MAX ? 1 : generation + 1
 }
 
-/** Nobody is left: that is put on record, so that the next coordinator waits for nobody. */
+/** Persists that the group is empty, so that the next coordinator does not wait for its old members. */
 function becomeEmpty(group: ClassicGroup, around: Surroundings): Step {
   const generation = nextGeneration(group)
   const empty = enter({ ...group, generation, protocol: null, leaderId: null }, around, { kind: 'empty' })
@@ -120,14 +123,14 @@ function becomeEmpty(group: ClassicGroup, around: Surroundings): Step {
   )
 }
 
-/** The leader if it has joined, else the first who has; undefined where nobody has. */
+/** The current leader if it has joined, otherwise the oldest member that has. Undefined if none has. */
 function joinedLeader({ members, leaderId }: ClassicGroup): string | undefined {
   if (leaderId !== null && members.get(leaderId)?.joining !== undefined) return leaderId
   for (const { id, joining } of members.values()) if (joining !== undefined) return id
   return undefined
 }
 
-/** Everybody hears of the generation, and has the time of a rebalance to ask for its assignment. */
+/** Responds to all JoinGroup requests. Members then have one rebalance timeout to send SyncGroup. */
 function beginGeneration(group: ClassicGroup, around: Surroundings): Step {
   const protocol = chooseProtocol(group.members)
   assert(protocol !== undefined, 'the members of a group have a protocol in common')
@@ -145,7 +148,7 @@ function beginGeneration(group: ClassicGroup, around: Surroundings): Step {
   }
 }
 
-/** What a member is told of the present generation; the leader is told of everybody. */
+/** The JoinGroup response for the current generation. Only the leader gets the member list. */
 export function joinedAnswer(group: ClassicGroup, { id }: ClassicMember): JoinAnswer {
   const { generation, protocolType, protocol, leaderId } = group
   return {
@@ -161,7 +164,7 @@ export function joinedAnswer(group: ClassicGroup, { id }: ClassicMember): JoinAn
   }
 }
 
-/** Everybody, for whoever assigns. */
+/** The member list for the leader. */
 export function joinedMembers({ members, protocol }: ClassicGroup): readonly JoinedMember[] {
   return [...members.values()].map((member) => ({
     memberId: member.id,
@@ -170,7 +173,7 @@ export function joinedMembers({ members, protocol }: ClassicGroup): readonly Joi
   }))
 }
 
-/** The time to ask for an assignment is over: who has not is gone, and the others share its part. */
+/** The deadline for SyncGroup has passed. Members that missed it are removed, and the group rebalances. */
 export function onSyncTimeout(group: ClassicGroup, around: Surroundings): Step {
   const silent = [...group.members.values()].filter(({ owesSync }) => owesSync).map(({ id }) => id)
   if (silent.length === 0 || !around.rules.removesWhoNeverSyncs) return unchanged(group)
@@ -179,7 +182,7 @@ export function onSyncTimeout(group: ClassicGroup, around: Surroundings): Step {
   return andThen(left, (next) => rebalance(next, `${memberCount(silent.length)} did not send SyncGroup`, around))
 }
 
-/** Nobody has an assignment; who waits for one is answered with the error. */
+/** Clears all assignments and fails the pending SyncGroup requests. */
 export function refuseSyncs(group: ClassicGroup, error: ErrorCode): Step {
   const effects = [...group.members.values()].flatMap(({ syncing, id, sessionTimeoutMs }) =>
     syncing === undefined ? [] : [refusedSync(syncing, error), sessionOf(id, sessionTimeoutMs)],

@@ -1,6 +1,6 @@
 /**
- * A static member that comes back: it takes the place of its last life, with a new id, and whoever still uses the old one is
- * fenced (KIP-345). A stable group does not rebalance for that (KIP-814), but puts the new id on record first.
+ * A static member that restarts replaces its previous incarnation under a new member id, and the old id is fenced
+ * (KIP-345). A stable group does not rebalance for this (KIP-814), but it persists the new id before it responds.
  *
  * Source: Kafka's `GroupMetadataManager.updateStaticMemberThenRebalanceOrCompleteJoin`.
  */
@@ -18,7 +18,7 @@ import { joinedAnswer, joinedMembers, rebalance } from './rebalance.ts'
 
 type Replacement = Extract<GroupWrite, { readonly reason: 'replaced' }>
 
-/** The member with the id `previousId` is another life of who joins now. */
+/** Replaces the member `previousId` with the sender of the request, which has the same instance id. */
 export function replaceStaticMember(
   group: ClassicGroup,
   previousId: string,
@@ -46,7 +46,7 @@ export function replaceStaticMember(
     logged(`removed ${memberLabel(previous)}: member ${shortened(freshId)} joined with its instance id`),
   )
   return andThen(replaced, (next) => {
-    // While the leader assigns, it assigns to the old id: the new one would get nothing.
+    // A leader that is assigning uses the old id, so the new id would get nothing without another rebalance.
     const isStable = next.phase.kind === 'stable'
     if (!isStable || chooseProtocol(next.members) !== next.protocol) {
       const why = isStable ? 'with other protocols' : 'before the assignment was complete'
@@ -71,7 +71,7 @@ export function onReplaced(group: ClassicGroup, write: Replacement, error: Error
   const { previous, canSkipAssignment } = write
   const answer = joinedAnswer(group, member)
   const isLeader = group.leaderId === id
-  // Who cannot skip the assignment is told that its old life leads, so that it does not assign.
+  // A client that cannot skip the assignment gets its old id as the leader, so that it does not assign.
   const leaderId = isLeader && !canSkipAssignment ? previous.id : answer.leaderId
   if (error !== errorCode.NONE) {
     const refusal: JoinAnswer = { ...answer, error, memberId: '', leaderId, members: [] }
@@ -93,7 +93,7 @@ export function onReplaced(group: ClassicGroup, write: Replacement, error: Error
   )
 }
 
-/** The group with another member where one was. */
+/** Replaces the member with this id. If it was the leader, so is its replacement. */
 function inPlaceOf(group: ClassicGroup, id: string, member: ClassicMember): ClassicGroup {
   if (id !== member.id) group.members.delete(id)
   group.members.set(member)

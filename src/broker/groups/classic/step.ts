@@ -1,9 +1,9 @@
 /**
- * Classic groups as a pure step: `(group, event, surroundings) → (group, effects)`. Nothing in it waits; whoever carries the
- * effects out tells with later events what became of them.
+ * The state machine of a classic group: `(group, event, surroundings) → (group, effects)`. It does no I/O. The caller
+ * performs the effects and reports their outcomes as later events.
  *
- * A group that is not there is undefined: somebody who joins without a member id makes it. It stays until it is deleted,
- * which is not decided here. Source: Kafka's `GroupMetadataManager`; KIP-62, KIP-134, KIP-345, KIP-394, KIP-559, KIP-814.
+ * A group that does not exist is undefined, and a JoinGroup without a member id creates it. Deletion is decided
+ * elsewhere. Source: Kafka's `GroupMetadataManager`; KIP-62, KIP-134, KIP-345, KIP-394, KIP-559, KIP-814.
  */
 
 import { type ErrorCode, errorCode } from '../../../protocol/errors.ts'
@@ -25,7 +25,7 @@ import { onRebalanceTimeout, onSyncTimeout, rebalance } from './rebalance.ts'
 import { onReplaced } from './static-members.ts'
 import { onAssigned, onSync } from './syncing.ts'
 
-/** The next step. */
+/** Applies an event to a group. */
 export function step(
   group: ClassicGroup | undefined,
   event: GroupEvent,
@@ -52,14 +52,14 @@ export function step(
   }
 }
 
-/** Nobody is a member of a group that is not there. */
+/** A group that does not exist has no members. */
 function withoutGroup(event: GroupEvent, around: Surroundings): ReturnType<typeof step> {
   if (event.type === 'join' && event.request.memberId === '') return joinNewGroup(event.token, event.request, around)
   const isRequest = 'token' in event
   return { group: undefined, effects: isRequest ? [refuseRequest(event, errorCode.UNKNOWN_MEMBER_ID)] : [] }
 }
 
-/** Answers a request with an error, whatever its group is like. */
+/** The error response to a request of any kind. */
 export function refuseRequest(event: GroupRequest, error: ErrorCode): GroupEffect {
   const { type, token } = event
   switch (type) {
@@ -91,7 +91,7 @@ function onWritten(group: ClassicGroup, write: GroupWrite, error: ErrorCode, aro
     case 'replaced':
       return onReplaced(group, write, error)
     case 'empty':
-      // Nothing hangs on it: a group without members has nothing to lose, and its first assignment is written anyway.
+      // The outcome does not matter: an empty group has nothing to lose, and its first assignment is written anyway.
       return unchanged(group)
   }
 }
@@ -116,7 +116,7 @@ function reasonToRebalance(
   return leaderId !== null && members.has(leaderId) ? undefined : 'it has no leader'
 }
 
-/** Who waits looks for the new coordinator. */
+/** Members with a pending request must find the new coordinator. */
 function onStopped(group: ClassicGroup): Step {
   const effects = [...group.members.values()].flatMap((member) => refuseWaiting(member, errorCode.NOT_COORDINATOR))
   return { group, effects }

@@ -1,7 +1,7 @@
 /**
- * SyncGroup: the leader's assignment is put on record, and then everybody gets its part.
+ * SyncGroup: the leader's assignment is persisted, and then each member gets its part.
  *
- * Each generation has one assignment. Source: Kafka's `GroupMetadataManager.classicGroupSyncToClassicGroup`.
+ * A generation has only one assignment. Source: Kafka's `GroupMetadataManager.classicGroupSyncToClassicGroup`.
  */
 
 import { type ErrorCode, errorCode, errorName } from '../../../protocol/errors.ts'
@@ -28,7 +28,7 @@ import { rebalance, refuseSyncs } from './rebalance.ts'
 
 type Assigned = Extract<GroupWrite, { readonly reason: 'assigned' }>
 
-/** A member asks for its assignment; the leader brings that of everybody. */
+/** Handles SyncGroup. The leader's request carries the assignments of all members. */
 export function onSync(group: ClassicGroup, token: number, request: SyncRequest, around: Surroundings): Step {
   const problem = syncProblem(group, request, around)
   if (problem !== undefined) return unchanged(group, refusedSync(token, problem))
@@ -38,7 +38,7 @@ export function onSync(group: ClassicGroup, token: number, request: SyncRequest,
   return group.leaderId === member.id ? andThen(asked, (next) => assign(next, request.assignments, around)) : asked
 }
 
-/** A member waits for its part. Whom it has sent before, and lost patience with, is told to join again. */
+/** Makes a member wait for its assignment. If it has an earlier SyncGroup pending, that one gets REBALANCE_IN_PROGRESS. */
 function awaitSync(group: ClassicGroup, member: ClassicMember, token: number): Step {
   const effects: GroupEffect[] = []
   if (member.syncing !== undefined) effects.push(refusedSync(member.syncing, errorCode.REBALANCE_IN_PROGRESS))
@@ -47,7 +47,7 @@ function awaitSync(group: ClassicGroup, member: ClassicMember, token: number): S
   return { group, effects }
 }
 
-/** The leader has assigned. */
+/** Writes the leader's assignment. */
 function assign(group: ClassicGroup, assignments: ReadonlyMap<string, Uint8Array>, around: Surroundings): Step {
   const { phase, generation } = group
   if (phase.kind !== 'completing' || phase.isAssigning) return unchanged(group)
@@ -58,7 +58,7 @@ function assign(group: ClassicGroup, assignments: ReadonlyMap<string, Uint8Array
   return andThen(written, (next) => onAssigned(next, write, errorCode.NONE, around))
 }
 
-/** The assignment is on record, or may not be: then another generation has to agree on one. */
+/** The write of the assignment has ended. If it may not be committed, the group rebalances again. */
 export function onAssigned(group: ClassicGroup, write: Assigned, error: ErrorCode, around: Surroundings): Step {
   if (group.phase.kind !== 'completing' || group.generation !== write.generation) return unchanged(group)
   if (error !== errorCode.NONE) {

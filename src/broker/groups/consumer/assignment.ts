@@ -1,11 +1,11 @@
-/** Partitions of topics, by the ids of the topics: what a member has, gives back, or is to have. Values, never changed. */
+/** An immutable set of partitions by topic id, such as the partitions that a member owns, must revoke or is to receive. */
 
 import type { Uuid } from '../../../protocol/uuid.ts'
 
-/** No topic in it is without partitions. */
+/** Every topic in it has at least one partition. */
 export type Assignment = ReadonlyMap<Uuid, ReadonlySet<number>>
 
-/** As records and requests have it; a topic may be named twice there. */
+/** The form in records and requests, where a topic may appear twice. */
 export interface TopicPartitions {
   readonly topicId: Uuid
   readonly partitions: readonly number[]
@@ -26,7 +26,7 @@ export function assignmentFrom(listed: readonly TopicPartitions[]): Assignment {
   return assignment
 }
 
-/** In the order of the ids and numbers, so that equal assignments are listed alike. */
+/** Sorted by topic id and partition, so that equal assignments give equal lists. */
 export function listed(assignment: Assignment): readonly TopicPartitions[] {
   return [...assignment]
     .map(([topicId, partitions]) => ({ topicId, partitions: [...partitions].sort((a, b) => a - b) }))
@@ -37,12 +37,12 @@ export function includes(assignment: Assignment, topicId: Uuid, partition: numbe
   return assignment.get(topicId)?.has(partition) === true
 }
 
-/** Whether all that is listed is in the assignment. */
+/** Whether every listed partition is in the assignment. */
 export function isWithin(inner: readonly TopicPartitions[], outer: Assignment): boolean {
   return inner.every(({ topicId, partitions }) => partitions.every((each) => includes(outer, topicId, each)))
 }
 
-/** Whether anything that is listed is in the assignment. */
+/** Whether any listed partition is in the assignment. */
 export function meets(some: readonly TopicPartitions[], others: Assignment): boolean {
   return some.some(({ topicId, partitions }) => partitions.some((each) => includes(others, topicId, each)))
 }
@@ -58,7 +58,7 @@ export function isSame(one: Assignment, other: Assignment): boolean {
   return true
 }
 
-/** Those partitions of an assignment that `isIn` lets pass. */
+/** The partitions for which `isIn` returns true. */
 export function where(assignment: Assignment, isIn: (topicId: Uuid, partition: number) => boolean): Assignment {
   const kept = new Map<Uuid, ReadonlySet<number>>()
   for (const [topicId, partitions] of assignment) {
@@ -68,7 +68,7 @@ export function where(assignment: Assignment, isIn: (topicId: Uuid, partition: n
   return kept
 }
 
-/** What is in either. */
+/** The union of two assignments. */
 export function joined(one: Assignment, other: Assignment): Assignment {
   if (one.size === 0) return other
   const both = new Map(one)
@@ -78,7 +78,7 @@ export function joined(one: Assignment, other: Assignment): Assignment {
   return both
 }
 
-/** A partition as a key of maps. */
+/** A map key for a partition. */
 export function keyOf(topicId: Uuid, partition: number): string {
   return `${topicId}${partition}`
 }

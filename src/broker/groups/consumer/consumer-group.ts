@@ -1,9 +1,9 @@
 /**
- * A group of the new protocol (KIP-848), as the records of `__consumer_offsets` make it: the coordinator assigns, and has each member
- * reach its assignment by itself. Only records change a group, so what a coordinator decides by is what the next one loads.
+ * The state of a consumer group (KIP-848). The coordinator computes a target assignment, and each member converges to
+ * it independently. Only records change the state, so the next coordinator loads exactly what this one decided by.
  *
- * Three things are of an epoch: what members read (`epoch`), who is to have what in the end (`targetEpoch`), and what a member
- * has now. Where they are equal there is nothing to do.
+ * There are three kinds of epoch: the group's subscriptions have `epoch`, the target assignment has `targetEpoch`, and
+ * each member's current assignment has its own. The group is stable when they are all equal.
  */
 
 import type { GroupRecord, GroupRecordInput } from '../../../protocol/group-records/table.ts'
@@ -14,15 +14,15 @@ import { count, TopicLists } from '../topic-lists.ts'
 import { type Assignment, assignmentFrom, keyOf, nothing } from './assignment.ts'
 
 /**
- * Kafka's numbers. `stable`: it has what it was to have in its epoch. `revoking`: it is to give something back, and has not said that it
- * did. `waiting`: others have not given back all that it is to have.
+ * Kafka's member states. `stable`: the member has its whole target for its epoch. `revoking`: it must revoke partitions
+ * and has not confirmed that yet. `waiting`: other members have not yet revoked all partitions of its target.
  */
 export const memberState = Object.freeze({ stable: 0, revoking: 1, waiting: 2 })
 
-/** The epoch of a static member that has left and means to come back. */
+/** The epoch of a static member that has left and intends to return. */
 export const AWAY_EPOCH = -2
 
-/** The kinds of records that a group is made of. */
+/** The record types of a consumer group. */
 export type ConsumerGroupRecordType = Extract<GroupRecord['type'], `ConsumerGroup${string}`>
 export type ConsumerGroupRecord = Extract<GroupRecord, { readonly type: ConsumerGroupRecordType }>
 export type ConsumerGroupRecordInput = Extract<GroupRecordInput, { readonly type: ConsumerGroupRecordType }>
@@ -35,40 +35,40 @@ export function isConsumerGroupRecord(record: GroupRecord): record is ConsumerGr
   return record.type.startsWith('ConsumerGroup')
 }
 
-/** Who a member is, and what it reads. */
+/** The identity and subscription of a member. */
 export interface Subscriber {
   readonly id: string
-  /** `group.instance.id` of a static member, which keeps its place while it restarts. */
+  /** The `group.instance.id` of a static member, which keeps its assignment across a restart. */
   readonly instanceId: string | null
   readonly rackId: string | null
   readonly clientId: string
   readonly clientHost: string
-  /** Names of topics, sorted, each once. */
+  /** Topic names, sorted and distinct. */
   readonly topics: readonly string[]
-  /** Besides those, it reads topics whose names match this; '' where it has no pattern. */
+  /** It also subscribes to the topics that match this pattern. Empty if it has none. */
   readonly pattern: string
   readonly rebalanceTimeoutMs: number
-  /** The assignor that it would have. */
+  /** Its preferred server-side assignor. */
   readonly assignor: string | null
-  /** Null for a member of the new protocol. */
+  /** Null if the member uses the consumer protocol. */
   readonly classic: ClassicSide | null
 }
 
-/** What else there is of a member that speaks the classic protocol. */
+/** The additional state of a member that uses the classic protocol. */
 export interface ClassicSide {
   readonly sessionTimeoutMs: number
-  /** In the order in which the member prefers them. */
+  /** In order of preference. */
   readonly protocols: readonly MemberProtocol[]
 }
 
-/** What a member has. */
+/** The current assignment of a member. */
 export interface Holding {
-  /** 0 for a member that has joined and was not told anything yet; `AWAY_EPOCH` for a static one that has left. */
+  /** 0 until its first assignment. `AWAY_EPOCH` for a static member that has left. */
   readonly epoch: number
   readonly previousEpoch: number
   readonly state: number
   readonly assigned: Assignment
-  /** What it is to give back: nobody else gets it before. */
+  /** The partitions that it must revoke. No other member gets them until it has. */
   readonly revoking: Assignment
 }
 
@@ -84,7 +84,7 @@ function newHolding(): Holding {
   }
 }
 
-/** Somebody of whom nothing is known but an id. */
+/** A member with an id and no other state. */
 export function newMember(id: string): ConsumerMember {
   const unknown = { instanceId: null, rackId: null, clientId: '', clientHost: '', assignor: null, classic: null }
   return { id, ...unknown, topics: [], pattern: '', rebalanceTimeoutMs: -1, ...newHolding() }
@@ -97,16 +97,16 @@ export class ConsumerGroup {
   #targetEpoch = 0
   readonly #members = new Map<string, ConsumerMember>()
   readonly #targets = new Map<string, Assignment>()
-  /** Ids of members by instance id. */
+  /** Member ids by instance id. */
   readonly #instances = new Map<string, string>()
-  /** Who has a partition, or has not given it back. */
+  /** The member that owns or is revoking each partition. */
   readonly #owners = new Map<string, string>()
   /** The topics that members name, and those that patterns match. */
   readonly #topicLists = new TopicLists()
   /** The number of classic members that support each protocol. */
   readonly #supporters = new Map<string, number>()
   #classicMembers = 0
-  /** How many members read by a pattern. */
+  /** The number of members that use each pattern. */
   readonly #patterns = new Map<string, number>()
   readonly #matches = new Map<string, readonly string[]>()
 
@@ -118,7 +118,7 @@ export class ConsumerGroup {
     return this.#epoch
   }
 
-  /** Stands for the topics that the group read when its epoch was raised last. */
+  /** The hash of the subscribed topics at the time of the last epoch bump. */
   get topicsHash(): string {
     return this.#topicsHash
   }
@@ -131,7 +131,7 @@ export class ConsumerGroup {
     return this.#members
   }
 
-  /** Names of the topics that members read, in no order. */
+  /** The keys are the subscribed topics, in no particular order. */
   get topics(): ReadonlyMap<string, number> {
     return this.#topicLists.topics
   }
@@ -151,12 +151,12 @@ export class ConsumerGroup {
     return this.#topicLists.topicsWithout([...members.map(({ topics }) => topics), ...matched])
   }
 
-  /** Patterns by which members read, in no order. */
+  /** The patterns in use, with the number of members that use each. */
   get patterns(): ReadonlyMap<string, number> {
     return this.#patterns
   }
 
-  /** The topics that patterns have matched when topics were looked for; one that is new is missing. */
+  /** The topics that each pattern matched at the last refresh. A new pattern has no entry yet. */
   get matches(): ReadonlyMap<string, readonly string[]> {
     return this.#matches
   }
@@ -166,17 +166,16 @@ export class ConsumerGroup {
     return id === undefined ? undefined : this.#members.get(id)
   }
 
-  /** What members are to have in the end, by their ids. */
+  /** The target assignment by member id. */
   get targets(): ReadonlyMap<string, Assignment> {
     return this.#targets
   }
 
-  /** What the member is to have in the end. */
   targetOf(memberId: string): Assignment {
     return this.#targets.get(memberId) ?? nothing()
   }
 
-  /** Who has the partition, or has not given it back. */
+  /** The member that owns the partition or is still revoking it. */
   ownerOf(topicId: Uuid, partition: number): string | undefined {
     return this.#owners.get(keyOf(topicId, partition))
   }
@@ -286,7 +285,7 @@ function holdingFrom(
   return { epoch, previousEpoch, state, assigned, revoking: assignmentFrom(value.partitionsPendingRevocation) }
 }
 
-/** Each name once, in an order that all programs have. */
+/** The distinct names in code-unit order, which does not depend on the locale. */
 export function sorted(names: readonly string[]): readonly string[] {
   return [...new Set(names)].sort()
 }

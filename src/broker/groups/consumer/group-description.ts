@@ -1,4 +1,4 @@
-/** A group of the new protocol as people see it, and whether somebody may commit positions for it. */
+/** The state name of a consumer group, and the validation of offset commits and fetches. */
 
 import { type ErrorCode, errorCode } from '../../../protocol/errors.ts'
 import type { Committer } from '../group-members.ts'
@@ -6,7 +6,7 @@ import type { GroupRules } from '../rules.ts'
 import type { ConsumerGroup, ConsumerMember } from './consumer-group.ts'
 import { isReconciled } from './reconciling.ts'
 
-/** Kafka's names: nobody is in it, a new target is to be made, members are on their way to theirs, or have it. */
+/** Kafka's state names. Assigning: a new target is due. Reconciling: some members have not reached their target. */
 export function stateOf({ members, epoch, targetEpoch }: ConsumerGroup): string {
   if (members.size === 0) return 'Empty'
   if (epoch > targetEpoch) return 'Assigning'
@@ -15,8 +15,8 @@ export function stateOf({ members, epoch, targetEpoch }: ConsumerGroup): string 
 }
 
 /**
- * Why who commits positions may not; undefined where it may. Who belongs to no group may commit only where nobody does:
- * `generation` is negative then.
+ * The error for an offset commit, if any. A client outside the group sends a negative generation, and may commit only
+ * if the group is empty.
  */
 export function commitProblem(group: ConsumerGroup, committer: Committer, rules: GroupRules): ErrorCode | undefined {
   const { memberId, generation } = committer
@@ -26,14 +26,14 @@ export function commitProblem(group: ConsumerGroup, committer: Committer, rules:
   return epochProblem(member, generation, rules)
 }
 
-/** The epoch of a member of the classic protocol is its generation. */
+/** A classic member sends its epoch as the generation. */
 function epochProblem(member: ConsumerMember | undefined, asked: number, rules: GroupRules): ErrorCode | undefined {
   if (rules.isCommitEpoch(asked, member?.epoch)) return undefined
   if (member === undefined) return errorCode.UNKNOWN_MEMBER_ID
   return member.classic === null ? errorCode.STALE_MEMBER_EPOCH : errorCode.ILLEGAL_GENERATION
 }
 
-/** Why a member is not told positions. Who does not say that it is one is told them. */
+/** The error for an OffsetFetch, if any. A client that does not claim to be a member may always fetch. */
 export function fetchProblem(
   group: ConsumerGroup,
   memberId: string | null,

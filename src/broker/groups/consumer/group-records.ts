@@ -1,4 +1,4 @@
-/** The records with which a coordinator changes a group of the new protocol. */
+/** Builds the records that change a consumer group. */
 
 import { type Assignment, listed } from './assignment.ts'
 import type { ConsumerGroup, ConsumerGroupRecordInput, ConsumerMember } from './consumer-group.ts'
@@ -22,7 +22,7 @@ export function targetRecord(groupId: string, memberId: string, target: Assignme
   return { type: 'ConsumerGroupTargetAssignmentMember', key: { groupId, memberId }, value }
 }
 
-/** Who the member is, and what it reads. */
+/** The identity and subscription of a member. */
 export function subscriberRecord(groupId: string, member: ConsumerMember): ConsumerGroupRecordInput {
   const { id: memberId, instanceId, rackId, clientId, clientHost, topics, pattern, rebalanceTimeoutMs } = member
   const { classic } = member
@@ -38,7 +38,7 @@ export function subscriberRecord(groupId: string, member: ConsumerMember): Consu
   }
 }
 
-/** What the member has. */
+/** The current assignment of a member. */
 export function holdingRecord(groupId: string, member: ConsumerMember): ConsumerGroupRecordInput {
   const { id: memberId, epoch: memberEpoch, previousEpoch: previousMemberEpoch, state, assigned, revoking } = member
   const partitions = { assignedPartitions: listed(assigned), partitionsPendingRevocation: listed(revoking) }
@@ -49,7 +49,7 @@ export function holdingRecord(groupId: string, member: ConsumerMember): Consumer
   }
 }
 
-/** The topics that a pattern matches, sorted, as they were in that version of the cluster's metadata. */
+/** The sorted topics that a pattern matched, with the metadata version at which it matched them. */
 export function patternRecord(
   groupId: string,
   regularExpression: string,
@@ -64,7 +64,7 @@ export function patternTombstone(groupId: string, regularExpression: string): Co
   return { type: 'ConsumerGroupRegularExpression', key: { groupId, regularExpression }, value: null }
 }
 
-/** The member is gone, and what it had is free. In the order in which Kafka writes them. */
+/** Removes a member and frees its partitions. The order is Kafka's. */
 export function memberTombstones(groupId: string, memberId: string): readonly ConsumerGroupRecordInput[] {
   const key = { groupId, memberId }
   return [
@@ -74,7 +74,7 @@ export function memberTombstones(groupId: string, memberId: string): readonly Co
   ]
 }
 
-/** The group is gone, with its members, also for programs that kept its topics in a record of their own. */
+/** Deletes a group with its members. It includes the partition metadata record that older versions of Kafka write. */
 export function groupTombstones(group: ConsumerGroup): readonly ConsumerGroupRecordInput[] {
   const groupId = group.id
   const key = { groupId }

@@ -1,6 +1,6 @@
 /**
- * What all steps of a group of the new protocol are made of. A step looks at the group and says what is to be written, answered and
- * timed; the group changes by the records alone, once they are written.
+ * The types of the steps of a consumer group. A step reads the group and returns records to write, timers to set and a
+ * response. The group changes only when the records are applied.
  */
 
 import { type ErrorCode, errorCode } from '../../../protocol/errors.ts'
@@ -11,7 +11,7 @@ import type { ClassicGroup } from '../classic/classic-group.ts'
 import type { GroupRules } from '../rules.ts'
 import type { Assignment, TopicPartitions } from './assignment.ts'
 
-/** What a step looks at besides its group. */
+/** The inputs of a step besides the group. */
 export interface Surroundings {
   readonly rules: GroupRules
   readonly topics: TopicsOfCluster
@@ -21,40 +21,41 @@ export interface Surroundings {
   /** Kafka's `group.consumer.max.size`. */
   readonly sizeMax: number
   readonly heartbeatIntervalMs: number
-  /** Of members of the new protocol; the others say how long theirs lasts. */
+  /** For members that use the consumer protocol. Classic members choose their own. */
   readonly sessionTimeoutMs: number
   readonly migration: Migration
   /** Whether a new target assignment must wait, so that it covers several changes. See `assignment-pace.ts`. */
   readonly defersAssignment: boolean
-  /** Wall time in ms, for what is on record. */
+  /** Wall time, for the timestamps in records. */
   readonly nowMs: number
 }
 
-/** Whether groups with members may change their protocol. */
+/** Whether groups that have members may be upgraded or downgraded. */
 export interface Migration {
   readonly mayUpgrade: boolean
   readonly mayDowngrade: boolean
-  /** Kafka's `group.max.size`, for the classic group that one would become. */
+  /** Kafka's `group.max.size`, which a downgraded group must not exceed. */
   readonly classicSizeMax: number
 }
 
-/** The topics that there are, as the image of the cluster's metadata has them. */
+/** The topics in the metadata image. */
 export interface TopicsOfCluster {
   topic(name: string): { readonly id: Uuid; readonly partitions: { readonly length: number } } | undefined
   topicById(id: Uuid): { readonly name: string } | undefined
 }
 
 /**
- * - `session`: until when a member must be heard of.
- * - `rebalance`: until when it must have given back what it is to.
- * - `join`, `sync`: until when a member of the classic protocol must have joined again, and asked for its assignment.
+ * A deadline of a member:
+ * - `session`: for its next heartbeat.
+ * - `rebalance`: for revoking partitions.
+ * - `join`, `sync`: for the JoinGroup and SyncGroup of a classic member.
  *
- * A later one of a member takes the place of the one before, but for `join`, whose time runs from when the member was told first.
+ * Setting a timer restarts it, except for `join`, which runs from the first time the member was asked to rejoin.
  */
 export interface GroupTimer {
   readonly kind: 'session' | 'rebalance' | 'join' | 'sync'
   readonly memberId: string
-  /** Undefined: it is taken back. Otherwise what it was for may be over when it ends. */
+  /** Undefined cancels the timer. A timer that fires may no longer be relevant. */
   readonly delayMs: number | undefined
 }
 
@@ -64,30 +65,30 @@ export interface HeartbeatAnswer {
   readonly memberId: string | null
   readonly memberEpoch: number
   readonly heartbeatIntervalMs: number
-  /** What the member has now; undefined where it knows that. */
+  /** The member's assignment, or undefined if it already knows it. */
   readonly assignment: Assignment | undefined
 }
 
-/** What becomes of a group. */
+/** A change to a group. */
 export interface Change {
-  /** To be written in one batch. */
+  /** Written in one batch. */
   readonly records: readonly GroupRecordInput[]
-  /** The classic group that the records make of it; undefined where it goes on as it is. */
+  /** The resulting classic group, if the records downgrade the group. */
   readonly classic?: ClassicGroup | undefined
   /** Lines for the broker's log, if the records are written. */
   readonly lines?: readonly string[]
 }
 
-/** A change, and an answer that is given when it is committed. */
+/** A change, and the response to send when it is committed. */
 export interface Step<A = HeartbeatAnswer> extends Change {
   readonly timers: readonly GroupTimer[]
   readonly answer: A
 }
 
-/** A member's request, as ConsumerGroupHeartbeat has it: null and −1 mean that nothing has changed. */
+/** A ConsumerGroupHeartbeat request. Null and −1 mean that a field has not changed. */
 export interface Heartbeat {
   readonly memberId: string
-  /** 0 to join, −1 to leave, −2 for a static member that leaves and means to come back. */
+  /** 0 to join, −1 to leave, −2 for a static member that leaves and intends to return. */
   readonly memberEpoch: number
   readonly instanceId: string | null
   readonly rackId: string | null
@@ -95,14 +96,14 @@ export interface Heartbeat {
   readonly clientHost: string
   readonly rebalanceTimeoutMs: number
   readonly topics: readonly string[] | null
-  /** Empty: it reads by no pattern any more. */
+  /** An empty string removes the pattern. */
   readonly pattern: string | null
   readonly assignor: string | null
-  /** What it has. */
+  /** The partitions that the member reports as its own. */
   readonly owned: readonly TopicPartitions[] | null
 }
 
-/** Nothing changes, and the member is told why. */
+/** A step that changes nothing and responds with an error. */
 export function refused(error: ErrorCode, message: string | null = null): Step {
   const nobody = { memberId: null, memberEpoch: 0, heartbeatIntervalMs: 0, assignment: undefined }
   return { records: [], timers: [], answer: { error, message, ...nobody } }

@@ -1,8 +1,9 @@
 /**
- * A heartbeat of the new protocol: joins, says what is new, and brings the member a step further.
+ * Handles a heartbeat of the consumer protocol: it adds or updates the member, and moves it towards its target
+ * assignment.
  *
- * Who reads other topics than before raises the epoch of the group, as topics do that have changed; each epoch has a new target;
- * and the member is reconciled with it. Source: Kafka's `GroupMetadataManager.consumerGroupHeartbeat`.
+ * A changed subscription or changed topics bump the group epoch. A new epoch needs a new target assignment, which the
+ * member is then reconciled with. Source: Kafka's `GroupMetadataManager.consumerGroupHeartbeat`.
  */
 
 import { errorCode } from '../../../protocol/errors.ts'
@@ -29,7 +30,7 @@ import { isReconciled, reconciled } from './reconciling.ts'
 import { isSameList, type Resubscription, resubscription, subscriptionAfter, topicsReadBy } from './subscriptions.ts'
 import { epochToReach, hashOf, newTarget } from './target.ts'
 
-/** `hasNewTopics`: topics of the cluster may have changed since the group was looked at last. */
+/** `hasNewTopics`: the cluster's topics may have changed since the group last checked them. */
 export function onHeartbeat(
   group: ConsumerGroup,
   heartbeat: Heartbeat,
@@ -54,8 +55,8 @@ export function onHeartbeat(
     return refused(errorCode.FENCED_MEMBER_EPOCH, message)
   }
   const { member: after, ...change } = next
-  const saysWhatItReads = heartbeat.topics !== null || heartbeat.pattern !== null
-  const isFull = memberEpoch === 0 || (heartbeat.rebalanceTimeoutMs !== -1 && saysWhatItReads && owned !== null)
+  const hasSubscription = heartbeat.topics !== null || heartbeat.pattern !== null
+  const isFull = memberEpoch === 0 || (heartbeat.rebalanceTimeoutMs !== -1 && hasSubscription && owned !== null)
   return {
     ...change,
     answer: {
@@ -66,21 +67,24 @@ export function onHeartbeat(
   }
 }
 
-/** What a member says, in whichever protocol. */
+/** The content of a heartbeat or of a classic member's JoinGroup. */
 export interface News {
-  /** The member with what is new of it. */
+  /** The member with the fields of the request applied. */
   readonly said: ConsumerMember
-  /** What it has; null where it does not say. */
+  /** The partitions that it reports as its own, or null if the request omits them. */
   readonly owned: Heartbeat['owned']
   readonly hasNewTopics: boolean
 }
 
-/** A member that is a step further, with its group. */
+/** The updated member, with the change to its group. */
 export interface Advance extends Pick<Step, 'records' | 'timers' | 'lines'> {
   readonly member: ConsumerMember
 }
 
-/** Brings the group and its member further; undefined where the member is in a state that is not known, and must begin anew. */
+/**
+ * Updates the group and reconciles the member. Returns undefined if the member's stored state is unknown, so that it
+ * must rejoin.
+ */
 export function advanced(
   group: ConsumerGroup,
   identified: Identified,
@@ -143,12 +147,12 @@ function linesOf(
   return [...lines, `rebalancing to epoch ${epoch}, because ${reason}`]
 }
 
-/** A group is served from now on. How long its members have been silent is not known. */
+/** The timers of a loaded group. Every member gets a full session, because the time of its last heartbeat is not known. */
 export function onStarted(group: ConsumerGroup, around: Pick<Surroundings, 'sessionTimeoutMs'>): readonly GroupTimer[] {
   return [...group.members.values()].flatMap((member) => [sessionOf(member, around), ...rebalanceOf(member)])
 }
 
-/** The session of a member begins anew. */
+/** Restarts the session timer of a member. */
 export function sessionOf(
   { id: memberId, classic }: ConsumerMember,
   { sessionTimeoutMs }: Pick<Surroundings, 'sessionTimeoutMs'>,
@@ -156,12 +160,12 @@ export function sessionOf(
   return { kind: 'session', memberId, delayMs: classic?.sessionTimeoutMs ?? sessionTimeoutMs }
 }
 
-/** How long the member may take to give back what it is to. One of the classic protocol joins again for that, which has a time of its own. */
+/** The deadline for revoking partitions. A classic member revokes by rejoining, which has its own timer. */
 function rebalanceOf({ id: memberId, revoking, rebalanceTimeoutMs, classic }: ConsumerMember): readonly GroupTimer[] {
   return revoking.size === 0 || classic !== null ? [] : [{ kind: 'rebalance', memberId, delayMs: rebalanceTimeoutMs }]
 }
 
-/** The member with what is new of it. */
+/** Applies the fields of a heartbeat to a member. */
 function updated(member: ConsumerMember, heartbeat: Heartbeat): ConsumerMember {
   const { instanceId, rackId, clientId, clientHost, rebalanceTimeoutMs, topics, pattern, assignor } = heartbeat
   return {
@@ -198,7 +202,7 @@ function epochWith(
   return { value, records: [...same.records, groupRecord(group.id, value, hash)] }
 }
 
-/** A static member has a new id: what was its goes over to that. */
+/** Moves the target of a static member to its new id, and removes the old id. */
 function replacement(group: ConsumerGroup, { member, replacedId }: Identified): readonly ConsumerGroupRecordInput[] {
   if (replacedId === undefined) return []
   return [...memberTombstones(group.id, replacedId), targetRecord(group.id, member.id, group.targetOf(replacedId))]

@@ -1,6 +1,6 @@
 /**
- * Members leave: of themselves, or because they were not heard of, or did not give back in time what they were to. What they had is free
- * then. The next heartbeat of another member gives it to somebody.
+ * Removes members that leave, whose session expires, or that do not revoke partitions in time. Their partitions become
+ * free, and the next heartbeat of another member reassigns them.
  *
  * Source: Kafka's `GroupMetadataManager.consumerGroupLeave`, `consumerGroupFenceMember`.
  */
@@ -25,7 +25,7 @@ import { staticMember } from './membership.ts'
 import { subscriptionAfter } from './subscriptions.ts'
 import { hashOf } from './target.ts'
 
-/** A heartbeat with a negative epoch. */
+/** Handles a heartbeat with a negative epoch. */
 export function onLeave(group: ConsumerGroup, heartbeat: Heartbeat, around: Surroundings): Step {
   const { memberId, memberEpoch, instanceId } = heartbeat
   const member = instanceId === null ? group.members.get(memberId) : staticMember(group, heartbeat)
@@ -37,12 +37,12 @@ export function onLeave(group: ConsumerGroup, heartbeat: Heartbeat, around: Surr
   if (memberEpoch !== AWAY_EPOCH) {
     return { ...removed(group, new Map([[member, 'it left the group']]), around), timers: [], answer }
   }
-  // It keeps what it has until its session is over.
+  // A static member keeps its partitions until its session expires.
   const away = { ...member, epoch: AWAY_EPOCH, revoking: nothing() }
   return { records: [holdingRecord(group.id, away)], timers: [], answer }
 }
 
-/** Members that leave by LeaveGroup, or that somebody else takes out of the group, and what becomes of each. */
+/** Handles LeaveGroup from members or from an administrator. Each named member gets its own error code. */
 export function onRemoval(
   group: ConsumerGroup,
   names: readonly LeavingMember[],
@@ -64,7 +64,7 @@ function named(group: ConsumerGroup, { memberId, instanceId }: MemberName): Cons
   return staticMember(group, { memberId: memberId || (group.memberOfInstance(instanceId)?.id ?? ''), instanceId })
 }
 
-/** The group without these members: in a new epoch, or a classic one where only members of that protocol are left. */
+/** Removes the members and bumps the epoch, or downgrades the group if only classic members remain. */
 function removed(group: ConsumerGroup, reasons: ReadonlyMap<ConsumerMember, string>, around: Surroundings): Change {
   const leaving = [...reasons.keys()]
   const memberIds = new Set(leaving.map(({ id }) => id))
@@ -92,7 +92,7 @@ function removed(group: ConsumerGroup, reasons: ReadonlyMap<ConsumerMember, stri
   }
 }
 
-/** A timer has ended: the member is removed where it is still what the timer was for. */
+/** A timer has fired. The member is removed if the timer still applies to it. */
 export function onTimeout(
   group: ConsumerGroup,
   { kind, memberId }: Pick<GroupTimer, 'kind' | 'memberId'>,

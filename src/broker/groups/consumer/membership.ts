@@ -1,6 +1,6 @@
 /**
- * Whose heartbeat it is: a member that is known in its epoch, a new one, or a static member that takes the place of its life before.
- * Messages are Kafka's; so is their order.
+ * Identifies the sender of a heartbeat: a known member with a valid epoch, a new member, or a static member that
+ * replaces its previous incarnation. The checks, their order and their messages are Kafka's.
  */
 
 import { errorCode } from '../../../protocol/errors.ts'
@@ -11,11 +11,11 @@ import { type Heartbeat, refused, type Step } from './group-step.ts'
 
 export interface Identified {
   readonly member: ConsumerMember
-  /** The id that the member had in its life before, which ends now. */
+  /** The id of the previous incarnation, which is removed. */
   readonly replacedId: string | undefined
 }
 
-/** Who sends the heartbeat; or the answer, where it is not from a member. */
+/** Returns the sender, or the error response if it is not a valid member. */
 export function identify(group: ConsumerGroup, heartbeat: Heartbeat, rules: GroupRules): Identified | Step {
   const { memberId, memberEpoch, instanceId, owned } = heartbeat
   const isJoining = memberEpoch === 0
@@ -24,7 +24,7 @@ export function identify(group: ConsumerGroup, heartbeat: Heartbeat, rules: Grou
   if ('answer' in member) return member
   const hasOnlyItsOwn = owned !== null && isWithin(owned, member.assigned)
   const claim = { asked: memberEpoch, epoch: member.epoch, previousEpoch: member.previousEpoch, hasOnlyItsOwn }
-  // Who joins again says that it has nothing any more.
+  // A member that rejoins has abandoned its partitions, so its epoch does not matter.
   if (isJoining || rules.isEpochAccepted(claim)) return { member, replacedId: undefined }
   return refused(
     errorCode.FENCED_MEMBER_EPOCH,
@@ -40,7 +40,7 @@ function dynamicMember(group: ConsumerGroup, memberId: string, isJoining: boolea
   return refused(errorCode.UNKNOWN_MEMBER_ID, `Member ${memberId} is not a member of group ${group.id}.`)
 }
 
-/** The static member that a request of somebody who is in the group comes from. */
+/** Returns the static member that sent a request, or the error response. */
 export function staticMember(
   group: ConsumerGroup,
   { memberId, instanceId }: Pick<Heartbeat, 'memberId' | 'instanceId'>,
@@ -64,11 +64,11 @@ function joiningInstance(
     const message = `Static member ${memberId} with instance id ${instanceId} cannot join the group because the instance id is owned by ${owner.id} member.`
     return refused(errorCode.UNRELEASED_INSTANCE_ID, message)
   }
-  return nextLife(owner, memberId)
+  return nextIncarnation(owner, memberId)
 }
 
-/** A static member that comes back goes on with what it had: nobody else was given that while it was away. */
-export function nextLife(owner: ConsumerMember, memberId: string): Identified {
+/** A returning static member keeps its partitions, which were not reassigned while it was away. */
+export function nextIncarnation(owner: ConsumerMember, memberId: string): Identified {
   const again = { id: memberId, epoch: 0, previousEpoch: 0, state: memberState.stable }
   return { member: { ...owner, ...again }, replacedId: owner.id }
 }

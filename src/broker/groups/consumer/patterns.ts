@@ -1,8 +1,8 @@
 /**
- * Patterns that members read by (`SubscribedTopicRegex`): which are taken, and which topics they match.
+ * Validates subscription patterns (`SubscribedTopicRegex`) and matches them against topics.
  *
- * Kafka takes patterns of any size, and matches them in a thread of their own. Here there is one thread: patterns are bounded, and topics are
- * matched in slices.
+ * Kafka accepts patterns of any size and matches them in a separate thread. samsa has one thread, so it limits their
+ * size and matches topics in slices.
  */
 
 import type { Patterns } from '../../../world/patterns.ts'
@@ -12,21 +12,21 @@ import type { Change, TopicsOfCluster } from './group-step.ts'
 import { isSameList, topicsReadBy } from './subscriptions.ts'
 import { hashOf } from './target.ts'
 
-/** Characters of a pattern, its repetitions written out. The worst one takes 100 ms for its first long name, and little for others. */
+/** The maximum of `sizeOf`. The worst pattern of this size takes about 50 ms to compile or to match its first long name. */
 const SIZE_MAX = 1000
-/** Different ones of a group: each is matched with every topic. */
+/** The maximum number of distinct patterns in a group. Each is matched against every topic. */
 const PATTERNS_MAX = 100
-/** Characters of names times size, in one event: a millisecond or less. */
+/** The work of one slice, as characters of topic names times pattern size. It takes about a millisecond. */
 const EVENT_WORK = 50_000
 
-/** Why a member may not read by this pattern; undefined where it may. The beginning of the message is Kafka's. */
+/** The error message for a pattern that is not accepted, if any. The message for a syntax error is Kafka's. */
 export function patternProblem(pattern: string, group: ConsumerGroup, patterns: Patterns): string | undefined {
   if (pattern === '' || group.patterns.has(pattern)) return undefined
   if (sizeOf(pattern) > SIZE_MAX) {
-    return `SubscribedTopicRegex is longer than ${SIZE_MAX} characters, with its repetitions written out.`
+    return `SubscribedTopicRegex is longer than ${SIZE_MAX} characters, with its repetitions expanded.`
   }
   if (group.patterns.size >= PATTERNS_MAX) {
-    return `SubscribedTopicRegex would be number ${PATTERNS_MAX + 1} in its group, which may have ${PATTERNS_MAX}.`
+    return `SubscribedTopicRegex is new to the group, which already has the maximum of ${PATTERNS_MAX} distinct patterns.`
   }
   const compiled = patterns.compile(pattern)
   if (typeof compiled !== 'string') return undefined
@@ -34,8 +34,8 @@ export function patternProblem(pattern: string, group: ConsumerGroup, patterns: 
 }
 
 /**
- * Looks for the topics of each pattern, sorted; to be done in slices of one step. Patterns that are too large are left out: another
- * program took them.
+ * Finds the sorted topics of each pattern, and yields after each slice. It skips patterns that are too large, which
+ * another implementation may have stored.
  */
 export function* matchTopics(
   wanted: Iterable<string>,
@@ -62,7 +62,7 @@ export function* matchTopics(
   return found
 }
 
-/** Topics were looked for: patterns that match others than before are written, with a new epoch where a new target is needed. */
+/** Stores the matches that have changed, and bumps the epoch if a new target assignment is needed. */
 export function onMatched(
   group: ConsumerGroup,
   found: ReadonlyMap<string, readonly string[]>,
@@ -74,7 +74,7 @@ export function onMatched(
   let readsOthers = false
   for (const [pattern, names] of found) {
     const before = matches.get(pattern)
-    // Meanwhile its last member may have left.
+    // The last member with the pattern may have left during the matching.
     if (!group.patterns.has(pattern) || (before !== undefined && isSameList(before, names))) continue
     records.push(patternRecord(group.id, pattern, names, looked))
     matches.set(pattern, names)
@@ -88,7 +88,10 @@ export function onMatched(
   return { records: [...records, groupRecord(group.id, epoch, hash)], lines }
 }
 
-/** A member that changed to a pattern without matches may still be the target of partitions, which nobody would read then. */
+/**
+ * Whether a member that switched to a pattern without matches still has partitions in its target, which no member would
+ * consume.
+ */
 function hasUnreadTarget(group: ConsumerGroup, pattern: string, topics: TopicsOfCluster): boolean {
   return [...group.members.values()].some((member) => {
     if (member.pattern !== pattern || group.targetOf(member.id).size === 0) return false

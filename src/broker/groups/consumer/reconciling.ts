@@ -1,6 +1,7 @@
 /**
- * How a member comes from what it has to what it is to have, one step with each heartbeat: what it is to give back first, in the epoch that
- * it is in; then the target's epoch, with what others have given back by now; then the rest, as that becomes free.
+ * Moves a member from its current assignment to its target, one step per heartbeat. First it revokes what it must lose,
+ * in its old epoch. Then it moves to the target epoch and gets the partitions that are free. It gets the rest as other
+ * members revoke them.
  *
  * Source: Kafka's `CurrentAssignmentBuilder`.
  */
@@ -14,25 +15,28 @@ export interface Reconciling {
   readonly rules: Pick<GroupRules, 'isFree' | 'hasGivenBack'>
   readonly targetEpoch: number
   readonly target: Assignment
-  /** What the member says that it has; null where it does not say. */
+  /** The partitions that the member reports as its own, or null if the request omits them. */
   readonly owned: readonly TopicPartitions[] | null
-  /** Topics that it reads. */
+  /** The topics that it subscribes to. */
   readonly topicIds: ReadonlySet<Uuid>
-  /** It reads other topics than before. */
+  /** Whether its subscription has changed. */
   readonly hasNewTopics: boolean
   readonly ownerOf: (topicId: Uuid, partition: number) => string | undefined
 }
 
-/** The member after this heartbeat; the same where nothing changes. Undefined: it is in a state that is not known, and must begin anew. */
+/**
+ * The member after this heartbeat, or the same object if nothing changes. Undefined if its stored state is unknown, so
+ * that it must rejoin.
+ */
 export function reconciled(member: ConsumerMember, about: Reconciling): ConsumerMember | undefined {
   const { stable, revoking, waiting } = memberState
   switch (member.state) {
     case stable:
       if (member.epoch !== about.targetEpoch) return next(member, about)
-      return about.hasNewTopics ? withoutUnread(member, about) : member
+      return about.hasNewTopics ? withoutUnsubscribed(member, about) : member
     case revoking:
       if (hasGivenBack(member.revoking, about)) return next(member, about)
-      return about.hasNewTopics ? withoutUnread(member, about) : member
+      return about.hasNewTopics ? withoutUnsubscribed(member, about) : member
     case waiting:
       return next(member, about)
     default:
@@ -40,7 +44,7 @@ export function reconciled(member: ConsumerMember, about: Reconciling): Consumer
   }
 }
 
-/** Whether nothing is left to do for the member. */
+/** Whether the member has reached the target. */
 export function isReconciled({ state, epoch }: ConsumerMember, targetEpoch: number): boolean {
   return state === memberState.stable && epoch === targetEpoch
 }
@@ -54,7 +58,7 @@ function next(member: ConsumerMember, about: Reconciling): ConsumerMember {
     return { ...inEpoch(member, member.epoch), state: memberState.revoking, assigned: kept, revoking }
   }
   const missing = where(target, (topicId, partition) => !includes(kept, topicId, partition))
-  // What it has just given back itself it may have again at once.
+  // A partition that the member itself has just revoked can be reassigned to it at once.
   const free = where(
     missing,
     (topicId, partition) => includes(member.revoking, topicId, partition) || rules.isFree(ownerOf(topicId, partition)),
@@ -67,8 +71,8 @@ function next(member: ConsumerMember, about: Reconciling): ConsumerMember {
   }
 }
 
-/** What the member does not read any longer it gives back at once, whatever it is to have. */
-function withoutUnread(member: ConsumerMember, about: Reconciling): ConsumerMember {
+/** Revokes the partitions of topics that the member no longer subscribes to, regardless of its target. */
+function withoutUnsubscribed(member: ConsumerMember, about: Reconciling): ConsumerMember {
   const isRead = (topicId: Uuid): boolean => about.topicIds.has(topicId)
   const assigned = where(member.assigned, isRead)
   if (sizeOf(assigned) === sizeOf(member.assigned)) return member
@@ -84,7 +88,7 @@ function hasGivenBack(revoking: Assignment, { rules, owned }: Reconciling): bool
   return rules.hasGivenBack(owned === null ? undefined : meets(owned, revoking))
 }
 
-/** The epoch before is kept: the member may not hear of the new one. */
+/** The previous epoch is kept, because the response with the new one may be lost. */
 function inEpoch(member: ConsumerMember, epoch: number): ConsumerMember {
   return { ...member, epoch, previousEpoch: member.epoch }
 }

@@ -1,4 +1,4 @@
-/** What members read: topics by their names, and those that their patterns have matched. */
+/** The subscriptions of members: the topics that they name, and those that their patterns match. */
 
 import { count } from '../topic-lists.ts'
 import type { ConsumerGroup, ConsumerGroupRecordInput, Subscriber } from './consumer-group.ts'
@@ -6,7 +6,7 @@ import { patternTombstone } from './group-records.ts'
 
 type Matches = ConsumerGroup['matches']
 
-/** Names of the topics that these members read, each once. */
+/** The names of the topics that these members subscribe to. */
 export function topicsReadBy(members: Iterable<Pick<Subscriber, 'topics' | 'pattern'>>, matches: Matches): Set<string> {
   const lists = new Set<readonly string[]>()
   for (const { topics, pattern } of members) {
@@ -20,9 +20,9 @@ export function topicsReadBy(members: Iterable<Pick<Subscriber, 'topics' | 'patt
 }
 
 export interface Resubscription {
-  /** The member reads by other names, or by another pattern. */
+  /** Whether the member's topic names or pattern have changed. */
   readonly isNew: boolean
-  /** It is known what that comes to, so that everybody's part can be made anew. The topics of a new pattern are looked for first. */
+  /** Whether the resulting topics are known, so that a new target can be computed. A new pattern must be matched first. */
   readonly isKnown: boolean
 }
 

@@ -1,6 +1,6 @@
 /**
- * The target: who is to have what in the end. It is made anew for each epoch of the group, by the assignor that most members ask
- * for, from the one before, so that little moves. Source: Kafka's `TargetAssignmentBuilder`.
+ * Computes the target assignment for a group epoch. It uses the assignor that most members prefer, and starts from the
+ * previous target so that few partitions move. Source: Kafka's `TargetAssignmentBuilder`.
  */
 
 import type { Uuid } from '../../../protocol/uuid.ts'
@@ -14,7 +14,7 @@ import type { Surroundings, TopicsOfCluster } from './group-step.ts'
 import { topicsReadBy } from './subscriptions.ts'
 
 export interface NewTarget {
-  /** Only what differs from the target before, and the epoch. */
+  /** The targets that have changed, and the target epoch. */
   readonly records: readonly ConsumerGroupRecordInput[]
   readonly ofMember: Assignment
 }
@@ -28,7 +28,7 @@ export function epochToReach(
   return defersAssignment && targetEpoch > 0 ? targetEpoch : Math.max(groupEpoch, targetEpoch)
 }
 
-/** The target of an epoch, for the members as they are with `member`, which may take the place of another one. */
+/** The target for an epoch, with `member` added, updated, or replacing `replacedId`. */
 export function newTarget(
   group: ConsumerGroup,
   epoch: number,
@@ -62,7 +62,7 @@ export function newTarget(
   return { records: [...records, targetEpochRecord(group.id, epoch)], ofMember: targets.get(member.id) ?? nothing() }
 }
 
-/** The members of a group, with this one in its new form. */
+/** The members of the group, with this one added or updated. */
 export function membersWith(
   group: ConsumerGroup,
   member: ConsumerMember,
@@ -71,7 +71,7 @@ export function membersWith(
   return [...[...group.members.values()].filter(({ id }) => id !== member.id && id !== replacedId), member]
 }
 
-/** What most members ask for of the assignors that are served; the first where nobody asks. */
+/** The available assignor that most members prefer, or the first if none has a preference. */
 export function assignorOf(members: readonly ConsumerMember[], served: readonly string[]): string {
   let [chosen, most] = [served[0]!, 0]
   for (const name of served) {
@@ -81,7 +81,7 @@ export function assignorOf(members: readonly ConsumerMember[], served: readonly 
   return chosen
 }
 
-/** Stands for topics with their ids and partitions: another value means that there is another target. */
+/** A hash of the topics' names, ids and partition counts. If it changes, the group needs a new target. */
 export function hashOf(names: Iterable<string>, topics: TopicsOfCluster): string {
   const digest = new Digest()
   for (const name of names) {

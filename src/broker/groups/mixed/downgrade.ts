@@ -1,7 +1,9 @@
 /**
- * A group whose last member of the new protocol has left becomes a classic one again, in the generation that has the number of its epoch.
+ * Converts a consumer group back to a classic group when its last consumer-protocol member has left. The group epoch
+ * becomes the generation.
  *
- * Source: Kafka's `GroupMetadataManager` (`validateOnlineDowngrade…`, `convertToClassicGroup`) and `ClassicGroup.fromConsumerGroup`.
+ * Source: Kafka's `GroupMetadataManager` (`validateOnlineDowngrade…`, `convertToClassicGroup`) and
+ * `ClassicGroup.fromConsumerGroup`.
  */
 
 import type { ClassicGroup } from '../classic/classic-group.ts'
@@ -15,12 +17,12 @@ import { groupTombstones } from '../consumer/group-records.ts'
 import type { Change, Migration, Surroundings, TopicsOfCluster } from '../consumer/group-step.ts'
 import { assignmentFor, CONSUMERS } from './subscription.ts'
 
-/** Who stays. */
+/** The members that remain. */
 export interface Remaining {
   readonly members: readonly ConsumerMember[]
-  /** What a member was to have in the end. */
+  /** The target assignment of a member. */
   readonly targetOf: (memberId: string) => Assignment
-  /** Whether everybody has that: then the members need not join again. */
+  /** Whether all members have reached their target, so that no rebalance is needed. */
   readonly isSettled: boolean
 }
 
@@ -29,7 +31,7 @@ export function mayDowngradeWith(members: number, { mayDowngrade, classicSizeMax
   return mayDowngrade && members > 0 && members <= classicSizeMax
 }
 
-/** What makes a classic group of those who stay; undefined where the group goes on as it is. */
+/** The change that downgrades the group, or undefined if it stays a consumer group. */
 export function downgrade(
   group: ConsumerGroup,
   { members, targetOf, isSettled }: Remaining,
@@ -61,7 +63,7 @@ export function downgrade(
   }
 }
 
-/** Undefined for a member of the new protocol. */
+/** Returns undefined for a member that uses the consumer protocol. */
 function classicFrom(member: ConsumerMember, target: Assignment, topics: TopicsOfCluster): ClassicMember | undefined {
   const { id, instanceId, clientId, clientHost, rebalanceTimeoutMs, classic } = member
   if (classic === null) return undefined

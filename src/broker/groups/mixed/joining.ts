@@ -1,6 +1,6 @@
 /**
- * JoinGroup in a group of the new protocol: the member is answered at once, with its epoch as the generation and nobody as the leader, for
- * the coordinator assigns. It gets its part from SyncGroup.
+ * JoinGroup for a consumer group. The response comes at once, with the member's epoch as the generation. It names no
+ * leader, because the coordinator assigns. The member gets its assignment from SyncGroup.
  *
  * Source: Kafka's `GroupMetadataManager.classicGroupJoinToConsumerGroup`.
  */
@@ -11,13 +11,13 @@ import { failedJoin } from '../classic/group-step.ts'
 import { type ConsumerGroup, type ConsumerMember, newMember, sorted } from '../consumer/consumer-group.ts'
 import type { GroupTimer, Step, Surroundings } from '../consumer/group-step.ts'
 import { advanced } from '../consumer/heartbeat.ts'
-import { type Identified, nextLife, staticMember } from '../consumer/membership.ts'
+import { type Identified, nextIncarnation, staticMember } from '../consumer/membership.ts'
 import { isReconciled } from '../consumer/reconciling.ts'
 import { membersWith } from '../consumer/target.ts'
 import { downgrade, type Remaining } from './downgrade.ts'
 import { CONSUMERS, type Subscription, subscriptionIn } from './subscription.ts'
 
-/** `hasNewTopics`: topics of the cluster may have changed since the group was looked at last. */
+/** `hasNewTopics`: the cluster's topics may have changed since the group last checked them. */
 export function onJoin(
   group: ConsumerGroup,
   request: JoinRequest,
@@ -28,7 +28,7 @@ export function onJoin(
   const refuse = (error: ErrorCode, id = '') => ({ records: [], timers: [], answer: failedJoin(error, id) })
   const isFull = group.members.size >= around.sizeMax && !group.members.has(memberId)
   if (isFull) return refuse(errorCode.GROUP_MAX_SIZE_REACHED)
-  if (!canSpeakWith(group, request)) return refuse(errorCode.INCONSISTENT_GROUP_PROTOCOL)
+  if (!isCompatible(group, request)) return refuse(errorCode.INCONSISTENT_GROUP_PROTOCOL)
   const isToJoinAgain = memberId === '' && instanceId === null && canJoinAgain
   if (isToJoinAgain) return refuse(errorCode.MEMBER_ID_REQUIRED, freshId)
   const identified = identify(group, request)
@@ -54,7 +54,7 @@ export function onJoin(
   const remaining = isLast ? remainingWith(group, identified, next.member) : undefined
   const classic = remaining && downgrade(group, remaining, around)
   if (remaining !== undefined && classic !== undefined) {
-    // In its old epoch it finds that the generation is another, and joins again.
+    // If the group must rebalance, the member gets its old epoch. It then sees a different generation and rejoins.
     const { epoch } = remaining.isSettled ? next.member : identified.member
     return { ...classic, timers: [], answer: joined(epoch) }
   }
@@ -65,13 +65,13 @@ export function onJoin(
   }
 }
 
-/** Whether it has a protocol in common with all others that speak the classic one. */
-function canSpeakWith(group: ConsumerGroup, { protocolType, protocols }: JoinRequest): boolean {
+/** Whether the request has a protocol that all classic members support. */
+function isCompatible(group: ConsumerGroup, { protocolType, protocols }: JoinRequest): boolean {
   if (protocolType !== CONSUMERS) return false
   return protocols.some(({ name }) => group.allClassicMembersSupport(name))
 }
 
-/** Who joins; or why it is not the static member whose id it has. */
+/** Returns the joining member, or the error if its member id does not belong to its instance id. */
 function identify(group: ConsumerGroup, { memberId, instanceId, freshId }: JoinRequest): Identified | ErrorCode {
   const id = memberId === '' ? freshId : memberId
   if (instanceId !== null) {
@@ -80,12 +80,12 @@ function identify(group: ConsumerGroup, { memberId, instanceId, freshId }: JoinR
       return 'answer' in member ? member.answer.error : { member, replacedId: undefined }
     }
     const owner = group.memberOfInstance(instanceId)
-    if (owner !== undefined) return nextLife(owner, id)
+    if (owner !== undefined) return nextIncarnation(owner, id)
   }
   return { member: group.members.get(id) ?? newMember(id), replacedId: undefined }
 }
 
-/** The member with what it says of itself each time that it joins. */
+/** Applies the fields of a JoinGroup to a member. */
 function updated(member: ConsumerMember, request: JoinRequest, { topics, rackId }: Subscription): ConsumerMember {
   const { instanceId, clientId, clientHost, rebalanceTimeoutMs, sessionTimeoutMs, protocols } = request
   return {
@@ -110,7 +110,7 @@ function remainingWith(group: ConsumerGroup, { replacedId }: Identified, member:
   }
 }
 
-/** The member has joined in time, and is to ask for its assignment. */
+/** The member has joined in time and must now send SyncGroup. */
 function awaitSync(memberId: string, delayMs: number): readonly GroupTimer[] {
   return [
     { kind: 'join', memberId, delayMs: undefined },

@@ -1,6 +1,6 @@
 /**
- * SyncGroup and Heartbeat in a group of the new protocol: a member of the classic one gets what it has now, and is told to join again when it
- * is to have something else.
+ * SyncGroup and Heartbeat for a consumer group. A classic member gets its current assignment, and is asked to rejoin
+ * when that must change.
  *
  * Source: Kafka's `GroupMetadataManager` (`classicGroupSyncToConsumerGroup`, `classicGroupHeartbeatToConsumerGroup`).
  */
@@ -19,7 +19,7 @@ import { assignmentFor, CONSUMERS } from './subscription.ts'
 
 type ClassicConsumer = ConsumerMember & { readonly classic: ClassicSide }
 
-/** A member asks for its assignment. */
+/** Returns the member's current assignment. */
 export function onSync(group: ConsumerGroup, request: SyncRequest, around: Surroundings): Step<SyncAnswer> {
   const refuse = (error: ErrorCode, ...timers: readonly GroupTimer[]) => ({
     records: [],
@@ -32,7 +32,7 @@ export function onSync(group: ConsumerGroup, request: SyncRequest, around: Surro
   const { name } = member.classic.protocols[0]!
   const isOther = (protocolType ?? CONSUMERS) !== CONSUMERS || (protocol ?? name) !== name
   if (isOther) return refuse(errorCode.INCONSISTENT_GROUP_PROTOCOL)
-  // Who is to give something back has joined already, and hears first what it keeps.
+  // A member that must revoke partitions has already rejoined, and first needs to learn which ones it keeps.
   const isBehind = member.epoch < epochToReach(group, around) && member.state !== memberState.revoking
   if (isBehind) return refuse(errorCode.REBALANCE_IN_PROGRESS, toJoin(member))
   const assignment = assignmentFor(member.classic, member.assigned, around.topics)
@@ -43,7 +43,7 @@ export function onSync(group: ConsumerGroup, request: SyncRequest, around: Surro
   }
 }
 
-/** A member is alive, and hears whether it is to join again. */
+/** Restarts the member's session, and tells it whether it must rejoin. */
 export function onHeartbeat(
   group: ConsumerGroup,
   request: HeartbeatRequest,
@@ -72,12 +72,12 @@ function memberOf(group: ConsumerGroup, request: HeartbeatRequest, rules: GroupR
   return rules.isCurrent(generation, member.epoch) ? { ...member, classic } : errorCode.ILLEGAL_GENERATION
 }
 
-/** The member has the time of a rebalance to join again, from when it was told first. */
+/** The member must rejoin within one rebalance timeout of the first time it was asked to. */
 function toJoin({ id: memberId, rebalanceTimeoutMs: delayMs }: ConsumerMember): GroupTimer {
   return { kind: 'join', memberId, delayMs }
 }
 
-/** Whether others have not given back all that the member is to have. */
+/** Whether other members still hold partitions of this member's target. */
 function isWaiting(group: ConsumerGroup, { id, assigned }: ConsumerMember, rules: GroupRules): boolean {
   const taken = where(
     group.targetOf(id),

@@ -1,4 +1,7 @@
-/** What consumers of the classic protocol say and hear, in the terms of a group of the new one: topics go by their ids there. */
+/**
+ * Converts the subscriptions and assignments of classic members, which use topic names, to and from those of a consumer
+ * group, which use topic ids.
+ */
 
 import {
   consumerProtocolAssignment,
@@ -11,7 +14,7 @@ import { type Assignment, listed, type TopicPartitions } from '../consumer/assig
 import type { ClassicSide } from '../consumer/consumer-group.ts'
 import type { TopicsOfCluster } from '../consumer/group-step.ts'
 
-/** The type of protocol that consumers speak; groups of other types stay classic. */
+/** The protocol type of consumers. Groups of other types cannot be upgraded. */
 export const CONSUMERS = 'consumer'
 
 export interface Subscription {
@@ -20,7 +23,10 @@ export interface Subscription {
   readonly rackId: string | null
 }
 
-/** What a member reads and has. It says the same in each of its protocols; undefined where that cannot be read. */
+/**
+ * Decodes a member's first protocol, because all of them have the same subscription. Returns undefined if it cannot be
+ * decoded.
+ */
 export function subscriptionIn(
   [protocol]: readonly MemberProtocol[],
   cluster: TopicsOfCluster,
@@ -29,7 +35,7 @@ export function subscriptionIn(
   return said && { topics: said.topics, owned: withIds(said.ownedPartitions, cluster), rackId: said.rackId }
 }
 
-/** Partitions of topics by their ids; topics that are gone are left out. */
+/** Replaces topic names by ids, and drops topics that no longer exist. */
 export function withIds(
   named: readonly { readonly topic: string; readonly partitions: readonly number[] }[],
   cluster: TopicsOfCluster,
@@ -40,7 +46,7 @@ export function withIds(
   })
 }
 
-/** The assignment as the member reads it, in the version in which it speaks itself. */
+/** Encodes an assignment in the version of the member's own subscription. */
 export function assignmentFor(
   { protocols }: ClassicSide,
   assignment: Assignment,

@@ -1,9 +1,9 @@
 /**
- * A classic group with members becomes one of the new protocol: everybody keeps what the leader has assigned last, in the epoch that has
- * the number of the generation. Who joins raises the epoch, and with that has the others join again.
+ * Converts a classic group with members to a consumer group. Each member keeps its last assignment, and the generation
+ * becomes the epoch. The joining member then bumps the epoch, which makes the others rejoin.
  *
- * A static member that only takes its own place raises no epoch. Unlike in Kafka, a group that was rebalancing gets a new target all the
- * same: its last assignment may leave partitions without an owner.
+ * A static member that only replaces itself does not bump the epoch. Unlike in Kafka, a group that was rebalancing
+ * still gets a new target, because its last assignment may leave partitions without an owner.
  *
  * Source: Kafka's `GroupMetadataManager` (`validateOnlineUpgrade`) and `ConsumerGroup.fromClassicGroup`.
  */
@@ -30,7 +30,7 @@ import type { Surroundings, TopicsOfCluster } from '../consumer/group-step.ts'
 import { hashOf } from '../consumer/target.ts'
 import { CONSUMERS, subscriptionIn, withIds } from './subscription.ts'
 
-/** The records of the new group, in Kafka's order; or, in Kafka's words, why the group stays classic. */
+/** The records of the upgraded group in Kafka's order, or Kafka's message for why it cannot be upgraded. */
 export function upgraded(
   groupId: string,
   group: ClassicGroup,
@@ -45,12 +45,12 @@ export function upgraded(
   for (const each of group.members.values()) {
     const member = memberFrom(each, group, topics)
     if (typeof member === 'string') return refuse(member)
-    // An assignor of one's own may have given a partition to two.
+    // A custom assignor may have given a partition to two members.
     const assigned = where(member.assigned, (topicId, partition) => !taken.has(keyOf(topicId, partition)))
     for (const [topicId, partitions] of assigned) for (const each of partitions) taken.add(keyOf(topicId, each))
     members.push({ ...member, assigned })
   }
-  // A target that was made for no topics is out of date at the next heartbeat.
+  // The hash of no topics makes the next heartbeat compute a new target.
   const names = new Set(group.phase.kind === 'stable' ? members.flatMap((member) => member.topics) : [])
   return [
     ...members.map((member) => subscriberRecord(groupId, member)),
@@ -74,7 +74,8 @@ function memberFrom(member: ClassicMember, group: ClassicGroup, topics: TopicsOf
       're-attempting the upgrade.'
     )
   }
-  // A rebalance that was broken off forgets the assignment. The member has it all the same, and said so when it joined.
+  // An interrupted rebalance clears the assignment. The member still owns the partitions, and listed them when it
+  // joined.
   const unassigned = group.phase.kind === 'stable' ? [] : subscription.owned
   const assigned = assignmentFrom(given === undefined ? unassigned : withIds(given.assignedPartitions, topics))
   const epoch = group.generation

@@ -1,26 +1,27 @@
 /**
- * What the groups of one partition of `__consumer_offsets` have committed, as its records say.
+ * The committed offsets of the groups of one partition of `__consumer_offsets`, including records above the high
+ * watermark.
  *
- * An offset counts as soon as its record is applied; one that was committed in a transaction is pending until the marker comes,
- * and counts then or never. Of two for the same partition the one whose record is later counts. Source: Kafka's
- * `OffsetMetadataManager`; KIP-98, KIP-447.
+ * An offset takes effect when its record is applied. An offset that is committed in a transaction is pending until the
+ * marker arrives, and is discarded if the transaction aborts. If there are two offsets for a partition, the later
+ * record wins. Source: Kafka's `OffsetMetadataManager`; KIP-98, KIP-447.
  */
 
 import type { LoggedOffset, OffsetKey } from './offset-records.ts'
 import { OffsetTable } from './offset-table.ts'
 import type { OffsetsRules } from './rules.ts'
 
-/** What an open transaction has committed. */
+/** The offsets of an open transaction. */
 interface Pending {
   readonly offsets: OffsetTable
-  /** Those it has committed for, though the offsets may be deleted since. */
+  /** The groups that it has committed for, even if those offsets were deleted since. */
   readonly groups: Set<string>
 }
 
 export class CommittedOffsets {
   readonly #rules: OffsetsRules
   readonly #committed = new OffsetTable()
-  /** By producer. */
+  /** By producer id. */
   readonly #pending = new Map<number, Pending>()
   /** Producers whose open transactions have offsets, by group. */
   readonly #producers = new Map<string, Set<number>>()
@@ -31,7 +32,7 @@ export class CommittedOffsets {
     this.#rules = rules
   }
 
-  /** Where the last record of an offset is that was applied; −1 for none. */
+  /** The log offset of the last offset record that was applied, or −1. */
   get newestRecord(): number {
     return this.#newestRecord
   }
@@ -54,7 +55,7 @@ export class CommittedOffsets {
     return this.#committed.has(group) || this.#producers.has(group)
   }
 
-  /** Whether what counts for a partition may be another offset as soon as an open transaction is committed. */
+  /** Whether the offset of a partition may change when an open transaction commits. */
   isUnstable(key: OffsetKey): boolean {
     return this.#rules.isUnstable(this.isPending(key))
   }
@@ -77,7 +78,7 @@ export class CommittedOffsets {
     return [...keys.values()]
   }
 
-  /** A record of an offset; `producerId` is −1 outside of a transaction. */
+  /** Applies an offset record. `producerId` is −1 outside a transaction. */
   set(key: OffsetKey, offset: LoggedOffset, producerId: number): void {
     this.#newestRecord = offset.recordOffset
     if (producerId < 0) return this.#committed.set(key, offset)
@@ -89,7 +90,7 @@ export class CommittedOffsets {
     this.#producers.set(key.group, producers.add(producerId))
   }
 
-  /** A tombstone: what is pending goes too. */
+  /** Applies a tombstone, which also deletes pending offsets. */
   delete(key: OffsetKey): void {
     this.#committed.delete(key)
     for (const producer of this.#producers.get(key.group) ?? []) this.#pending.get(producer)?.offsets.delete(key)

@@ -4,7 +4,7 @@ import type { GroupRecord, GroupRecordInput } from '../../../protocol/group-reco
 import { nearestSafeInteger } from '../../../protocol/schema.ts'
 import { type Uuid, ZERO_UUID } from '../../../protocol/uuid.ts'
 
-/** Whose offset it is, and of what. */
+/** The group and partition that an offset belongs to. */
 export interface OffsetKey {
   readonly group: string
   readonly topic: string
@@ -17,19 +17,19 @@ export interface CommittedOffset {
   readonly offset: number | bigint
   /** `ZERO_UUID` if the record has no topic id. */
   readonly topicId: Uuid
-  /** −1: not known. */
+  /** −1 if unknown. */
   readonly leaderEpoch: number
-  /** A note of the consumer's. */
+  /** Free text from the consumer. */
   readonly metadata: string
   /** Milliseconds since the Unix epoch. */
   readonly committedMs: number
-  /** When it expires, where the client has said so (versions 2 to 4); −1: as the broker's settings have it. */
+  /** The expiry time that the client requested (versions 2 to 4). If negative, the broker's retention applies. */
   readonly expiresMs: number
 }
 
 /** An offset that is in the log. */
 export interface LoggedOffset extends CommittedOffset {
-  /** Where its record is. */
+  /** The offset of its record in `__consumer_offsets`. */
   readonly recordOffset: number
 }
 

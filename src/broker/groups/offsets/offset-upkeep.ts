@@ -53,7 +53,7 @@ export class OffsetUpkeep {
     this.#options = options
   }
 
-  /** A topic may have gone while nobody led the partition. */
+  /** Starts the periodic check, and deletes offsets of topics that were deleted while the partition had no coordinator. */
   start(): void {
     this.#run(this.#deleteOffsets((key, offset) => this.#isTopicGone(key, offset)))
     this.#arm()
@@ -74,7 +74,7 @@ export class OffsetUpkeep {
     this.#run(this.#deleteExpired(), () => this.#options.log.whenCommitted(finish))
   }
 
-  /** Topics are gone; others may have their names already. */
+  /** Deletes the offsets of deleted topics. New topics may already have the same names. */
   topicsRemoved(names: ReadonlySet<string>): void {
     const before = this.#options.offsets.newestRecord
     this.#run(this.#deleteOffsets(({ topic }, { recordOffset }) => names.has(topic) && recordOffset <= before))

@@ -1,14 +1,14 @@
-/** The rules of committed offsets. `offsetsRules` is the correct book; a mutant replaces one. */
+/** The rules of committed offsets that correctness depends on. A mutant replaces one of them. */
 
 export interface OffsetsRules {
   /**
-   * Whether a consumer is told to ask again while a transaction that is open has offsets of the partition: what was
-   * committed before is processed a second time otherwise, should the transaction be committed. KIP-447.
+   * Whether a consumer must retry its fetch because an open transaction has an offset for the partition. Otherwise it
+   * would start at the older offset, and process records twice if the transaction commits. KIP-447.
    */
   isUnstable(isPending: boolean): boolean
   /**
-   * Whether offsets of a transaction that is committed now count, or those that lie there already, by where their records
-   * are in the log: what was committed later counts, whichever became final first. KAFKA-5247.
+   * Whether the offset of a committing transaction replaces the existing one. The position of the records in the log
+   * decides, not the order in which they became final. KAFKA-5247.
    */
   isLater(recordOffset: number, than: number): boolean
 }

@@ -54,7 +54,7 @@ describe('a timeline map', () => {
     recorded.set(0, 'a', 1)
     recorded.set(7, 'a', 2)
     recorded.undo.commitTo(7)
-    expect(() => recorded.undo.revertTo(3)).toThrow('a committed change is never taken back')
+    expect(() => recorded.undo.revertTo(3)).toThrow('a committed change is never reverted')
     expect(recorded.map.get('a')).toBe(2)
   })
 

@@ -165,8 +165,12 @@ describe('a member of a group whose coordinator assigns', () => {
   })
 
   test('is not asked for what its coordinator decides', () => {
-    expect(() => group.join({ sessionTimeoutMs: 6000 })).toThrow('sessionTimeoutMs is not for the consumer protocol')
-    expect(() => group.join({ protocol: 'classic', remoteAssignor: 'range' })).toThrow('remoteAssignor is not for')
+    expect(() => group.join({ sessionTimeoutMs: 6000 })).toThrow(
+      'sessionTimeoutMs cannot be used with the consumer protocol',
+    )
+    expect(() => group.join({ protocol: 'classic', remoteAssignor: 'range' })).toThrow(
+      'remoteAssignor cannot be used with',
+    )
   })
 
   test('goes on after its coordinator was restarted', async () => {

@@ -1,4 +1,4 @@
-/** Who is to have which partitions: what an assignor is asked, and answers. */
+/** The interface of server-side assignors. */
 
 import type { Uuid } from '../../../../protocol/uuid.ts'
 import type { Assignment } from '../assignment.ts'
@@ -6,14 +6,14 @@ import type { Assignment } from '../assignment.ts'
 export interface Applicant {
   readonly id: string
   readonly instanceId: string | null
-  /** The topics that it reads, each once. */
+  /** The topics that the member subscribes to. */
   readonly topicIds: ReadonlySet<Uuid>
-  /** What it was to have until now; it may be of other topics. */
+  /** Its previous target, which may include topics that it no longer subscribes to. */
   readonly target: Assignment
 }
 
-/** Partitions by topic: as many as there are, numbered from 0. */
+/** The number of partitions of each topic. */
 export type PartitionCounts = ReadonlyMap<Uuid, number>
 
-/** Gives each partition that somebody reads to one applicant that does. Every topic that is read has a count. */
+/** Assigns each partition of a subscribed topic to one of its subscribers. `counts` has every subscribed topic. */
 export type Assignor = (applicants: readonly Applicant[], counts: PartitionCounts) => ReadonlyMap<string, Assignment>

@@ -1,6 +1,7 @@
 /**
- * Kafka's `range` assignor: of each topic every reader gets one stretch of partitions, in the order of their names. Topics with
- * equally many partitions and the same readers lie alike, so that records with the same key meet in one member.
+ * Kafka's `range` assignor: each subscriber of a topic gets one contiguous range of its partitions, in the order of the
+ * members' ids. Topics with the same partition count and subscribers are split alike, so records with the same key
+ * reach the same member.
  */
 
 import type { Uuid } from '../../../../protocol/uuid.ts'
@@ -36,7 +37,7 @@ export function assignRange(
   return assigned
 }
 
-/** Static members first, by their instance ids: those outlive a restart, and with them the assignment. */
+/** Static members come first, ordered by instance id. That id survives a restart, so the assignment does too. */
 function byName(one: Applicant, other: Applicant): number {
   if ((one.instanceId === null) !== (other.instanceId === null)) return one.instanceId === null ? 1 : -1
   return (one.instanceId ?? one.id) < (other.instanceId ?? other.id) ? -1 : 1

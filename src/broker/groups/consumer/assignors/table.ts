@@ -10,7 +10,7 @@ export const assignors: ReadonlyMap<string, Assignor> = new Map([
   ['range', assignRange],
 ])
 
-/** The assignors that members can ask for; the first is that of who asks for none. */
+/** The assignors that members may request. The first is the default. */
 export function servedAssignors(settings: BrokerSettings): readonly string[] {
   return settings.value('group.consumer.assignors').split(',')
 }

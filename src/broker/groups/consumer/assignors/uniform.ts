@@ -1,15 +1,17 @@
 /**
- * Kafka's `uniform` assignor: everybody gets equally many partitions, as far as what they read allows, and keeps what it had.
+ * Kafka's `uniform` assignor: members get equal numbers of partitions, as far as their subscriptions allow, and keep
+ * the ones they have.
  *
- * Where all read the same topics nobody has more than one partition above another, and no more partitions move than must. Where they do
- * not, partitions are moved from who has more to who has less until that helps no further, for a bounded number of rounds.
+ * If all members have the same subscription, their counts differ by at most one and as few partitions as possible move.
+ * Otherwise partitions move from members with more to members with fewer until nothing improves, for a bounded number
+ * of rounds.
  */
 
 import type { Uuid } from '../../../../protocol/uuid.ts'
 import { type Assignment, keyOf } from '../assignment.ts'
 import type { Applicant, PartitionCounts } from './assignor.ts'
 
-/** Rounds over all topics; each about halves what is left to even out. */
+/** Rounds over all topics. Each roughly halves the remaining imbalance. */
 const ROUNDS_MAX = 16
 
 interface Share {
@@ -52,7 +54,7 @@ function commonTopics(shares: readonly Share[]): ReadonlySet<Uuid> | undefined {
   return others.every(isSame) ? first : undefined
 }
 
-/** What an applicant keeps: what it had, and still reads. */
+/** The part of a member's previous target that is still valid. */
 function shareOf({ id, topicIds, target }: Applicant, counts: PartitionCounts, taken: Set<string>): Share {
   const share: Share = { id, topicIds, partitions: new Map(), size: 0 }
   for (const [topicId, partitions] of target) {
@@ -66,7 +68,7 @@ function shareOf({ id, topicIds, target }: Applicant, counts: PartitionCounts, t
   return share
 }
 
-/** Topics that few can read come first: the others can make up for them. */
+/** Topics with few subscribers come first, because the other topics can then restore the balance. */
 function topicsOf(shares: readonly Share[], counts: PartitionCounts): readonly Topic[] {
   const readers = new Map<Uuid, Share[]>()
   for (const share of shares) {
@@ -81,7 +83,10 @@ function topicsOf(shares: readonly Share[], counts: PartitionCounts): readonly T
     .sort((a, b) => a.readers.length - b.readers.length || (a.id < b.id ? -1 : 1))
 }
 
-/** Nobody keeps more than its part; who has more than the others keeps one more, where the parts are not equal. */
+/**
+ * Takes away what exceeds an equal share. If the partitions do not divide evenly, the members with the most keep one
+ * more.
+ */
 function takeSurplus(shares: readonly Share[], topics: readonly Topic[], taken: Set<string>): void {
   const total = topics.reduce((sum, { count }) => sum + count, 0)
   const least = Math.floor(total / shares.length)
@@ -124,7 +129,10 @@ function evenOut(topics: readonly Topic[]): void {
   }
 }
 
-/** Moves a partition of the topic from who has most to who has least; false where that evens out nothing. */
+/**
+ * Moves one partition of the topic from the most loaded owner to the least loaded subscriber. Returns false if that
+ * would not help.
+ */
 function moveOne(topicId: Uuid, readers: readonly Share[]): boolean {
   let most: Share | undefined
   let least = readers[0]!

@@ -1,4 +1,4 @@
-/** What members of a consumer group tell each other, in Kafka's own form: what each reads and has, and what it is given. */
+/** Encodes and decodes the subscriptions and assignments that members of a classic group exchange, in Kafka's format. */
 
 import {
   consumerProtocolAssignment,
@@ -12,46 +12,46 @@ import { ProtocolError } from '../../protocol/protocol-error.ts'
 import type { TopicPartition } from '../consumer.ts'
 import type { Subscriber } from './assignors.ts'
 
-/** What members of every age understand, with the partitions that one has and their generation. */
+/** Version 2 has the owned partitions and their generation. Older clients read the fields that they know. */
 const SUBSCRIPTION_VERSION = 2
 const ASSIGNMENT_VERSION = 0
 
-/** What a member reads, and what it has since which generation. */
+/** Encodes a member's topics, its owned partitions and their generation. */
 export function subscriptionOf(
   topics: readonly string[],
   owned: readonly TopicPartition[],
   generationId: number,
 ): Uint8Array {
-  const words = { topics, ownedPartitions: byTopic(owned), generationId }
-  return encodeConsumerProtocol(consumerProtocolSubscription, SUBSCRIPTION_VERSION, words)
+  const fields = { topics, ownedPartitions: byTopic(owned), generationId }
+  return encodeConsumerProtocol(consumerProtocolSubscription, SUBSCRIPTION_VERSION, fields)
 }
 
-/** A member as it describes itself; one that nobody understands reads nothing, so that the others go on. */
+/** Decodes a member's subscription. If that fails, the member gets no partitions and the rest of the group continues. */
 export function subscriberOf({
   memberId,
   groupInstanceId: instanceId,
   metadata,
 }: JoinGroupResponse['members'][number]): Subscriber {
-  const words = understood(() => decodeSubscription(metadata))
-  const { topics, ownedPartitions, generationId: generation } = words ?? nothing
+  const fields = decoded(() => decodeSubscription(metadata))
+  const { topics, ownedPartitions, generationId: generation } = fields ?? nothing
   return { memberId, instanceId, topics, owned: partitionsOf(ownedPartitions), generation }
 }
 
 const nothing = { topics: [], ownedPartitions: [], generationId: -1 }
 
 export function assignmentOf(partitions: readonly TopicPartition[]): Uint8Array {
-  const words = { assignedPartitions: byTopic(partitions) }
-  return encodeConsumerProtocol(consumerProtocolAssignment, ASSIGNMENT_VERSION, words)
+  const fields = { assignedPartitions: byTopic(partitions) }
+  return encodeConsumerProtocol(consumerProtocolAssignment, ASSIGNMENT_VERSION, fields)
 }
 
-/** What a member is given: nothing at all where the leader does not know it yet. Undefined where nobody understands it. */
+/** Decodes an assignment. It is empty if the leader did not know the member yet, and undefined if it cannot be decoded. */
 export function partitionsIn(assignment: Uint8Array): readonly TopicPartition[] | undefined {
   if (assignment.length === 0) return []
-  const words = understood(() => decodeConsumerProtocol(consumerProtocolAssignment, assignment))
-  return words === undefined ? undefined : partitionsOf(words.assignedPartitions)
+  const fields = decoded(() => decodeConsumerProtocol(consumerProtocolAssignment, assignment))
+  return fields === undefined ? undefined : partitionsOf(fields.assignedPartitions)
 }
 
-function understood<T>(decode: () => T): T | undefined {
+function decoded<T>(decode: () => T): T | undefined {
   try {
     return decode()
   } catch (error) {

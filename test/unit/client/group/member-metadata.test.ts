@@ -1,5 +1,10 @@
 import { expect, test } from 'vitest'
-import { assignmentOf, partitionsIn, subscriberOf, subscriptionOf } from '../../../../src/client/group/members-words.ts'
+import {
+  assignmentOf,
+  partitionsIn,
+  subscriberOf,
+  subscriptionOf,
+} from '../../../../src/client/group/member-metadata.ts'
 
 const partitions = [
   { topic: 'a', partition: 2 },
