@@ -1,7 +1,8 @@
 /**
- * `samsa registry`: a schema registry for a Kafka cluster of any make, which keeps the schemas, until a signal ends it.
+ * `samsa registry`: runs a schema registry on any Kafka cluster until it receives a signal.
  *
- * Standard output has one line, `ready http://HOST:PORT`, once clients can use it; everything else goes to standard error.
+ * It prints one line to standard output, `ready http://HOST:PORT`, once clients can use it. Everything else goes to
+ * standard error.
  */
 
 import { once } from 'node:events'
@@ -28,16 +29,16 @@ import { registryServer } from './registry/http-server.ts'
 export interface RegistryCommandOptions {
   readonly bootstrap: readonly Address[]
   readonly host: string
-  /** 0 takes a free one. */
+  /** 0 picks a free port. */
   readonly port: number
   readonly topic: string
-  /** Port 0 stands for the port that it listens at. */
+  /** Port 0 means the port that the registry listens on. */
   readonly advertise?: Address
   readonly group?: string
   readonly sessionTimeoutMs: number
 }
 
-/** A call fails if no broker answers it within this time. */
+/** A call fails if no broker responds within this time. */
 const TIMEOUT_MS = 10_000
 
 /** Runs the command until a signal ends it; returns its exit code. */
@@ -82,14 +83,14 @@ export async function registry(options: RegistryCommandOptions): Promise<ExitCod
   }
 }
 
-/** @throws {CommandError} where it cannot listen there. */
+/** @throws {CommandError} if the address is not available. */
 async function listen(server: Server, { host, port }: RegistryCommandOptions): Promise<void> {
   try {
     server.listen(port, host)
     await once(server, 'listening')
   } catch (error) {
     const address = endpointOf({ host, port })
-    const next = 'choose another address with --host and --port (0 takes a free one)'
-    throw operatingFailure(`cannot listen at ${address}: ${messageOf(error)}; ${next}`, error)
+    const next = 'choose another address with --host and --port (0 picks a free one)'
+    throw operatingFailure(`cannot listen on ${address}: ${messageOf(error)}; ${next}`, error)
   }
 }

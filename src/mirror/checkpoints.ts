@@ -1,7 +1,7 @@
 /**
- * Translates the committed offsets of the source's groups, and writes them to the target: as checkpoints, and where that is
- * asked for as the groups' own offsets. A group that goes on there may read a record again, and never misses one.
- * Source: KIP-382, KIP-545.
+ * Translates the committed offsets of the source's groups and writes them to the target as checkpoints. With
+ * `syncGroups` it also commits them there. A group that continues at the target may read a record again, but never
+ * misses one. Source: KIP-382, KIP-545.
  */
 
 import type { CommittedOffset } from '../client/group/committed-offsets.ts'
@@ -13,16 +13,19 @@ import { StateTopic } from './state-topic.ts'
 import { checkpointsTopic, originalTopic, partitionName } from './topic-names.ts'
 import type { Route, Survey } from './topics.ts'
 
-/** The topic of the target in which a position goes on, and the run that says where. */
+/** The target's topic that corresponds to a committed offset, and the run that translates the offset. */
 interface Counterpart extends Pick<Checkpoint, 'topic' | 'targetId'> {
   readonly run: Run | undefined
-  /** The offset there behind the last record that the map knows. */
+  /** The offset in that topic after the last record in the offset map. */
   readonly end: number
 }
 
-/** Unchanged checkpoints are written again every so many rounds: a late one of an earlier life may have come after them. */
+/**
+ * Unchanged checkpoints are rewritten at this interval, because a delayed write of an earlier incarnation may have
+ * replaced them.
+ */
 const ROUNDS_UNTIL_REPEATED = 12
-/** How a coordinator refuses offsets from outside a group that has members. */
+/** The errors with which a coordinator rejects a commit from outside a group that has members. */
 const hasMembers: ReadonlySet<string> = new Set(['UNKNOWN_MEMBER_ID', 'REBALANCE_IN_PROGRESS', 'ILLEGAL_GENERATION'])
 
 export class Checkpoints {
@@ -31,7 +34,7 @@ export class Checkpoints {
   readonly #reverse: OffsetSyncs
   readonly #topic: StateTopic
   readonly #isSelected: (group: string) => boolean
-  /** The last that were written, by group and partition of the target. */
+  /** The latest checkpoints, by group and partition of the target. */
   readonly #written = new Map<string, Map<string, Checkpoint>>()
   #rounds = 0
 
@@ -45,7 +48,7 @@ export class Checkpoints {
     this.#isSelected = nameFilter(world, settings.groups, settings.excludeGroups)
   }
 
-  /** Creates the topic, and reads what earlier lives wrote. @throws {MirrorError} */
+  /** Creates the topic and reads the checkpoints of earlier incarnations. @throws {MirrorError} */
   async load(): Promise<void> {
     await this.#topic.create(this.#context.settings.replicationFactor)
     await this.#topic.readNew((record) => {
@@ -54,7 +57,7 @@ export class Checkpoints {
     })
   }
 
-  /** One round over all groups. @throws {MirrorError} with the first failure, after all groups had their turn */
+  /** Writes checkpoints for all groups. @throws {MirrorError} with the first failure, after it has tried every group */
   async emit(survey: Survey): Promise<void> {
     const { source, settings } = this.#context
     if (settings.failback) await this.#reverse.load()
@@ -122,12 +125,13 @@ export class Checkpoints {
   ): Promise<Checkpoint> {
     const { target, rules } = this.#context
     const { partition, offset: upstream, metadata = '' } = at
-    // Before all that is known, the start is safe. Without any offset the group might go on at the end.
+    // An offset before the first known run translates to the log start. Without any offset, the group might skip to the
+    // end.
     let downstream =
       run === undefined
         ? (await resultOf(target.offsets([{ topic, partition }], 'earliest')))[0]!.offset
         : rules.translate(run, upstream)
-    // The map may have forgotten the run by which an earlier position was translated.
+    // The map may have dropped the run that translated an earlier offset.
     const before = this.#written.get(group)?.get(partitionName({ topic, partition }))
     const isExact = run !== undefined && upstream <= run.upstream + run.count
     if (!isExact && before !== undefined && before.upstream <= upstream && mayBeSameTopic(before.targetId, targetId)) {
@@ -136,7 +140,7 @@ export class Checkpoints {
     return { group, topic, partition, upstream, downstream, metadata, targetId }
   }
 
-  /** Only forward: the group may have worked at the target meanwhile. */
+  /** Offsets only move forward, because the group may have consumed at the target in the meantime. */
   async #commit(group: string, checkpoints: readonly Checkpoint[]): Promise<void> {
     const { target } = this.#context
     const there = new Map((await resultOf(target.committedOffsets(group))).map((at) => [partitionName(at), at.offset]))

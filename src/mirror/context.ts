@@ -1,4 +1,4 @@
-/** What every part of a mirror works with. */
+/** The clients, settings and log that all parts of a mirror share. */
 
 import type { Client } from '../client/client.ts'
 import { assert } from '../world/assert.ts'

@@ -1,10 +1,11 @@
 /**
- * Copies records: polls the source, writes what came to the target, and notes where it was put. The next fetch is under way
- * while a round is written.
+ * Copies records. Each round polls the source, writes the records to the target, and adds their new offsets to the
+ * offset map. The next fetch runs while a round is being written.
  *
- * A partition is *waiting* (new, or after a failure) → *resuming* (`resume.ts`) → *reading* ⇄ *writing*. It has one round in
- * flight at most, so it stays in order. One that is slow or fails drops out of the polls, and the others go on. No record is
- * ever skipped: a partition whose next record the target refuses stays there, and says why.
+ * A partition is *waiting* (new, or after a failure) → *resuming* (`resume.ts`) → *reading* ⇄ *writing*. It has at most
+ * one round in flight, which keeps its records in order. A partition that is slow or fails is left out of the polls, so
+ * the others continue. No record is ever skipped: if the target refuses one, its partition stays there and logs the
+ * reason.
  */
 
 import type { Consumer } from '../client/consumer.ts'
@@ -22,7 +23,7 @@ import { resume } from './resume.ts'
 import { partitionName } from './topic-names.ts'
 import type { Route } from './topics.ts'
 
-/** How far one partition is. */
+/** The progress of one partition. */
 export interface Progress {
   readonly route: Route
   /** Everything below this offset of the source is copied. Undefined before the partition was resumed. */
@@ -41,11 +42,14 @@ interface Lane {
 }
 
 const POLL_MS = 500
-/** After so long the next round begins without the partitions that are still being written. */
+/** After this time the next round begins without the partitions that are still being written. */
 const ROUND_MS = 2000
-/** No round begins while so much is unanswered. A round may keep the buffers of one fetch from every broker. */
+/**
+ * No round begins while this many rounds or bytes are unacknowledged. A round may keep the buffers of one fetch from
+ * every broker.
+ */
 const ROUNDS_MAX = 128
-const UNANSWERED_BYTES_MAX = 67_108_864
+const IN_FLIGHT_BYTES_MAX = 67_108_864
 const FETCH_BYTES = 8_388_608
 const ROUND_RECORDS_MAX = 10_000
 /** After decompression. */
@@ -63,9 +67,9 @@ export class Copier {
   readonly #rounds = new Set<Promise<unknown>>()
   readonly #onBug: (error: unknown) => void
   readonly #lanes = new Map<string, Lane>()
-  /** Routes that are still to be taken over. */
+  /** Routes that could not be adopted yet, because a lane was busy. */
   #wanted: readonly Route[] | undefined
-  #unansweredBytes = 0
+  #inFlightBytes = 0
   #resuming = 0
   #mustAssign = false
   #positionsDueUs = 0
@@ -88,7 +92,7 @@ export class Copier {
     return [...this.#lanes.values()]
   }
 
-  /** Records that this life has copied, without heartbeats. */
+  /** The number of records copied since the start, without heartbeats. */
   get copied(): number {
     return this.#copied
   }
@@ -115,16 +119,16 @@ export class Copier {
       .then(() => this.#rounds.delete(round))
     this.#rounds.add(round)
     await this.#atMost(ROUND_MS, round)
-    while (this.#rounds.size >= ROUNDS_MAX || this.#unansweredBytes > UNANSWERED_BYTES_MAX)
+    while (this.#rounds.size >= ROUNDS_MAX || this.#inFlightBytes > IN_FLIGHT_BYTES_MAX)
       await Promise.race(this.#rounds)
   }
 
-  /** Resolves when every record that was sent has its answer. */
+  /** Resolves when every record that was sent is acknowledged or has failed. */
   async drain(): Promise<void> {
     await Promise.all(this.#rounds)
   }
 
-  /** A lane that is at work stays until it is done, so that no partition has two. */
+  /** A busy lane is replaced only when it is done, so that no partition has two lanes. */
   #adopt(routes: readonly Route[]): void {
     const wanted = new Map(routes.map((route) => [partitionName(route), route]))
     this.#wanted = undefined
@@ -141,7 +145,7 @@ export class Copier {
     }
   }
 
-  /** Those that have waited longest go first, or partitions without a leader would take every turn. */
+  /** The lanes that have waited longest go first. Otherwise partitions without a leader could starve the others. */
   #resumeWaiting(): void {
     const nowUs = this.#context.world.clock.monotonicUs()
     const due = [...this.#lanes.values()].filter(({ state, retryAtUs }) => state === 'waiting' && retryAtUs <= nowUs)
@@ -155,7 +159,7 @@ export class Copier {
     const resumed = resume(this.#context, this.#syncs, lane.route).then((next) => {
       lane.next = next
       lane.state = 'reading'
-      this.#context.log('debug', `copies ${partitionName(lane.route)} from offset ${next}`)
+      this.#context.log('debug', `copying ${partitionName(lane.route)} from offset ${next}`)
     })
     const failure = await failureOf(resumed)
     if (failure !== undefined) this.#suspend(lane, failure.message)
@@ -174,7 +178,7 @@ export class Copier {
     this.#consumer.assign(assigned.map(({ route: { topic, partition }, next }) => ({ topic, partition, from: next! })))
   }
 
-  /** A poll returns the records of a partition side by side. */
+  /** A poll returns the records of a partition consecutively. */
   *#byLane(records: readonly ConsumedRecord[]): Generator<[Lane, readonly ConsumedRecord[]]> {
     for (let from = 0, to = 0; from < records.length; from = to) {
       const { topic, partition } = records[from]!
@@ -195,13 +199,13 @@ export class Copier {
     const encoding = lane.encoding.forRound(sizes.reduce((max, size) => Math.max(max, size), 0))
     const producer = this.#encodings.producerFor(encoding)
     lane.state = 'writing'
-    this.#unansweredBytes += bytes
+    this.#inFlightBytes += bytes
     const outcomes = await Promise.all(
       round.map(({ key, value, headers, timestampMs }) =>
         producer.send({ topic, partition, key, value, headers, timestampMs }),
       ),
     )
-    this.#unansweredBytes -= bytes
+    this.#inFlightBytes -= bytes
     const count = this.#noteWritten(lane, round, outcomes)
     if (count === undefined)
       return this.#suspend(lane, 'the target has lost records that it had acknowledged, so the copy starts over')
@@ -256,7 +260,7 @@ export class Copier {
   #suspend(lane: Lane, reason: string): void {
     this.#resumeAfter(lane, Math.min(RETRY_MS * 2 ** lane.failures++, RETRY_MAX_MS))
     const at = lane.next === undefined ? '' : ` at offset ${lane.next}`
-    this.#context.log('warn', `cannot copy ${partitionName(lane.route)}${at}, and tries again: ${reason}`)
+    this.#context.log('warn', `cannot copy ${partitionName(lane.route)}${at}, will retry: ${reason}`)
   }
 
   #resumeAfter(lane: Lane, delayMs: number): void {
@@ -267,7 +271,10 @@ export class Copier {
     lane.isAssigned = false
   }
 
-  /** Transaction markers and aborted records move a position too. Looks once a poll interval: it costs time for each partition. */
+  /**
+   * Transaction markers and aborted records also advance a position. This runs once per poll interval, because it
+   * visits every partition.
+   */
   #notePositions(): void {
     const nowUs = this.#context.world.clock.monotonicUs()
     if (nowUs < this.#positionsDueUs) return

@@ -1,8 +1,10 @@
 /**
- * A mirror from one cluster to another: its parts, and the tasks that repeat side by side. It is a client of both clusters and
- * keeps nothing of its own, so it may be killed at any moment. A task that fails says why and tries again.
+ * A mirror from one cluster to another. It creates the parts and runs their periodic tasks concurrently. It is a client
+ * of both clusters and has no local state, so it may be killed at any moment. A task that fails logs the reason and
+ * retries.
  *
- * One mirror runs for each direction: without transactions nothing fences a second one. Source: KIP-382.
+ * Only one mirror may run for each direction, because without transactions nothing fences a second one. Source:
+ * KIP-382.
  */
 
 import type { TopicPartition } from '../client/consumer.ts'
@@ -18,17 +20,17 @@ import { Tasks } from './tasks.ts'
 import { HEARTBEATS } from './topic-names.ts'
 import { type Survey, Topics } from './topics.ts'
 
-/** How far a mirror is. Heartbeats are left out. */
+/** The progress of a mirror. Heartbeats are left out. */
 export interface MirrorStatus {
-  /** Records that this life has copied. */
+  /** The number of records copied since the start. */
   readonly copied: number
   /** Topics that the target does not have yet, or not with all their partitions and settings. */
   readonly pending: readonly string[]
-  /** Of the source: everything below `next` is copied; undefined while that is being found out. */
+  /** The partitions of the source. Everything below `next` is copied; it is undefined until the partition has resumed. */
   readonly partitions: readonly (TopicPartition & { readonly next: number | undefined; readonly end: number })[]
 }
 
-/** Brokers learn of a new topic soon after it was created. */
+/** The refresh interval while a topic is pending. Brokers learn of a new topic soon after its creation. */
 const PENDING_MS = 1000
 
 export class Mirror {
@@ -40,7 +42,10 @@ export class Mirror {
   readonly #checkpoints: Checkpoints
   #survey: Survey = { routes: [], pending: [], sourceTopics: new Map(), targetTopics: new Map(), heartbeatsTakenAt: [] }
 
-  /** Connects to nothing yet. The clients stay the caller's, to close after `stop`; they must create no topic by using it. */
+  /**
+   * Does not connect yet. The caller owns the clients and closes them after `stop`. They must not create topics
+   * automatically.
+   */
   constructor(context: MirrorContext) {
     const { source, target, settings } = context
     const reverse = new OffsetSyncs(source, settings.targetAlias, settings.offsetLagMax)
@@ -52,12 +57,12 @@ export class Mirror {
     this.#checkpoints = new Checkpoints(context, this.#syncs, reverse)
   }
 
-  /** Rejects when a task meets a bug. */
+  /** Rejects if a task hits a bug. */
   get failed(): Promise<never> {
     return this.#tasks.failed
   }
 
-  /** Loads what earlier lives saved, and begins. @throws {MirrorError}; nothing runs then */
+  /** Loads the saved progress and starts the tasks. @throws {MirrorError}, in which case no task is running */
   async start(): Promise<void> {
     const { settings } = this.#context
     const tasks = this.#tasks
@@ -85,7 +90,7 @@ export class Mirror {
     )
     if (settings.heartbeatIntervalMs === 0) return
     this.#beat('target', settings.sourceAlias, settings.targetAlias)
-    // Its copy shows at the target that records get through, and how long they take.
+    // The copy of this heartbeat shows at the target that records are getting through, and how long they take.
     this.#beat('source', settings.targetAlias, settings.sourceAlias)
   }
 
@@ -99,7 +104,7 @@ export class Mirror {
     return { copied: this.#copier.copied, pending, partitions }
   }
 
-  /** Finishes what is under way, saves, and writes the last checkpoints. @throws {MirrorError}; nothing is lost by that */
+  /** Finishes the work in progress, saves, and writes the last checkpoints. @throws {MirrorError}, but no record is lost */
   async stop(): Promise<void> {
     await this.#tasks.stop()
     await this.#copier.drain()
@@ -112,7 +117,10 @@ export class Mirror {
     this.#copier.follow(this.#survey.routes)
   }
 
-  /** Copies of copies would fill the cluster. Topic ids tell, where cluster ids do not: many clusters share one from an example. */
+  /**
+   * A cluster mirrored to itself would fill up with copies of copies. This compares topic ids, because many clusters
+   * use the cluster id of an example.
+   */
   async #refuseSameCluster(): Promise<void> {
     const { source, target } = this.#context
     const ids = new Set((await resultOf(source.describeTopics())).map(({ topicId }) => topicId))

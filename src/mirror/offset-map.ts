@@ -1,9 +1,10 @@
 /**
- * Where the records of one partition lie in the target, as runs in the order of both logs. A log without gaps that was copied
- * once is one run, however long, and all its offsets translate exactly.
+ * Maps the offsets of one partition in the source to those in the target, as runs in the order of both logs. A log
+ * without gaps that was copied once is a single run, and all its offsets translate exactly.
  *
- * Compaction and transactions leave gaps, and so many short runs. Of these the map keeps enough that at most `lagMax` records
- * lie between two; beyond `RUNS_MAX` the older ones thin out. Forgetting a run moves translations back, never forward.
+ * Compaction and transactions leave gaps, which cause many short runs. The map keeps enough of them that at most
+ * `lagMax` records lie between two runs. Beyond `RUNS_MAX` it drops every other older run. Dropping a run only makes
+ * translations earlier.
  */
 
 import { assert } from '../world/assert.ts'
@@ -24,13 +25,13 @@ export class OffsetMap {
     return this.#runs
   }
 
-  /** The offsets behind the last record that was copied; undefined before the first. */
+  /** The offsets after the last copied record, or undefined if none was copied. */
   get end(): Omit<Run, 'count'> | undefined {
     const last = this.#runs.at(-1)
     return last && { upstream: last.upstream + last.count, downstream: last.downstream + last.count }
   }
 
-  /** Records were copied. What the map said from these offsets on, in either log, no longer holds. */
+  /** Adds copied records. This discards earlier entries at or after these offsets, in either log. */
   add(upstream: number, downstream: number, count: number): void {
     assert(count > 0, 'a run has records')
     const runs = this.#runs
@@ -56,7 +57,10 @@ export class OffsetMap {
     return this.#runs.findLast((run) => run.upstream <= upstream)
   }
 
-  /** The same for an offset of the target, with the two sides swapped: to translate in the other direction. */
+  /**
+   * The last run that begins at or before an offset of the target, with its two sides swapped. It translates in the
+   * other direction.
+   */
   reversedRunAt(downstream: number): Run | undefined {
     const found = this.#runs.findLast((run) => run.downstream <= downstream)
     return found && { upstream: found.downstream, downstream: found.upstream, count: found.count }

@@ -1,6 +1,6 @@
 /**
- * How far a mirror has copied each partition, and where the copies lie: the offset maps, and the topic at the target that
- * they are saved in. It is all that a mirror needs to resume. Only acknowledged records enter a map.
+ * The offset maps of all partitions, and the topic at the target in which they are saved. A mirror needs nothing else
+ * to resume. Only acknowledged records enter a map.
  */
 
 import type { Client } from '../client/client.ts'
@@ -21,7 +21,7 @@ interface Entry {
   unsavedFrom: number
 }
 
-/** A sync of this partition, which no topic has, only says that the mirror copies the topic. */
+/** An offset sync for this partition number, which no topic has, is a claim: it says that the mirror copies the topic. */
 const CLAIM = -1
 const ALL_SAVED = Number.MAX_SAFE_INTEGER
 
@@ -30,13 +30,13 @@ export class OffsetSyncs {
   readonly #lagMax: number
   readonly #entries = new Map<string, Entry>()
 
-  /** Of the mirror from the cluster named `sourceAlias` to that of the client. */
+  /** `client` connects to the target of the mirror whose source is named `sourceAlias`. */
   constructor(client: Client, sourceAlias: string, lagMax: number) {
     this.topic = new StateTopic(client, offsetSyncsTopic(sourceAlias))
     this.#lagMax = lagMax
   }
 
-  /** Takes in what was written since the last call. @throws {MirrorError} */
+  /** Reads the offset syncs that were written since the last call. @throws {MirrorError} */
   load(): Promise<void> {
     return this.topic.readNew((record) => {
       const sync = decodeOffsetSync(record)
@@ -44,13 +44,13 @@ export class OffsetSyncs {
     })
   }
 
-  /** Undefined where nothing was copied, or only between earlier topics of these names. */
+  /** Returns undefined if nothing was copied, or if the map belongs to deleted topics with the same names. */
   mapOf(place: Place): OffsetMap | undefined {
     const entry = this.#entries.get(keyOf(place))
     return entry !== undefined && mayBeSameTopics(entry.place, place) ? entry.map : undefined
   }
 
-  /** These records are in the target. */
+  /** Adds records that the target has acknowledged. */
   add(place: Place, runs: readonly Run[]): void {
     if (runs.length === 0) return
     const entry = this.#entryOf(place)
@@ -58,7 +58,7 @@ export class OffsetSyncs {
     entry.unsavedFrom = Math.min(entry.unsavedFrom, runs[0]!.upstream)
   }
 
-  /** One of the logs has lost records, so the map is wrong. The next runs replace it in the topic too. */
+  /** Drops a map that is wrong because one of the logs has lost records. The next runs also replace it in the topic. */
   forget(place: Place): void {
     this.#entries.delete(keyOf(place))
   }
@@ -80,12 +80,12 @@ export class OffsetSyncs {
     }
   }
 
-  /** Whether the mirror has said that it copies this topic. */
+  /** Whether the mirror has claimed this topic. */
   isClaimed(topic: string): boolean {
     return this.#entries.has(keyOf({ topic, partition: CLAIM }))
   }
 
-  /** Says so, for a mirror in the other direction to read. @throws {MirrorError} */
+  /** Claims the topics, so that a mirror in the other direction does not copy them back. @throws {MirrorError} */
   async claim(topics: readonly string[]): Promise<void> {
     const nothing = { partition: CLAIM, upstream: 0, downstream: 0, count: 1, sourceId: ZERO_UUID, targetId: ZERO_UUID }
     const claims = topics.filter((topic) => !this.isClaimed(topic)).map((topic) => ({ topic, ...nothing }))

@@ -1,4 +1,4 @@
-/** Reading a part of one partition, up to an end that is known before. */
+/** Reads a known range of offsets from one partition. */
 
 import type { Client } from '../client/client.ts'
 import type { TopicPartition } from '../client/consumer.ts'
@@ -9,7 +9,7 @@ import { partitionName } from './topic-names.ts'
 const POLL_MS = 500
 /** Many partitions are read at once after a start. */
 const POLL_BYTES_MAX = 1_048_576
-/** Polls in a row without progress after which the reading fails. */
+/** A read fails after this many consecutive polls without progress. */
 const IDLE_POLLS_MAX = 30
 
 /** The offsets `[start, end)` of a partition. */
@@ -18,7 +18,7 @@ export interface Range extends TopicPartition {
   readonly end: number
 }
 
-/** All that a partition holds now. @throws {MirrorError} */
+/** The range from the log start to the high watermark. @throws {MirrorError} */
 export async function rangeOf(client: Client, { topic, partition }: TopicPartition): Promise<Range> {
   const [start] = await resultOf(client.offsets([{ topic, partition }], 'earliest'))
   const [end] = await resultOf(client.offsets([{ topic, partition }], 'latest'))
@@ -40,7 +40,7 @@ export async function* readRange(client: Client, range: Range): AsyncGenerator<C
       idlePolls = reached > position ? 0 : idlePolls + 1
       position = reached
       if (idlePolls === IDLE_POLLS_MAX) {
-        const message = `${partitionName(range)} ends at offset ${end}, and no record came from ${position} on`
+        const message = `${partitionName(range)} ends at offset ${end}, but no record arrived from offset ${position} on`
         throw new MirrorError({ error: 'API_TIMED_OUT', message })
       }
     }
@@ -49,7 +49,7 @@ export async function* readRange(client: Client, range: Range): AsyncGenerator<C
   }
 }
 
-/** Undefined where retention or compaction has removed it. @throws {MirrorError} */
+/** Returns undefined if retention or compaction has removed the record. @throws {MirrorError} */
 export async function recordAt(client: Client, log: Range, offset: number): Promise<ConsumedRecord | undefined> {
   for await (const record of readRange(client, { ...log, start: Math.max(log.start, offset), end: offset + 1 }))
     return record

@@ -6,7 +6,7 @@
  *     checkpoint   key [group string][topic string][partition i32]  value [version i16 = 0][upstream i64][downstream i64][metadata string]
  *
  * An offset sync names one record and its copy. Ours have a header, which MirrorMaker ignores: `samsa.run`,
- * `[count i64][source topic id][target topic id]`, says that so many records, up to this one, lie side by side in both logs.
+ * `[count i64][source topic id][target topic id]`, says that `count` records, ending with this one, are consecutive in both logs.
  * Checkpoints have `samsa.topic`, the id of the topic that their downstream offset belongs to.
  */
 
@@ -27,23 +27,23 @@ import {
 } from '../protocol/schema.ts'
 import { type Uuid, ZERO_UUID } from '../protocol/uuid.ts'
 
-/** Records that have consecutive offsets in the source, and whose copies have too. Offsets are those of the first. */
+/** Records that have consecutive offsets in both the source and the target. The offsets are those of the first record. */
 export interface Run {
   readonly upstream: number
   readonly downstream: number
   readonly count: number
 }
 
-/** Which topics of these names are meant, since a topic may be deleted and created again. Zero where unknown. */
+/** The ids of the two topics, because a topic may be deleted and created again under its name. Zero if unknown. */
 export interface TopicIds {
   readonly sourceId: Uuid
   readonly targetId: Uuid
 }
 
-/** Of a partition of the source. */
+/** A run of a partition of the source. */
 export interface OffsetSync extends TopicPartition, Run, TopicIds {}
 
-/** A group's position in the source, and where it goes on in this partition of the target. */
+/** A group's offset in the source, and its translation for this partition of the target. */
 export interface Checkpoint extends TopicPartition {
   readonly group: string
   readonly upstream: number
@@ -90,7 +90,7 @@ export function encodeOffsetSync(sync: OffsetSync): RecordContent {
   }
 }
 
-/** Undefined for a record that is none. One of MirrorMaker's is a run of one record. */
+/** Returns undefined if the record is not an offset sync. One that MirrorMaker wrote is a run of one record. */
 export function decodeOffsetSync(record: RecordContent): OffsetSync | undefined {
   const [key, last] = [decoded(syncKey, record.key), decoded(syncValue, record.value)]
   if (key === undefined || last === undefined) return undefined
@@ -108,7 +108,7 @@ export function encodeCheckpoint(checkpoint: Checkpoint): RecordContent {
   }
 }
 
-/** Undefined for a record that is none. */
+/** Returns undefined if the record is not a checkpoint. */
 export function decodeCheckpoint(record: RecordContent): Checkpoint | undefined {
   const [key, value] = [decoded(checkpointKey, record.key), decoded(checkpointValue, record.value)]
   if (key === undefined || value?.version !== 0) return undefined
@@ -116,12 +116,12 @@ export function decodeCheckpoint(record: RecordContent): Checkpoint | undefined 
   return { ...key, upstream, downstream, metadata, targetId: headerOf(topicHeader, record)?.targetId ?? ZERO_UUID }
 }
 
-/** False only where both ids are known and differ. */
+/** False only if both ids are known and differ. */
 export function mayBeSameTopic(one: Uuid, other: Uuid): boolean {
   return one === other || one === ZERO_UUID || other === ZERO_UUID
 }
 
-/** The same, of both ends of a mirror. */
+/** Applies `mayBeSameTopic` to the source and to the target. */
 export function mayBeSameTopics(one: TopicIds, other: TopicIds): boolean {
   return mayBeSameTopic(one.sourceId, other.sourceId) && mayBeSameTopic(one.targetId, other.targetId)
 }

@@ -1,10 +1,10 @@
 /**
- * Where the copying of a partition goes on, after a start or a failure.
+ * Finds the offset at which the copying of a partition continues after a start or a failure.
  *
- * The target usually holds more than the offset map says: what was written after the last save, or never acknowledged. If that
- * tail is, record for record, what comes next in the source, it counts as copied, and a crash doubles nothing. If anything
- * differs, none of it counts and all is copied again. Counting a part would leave copies that are not followed by those of all
- * later records, and a checkpoint of an earlier life may point at one of them.
+ * The target usually holds more than the offset map says: records that were written after the last save, or never
+ * acknowledged. If this tail equals the next records of the source, it counts as copied, so a crash causes no
+ * duplicates. If any record differs, the whole tail is copied again. Accepting only a part would leave copies that are
+ * not followed by all later records, and a checkpoint of an earlier incarnation may point at one of them.
  */
 
 import type { MirrorContext } from './context.ts'
@@ -23,7 +23,7 @@ export async function resume(context: MirrorContext, syncs: OffsetSyncs, route: 
   const copy = await rangeOf(target, { topic: route.remote, partition: route.partition })
   const end = syncs.mapOf(route)?.end
   if (end !== undefined && !(await holds(context, end, original, copy))) {
-    log('warn', `the source or the target has lost records of ${name}; starts over at offset ${original.start}`)
+    log('warn', `the source or the target has lost records of ${name}; starting over at offset ${original.start}`)
     syncs.forget(route)
   }
   const { upstream = original.start, downstream = copy.start } = syncs.mapOf(route)?.end ?? {}
@@ -36,12 +36,13 @@ export async function resume(context: MirrorContext, syncs: OffsetSyncs, route: 
   }
   const tail = { ...copy, start: Math.max(downstream, copy.start) }
   const found = await matched(context, { ...original, start: upstream }, tail)
-  if (found === undefined) log('info', `finds other records at the end of the copy of ${name}; some may be doubled`)
+  if (found === undefined)
+    log('info', `the copy of ${name} ends with other records than expected; it may get duplicates`)
   else syncs.add(route, found.runs)
   return found?.end?.upstream ?? upstream
 }
 
-/** Whether both logs reach as far as the map says, and agree on its last record where both still have it. */
+/** Whether both logs reach the end of the map, and agree on its last record if both still have it. */
 async function holds(context: MirrorContext, end: Omit<Run, 'count'>, original: Range, copy: Range): Promise<boolean> {
   if (end.upstream > original.end || end.downstream > copy.end) return false
   const record = await recordAt(context.source, original, end.upstream - 1)

@@ -1,15 +1,19 @@
-/** The decisions on which a mirror's promises hang. Mutants replace them. */
+/** The decisions that a mirror's guarantees depend on. Mutants replace them. */
 
 import type { ConsumedRecord } from '../client/fetched-records.ts'
 import type { Run } from './records.ts'
 
 export interface MirrorRules {
   /**
-   * Where a reader at this offset of the source goes on in the target; `run` is the last one that begins at or before it.
-   * Beyond the run nothing is known: records there may be missing in the source, or not copied yet. Source: KAFKA-12468.
+   * Translates an offset of the source to the target. `run` is the last run that begins at or before it. The result
+   * never lies beyond the run, because later records may be missing in the source or not copied yet. Source:
+   * KAFKA-12468.
    */
   translate(run: Run, upstream: number): number
-  /** Whether a record that a restarted mirror finds in the target is the copy of this one, which then is not sent again. */
+  /**
+   * Whether a record that a restarted mirror finds in the target is a copy of the original, which is then not sent
+   * again.
+   */
   isCopy(found: ConsumedRecord, original: ConsumedRecord): boolean
 }
 

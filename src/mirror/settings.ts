@@ -15,24 +15,24 @@ export interface MirrorSettings {
   readonly excludeGroups: string
   /** Topic settings that are not copied, besides those that never are: `config.properties.exclude`. */
   readonly excludeSettings: string
-  /** Of the topics that it creates; −1 for the cluster's default: `replication.factor`. */
+  /** The replication factor of new topics, or −1 for the cluster's default: `replication.factor`. */
   readonly replicationFactor: number
   readonly compression: Compression
-  /** How many records a translated offset may lie too early where offsets have gaps: `offset.lag.max`. */
+  /** The most records by which a translated offset may be too early in a log with gaps: `offset.lag.max`. */
   readonly offsetLagMax: number
   /** Whether translated offsets are committed for groups without members at the target: `sync.group.offsets.enabled`. */
   readonly syncGroups: boolean
   /** Whether positions in the source's copies of the target's topics are translated back, too. */
   readonly failback: boolean
-  /** Between two looks for new topics, partitions and settings: `refresh.topics.interval.seconds`. */
+  /** How often it looks for new topics, partitions and settings: `refresh.topics.interval.seconds`. */
   readonly refreshIntervalMs: number
   /** `emit.checkpoints.interval.seconds`. */
   readonly checkpointIntervalMs: number
   /** 0 for no heartbeats: `emit.heartbeats.interval.seconds`. */
   readonly heartbeatIntervalMs: number
-  /** Between two saves of how far the mirror is. */
+  /** How often it saves its progress. */
   readonly saveIntervalMs: number
-  /** Of the producer that writes the copies. */
+  /** Options of the producer that writes the copies. */
   readonly deliveryTimeoutMs: number
   readonly batchBytes: number
 }

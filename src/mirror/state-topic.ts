@@ -1,4 +1,4 @@
-/** A compacted topic of one partition in which a mirror writes about its work. */
+/** A compacted topic with one partition, in which a mirror stores offset syncs, checkpoints or heartbeats. */
 
 import type { Client } from '../client/client.ts'
 import type { Producer } from '../client/producer.ts'
@@ -6,9 +6,9 @@ import { allSucceed, MirrorError } from './mirror-error.ts'
 import { rangeOf, readRange } from './read-range.ts'
 import type { RecordContent } from './records.ts'
 
-/** The cleaner leaves the active segment alone, and every start reads it. */
+/** Segments are small because the cleaner skips the active one, and every start reads it. */
 const configs = { 'cleanup.policy': 'compact', 'segment.bytes': '16777216' }
-/** Fewer than fill the producer's buffer. */
+/** Few enough to fit into the producer's buffer. */
 const RECORDS_AT_ONCE = 1000
 
 export class StateTopic {
@@ -23,7 +23,7 @@ export class StateTopic {
     this.#name = name
   }
 
-  /** Creates it where it is missing. @throws {MirrorError} */
+  /** Creates the topic if it is missing. @throws {MirrorError} */
   async create(replicationFactor: number): Promise<void> {
     if (this.#isCreated) return
     const [made] = await this.#client.createTopics([{ name: this.#name, numPartitions: 1, replicationFactor, configs }])
@@ -31,7 +31,10 @@ export class StateTopic {
     this.#isCreated = true
   }
 
-  /** Hands over the records that came since the last call; none where there is no such topic. @throws {MirrorError} */
+  /**
+   * Passes on the records that were written since the last call. Does nothing if the topic does not exist. @throws
+   * {MirrorError}
+   */
   async readNew(take: (record: RecordContent) => void): Promise<void> {
     if (!this.#isCreated) {
       const found = await this.#client.describeTopics([this.#name])
@@ -39,7 +42,7 @@ export class StateTopic {
     }
     const range = await rangeOf(this.#client, { topic: this.#name, partition: 0 })
     for await (const record of readRange(this.#client, { ...range, start: Math.max(range.start, this.#position) })) {
-      // Another call may be under way, and ahead.
+      // A concurrent call may have read further.
       if (record.offset < this.#position) continue
       this.#position = record.offset + 1
       take(record)

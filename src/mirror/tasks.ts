@@ -20,20 +20,20 @@ export class Tasks {
     })
   }
 
-  /** Pauses, does a step, and so on. `what` completes "cannot …". */
+  /** Repeats a pause and a step. `what` completes the warning "cannot …". */
   repeat(what: string, pauseMs: () => number, step: () => Promise<void>): void {
     const loop = async (): Promise<void> => {
       while (!this.#isStopped) {
         if (pauseMs() > 0) await this.#sleep(pauseMs())
         const failure = this.#isStopped ? undefined : await failureOf(step())
         if (failure?.code === 'CLOSED') return
-        if (failure !== undefined) this.#context.log('warn', `cannot ${what}, and tries again: ${failure.message}`)
+        if (failure !== undefined) this.#context.log('warn', `cannot ${what}, will retry: ${failure.message}`)
       }
     }
     this.#running.push(loop().catch(this.fail))
   }
 
-  /** Resolves when the steps under way have ended. */
+  /** Resolves when the running steps have ended. */
   async stop(): Promise<void> {
     this.#isStopped = true
     for (const wake of this.#sleeping) wake()

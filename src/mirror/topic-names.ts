@@ -1,6 +1,6 @@
 /**
- * What topics are called on the other cluster, and which are never copied. Under the default policy a name lists the clusters
- * that its records came through (`b.a.orders`), and no topic is copied to a cluster on that list. Source: KIP-382.
+ * The names of copied topics, and the topics that are never copied. Under the default policy a name lists the clusters
+ * that its records came through (`b.a.orders`), and no topic is copied to a cluster in that list. Source: KIP-382.
  */
 
 import type { TopicPartition } from '../client/consumer.ts'
@@ -10,12 +10,12 @@ type Naming = Pick<MirrorSettings, 'sourceAlias' | 'targetAlias' | 'policy'>
 
 export const HEARTBEATS = 'heartbeats'
 
-/** At the target of a mirror from the cluster of this alias. */
+/** The checkpoint topic, which is at the target. */
 export function checkpointsTopic(sourceAlias: string): string {
   return `${sourceAlias}.checkpoints.internal`
 }
 
-/** At the target too, as with MirrorMaker's `offset-syncs.topic.location=target`. */
+/** The offset sync topic, which is also at the target, as with MirrorMaker's `offset-syncs.topic.location=target`. */
 export function offsetSyncsTopic(sourceAlias: string): string {
   return `mm2-offset-syncs.${sourceAlias}.internal`
 }
@@ -25,7 +25,7 @@ export function remoteTopic({ policy, sourceAlias }: Naming, topic: string, isHe
   return policy === 'identity' && !isHeartbeats ? topic : `${sourceAlias}.${topic}`
 }
 
-/** The target's topic of which a topic of the source would be the copy, by its name. */
+/** If the name marks a topic of the source as a copy from the target, returns the name of the original. */
 export function originalTopic({ policy, targetAlias }: Naming, topic: string): string | undefined {
   if (policy === 'identity') return topic
   return topic.startsWith(`${targetAlias}.`) ? topic.slice(targetAlias.length + 1) : undefined

@@ -1,6 +1,6 @@
 /**
- * Finds the topics to copy, and keeps their copies in shape: creates them, adds partitions, copies settings. It deletes no
- * topic. A topic that the target refuses is reported and holds up no other.
+ * Finds the topics to copy and maintains their copies: it creates them, adds partitions and copies settings. It never
+ * deletes a topic. If the target refuses a topic, that is logged and does not delay the others.
  */
 
 import type { TopicDescription } from '../client/admin.ts'
@@ -20,14 +20,14 @@ import {
   remoteTopic,
 } from './topic-names.ts'
 
-/** A partition of the source, and the topic of the target that has its copy under the same number. */
+/** A partition of the source, and the target's topic that has its copy under the same partition number. */
 export interface Route extends TopicPartition, TopicIds {
   readonly remote: string
   /** Heartbeats are copied, but not counted or waited for. */
   readonly isHeartbeats: boolean
 }
 
-/** What one look at both clusters found. */
+/** The result of one refresh. */
 export interface Survey {
   readonly routes: readonly Route[]
   /** Topics whose copy lacks a partition or a setting. */
@@ -38,7 +38,7 @@ export interface Survey {
   readonly heartbeatsTakenAt: readonly ('source' | 'target')[]
 }
 
-/** They are about the source's brokers, or would change or refuse the timestamps of old records. */
+/** These settings depend on the source's brokers, or would change or reject the timestamps of old records. */
 const NEVER_COPIED =
   /^(message\.timestamp\..*|(leader|follower)\.replication\.throttled\.replicas|min\.insync\.replicas|unclean\.leader\.election\.enable)$/
 
@@ -50,7 +50,7 @@ export class Topics {
   readonly #reverse: OffsetSyncs
   readonly #isSelected: (topic: string) => boolean
   readonly #isCopiedSetting: (name: string) => boolean
-  /** The settings that this life gave the copy of each topic. Only these are ever removed there. */
+  /** The settings that the mirror has given each copy since its start. It never removes any others. */
   readonly #applied = new Map<string, Settings>()
   readonly #heartbeats: Readonly<Record<'source' | 'target', HeartbeatTopics>>
   /** The selected topics that were left out at the last refresh. Each is reported once. */
@@ -67,7 +67,7 @@ export class Topics {
     this.#isCopiedSetting = nameFilter(world, '.*', settings.excludeSettings)
   }
 
-  /** Looks at both clusters, and changes the target where it differs. @throws {MirrorError} */
+  /** Describes both clusters, and changes the target to match the source. @throws {MirrorError} */
   async refresh(): Promise<Survey> {
     const { source, target, settings, log } = this.#context
     const sourceTopics = byName(await resultOf(source.describeTopics()))
@@ -131,8 +131,8 @@ export class Topics {
   }
 
   /**
-   * Where names stay the same, they do not show where a topic came from. Each mirror claims a topic and then looks for the
-   * other's claim, so of two that start at once at least one sees the other.
+   * Under the identity policy, a name does not show where a topic came from. Each mirror claims a topic and then looks
+   * for the other's claim, so if two start at once, at least one sees the other.
    */
   async #withoutLoops(names: readonly string[], heartbeats: ReadonlySet<string>): Promise<readonly string[]> {
     const { settings, log } = this.#context
@@ -145,8 +145,8 @@ export class Topics {
       await this.#reverse.load()
     }
     for (const name of names.filter((each) => !isFree(each))) {
-      const why = `a mirror from ${settings.targetAlias} writes it, and its records would go round for ever`
-      log('warn', `does not copy ${name}: ${why}; exclude it here, or use the default policy`)
+      const why = `a mirror from ${settings.targetAlias} writes it, and its records would be copied in a loop`
+      log('warn', `not copying ${name}: ${why}; exclude it here, or use the default policy`)
     }
     return names.filter(isFree)
   }
@@ -162,10 +162,10 @@ export class Topics {
     if (copy === undefined) {
       const { replicationFactor } = settings
       const [made] = await target.createTopics([{ name, numPartitions, replicationFactor, configs }])
-      // The broker that was asked may not have known of it yet.
+      // The broker that described the topics may not have known this one yet.
       if (made?.kind === 'failed' && made.error === 'TOPIC_ALREADY_EXISTS') return
       if (made?.kind === 'failed') throw new MirrorError(made)
-      log('info', `creates ${name}`)
+      log('info', `created ${name}`)
     } else {
       if (copy.partitions.length < numPartitions) await allSucceed([target.createPartitions(name, numPartitions)])
       const changes = changesOf(this.#applied.get(original.name) ?? {}, configs)

@@ -1,8 +1,9 @@
 /**
  * Carries out changes on the writer, one at a time: confirm, decide, write, read back.
  *
- * Every answer rests on a write that began after its request arrived, also one that changes nothing, such as "already
- * registered" or "incompatible". A deposed writer therefore never answers from an old state. Waiting requests share that write.
+ * Every response depends on a write that began after its request arrived, even a response that changes nothing, such as
+ * "already registered" or "incompatible". A deposed writer therefore never responds from stale state. Waiting requests
+ * share that write.
  */
 
 import type { Failure } from '../client/outcomes.ts'
@@ -13,12 +14,15 @@ import type { TopicReader } from './topic/topic-reader.ts'
 import type { TopicWriter } from './topic/topic-writer.ts'
 import type { Deadline } from './waiting.ts'
 
-/** An attempt that certainly changed nothing and may be repeated; `retry` is the answer if there is no time for that. */
+/**
+ * An attempt that certainly changed nothing and may be repeated. `retry` is the response if there is no time to repeat
+ * it.
+ */
 export interface Retry {
   readonly retry: Answer
 }
 
-/** See the head of this file. */
+/** The queue of changes on the writer. */
 export class ChangeQueue {
   readonly #writer: TopicWriter
   readonly #reader: TopicReader
@@ -39,7 +43,7 @@ export class ChangeQueue {
   enqueue(request: RegistryRequest, deadline: Deadline): Promise<Answer | Retry> {
     const number = ++this.#arrived
     const turn = this.#last.then(() => this.#change(request, number, deadline))
-    // The caller receives a rejection; the queue goes on.
+    // A rejection reaches the caller and does not stop the queue.
     this.#last = turn.catch(() => undefined)
     return turn
   }

@@ -1,6 +1,6 @@
 /**
- * The levels of compatibility: which of the earlier versions a new schema is compared with, and who has to be able to read whose
- * data.
+ * Compatibility levels. A level says which earlier versions a new schema is compared with, and which must read the
+ * other's data.
  */
 
 import type { ReadableSchema, SchemaFormat } from './formats/format.ts'
@@ -11,7 +11,7 @@ interface Level {
   readonly isBackward: boolean
   /** Earlier schemas read what will be written with the new one. */
   readonly isForward: boolean
-  /** With all versions, not the last alone. */
+  /** The new schema is compared with all versions, not only the latest. */
   readonly isTransitive: boolean
 }
 
@@ -47,11 +47,11 @@ export interface EarlierVersion {
   read(): ReadableSchema
 }
 
-/** At most so many problems are reported. */
+/** The most problems that are reported. */
 const PROBLEMS_MAX = 50
 const PROBLEM_LENGTH_MAX = 2000
 
-/** Why the new schema does not fit the earlier versions, which come in ascending order; none where it does. */
+/** Returns the reasons why the new schema is incompatible with the earlier versions, which must be in ascending order. */
 export function evolutionProblems(
   name: LevelName,
   { type, format, schema }: NewVersion,
@@ -65,7 +65,7 @@ export function evolutionProblems(
     if (problems.length >= PROBLEMS_MAX) break
     if (each.isIdentical) continue
     if (each.type !== type) {
-      problems.push(`version ${each.version} is of the type ${each.type}, and the new schema of the type ${type}`)
+      problems.push(`version ${each.version} has the schema type ${each.type}, but the new schema has ${type}`)
       continue
     }
     const old = each.read()

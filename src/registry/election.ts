@@ -43,7 +43,7 @@ const advice: ReadonlyMap<number, string> = new Map([
   [errorCode.GROUP_MAX_SIZE_REACHED, 'raise group.max.size'],
 ])
 
-/** See the head of this file. */
+/** One instance's membership in the group, and its view of who the writer is. */
 export class Election {
   readonly #services: Services
   readonly #settings: RegistrySettings
@@ -164,7 +164,7 @@ export class Election {
     this.#changed.notify()
   }
 
-  /** Resolves to undefined if the coordinator does not answer in time. */
+  /** Resolves to undefined if the coordinator does not respond in time. */
   #call<Request extends Message, Response extends Message>(
     api: Api<Request, Response>,
     body: (version: number) => Encodable<Request>,

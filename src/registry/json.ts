@@ -18,7 +18,7 @@ export class JsonNumber {
 export type JsonObject = ReadonlyMap<string, Json>
 export type Json = null | boolean | string | JsonNumber | readonly Json[] | JsonObject
 
-/** What is wrong with a schema, in words for the one who wrote it. */
+/** An invalid schema. The message is meant for its author. */
 export class SchemaError extends Error {
   override readonly name = 'SchemaError'
 }
@@ -44,12 +44,12 @@ export function isArray(value: Json | undefined): value is readonly Json[] {
   return Array.isArray(value)
 }
 
-/** @throws {SchemaError} with the line and what is wrong there. */
+/** @throws {SchemaError} with the line number and the problem. */
 export function parseJson(text: string, dialect: JsonDialect = {}): Json {
   return new Reader(text, dialect).whole()
 }
 
-/** Without any space. */
+/** Writes a value without white space. */
 export function jsonText(value: Json): string {
   if (value instanceof JsonNumber) return value.text
   if (isArray(value)) return `[${value.map(jsonText).join(',')}]`
@@ -57,7 +57,7 @@ export function jsonText(value: Json): string {
   return `{${[...value].map(([name, member]) => `${JSON.stringify(name)}:${jsonText(member)}`).join(',')}}`
 }
 
-/** The same value for whatever means the same: names in order, numbers by their value. */
+/** Normalises a value: sorts keys, and writes equal numbers in the same way. */
 export function sortedJson(value: Json): Json {
   if (value instanceof JsonNumber) return new JsonNumber(plainNumber(value.text))
   if (isArray(value)) return value.map(sortedJson)
@@ -66,7 +66,7 @@ export function sortedJson(value: Json): Json {
   return new Map(names.map((name) => [name, sortedJson(value.get(name)!)]))
 }
 
-/** Whole numbers with all their digits, others as the nearest double. */
+/** Integers keep all their digits. Other numbers become the nearest double. */
 function plainNumber(text: string): string {
   if (/^-?\d+$/.test(text)) return text === '-0' ? '0' : text
   const value = Number(text)
@@ -84,7 +84,7 @@ const NON_NUMBER = /(?:NaN|[+-]?Infinity|[+-]INF)(?!\w)/y
 const LINE_COMMENT = /\/\/[^\r\n]*/y
 const literals: Readonly<Record<string, Json>> = { true: true, false: false, null: null }
 
-/** Goes through a text once. */
+/** A recursive-descent parser that reads the text once. */
 class Reader {
   readonly #text: string
   readonly #dialect: JsonDialect
@@ -171,7 +171,7 @@ class Reader {
     return true
   }
 
-  /** Takes the mark if it is next. */
+  /** Consumes the character if it comes next. */
   #comes(mark: string): boolean {
     this.#skipSpace()
     if (this.#text[this.#at] !== mark) return false

@@ -1,16 +1,16 @@
-/** Schemas that are stored, parsed with what they use. */
+/** Parses stored schemas together with the schemas that they reference. */
 
 import type { Dependency, ReadableSchema, SchemaFormat, SchemaFormats } from './formats/format.ts'
 import { SchemaError } from './json.ts'
 import type { RegistryState } from './registry-state.ts'
 import type { SchemaReference, SchemaType, StoredSchema } from './stored-schema.ts'
 
-/** A schema may use so many others, counting those that these use. */
+/** The most schemas that one may reference, directly or indirectly. */
 const DEPENDENCIES_MAX = 1000
-/** Of all of them together, because they are parsed together. */
+/** The most characters in all of them together, because they are parsed together. */
 const DEPENDENCIES_LENGTH_MAX = 8 * 1024 * 1024
 
-/** What is referred to, and what that refers to, each once, after those that it uses itself. @throws {SchemaError} */
+/** Returns the direct and indirect references, each once and after its own references. @throws {SchemaError} */
 export function dependenciesOf(state: RegistryState, references: readonly SchemaReference[]): readonly Dependency[] {
   const found = new Map<string, Dependency | undefined>()
   const counted = new Set<string>()
@@ -43,7 +43,7 @@ export function formatOf(formats: SchemaFormats, type: SchemaType): SchemaFormat
   return format
 }
 
-/** Undefined for a schema that another registry accepted and that is invalid here. */
+/** Returns undefined if the schema is invalid here, for example because another registry accepted it. */
 export function readStored(
   state: RegistryState,
   stored: StoredSchema,
@@ -75,7 +75,7 @@ export function spellingOf(
   if (known.has(key)) return known.get(key)
   const readable = readStored(state, stored, formats, isNormalised)
   const text = isResolved ? unlessInvalid(() => readable?.resolvedText?.()) : readable?.text
-  // Mostly it is the stored text, which need not be kept twice.
+  // It usually equals the stored text, which need not be kept twice.
   if (text !== undefined) state.spellings.set(stored, known.set(key, text === stored.schema ? stored.schema : text))
   return text
 }

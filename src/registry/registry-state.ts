@@ -1,9 +1,9 @@
 /**
- * What a registry knows: the fold of its topic, record by record. It changes by records alone, so that every registry that
- * reads the same topic knows the same.
+ * The state of a registry, built by applying the records of its topic in order. Only records change it, so all
+ * instances that have read the same topic have the same state.
  *
- * A subject has versions, each with an id; the same content has the same id in all subjects. Deleted versions remain
- * readable by id until a tombstone removes them.
+ * A subject has versions, and each version has an id. The same content has the same id in all subjects. A deleted
+ * version remains readable by id until a tombstone removes it.
  */
 
 import type { SchemaContent, StoredSchema } from './stored-schema.ts'
@@ -64,12 +64,12 @@ export class RegistryState {
     return [...this.#subjects.keys()].filter((subject) => this.versions(subject, which).length > 0).sort()
   }
 
-  /** In ascending order; none of a subject that is not there. */
+  /** In ascending order. Empty if the subject does not exist. */
   versions(subject: string, which: WhichVersions): readonly StoredSchema[] {
     return selected(this.#subjects.get(subject)?.values() ?? [], which)
   }
 
-  /** Also a deleted one. */
+  /** Also finds a deleted version. */
   find(subject: string, version: number): StoredSchema | undefined {
     return this.#subjects.get(subject)?.get(version)
   }
@@ -93,12 +93,12 @@ export class RegistryState {
     return selected(this.#referrers.get(placeKey(place)) ?? [], which)
   }
 
-  /** Of that subject alone; null is for all that have none of their own. */
+  /** The subject's own configuration. The subject null has the global one. */
   config(subject: string | null): StoredSettings | undefined {
     return this.#configs.get(subject)
   }
 
-  /** As `config`. */
+  /** The subject's own mode. The subject null has the global one. */
   mode(subject: string | null): StoredSettings | undefined {
     return this.#modes.get(subject)
   }

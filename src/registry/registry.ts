@@ -1,9 +1,9 @@
 /**
- * One instance of the schema registry: routes each request.
+ * One instance of the schema registry. It routes each request.
  *
- * Look-ups are answered from the local copy of the topic. Before one is answered with "not found", the instance catches up:
- * a consumer may ask for an id that another instance assigned a moment ago. Changes go to the elected writer, which is this
- * instance or is reached through `forward`. A change is retried only while it certainly has had no effect.
+ * Look-ups are served from the local copy of the topic. Before the instance responds with "not found", it catches up,
+ * because a consumer may ask for an id that another instance assigned a moment ago. Changes go to the elected writer,
+ * which is this instance or is reached through `forward`. A change is retried only if it has certainly had no effect.
  */
 
 import { Client } from '../client/client.ts'
@@ -22,13 +22,13 @@ import { TopicReader } from './topic/topic-reader.ts'
 import { TopicWriter } from './topic/topic-writer.ts'
 import { Deadline } from './waiting.ts'
 
-/** So many changes, and so many look-ups, may wait at a time. */
+/** The most changes, and the most look-ups, that may wait at a time. */
 const WAITING_MAX = 1000
 const CATCH_UP_MS = 5000
 /** The pause before a retry is between this and twice as long, so that two writers do not keep fencing each other. */
 const RETRY_MS = 100
 
-/** See the head of this file. */
+/** A running instance. */
 export class Registry {
   readonly #world: World
   readonly #settings: RegistrySettings
@@ -63,7 +63,7 @@ export class Registry {
     return failure
   }
 
-  /** Answers a request. A change is acknowledged once it is committed to the topic. */
+  /** Handles a request. A change is acknowledged once it is committed to the topic. */
   async handle(request: RegistryRequest): Promise<Answer> {
     this.#world.promises.mark()
     if (isChange(request)) return this.#bounded('changes', () => this.#change(request))
@@ -128,7 +128,7 @@ export class Registry {
   ): Promise<Answer | Retry> {
     const outcome = await this.#settings.forward(address, { ...request, forwardedTo: memberId }, deadline.leftMs)
     if (outcome.kind === 'failed') {
-      const what = `the writer at ${address.host}:${address.port} did not answer (${outcome.message})`
+      const what = `the writer at ${address.host}:${address.port} did not respond (${outcome.message})`
       if (outcome.certainty === 'definite')
         return { retry: refusal('forwardingFailed', `${what}; check its advertised address`) }
       return refusal('forwardingFailed', `${what}; the change may or may not have been written, try again`)

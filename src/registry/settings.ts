@@ -1,4 +1,4 @@
-/** What a registry instance is started with. */
+/** The options of a registry instance. */
 
 import type { Outcome } from '../client/outcomes.ts'
 import type { Address } from '../world/network.ts'
@@ -19,7 +19,7 @@ export interface RegistryOptions {
   readonly topic?: string
   /** The group that elects the writer. Default `schema-registry`, followed by `-TOPIC` unless the topic is the default. */
   readonly group?: string
-  /** A writer that is silent for so long is replaced. Default 10000. */
+  /** A writer that sends no heartbeat for this long is replaced. Default 10000. */
   readonly sessionTimeoutMs?: number
   /** How long a change may take, including the wait for a writer. Default 30000. */
   readonly changeTimeoutMs?: number

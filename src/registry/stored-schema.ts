@@ -1,8 +1,8 @@
 /** A schema as the registry keeps it: one version of one subject. */
 
-/** Schemas that another one uses by name. */
+/** A reference from one schema to another. */
 export interface SchemaReference {
-  /** How the schema names it: for Avro a type, for the others a file. */
+  /** The name by which the schema refers to it: a type for Avro, a file for the other formats. */
   readonly name: string
   readonly subject: string
   readonly version: number
@@ -11,7 +11,7 @@ export interface SchemaReference {
 export const schemaTypes = ['AVRO', 'JSON', 'PROTOBUF', 'XML'] as const
 export type SchemaType = (typeof schemaTypes)[number]
 
-/** What makes two schemas the same one, with the same id. */
+/** Two versions with equal content have the same id. */
 export interface SchemaContent {
   readonly type: SchemaType
   readonly references: readonly SchemaReference[]

@@ -9,7 +9,7 @@ export function bytesOf(text: string): Uint8Array {
   return bytes
 }
 
-/** Empty, and so no valid JSON, if the bytes are not UTF-8. */
+/** Returns an empty string, which is not valid JSON, if the bytes are not UTF-8. */
 export function textOf(bytes: Uint8Array): string {
   return decodeUtf8(bytes, 0, bytes.length) ?? ''
 }

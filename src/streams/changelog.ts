@@ -38,7 +38,7 @@ export interface TaskServices {
 /** A restore fails if no record arrives for this long. */
 const RESTORE_STALL_MS = 30_000
 
-/** See the head of this file. */
+/** One partition of a changelog, owned by this instance. */
 export class Changelog {
   readonly #services: TaskServices
   readonly #place: TopicPartition

@@ -42,7 +42,7 @@ interface Task {
   groupOffset: number
 }
 
-/** See the head of this file. */
+/** A running instance. */
 export class Processor<Value = unknown> {
   /** Resolves after `stop`. Rejects with a `ProcessorError` if the processor cannot continue. */
   readonly done: Promise<void>

@@ -43,7 +43,7 @@ test('it says how far behind it is, until a signal ends it', async () => {
 test('it refuses wrong options, and a cluster as its own target', async () => {
   const { source, mirror } = await clusters()
   for (const [options, code, words] of [
-    [['--topics', '*'], 64, '--topics is no regular expression'],
+    [['--topics', '*'], 64, '--topics is not a regular expression'],
     [['--topics', 'ordres', '--until-end'], 1, '--topics selects no topic'],
     [['--source-alias', 'eu.west'], 64, 'a dot separates it'],
     [['--source-alias', 'target'], 64, 'both clusters are named target'],

@@ -1,4 +1,4 @@
-/** The command `mirror` and its options, as commander knows them. */
+/** Declares the command `mirror` and its options. */
 
 import { type Command, InvalidArgumentError, Option } from 'commander'
 import { mirrorDefaults as usual } from '../../mirror/settings.ts'
@@ -14,7 +14,7 @@ const interval = integerIn(10, DAY_MS)
 export function addMirror(program: Command, done: (code: ExitCode) => void): void {
   program
     .command('mirror')
-    .description('copy topics, their settings and the offsets of groups between Kafka clusters of any make')
+    .description('copy topics, their settings and consumer group offsets from one Kafka cluster to another')
     .requiredOption('--source <host:port,…>', 'brokers of the cluster to copy from', hostsAndPorts)
     .requiredOption('--target <host:port,…>', 'brokers of the cluster to copy to', hostsAndPorts)
     .option('--source-alias <name>', "the source's name; the copy of orders is NAME.orders", alias, usual.sourceAlias)
@@ -36,33 +36,41 @@ export function addMirror(program: Command, done: (code: ExitCode) => void): voi
     .option('--exclude-settings <patterns>', 'topic settings to leave out', patterns)
     .option('--sync-groups', 'commit translated offsets at the target, for groups that have no members there')
     .option('--failback', "translate offsets in the source's copies of the target's topics back, too")
-    .option('--replication-factor <n>', "of the topics that it creates (default: the target's)", integerIn(1, 32_767))
-    .addOption(new Option('--compression <codec>', 'of the copies').choices(COMPRESSIONS).default(usual.compression))
+    .option(
+      '--replication-factor <n>',
+      "replication factor of new topics (default: the target's)",
+      integerIn(1, 32_767),
+    )
+    .addOption(
+      new Option('--compression <codec>', 'compression of the copied records')
+        .choices(COMPRESSIONS)
+        .default(usual.compression),
+    )
     .option(
       '--offset-lag-max <n>',
-      'how many records a translated offset may lie too early',
+      'the most records by which a translated offset may be too early',
       integerIn(0, 1_000_000),
       usual.offsetLagMax,
     )
     .option(
       '--refresh-interval-ms <ms>',
-      'between two looks for new topics and settings',
+      'how often to look for new topics and settings',
       interval,
       usual.refreshIntervalMs,
     )
     .option(
       '--checkpoint-interval-ms <ms>',
-      'between two translations of offsets',
+      'how often to translate the offsets of groups',
       interval,
       usual.checkpointIntervalMs,
     )
     .option(
       '--heartbeat-interval-ms <ms>',
-      'between two heartbeats; with 0 nothing is written to the source',
+      'how often to write a heartbeat; with 0 nothing is written to the source',
       integerIn(0, DAY_MS),
       usual.heartbeatIntervalMs,
     )
-    .option('--status-interval-ms <ms>', 'between two lines that say how far behind it is', interval, 10_000)
+    .option('--status-interval-ms <ms>', 'how often to print the lag', interval, 10_000)
     .option('--until-end', 'copy what the source holds now, translate offsets, and exit')
     .addOption(
       new Option('--log <format>', 'status and log lines as text, or one JSON object each')
@@ -78,11 +86,11 @@ export function addMirror(program: Command, done: (code: ExitCode) => void): voi
 function alias(text: string): string {
   if (/^[A-Za-z0-9][\w-]{0,63}$/.test(text)) return text
   throw new InvalidArgumentError(
-    'It takes up to 64 letters, digits, - and _; a dot separates it from the name of a topic.',
+    'An alias has up to 64 letters, digits, - and _. It cannot contain a dot, because a dot separates it from the topic name.',
   )
 }
 
-/** One pattern for a list of them. A comma in `{1,3}` separates nothing. */
+/** Joins a comma-separated list of patterns into one. A comma inside `{1,3}` is not a separator. */
 function patterns(text: string): string {
   return text
     .split(/,(?!\d*\})/)

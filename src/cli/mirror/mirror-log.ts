@@ -1,11 +1,11 @@
-/** The log lines of a mirror. A warning whose cause lasts is printed once a minute. */
+/** Prints the log lines of a mirror. A repeated line is printed at most once a minute. */
 
 import type { MirrorContext } from '../../mirror/context.ts'
 import { sayLogLine } from '../log-lines.ts'
 
 const QUIET_MS = 60_000
 
-/** Prints nothing once `ended` is aborted: what fails then, fails because the command ends. */
+/** Prints nothing once `ended` is aborted, because later failures are only caused by the shutdown. */
 export function mirrorLog(ended: AbortSignal): MirrorContext['log'] {
   /** When the lines of the last minute were printed, oldest first. */
   const printed = new Map<string, number>()

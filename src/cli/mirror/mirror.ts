@@ -1,7 +1,8 @@
 /**
- * `samsa mirror`: runs a mirror until a signal ends it, or with `--until-end` until it has copied what was there.
+ * `samsa mirror`: runs a mirror until it receives a signal or, with `--until-end`, until it has copied what the source
+ * held.
  *
- * Standard output says how far behind it is, at once and then at intervals. Log lines go to standard error.
+ * It prints its lag to standard output, at the start and then at intervals. Log lines go to standard error.
  */
 
 import { once } from 'node:events'
@@ -30,8 +31,8 @@ export interface MirrorOptions extends Partial<MirrorSettings> {
   readonly log: LogFormat
 }
 
-/** A call that no broker answers in so many ms fails, and a stop after a signal takes no longer. */
-const PATIENCE_MS = 10_000
+/** A call fails if no broker responds within this time. It also limits the shutdown after a signal. */
+const TIMEOUT_MS = 10_000
 
 /** Runs the command; returns its exit code. */
 export async function mirror(options: MirrorOptions): Promise<ExitCode> {
@@ -40,7 +41,7 @@ export async function mirror(options: MirrorOptions): Promise<ExitCode> {
   const signalled = Promise.race([once(process, 'SIGINT'), once(process, 'SIGTERM')]).then(() => 'signal' as const)
   const interrupted = options.untilEnd === true ? ExitCode.interrupted : ExitCode.ok
   const world = createRealWorld({ directory: 'memory', onHalt: () => undefined })
-  const usual = { clientId: 'samsa-mirror', defaultApiTimeoutMs: PATIENCE_MS, allowAutoCreateTopics: false }
+  const usual = { clientId: 'samsa-mirror', defaultApiTimeoutMs: TIMEOUT_MS, allowAutoCreateTopics: false }
   const source = new Client(world, { ...usual, bootstrap: options.source })
   const target = new Client(world, { ...usual, bootstrap: options.target })
   const watching = new AbortController()
@@ -61,10 +62,10 @@ export async function mirror(options: MirrorOptions): Promise<ExitCode> {
       return ExitCode.ok
     }
     say('stopping')
-    const late = delay(PATIENCE_MS, { message: 'a cluster does not answer' }, { ref: false })
+    const late = delay(TIMEOUT_MS, { message: 'a cluster is not responding' }, { ref: false })
     const failure = await Promise.race([failureOf(running.stop()), late])
     if (failure !== undefined)
-      log('warn', `stops without its last checkpoints, which the next start writes: ${failure.message}`)
+      log('warn', `stopping without the last checkpoints; the next start writes them: ${failure.message}`)
     return interrupted
   } finally {
     watching.abort()
@@ -85,7 +86,7 @@ function checked(settings: MirrorSettings): MirrorSettings {
     if (typeof problem !== 'string') continue
     const flag = name.replace(/[A-Z]/, (letter) => `-${letter.toLowerCase()}`)
     throw wrongUsage(
-      `--${flag} is no regular expression: ${printable(problem)}; write 'orders.*' for all names that begin with orders`,
+      `--${flag} is not a regular expression: ${printable(problem)}; write 'orders.*' for all names that begin with orders`,
     )
   }
   return settings

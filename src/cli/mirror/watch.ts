@@ -1,4 +1,4 @@
-/** Says on standard output how far behind a mirror is, and finds out when it has copied what the source held at its start. */
+/** Prints a mirror's lag to standard output, and detects when it has copied what the source held at the start. */
 
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Mirror, MirrorStatus } from '../../mirror/mirror.ts'
@@ -19,10 +19,10 @@ export interface WatchOptions {
 }
 
 const LOOK_MS = 100
-/** With `--until-end` a script waits: it fails after so long without progress. */
+/** `--until-end` fails after this long without progress, so that a script does not wait for ever. */
 const STALLED_MS = 150_000
 
-/** Resolves only with `untilEnd`, or when aborted. @throws {CommandError} where the end cannot be reached */
+/** Resolves only with `untilEnd`, or when aborted. @throws {CommandError} if the end cannot be reached */
 export async function watch(mirror: Mirror, options: WatchOptions): Promise<void> {
   const { statusIntervalMs, untilEnd = false, signal } = options
   const goal = new Goal()
@@ -47,7 +47,7 @@ export async function watch(mirror: Mirror, options: WatchOptions): Promise<void
 
 /** `6 partitions, 1 200 records copied, 35 records behind (most: orders-2, 30)`. */
 function statusText({ copied, pending, partitions }: MirrorStatus): string {
-  if (partitions.length + pending.length === 0) return 'the source has no topic to copy; --topics says which are meant'
+  if (partitions.length + pending.length === 0) return 'the source has no topic to copy; --topics selects them'
   const starting = partitions.filter(({ next }) => next === undefined).length
   const behind = behindIn(partitions)
   const [most] = partitions.toSorted((a, b) => behindIn([b]) - behindIn([a]))
@@ -56,7 +56,7 @@ function statusText({ copied, pending, partitions }: MirrorStatus): string {
       ? [`${counted(behind, 'record')} behind (most: ${partitionName(most!)}, ${behindIn([most!])})`]
       : []),
     ...(starting > 0 ? [`${starting} starting`] : []),
-    ...(pending.length > 0 ? [`${counted(pending.length, 'topic')} not at the target yet`] : []),
+    ...(pending.length > 0 ? [`${counted(pending.length, 'topic')} not ready at the target`] : []),
   ]
   return `${counted(partitions.length, 'partition')}, ${counted(copied, 'record')} copied, ${states.join(', ') || 'up to date'}`
 }
@@ -70,7 +70,7 @@ async function statusOf(mirror: Mirror, { warn }: WatchOptions): Promise<MirrorS
     return await mirror.status()
   } catch (error) {
     if (!(error instanceof MirrorError)) throw error
-    warn(`cannot tell how far behind it is: ${error.message}`)
+    warn(`cannot determine the lag: ${error.message}`)
     return undefined
   }
 }
@@ -81,14 +81,14 @@ class Goal {
   #left = ''
   #movedAtMs = performance.now()
 
-  /** @throws {CommandError} where the mirror has come no nearer for long */
+  /** @throws {CommandError} if the mirror has made no progress for too long */
   isReachedBy(status: MirrorStatus | undefined): boolean {
     const left = status === undefined ? this.#left : this.#leftOf(status)
     if (status !== undefined && left === '') return true
     if (left !== this.#left) this.#movedAtMs = performance.now()
     this.#left = left
     if (performance.now() - this.#movedAtMs < STALLED_MS) return false
-    const next = 'see the warnings above, or end a transaction that is open there; the same command goes on from here'
+    const next = 'see the warnings above, or end a transaction that is open there; run the same command to continue'
     throw operatingFailure(`no progress for ${STALLED_MS / 1000} s with ${left.slice(0, 200) || 'any topic'}; ${next}`)
   }
 

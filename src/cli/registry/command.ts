@@ -1,4 +1,4 @@
-/** The command `registry` and its options, as commander knows them. */
+/** Declares the command `registry` and its options. */
 
 import { type Command, InvalidArgumentError, Option } from 'commander'
 import { hostOrEndpoint } from '../../cluster/endpoint.ts'
@@ -10,20 +10,20 @@ import type { RegistryCommandOptions } from '../registry.ts'
 export function addRegistry(program: Command, done: (code: ExitCode) => void): void {
   program
     .command('registry')
-    .description('keep schemas in a Kafka cluster of any make, for the serializers of Confluent and others')
+    .description('run a Confluent-compatible schema registry that stores its schemas in any Kafka cluster')
     .addOption(
       new Option('-b, --bootstrap <host:port,…>', 'brokers of the cluster, one or more')
         .argParser(hostsAndPorts)
         .default([{ host: '127.0.0.1', port: 9092 }], '127.0.0.1:9092'),
     )
-    .option('--host <host>', 'the address to listen at', '127.0.0.1')
-    .option('--port <port>', 'the port to listen at; 0 takes a free one', integerIn(0, 65_535), 8081)
+    .option('--host <host>', 'the address to listen on', '127.0.0.1')
+    .option('--port <port>', 'the port to listen on; 0 picks a free one', integerIn(0, 65_535), 8081)
     .option('--topic <topic>', 'the topic that holds the schemas; created if missing', '_schemas')
     .option('--advertise <host[:port]>', 'where other instances reach this one (default: where it listens)', advertised)
     .option('--group <group>', 'the group in which instances elect their writer (default: "schema-registry")')
     .option(
       '--session-timeout-ms <ms>',
-      'a writer that is silent for so long is replaced',
+      'replace a writer that sends no heartbeat for this long',
       integerIn(100, 1_800_000),
       10_000,
     )

@@ -86,7 +86,7 @@ function isWhole(value: Json, bits: bigint): boolean {
   return number >= -(1n << bits) && number < 1n << bits
 }
 
-/** Infinity and what is no number have no other way into JSON. */
+/** JSON has no other way to write NaN and the infinities. */
 function isFraction(text: string): boolean {
   return /^(NaN|[+-]?Infinity)$/.test(text) || (text.trim() !== '' && Number.isFinite(Number(text)))
 }

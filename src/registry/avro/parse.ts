@@ -54,14 +54,13 @@ export function parseAvro(text: string, { dependencies = [], checkDefaults = tru
 
 const RESERVED_OF_FIELDS = new Set(['aliases', 'default', 'doc', 'name', 'order', 'type'])
 const ORDERS = ['ascending', 'descending', 'ignore'] as const
-const NO_PROPERTIES: JsonObject = new Map()
 /** Every name in a namespace repeats it, so a short schema could otherwise stand for gigabytes of full names. */
 const NAMESPACE_CHARACTERS_MAX = 16_000_000
 
 class Parser {
   /** The first declaration of each name. */
   readonly names = new Map<string, NamedType>()
-  /** Of the present text: the type that each declaration creates, which is not in `names` if it repeats one. */
+  /** The type that each declaration of the current text creates. A repeated declaration is here, but not in `names`. */
   readonly #declarations = new Map<JsonObject, NamedType>()
   /** The types whose declaration the second pass has not reached yet. */
   readonly #ahead = new Set<NamedType>()
@@ -107,7 +106,7 @@ class Parser {
 
   /** `namespace` is that of the surrounding type. */
   #type(json: Json, namespace: string): AvroType {
-    if (typeof json === 'string') return this.#byName(json, namespace, NO_PROPERTIES)
+    if (typeof json === 'string') return this.#byName(json, namespace, new Map())
     if (isArray(json)) return this.#union(json, namespace)
     if (!isObject(json)) throw new SchemaError(`${excerpt(json)} is not a type; a type is a name, an object or a list`)
     const declared = this.#declarations.get(json)

@@ -1,8 +1,8 @@
 /**
- * Whether data that was written with one Avro schema can be read with another, and why not, in words.
+ * Checks whether one Avro schema can read data that was written with another, and explains why not.
  *
- * Source: "Schema Resolution" of the specification, as Apache Avro 1.12 checks it before there is data
- * (`SchemaCompatibility`): names are compared without their namespaces, and the aliases of the reader count.
+ * Source: "Schema Resolution" in the specification, as implemented by `SchemaCompatibility` of Apache Avro 1.12. Names
+ * are compared without their namespaces, and the reader's aliases count.
  */
 
 import { SchemaError } from '../json.ts'
@@ -16,7 +16,7 @@ import {
   type UnionType,
 } from './schema.ts'
 
-/** What a reader's type also takes. */
+/** For each type of a reader, the other types that it can read. */
 const promotions: Readonly<Record<string, readonly string[]>> = {
   long: ['int'],
   float: ['int', 'long'],
@@ -25,19 +25,19 @@ const promotions: Readonly<Record<string, readonly string[]>> = {
   string: ['bytes'],
 }
 
-/** Named types that hold one another in a longer chain than this are not compared to their end. */
+/** The comparison gives up on types that are nested deeper than this. */
 const DEPTH_MAX = 1000
 /** Each comparison of two types is remembered. A schema that fits into a record has fewer types. */
 const PAIRS_MAX = 500_000
 const PROBLEMS_MAX = 50
 
-/** Why `reader` cannot read all that `writer` writes, a sentence each; none where it can. */
+/** Returns one sentence for each reason why `reader` cannot read everything that `writer` writes. */
 export function readingProblems(reader: AvroType, writer: AvroType): readonly string[] {
   return new Comparison().problems(reader, writer, '', 0)
 }
 
 class Comparison {
-  /** By reader and writer; of those that are being compared, nothing is held against them yet. */
+  /** Results by reader and writer. A pair that is still being compared counts as compatible, which ends recursion. */
   readonly #known = new Map<AvroType, Map<AvroType, readonly string[]>>()
   readonly #branches = new Map<UnionType, ReadonlyMap<string, readonly AvroType[]>>()
   #pairs = 0
@@ -47,11 +47,11 @@ class Comparison {
     this.#known.set(reader, ofReader)
     const known = ofReader.get(writer)
     if (known !== undefined) return known
-    if (depth > DEPTH_MAX) return [`${at(place)}types hold one another in a chain longer than ${DEPTH_MAX}`]
+    if (depth > DEPTH_MAX) return [`${at(place)}types are nested deeper than ${DEPTH_MAX} levels`]
     if (++this.#pairs > PAIRS_MAX)
       throw new SchemaError('the schemas are too complex to compare; simplify them, or set the level to NONE')
     ofReader.set(writer, [])
-    // What is wrong in a type is wrong wherever it is used.
+    // The list is cut at every level, because a type's problems repeat wherever the type is used.
     const found = this.#compare(reader, writer, place, depth + 1).slice(0, PROBLEMS_MAX)
     ofReader.set(writer, found)
     return found
@@ -64,7 +64,7 @@ class Comparison {
     if (reader.kind === 'union') {
       if (this.#candidates(reader, writer).some((branch) => this.problems(branch, writer, place, depth).length === 0))
         return []
-      return [`${at(place)}${shown(writer)} is written, and no branch of the reader's union takes it`]
+      return [`${at(place)}the writer has ${shown(writer)}, which no branch of the reader's union can read`]
     }
     if (reader.kind === 'array' && writer.kind === 'array') {
       return this.problems(reader.items, writer.items, `${place}[]`, depth)
@@ -74,11 +74,11 @@ class Comparison {
     }
     if (reader.kind !== writer.kind) {
       if (promotions[reader.kind]?.includes(writer.kind) === true) return []
-      return [`${at(place)}${shown(writer)} is written, and the reader wants ${shown(reader)}`]
+      return [`${at(place)}the writer has ${shown(writer)}, but the reader expects ${shown(reader)}`]
     }
     if (!isNamed(reader) || !isNamed(writer)) return []
     const isSame = reader.name === writer.name || reader.aliases.includes(fullName(writer))
-    const renamed = `${at(place)}${shown(writer)} is written, and the reader wants ${shown(reader)}; an alias would join them`
+    const renamed = `${at(place)}the writer has ${shown(writer)}, but the reader expects ${shown(reader)}; add an alias to rename it`
     return [...(isSame ? [] : [renamed]), ...this.#contentProblems(reader, writer, place, depth)]
   }
 
@@ -92,7 +92,7 @@ class Comparison {
 
   #contentProblems(reader: AvroType, writer: AvroType, place: string, depth: number): readonly string[] {
     if (reader.kind === 'fixed' && writer.kind === 'fixed' && reader.size !== writer.size) {
-      return [`${at(place)}${shown(writer)} has ${writer.size} bytes, and the reader wants ${reader.size}`]
+      return [`${at(place)}${shown(writer)} has ${writer.size} bytes, but the reader expects ${reader.size}`]
     }
     if (reader.kind === 'enum' && writer.kind === 'enum') return unknownSymbols(reader, writer, place)
     if (reader.kind !== 'record' || writer.kind !== 'record') return []
@@ -105,11 +105,11 @@ class Comparison {
     const written = [...names].flatMap((name) => writer.fields.get(name) ?? [])
     if (written.length > 1) {
       const which = written.map(({ name }) => name).join(' and ')
-      return [`${at(inside)}the writer has ${which}, and by its aliases the reader's field could be either`]
+      return [`${at(inside)}the writer has ${which}, and the aliases of the reader's field match more than one`]
     }
     if (written.length === 1) return this.problems(field.type, written[0]!.type, inside, depth)
     if (field.default !== undefined) return []
-    return [`${at(inside)}the reader wants this field; it is not written, and has no default`]
+    return [`${at(inside)}the reader's field has no default, and the writer lacks it`]
   }
 }
 
@@ -128,7 +128,7 @@ function unknownSymbols(reader: EnumType, writer: EnumType, place: string): read
   const unknown = [...writer.symbols].filter((symbol) => !reader.symbols.has(symbol))
   if (unknown.length === 0 || reader.default !== undefined) return []
   return [
-    `${at(place)}the reader's ${shown(reader)} does not know ${unknown.slice(0, 20).join(', ')}${unknown.length > 20 ? ' and more' : ''}, and has no default`,
+    `${at(place)}the reader's ${shown(reader)} lacks the symbols ${unknown.slice(0, 20).join(', ')}${unknown.length > 20 ? ' and more' : ''}, and has no default`,
   ]
 }
 

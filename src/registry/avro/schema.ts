@@ -1,4 +1,4 @@
-/** Avro's types as a schema names them. Source: the specification of Avro 1.12. */
+/** The types of an Avro schema. Source: the specification of Avro 1.12. */
 
 import type { Json, JsonObject } from '../json.ts'
 
@@ -6,7 +6,7 @@ export const primitives = ['null', 'boolean', 'int', 'long', 'float', 'double', 
 
 export interface PrimitiveType {
   readonly kind: (typeof primitives)[number]
-  /** What a schema says besides, `logicalType` among it; so in the others. */
+  /** Additional attributes, such as `logicalType`. The other types have them too. */
   readonly properties: JsonObject
 }
 
@@ -27,11 +27,11 @@ export interface UnionType {
   readonly branches: readonly AvroType[]
 }
 
-/** What types with names have in common. */
+/** The attributes of every named type. */
 interface Named {
   /** Without its namespace. */
   readonly name: string
-  /** Empty where there is none. */
+  /** Empty if the type has no namespace. */
   readonly namespace: string
   /** Full names. */
   readonly aliases: readonly string[]
@@ -41,16 +41,16 @@ interface Named {
 
 export interface RecordType extends Named {
   readonly kind: 'record'
-  /** Declared as an `error`, which is the same but for its name. */
+  /** Whether it is declared as an `error`, which otherwise behaves like a record. */
   readonly isError: boolean
-  /** Complete once the schema is parsed: a record may hold itself. */
+  /** By name, in their order. They are filled in after the record is created, because a record may contain itself. */
   readonly fields: ReadonlyMap<string, Field>
 }
 
 export interface EnumType extends Named {
   readonly kind: 'enum'
   readonly symbols: ReadonlySet<string>
-  /** What a reader takes a symbol for that it does not know. */
+  /** The symbol that a reader uses in place of one that it does not know. */
   readonly default: string | undefined
 }
 
@@ -63,7 +63,7 @@ export interface Field {
   readonly name: string
   readonly type: AvroType
   readonly doc: string | undefined
-  /** Undefined where there is none; null is one. */
+  /** Undefined if the field has no default. Null is a default. */
   readonly default: Json | undefined
   readonly order: 'ascending' | 'descending' | 'ignore'
   readonly aliases: readonly string[]

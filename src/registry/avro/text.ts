@@ -1,8 +1,8 @@
 /**
- * The one text for each Avro schema: that which Apache Avro's `Schema.toString` gives, so that a schema is found again
- * whoever stored it. Spaces, the order of what is said of a type, and superfluous namespaces make no difference.
+ * Writes an Avro schema as Apache Avro's `Schema.toString` does, so that the same schema has the same text whoever
+ * stored it. White space, the order of attributes and redundant namespaces make no difference.
  *
- * A *normalised* text goes further: full names everywhere, and additional properties in alphabetical order.
+ * A *normalised* text also has full names everywhere, and additional properties in alphabetical order.
  */
 
 import {
@@ -18,7 +18,7 @@ import {
 import { type AvroType, type Field, fullName, isNamed, type NamedType, type Names, primitives } from './schema.ts'
 
 export interface TextOptions {
-  /** Declared elsewhere, and so only named here. Default: none. */
+  /** Types that are declared in other schemas, and appear here only by name. Default: none. */
   readonly known?: Names
   /** Default false. */
   readonly isNormalised?: boolean
@@ -114,7 +114,7 @@ class Writer {
     return [...written].map(([name, value]) => [name, valueText(value)])
   }
 
-  /** Without the namespace that is around it anyway. */
+  /** Leaves out the namespace if it is that of the surrounding type. */
   #relative(name: string, around: string): string {
     const dot = name.lastIndexOf('.')
     const short = name.slice(dot + 1)
@@ -139,7 +139,7 @@ function quoted(value: string): string {
   return JSON.stringify(value)
 }
 
-/** As Java writes JSON: fractions are doubles. */
+/** Writes JSON as Java does, which treats fractions as doubles. */
 function valueText(value: Json): string {
   if (value instanceof JsonNumber) return /[.eE]/.test(value.text) ? javaDouble(Number(value.text)) : value.text
   if (isArray(value)) return `[${value.map(valueText).join(',')}]`

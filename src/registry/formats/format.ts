@@ -1,4 +1,4 @@
-/** What the registry needs to know about a schema type. Formats that need packages are handed in from `src/cli/registry`. */
+/** What the registry needs to know about a schema type. `src/cli/registry` supplies the formats that need packages. */
 
 import type { SchemaType } from '../stored-schema.ts'
 

@@ -110,7 +110,7 @@ export function parseJsonSchema(document: Json, dependencies: readonly Dependenc
   return root
 }
 
-/** The text of a meta-schema is not at hand, so only the same reference is known to satisfy it. */
+/** The text of a meta-schema is not available here, so only the same reference is known to satisfy it. */
 function metaSchema(target: string): Schema {
   const opaque = { keyword: 'a $ref to a meta-schema', target, documents: '' }
   return { assertions: { kinds: valueKinds, opaque }, children: new Map() }

@@ -30,7 +30,7 @@ export function inside({ base, draft }: Place, json: Json): Place {
   return { json, draft, base: own.length > URI_LENGTH_MAX ? base : own }
 }
 
-/** See the head of this file. */
+/** An index of the documents that `$ref` may point into. */
 export class References {
   /** Documents, embedded schemas with an `$id`, and anchors. */
   readonly #places = new Map<string, Place>()

@@ -1,6 +1,6 @@
 /**
- * How requests end: with an answer, or with records to be written first. Errors have the codes of Confluent's registry, by
- * which clients decide what to do; the first three digits are HTTP's.
+ * The results of requests: a response, or records that must be written before the response is sent. Errors have the
+ * codes of Confluent's registry, which clients depend on. Their first three digits are the HTTP status.
  */
 
 import type { SchemaFormats } from '../formats/format.ts'
@@ -9,7 +9,7 @@ import type { RegistryRules } from '../rules.ts'
 import type { RegistryRecord } from '../topic/topic-records.ts'
 
 export interface Answer {
-  /** As in HTTP. */
+  /** The HTTP status. */
   readonly status: number
   /** Sent as JSON, unless `isVerbatim`. */
   readonly body: unknown
@@ -61,20 +61,20 @@ export function answer(body: unknown): Answer {
   return { status: 200, body }
 }
 
-/** An answer that says what is wrong, and what to do about it. */
+/** An error response. The message says what is wrong and what to do about it. */
 export function refusal(name: ErrorName, message: string): Answer {
   const code = errorCodes[name]
   return { status: code < 1000 ? code : Math.floor(code / 100), body: { error_code: code, message } }
 }
 
-/** Whether the answer is one of these errors. */
+/** Whether the response is one of these errors. */
 export function isRefusal({ status, body }: Answer, ...names: readonly ErrorName[]): boolean {
   return (
     status !== 200 && names.some((name) => errorCodes[name] === (body as { error_code?: unknown } | null)?.error_code)
   )
 }
 
-/** Ends a request from within: what was asked for makes no sense, or is not there. */
+/** Ends a request with an error response, because the request is invalid or names something that does not exist. */
 export class Refusal extends Error {
   override readonly name = 'Refusal'
   readonly answer: Answer
@@ -85,7 +85,7 @@ export class Refusal extends Error {
   }
 }
 
-/** Answers a request by what the registry knows. @throws {Refusal} */
+/** Handles a request using the registry's current state. @throws {Refusal} */
 export type Handler = (state: RegistryState, request: Parameters) => Answer | Change
 
 /** Runs work on users' schemas, and may abort it at any point with a {SchemaError}. */
@@ -108,12 +108,12 @@ export interface Policy {
 
 /** A request as its handler receives it. */
 export interface Parameters extends Policy {
-  /** The parts of the path that have names. */
+  /** The named segments of the path. */
   readonly path: Readonly<Record<string, string>>
   /** The last value of each parameter. */
   readonly query: ReadonlyMap<string, string>
   /** All parameters in their order, including repeated ones. */
   readonly queryPairs: readonly (readonly [string, string])[]
-  /** The parsed JSON; undefined where there was none. */
+  /** The parsed JSON, or undefined if the request has no body. */
   readonly body: unknown
 }

@@ -1,6 +1,6 @@
 /**
- * Deletions, in two steps: what is deleted cannot be found by its subject any more, but still by its id, which stands in
- * messages; what is deleted a second time, with `permanent=true`, is gone.
+ * Deletion has two steps. After a soft deletion, a version cannot be found by its subject, but still by its id, which
+ * messages carry. A second deletion with `permanent=true` removes it.
  */
 
 import type { RegistryState, WhichVersions } from '../registry-state.ts'
@@ -10,7 +10,7 @@ import { answer, type Change, type Parameters, Refusal } from './answers.ts'
 import { asksForLatest, flagOf, subjectOf, versionOf, versionsOf } from './parameters.ts'
 import { checkWritable } from './settings.ts'
 
-/** DELETE /subjects/:subject: answers the versions that were deleted. */
+/** DELETE /subjects/:subject: returns the numbers of the deleted versions. */
 export function deleteSubject(state: RegistryState, request: Parameters): Change {
   const subject = subjectOf(request)
   checkWritable(state, subject)
@@ -24,7 +24,7 @@ export function deleteSubject(state: RegistryState, request: Parameters): Change
     return changed([...highestId(state, request), ...all.map(tombstone)], versionNumbers(all))
   }
   if (existing.length === 0) {
-    throw new Refusal('subjectIsDeleted', `${subject} is deleted already; permanent=true deletes it permanently`)
+    throw new Refusal('subjectIsDeleted', `${subject} is already deleted; permanent=true deletes it permanently`)
   }
   checkUnreferenced(state, existing, 'existing')
   return changed(
@@ -33,7 +33,7 @@ export function deleteSubject(state: RegistryState, request: Parameters): Change
   )
 }
 
-/** DELETE /subjects/:subject/versions/:version: answers the version. */
+/** DELETE /subjects/:subject/versions/:version: returns the number of the deleted version. */
 export function deleteVersion(state: RegistryState, request: Parameters): Change {
   const subject = subjectOf(request)
   checkWritable(state, subject)
@@ -49,7 +49,7 @@ export function deleteVersion(state: RegistryState, request: Parameters): Change
     return changed([...highestId(state, request), tombstone(schema)], version)
   }
   if (schema.isDeleted) {
-    const already = `version ${version} of ${subject} is deleted already; permanent=true deletes it permanently`
+    const already = `version ${version} of ${subject} is already deleted; permanent=true deletes it permanently`
     throw new Refusal('versionIsDeleted', already)
   }
   checkUnreferenced(state, [schema], 'existing')
@@ -81,7 +81,7 @@ function versionNumbers(schemas: readonly StoredSchema[]): readonly number[] {
   return schemas.map(({ version }) => version)
 }
 
-/** A subject takes its level and its mode with it. */
+/** Deleting a subject also deletes its compatibility level and its mode. */
 function settingsOf(state: RegistryState, subject: string): readonly RegistryRecord[] {
   return [
     ...(state.mode(subject) === undefined ? [] : [{ kind: 'mode', subject, value: null } as const]),

@@ -1,4 +1,4 @@
-/** From a request to what is to be done about it. */
+/** Finds the handler of a request and runs it. */
 
 import { assert } from '../../world/assert.ts'
 import { SchemaError } from '../json.ts'
@@ -6,13 +6,13 @@ import type { RegistryState } from '../registry-state.ts'
 import { type Answer, answer, type Change, type Handler, type Policy, Refusal, refusal } from './answers.ts'
 import { changeHandlers, methods, table } from './table.ts'
 
-/** A request as HTTP has it, but for its encodings. */
+/** An HTTP request after decoding. */
 export interface RegistryRequest {
   readonly method: string
-  /** What stands between the slashes, decoded: a subject may have slashes of its own. */
+  /** The decoded segments of the path. A subject may itself contain slashes. */
   readonly path: readonly string[]
   readonly query: Iterable<readonly [name: string, value: string]>
-  /** The parsed JSON; undefined where there was none. */
+  /** The parsed JSON, or undefined if the request has no body. */
   readonly body: unknown
   /** Set by an instance that forwards the request: the member id of the writer it is meant for. */
   readonly forwardedTo?: string
@@ -27,14 +27,14 @@ export function isChange(request: RegistryRequest): boolean {
   return 'handler' in found && changeHandlers.has(found.handler)
 }
 
-/** Answers a request that is not a change. */
+/** Handles a request that is not a change. */
 export function answerLookUp(state: RegistryState, request: RegistryRequest, policy: Policy): Answer {
   const decided = dispatch(state, request, policy)
   assert('status' in decided, 'a look-up writes nothing')
   return decided
 }
 
-/** Decides by the state as it is now. */
+/** Returns the response, or the records to write, for the current state. */
 export function dispatch(state: RegistryState, request: RegistryRequest, policy: Policy): Answer | Change {
   const found = find(request)
   if ('status' in found) return found
@@ -74,10 +74,10 @@ function find({ method, path }: RegistryRequest): Found | Answer {
       allow,
     }
   }
-  return refusal('notFound', `there is nothing at ${shown}; docs/registry.md lists what there is`)
+  return refusal('notFound', `there is nothing at ${shown}; docs/registry.md lists the paths`)
 }
 
-/** The named parts; undefined where the path is another. */
+/** Returns the named segments, or undefined if the path does not match. */
 function match(pattern: readonly string[], path: readonly string[]): Record<string, string> | undefined {
   if (pattern.length !== path.length) return undefined
   const named: Record<string, string> = {}

@@ -1,4 +1,4 @@
-/** What requests ask about: subjects, versions and flags, checked. */
+/** Reads and validates the subject, the version and the query parameters of a request. */
 
 import type { RegistryState, WhichVersions } from '../registry-state.ts'
 import type { StoredSchema } from '../stored-schema.ts'
@@ -7,17 +7,17 @@ import { type Parameters, Refusal } from './answers.ts'
 
 export function subjectOf({ path }: Parameters): string {
   const subject = path['subject'] ?? ''
-  // Clients put this before the subjects that are in no context of their own.
+  // Clients use this prefix for subjects in the default context.
   const plain = subject.startsWith(':.:') ? subject.slice(3) : subject
   if (plain.startsWith(CONTEXT_PREFIX)) {
     throw new Refusal(
       'invalidSubject',
-      `${subject} names a context; contexts are not served, leave ${CONTEXT_PREFIX}… out`,
+      `${subject} names a context; contexts are not supported, so remove the prefix ${CONTEXT_PREFIX}…`,
     )
   }
   // biome-ignore lint/suspicious/noControlCharactersInRegex: they are what is looked for.
   if (plain === '' || /[\u0000-\u001f\u007f]/.test(plain)) {
-    throw new Refusal('invalidSubject', 'a subject is a text without control characters')
+    throw new Refusal('invalidSubject', 'a subject must not be empty or contain control characters')
   }
   return plain
 }
@@ -43,7 +43,7 @@ export function whichOf(request: Parameters): WhichVersions {
   return flagOf(request, 'deleted') ? 'all' : 'existing'
 }
 
-/** The versions of a subject. @throws {Refusal} where it has none of these. */
+/** The versions of a subject. @throws {Refusal} if it has none of this kind. */
 export function versionsOf(state: RegistryState, subject: string, which: WhichVersions): readonly StoredSchema[] {
   const versions = state.versions(subject, which)
   if (versions.length > 0) return versions
@@ -55,12 +55,12 @@ export function asksForLatest({ path }: Parameters): boolean {
   return path['version'] === 'latest' || path['version'] === '-1'
 }
 
-/** The version that the path names: a number, or `latest`. @throws {Refusal} where there is none. */
+/** The version that the path names, by number or as `latest`. @throws {Refusal} if it does not exist. */
 export function versionOf(state: RegistryState, request: Parameters, which: WhichVersions): StoredSchema {
   const { version: text = '' } = request.path
   const isLatest = asksForLatest(request)
   if (!isLatest && !/^[1-9]\d{0,9}$/.test(text)) {
-    throw new Refusal('invalidVersion', `${text} is no version; name one from 1 to 2147483647, or latest`)
+    throw new Refusal('invalidVersion', `${text} is not a version; use a number from 1 to 2147483647, or latest`)
   }
   const versions = versionsOf(state, subjectOf(request), which)
   const found = isLatest ? versions.at(-1) : versions.find(({ version }) => version === Number(text))

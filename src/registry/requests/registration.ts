@@ -1,4 +1,4 @@
-/** Requests with a schema: to register it, to find it, and to ask whether it fits what is there. */
+/** Requests that carry a schema: registration, look-up and compatibility tests. */
 
 import { type EarlierVersion, evolutionProblems, isLevelName, type LevelName } from '../compatibility.ts'
 import type { ReadableSchema } from '../formats/format.ts'
@@ -13,7 +13,7 @@ import { type GivenSchema, givenSchema, isSameSchema, sameAs } from './schema-re
 import { described, resolvedIfAsked } from './schemas.ts'
 import { modeOf } from './settings.ts'
 
-/** POST /subjects/:subject/versions. What is there already is answered with the id that it has. */
+/** POST /subjects/:subject/versions. If the subject already has the schema, it returns the existing id. */
 export function register(state: RegistryState, request: Parameters): Answer | Change {
   const subject = subjectOf(request)
   const given = givenSchema(state, request, subject)
@@ -45,7 +45,7 @@ function supersededBy(state: RegistryState, { subject, id, version }: StoredSche
     .filter((each) => each.id === id && each.version < version && state.referencesTo(each, 'all').length === 0)
 }
 
-/** POST /subjects/:subject: under which version and id a schema is registered. */
+/** POST /subjects/:subject: returns the version and id under which a schema is registered. */
 export function lookUp(state: RegistryState, request: Parameters): Answer {
   const subject = subjectOf(request)
   const versions = versionsOf(state, subject, flagOf(request, 'deleted') ? 'all' : 'existing')
@@ -55,12 +55,12 @@ export function lookUp(state: RegistryState, request: Parameters): Answer {
     : answer(described(resolvedIfAsked(state, request, same)))
 }
 
-/** POST /compatibility/subjects/:subject/versions: as `register` would judge. */
+/** POST /compatibility/subjects/:subject/versions: runs the same check as `register`. */
 export function testAll(state: RegistryState, request: Parameters): Answer {
   return tested(state, request, state.versions(subjectOf(request), 'existing'))
 }
 
-/** POST /compatibility/subjects/:subject/versions/:version: by the subject's level, with that version alone. */
+/** POST /compatibility/subjects/:subject/versions/:version: compares with that version only, at the subject's level. */
 export function testOne(state: RegistryState, request: Parameters): Answer {
   // Build tools test against `latest` before the first version exists.
   if (asksForLatest(request)) return tested(state, request, state.versions(subjectOf(request), 'existing').slice(-1))
@@ -115,21 +115,21 @@ function refuseDeletedReferences(state: RegistryState, { references }: SchemaCon
   )
 }
 
-/** Another registry may have taken what is refused here. */
+/** Another registry may have accepted a schema that is invalid here. */
 function unreadable({ subject, version }: StoredSchema): ReadableSchema {
   throw new Refusal(
     'invalidSchema',
-    `version ${version} of ${subject} cannot be compared with, since it is not valid; delete it, or set the level to NONE`,
+    `version ${version} of ${subject} is invalid, so the new schema cannot be compared with it; delete it, or set the level to NONE`,
   )
 }
 
-/** Whether ids and versions are the request's. @throws {Refusal} where the mode does not allow it. */
+/** Returns whether the request is an import, which brings its own id. @throws {Refusal} if the mode does not allow it. */
 function checkMode(state: RegistryState, subject: string, { id }: GivenSchema): boolean {
   const mode = modeOf(state, subject)
   if (mode === 'READWRITE' && id === undefined) return false
   if (mode === 'IMPORT' && id !== undefined) return true
   const wanted = id === undefined ? 'READWRITE' : 'IMPORT, in which schemas come with their ids'
-  throw new Refusal('notPermitted', `the mode of ${subject} is ${mode}; to register this it has to be ${wanted}`)
+  throw new Refusal('notPermitted', `the mode of ${subject} is ${mode}; this registration needs the mode ${wanted}`)
 }
 
 function versionFor(state: RegistryState, subject: string, { version, id }: GivenSchema, isImport: boolean): number {

@@ -1,4 +1,7 @@
-/** A schema in the body of a request: checked, parsed with all that it uses, and in the form in which it is stored. */
+/**
+ * Validates the schema in a request's body, parses it with its references, and converts it to the form in which it is
+ * stored.
+ */
 
 import type { ReadableSchema, SchemaFormats } from '../formats/format.ts'
 import { SchemaError } from '../json.ts'
@@ -121,7 +124,10 @@ function lengthWithoutSpace(text: string): number {
   return length
 }
 
-/** Version −1 means the latest at registration; what an id stands for must not change afterwards. */
+/**
+ * Version −1 means the latest at the time of registration. It is replaced, because the meaning of an id must never
+ * change.
+ */
 function pinned(state: RegistryState, reference: SchemaReference): SchemaReference {
   const latest = reference.version === -1 ? state.versions(reference.subject, 'existing').at(-1) : undefined
   return latest === undefined ? reference : { ...reference, version: latest.version }
@@ -132,7 +138,7 @@ function typeOf(given: unknown): SchemaType {
   if (type !== undefined) return type
   throw new Refusal(
     'invalidSchema',
-    `the type of the schema is ${JSON.stringify(given)}; it is one of ${schemaTypes.join(', ')}`,
+    `the schemaType is ${JSON.stringify(given)}, but must be one of ${schemaTypes.join(', ')}`,
   )
 }
 

@@ -63,7 +63,7 @@ export function listReferences(state: RegistryState, request: Parameters): Answe
   return answer([...new Set(users.map(({ id }) => id))].sort((a, b) => a - b))
 }
 
-/** GET /schemas/ids/:id: what a deserialiser asks for. Deleted schemas are answered, too. */
+/** GET /schemas/ids/:id: the request of deserializers. It also returns deleted schemas. */
 export function showId(state: RegistryState, request: Parameters): Answer {
   const {
     subject: _subject,
@@ -163,7 +163,7 @@ function prefixOf({ query }: Parameters): string {
   return prefix.replace(/^:[.*]:/, '')
 }
 
-/** Without `limit`, or with −1, all. */
+/** Returns everything if `limit` is missing or −1. */
 function paged<T>(request: Parameters, all: readonly T[]): readonly T[] {
   const from = countOf(request, 'offset', 0)
   return all.slice(from, from + countOf(request, 'limit', all.length))

@@ -1,4 +1,7 @@
-/** Requests about levels of compatibility and modes, of one subject and of all that have none of their own. */
+/**
+ * Requests for compatibility levels and modes. Each can be set for one subject, or globally for subjects without their
+ * own.
+ */
 
 import { isLevelName, levels } from '../compatibility.ts'
 import { formatOf } from '../read-stored.ts'
@@ -11,14 +14,14 @@ import { flagOf, subjectOf } from './parameters.ts'
 const modes = ['READWRITE', 'READONLY', 'READONLY_OVERRIDE', 'IMPORT'] as const
 export type Mode = (typeof modes)[number]
 
-/** What may be done with a subject; `READONLY_OVERRIDE` for all goes before what subjects say. */
+/** The mode that applies to a subject. A global `READONLY_OVERRIDE` takes precedence over the subject's own mode. */
 export function modeOf(state: RegistryState, subject: string | null): Mode {
   const general = state.mode(null)?.['mode']
   const own = general === 'READONLY_OVERRIDE' ? undefined : state.mode(subject)?.['mode']
   return modes.find((mode) => mode === (own ?? general)) ?? 'READWRITE'
 }
 
-/** @throws {Refusal} where nothing may be changed. */
+/** @throws {Refusal} if the mode is read-only. */
 export function checkWritable(state: RegistryState, subject: string | null): void {
   const mode = modeOf(state, subject)
   if (mode === 'READWRITE' || mode === 'IMPORT') return
@@ -32,7 +35,7 @@ export function showConfig(state: RegistryState, request: Parameters): Answer {
   if (subject !== null && own === undefined && !flagOf(request, 'defaultToGlobal')) {
     throw new Refusal(
       'subjectHasNoLevel',
-      `${subject} has no level of its own; defaultToGlobal=true asks for the general one`,
+      `${subject} has no level of its own; defaultToGlobal=true returns the global one`,
     )
   }
   return answer(shownConfig({ ...state.config(null), ...own }))
@@ -45,14 +48,14 @@ export function changeConfig(state: RegistryState, request: Parameters): Change 
   const compatibility = typeof level === 'string' ? level.toUpperCase() : level
   const unserved = Object.keys(others).find((name) => others[name] !== null)
   if (unserved !== undefined)
-    throw new Refusal('invalidLevel', `${unserved} is not served; set compatibility or normalize`)
+    throw new Refusal('invalidLevel', `${unserved} is not supported; set compatibility or normalize`)
   if (typeof (normalize ?? false) !== 'boolean') throw new Refusal('invalidLevel', '"normalize" must be true or false')
   if (typeof (compatibility ?? normalize) !== 'string' && typeof normalize !== 'boolean') {
     throw new Refusal('invalidLevel', 'the request has no "compatibility"')
   }
   if ((compatibility ?? null) !== null && !isLevelName(compatibility)) {
     const names = Object.keys(levels).join(', ')
-    throw new Refusal('invalidLevel', `there is no level ${JSON.stringify(compatibility)}; there are ${names}`)
+    throw new Refusal('invalidLevel', `there is no level ${JSON.stringify(compatibility)}; the levels are ${names}`)
   }
   checkWritable(state, subject)
   if (subject !== null && isLevelName(compatibility) && compatibility !== 'NONE')
@@ -85,7 +88,7 @@ export function showMode(state: RegistryState, request: Parameters): Answer {
   if (subject !== null && state.mode(subject) === undefined && !flagOf(request, 'defaultToGlobal')) {
     throw new Refusal(
       'subjectHasNoMode',
-      `${subject} has no mode of its own; defaultToGlobal=true asks for the general one`,
+      `${subject} has no mode of its own; defaultToGlobal=true returns the global one`,
     )
   }
   return answer({ mode: modeOf(state, subject) })
@@ -96,13 +99,13 @@ export function changeMode(state: RegistryState, request: Parameters): Change {
   const subject = scopeOf(request)
   const { mode } = bodyOf(request)
   if (!modes.some((each) => each === mode)) {
-    throw new Refusal('invalidMode', `there is no mode ${JSON.stringify(mode)}; there are ${modes.join(', ')}`)
+    throw new Refusal('invalidMode', `there is no mode ${JSON.stringify(mode)}; the modes are ${modes.join(', ')}`)
   }
   refuseOtherFields(bodyOf(request), ['mode'])
   const isEmpty = (subject === null ? state.subjects('existing') : state.versions(subject, 'existing')).length === 0
   if (mode === 'IMPORT' && !isEmpty && !flagOf(request, 'force')) {
     const where = subject === null ? 'there are schemas' : `${subject} has schemas`
-    throw new Refusal('notPermitted', `${where} already, whose ids could clash; force=true sets the mode all the same`)
+    throw new Refusal('notPermitted', `${where} already, whose ids could clash; force=true sets the mode anyway`)
   }
   return { records: [{ kind: 'mode', subject, value: { mode } }], answer: answer({ mode }) }
 }
@@ -127,7 +130,7 @@ function checkComparable(state: RegistryState, { formats }: Parameters, subject:
   )
 }
 
-/** The subject of the path; null for all. */
+/** The subject in the path, or null for the global scope. */
 function scopeOf(request: Parameters): string | null {
   return request.path['subject'] === undefined ? null : subjectOf(request)
 }

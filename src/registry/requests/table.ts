@@ -1,4 +1,4 @@
-/** Every request that the registry answers, by method and path; it is Confluent's REST API. */
+/** Every request that the registry serves, by path and method. This is Confluent's REST API. */
 
 import type { RegistryState } from '../registry-state.ts'
 import { type Answer, answer, type Handler, type Parameters } from './answers.ts'
@@ -35,7 +35,7 @@ export const changeHandlers: ReadonlySet<Handler> = new Set([
   deleteMode,
 ])
 
-/** By path, whose parts that begin with a colon have names. */
+/** A path segment that begins with a colon is a named parameter. */
 export const table: Readonly<Record<string, Partial<Readonly<Record<Method, Handler>>>>> = {
   '/': { GET: () => answer({}), POST: () => answer({}) },
   '/subjects': { GET: listSubjects },

@@ -28,7 +28,7 @@ export const BATCH_BYTES_MAX = 1024 * 1024
 /** The last version of Produce that names topics. */
 const PRODUCE_VERSION_MAX = 12
 
-/** See the head of this file. */
+/** A producer of single batches for one topic. */
 export class BatchProducer {
   readonly #services: Services
   readonly #topic: string
@@ -105,7 +105,7 @@ export class BatchProducer {
     else refresher.refresh(report)
   }
 
-  /** Retries errors that pass. */
+  /** Retries retriable errors. */
   #call<Request extends Message, Response extends Message>(
     call: Omit<ApiCall<Request, Response>, 'isFinal'>,
     codeOf: (response: Decoded<Response>) => number,

@@ -20,7 +20,7 @@ import { parseRecord } from './topic-records.ts'
 const POLL_MS = 1000
 const RETRY_MS = 1000
 
-/** See the head of this file. */
+/** Owns the registry's state and the consumer that feeds it. */
 export class TopicReader {
   readonly #world: World
   readonly #client: Client

@@ -21,7 +21,7 @@
 import { type SchemaReference, type StoredSchema, schemaTypes } from '../stored-schema.ts'
 import { parsedObject } from '../text.ts'
 
-/** Settings of a subject or, without one, of all; fields that are not known here are kept. */
+/** The settings of a subject, or the global ones. Unknown fields are preserved. */
 export type StoredSettings = Readonly<Record<string, unknown>>
 
 export type RegistryRecord =
@@ -77,7 +77,7 @@ function keyText(keytype: string, subject: string | null): string {
   return JSON.stringify({ keytype, subject, magic: 0 })
 }
 
-/** Avro and what is empty are not named. */
+/** The type AVRO and empty fields are left out. */
 function schemaText({ subject, version, id, type, references, metadata, ruleSet, ...rest }: StoredSchema): string {
   return JSON.stringify({
     subject,
@@ -96,12 +96,12 @@ function schemaText({ subject, version, id, type, references, metadata, ruleSet,
 export function parseRecord({ key, value }: RecordText): RegistryRecord | string | undefined {
   const name = parsedObject(key)
   const content = value === null ? null : parsedObject(value)
-  if (name === undefined) return 'its key is no JSON object'
+  if (name === undefined) return 'its key is not a JSON object'
   const { keytype, subject = null, version } = name
   const isOfSubject = typeof subject === 'string'
   if (keytype === 'NOOP') return parseOwnRecord(name, content)
   if (isOfSubject && subject.startsWith(CONTEXT_PREFIX)) return undefined
-  if (content === undefined) return 'its value is no JSON object'
+  if (content === undefined) return 'its value is not a JSON object'
   if ((keytype === 'CONFIG' || keytype === 'MODE') && (isOfSubject || subject === null)) {
     return { kind: keytype === 'CONFIG' ? 'config' : 'mode', subject, value: content }
   }
@@ -131,7 +131,7 @@ function parseOwnRecord(key: StoredSettings, content: StoredSettings | null | un
 function parseSchema(subject: string, version: number, content: StoredSettings): StoredSchema | string {
   const { id, schema, schemaType = 'AVRO', references, deleted, metadata, ruleSet } = content
   const type = schemaTypes.find((each) => each === (schemaType ?? 'AVRO'))
-  if (type === undefined) return `its schema is of the type ${String(schemaType)}, which is not known here`
+  if (type === undefined) return `its schema has the unknown type ${String(schemaType)}`
   if (typeof id !== 'number' || !Number.isSafeInteger(id) || id < 0) return 'its schema has no id'
   if (typeof schema !== 'string') return 'its schema has no text'
   const listed = parseReferences(references)
@@ -161,7 +161,7 @@ export function parseReferences(given: unknown): readonly SchemaReference[] | un
   return references.every((each) => each !== undefined) ? references : undefined
 }
 
-/** Java writes null for what is not there. */
+/** Java writes null for a missing value. */
 function isAbsent(value: unknown): boolean {
   return value === undefined || value === null
 }

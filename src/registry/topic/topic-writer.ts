@@ -1,7 +1,7 @@
 /**
  * Exclusive writing to the schema topic. A write succeeds only if no other instance has changed anything since `confirm`.
  *
- * A *term* is the life of one producer id. It starts in three steps:
+ * A *term* is the period in which one producer id is used. It starts in three steps:
  *
  * 1. Claim: append a record that names the producer id, and read the topic up to it.
  * 2. Fence: for each earlier claim, append an empty record with that producer id and a higher epoch. From then on the
@@ -28,7 +28,7 @@ const NOOP: RegistryRecord = { kind: 'noop' }
 /** Both prove that the broker already knows the producer id with an epoch above the writer's. */
 const alreadyFenced: ReadonlySet<string> = new Set(['INVALID_PRODUCER_EPOCH', 'OUT_OF_ORDER_SEQUENCE_NUMBER'])
 
-/** See the head of this file. */
+/** The writer's side of the fencing protocol. */
 export class TopicWriter {
   readonly #producer: BatchProducer
   readonly #reader: TopicReader

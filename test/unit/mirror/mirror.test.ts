@@ -175,7 +175,7 @@ test('under the identity policy a mirror in the other direction leaves the copy 
   await start(a, b, { policy: 'identity' })
   await holds(b, 'ab', 'orders')
   const { says, mirror } = await start(b, a, { ...back, policy: 'identity' })
-  await says(/does not copy orders: a mirror from source writes it/)
+  await says(/not copying orders: a mirror from source writes it/)
   expect((await mirror.status()).partitions).toEqual([])
 })
 
@@ -209,7 +209,7 @@ test.each([
     .client()
     .producer()
     .send({ topic: 'mm2-offset-syncs.source.internal', ...encodeOffsetSync(saved) })
-  await (await start(a, b)).says(/has lost records of orders-0; starts over/)
+  await (await start(a, b)).says(/has lost records of orders-0; starting over/)
   await holds(b, expected)
 })
 

@@ -17,8 +17,12 @@ test('a schema has one id, however it is written and whatever subject it is in',
 })
 
 test.each([
-  ['BACKWARD', order(['id', 'new']), 'the new schema cannot read data of version 2: new: the reader wants this field'],
-  ['FORWARD', order(['new']), 'version 2 cannot read data of the new schema: id: the reader wants this field'],
+  [
+    'BACKWARD',
+    order(['id', 'new']),
+    "the new schema cannot read data of version 2: new: the reader's field has no default",
+  ],
+  ['FORWARD', order(['new']), "version 2 cannot read data of the new schema: id: the reader's field has no default"],
   ['FULL', order(['id', 'new']), 'the new schema cannot read data of version 2: new:'],
   ['BACKWARD_TRANSITIVE', order(['id', 'second']), 'the new schema cannot read data of version 1: second:'],
 ])('an incompatible schema is refused with the reason: %s', (level, schema, reason) => {
@@ -106,7 +110,7 @@ test.each([
   [{}, '42201 the request has no "schema"'],
   [{ schema: '{' }, '42201 the schema is not valid AVRO: invalid JSON in line 1'],
   [{ schema: '{"type":"record","name":"R","fields":[{"name":"a","type":"integer"}]}' }, '42201 '],
-  [{ schema: '"int"', schemaType: 'THRIFT' }, '42201 the type of the schema is "THRIFT"; it is one of AVRO, JSON'],
+  [{ schema: '"int"', schemaType: 'THRIFT' }, '42201 the schemaType is "THRIFT", but must be one of AVRO, JSON'],
   [{ schema: '"int"', references: [{}] }, '42201 "references" must be a list of objects'],
   [{ schema: ' ', schemaType: 'XML' }, '42201 the schema is not valid XML: line 1: Start tag expected'],
   [[], '400 the body of the request must be a JSON object'],

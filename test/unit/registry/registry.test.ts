@@ -52,7 +52,7 @@ test('a foreign record is reported and does no harm', async () => {
   await using cluster = await startCluster()
   const { registry, ask, troubles } = await start(cluster)
   await cluster.produce('_schemas', [{ key: 'hello', value: 'world' }])
-  await expect.poll(() => troubles).toEqual([expect.stringContaining('is ignored: its key is no JSON object')])
+  await expect.poll(() => troubles).toEqual([expect.stringContaining('is ignored: its key is not a JSON object')])
   expect(await ask('POST', 'subjects/a/versions', registration('int'))).toEqual({ id: 1 })
   await registry.close()
 })

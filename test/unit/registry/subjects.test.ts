@@ -75,7 +75,7 @@ test('subjects and schemas are listed, by prefix and in parts', () => {
 test('contexts are refused, but for the one that every subject is in', () => {
   const registry = withTwoVersions()
   expect(registry.ok('GET /subjects/:.:orders/versions')).toEqual([1, 2])
-  expect(registry.refused('GET /subjects/:.other:orders/versions')).toMatch(/^42208 .*contexts are not served/)
+  expect(registry.refused('GET /subjects/:.other:orders/versions')).toMatch(/^42208 .*contexts are not supported/)
 })
 
 test('levels and modes of a subject go before those of all', () => {
@@ -88,7 +88,7 @@ test('levels and modes of a subject go before those of all', () => {
   expect(registry.ok('DELETE /config/orders')).toEqual({ compatibilityLevel: 'NONE' })
   expect(registry.refused('DELETE /config/orders')).toMatch(/^40401 /)
   expect(registry.refused('PUT /config', { compatibility: 'SOME' })).toMatch(/^42203 .*BACKWARD_TRANSITIVE/)
-  expect(registry.refused('PUT /config', { alias: 'other' })).toMatch(/^42203 alias is not served/)
+  expect(registry.refused('PUT /config', { alias: 'other' })).toMatch(/^42203 alias is not supported/)
   registry.ok('PUT /mode', { mode: 'READONLY' })
   expect(registry.refused('DELETE /subjects/orders')).toMatch(/^42205 /)
   expect(registry.refused('POST /subjects/orders/versions', { schema: '"int"' })).toMatch(/^42205 /)

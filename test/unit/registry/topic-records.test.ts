@@ -84,12 +84,12 @@ test('a record that gives an id twice is ignored', () => {
 })
 
 test.each([
-  ['hello', null, 'its key is no JSON object'],
+  ['hello', null, 'its key is not a JSON object'],
   ['{"keytype":"SCHEMA","magic":1}', '{}', 'its key names no subject and version'],
-  ['{"keytype":"SCHEMA","subject":"a","version":1}', '[]', 'its value is no JSON object'],
+  ['{"keytype":"SCHEMA","subject":"a","version":1}', '[]', 'its value is not a JSON object'],
   ['{"keytype":"SCHEMA","subject":"a","version":1}', '{}', 'its schema has no id'],
   ['{"keytype":"SCHEMA","subject":"a","version":1}', '{"id":1}', 'its schema has no text'],
-  ['{"keytype":"SCHEMA","subject":"a","version":1}', '{"id":1,"schemaType":"X"}', 'of the type X, which is not known'],
+  ['{"keytype":"SCHEMA","subject":"a","version":1}', '{"id":1,"schemaType":"X"}', 'the unknown type X'],
   ['{"keytype":"DELETE_SUBJECT","subject":"a"}', '{}', 'it names no version'],
 ])('a malformed record is reported: %s %s', (key, value, problem) => {
   expect(new InMemoryRegistry().write({ key, value })).toContain(problem)

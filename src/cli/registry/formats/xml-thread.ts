@@ -19,11 +19,11 @@ export type XmlResult = { readonly problems: readonly string[] } | { readonly er
 /** Ends before the time limit of the whole request, so that the worker is stopped. */
 const WAIT_MS = LIMIT_MS - 500
 
-/** See the head of this file. The worker starts on first use and does not keep the process alive. */
+/** The worker starts on first use and does not keep the process alive. */
 export class XmlThread {
   #running: (XmlChannel & { readonly worker: Worker }) | undefined
 
-  /** See `checkXml`. @throws {SchemaError} also if the check takes too long. */
+  /** Runs `checkXml` in the worker. @throws {SchemaError} if the schema is invalid or the check takes too long. */
   check(work: XmlCheck, waitMs = WAIT_MS): readonly string[] {
     // The previous caller may have been aborted while it waited.
     if (this.#running !== undefined && Atomics.load(this.#running.isDone, 0) === 0) this.#stop()

@@ -27,16 +27,24 @@ test.each([
 })
 
 test.each([
-  ['int', 'long', 'long is written, and the reader wants int'],
-  ['int', ['null', 'int'], 'null is written, and the reader wants int'],
-  [['null', 'int'], 'string', "string is written, and no branch of the reader's union takes it"],
-  [colours(['RED']), colours(['RED', 'BLUE']), 'does not know BLUE, and has no default'],
-  [record('R', []), record('S', []), 'record S is written, and the reader wants record R; an alias would join them'],
-  [{ type: 'fixed', name: 'F', size: 4 }, { type: 'fixed', name: 'F', size: 8 }, 'has 8 bytes, and the reader wants 4'],
+  ['int', 'long', 'the writer has long, but the reader expects int'],
+  ['int', ['null', 'int'], 'the writer has null, but the reader expects int'],
+  [['null', 'int'], 'string', "the writer has string, which no branch of the reader's union can read"],
+  [colours(['RED']), colours(['RED', 'BLUE']), 'lacks the symbols BLUE, and has no default'],
+  [
+    record('R', []),
+    record('S', []),
+    'the writer has record S, but the reader expects record R; add an alias to rename it',
+  ],
+  [
+    { type: 'fixed', name: 'F', size: 4 },
+    { type: 'fixed', name: 'F', size: 8 },
+    'has 8 bytes, but the reader expects 4',
+  ],
   [
     record('R', [{ name: 'a', type: { type: 'array', items: record('S', [{ name: 'b', type: 'int' }]) } }]),
     record('R', [{ name: 'a', type: { type: 'array', items: record('S', [{ name: 'b', type: 'string' }]) } }]),
-    'a[].b: string is written, and the reader wants int',
+    'a[].b: the writer has string, but the reader expects int',
   ],
   [
     record('R', [{ name: 'a', aliases: ['b'], type: 'int' }]),
@@ -44,7 +52,7 @@ test.each([
       'R',
       ['a', 'b'].map((name) => ({ name, type: 'int' })),
     ),
-    "a: the writer has a and b, and by its aliases the reader's field could be either",
+    "a: the writer has a and b, and the aliases of the reader's field match more than one",
   ],
 ])('%j does not read what %j writes, with the reason', (reader, writer, problem) => {
   expect(problems(reader, writer)).toEqual([expect.stringContaining(problem)])
@@ -57,7 +65,7 @@ test('records that hold themselves are compared', () => {
       { name: 'next', type: ['null', 'List'] },
     ])
   expect(problems(list('long'), list('int'))).toEqual([])
-  expect(problems(list('int'), list('long'))).toEqual(['value: long is written, and the reader wants int'])
+  expect(problems(list('int'), list('long'))).toEqual(['value: the writer has long, but the reader expects int'])
 })
 
 test('of a type that is used everywhere the problems are told, not counted', () => {
