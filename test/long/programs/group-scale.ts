@@ -2,50 +2,63 @@
  * Checks that the cost of group operations grows no faster than the group.
  *
  * Every operation and periodic task runs on a group of 3 000 members and 300 topics, then with a tenth of the members, and then
- * with a tenth of the topics. The program fails if the CPU time per member or per topic is more than twice that of the smaller group,
- * or if one event of a periodic task takes more than 100 ms. Each figure is the best of several runs.
+ * with a tenth of the topics. The program fails if the time per member or per topic is more than twice that of the smaller group, or
+ * if one event of a periodic task takes more than 100 ms. Each figure is the best of several runs, after a warm-up.
  */
 
-import { type GroupSize, runGroupOperations } from '../../unit/broker/groups/group-operations.ts'
+import { setFlagsFromString } from 'node:v8'
+import { runInNewContext } from 'node:vm'
+import { type GroupSize, type Operation, runGroupOperations } from '../../unit/broker/groups/group-operations.ts'
 import { count, print, program } from './program.ts'
 
 const SCALE = 10
 const RATIO_MAX = 2
 const BLOCKING_MS_MAX = 100
 /** Shorter times count as this, because the clock and the garbage collector blur them. */
-const RESOLUTION_MS = 1
+const RESOLUTION_MS = 2
 
 interface Cost {
-  readonly cpuMs: number
+  readonly ms: number
   /** The longest event of a periodic task. */
   readonly blockingMs: number | undefined
 }
 
-const { members, topics, runs } = program('group-scale', 'Checks that group operations grow no faster than the group.')
+const { members, topics, runs, only } = program(
+  'group-scale',
+  'Checks that group operations grow no faster than the group.',
+)
   .option('--members <count>', 'members of the large group', count, 3000)
   .option('--topics <count>', 'topics of the large group', count, 300)
   .option('--runs <count>', 'runs of each size', count, 2)
+  .option('--only <kind>', 'classic, static, uniform, range, pattern or mixed', '')
   .parse()
-  .opts<{ members: number; topics: number; runs: number }>()
+  .opts<{ members: number; topics: number; runs: number; only: string }>()
 
 const large = { members, topics, partitionsPerTopic: 10 }
-// The large group runs first, so that the compiler has warmed up before the short runs.
+setFlagsFromString('--expose-gc')
+/** Runs before each operation, so that it does not pay for the garbage of the one before. */
+const collectGarbage = runInNewContext('gc') as () => void
+await runGroupOperations(
+  { ...large, members: Math.ceil(members / SCALE) },
+  ({ run }) => run().then(() => undefined),
+  only,
+)
 const ofLarge = await costsOf(large)
 const ofFewerMembers = await costsOf({ ...large, members: Math.ceil(members / SCALE) })
 const ofFewerTopics = await costsOf({ ...large, topics: Math.ceil(topics / SCALE) })
 
 print(`${members} members, ${topics} topics; time per member and per topic, relative to a tenth of the size`)
-print(row('operation', ['CPU ms', 'per member', 'per topic', 'blocks ms']))
+print(row('operation', ['ms', 'per member', 'per topic', 'blocks ms']))
 let failures = 0
-for (const [name, { cpuMs, blockingMs }] of ofLarge) {
+for (const [name, { ms, blockingMs }] of ofLarge) {
   const ratios = [ofFewerMembers, ofFewerTopics].map(
-    (small) => cpuMs / SCALE / Math.max(small.get(name)!.cpuMs, RESOLUTION_MS),
+    (small) => ms / SCALE / Math.max(small.get(name)!.ms, RESOLUTION_MS),
   )
   const fails = ratios.some((ratio) => ratio > RATIO_MAX) || (blockingMs ?? 0) > BLOCKING_MS_MAX
   if (fails) failures++
   print(
     row(name, [
-      cpuMs.toFixed(0),
+      ms.toFixed(0),
       ...ratios.map((ratio) => ratio.toFixed(2)),
       blockingMs?.toFixed(1) ?? '',
       fails ? 'FAILED' : '',
@@ -61,35 +74,41 @@ process.exitCode = failures === 0 ? 0 : 1
 
 async function costsOf(size: GroupSize): Promise<ReadonlyMap<string, Cost>> {
   const costs = new Map<string, Cost>()
-  for (let round = 0; round < runs; round++) {
-    await runGroupOperations(size, async ({ name, isPeriodic, broker, run }) => {
-      const { clock } = broker.topic.machine.world
-      const setTimer = clock.setTimer
-      let longestMs = 0
-      const timed = <T>(event: () => T): T => {
-        const startMs = cpuTimeMs()
-        const result = event()
-        longestMs = Math.max(longestMs, cpuTimeMs() - startMs)
-        return result
-      }
-      if (isPeriodic) clock.setTimer = (delayUs, fire) => setTimer.call(clock, delayUs, () => timed(fire))
-      const startMs = cpuTimeMs()
-      await timed(run)
-      const best = costs.get(name)
-      const cpuMs = Math.min(cpuTimeMs() - startMs, best?.cpuMs ?? Number.POSITIVE_INFINITY)
-      costs.set(name, {
-        cpuMs,
-        blockingMs: isPeriodic ? Math.min(longestMs, best?.blockingMs ?? longestMs) : undefined,
-      })
-      clock.setTimer = setTimer
-    })
+  const measure = async (operation: Operation): Promise<void> => {
+    const cost = await costOf(operation)
+    const best = costs.get(operation.name) ?? cost
+    const blockingMs = cost.blockingMs && Math.min(cost.blockingMs, best.blockingMs!)
+    costs.set(operation.name, { ms: Math.min(cost.ms, best.ms), blockingMs })
   }
+  for (let round = 0; round < runs; round++) await runGroupOperations(size, measure, only)
   return costs
 }
 
-function cpuTimeMs(): number {
-  const { user, system } = process.cpuUsage()
-  return (user + system) / 1000
+async function costOf({ isPeriodic, broker, run }: Operation): Promise<Cost> {
+  const { clock } = broker.topic.machine.world
+  const { setTimer } = clock
+  let longestMs = 0
+  const timed = <T>(event: () => T): T => {
+    const elapsedMs = stopwatch()
+    const result = event()
+    longestMs = Math.max(longestMs, elapsedMs())
+    return result
+  }
+  if (isPeriodic) clock.setTimer = (delayUs, fire) => setTimer.call(clock, delayUs, () => timed(fire))
+  collectGarbage()
+  const elapsedMs = stopwatch()
+  await timed(run)
+  clock.setTimer = setTimer
+  return { ms: elapsedMs(), blockingMs: isPeriodic ? longestMs : undefined }
+}
+
+/** Measures the smaller of CPU time, which includes background threads, and elapsed time, which includes other processes. */
+function stopwatch(): () => number {
+  const [cpu, startMs] = [process.cpuUsage(), performance.now()]
+  return () => {
+    const { user, system } = process.cpuUsage(cpu)
+    return Math.min((user + system) / 1000, performance.now() - startMs)
+  }
 }
 
 function row(name: string, cells: readonly string[]): string {

@@ -38,7 +38,8 @@ type ConsumerHeartbeat = Partial<Encodable<typeof apis.consumerGroupHeartbeat.re
 const groupId = 'g'
 const SESSION_MS = 45_000
 
-export async function runGroupOperations(size: GroupSize, measure: Measure): Promise<void> {
+/** Runs the scenarios whose names start with `only`. */
+export async function runGroupOperations(size: GroupSize, measure: Measure, only = ''): Promise<void> {
   const scenarios: Readonly<Record<string, (group: LargeGroup) => Promise<void>>> = {
     classic: (group) => classicOperations(group, false),
     static: (group) => classicOperations(group, true),
@@ -50,7 +51,7 @@ export async function runGroupOperations(size: GroupSize, measure: Measure): Pro
     pattern: (group) => consumerOperations(group, () => ({ subscribedTopicRegex: 'orders.*' })),
     mixed: mixedOperations,
   }
-  for (const [kind, scenario] of Object.entries(scenarios)) {
+  for (const [kind, scenario] of Object.entries(scenarios).filter(([name]) => name.startsWith(only))) {
     await scenario(
       new LargeGroup(await startMixed(), size, (operation) =>
         measure({ ...operation, name: `${kind}: ${operation.name}` }),
