@@ -139,7 +139,7 @@ export function makeParts(options: PartsOptions): Parts {
   const registration = registrationOf(parts)
   const groups = new Groups({
     ...{ world, observer, settings, rules, image, partitions: parts.partitions },
-    voters: [...place.voters.keys()],
+    hasFellowVoters: place.isController && place.voters.size > 1,
     askController: linksOf(() => parts).askController,
   })
   return parts

@@ -28,8 +28,8 @@ export interface GroupsOptions {
   }
   readonly image: MetadataImage
   readonly partitions: Partitions
-  /** The node ids of the quorum's voters. */
-  readonly voters: readonly number[]
+  /** Whether this node is one of several voters of the quorum. */
+  readonly hasFellowVoters: boolean
   readonly askController: AskController
 }
 

@@ -2,8 +2,8 @@
  * The topic `__consumer_offsets`, which stores groups and their offsets in Kafka's format. The first FindCoordinator creates it.
  *
  * It gets `offsets.topic.replication.factor` replicas. Until there are that many brokers, creation fails and the next request
- * retries it, because a factor that was lowered for late brokers would stay low. There is one exception: if the factor is not set
- * and a broker is the only voter of its cluster, the topic gets as many replicas as there are brokers, up to the default.
+ * retries it, because a factor that was lowered for late brokers would stay low. The default factor is lowered to the number of
+ * registered brokers, with a warning, unless this broker is one of several voters and therefore knows that more nodes will come.
  *
  * Source: Kafka's `AutoTopicCreationManager`, `GroupCoordinatorService.groupMetadataTopicConfigs`.
  */
@@ -20,9 +20,9 @@ export const OFFSETS_TOPIC = '__consumer_offsets'
 export interface OffsetsTopicOptions {
   readonly observer: Observer
   readonly settings: BrokerSettings
-  readonly image: Pick<MetadataImage, 'broker' | 'brokers'>
-  /** The node ids of the quorum's voters. */
-  readonly voters: readonly number[]
+  readonly image: Pick<MetadataImage, 'brokers'>
+  /** Whether this node is one of several voters of the quorum. */
+  readonly hasFellowVoters: boolean
   readonly askController: AskController
 }
 
@@ -48,11 +48,13 @@ export class OffsetsTopic {
   create(): void {
     if (this.#isRequested) return
     this.#isRequested = true
-    const body = { topics: [this.#topic()], timeoutMs: CREATE_MS, validateOnly: false }
+    const topic = this.#topic()
+    const body = { topics: [topic], timeoutMs: CREATE_MS, validateOnly: false }
     this.#options.askController(apis.createTopics, body, CREATE_MS, (response) => {
       this.#isRequested = false
       const outcome = response?.topics[0]
-      if (outcome === undefined || outcome.errorCode === errorCode.NONE) return
+      if (outcome === undefined) return
+      if (outcome.errorCode === errorCode.NONE) return this.#warnIfLowered(topic.replicationFactor)
       if (outcome.errorCode !== errorCode.TOPIC_ALREADY_EXISTS) this.#warn(outcome.errorMessage ?? 'it was refused')
     })
   }
@@ -77,11 +79,21 @@ export class OffsetsTopic {
   }
 
   #replicationFactor(): number {
-    const { settings, voters, image } = this.#options
+    const { settings, hasFellowVoters, image } = this.#options
     const factor = settings.value('offsets.topic.replication.factor')
-    const isOnlyVoterABroker = voters.length === 1 && image.broker(voters[0]!) !== undefined
-    if (settings.isSet('offsets.topic.replication.factor') || !isOnlyVoterABroker) return factor
-    return Math.min(factor, [...image.brokers()].length)
+    if (settings.isSet('offsets.topic.replication.factor') || hasFellowVoters) return factor
+    return Math.max(1, Math.min(factor, [...image.brokers()].length))
+  }
+
+  #warnIfLowered(replicas: number): void {
+    const { settings, observer } = this.#options
+    // A node without `controller.quorum.voters` cannot have other brokers.
+    const isStandalone = settings.value('controller.quorum.voters') === ''
+    if (isStandalone || replicas === settings.value('offsets.topic.replication.factor')) return
+    observer.warn(
+      `${OFFSETS_TOPIC} was created with replication factor ${replicas}, because no more brokers are registered and ` +
+        'offsets.topic.replication.factor is not set; if you add brokers, reassign its partitions to give them more replicas',
+    )
   }
 
   /** Logs why the topic cannot be created, once for each reason. */

@@ -19,7 +19,7 @@ export class GroupBroker {
     broker.topic = await InternalTopic.start({ replicas }, (topic) => {
       broker.groups = new Groups({
         ...{ world: topic.machine.world, observer: topic.observer, settings: topic.settings, rules: correctRules },
-        ...{ image: topic.image, partitions: topic.partitions, voters: [1] },
+        ...{ image: topic.image, partitions: topic.partitions, hasFellowVoters: false },
         askController: () => undefined,
       })
     })

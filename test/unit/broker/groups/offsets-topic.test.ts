@@ -99,6 +99,7 @@ describe('the offsets topic', () => {
   ])('has one replica on the only voter of a cluster, unless the factor is set: %j', async (settings, replicas) => {
     const cluster = await started({ brokers: 1, settings })
     expect(topicIn(cluster)?.partitions[0]?.replicas.length).toBe(replicas)
+    expect(cluster.lines.some((line) => line.includes('was created with replication factor 1'))).toBe(replicas === 1)
   })
 
   it('is internal, and takes nothing from clients', async () => {
