@@ -1,8 +1,9 @@
 /**
- * One broker of a cluster in this process, over its lives: started, killed, started again on what the last life left.
+ * One broker of an in-process cluster. It can be started, killed, and restarted on the data of its previous
+ * incarnation.
  *
- * A kill is that of a process: nothing is flushed, connections end, the disk keeps what was written. The broker keeps its
- * id and its ports from life to life.
+ * A kill acts like the death of a process: nothing is flushed, connections close, and the disk keeps what was written.
+ * The broker keeps its id and its ports across restarts.
  */
 
 import { Broker } from '../broker/broker.ts'
@@ -18,10 +19,10 @@ import type { NetworkCuts } from './network-cuts.ts'
 import { ShiftedClock, type WallShift } from './shifted-clock.ts'
 import { withTakenPorts } from './two-listeners.ts'
 
-/** What a broker is started with; the same for all of its lives, but for the port. */
+/** The options of a broker. They are the same for every incarnation, except for the port. */
 export interface ClusterBrokerOptions {
   readonly id: number
-  /** Default: as the directory has it; an empty one begins a new cluster. */
+  /** Default: the id in the directory. An empty directory starts a new cluster. */
   readonly clusterId: string | undefined
   readonly directory: string | MemoryStorage
   readonly settings: Readonly<Record<string, string>>
@@ -38,21 +39,21 @@ export const STOP_MS_MAX = 3_000
 interface Life {
   readonly world: RealWorld
   readonly broker: Broker
-  /** Settled when the life is over: nothing that was asked of the broker is answered then. */
+  /** Resolves when the incarnation has ended. Pending calls to the broker never complete after that. */
   readonly over: Promise<void>
   readonly end: () => void
 }
 
-/** See the head of this file. */
+/** A broker that a test can kill, stop and restart. */
 export class ClusterBroker {
   /** `node.id`. */
   readonly id: number
   readonly #options: ClusterBrokerOptions
-  /** Those of the last life; what they are told of them, clients are told in the next one, too. */
+  /** The listeners of the last incarnation. The next one advertises the same addresses. */
   #listeners: readonly OpenListener[] = []
   #clusterId = ''
   #life: Life | undefined
-  /** Ends the start that is under way. */
+  /** Aborts a start that is in progress. */
   #abandon: (() => void) | undefined
   #failure: Error | undefined
   #isClosed = false
@@ -72,7 +73,7 @@ export class ClusterBroker {
     return endpointOf(this.address)
   }
 
-  /** What the clients of a listener are told; undefined where there is none of that name. Default: the first listener. */
+  /** The advertised address of a listener, by default the first. Returns undefined if there is no such listener. */
   addressAt(listener?: string): Address | undefined {
     const told = this.#listeners.filter(({ advertised }) => advertised !== undefined)
     return told.find(({ name }) => listener === undefined || name === listener)?.advertised
@@ -83,12 +84,12 @@ export class ClusterBroker {
     return this.#clusterId
   }
 
-  /** False after a kill, or after it halted itself (a disk that failed). */
+  /** False after a kill or a stop, or after the broker has halted itself, for example because its disk failed. */
   get isRunning(): boolean {
     return this.#life !== undefined
   }
 
-  /** What it knows of the cluster; undefined while it does not run. */
+  /** The broker's metadata image. Undefined while the broker is not running. */
   get image(): MetadataImage | undefined {
     return this.#life?.broker.image
   }
@@ -99,12 +100,15 @@ export class ClusterBroker {
     return partitions.some(({ isLeader, highWatermark, log }) => isLeader && highWatermark < log.endOffset)
   }
 
-  /** Why it halted itself, if it did in this life. */
+  /** Why the broker halted itself, if it has done so since its last start. */
   get failure(): Error | undefined {
     return this.#failure
   }
 
-  /** Starts a life; resolves once clients are served. @throws {ClusterError} where one is under way, or it cannot start. */
+  /**
+   * Starts the broker, and resolves when it serves clients. @throws {ClusterError} if it is already running or cannot
+   * start
+   */
   async start(): Promise<void> {
     if (this.#isClosed) throw new ClusterError(`broker ${this.id} was closed with its cluster; start another cluster`)
     if (this.#life !== undefined || this.#abandon !== undefined) {
@@ -130,7 +134,7 @@ export class ClusterBroker {
         Broker.start(world, { ...options, ...(clusterId === undefined ? {} : { clusterId }) }),
         abandoned,
       ])
-      // Both may have come about in one event.
+      // The start may have completed in the same event as a kill or a failure.
       if (isKilled || this.#failure !== undefined) await abandoned
       this.#listeners = broker.listeners
       this.#clusterId = broker.clusterId
@@ -143,7 +147,7 @@ export class ClusterBroker {
     }
   }
 
-  /** Ends it at once, as the death of its process would; harmless when repeated. `start` begins its next life. */
+  /** Kills the broker at once, like a crash of its process. Repeated calls do nothing. `start` restarts it. */
   kill(): void {
     this.#abandon?.()
     this.#life?.end()
@@ -155,21 +159,24 @@ export class ClusterBroker {
     await this.#stopWithin(STOP_MS_MAX)
   }
 
-  /** By the wall clock as it stands now. */
+  /** Runs the broker's tasks that depend on wall time. */
   async retainNow(): Promise<void> {
     if (this.#life === undefined) return
     const { broker, over } = this.#life
     await Promise.race([broker.retainNow(), over])
   }
 
-  /** Asks to be let go, before all brokers are closed cleanly; gives up after `withinMs`. */
+  /** Requests a controlled shutdown, which precedes the clean stop of all brokers. Gives up after `withinMs`. */
   async leave(withinMs: number): Promise<void> {
     if (this.#life === undefined) return
     const { world, broker, over } = this.#life
     await Promise.race([broker.leave(), pause(world, withinMs), over])
   }
 
-  /** Ends it for good: cleanly where `isClean` and it takes no longer than `withinMs`, else as a kill. */
+  /**
+   * Stops the broker permanently. It stops cleanly if `isClean` is set and that takes at most `withinMs`. Otherwise it
+   * is killed.
+   */
   async close(isClean: boolean, withinMs: number): Promise<void> {
     this.#isClosed = true
     if (isClean) await this.#stopWithin(withinMs)
@@ -185,7 +192,7 @@ export class ClusterBroker {
     }
   }
 
-  /** Where it listens: in its first life as it was asked to, then at the ports that were taken. */
+  /** The first incarnation listens where the options say. Later ones reuse the ports that it got. */
   #place(): { readonly listen: Address; readonly settings: Readonly<Record<string, string>> } {
     const { listen, settings } = this.#options
     const ports = new Map(this.#listeners.map(({ name, bound }) => [name, bound.port]))

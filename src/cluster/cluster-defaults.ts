@@ -1,24 +1,24 @@
 /**
- * What the brokers of a cluster on one machine are started with where Kafka's defaults do not suit: the one place for
- * `startCluster` and `samsa up --brokers`. Whoever starts them may set each of these otherwise.
+ * The settings in which a cluster on one machine differs from Kafka's defaults. `startCluster` and `samsa up --brokers`
+ * share them, and the user can override each one.
  */
 
-/** Replicas of a topic that says nothing about them: as many as let acks=all go on after one death. */
+/** The default replication factor. Three replicas let acks=all continue after one broker fails. */
 const REPLICAS_MAX = 3
 
-/** Broker settings by Kafka's names, for each of so many brokers. */
+/** The settings for each broker of a cluster of this size, by Kafka's names. */
 export function clusterDefaults(brokers: number): Readonly<Record<string, string>> {
-  // Nobody wants to wait for more consumers than there are.
+  // Do not make the first consumer wait for others that will not come.
   const always = { 'group.initial.rebalance.delay.ms': '0' }
   if (brokers === 1) return always
   const replicas = Math.min(REPLICAS_MAX, brokers)
   return {
     ...always,
-    // They start at the same moment; Kafka's second is for nodes that start when they like.
+    // The nodes start at the same moment. Kafka's default of one second is for nodes that start independently.
     'controller.quorum.election.timeout.ms': '200',
     'default.replication.factor': String(replicas),
     'offsets.topic.replication.factor': String(replicas),
-    // Where there are two, none could die if both were needed.
+    // With two brokers, requiring both would tolerate no failure.
     ...(replicas === REPLICAS_MAX ? { 'min.insync.replicas': '2' } : {}),
   }
 }

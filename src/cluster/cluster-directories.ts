@@ -1,8 +1,8 @@
 /**
- * Where the brokers of a cluster on one machine keep their data: `broker-1`, `broker-2` and so on in one directory.
+ * The data directories of a cluster on one machine: `broker-1`, `broker-2` and so on, inside one directory.
  *
- * All of them are made before the first broker starts, so that their number tells how large the cluster is. A quorum of
- * another size may elect a node that knows nothing of what the old one has committed; it is refused.
+ * All of them are created before the first broker starts, so their number records the size of the cluster. A start with
+ * another size is refused, because its quorum could elect a node that lacks what the old quorum committed.
  */
 
 import { existsSync, readdirSync } from 'node:fs'
@@ -10,7 +10,10 @@ import { join } from 'node:path'
 import { makeDirectories } from '../real/make-directories.ts'
 import { ClusterError } from './cluster-error.ts'
 
-/** The directories of the brokers 1 to `count`, made if absent. @throws {ClusterError} where there is something else. */
+/**
+ * Returns the directories of brokers 1 to `count`, and creates the missing ones. @throws {ClusterError} if the
+ * directory holds other data
+ */
 export function clusterDirectories(directory: string, count: number): readonly string[] {
   const ids = Array.from({ length: count }, (_, index) => index + 1)
   try {
@@ -37,7 +40,7 @@ export function clusterDirectories(directory: string, count: number): readonly s
   }
 }
 
-/** Ids of the brokers that have a directory there, ascending. */
+/** The ids of the brokers that have a directory here, in ascending order. */
 function brokersIn(directory: string): readonly number[] {
   const ids = readdirSync(directory).flatMap((name) => /^broker-([1-9]\d{0,8})$/.exec(name)?.[1] ?? [])
   return ids.map(Number).sort((a, b) => a - b)

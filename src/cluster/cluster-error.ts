@@ -1,4 +1,4 @@
-/** What cannot be done with a cluster in this process: wrong options, a topic that is not there, a broker that has halted. */
+/** The error of an in-process cluster: invalid options, a missing topic, a timeout, or a broker that has halted. */
 
 /** The message says what happened, why, and what to do next. */
 export class ClusterError extends Error {

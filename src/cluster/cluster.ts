@@ -1,9 +1,9 @@
 /**
- * A cluster in this process, as a test holds it: where clients connect, its topics and records, its brokers, scripted
- * answers, a wall clock that can be moved.
+ * The in-process cluster that a test holds: its addresses, topics, records and brokers, scripted responses, and a wall
+ * clock that can be moved.
  *
- * It ends with `close`, or where it was declared with `await using`; afterwards nothing of it keeps the process alive. What
- * it asks of itself goes over the wire as any client's requests do, under a client id of its own that no script meets.
+ * It ends with `close`, or at the end of its `await using` block. Afterwards nothing of it keeps the process alive. Its
+ * own requests go over the network like any client's, with a client id that scripts ignore.
  */
 
 import { inspect } from 'node:util'
@@ -31,7 +31,7 @@ import type { ApiName, Script, ScriptedAnswer, ScriptedAnswers } from './scripte
 import { ShiftedClock, type WallShift } from './shifted-clock.ts'
 import { OUTSIDE } from './two-listeners.ts'
 
-/** How long a wait lasts at most unless the caller says, and how often is looked, in ms. */
+/** The default timeout of a wait and its polling interval, in ms. */
 const WAIT_MS = 10_000
 const LOOK_AGAIN_MS = 20
 /** The timeout of each request that `status` sends, in ms. */
@@ -39,47 +39,47 @@ const STATUS_MS = 1000
 /** A member sends two JoinGroup requests to join a group. Many more in one wait mean a rebalance loop. */
 const JOINS_OF_A_LOOP = 6
 
-/** What a cluster is made of; see `startCluster`. */
+/** The parts that `startCluster` assembles. */
 export interface ClusterParts {
   readonly brokers: readonly ClusterBroker[]
   readonly scripts: ScriptedAnswers
   readonly requests: ClientRequests
   readonly shift: WallShift
   readonly cuts: NetworkCuts
-  /** Whether there is a disk that a clean stop leaves in order. */
+  /** Whether the data is on disk, so that a clean shutdown matters. */
   readonly stopsCleanly: boolean
-  /** Whether a topic comes with the first record for it. */
+  /** Whether writing to a missing topic creates it. */
   readonly createsTopics: boolean
 }
 
-/** A topic as `describe` tells. */
+/** A topic, as `topics` returns it. */
 export interface ClusterTopic {
   readonly name: string
   readonly partitions: readonly {
     readonly partition: number
-    /** The leader's id, or -1 where there is none. */
+    /** The leader's id, or -1 if there is no leader. */
     readonly leader: number
     readonly replicas: readonly number[]
     readonly isr: readonly number[]
   }[]
 }
 
-/** A consumer group, and where it goes on. */
+/** A consumer group and its committed offsets. */
 export interface ClusterGroup {
   readonly name: string
   /** `Stable`, `PreparingRebalance`, `Empty`, … */
   readonly state: string
   /** Client ids of its members. */
   readonly members: readonly string[]
-  /** The offset of the next record to process, for each partition of which one was committed. */
+  /** The offset of the next record to process, for each partition that has a committed offset. */
   readonly committed: readonly { readonly topic: string; readonly partition: number; readonly offset: number }[]
 }
 
-/** See the head of this file. */
+/** A Kafka cluster in this process. `startCluster` creates it. */
 export class Cluster {
   readonly #parts: ClusterParts
   readonly #clientLife: RealWorld
-  /** The world of all clients that the cluster hands out: its time is the cluster's. */
+  /** The world of the clients that the cluster creates. Its wall clock is the cluster's. */
   readonly #clientWorld: World
   readonly #client: Client
   readonly #clients = new Set<Client>()
@@ -92,14 +92,14 @@ export class Cluster {
     this.#client = this.client({ clientId: OWN_CLIENT_ID, defaultApiTimeoutMs: 10_000 })
   }
 
-  /** `HOST:PORT` of every broker, in a list of the caller's own; `.join(',')` makes Kafka's `bootstrap.servers` of it. */
+  /** `HOST:PORT` of every broker, in a new array. `.join(',')` turns it into Kafka's `bootstrap.servers`. */
   get bootstrap(): string[] {
     return this.#parts.brokers.map(({ endpoint }) => endpoint)
   }
 
   /**
-   * The same for clients elsewhere, in containers or on other machines: what `advertise` says. Without that option there is no
-   * other way than `bootstrap`.
+   * The addresses for clients in containers or on other machines, as set by `advertise`. Without that option they equal
+   * `bootstrap`.
    */
   get advertisedBootstrap(): string[] {
     return this.#parts.brokers.map((broker) => endpointOf(broker.addressAt(OUTSIDE) ?? broker.address))
@@ -109,12 +109,12 @@ export class Cluster {
     return this.brokers[0]!.clusterId
   }
 
-  /** By id, in ascending order. */
+  /** The brokers, in ascending order of their ids. */
   get brokers(): readonly ClusterBroker[] {
     return this.#parts.brokers
   }
 
-  /** How far the brokers' wall clock is ahead of this machine's, in ms: the sum of what it was advanced by. */
+  /** How far the brokers' wall clock is ahead of this machine's, in ms. It is the sum of all calls to `advance`. */
   get aheadMs(): number {
     return this.#parts.shift.aheadMs
   }
@@ -125,8 +125,8 @@ export class Cluster {
   }
 
   /**
-   * A client of this cluster, closed with it at the latest: what is under way then fails as `CLOSED`. Default of `clientId`:
-   * `samsa-client`. @throws {ClusterError} when the cluster is closed.
+   * Creates a client that is closed with the cluster at the latest. Its pending calls then fail with `CLOSED`. The
+   * default `clientId` is `samsa-client`. @throws {ClusterError} if the cluster is closed
    */
   client(options: Partial<ClientOptions> = {}): Client {
     if (this.#closing !== undefined) throw closedError()
@@ -136,15 +136,15 @@ export class Cluster {
     return client
   }
 
-  /** Creates topics that are not there yet; resolves when all can be used. @throws {ClusterError} */
+  /** Creates the topics that do not exist yet, and resolves when all can be used. @throws {ClusterError} */
   async createTopics(topics: TopicsToCreate): Promise<void> {
     this.#assertUsable()
     await createTopics(this.#client, topics, (ms) => this.#pause(ms))
   }
 
   /**
-   * All topics, by name in ascending order of their UTF-16 code units, as the broker has them that knows most: one that is cut
-   * off is not asked. @throws {ClusterError} where none runs.
+   * All topics, sorted by the UTF-16 code units of their names. They come from the broker with the newest metadata, so
+   * a broker that is cut off does not affect the result. @throws {ClusterError} if no broker is running
    */
   async topics(): Promise<readonly ClusterTopic[]> {
     this.#assertUsable()
@@ -159,7 +159,7 @@ export class Cluster {
       .sort((a, b) => (a.name < b.name ? -1 : 1))
   }
 
-  /** The broker that leads a partition now. @throws {ClusterError} where there is no such partition, or no leader. */
+  /** The current leader of a partition. @throws {ClusterError} if the partition does not exist or has no leader */
   async leaderOf(topic: string, partition: number): Promise<ClusterBroker> {
     const found = (await this.topics()).find(({ name }) => name === topic)
     const leader = found?.partitions.find((each) => each.partition === partition)?.leader
@@ -171,8 +171,8 @@ export class Cluster {
   }
 
   /**
-   * Appends records, acknowledged by all in-sync replicas when this resolves. A topic that is not there is created, unless
-   * `auto.create.topics.enable` is false. @throws {ClusterError} if a record is not appended.
+   * Appends records, and resolves when all in-sync replicas have acknowledged them. A missing topic is created, unless
+   * `auto.create.topics.enable` is false. @throws {ClusterError} if a record is not appended
    */
   async produce(topic: string, records: readonly NewRecord[]): Promise<void> {
     const isThere = (await this.topics()).some(({ name }) => name === topic)
@@ -185,16 +185,16 @@ export class Cluster {
     await produceRecords(this.#client, topic, records)
   }
 
-  /** Everything in a topic that can be read now, in the order of partitions and offsets. @throws {ClusterError} */
+  /** All records of a topic that can be read now, ordered by partition and offset. @throws {ClusterError} */
   async records(topic: string): Promise<readonly ConsumedRecord[]> {
     this.#assertUsable()
     return this.#suggestingTopic(topic, readTopic(this.#client, topic))
   }
 
   /**
-   * Waits until a topic holds these records and no others: in this order where it has one partition, in any order where it has
-   * several. What is not named in an expected record is not compared. For test frameworks without the matchers. Default of
-   * `withinMs`: 10 000. @throws {ClusterError} that names the records, where they do not come in time.
+   * Waits until a topic has these records and no others. The order matters only if the topic has one partition, and
+   * only the given fields are compared. Use it in test frameworks without the matchers. `withinMs` defaults to 10 000.
+   * @throws {ClusterError} on a timeout, with the actual records
    */
   async waitForRecords(
     topic: string,
@@ -213,8 +213,8 @@ export class Cluster {
   }
 
   /**
-   * Waits until a consumer group has committed every record that lies in a topic, so until its application has processed them.
-   * Default of `withinMs`: 10 000. @throws {ClusterError} that says how far it is, where it does not get there in time.
+   * Waits until a consumer group has committed every record of a topic, which means that its application has processed
+   * them. `withinMs` defaults to 10 000. @throws {ClusterError} on a timeout, with the group's lag, state and members
    */
   async waitForGroup(group: string, topic: string, options: { readonly withinMs?: number } = {}): Promise<void> {
     checkFields(options, 'what waitForGroup takes', { withinMs: 'a number' })
@@ -250,7 +250,7 @@ export class Cluster {
     }
   }
 
-  /** All consumer groups, by name. @throws {ClusterError} where their coordinators cannot be asked. */
+  /** All consumer groups, sorted by name. @throws {ClusterError} if a coordinator cannot be reached */
   async groups(): Promise<readonly ClusterGroup[]> {
     this.#assertUsable()
     const listed = known(await this.#client.groups())
@@ -264,34 +264,35 @@ export class Cluster {
   }
 
   /**
-   * Scripts the answers to the next requests that fit. In a request of several topics all of it is answered so. Fetches that
-   * wait at the broker already are not affected. @throws {ClusterError} where the script says nothing.
+   * Scripts the responses to the next matching requests. If a request covers several topics, all of them are affected.
+   * Fetches that are already waiting at the broker are not. @throws {ClusterError} if the script is invalid
    */
   respond(api: ApiName, answer: ScriptedAnswer): Script {
     return this.#parts.scripts.add(api, answer)
   }
 
   /**
-   * Cuts the network between two groups of brokers, named by their ids: in both directions, open connections too, besides
-   * what was cut before. Clients reach every broker all the time. @throws {ClusterError} where a broker is in both, or not
-   * there.
+   * Cuts the network between two groups of brokers, given by their ids, in addition to earlier cuts. It affects both
+   * directions and open connections. Clients still reach every broker. @throws {ClusterError} if a broker is unknown or
+   * in both groups
    */
   partition(one: BrokerGroup, other: BrokerGroup): void {
     this.#assertUsable()
     this.#parts.cuts.cut(one, other)
   }
 
-  /** Mends the network between the brokers, everywhere; harmless where nothing is cut. */
+  /** Restores every link between the brokers. It does nothing if none is cut. */
   heal(): void {
     this.#assertUsable()
     this.#parts.cuts.heal()
   }
 
   /**
-   * Moves the brokers' wall clock forward, and applies what hangs on it: when this resolves, retention has deleted what has
-   * expired, and producers that were silent for too long are forgotten. Durations, such as of sessions and timeouts, are
-   * not moved. Records that clients of this process stamp themselves have the machine's time; those of `client` and
-   * `produce` have the cluster's. @throws {ClusterError} unless it is a length of time.
+   * Moves the brokers' wall clock forward. When this resolves, retention and compaction have run, and idle producer
+   * ids, unused offsets and empty groups have expired. Sessions and timeouts are durations, and are not moved.
+   *
+   * Your own clients still stamp records with the machine's time; `client` and `produce` use the cluster's. @throws
+   * {ClusterError} if the duration is invalid
    */
   async advance(duration: Duration | number): Promise<void> {
     this.#assertUsable()
@@ -300,8 +301,8 @@ export class Cluster {
   }
 
   /**
-   * Ends the cluster; harmless when repeated. Every connection ends, every port is free. On a disk the brokers stop
-   * cleanly, if they can soon; in memory everything is gone.
+   * Ends the cluster, closes every connection and frees every port. Repeated calls do nothing. Brokers with a directory
+   * shut down cleanly if they can within a few seconds. Data in memory is gone.
    */
   close(): Promise<void> {
     this.#closing ??= this.#end()
@@ -318,7 +319,7 @@ export class Cluster {
     try {
       if (stopsCleanly) await Promise.all(brokers.map((broker) => broker.leave(STOP_MS_MAX)))
       await Promise.all(brokers.map((broker) => broker.close(stopsCleanly, STOP_MS_MAX)))
-      // Sockets and listeners that were closed are let go of in the events that follow.
+      // Node releases closed sockets and listeners in later turns of the event loop.
       for (let turn = 0; turn < 3; turn++) await this.#pause(0)
     } finally {
       this.#clientLife.close()

@@ -1,4 +1,4 @@
-/** Whether a topic holds the records that a test expects, and no others. */
+/** Checks whether a topic has the records that a test expects, and no others. */
 
 import { isDeepStrictEqual } from 'node:util'
 import type { Cluster } from './cluster.ts'
@@ -7,14 +7,14 @@ import { pairUp } from './pair-up.ts'
 
 export interface TopicComparison {
   readonly isAsExpected: boolean
-  /** What there is: `it has 3`. */
+  /** What was found, for messages: `it has 3`. */
   readonly sight: string
-  /** The records in the words of the expected ones, so that a difference can be shown. */
+  /** The actual records in the form of the expected ones, so that a diff can be shown. */
   readonly actual: readonly object[]
   readonly expected: readonly object[]
 }
 
-/** In order where the topic has one partition, in any order where it has several. A topic that is not there holds nothing. @throws {ClusterError} */
+/** The order matters only if the topic has one partition. A missing topic never matches. @throws {ClusterError} */
 export async function compareTopic(
   cluster: Cluster,
   topic: string,
@@ -34,7 +34,7 @@ export async function compareTopic(
   }
 }
 
-/** What a test framework's own comparison does, as far as records need it. */
+/** Deep equality like that of test frameworks, as far as records need it. */
 export function equalsDeeply(actual: unknown, expected: unknown): boolean {
   if (isMatcher(expected)) return expected.asymmetricMatch(actual)
   if (actual instanceof Uint8Array && expected instanceof Uint8Array) return Buffer.compare(actual, expected) === 0

@@ -1,21 +1,21 @@
-/** Topics as tests ask for them, created and waited for. */
+/** Creates the topics that a test asks for, and waits until they can be used. */
 
 import { inspect } from 'node:util'
 import type { Client } from '../client/client.ts'
 import { checkFields, checkTexts, type FieldKinds } from './checked-fields.ts'
 import { ClusterError } from './cluster-error.ts'
 
-/** How a topic is to be. */
+/** The options of a new topic. */
 export interface TopicOptions {
   /** Default: the broker's `num.partitions`, 1. */
   readonly partitions?: number
-  /** Default: the broker's `default.replication.factor`: as many as there are brokers, at most 3. */
+  /** Default: the broker's `default.replication.factor`, which is the number of brokers up to 3. */
   readonly replicationFactor?: number
   /** Configurations by Kafka's names: `{ 'retention.ms': '3600000' }`. */
   readonly configs?: Readonly<Record<string, string>>
 }
 
-/** Names alone, or names and how the topics are to be. */
+/** A list of names, or the options of each topic by its name. */
 export type TopicsToCreate = readonly string[] | Readonly<Record<string, TopicOptions>>
 
 const fields: FieldKinds<TopicOptions> = {
@@ -26,10 +26,10 @@ const fields: FieldKinds<TopicOptions> = {
 
 const EXISTS = 'TOPIC_ALREADY_EXISTS'
 
-/** Resolves after so many milliseconds. */
+/** Resolves after the given number of milliseconds. */
 type Pause = (ms: number) => Promise<void>
 
-/** Creates what is not there yet; resolves when every partition has a leader that serves it. @throws {ClusterError} */
+/** Creates the missing topics, and resolves when every partition has a leader. @throws {ClusterError} */
 export async function createTopics(client: Client, topics: TopicsToCreate, pause: Pause): Promise<void> {
   const notText = Array.isArray(topics) ? topics.find((name: unknown) => typeof name !== 'string') : undefined
   if (notText !== undefined) throw new ClusterError(`the name of a topic is text, not ${inspect(notText)}`)
@@ -54,11 +54,11 @@ export async function createTopics(client: Client, topics: TopicsToCreate, pause
   await whenServed(client, names, pause)
 }
 
-/** How often it is looked whether topics are served, and how long between two looks, in ms. */
+/** How often new topics are polled at most, and the interval in ms. */
 const ROUNDS_MAX = 500
 const ROUND_MS = 10
 
-/** One round where there is one broker; another broker learns of a topic a little later. */
+/** One round is enough for a single broker. Other brokers learn of a topic a little later. */
 async function whenServed(client: Client, names: readonly string[], pause: Pause): Promise<void> {
   let why = 'they are not known'
   for (let round = 0; round < ROUNDS_MAX; round++) {

@@ -1,9 +1,9 @@
 /**
- * A connection from one broker to another over a link that can be cut, and healed again.
+ * A connection between two brokers over a link that can be cut and healed.
  *
- * While the link is cut nothing passes, as if each packet were lost: what this side sends is kept, what the other sends
- * stays with the system, nobody hears that the other has ended, and one that is being made is made later. When it is healed
- * everything goes on in order, unless this side has given up meanwhile; the other hears of that only then.
+ * A cut link passes nothing, as if every packet were lost. Outgoing data is buffered here, incoming data stays in the
+ * kernel, neither side sees the other close, and a new connection is delayed. After healing, everything continues in
+ * order. If this side has reset the connection meanwhile, the peer learns that only then.
  */
 
 import type { Clock } from '../world/clock.ts'
@@ -15,23 +15,23 @@ export interface CuttableConnectionOptions {
   readonly address: Address
   readonly owner: ConnectionOwner
   readonly isCut: boolean
-  /** Nothing can pass any more. */
+  /** Called when the connection has ended. */
   readonly onOver: () => void
 }
 
-/** See the head of this file. */
+/** Wraps a connection, and holds back both directions while its link is cut. */
 export class CuttableConnection implements Connection, ConnectionOwner {
   readonly remote: Address
   readonly #options: CuttableConnectionOptions
-  /** Undefined where the link was cut all the time. */
+  /** Undefined if the link has been cut since the connection was requested. */
   #connection: Connection | undefined
-  /** What is told and sent is kept: the link is cut, or what was kept has not all gone its way yet. */
+  /** Whether events and data are buffered, because the link is cut or the buffers have not been drained yet. */
   #isHeld: boolean
   #isCut: boolean
   #isPaused = false
-  /** This side has reset it: its owner hears that it is closed, and nothing more. */
+  /** Whether this side has reset the connection. Its owner then gets `closed` and no other event. */
   #isGivenUp = false
-  /** What this side did, and what its owner is to hear, since the link was cut; each in order. */
+  /** The data that this side has sent and the events for its owner since the link was cut, each in order. */
   #sent: (readonly Uint8Array[])[] = []
   #isEnded = false
   #unheard: (() => void)[] = []
@@ -69,7 +69,7 @@ export class CuttableConnection implements Connection, ConnectionOwner {
 
   send(parts: readonly Uint8Array[]): boolean {
     if (!this.#isHeld) return this.#connection!.send(parts)
-    // The sender waits for `writable` from now on, which bounds what is kept.
+    // The sender now waits for `writable`, which bounds the buffer.
     if (!this.#isEnded && !this.#isGivenUp) this.#sent.push(parts)
     return false
   }
@@ -101,13 +101,13 @@ export class CuttableConnection implements Connection, ConnectionOwner {
     this.#options.onOver()
   }
 
-  /** The first it hears: the two had met before the link was cut. */
+  /** This is never held back: the handshake completed before the link was cut. */
   connected(): void {
     if (!this.#isGivenUp) this.#options.owner.connected()
   }
 
   receiveBuffer(): Uint8Array {
-    // Where nobody listens any more, what is under way goes nowhere.
+    // After a reset, data that is still in flight is discarded.
     return this.#isGivenUp ? new Uint8Array(1) : this.#options.owner.receiveBuffer()
   }
 
@@ -141,7 +141,7 @@ export class CuttableConnection implements Connection, ConnectionOwner {
     else what()
   }
 
-  /** Lets the owner hear what it has missed, each an event of its own, then sends what it wanted to send. */
+  /** Delivers the buffered events to the owner, each in its own turn, and then sends the buffered data. */
   #catchUp(): void {
     this.#options.clock.setTimer(0, () => {
       if (this.#isCut || this.#isGivenUp || !this.#isHeld) return
@@ -159,7 +159,7 @@ export class CuttableConnection implements Connection, ConnectionOwner {
     const canSendMore = parts.length > 0 && connection.send(parts)
     if (this.#isEnded) connection.end()
     if (!this.#isPaused) connection.resume()
-    // Whoever sent that was asked to wait.
+    // The sender of the buffered data is waiting for `writable`.
     if (canSendMore) this.#tellWhenWritable()
   }
 

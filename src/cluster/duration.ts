@@ -1,9 +1,9 @@
-/** Lengths of time as people write them in tests: `{ days: 7 }`, `{ hours: 1, minutes: 30 }`, or milliseconds. */
+/** Durations as tests write them: `{ days: 7 }`, `{ hours: 1, minutes: 30 }`, or milliseconds. */
 
 import { checkFields, type FieldKinds } from './checked-fields.ts'
 import { ClusterError } from './cluster-error.ts'
 
-/** The sum of its parts. */
+/** The duration is the sum of the fields. */
 export interface Duration {
   readonly days?: number
   readonly hours?: number
@@ -20,7 +20,7 @@ const fields: FieldKinds<Duration> = {
   ms: 'a number',
 }
 
-/** In milliseconds. @throws {ClusterError} unless it is a whole number of them, 0 or more. */
+/** Converts a duration to ms. @throws {ClusterError} if the result is negative or not a whole number */
 export function millisecondsOf(duration: Duration | number): number {
   if (typeof duration !== 'number') checkFields(duration, 'a length of time', fields)
   const total = typeof duration === 'number' ? duration : sumOf(duration)

@@ -1,21 +1,21 @@
 /**
- * Records as a test expects them, compared with those that lie in a topic. What is not named is not compared.
+ * Compares the records that a test expects with those in a topic. Only the given fields are compared.
  *
- * Text is compared with the bytes as UTF-8, bytes with bytes, null with null; what test frameworks call an asymmetric
- * matcher (`expect.stringMatching(…)`) is asked about the text; any other object is compared with what the text is as JSON.
+ * A string is compared with the bytes as UTF-8, bytes with bytes, and null with null. An asymmetric matcher, such as
+ * `expect.stringMatching(…)`, receives the text. Any other object is compared with the text parsed as JSON.
  */
 
 import type { ConsumedRecord } from '../client/fetched-records.ts'
 import { checkFields, type FieldKinds } from './checked-fields.ts'
 
-/** Text, bytes, null, an asymmetric matcher of a test framework, or what the text is as JSON. */
+/** Text, bytes, null, an asymmetric matcher of a test framework, or an object that is compared as JSON. */
 export type ExpectedContent = string | Uint8Array | null | object
 
-/** What is not named is not compared. */
+/** Only the given fields are compared. */
 export interface ExpectedRecord {
   readonly key?: ExpectedContent
   readonly value?: ExpectedContent
-  /** Exactly these, in any order. */
+  /** The record must have exactly these headers, in any order. */
   readonly headers?: Readonly<Record<string, ExpectedContent>>
   readonly partition?: number
   readonly offset?: number
@@ -32,12 +32,12 @@ const fields: FieldKinds<ExpectedRecord> = {
   timestampMs: 'anything',
 }
 
-/** A name that records do not have would never be as expected. @throws {ClusterError} */
+/** Refuses unknown fields, which could never match. @throws {ClusterError} */
 export function checkExpected(expected: readonly ExpectedRecord[]): void {
   for (const record of expected) checkFields(record, 'an expected record', fields)
 }
 
-/** What test frameworks have for a part of a value: `expect.any(Number)`. */
+/** A test framework's placeholder for part of a value: `expect.any(Number)`. */
 interface AsymmetricMatcher {
   asymmetricMatch(actual: unknown): boolean
 }
@@ -54,7 +54,7 @@ export function isExpected(record: ConsumedRecord, expected: ExpectedRecord, equ
   return equals(shownAs(record, expected), wanted(expected))
 }
 
-/** The record, reduced to what is expected of it and in the same words, so that a difference can be shown. */
+/** Reduces a record to the expected fields, in the same form, so that a diff can be shown. */
 export function shownAs(record: ConsumedRecord, expected: ExpectedRecord | undefined): object {
   const { key, value, headers, partition, offset, timestampMs } = record
   if (expected === undefined) return { key: textOf(key), value: textOf(value) }
@@ -68,7 +68,7 @@ export function shownAs(record: ConsumedRecord, expected: ExpectedRecord | undef
   }
 }
 
-/** What is expected, without what is named and undefined. */
+/** The expected record without its undefined fields. */
 export function wanted(expected: ExpectedRecord): object {
   return Object.fromEntries(Object.entries(expected).filter(([, value]) => value !== undefined))
 }
@@ -91,7 +91,7 @@ function textOf(bytes: Uint8Array | null): string | null {
   return bytes === null ? null : new TextDecoder().decode(bytes)
 }
 
-/** What the text is as JSON; the text itself where it is none. */
+/** Parses the text as JSON. Returns the text itself if it is not JSON. */
 function parsed(text: string | null): unknown {
   try {
     return JSON.parse(text ?? 'null')

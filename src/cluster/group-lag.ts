@@ -1,11 +1,11 @@
-/** Which records of a topic a consumer group has not committed yet: while there are any, its application is not done with them. */
+/** Finds the records of a topic that a consumer group has not committed yet. */
 
 import type { Client } from '../client/client.ts'
 import { readTopic } from './read-topic.ts'
 
 /**
- * Says so in words, or gives undefined where the group has committed everything that lies in the topic now.
- * @throws {ClusterError} where the topic cannot be read.
+ * Describes the lag. Returns undefined if the group has committed every record that is in the topic now. @throws
+ * {ClusterError} if the topic cannot be read
  */
 export async function groupLag(client: Client, group: string, topic: string): Promise<string | undefined> {
   const lastOffsets = new Map<number, number>()

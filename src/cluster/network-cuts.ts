@@ -1,9 +1,9 @@
 /**
- * The network between the brokers of a cluster in this process, which can be cut between two groups of them. Clients have
- * connections of their own and reach every broker all the time.
+ * The network between the brokers of an in-process cluster. It can be cut between two groups of brokers. Clients have
+ * their own connections, and always reach every broker.
  *
- * A connection belongs to the link of the two brokers, whichever of them made it: the one that did holds back both
- * directions (`cuttable-connection.ts`).
+ * A connection belongs to the link between two brokers, whichever of them opened it. The side that opened it holds back
+ * both directions (`cuttable-connection.ts`).
  */
 
 import type { Address, Network } from '../world/network.ts'
@@ -11,7 +11,7 @@ import type { World } from '../world/world.ts'
 import { ClusterError } from './cluster-error.ts'
 import { CuttableConnection } from './cuttable-connection.ts'
 
-/** Ids of brokers; one may stand alone. */
+/** One broker id, or a list of them. */
 export type BrokerGroup = number | readonly number[]
 
 interface Link {
@@ -23,17 +23,17 @@ interface Link {
 export class NetworkCuts {
   readonly #ids: readonly number[]
   readonly #brokerAt: (address: Address) => number | undefined
-  /** Pairs that cannot reach each other, each in both orders. */
+  /** The pairs of brokers that cannot reach each other. Each pair is stored in both orders. */
   readonly #cuts = new Set<string>()
   readonly #links = new Set<Link>()
 
-  /** `brokerAt` says which broker listens at an address, for clients or as a controller. */
+  /** `brokerAt` returns the broker whose client or controller listener has an address. */
   constructor(ids: readonly number[], brokerAt: (address: Address) => number | undefined) {
     this.#ids = ids
     this.#brokerAt = brokerAt
   }
 
-  /** The network of a broker's new life; with the one before it its connections have ended. */
+  /** The network for a new incarnation of a broker. The connections of the previous one ended with it. */
   networkOf(from: number, { network, clock }: Pick<World, 'network' | 'clock'>): Network {
     for (const link of this.#links) if (link.from === from) this.#links.delete(link)
     return {
@@ -52,7 +52,7 @@ export class NetworkCuts {
     }
   }
 
-  /** Cuts every link between the groups, besides those that are cut already. @throws {ClusterError} */
+  /** Cuts every link between the groups, in addition to earlier cuts. @throws {ClusterError} */
   cut(one: BrokerGroup, other: BrokerGroup): void {
     const [a, b] = [this.#group(one), this.#group(other)]
     const both = a.filter((id) => b.includes(id))
@@ -65,7 +65,7 @@ export class NetworkCuts {
     for (const { from, to, connection } of this.#links) if (this.#cuts.has(`${from}-${to}`)) connection.cut()
   }
 
-  /** Every broker reaches every other again. */
+  /** Restores every link. */
   heal(): void {
     this.#cuts.clear()
     for (const { connection } of [...this.#links]) connection.heal()

@@ -1,11 +1,11 @@
-/** Which record is which expected one: by place where the order counts, else by the best pairing there is. */
+/** Pairs actual records with expected ones: by position if the order matters, and otherwise by a maximum matching. */
 
 import type { ConsumedRecord } from '../client/fetched-records.ts'
 import { type Equals, type ExpectedRecord, isExpected } from './expected-record.ts'
 
 /**
- * For each expected record the index of its own, or undefined. In any order, as many as possible find theirs: by
- * augmenting paths, for a record may be as several expectations say, and one must not take it from another.
+ * Returns the index of the matching record for each expected one, or undefined. If the order does not matter, it uses
+ * augmenting paths, because one record may satisfy several expectations and a greedy choice could miss a solution.
  */
 export function pairUp(
   records: readonly ConsumedRecord[],

@@ -1,4 +1,4 @@
-/** What several brokers must agree on before the first of them starts: the cluster's id, and where the controllers are. */
+/** Chooses what the brokers must agree on before the first one starts: the cluster id and the controllers' addresses. */
 
 import { readMetaProperties } from '../broker/log/meta-properties.ts'
 import { newUuid } from '../broker/log/uuids.ts'
@@ -13,9 +13,9 @@ export interface QuorumOptions {
   readonly host: string
   /** Nodes have the ids 1 to `count`. */
   readonly count: number
-  /** Where they lie, if on disk; the id of the cluster that an earlier start left there is taken over. */
+  /** The nodes' data directories, if they are on disk. A cluster id from an earlier start is reused. */
   readonly directories?: readonly string[]
-  /** One for each controller. Default: free ones. */
+  /** One port for each controller. Default: free ports. */
   readonly ports?: readonly number[]
 }
 
@@ -25,11 +25,11 @@ export interface QuorumToBe {
   readonly settingsOf: (id: number) => Readonly<Record<string, string>>
   /** Where the controller of the node with this id listens. */
   readonly controllerOf: (id: number) => Address
-  /** The node whose controller listens at a port; undefined where none does. */
+  /** The node whose controller listens on a port. Returns undefined if there is none. */
   readonly controllerAt: (port: number) => number | undefined
 }
 
-/** @throws {DirectoryError | DiskError} where a directory cannot be read. */
+/** @throws {DirectoryError | DiskError} if a directory cannot be read */
 export async function prepareQuorum({ host, count, directories = [], ports }: QuorumOptions): Promise<QuorumToBe> {
   const controllerPorts = ports ?? (await freePorts(host, count))
   const voters = controllerPorts.map((port, index) => `${index + 1}@${endpointOf({ host, port })}`).join(',')
@@ -42,7 +42,7 @@ export async function prepareQuorum({ host, count, directories = [], ports }: Qu
   return { clusterId: await clusterIdIn(directories), settingsOf, controllerOf, controllerAt }
 }
 
-/** The id that the first formatted directory names; a new one where none is formatted. */
+/** Returns the cluster id of the first formatted directory, or a new id if none is formatted. */
 async function clusterIdIn(directories: readonly string[]): Promise<string> {
   for (const directory of directories) {
     const found = await within(directory, readMetaProperties)
@@ -52,8 +52,9 @@ async function clusterIdIn(directories: readonly string[]): Promise<string> {
 }
 
 /**
- * So many ports that nobody listens at: those from `first` on, or any where that is 0. All are held at one time, so that they
- * differ, and let go of before they are used: nodes must know one another's beforehand. @throws {ClusterError}
+ * Returns `count` free ports: consecutive ones from `first`, or any if `first` is 0. All are bound at once so that they
+ * differ. They are released before use, because the nodes must know one another's ports before they start. @throws
+ * {ClusterError}
  */
 export function freePorts(host: string, count: number, first = 0): Promise<readonly number[]> {
   return within('memory', async ({ network, promises }) => {
@@ -75,7 +76,7 @@ export function freePorts(host: string, count: number, first = 0): Promise<reado
   })
 }
 
-/** Does something with a world that ends afterwards, its listeners too. */
+/** Calls `act` with a temporary world, and then closes the world and its listeners. */
 export async function within<T>(directory: string, act: (world: RealWorld) => Promise<T>): Promise<T> {
   const world = createRealWorld({ directory, onHalt: () => undefined })
   try {

@@ -1,4 +1,4 @@
-/** Records as tests write them, with text for bytes, and their way into a topic. */
+/** Writes a test's records to a topic. */
 
 import type { Client } from '../client/client.ts'
 import { checkFields, type FieldKinds } from './checked-fields.ts'
@@ -14,7 +14,7 @@ export interface NewRecord {
   /** Default null, a tombstone. */
   readonly value?: Content
   readonly headers?: Readonly<Record<string, Content>>
-  /** Default: by the key, as Kafka's own clients choose. */
+  /** Default: chosen by the key, as Kafka's own clients do. */
   readonly partition?: number
   /** Milliseconds since the Unix epoch. Default: the cluster's time. */
   readonly timestampMs?: number
@@ -29,7 +29,7 @@ const fields: FieldKinds<NewRecord> = {
   timestampMs: 'a number',
 }
 
-/** Resolves when all are acknowledged; those of one partition lie in their order. @throws {ClusterError} */
+/** Resolves when all records are acknowledged. The records of one partition keep their order. @throws {ClusterError} */
 export async function produceRecords(client: Client, topic: string, records: readonly NewRecord[]): Promise<void> {
   for (const record of records) {
     checkFields(record, 'a record', fields)

@@ -1,14 +1,14 @@
-/** Reads everything that lies in a topic, from the first record that is kept to the last one that can be read now. */
+/** Reads a whole topic, from the log start offset to the last record that can be read now. */
 
 import type { Client } from '../client/client.ts'
 import type { ConsumedRecord } from '../client/fetched-records.ts'
 import type { Outcome } from '../client/outcomes.ts'
 import { ClusterError } from './cluster-error.ts'
 
-/** How long one poll waits, in ms: short, for the end of a log is found by its offset. */
+/** How long one poll waits, in ms. It can be short, because the end of the log is recognized by its offset. */
 const POLL_MS = 20
 
-/** The records in the order of partitions and offsets. @throws {ClusterError} where the topic cannot be read. */
+/** Returns the records ordered by partition and offset. @throws {ClusterError} if the topic cannot be read */
 export async function readTopic(client: Client, topic: string): Promise<ConsumedRecord[]> {
   const doing = `the topic ${topic} could not be read`
   const [described] = succeeded(await client.describeTopics([topic]), doing)
@@ -32,7 +32,7 @@ export async function readTopic(client: Client, topic: string): Promise<Consumed
   }
 }
 
-/** The value of a call that succeeded. @throws {ClusterError} with what the call says, where it did not. */
+/** Returns the value of a successful call. @throws {ClusterError} with the call's message if it failed */
 function succeeded<T>(outcome: Outcome<T>, doing: string): T {
   if (outcome.kind === 'ok') return outcome.value
   throw new ClusterError(`${doing}: ${outcome.message}`)

@@ -1,10 +1,9 @@
 /**
- * Answers that a test has scripted: the next so many requests that fit are answered with an error, late, or by the end
- * of their connection.
+ * Responses that a test has scripted: the next matching requests get an error, a delay, or a closed connection.
  *
- * Scripts are tried in the order in which they were written; a request is answered by the first that fits and is not used
- * up. An error takes the place of the whole answer, in every place that the answer's version has for one
- * (`protocol/error-answer.ts`). What the cluster asks of itself, to read a topic say, meets no script.
+ * A request uses the oldest script that matches and is not used up. An error replaces the whole response, and is set in
+ * every error field of that version (`protocol/error-answer.ts`). Scripts ignore the cluster's own requests, such as
+ * those that read a topic.
  */
 
 import type { InterceptedRequest, Interception } from '../broker/handlers/interceptor.ts'
@@ -19,44 +18,44 @@ import { checkFields, type FieldKinds } from './checked-fields.ts'
 import { isFromBroker, OWN_CLIENT_ID } from './client-requests.ts'
 import { ClusterError } from './cluster-error.ts'
 
-/** Kafka's name of an API: `Produce`, `Fetch`, `Metadata`, … Only those can be scripted that brokers serve to clients. */
+/** Kafka's name of an API: `Produce`, `Fetch`, `Metadata`, … Only APIs that brokers serve to clients can be scripted. */
 export type ApiName = Capitalize<keyof typeof apis & string>
 
-/** What is to become of requests, and of which. One of `error`, `closeConnection` and `delayMs` at least. */
+/** Which requests are affected, and how. It needs at least one of `error`, `closeConnection` and `delayMs`. */
 export interface ScriptedAnswer {
-  /** Kafka's name of the error that is answered: `NOT_LEADER_OR_FOLLOWER`, … */
+  /** Kafka's name of the error in the response: `NOT_LEADER_OR_FOLLOWER`, … */
   readonly error?: Exclude<ErrorName, 'NONE'>
-  /** The connection is ended in the place of an answer. */
+  /** Closes the connection instead of responding. */
   readonly closeConnection?: boolean
-  /** How long the answer is held back, in ms of real time; what comes behind it on its connection waits too. */
+  /** How long the response is delayed, in ms of real time. Later responses on its connection wait too. */
   readonly delayMs?: number
   /**
-   * Whether the broker carries the request out all the same: with an error or an ended connection, that is the case in
-   * which a client cannot know what became of it. Default: only where the answer is merely late.
+   * Whether the broker executes the request anyway. With an error or a closed connection, the client then cannot know
+   * the outcome. Default: true only if the response is merely delayed.
    */
   readonly carriedOut?: boolean
   /** Only requests with this client id. The fetches of followers are affected only if it names their broker: `node-2`. */
   readonly clientId?: string
-  /** Only requests that name this topic; all of such a request is answered so. */
+  /** Only requests that name this topic. The other topics of such a request are affected too. */
   readonly topic?: string
-  /** How many requests. Default 1; `Infinity` is every one. */
+  /** How many requests are affected. Default 1; `Infinity` means all. */
   readonly times?: number
 }
 
-/** A script in use. */
+/** An active script. */
 export interface Script {
-  /** How many requests it has answered. */
+  /** How many requests it has affected. */
   readonly answered: number
-  /** How many more it will. */
+  /** How many more requests it will affect. */
   readonly remaining: number
-  /** It answers no more. */
+  /** Ends the script. */
   cancel(): void
 }
 
-/** What an answer to Metadata says of the cluster besides its topics. */
+/** The parts of a Metadata response that describe the cluster instead of its topics. */
 export type ClusterFacts = Pick<MetadataResponseInput, 'brokers' | 'clusterId' | 'controllerId'>
 
-/** The longest delay, in ms: a timer's bound. */
+/** The longest delay that a timer allows, in ms. */
 const DELAY_MS_MAX = 2 ** 31 - 1
 
 class WrittenScript implements Script {
@@ -88,12 +87,12 @@ export class ScriptedAnswers {
   readonly #facts: (listener: string) => ClusterFacts
   #scripts: WrittenScript[] = []
 
-  /** `facts` are those that clients of a listener are told. */
+  /** `facts` returns the metadata for the clients of a listener. */
   constructor(facts: (listener: string) => ClusterFacts) {
     this.#facts = facts
   }
 
-  /** @throws {ClusterError} where the script says nothing, or nothing that there is. */
+  /** @throws {ClusterError} if the script is empty or invalid */
   add(api: ApiName, answer: ScriptedAnswer): Script {
     checkScript(api, answer)
     const script = new WrittenScript(api, answer)
@@ -101,7 +100,7 @@ export class ScriptedAnswers {
     return script
   }
 
-  /** What a broker asks before it carries a request out. */
+  /** A broker calls this before it executes a request. */
   intercept(request: InterceptedRequest): Interception | undefined {
     if (request.context.clientId === OWN_CLIENT_ID) return undefined
     const script = this.#scripts.find((each) => each.fits(request))
@@ -118,10 +117,10 @@ export class ScriptedAnswers {
   }
 
   #answerWith(error: ErrorName, { api, context, body }: InterceptedRequest): Encodable<Message> | 'close' {
-    // Who asked for no answer is told of an error by the end of the connection.
+    // A request with acks=0 has no response, so Kafka reports an error by closing the connection.
     if (api.key === apis.produce.key && (body as ProduceRequest).acks === 0) return 'close'
     const answer = errorAnswer(api, context.apiVersion, body, errorCode[error], 'scripted by a test')
-    // A client that is told of no brokers has nobody left to ask.
+    // Without the list of brokers, the client would have nowhere to retry.
     return api.key === apis.metadata.key ? { ...answer, ...this.#facts(context.listener) } : answer
   }
 }
@@ -136,7 +135,10 @@ const fields: FieldKinds<ScriptedAnswer> = {
   times: 'a number',
 }
 
-/** Not every test is compiled. @throws {ClusterError} where the script says nothing, or nothing that there is. */
+/**
+ * Validates a script at run time, because tests in JavaScript have no types. @throws {ClusterError} if it is empty or
+ * invalid
+ */
 export function checkScript(api: string, answer: ScriptedAnswer): void {
   checkFields(answer, 'a scripted answer', fields)
   const { error, closeConnection, delayMs, times = 1, carriedOut } = answer

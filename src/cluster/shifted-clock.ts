@@ -1,19 +1,19 @@
 /**
- * The clocks of a cluster whose time can be moved: the machine's own, with the wall clock so far ahead.
+ * The clock of a cluster whose time can be moved: the machine's clock, with an offset added to wall time.
  *
- * Only wall time is moved: timestamps, retention, the expiry of producer ids. Durations (sessions, long polls, idle
- * connections, timeouts) go by monotonic time, which nobody moves: the clients' clocks stand still meanwhile, and every
- * client that is alive would be thrown out for having been silent.
+ * Only wall time moves, which affects timestamps, retention and expiry. Sessions, long polls, idle connections and
+ * timeouts use monotonic time. That is not moved, because the clients' clocks would not move with it, and every live
+ * client would be removed for being silent.
  */
 
 import type { Clock, Timer } from '../world/clock.ts'
 
-/** How far ahead the wall clocks of a cluster are, in ms; one for all of its brokers. */
+/** How far the wall clock of a cluster is ahead, in ms. All of its brokers share this object. */
 export interface WallShift {
   aheadMs: number
 }
 
-/** See the head of this file. */
+/** A clock whose wall time is ahead by a shared offset. */
 export class ShiftedClock implements Clock {
   readonly #clock: Clock
   readonly #shift: WallShift

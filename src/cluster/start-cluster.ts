@@ -1,9 +1,8 @@
 /**
- * Starts a cluster in this process: brokers on real sockets of this machine, with their data in memory or in a directory.
- * Start here.
+ * Starts a cluster in this process: brokers on real sockets, with their data in memory or in a directory. Start here.
  *
- * One broker is its own controller. Several are each broker and controller of one quorum. The broker is the one that `samsa
- * up` runs, with Kafka's defaults; those of several are in `cluster-defaults.ts`.
+ * Every node is both a broker and a controller. The broker is the one that `samsa up` runs. It has Kafka's defaults,
+ * except for those in `cluster-defaults.ts`.
  */
 
 import { isEveryAddress } from '../broker/config/node-listeners.ts'
@@ -26,27 +25,28 @@ import { prepareQuorum } from './prepare-quorum.ts'
 import { type ClusterFacts, ScriptedAnswers } from './scripted-answers.ts'
 import { type TwoListeners, twoListeners } from './two-listeners.ts'
 
-/** What `startCluster` takes; every default is written here. */
+/** The options of `startCluster`. */
 export interface ClusterOptions {
-  /** How many, 1 to 9. Default 1. */
+  /** The number of brokers, from 1 to 9. Default 1. */
   readonly brokers?: number
   /**
-   * Where the data lies, made if absent; what an earlier cluster of as many brokers left there is found again, and one of
-   * another number is refused. Several brokers have a folder each in it, `broker-1` and so on. Default: in memory.
+   * The data directory, which is created if it is missing. The data of an earlier cluster is reused if it had the same
+   * number of brokers, and refused otherwise. Several brokers get a folder each: `broker-1` and so on. Default: in
+   * memory.
    */
   readonly directory?: string
-  /** Topics to be there when it has started; those that exist are left as they are. Default: none. */
+  /** Topics to create at the start. Existing topics are not changed. Default: none. */
   readonly topics?: TopicsToCreate
   /** Broker settings by Kafka's names, the same for every broker: `{ 'num.partitions': '3' }`. Default: none set. */
   readonly settings?: Readonly<Record<string, string>>
-  /** The address to listen at. Default: `127.0.0.1`. */
+  /** The address to listen on. Default: `127.0.0.1`. */
   readonly host?: string
-  /** The port of a single broker. Default 0: a free one. */
+  /** The port of a single broker. Default 0, which takes a free port. */
   readonly port?: number
   /**
-   * `HOST` or `HOST:PORT` by which clients elsewhere reach this machine, such as `host.docker.internal` from a container. Each
-   * broker listens at a second port then, at every address of this machine: at PORT and those that follow, or at free ones.
-   * `cluster.advertisedBootstrap` has them. Default: clients run on this machine.
+   * `HOST` or `HOST:PORT` by which remote clients reach this machine, such as `host.docker.internal` from a container.
+   * Each broker then listens on a second port, on all interfaces: PORT and the following ports, or free ones.
+   * `cluster.advertisedBootstrap` lists them. Default: clients run on this machine.
    */
   readonly advertise?: string
   /**
@@ -54,7 +54,7 @@ export interface ClusterOptions {
    * until their fetch has returned, which takes 5 s with kafkajs. Default: as long as the consumer asks.
    */
   readonly fetchWaitMsMax?: number
-  /** Where the brokers' log lines go, with the broker's id. Default: nowhere. */
+  /** Receives the brokers' log lines, with the broker's id. Default: they are dropped. */
   readonly onLogLine?: (level: LogLevel, message: string, broker: number) => void
 }
 
@@ -72,15 +72,15 @@ const fields: FieldKinds<ClusterOptions> = {
 }
 
 /**
- * Starts a cluster; it resolves when clients are served and the topics are there. Declare it with `await using`, or
- * `close` it. @throws {ClusterError} with what to do about it.
+ * Starts a cluster, and resolves when it serves clients and the topics exist. Declare it with `await using`, or `close`
+ * it. @throws {ClusterError} with advice
  */
 export async function startCluster(options: ClusterOptions = {}): Promise<Cluster> {
   checkOptions(options)
   const { brokers: count = 1, directory, topics = [], host = '127.0.0.1', port = 0 } = options
   const outside = outsideOf(options)
   const directories = directoriesOf(directory, count)
-  // Nobody else needs the controllers.
+  // Only the brokers need to reach the controllers.
   const inside = isEveryAddress(host) ? '127.0.0.1' : host
   const quorum = count === 1 ? undefined : await prepareQuorum({ host: inside, count, directories })
   const shift = { aheadMs: 0 }
@@ -161,7 +161,7 @@ function interceptor(scripts: ScriptedAnswers, requests: ClientRequests, fetchWa
   }
 }
 
-/** Where clients elsewhere are told to connect, as far as there are any. @throws {ClusterError} */
+/** The address that is advertised to remote clients, if there is one. @throws {ClusterError} */
 function outsideOf({ advertise, settings = {} }: ClusterOptions): Address | undefined {
   if (advertise === undefined) return undefined
   const address = hostOrEndpoint(advertise)
@@ -173,13 +173,13 @@ function outsideOf({ advertise, settings = {} }: ClusterOptions): Address | unde
   return address
 }
 
-/** The listener of the broker with this index; each has the next port, unless they take free ones. */
+/** The outside listener of the broker with this index. The brokers take consecutive ports, or free ones. */
 function portsFrom({ host, port: first }: Address, index: number): TwoListeners['outside'] {
   const port = first === 0 ? 0 : first + index
   return { listen: { host: '', port }, advertised: { host, port } }
 }
 
-/** Nothing for a cluster in memory. */
+/** Returns no directories for a cluster in memory. */
 function directoriesOf(directory: string | undefined, count: number): readonly string[] {
   if (directory === undefined) return []
   return count === 1 ? [directory] : clusterDirectories(directory, count)

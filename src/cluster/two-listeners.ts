@@ -1,27 +1,27 @@
 /**
- * The settings of a broker that is reached in two ways: by programs on this machine and by other brokers at one address, by
- * clients elsewhere (in containers, on other machines) at another. Each client is told the address that belongs to its way.
+ * The settings of a broker with two listeners: one for local programs and other brokers, and one for clients in
+ * containers or on other machines. Each client receives the advertised address of the listener that it used.
  */
 
 import type { Address } from '../world/network.ts'
 import { endpointOf } from './endpoint.ts'
 
 export interface TwoListeners {
-  /** For this machine. */
+  /** The listener for this machine. */
   readonly inside: Address
-  /** For clients elsewhere, and what they are told; port 0 stands for the port that is taken. */
+  /** The listener for remote clients, and its advertised address. Port 0 stands for the port that is bound. */
   readonly outside: { readonly listen: Address; readonly advertised: Address }
-  /** Where the node's controller listens. Default: nowhere, which suits a node that is alone. */
+  /** Where the node's controller listens. Default: nowhere, which is enough for a single node. */
   readonly controller?: Address | undefined
 }
 
-/** Brokers reach one another by it: it is Kafka's default for them. */
+/** Brokers reach one another through this listener, as by default in Kafka. */
 const INSIDE = 'PLAINTEXT'
 const CONTROLLER = 'CONTROLLER'
-/** The name of the listener for clients elsewhere. */
+/** The name of the listener for remote clients. */
 export const OUTSIDE = 'OUTSIDE'
 
-/** As `listeners` and the settings that go with it, by Kafka's names. */
+/** Returns `listeners` and the related settings, by Kafka's names. */
 export function twoListeners({ inside, outside, controller }: TwoListeners): Readonly<Record<string, string>> {
   const at = (name: string, address: Address): string => `${name}://${endpointOf(address)}`
   const controllers = controller === undefined ? [] : [at(CONTROLLER, controller)]
@@ -32,7 +32,7 @@ export function twoListeners({ inside, outside, controller }: TwoListeners): Rea
   }
 }
 
-/** `listeners` with the ports that were taken in the place of free ones, so that the next life listens at the same. */
+/** Replaces port 0 in `listeners` with the ports that were bound, so that a restart uses the same ones. */
 export function withTakenPorts(listeners: string, taken: ReadonlyMap<string, number>): string {
   return listeners
     .split(',')

@@ -1,8 +1,8 @@
 /**
- * Plans of the simulation as an arbitrary. A plan that breaks something shrinks by leaving out faults, operations and settings, and prints as one
- * line: the command that replays it.
+ * An arbitrary of simulation plans. A failing plan shrinks by dropping faults, operations and settings, and prints as
+ * the one-line command that replays it.
  *
- * Seeds are not shrunk, since a smaller seed is not a smaller plan. Running a plan is `simulate`.
+ * Seeds are not shrunk, because a smaller seed is not a smaller plan. `simulate` runs a plan.
  */
 
 import fc from 'fast-check'
@@ -17,15 +17,18 @@ import type { Plan, PlanProfile } from '../sim/plan/plan.ts'
 import { BROKERS_MAX, CONTROLLERS_MAX } from '../sim/plan/topology-draw.ts'
 import { families } from '../sim/shrink/families.ts'
 
-/** Which plans are drawn. */
+/** Which plans are generated. */
 export interface PlanOptions {
-  /** How many brokers, 0 to 5. Default: drawn; three plans of four are clusters, one is a broker alone. */
+  /**
+   * The number of brokers, from 0 to 5. Default: random; three of four plans are clusters, and the others have a single
+   * broker.
+   */
   readonly brokers?: number
-  /** How many controllers, 1 to 5. Default: drawn. */
+  /** The number of controllers, from 1 to 5. Default: random. */
   readonly controllers?: number
-  /** A bug that the broker is composed with, as `samsa mutants --list` names it. Default: none. */
+  /** The name of a bug to put back into the broker, from `samsa mutants`. Default: none. */
   readonly mutant?: string
-  /** What faults may do. Default: `default`, nothing that the durability contract does not cover. */
+  /** What faults may do. Default: `default`, which stays within the durability contract. */
   readonly profile?: PlanProfile
 }
 
@@ -36,7 +39,7 @@ const fields: FieldKinds<PlanOptions> = {
   profile: 'text',
 }
 
-/** @throws {ClusterError} on options that there are not */
+/** @throws {ClusterError} on invalid options */
 export function plans(options: PlanOptions = {}): fc.Arbitrary<Plan> {
   checkFields(options, 'what plans takes', fields)
   const { brokers, controllers, mutant, profile = 'default' } = options
@@ -58,7 +61,7 @@ export function plans(options: PlanOptions = {}): fc.Arbitrary<Plan> {
   )
 }
 
-/** The command that replays a plan, in one line that bash takes as it is. */
+/** The command that replays a plan, as one line for bash. */
 export function replayCommand(plan: Plan): string {
   return `npx samsa replay <(echo '${JSON.stringify(plan).replaceAll("'", '\\u0027')}')`
 }
@@ -68,7 +71,7 @@ function checkCount(name: string, count: number | undefined, min: number, max: n
   throw new ClusterError(`${name} of what plans takes is a whole number from ${min} to ${max}, not ${count}`)
 }
 
-/** Everything that can be tried on a plan, as often as it still fails. */
+/** One way to shrink a plan. It yields the candidates. */
 type Attempt = (plan: Plan) => Iterable<Plan>
 
 const attempts: readonly Attempt[] = [
@@ -109,7 +112,7 @@ class Plans extends fc.Arbitrary<Plan> {
   }
 }
 
-/** Begins with the attempt that worked last, and ends when each has been in vain. */
+/** Starts with the attempt that succeeded last, and tries each one once. */
 function* smaller(plan: Plan, from: number): IterableIterator<fc.Value<Plan>> {
   for (let turn = 0; turn < attempts.length; turn++) {
     const index = (from + turn) % attempts.length

@@ -1,6 +1,6 @@
 /**
- * `import 'samsa/jest'`, or `require`: matchers for clusters and for simulated runs, and their types as `@types/jest` has them. Import it in
- * the test file, or name it in jest's `setupFilesAfterEnv`.
+ * `import 'samsa/jest'` or `require('samsa/jest')` adds the matchers for clusters and simulated runs, with their types
+ * for `@types/jest`. Import it in the test file, or list it in jest's `setupFilesAfterEnv`.
  */
 
 import { createRequire } from 'node:module'
@@ -10,7 +10,7 @@ export type { ExpectedContent, ExpectedRecord } from '../cluster/expected-record
 export type { SamsaMatchers } from '../matchers/matchers.ts'
 
 declare global {
-  // biome-ignore lint/style/noNamespace: it is where `@types/jest` has them.
+  // biome-ignore lint/style/noNamespace: `@types/jest` declares the matchers in this namespace.
   namespace jest {
     // biome-ignore lint/complexity/noBannedTypes: an interface is merged only with the same type parameters.
     interface Matchers<R, T = {}> extends SamsaMatchers<R> {}
@@ -27,7 +27,7 @@ interface Expect {
   extend(matchers: Readonly<Record<string, Matcher>>): void
 }
 
-/** Jest shows only what the message says: the difference is added to it. */
+/** Jest shows only the message, so the diff is appended to it. */
 function withDifference(matcher: Matcher): Matcher {
   return function (this: MatcherState, ...args) {
     const verdict = matcher.apply(this, args)
@@ -40,7 +40,7 @@ function shown({ utils }: MatcherState, { pass, message, actual, expected }: Ver
   return { pass, message: () => message() + difference() }
 }
 
-/** Where jest does not put `expect` into each file, it is in a module. */
+/** With `injectGlobals: false`, `expect` must be imported. */
 function expectOfJest(): Expect {
   const { expect } = globalThis as { readonly expect?: Expect }
   return expect ?? (createRequire(import.meta.url)('@jest/globals') as { readonly expect: Expect }).expect

@@ -1,8 +1,8 @@
 /**
- * The matchers: what a cluster holds, who leads, whether a simulated run kept its promises.
+ * The matchers: for the topics, records, leaders and offsets of a cluster, and for the result of a simulated run.
  *
- * Those of a cluster ask it over the wire, so they are awaited. Each looks once, or with `withinMs` again and again until it
- * holds; with `.not`, until it does not.
+ * Those for a cluster send requests, so they must be awaited. Each checks once. With `withinMs` it polls until the
+ * assertion passes, with or without `.not`.
  */
 
 import { checkFields, type FieldKinds } from '../cluster/checked-fields.ts'
@@ -15,23 +15,24 @@ import type { RunResult } from '../sim/run/verdict.ts'
 
 /** How long a matcher waits. */
 export interface Patience {
-  /** In ms of real time. Default 0: it looks once. */
+  /** In ms of real time. Default 0, which checks once. */
   readonly withinMs?: number
 }
 
 /** What `expect` gets from `import 'samsa/vitest'` and `import 'samsa/jest'`. */
 export interface SamsaMatchers<Result = unknown> {
-  /** The cluster has this topic, with so many partitions if a number is given. To be awaited. */
+  /** The cluster has this topic, and this number of partitions if one is given. Must be awaited. */
   toHaveTopic(name: string, options?: Patience & { readonly partitions?: number }): Promise<Result>
   /**
-   * The topic holds these records and no others: in this order where it has one partition, in any order where it has
-   * several, for nothing orders records of different partitions. To be awaited.
+   * The topic has these records and no others. The order matters only if it has one partition, because records of
+   * different partitions have no order. Must be awaited.
    */
   toHaveRecords(topic: string, expected: readonly ExpectedRecord[], options?: Patience): Promise<Result>
-  /** The partition is led by a broker that runs; by this one, if its id is given. To be awaited. */
+  /** The partition has a running leader, which is `broker` if that is given. Must be awaited. */
   toHaveLeader(topic: string, partition: number, options?: Patience & { readonly broker?: number }): Promise<Result>
   /**
-   * The consumer group goes on at these offsets, one for each partition of the topic, `null` for none committed. To be awaited.
+   * The consumer group has committed these offsets, one for each partition of the topic. `null` means none. Must be
+   * awaited.
    */
   toHaveCommitted(
     group: string,
@@ -39,7 +40,7 @@ export interface SamsaMatchers<Result = unknown> {
     offsets: readonly (number | null)[],
     options?: Patience,
   ): Promise<Result>
-  /** A simulated run broke no promise. */
+  /** A simulated run violated no invariant. */
   toHold(): Result
 }
 
@@ -50,7 +51,7 @@ export interface Verdict {
   readonly expected?: unknown
 }
 
-/** What a test framework tells a matcher. */
+/** The context that a test framework passes to a matcher. */
 interface MatcherState {
   /** Undefined without `.not`, in some versions. */
   readonly isNot: boolean | undefined
@@ -186,7 +187,7 @@ async function poll(
 }
 
 function clusterOf(received: unknown, matcher: string): Cluster {
-  // Not by its class: a test framework may load a module twice.
+  // `instanceof` would fail if a test framework has loaded the module twice.
   const isCluster = typeof received === 'object' && received !== null && 'records' in received && 'topics' in received
   if (isCluster) return received as Cluster
   throw new TypeError(`${matcher}() is about a cluster that startCluster() has started`)

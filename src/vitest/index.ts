@@ -1,6 +1,6 @@
 /**
- * `import 'samsa/vitest'`: matchers for clusters and for simulated runs, and their types. Import it in the test file, or
- * name it in vitest's `setupFiles`.
+ * `import 'samsa/vitest'` adds the matchers for clusters and simulated runs, with their types. Import it in the test
+ * file, or list it in vitest's `setupFiles`.
  */
 
 import { expect } from 'vitest'
