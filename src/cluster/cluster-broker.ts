@@ -112,7 +112,7 @@ export class ClusterBroker {
   async start(): Promise<void> {
     if (this.#isClosed) throw new ClusterError(`broker ${this.id} was closed with its cluster; start another cluster`)
     if (this.#life !== undefined || this.#abandon !== undefined) {
-      throw new ClusterError(`broker ${this.id} runs already; kill it first`)
+      throw new ClusterError(`broker ${this.id} is already running; kill it first`)
     }
     this.#failure = undefined
     const { directory, shift, cuts, clusterId, intercept, onLogLine } = this.#options

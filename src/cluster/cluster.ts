@@ -149,7 +149,8 @@ export class Cluster {
   async topics(): Promise<readonly ClusterTopic[]> {
     this.#assertUsable()
     const images = this.brokers.flatMap(({ image }) => image ?? [])
-    if (images.length === 0) throw new ClusterError('no broker runs that could tell of topics; start one')
+    if (images.length === 0)
+      throw new ClusterError('the topics cannot be listed because no broker is running; start one')
     const newest = images.reduce((a, b) => (b.endOffset > a.endOffset ? b : a))
     return [...newest.topics()]
       .map(({ name, partitions }) => ({

@@ -69,5 +69,5 @@ async function whenServed(client: Client, names: readonly string[], pause: Pause
     } else why = described.message
     await pause(ROUND_MS)
   }
-  throw new ClusterError(`the topics ${names.join(', ')} were created and cannot be used: ${why}`)
+  throw new ClusterError(`the topics ${names.join(', ')} were created but cannot be used: ${why}`)
 }

@@ -26,7 +26,7 @@ export function millisecondsOf(duration: Duration | number): number {
   const total = typeof duration === 'number' ? duration : sumOf(duration)
   if (Number.isSafeInteger(total) && total >= 0) return total
   throw new ClusterError(
-    `${JSON.stringify(duration)} is not a length of time; give whole milliseconds, or such as { days: 7 }, 0 or more`,
+    `${JSON.stringify(duration)} is not a length of time; give a whole number of milliseconds, 0 or more, or an object such as { days: 7 }`,
   )
 }
 

@@ -58,7 +58,7 @@ export class NetworkCuts {
     const both = a.filter((id) => b.includes(id))
     if (both.length > 0) {
       throw new ClusterError(
-        `broker ${both[0]} is in both groups; a partition is between two that have nobody in common`,
+        `broker ${both[0]} is in both groups; the two sides of a network partition must not overlap`,
       )
     }
     for (const from of a) for (const to of b) this.#cuts.add(`${from}-${to}`).add(`${to}-${from}`)
@@ -74,7 +74,7 @@ export class NetworkCuts {
   #group(group: BrokerGroup): readonly number[] {
     const ids = typeof group === 'number' ? [group] : group
     const known = `the brokers are ${this.#ids.join(', ')}`
-    if (!Array.isArray(ids) || ids.length === 0) throw new ClusterError(`a group has one broker at least; ${known}`)
+    if (!Array.isArray(ids) || ids.length === 0) throw new ClusterError(`a group needs at least one broker; ${known}`)
     const stranger = ids.find((id) => !this.#ids.includes(id))
     if (stranger !== undefined) throw new ClusterError(`there is no broker ${stranger}; ${known}`)
     return ids

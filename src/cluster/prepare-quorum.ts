@@ -59,7 +59,7 @@ async function clusterIdIn(directories: readonly string[]): Promise<string> {
 export function freePorts(host: string, count: number, first = 0): Promise<readonly number[]> {
   return within('memory', async ({ network, promises }) => {
     const refuse = (): never => {
-      throw new Error('nobody is told of these ports')
+      throw new Error('these ports are only probed, and accept no connections')
     }
     const ports: number[] = []
     for (let index = 0; index < count; index++) {
@@ -67,7 +67,8 @@ export function freePorts(host: string, count: number, first = 0): Promise<reado
       try {
         ports.push((await promised<Address>(promises, (done) => network.listen(address, refuse, done))).port)
       } catch (error) {
-        const which = first === 0 ? '' : `; ports ${first} to ${first + count - 1} are needed: choose another first one`
+        const which =
+          first === 0 ? '' : `; ports ${first} to ${first + count - 1} are needed: choose another first port`
         const why = error instanceof Error ? error.message : String(error)
         throw new ClusterError(`cannot listen at ${endpointOf(address)}: ${why}${which}`, { cause: error })
       }

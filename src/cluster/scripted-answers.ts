@@ -146,19 +146,18 @@ export function checkScript(api: string, answer: ScriptedAnswer): void {
   const refuse = (why: string): never => {
     throw new ClusterError(`respond('${api}', …): ${why}`)
   }
-  if (!names.includes(api)) refuse(`brokers serve no such API to clients; they serve: ${names.join(', ')}`)
+  if (!names.includes(api)) refuse(`brokers do not serve this API to clients; they serve: ${names.join(', ')}`)
   if (error !== undefined && (!Object.hasOwn(errorCode, error) || (error as ErrorName) === 'NONE')) {
-    refuse(`${error} is no error of Kafka; a name is such as NOT_LEADER_OR_FOLLOWER`)
+    refuse(`${error} is not a Kafka error; use a name such as NOT_LEADER_OR_FOLLOWER`)
   }
-  if (error !== undefined && closeConnection) refuse('an answer is an error or the end of the connection, not both')
+  if (error !== undefined && closeConnection) refuse('give either error or closeConnection, not both')
   if (delayMs !== undefined && !(Number.isSafeInteger(delayMs) && delayMs >= 0 && delayMs <= DELAY_MS_MAX)) {
-    refuse(`delayMs is whole milliseconds from 0 to ${DELAY_MS_MAX}, not ${delayMs}`)
+    refuse(`delayMs must be a whole number from 0 to ${DELAY_MS_MAX}, not ${delayMs}`)
   }
   if (times !== Number.POSITIVE_INFINITY && !(Number.isSafeInteger(times) && times >= 1)) {
-    refuse(`times is a whole number from 1, or Infinity, not ${times}`)
+    refuse(`times must be a whole number of at least 1, or Infinity, not ${times}`)
   }
   const isReplaced = error !== undefined || closeConnection === true
-  if (!isReplaced && delayMs === undefined) refuse('say what is answered: error, closeConnection or delayMs')
-  if (!isReplaced && carriedOut === false)
-    refuse('a request that is not carried out needs an error, or closeConnection')
+  if (!isReplaced && delayMs === undefined) refuse('give at least one of error, closeConnection and delayMs')
+  if (!isReplaced && carriedOut === false) refuse('carriedOut: false needs error or closeConnection')
 }

@@ -145,9 +145,11 @@ function checkOptions(options: ClusterOptions): void {
   if (!Number.isInteger(brokers) || brokers < 1 || brokers > BROKERS_MAX) {
     throw new ClusterError(`a cluster has 1 to ${BROKERS_MAX} brokers, not ${brokers}`)
   }
-  if (port !== 0 && brokers > 1) throw new ClusterError('a port is for a single broker; leave it out')
+  if (port !== 0 && brokers > 1) throw new ClusterError('port can only be set for a single broker; leave it out')
   if (brokers > 1 && settings['listeners'] !== undefined) {
-    throw new ClusterError('listeners are those of a single broker; with several, advertise gives each a second one')
+    throw new ClusterError(
+      'listeners can only be set for a single broker; use advertise to give several brokers a second listener',
+    )
   }
   if (fetchWaitMsMax < 1) throw new ClusterError(`fetchWaitMsMax must be at least 1, not ${fetchWaitMsMax}`)
 }
@@ -169,7 +171,7 @@ function outsideOf({ advertise, settings = {} }: ClusterOptions): Address | unde
     throw new ClusterError(`advertise is HOST or HOST:PORT, such as host.docker.internal, not ${advertise}`)
   }
   const other = ['listeners', 'advertised.listeners'].find((name) => settings[name] !== undefined)
-  if (other !== undefined) throw new ClusterError(`advertise and ${other} say the same; leave one of them out`)
+  if (other !== undefined) throw new ClusterError(`advertise and ${other} cannot be combined; leave one of them out`)
   return address
 }
 

@@ -48,7 +48,7 @@ export function plans(options: PlanOptions = {}): fc.Arbitrary<Plan> {
   const known = mutant === undefined ? undefined : mutantNamed(mutant)
   if (mutant !== undefined && known === undefined) throw new ClusterError(`no mutant is named ${mutant}`)
   if (profile !== 'default' && profile !== 'beyond-the-promise') {
-    throw new ClusterError(`profile of what plans takes is default or beyond-the-promise, not ${profile}`)
+    throw new ClusterError(`the option profile of plans must be default or beyond-the-promise, not ${profile}`)
   }
   const asked = {
     ...(brokers === undefined ? {} : { brokers }),
@@ -68,7 +68,7 @@ export function replayCommand(plan: Plan): string {
 
 function checkCount(name: string, count: number | undefined, min: number, max: number): void {
   if (count === undefined || (Number.isInteger(count) && count >= min && count <= max)) return
-  throw new ClusterError(`${name} of what plans takes is a whole number from ${min} to ${max}, not ${count}`)
+  throw new ClusterError(`the option ${name} of plans must be a whole number from ${min} to ${max}, not ${count}`)
 }
 
 /** One way to shrink a plan. It yields the candidates. */

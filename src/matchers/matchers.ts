@@ -108,8 +108,8 @@ export const samsaMatchers = {
       const leader = found?.partitions.find((each) => each.partition === partition)?.leader ?? -1
       const isUp = cluster.brokers.some(({ id, isRunning }) => id === leader && isRunning)
       const { broker } = options
-      const whom = broker === undefined ? 'a leader that runs' : `broker ${broker} as its leader`
-      const sight = isUp ? `it is broker ${leader}` : leader < 0 ? 'there is none' : `broker ${leader} does not run`
+      const whom = broker === undefined ? 'a running leader' : `broker ${broker} as its leader`
+      const sight = isUp ? `it is broker ${leader}` : leader < 0 ? 'there is none' : `broker ${leader} is not running`
       return {
         pass: isUp && (broker === undefined || broker === leader),
         message: () => `${topic}-${partition} ${wasExpected(this)} ${whom}; ${sight}`,
@@ -145,12 +145,13 @@ export const samsaMatchers = {
 
   toHold(this: MatcherState, received: unknown): Verdict {
     const { violations } = received as RunResult
-    if (!Array.isArray(violations)) throw new TypeError('toHold() is about what simulate() resolves to')
+    if (!Array.isArray(violations)) throw new TypeError('toHold() expects the result of simulate()')
     const [first] = violations as RunResult['violations']
-    const sight = first === undefined ? 'none was broken' : `${first.invariant}: ${first.message}`
+    const sight = first === undefined ? 'none was violated' : `${first.invariant}: ${first.message}`
     return {
       pass: first === undefined,
-      message: () => `the run was expected to ${this.isNot ? 'break a promise' : 'keep every promise'}; ${sight}`,
+      message: () =>
+        `the run was expected to ${this.isNot ? 'violate an invariant' : 'satisfy every invariant'}; ${sight}`,
     }
   },
 }
@@ -190,7 +191,7 @@ function clusterOf(received: unknown, matcher: string): Cluster {
   // `instanceof` would fail if a test framework has loaded the module twice.
   const isCluster = typeof received === 'object' && received !== null && 'records' in received && 'topics' in received
   if (isCluster) return received as Cluster
-  throw new TypeError(`${matcher}() is about a cluster that startCluster() has started`)
+  throw new TypeError(`${matcher}() expects a cluster that startCluster() has started`)
 }
 
 function wasExpected({ isNot }: MatcherState): string {

@@ -59,8 +59,8 @@ describe('a cluster of three whose network is cut', () => {
   test.each([
     [[1], [2, 4], /there is no broker 4; the brokers are 1, 2, 3/],
     [[1, 2], [2, 3], /broker 2 is in both groups/],
-    [[], [2], /a group has one broker at least/],
-    ['1', [2], /a group has one broker at least/],
+    [[], [2], /a group needs at least one broker/],
+    ['1', [2], /a group needs at least one broker/],
   ])('refuses the groups %j and %j', async (one, other, message) => {
     await using cluster = await startCluster({ brokers: 3 })
     expect(() => cluster.partition(one as number[], other)).toThrow(message)

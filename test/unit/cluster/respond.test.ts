@@ -149,12 +149,12 @@ describe('a scripted answer', () => {
   test.each<[string, ScriptedAnswer, RegExp]>([
     ['Produces', { error: 'UNKNOWN_SERVER_ERROR' }, /no such API to clients; they serve: Produce, Fetch/],
     ['Vote', { error: 'UNKNOWN_SERVER_ERROR' }, /no such API to clients/],
-    ['Produce', {}, /say what is answered/],
+    ['Produce', {}, /give at least one of/],
     ['Produce', { error: 'NONE' as 'UNKNOWN_SERVER_ERROR' }, /NONE is no error/],
     ['Produce', { error: 'toString' as 'UNKNOWN_SERVER_ERROR' }, /toString is no error/],
     ['Produce', { error: 'UNKNOWN_SERVER_ERROR', times: 0 }, /whole number from 1/],
-    ['Produce', { delayMs: 0.5 }, /whole milliseconds/],
-    ['Produce', { delayMs: 10, carriedOut: false }, /needs an error/],
+    ['Produce', { delayMs: 0.5 }, /must be a whole number/],
+    ['Produce', { delayMs: 10, carriedOut: false }, /needs error or closeConnection/],
     ['Produce', { error: 'UNKNOWN_SERVER_ERROR', closeConnection: true }, /not both/],
   ])('that makes no sense is refused: %s %j', async (api, answer, message) => {
     await using cluster = await startCluster()

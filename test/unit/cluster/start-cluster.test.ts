@@ -108,7 +108,7 @@ describe('a cluster in this process', () => {
     await leader.start()
     expect(cluster.bootstrap).toEqual(before)
     expect(await texts(cluster, 'orders')).toMatchObject([{ value: 'x' }])
-    await expect(leader.start()).rejects.toThrow('runs already')
+    await expect(leader.start()).rejects.toThrow('is already running')
   })
 
   test('a broker that is killed while it starts says so, and can be started again', async () => {

@@ -206,7 +206,7 @@ test.each([
   [{ check: undefined }, 'assertUnderFaults needs the function check'],
   [{ cluster: { directory: 'data' } }, 'each run has a cluster of its own, in memory; leave out cluster.directory'],
   [{ faults: { kinds: ['lost'] } }, 'no fault is called lost; there are: lost-answer, lost-request, error'],
-  [{ faults: { errors: { Produce: ['OOPS'] } } }, 'OOPS is no error of Kafka'],
+  [{ faults: { errors: { Produce: ['OOPS'] } } }, 'OOPS is not a Kafka error'],
   [{ steps: [{ fault: 'quake' }] }, 'no fault is called quake'],
   [{ steps: [{ fault: 'restart', broker: 1, downMS: 5 }] }, 'the fault restart has no field downMS'],
   [{ steps: [{ fault: 'cut-off', broker: 1 }] }, 'the fault cut-off needs the field forMs'],

@@ -108,7 +108,7 @@ describe('the other matchers', () => {
 
   test('say so where they are asked about something else', async () => {
     expect(await complaint(() => expect({}).toHaveTopic('orders'))).toContain('that startCluster() has started')
-    expect(await complaint(() => expect({}).toHold())).toContain('what simulate() resolves to')
+    expect(await complaint(() => expect({}).toHold())).toContain('the result of simulate()')
   })
 })
 
