@@ -19,14 +19,14 @@ import { clusterDirectories } from './cluster-directories.ts'
 import { ClusterError } from './cluster-error.ts'
 import type { TopicsToCreate } from './create-topics.ts'
 import { hostOrEndpoint } from './endpoint.ts'
-import { withFetchWaitLimit } from './fetch-wait-limit.ts'
 import { NetworkCuts } from './network-cuts.ts'
 import { prepareQuorum } from './prepare-quorum.ts'
 import { type ClusterFacts, ScriptedAnswers } from './scripted-answers.ts'
 import { type TwoListeners, twoListeners } from './two-listeners.ts'
+import { type WaitLimits, withWaitLimits } from './wait-limits.ts'
 
 /** The options of `startCluster`. */
-export interface ClusterOptions {
+export interface ClusterOptions extends WaitLimits {
   /** The number of brokers, from 1 to 9. Default 1. */
   readonly brokers?: number
   /**
@@ -49,11 +49,6 @@ export interface ClusterOptions {
    * `cluster.advertisedBootstrap` lists them. Default: clients run on this machine.
    */
   readonly advertise?: string
-  /**
-   * The longest time that a broker holds a consumer's fetch when there are no records, in ms. Some clients do not disconnect
-   * until their fetch has returned, which takes 5 s with kafkajs. Default: as long as the consumer asks.
-   */
-  readonly fetchWaitMsMax?: number
   /** Receives the brokers' log lines, with the broker's id. Default: they are dropped. */
   readonly onLogLine?: (level: LogLevel, message: string, broker: number) => void
 }
@@ -68,6 +63,7 @@ const fields: FieldKinds<ClusterOptions> = {
   port: 'a number',
   advertise: 'text',
   fetchWaitMsMax: 'a number',
+  rebalanceTimeoutMsMax: 'a number',
   onLogLine: 'a function',
 }
 
@@ -116,7 +112,7 @@ export async function startCluster(options: ClusterOptions = {}): Promise<Cluste
       listen: { host, port },
       directory: directories[index] ?? new MemoryStorage(),
       settings: { ...clusterDefaults(count), ...quorum?.settingsOf(id), ...listeners, ...options.settings },
-      intercept: interceptor(scripts, requests, options.fetchWaitMsMax),
+      intercept: interceptor(scripts, requests, options),
       onLogLine: (level, message) => options.onLogLine?.(level, message, id),
     })
   })
@@ -139,8 +135,8 @@ export async function startCluster(options: ClusterOptions = {}): Promise<Cluste
 }
 
 function checkOptions(options: ClusterOptions): void {
-  checkFields(options, 'what startCluster takes', fields)
-  const { brokers = 1, port = 0, settings = {}, fetchWaitMsMax = 1 } = options
+  checkFields(options, 'the argument of startCluster', fields)
+  const { brokers = 1, port = 0, settings = {} } = options
   checkTexts(settings, 'the settings')
   if (!Number.isInteger(brokers) || brokers < 1 || brokers > BROKERS_MAX) {
     throw new ClusterError(`a cluster has 1 to ${BROKERS_MAX} brokers, not ${brokers}`)
@@ -151,15 +147,17 @@ function checkOptions(options: ClusterOptions): void {
       'listeners can only be set for a single broker; use advertise to give several brokers a second listener',
     )
   }
-  if (fetchWaitMsMax < 1) throw new ClusterError(`fetchWaitMsMax must be at least 1, not ${fetchWaitMsMax}`)
+  for (const name of ['fetchWaitMsMax', 'rebalanceTimeoutMsMax'] as const) {
+    if ((options[name] ?? 1) < 1) throw new ClusterError(`${name} must be at least 1, not ${options[name]}`)
+  }
 }
 
-function interceptor(scripts: ScriptedAnswers, requests: ClientRequests, fetchWaitMsMax = Infinity): Interceptor {
+function interceptor(scripts: ScriptedAnswers, requests: ClientRequests, limits: WaitLimits): Interceptor {
   return (request) => {
     const scripted = scripts.intercept(request)
     if (!isFromClient(request)) return scripted
     requests.count(request)
-    return withFetchWaitLimit(request, scripted, fetchWaitMsMax)
+    return withWaitLimits(request, scripted, limits)
   }
 }
 

@@ -64,7 +64,7 @@ const calls: readonly (readonly [string, () => unknown, string])[] = [
   ['simulate', () => simulate(plan, any(undefined)), 'simulate takes a plan and a host; nodeHost() makes one'],
   ['simulate', () => simulate(plan, nodeHost(), any({ recrod: true })), 'what simulate takes has no field recrod'],
   ['shrink', () => shrink(plan, any({})), 'shrink needs the function fails'],
-  ['benchmark', () => benchmark(any({ repeats: 1 })), 'what benchmark takes has no field repeats'],
+  ['benchmark', () => benchmark(any({ repeats: 1 })), 'the argument of benchmark has no field repeats'],
   [
     'benchmark',
     () => benchmark({ settings: any({ repeat: 1 }) }),

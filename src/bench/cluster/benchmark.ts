@@ -57,7 +57,7 @@ const settingFields: FieldKinds<BenchSettings> = {
 
 /** See the head of this file. Rejects where a target cannot be started or reached, and with a `TypeError` options that there are not. */
 export async function benchmark(options: BenchmarkOptions = {}): Promise<ClusterBenchmark> {
-  const checked = checkedOptions(options, 'what benchmark takes', fields)
+  const checked = checkedOptions(options, 'the argument of benchmark', fields)
   const { bootstrap, against, againstName, onProgress = () => undefined, signal } = checked
   const settings = checkedOptions(checked.settings ?? {}, 'what settings of benchmark takes', settingFields)
   return runClusterBenchmark({

@@ -12,7 +12,7 @@ import { pause } from '../polling.ts'
 /** The application has recovered after this many successes in a row, or after successes for this many ms. */
 const SUCCESSES = 30
 const SUCCEEDING_MS = 1000
-/** A consumer may have to wait 45 s for its old session to expire. Four more timeouts of `waitForGroup` outlast that. */
+/** A consumer of the new protocol may have to wait 45 s for its old session to expire. Four more timeouts of `waitForGroup` outlast that. */
 const FAILURES_MIN = 4
 const RETRY_MS = 100
 

@@ -7,6 +7,11 @@ type Options = Omit<ClusterOptions, 'directory'>
 
 /** kafkajs waits for its pending fetch, 5 s by default, before it disconnects or rejoins its group. */
 const FETCH_WAIT_MS_MAX = 100
+/**
+ * After a fault a consumer may restart without leaving its group, and would wait 30 s or more for its old member. Live members
+ * rejoin sooner than this, because clients send a heartbeat every 3 s by default.
+ */
+const REBALANCE_TIMEOUT_MS_MAX = 4000
 
 /** Creating Kafka's 50 partitions would take most of a run. */
 const always = { 'offsets.topic.num.partitions': '1' }
@@ -49,5 +54,6 @@ export function runCluster(options: Options | undefined, faults: readonly Cluste
   const { 'broker.session.timeout.ms': _session, 'broker.heartbeat.interval.ms': _beat, ...others } = ofFailovers
   const failovers = faults.some(isLeaderFault) ? (hasOwnTiming ? others : ofFailovers) : {}
   const settings = { ...always, ...(brokers > 1 ? { ...ofSeveralBrokers, ...failovers } : {}), ...given }
-  return { fetchWaitMsMax: FETCH_WAIT_MS_MAX, ...options, brokers, settings }
+  const rebalances = faults.length === 0 ? {} : { rebalanceTimeoutMsMax: REBALANCE_TIMEOUT_MS_MAX }
+  return { fetchWaitMsMax: FETCH_WAIT_MS_MAX, ...rebalances, ...options, brokers, settings }
 }

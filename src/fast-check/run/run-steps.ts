@@ -9,6 +9,7 @@ import { type ClusterOptions, startCluster } from '../../cluster/start-cluster.t
 import { nativeClearTimeout, nativeMonotonicMs, nativeSetTimeout } from '../../real/native-timers.ts'
 import type { ClusterFault } from '../faults/cluster-faults.ts'
 import { Trouble } from '../faults/trouble.ts'
+import { timeLeftInTest } from '../test-timeout.ts'
 import { type ActionFailure, awaitRecovery } from './recovery.ts'
 import { isSizeOpen, runCluster } from './run-cluster.ts'
 import { isFault, type RunStep } from './steps.ts'
@@ -58,6 +59,9 @@ export interface RunResult<Act> {
 
 const EACH_WITHIN_MS = 30_000
 const RECOVER_WITHIN_MS = 5000
+/** A call that hangs is given up this many ms before the test times out, but only if it has had `HANGING_MS_MIN`. */
+const REPORTING_MS = 3000
+const HANGING_MS_MIN = 5000
 
 /** A function of the test did not finish in time. */
 class Unfinished extends ClusterError {}
@@ -168,12 +172,15 @@ class Run<App, Act> {
     throw new ClusterError([...lines, ...status].join('\n'), { cause: lastError })
   }
 
-  /** @throws {Unfinished} after `eachWithinMs` */
+  /** @throws {Unfinished} after `eachWithinMs`, or shortly before the test times out */
   async #inTime<T>(name: string, call: () => T | Promise<T>): Promise<T> {
     const { eachWithinMs = EACH_WITHIN_MS } = this.#application
+    // The framework's own timeout would not say which steps make the application hang.
+    const leftMs = Math.round((timeLeftInTest() ?? Infinity) - REPORTING_MS)
+    const withinMs = leftMs < HANGING_MS_MIN ? eachWithinMs : Math.min(eachWithinMs, leftMs)
     let timer: NodeJS.Timeout | undefined
     const late = new Promise<undefined>((resolve) => {
-      timer = nativeSetTimeout(() => resolve(undefined), eachWithinMs)
+      timer = nativeSetTimeout(() => resolve(undefined), withinMs)
     })
     try {
       const finished = await Promise.race([(async () => ({ value: await call() }))(), late])
@@ -181,7 +188,8 @@ class Run<App, Act> {
     } finally {
       if (timer !== undefined) nativeClearTimeout(timer)
     }
-    const problem = `${name} had not ended after ${eachWithinMs} ms; eachWithinMs gives it more time`
+    const advice = withinMs < eachWithinMs ? 'the test was about to time out' : 'eachWithinMs gives it more time'
+    const problem = `${name} had not ended after ${withinMs} ms; ${advice}`
     throw new Unfinished([problem, ...(await this.#cluster.status())].join('\n'))
   }
 }

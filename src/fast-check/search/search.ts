@@ -14,9 +14,9 @@ import { messageOf } from '../run/run-steps.ts'
 import { Runner } from '../run/runner.ts'
 import { Actions, type Items, isFault } from '../run/steps.ts'
 import { randomOf } from '../shrink.ts'
+import { timeLeftInTest } from '../test-timeout.ts'
 import { type Counterexample, minimize } from './counterexample.ts'
 import { RANDOM_RUNS, SearchPlan } from './search-plan.ts'
-import { timeLeftInTest } from './test-timeout.ts'
 
 /** By default no optional run begins that would end after this share of the test's timeout. */
 const TIMEOUT_SHARE = 0.75

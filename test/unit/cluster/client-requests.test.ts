@@ -22,3 +22,13 @@ test('fetchWaitMsMax shortens the long polls of consumers', async () => {
   void consumer.poll(20_000)
   await expect.poll(() => cluster.requestCounts.Fetch ?? 0, { timeout: 10_000 }).toBeGreaterThan(3)
 })
+
+test('rebalanceTimeoutMsMax lets a new member in before the session of a vanished one has expired', async () => {
+  await using cluster = await startCluster({ topics: ['orders'], rebalanceTimeoutMsMax: 200 })
+  for (const clientId of ['vanishes', 'follows']) {
+    const member = cluster.client({ clientId }).groupConsumer({ groupId: 'billing', topics: ['orders'] })
+    expect(await member.poll(15_000)).toMatchObject({ kind: 'assigned' })
+    member.close()
+  }
+  expect(await cluster.groups()).toMatchObject([{ members: ['follows'] }])
+})

@@ -147,12 +147,12 @@ describe('a scripted answer', () => {
   })
 
   test.each<[string, ScriptedAnswer, RegExp]>([
-    ['Produces', { error: 'UNKNOWN_SERVER_ERROR' }, /no such API to clients; they serve: Produce, Fetch/],
-    ['Vote', { error: 'UNKNOWN_SERVER_ERROR' }, /no such API to clients/],
+    ['Produces', { error: 'UNKNOWN_SERVER_ERROR' }, /not serve this API to clients; they serve: Produce, Fetch/],
+    ['Vote', { error: 'UNKNOWN_SERVER_ERROR' }, /not serve this API to clients/],
     ['Produce', {}, /give at least one of/],
-    ['Produce', { error: 'NONE' as 'UNKNOWN_SERVER_ERROR' }, /NONE is no error/],
-    ['Produce', { error: 'toString' as 'UNKNOWN_SERVER_ERROR' }, /toString is no error/],
-    ['Produce', { error: 'UNKNOWN_SERVER_ERROR', times: 0 }, /whole number from 1/],
+    ['Produce', { error: 'NONE' as 'UNKNOWN_SERVER_ERROR' }, /NONE is not a Kafka error/],
+    ['Produce', { error: 'toString' as 'UNKNOWN_SERVER_ERROR' }, /toString is not a Kafka error/],
+    ['Produce', { error: 'UNKNOWN_SERVER_ERROR', times: 0 }, /whole number of at least 1/],
     ['Produce', { delayMs: 0.5 }, /must be a whole number/],
     ['Produce', { delayMs: 10, carriedOut: false }, /needs error or closeConnection/],
     ['Produce', { error: 'UNKNOWN_SERVER_ERROR', closeConnection: true }, /not both/],

@@ -4,7 +4,7 @@ import type { Client } from '../../../src/client/client.ts'
 import type { Producer } from '../../../src/client/producer.ts'
 import type { Cluster } from '../../../src/cluster/cluster.ts'
 import { assertUnderFaults, type FaultReport, type FaultTest } from '../../../src/fast-check/index.ts'
-import { timeLeftInTest } from '../../../src/fast-check/search/test-timeout.ts'
+import { timeLeftInTest } from '../../../src/fast-check/test-timeout.ts'
 
 interface Shop {
   readonly client: Client
@@ -201,8 +201,11 @@ describe('acts', () => {
 })
 
 test.each([
-  [{ chek: () => true }, 'what assertUnderFaults takes has no field chek; it may have: cluster, start, act, check'],
-  [{ act: 'place' }, "act of what assertUnderFaults takes is a function, not 'place'"],
+  [
+    { chek: () => true },
+    'the argument of assertUnderFaults has no field chek; it may have: cluster, start, act, check',
+  ],
+  [{ act: 'place' }, "act of the argument of assertUnderFaults is a function, not 'place'"],
   [{ check: undefined }, 'assertUnderFaults needs the function check'],
   [{ cluster: { directory: 'data' } }, 'each run has a cluster of its own, in memory; leave out cluster.directory'],
   [{ faults: { kinds: ['lost'] } }, 'no fault is called lost; there are: lost-answer, lost-request, error'],

@@ -5,7 +5,7 @@
  * another shape, the timeout is unknown.
  */
 
-import { nativeWallMs } from '../../real/native-timers.ts'
+import { nativeWallMs } from '../real/native-timers.ts'
 
 interface VitestState {
   readonly current?: { readonly type?: string; readonly timeout?: number; readonly result?: { startTime?: number } }
