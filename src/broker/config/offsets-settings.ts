@@ -14,7 +14,7 @@ export const offsetsSettings = {
     type: 'short',
     default: 3,
     min: 1,
-    doc: 'Replicas of __consumer_offsets. It is not created until there are that many brokers. If this is not set, fewer brokers are enough, except on one of several voters.',
+    doc: 'Replicas of __consumer_offsets. Its creation waits for that many brokers. If it is unset, fewer brokers are sufficient unless the broker is one of several voters.',
   },
   'offsets.topic.segment.bytes': {
     type: 'int',

@@ -6,8 +6,6 @@
  * if one event of a periodic task takes more than 100 ms. Each figure is the best of several runs, after a warm-up.
  */
 
-import { setFlagsFromString } from 'node:v8'
-import { runInNewContext } from 'node:vm'
 import { type GroupSize, type Operation, runGroupOperations } from '../../unit/broker/groups/group-operations.ts'
 import { count, print, program } from './program.ts'
 
@@ -29,15 +27,12 @@ const { members, topics, runs, only } = program(
 )
   .option('--members <count>', 'members of the large group', count, 3000)
   .option('--topics <count>', 'topics of the large group', count, 300)
-  .option('--runs <count>', 'runs of each size', count, 2)
+  .option('--runs <count>', 'runs of each size', count, 3)
   .option('--only <kind>', 'classic, static, uniform, range, pattern or mixed', '')
   .parse()
   .opts<{ members: number; topics: number; runs: number; only: string }>()
 
 const large = { members, topics, partitionsPerTopic: 10 }
-setFlagsFromString('--expose-gc')
-/** Runs before each operation, so that it does not pay for the garbage of the one before. */
-const collectGarbage = runInNewContext('gc') as () => void
 await runGroupOperations(
   { ...large, members: Math.ceil(members / SCALE) },
   ({ run }) => run().then(() => undefined),
@@ -95,7 +90,6 @@ async function costOf({ isPeriodic, broker, run }: Operation): Promise<Cost> {
     return result
   }
   if (isPeriodic) clock.setTimer = (delayUs, fire) => setTimer.call(clock, delayUs, () => timed(fire))
-  collectGarbage()
   const elapsedMs = stopwatch()
   await timed(run)
   clock.setTimer = setTimer
