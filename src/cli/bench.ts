@@ -1,7 +1,7 @@
 /**
- * `samsa bench`: measures a broker, or with `--image` one metadata image of many partitions, says what came out, and
- * writes a page and JSON. Ctrl-C ends it after the run that is
- * under way, with a report of what there is; a second one at once. Either way nothing that was started stays behind.
+ * `samsa bench`: measures a broker, or with `--image` a metadata image of many partitions. It prints the results and
+ * writes them as a page and as JSON. Ctrl-C ends it after the current run, with a report of the results so far; a
+ * second Ctrl-C ends it at once. In both cases it stops every process that it started.
  */
 
 import { join } from 'node:path'
@@ -49,12 +49,12 @@ export interface BenchOptions {
   readonly repeats?: number
   readonly seconds?: number
   readonly loads?: readonly number[]
-  /** False leaves latency out. */
+  /** False skips the latency measurement. */
   readonly latency: boolean
   readonly floor: boolean
-  /** Measures one metadata image instead: true for the usual sizes. */
+  /** Measures a metadata image of these sizes instead. True selects the default sizes. */
   readonly image?: readonly number[] | true
-  /** Measures the traffic of these uses instead: true for all five. */
+  /** Measures these workloads instead. True selects all five. */
   readonly workload?: string | true
   readonly rate?: number
   readonly quick?: boolean
@@ -63,7 +63,7 @@ export interface BenchOptions {
   readonly svg?: string
 }
 
-/** Runs the command, typed as `command`; gives back its exit code. */
+/** Runs the command and returns its exit code. `command` is the command line, for the report. */
 export async function bench(options: BenchOptions, command: string): Promise<ExitCode> {
   if (options.json !== undefined) checkWritable(options.json)
   if (options.svg !== undefined) checkWritable(options.svg)
@@ -105,7 +105,7 @@ async function benchImage(
   return ended(options, result, page, [...imageFindings(result), '', ...imageTableLines(result)])
 }
 
-/** Says what came out. */
+/** Prints the results, and writes the JSON file if one was requested. */
 async function ended(
   { json }: Pick<BenchOptions, 'json'>,
   result: ClusterBenchmark | ImageBenchmark,
@@ -125,10 +125,10 @@ function reportFailures(result: Pick<ClusterBenchmark, 'failures' | 'wasInterrup
   return result.failures.length > 0 ? ExitCode.failed : ExitCode.ok
 }
 
-/** Measures while somebody may watch, and interrupt. */
+/** Runs a measurement with a progress display, and lets signals interrupt it. */
 async function watched<T>(measure: (watcher: BenchWatcher) => Promise<T>): Promise<T> {
   const interruption = new Interruption()
-  // Without this, a signal would end the process and leave what it started running.
+  // The default action of SIGTERM would skip the exit handlers and leave the child processes running.
   const end = (): void => process.exit(ExitCode.interrupted)
   process.on('SIGTERM', end)
   const progress = startBenchProgress({ stream: process.stderr, nowMs: () => performance.now() })
@@ -155,7 +155,7 @@ function settingsOf(options: BenchOptions): BenchSettings {
     codecs: codecs ?? base.codecs,
     recordBytes: recordBytes ?? base.recordBytes,
     partitions: partitions ?? base.partitions,
-    // A connection for each partition, unless something else is asked for.
+    // By default there is one connection per partition.
     producers: producers ?? (partitions === undefined ? base.producers : [partitions[0]!, ...base.producers.slice(1)]),
     replicas: options.replicas ?? base.replicas,
     inFlight: inFlight ?? base.inFlight,
@@ -167,7 +167,7 @@ function settingsOf(options: BenchOptions): BenchSettings {
   }
 }
 
-/** Where the report goes: by when it was begun, if nothing else is asked for. */
+/** The folder of the report. By default it is named after the start time. */
 function folderOf({ report }: Pick<BenchOptions, 'report'>, { startedMs }: { readonly startedMs: number }): string {
   const name = new Date(startedMs).toISOString().slice(0, 19).replace(/:/g, '-')
   return report ?? join('reports', 'benchmarks', name)

@@ -1,4 +1,4 @@
-/** Why a command cannot go on, in words for the person who typed it: what happened, why, what to do next. */
+/** A failure that ends a command. Its message tells the user what happened, why, and what to do next. */
 
 import { ExitCode } from './exit-codes.ts'
 
@@ -12,12 +12,12 @@ export class CommandError extends Error {
   }
 }
 
-/** The command was typed wrongly. */
+/** The arguments or settings are invalid. */
 export function wrongUsage(message: string): CommandError {
   return new CommandError(ExitCode.usage, message)
 }
 
-/** The command is fine, and its surroundings are not. */
+/** The command is valid, but the disk, the network or a broker failed. */
 export function operatingFailure(message: string, cause?: unknown): CommandError {
   return new CommandError(ExitCode.failed, message, { cause })
 }

@@ -1,20 +1,20 @@
-/** What the command line's exit codes mean; the one table. */
+/** The exit codes of all commands. */
 
 import type { ViolationKind } from '../sim/run/verdict.ts'
 
 export const ExitCode = {
-  /** Done; nothing was found. */
+  /** Success; no violation was found. */
   ok: 0,
-  /** An operating failure: a port that is taken, a disk that fails. */
+  /** An operating failure, such as a port in use or a failing disk. */
   failed: 1,
-  /** A promise was broken, or a mutant survived. */
+  /** An invariant was violated, or a mutant survived. */
   promiseBroken: 10,
   /** A healed cluster made no progress. */
   noProgress: 11,
   /** Two runs of one plan differ. */
   runsDiffer: 12,
   usage: 64,
-  /** A bug of samsa itself. */
+  /** A bug in samsa itself. */
   simulatorBug: 70,
   /** Ended by Ctrl-C. */
   interrupted: 130,
@@ -23,8 +23,8 @@ export const ExitCode = {
 export type ExitCode = (typeof ExitCode)[keyof typeof ExitCode]
 
 /**
- * The code for what was found. A bug of the simulator casts doubt on all the rest, and so do runs that differ: they come
- * first.
+ * The exit code for a set of violations. Simulator bugs and nondeterminism take precedence, because they cast doubt on
+ * all other results.
  */
 export function exitCodeFor(kinds: readonly ViolationKind[], differences = 0): ExitCode {
   if (kinds.includes('simulator')) return ExitCode.simulatorBug

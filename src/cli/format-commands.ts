@@ -1,6 +1,6 @@
 /**
- * `samsa format`, `info` and `random-uuid` with their options. Each option of Kafka's storage tool that there is here has its
- * names, long and short, so that a script for `kafka-storage.sh` works with the other program's name in it.
+ * The options of `samsa format`, `info` and `random-uuid`. They have the same long and short names as those of
+ * `kafka-storage.sh`, so a script only needs to change the name of the program.
  */
 
 import type { Command } from 'commander'

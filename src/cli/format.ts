@@ -1,7 +1,7 @@
 /**
- * `samsa format`, `samsa info` and `samsa random-uuid`: what Kafka's storage tool does with a directory before a node
- * first starts on it. Needed where several nodes are to be one cluster, or a cluster is to begin with chosen feature
- * levels; `samsa up` formats an empty directory by itself.
+ * `samsa format`, `samsa info` and `samsa random-uuid`, the equivalents of Kafka's storage tool. `samsa up` formats an
+ * empty directory itself; these commands prepare the nodes of a cluster in advance, or start a cluster at chosen
+ * feature levels.
  */
 
 import { existsSync } from 'node:fs'
@@ -23,7 +23,7 @@ import { messageOf, operatingFailure, wrongUsage } from './command-error.ts'
 import { configured } from './configuration/configured.ts'
 import { ExitCode } from './exit-codes.ts'
 
-/** Which node; options go before the file, as with `samsa up`. */
+/** The options that identify a node. They override the file, as in `samsa up`. */
 export interface NodeFlags {
   /** The path of a `server.properties`. */
   readonly config?: string
@@ -35,13 +35,13 @@ export interface FormatFlags extends NodeFlags {
   readonly clusterId: string
   /** Whether the node must be the only controller of its cluster. */
   readonly standalone?: boolean
-  /** A name that stands for a level of metadata.version, such as 4.0. */
+  /** A Kafka release, such as 4.0, that stands for its metadata.version. */
   readonly releaseVersion?: string
   readonly feature: ReadonlyMap<string, number>
   readonly ignoreFormatted: boolean
 }
 
-/** Formats a directory; says on standard output what was done. */
+/** Formats a directory, and prints the outcome. */
 export async function format(flags: FormatFlags): Promise<ExitCode> {
   const { clusterId, standalone, releaseVersion, feature, ignoreFormatted } = flags
   const { dir, place } = nodeOf(flags)
@@ -59,10 +59,10 @@ export async function format(flags: FormatFlags): Promise<ExitCode> {
   return ExitCode.ok
 }
 
-/** Says whose directory it is; nothing is changed. */
+/** Prints the node and cluster of a directory without changing it. */
 export async function info(flags: NodeFlags): Promise<ExitCode> {
   const { dir } = nodeOf(flags)
-  // Opening a world would make the directory.
+  // Creating a world would create the directory.
   const found = existsSync(dir) ? await within(dir, directoryInfo) : undefined
   if (found === undefined) {
     process.stdout.write(
@@ -76,7 +76,7 @@ export async function info(flags: NodeFlags): Promise<ExitCode> {
   return ExitCode.ok
 }
 
-/** What `samsa up` would start with the same options. @throws {CommandError} where a setting is refused. */
+/** The node that `samsa up` would start with the same options. @throws {CommandError} if the settings are invalid. */
 function nodeOf({ config, dir, nodeId }: NodeFlags): { readonly dir: string; readonly place: ClusterPlace } {
   const typed = { config, dir, nodeId }
   const given = Object.fromEntries(Object.entries(typed).filter(([, value]) => value !== undefined))
@@ -84,7 +84,7 @@ function nodeOf({ config, dir, nodeId }: NodeFlags): { readonly dir: string; rea
   return { dir: options.dir, place: clusterPlace(new BrokerSettings(options.set)) }
 }
 
-/** Voters are fixed by `controller.quorum.voters`; a node alone is its own without that. */
+/** The voters are static: those in `controller.quorum.voters`, or only this node if that is not set. */
 function checkStandalone({ nodeId, isController, voters }: ClusterPlace): void {
   if (isController && voters.size === 1) return
   const ids = [...voters.keys()].join(', ')
@@ -117,7 +117,7 @@ async function within<T>(dir: string, act: (world: RealWorld) => Promise<T>): Pr
     return await act(world)
   } catch (error) {
     if (error instanceof DirectoryError || error instanceof DiskError) {
-      // What a `DirectoryError` says has the advice in it.
+      // The message of a `DirectoryError` already includes advice.
       const advice = error instanceof DiskError ? '; choose another with --dir DIR' : ''
       throw operatingFailure(`cannot use the directory ${dir}: ${messageOf(error)}${advice}`, error)
     }

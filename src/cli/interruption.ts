@@ -1,4 +1,7 @@
-/** Ctrl-C: the first asks a command to finish with what it has, the second ends the process at once. */
+/**
+ * Handles Ctrl-C. The first one asks a command to finish with its results so far, and the second ends the process at
+ * once.
+ */
 
 import { ExitCode } from './exit-codes.ts'
 
@@ -8,7 +11,7 @@ export class Interruption {
   readonly asked: Promise<void>
   readonly #onSignal: () => void
 
-  /** Listens from now on; `next` says what follows the first Ctrl-C. */
+  /** Starts listening. `next` tells the user what happens after the first Ctrl-C. */
   constructor(next = 'finishing what was begun and writing the report') {
     let resolveAsked: () => void = () => undefined
     this.asked = new Promise((resolve) => {
@@ -23,7 +26,7 @@ export class Interruption {
     process.on('SIGINT', this.#onSignal)
   }
 
-  /** Lets Ctrl-C do again what it did before. */
+  /** Restores the previous behaviour of Ctrl-C. */
   dispose(): void {
     process.off('SIGINT', this.#onSignal)
   }

@@ -1,13 +1,13 @@
 /**
- * JSON that people wrote or saved: what is wrong with it, by line and cause, and in which line of it a value stands.
- * `JSON.parse` names neither on every version of Node.
+ * Diagnostics for hand-written JSON: the line and cause of a syntax error, and the line of a value. `JSON.parse` does
+ * not report these on every version of Node.
  */
 
 import type { JsonPath } from '../sim/plan/checks.ts'
 
 export type ParsedJson = { readonly value: unknown } | { readonly problem: string }
 
-/** The value of a JSON text, or the line and the cause for which it has none. */
+/** Returns the value of a JSON text, or the line and cause of its syntax error. */
 export function parseJson(text: string): ParsedJson {
   try {
     return { value: JSON.parse(text) as unknown }
@@ -23,7 +23,7 @@ export function parseJson(text: string): ParsedJson {
   }
 }
 
-/** The line, from 1, in which the value at `path` begins, or, where it is missing, the nearest one around it. */
+/** The line, counted from 1, on which the value at `path` begins. If the value is missing, that of its nearest ancestor. */
 export function lineOfValue(text: string, path: JsonPath): number {
   let nearest = { depth: 0, at: 0 }
   walk(text, (place, at) => {
@@ -49,7 +49,7 @@ export function repeatedField(text: string): { readonly path: JsonPath; readonly
   return found
 }
 
-/** What the whole file is, where that is not JSON. */
+/** Recognises files that are not JSON at all. */
 function wholeProblem(text: string): string | undefined {
   const start = text.trimStart()
   const line = lineAt(text, text.length - start.length)
@@ -59,16 +59,16 @@ function wholeProblem(text: string): string | undefined {
   return undefined
 }
 
-/** Where a text stops to be JSON. */
+/** The position of a syntax error. */
 interface Stop {
   readonly at: number
-  /** The last thing before it that was right: a bracket, comma or colon, or undefined for a value or the start. */
+  /** The last valid token, if it was a bracket, comma or colon. Undefined after a value or at the start. */
   readonly before: { readonly mark: string; readonly at: number } | undefined
   readonly wants: Wanted
 }
 
 function stopProblem(text: string, stop: Stop | undefined): string {
-  // All that the walk lets pass and JSON does not.
+  // This is the only error that `walk` accepts and `JSON.parse` rejects.
   if (stop === undefined) return 'a text in it has a control character, which JSON does not allow'
   const { at, before, wants } = stop
   const rest = text.slice(at)
@@ -86,7 +86,7 @@ function stopProblem(text: string, stop: Stop | undefined): string {
   return `${line} has ${JSON.stringify(found.slice(0, 40))} where ${wants} belongs`
 }
 
-/** From 1. */
+/** Lines are counted from 1. */
 function lineAt(text: string, at: number): number {
   return text.slice(0, at).split(/\r\n|\r|\n/).length
 }
@@ -97,9 +97,9 @@ const SPACE = /[ \t\r\n]*/y
 const TOKEN =
   /[{}[\],:]|"[^"\\\t\r\n]*(?:\\(?:["\\/bfnrt]|u[0-9a-fA-F]{4})[^"\\\t\r\n]*)*"|(?:-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?|true|false|null)(?![\w.])/y
 
-/** Goes through a text and tells of each value where it begins; gives back where the text stops to be JSON. */
+/** Scans a text and calls `onValue` at the start of each value. Returns the first syntax error, if there is one. */
 function walk(text: string, onValue: (path: JsonPath, at: number) => void): Stop | undefined {
-  /** One for each open object (its last name) or array (its last index). */
+  /** The current name or index in each open object or array. */
   const path: (string | number)[] = []
   let wants: Wanted = 'a value'
   let before: Stop['before']
@@ -137,7 +137,7 @@ function opening(closing: string): string {
   return closing === ']' ? '[' : '{'
 }
 
-/** What a sticky pattern matches there; empty where it does not. */
+/** The match of a sticky pattern at this position, or an empty string. */
 function matchAt(pattern: RegExp, text: string, at: number): string {
   pattern.lastIndex = at
   return pattern.exec(text)?.[0] ?? ''

@@ -1,4 +1,4 @@
-/** `samsa lab`: the page that shows Kafka at work. It is one file, which a browser opens without a server. */
+/** `samsa lab`: opens the page that shows Kafka at work. The page is a single file that needs no server. */
 
 import { spawn } from 'node:child_process'
 import { mkdtempSync } from 'node:fs'
@@ -13,9 +13,9 @@ import { ExitCode } from './exit-codes.ts'
 import { planInFile } from './plan-file.ts'
 
 export interface LabOptions {
-  /** Where the page is written instead of being opened. */
+  /** Writes the page to this file instead of opening it. */
   readonly out?: string
-  /** Shows it to others in the same network instead: at this address, or at all of this machine. */
+  /** Serves the page to the local network instead, on this address or, if true, on all interfaces. */
   readonly serve?: Address | true
 }
 
@@ -48,7 +48,7 @@ export async function lab(shown: string | undefined, { out, serve }: LabOptions)
   return ExitCode.ok
 }
 
-/** The scene as the page would write it, in which every free text is percent-encoded. */
+/** Validates a scene and returns its canonical form, in which all free text is percent-encoded. */
 async function checkedScene(text: string): Promise<string> {
   const { addressOfText, textOfAddress } = await import('../lab/sharing/address.ts')
   const address = addressOfText(text)
@@ -58,7 +58,10 @@ async function checkedScene(text: string): Promise<string> {
   return textOfAddress(address)
 }
 
-/** The scene goes into the page: systems drop the `#` part when they open a file, and a short link makes a small QR code. */
+/**
+ * Embeds the scene in the page, because systems drop the `#` part when they open a file, and a short link gives a small
+ * QR code.
+ */
 function withScene(html: string, scene: string): string {
   return html.replace('name="scene" content=""', () => `name="scene" content="${scene.replaceAll('&', '&amp;')}"`)
 }
@@ -74,7 +77,7 @@ async function writePage(path: string, html: string): Promise<string> {
   }
 }
 
-/** By the program that the system has for it. Where it has none, the address that was printed is left. */
+/** Uses the system's opener. If there is none, the user can still open the printed address. */
 function openInBrowser(path: string): void {
   const [command, ...args] =
     process.platform === 'darwin'

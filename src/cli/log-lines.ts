@@ -1,7 +1,6 @@
 /**
- * Log lines of brokers on standard error: when, how bad, what. For people as text, for programs as one JSON object a line.
- *
- * How they are written is a matter of the whole process, as standard error is: `logAs` says it once, before the first line.
+ * Log lines on standard error, as text or as one JSON object per line. The format is global to the process, like
+ * standard error itself: call `logAs` before the first line.
  */
 
 import type { LogLevel } from '../broker/observe/observer.ts'
@@ -15,13 +14,13 @@ export interface LogEntry {
   readonly time?: string
   readonly level: LogLevel
   readonly message: string
-  /** Who says it. Default: the node of this process, where it is one. */
+  /** The node that logs the line. Default: the node of this process, if it runs one. */
   readonly nodeId?: number
 }
 
 const written: { format: LogFormat; nodeId: number | undefined } = { format: 'text', nodeId: undefined }
 
-/** Log lines are written so from now on, as lines of that node. */
+/** Sets the format, and the default node id, of all later lines. */
 export function logAs(format: LogFormat, nodeId?: number): void {
   written.format = format
   written.nodeId = nodeId
@@ -44,7 +43,7 @@ export function say(message: string): void {
   sayLogLine('info', message)
 }
 
-/** Why the command ends; the last thing it says. */
+/** Writes an error or warning of the command itself, such as the reason why it exits. */
 export function sayFailure(message: string): void {
   if (written.format === 'json') sayLogLine('error', message)
   else process.stderr.write(`samsa: ${message}\n`)

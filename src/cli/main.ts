@@ -1,6 +1,6 @@
 /**
- * The command line. Nothing that goes wrong leaves it without a message and an exit code; the process ends by itself
- * once nothing is left to do.
+ * The entry point of the command line. Every failure gets a message and an exit code. The process exits on its own when
+ * no work is left.
  */
 
 import { CommanderError } from 'commander'
@@ -24,9 +24,9 @@ export async function main(argv: readonly string[]): Promise<void> {
   }
 }
 
-/** Says what went wrong; gives back the exit code. */
+/** Prints an error and returns its exit code. */
 function report(error: unknown): ExitCode {
-  // Commander has said it already.
+  // Commander has already printed it.
   if (error instanceof CommanderError) return isHelpOrVersion(error) ? ExitCode.ok : ExitCode.usage
   if (error instanceof CommandError) {
     sayFailure(error.message)

@@ -1,8 +1,7 @@
 /**
- * `npm run bench:micro`: every micro-benchmark, and those of the simulator, as one table with the machine they ran on.
- *
- * An entry point of its own, not a command of `samsa`: it is for those who work on the source. The simulator's are here
- * because `bench` and `sim` do not see one another.
+ * `npm run bench:micro`: runs all micro-benchmarks, and prints them as one table with a description of the machine. It
+ * is a tool for contributors, and not a command of `samsa`. The simulator's benchmarks are defined here because `bench`
+ * and `sim` may not import each other.
  */
 
 import type { Benchmark } from '../bench/benchmark.ts'
@@ -17,10 +16,10 @@ import { print } from './chaos.ts'
 
 const TIMERS = 100
 const LOOP_EVENTS = 100_000
-/** Plans differ in size and in what strikes; the rate is that of all of them together. */
+/** Plans differ in size and in their faults, so the rate is measured over several. */
 const PLANS = 10
 
-/** Nothing but the queue, the hash and the call: what an event costs before anything happens in it. */
+/** Measures the fixed cost of an event: the queue, the hash and the call. */
 function bareLoop(): Benchmark {
   return {
     name: `simulator, bare loop with ${TIMERS} timers`,

@@ -1,4 +1,4 @@
-/** Values of options and arguments, from text; what does not fit is wrong usage. */
+/** Parsers for the values of options and arguments. An invalid value is a usage error. */
 
 import { closeSync, existsSync, openSync, rmSync } from 'node:fs'
 import { InvalidArgumentError } from 'commander'
@@ -17,13 +17,16 @@ export function integerIn(min: number, max: number): (text: string) => number {
   }
 }
 
-/** A parser of lists of such integers, with commas between. */
+/** A parser of comma-separated lists of such integers. */
 export function integersIn(min: number, max: number): (text: string) => readonly number[] {
   const parse = integerIn(min, max)
   return (text) => text.split(',').map((part) => parse(part.trim()))
 }
 
-/** A parser of numbers of partitions: multiples of 10, for they are in topics of 10. */
+/**
+ * Parses a list of partition counts. They must be multiples of 10, because the benchmark's topics have 10 partitions
+ * each.
+ */
 export function partitionCounts(text: string): readonly number[] {
   const counts = integersIn(10, 100_000)(text)
   if (counts.every((count) => count % 10 === 0)) return counts
@@ -68,7 +71,7 @@ function withoutListenerName(text: string): string {
   throw new InvalidArgumentError(`samsa does not support ${name}; use the address of a PLAINTEXT listener.`)
 }
 
-/** Minutes, fractions allowed. */
+/** Parses a positive number of minutes, which may be fractional. */
 export function positiveMinutes(text: string): number {
   const value = /^\d+(\.\d+)?$/.test(text) ? Number(text) : Number.NaN
   if (value > 0 && value <= 100_000) return value
@@ -84,7 +87,7 @@ export function secondsUpTo(max: number): (text: string) => number {
   }
 }
 
-/** A list of codecs, with commas between. */
+/** Parses a comma-separated list of codecs. */
 export function codecs(text: string): readonly Compression[] {
   return text.split(',').map((part) => {
     const codec = COMPRESSIONS.find((name) => name === part.trim())
@@ -93,22 +96,22 @@ export function codecs(text: string): readonly Compression[] {
   })
 }
 
-/** A list of words, with commas between. */
+/** Splits a comma-separated list. */
 export function words(text: string): readonly string[] {
   return text.split(',').map((part) => part.trim())
 }
 
-/** Adds `KEY=VALUE` to what was set before. */
+/** Adds `KEY=VALUE` to the earlier values of a repeated option. */
 export function keyValue(text: string, before: Readonly<Record<string, string>> = {}): Record<string, string> {
   const split = text.indexOf('=')
   if (split < 1) throw new InvalidArgumentError('It takes KEY=VALUE, such as num.partitions=3.')
   return { ...before, [text.slice(0, split)]: text.slice(split + 1) }
 }
 
-/** Where a broker is that nothing is said of. */
+/** The default directory and address of `samsa up`. */
 export const UP_DEFAULTS = { dir: './samsa-data', host: '127.0.0.1', port: 9092 }
 
-/** Adds `NAME[:PARTITIONS[:REPLICAS]]` to what was named before. */
+/** Adds `NAME[:PARTITIONS[:REPLICAS]]` to the earlier values of a repeated option. */
 export function startingTopic(text: string, before: StartingTopics = {}): StartingTopics {
   const [, name, partitions, replicas] = /^([\w.-]{1,249})(?::([1-9]\d{0,5}))?(?::([1-9]\d{0,3}))?$/.exec(text) ?? []
   if (name === undefined || name === '.' || name === '..') {
@@ -124,7 +127,7 @@ export function startingTopic(text: string, before: StartingTopics = {}): Starti
   return { ...before, [name]: options }
 }
 
-/** Adds `FEATURE=LEVEL` to what was named before. */
+/** Adds `FEATURE=LEVEL` to the earlier values of a repeated option. */
 export function featureLevel(text: string, before: ReadonlyMap<string, number>): ReadonlyMap<string, number> {
   const [, name, level] = /^([^=\s]+)=(\d{1,5})$/.exec(text) ?? []
   if (name === undefined || before.has(name)) {
@@ -133,18 +136,18 @@ export function featureLevel(text: string, before: ReadonlyMap<string, number>):
   return new Map([...before, [name, Number(level)]])
 }
 
-/** The id of a cluster: any word that can stand in a line of properties. */
+/** Accepts any cluster id that needs no escaping in a properties file. */
 export function clusterId(text: string): string {
   if (/^[A-Za-z0-9_-]{1,64}$/.test(text)) return text
   throw new InvalidArgumentError('It takes an id such as samsa random-uuid prints: letters, digits, - and _.')
 }
 
-/** Makes sure, before the work is done, that its result can be written there; leaves nothing. @throws {CommandError} */
+/** Checks before the work starts that its result can be written to `path`. Leaves no file behind. @throws {CommandError} */
 export function checkWritable(path: string): void {
   const isThere = existsSync(path)
   try {
     closeSync(openSync(path, 'a'))
-    // Whoever ends the command before its result must not find an empty one.
+    // An interrupted command must not leave an empty result file.
     if (!isThere) rmSync(path)
   } catch (error) {
     throw wrongUsage(`cannot write ${path}: ${messageOf(error)}; give the path of a file that can be written`)

@@ -1,6 +1,6 @@
 /**
- * The commands and options of `samsa`, as commander knows them. What a command does is loaded when it is asked for, so
- * that a broker starts without the simulator and help comes at once.
+ * The commands and options of `samsa`. Each implementation is imported on demand, so that a broker starts without
+ * loading the simulator and help is printed quickly.
  */
 
 import { Command, Option } from 'commander'
@@ -39,7 +39,7 @@ const EXIT_CODES = `
 Exit codes: 0 nothing found, 10 a promise broken, 11 no progress, 12 two runs differ, 64 wrong usage, 70 a bug of the
 simulator, 130 interrupted, 1 any other failure.`
 
-/** The program; `done` gets the exit code of the command that was run. */
+/** Builds the program. `done` receives the exit code of the command that ran. */
 export function samsaProgram(argv: readonly string[], done: (code: ExitCode) => void): Command {
   const program = new Command('samsa')
     .description('Kafka rebuilt in TypeScript so that it can be tested to destruction, measured and taught.')

@@ -1,10 +1,10 @@
-/** What a failure to write to standard output means. */
+/** Handles write errors on standard output and standard error. */
 
 import { type CommandError, operatingFailure } from './command-error.ts'
 import { ExitCode } from './exit-codes.ts'
 import { sayFailure } from './log-lines.ts'
 
-/** Ends the process when its output fails, unless the command listens for that itself. */
+/** Exits the process if standard output fails, unless the command has its own error listener. */
 export function endWhenOutputFails(): void {
   // A broker must outlive the reader of its log, and there is nowhere to report the failure.
   process.stderr.on('error', () => undefined)
@@ -16,7 +16,7 @@ export function endWhenOutputFails(): void {
   })
 }
 
-/** `samsa replay 7 | head` closes the pipe early; that is no failure. */
+/** A reader that closes the pipe early, as in `samsa replay 7 | head`, is not a failure. */
 export function isBrokenPipe(error: NodeJS.ErrnoException): boolean {
   return error.code === 'EPIPE'
 }

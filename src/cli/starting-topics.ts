@@ -1,4 +1,4 @@
-/** Topics that `samsa up --topic` has there when it says that it is ready. Those that exist are left as they are. */
+/** Creates the topics of `samsa up --topic` before the broker reports that it is ready. Existing topics are not changed. */
 
 import { setTimeout } from 'node:timers/promises'
 import type { Broker } from '../broker/broker.ts'
@@ -14,18 +14,19 @@ import { say } from './log-lines.ts'
 /** By name. */
 export type StartingTopics = Readonly<Record<string, TopicOptions>>
 
-/** Also how brokers of the cluster are reached from here. */
+/** The topics to create, and how to reach the cluster from this process. */
 export interface TopicsStart extends BootstrapOptions {
   readonly topics: StartingTopics
-  /** Whether brokers may still be starting that the topics need. */
+  /** Whether other brokers, which the replicas may need, could still be starting. */
   readonly areBrokersToCome: boolean
-  /** Ends the wait for all of it. */
+  /** Resolves when a stop is requested, which ends the wait. */
   readonly asked: Promise<string>
 }
 
 /**
- * Creates those that are missing; resolves when they can be used, or with whoever asked for the end before.
- * @throws {CommandError} with what the broker says.
+ * Creates the missing topics. Resolves with undefined when they are usable, or with the source of a stop request that
+ * came first.
+ * @throws {CommandError} with the broker's error.
  */
 export async function createStartingTopics(start: TopicsStart): Promise<string | undefined> {
   const { topics, asked } = start
@@ -38,7 +39,7 @@ export async function createStartingTopics(start: TopicsStart): Promise<string |
   }
 }
 
-/** How often it is looked whether there are enough brokers, and how long between two looks, in ms. */
+/** The number of attempts while there are too few brokers, and the pause between them. */
 const ROUNDS_MAX = 120
 const ROUND_MS = 500
 
@@ -52,7 +53,7 @@ async function create(client: Client, { topics, areBrokersToCome }: TopicsStart)
   await createTopics(client, topics, pause)
 }
 
-/** What one of them lacks, if that is brokers. */
+/** Tries to create the topics. Returns the error message if one of them needs more brokers. */
 async function createWherePossible(client: Client, topics: StartingTopics): Promise<string | undefined> {
   const wanted = Object.entries(topics).map(([name, { partitions = -1, replicationFactor = -1, configs = {} }]) => ({
     name,
@@ -66,12 +67,15 @@ async function createWherePossible(client: Client, topics: StartingTopics): Prom
   )[0]
 }
 
-/** A pause that does not keep the process. */
+/** A pause that does not keep the process alive. */
 function pause(ms: number): Promise<void> {
   return setTimeout(ms, undefined, { ref: false })
 }
 
-/** The way to a broker of this process, which may tell its clients addresses that mean nothing here. */
+/**
+ * Client options for a broker in this process. Its advertised addresses may not work from here, so they are mapped to
+ * the bound ones.
+ */
 export function reachedHere({ listeners }: Pick<Broker, 'listeners'>): BootstrapOptions {
   const placeOf = (told: Address): Address => {
     const listener = listeners.find(({ advertised }) => advertised?.host === told.host && advertised.port === told.port)
@@ -80,7 +84,7 @@ export function reachedHere({ listeners }: Pick<Broker, 'listeners'>): Bootstrap
   return { bootstrap: listeners.flatMap(({ advertised }) => advertised ?? []), placeOf }
 }
 
-/** Where this machine connects to a broker that listens there. */
+/** Replaces a wildcard address with the loopback address. */
 function reachableHere({ host, port }: Address): Address {
   return { host: isEveryAddress(host) ? '127.0.0.1' : host, port }
 }

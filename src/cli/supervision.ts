@@ -1,8 +1,7 @@
 /**
- * Who watches over a broker of `samsa up`: asks it to end, and is told when it is ready.
- *
- * A person at a terminal, or an init system, does it with signals, and reads standard output (`SignalSupervision`). The
- * process of `samsa up --brokers` has its own way: `local-cluster/member-supervision.ts`.
+ * The supervisor of a broker under `samsa up` asks it to stop, and is notified when it is ready. A user or an init
+ * system sends signals and reads standard output (`SignalSupervision`). `samsa up --brokers` uses IPC messages instead
+ * (`local-cluster/member-supervision.ts`).
  */
 
 import type { Broker } from '../broker/broker.ts'
@@ -10,19 +9,19 @@ import { ExitCode } from './exit-codes.ts'
 import { say } from './log-lines.ts'
 
 export interface Supervision {
-  /** Resolves when the broker is to end, with who or what asked for it. */
+  /** Resolves when a stop is requested, with the source of the request. */
   readonly asked: Promise<string>
-  /** Clients can connect there; a controller alone, without others, has no listener to name. */
+  /** Reports that the node is ready. A single controller-only node has no endpoint. */
   ready(endpoint: string | undefined): void
-  /** Resolves when a broker that was asked to end may stop; may let it do something before. */
+  /** Called after a stop request. Resolves when the broker may stop. */
   beforeStop(broker: Broker): Promise<void>
-  /** Listens no more. */
+  /** Stops listening for requests. */
   dispose(): void
 }
 
 const SIGNALS = ['SIGTERM', 'SIGINT'] as const
 
-/** The first signal that asks for an end is waited for; the second does not wait any more. */
+/** The first signal requests a clean stop, and the second exits at once. */
 export class SignalSupervision implements Supervision {
   readonly asked: Promise<string>
   #signal: NodeJS.Signals | undefined

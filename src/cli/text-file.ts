@@ -1,6 +1,6 @@
 /**
- * Text files that people hand in, read as what they are: UTF-8 or UTF-16, with a byte-order mark or without. PowerShell and
- * some editors write the latter. Line ends are left as they are.
+ * Reads users' text files in UTF-8 or UTF-16, with or without a byte-order mark. PowerShell and some editors write
+ * UTF-16. Line ends are not changed.
  */
 
 import { closeSync, openSync, readSync } from 'node:fs'
@@ -10,8 +10,8 @@ import { messageOf, wrongUsage } from './command-error.ts'
 const TEXT_FILE_BYTES_MAX = 8 * 2 ** 20
 
 /**
- * The text of a file, without its byte-order mark. `advice` says what to give instead; `otherwise` is what the file is in where it
- * is not UTF-8 or UTF-16, if it may be. @throws {CommandError}
+ * Returns the text of a file without its byte-order mark. `advice` is appended to error messages. `otherwise` is the
+ * fallback encoding for a file that is neither UTF-8 nor UTF-16. @throws {CommandError}
  */
 export function readTextFile(path: string, advice: string, otherwise?: 'latin1'): string {
   let bytes: Uint8Array
@@ -27,7 +27,7 @@ export function readTextFile(path: string, advice: string, otherwise?: 'latin1')
   }
   const encoding = encodingOf(bytes)
   try {
-    // Without `ignoreBOM` the mark is left out.
+    // The decoder strips the byte-order mark by default.
     return new TextDecoder(encoding, { fatal: true }).decode(bytes)
   } catch {
     if (otherwise !== undefined && encoding === 'utf-8') return new TextDecoder(otherwise).decode(bytes)
@@ -64,7 +64,7 @@ function reasonOf(error: unknown): string {
   return reasons[code] ?? messageOf(error)
 }
 
-/** By the byte-order mark, or by the zeros that UTF-16 puts around a first character of ASCII. */
+/** Detects the encoding from the byte-order mark, or from the zero byte that UTF-16 adds to a leading ASCII character. */
 function encodingOf([first, second]: Uint8Array): 'utf-8' | 'utf-16le' | 'utf-16be' {
   if (first === 0xff && second === 0xfe) return 'utf-16le'
   if (first === 0xfe && second === 0xff) return 'utf-16be'
@@ -72,7 +72,7 @@ function encodingOf([first, second]: Uint8Array): 'utf-8' | 'utf-16le' | 'utf-16
   return first === 0 && second !== undefined && second !== 0 ? 'utf-16be' : 'utf-8'
 }
 
-/** The first line, from 1, that is not UTF-8. */
+/** The first line, counted from 1, that is not valid UTF-8. */
 function lineOfStrangeByte(bytes: Uint8Array): number {
   const lines = Buffer.from(bytes).toString('latin1').split('\n')
   return 1 + lines.findIndex((line) => Buffer.from(line, 'latin1').toString('utf8').includes('\ufffd'))

@@ -1,4 +1,7 @@
-/** What was typed, without the defaults of its options, which do not go before what a file says. */
+/**
+ * Keeps only the options that the user passed. Defaults are dropped, because they must not override a configuration
+ * file.
+ */
 
 import type { Command } from 'commander'
 

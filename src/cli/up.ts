@@ -1,9 +1,8 @@
 /**
- * `samsa up`: a real broker on this machine's sockets and disk, until a signal ends it.
- *
- * Standard output has one line, `ready HOST:PORT`, once clients can connect, or, of a node that is controller only, once
- * other nodes can; everything else goes to standard error. The first SIGTERM or SIGINT stops the broker cleanly; the second
- * ends it as a kill would, which loses nothing that was acknowledged. So does the first while it is still starting.
+ * `samsa up`: runs a real broker on this machine's sockets and disk until a signal stops it. Once clients can connect,
+ * it prints `ready HOST:PORT` to standard output; a controller-only node prints its controller address. All other
+ * output goes to standard error. The first SIGTERM or SIGINT stops the broker cleanly. A second one, or the first
+ * during startup, ends it like a kill, which loses no acknowledged record.
  */
 
 import { resolve } from 'node:path'
@@ -30,7 +29,7 @@ import { SignalSupervision, type Supervision } from './supervision.ts'
 export interface UpOptions {
   readonly dir: string
   readonly host: string
-  /** 0 takes a free one. */
+  /** 0 picks a free port. */
   readonly port: number
   readonly nodeId?: number
   /** As `process.roles`. */
@@ -38,15 +37,15 @@ export interface UpOptions {
   /** As `controller.quorum.voters`. */
   readonly controllers?: string
   readonly clusterId?: string
-  /** Whether another process, that of `samsa up --brokers`, watches over this one. */
+  /** Whether this broker is a child process of `samsa up --brokers`. */
   readonly member?: boolean
-  /** Broker settings by Kafka's names, those of the options above among them. */
+  /** Broker settings by Kafka's names, including those that the options above stand for. */
   readonly set: Readonly<Record<string, string>>
-  /** Made if missing, before it is ready. Default: none. */
+  /** Topics to create, if they are missing, before the broker is ready. Default: none. */
   readonly topic?: StartingTopics
 }
 
-/** Runs the command until the broker has stopped; gives back its exit code. */
+/** Runs until the broker has stopped, and returns the exit code. */
 export async function up(options: UpOptions): Promise<ExitCode> {
   checkSettings(options.set)
   const halted = new Deferred<Error>()
@@ -108,7 +107,7 @@ function haltFailure(reason: Error, options: UpOptions): Error {
   return operatingFailure(`the broker stopped itself: ${reason.message}. ${consequence}`, reason)
 }
 
-/** A directory whose log cannot be followed is found out while it is being read. */
+/** The error for a halt during startup. A metadata log that cannot be applied is reported as a problem of the directory. */
 function unstarted(reason: Error, options: UpOptions): Error {
   const isDirectory = reason instanceof DirectoryError || reason instanceof MetadataError
   const what = isDirectory ? `cannot use the directory ${options.dir}` : 'the broker could not start'
@@ -119,7 +118,7 @@ function toDoAfter(reason: Error, { dir }: UpOptions): string {
   return reason instanceof DiskError ? `; see to the disk that holds ${dir}, then start it again` : ''
 }
 
-/** @throws {CommandError} where a setting is unknown, or contradicts another. */
+/** @throws {CommandError} if the settings are invalid. */
 export function checkSettings(settings: Readonly<Record<string, string>>): void {
   try {
     clusterPlace(new BrokerSettings(settings))
@@ -137,7 +136,10 @@ function openWorld({ dir }: UpOptions, onHalt: (reason: Error) => void): RealWor
   }
 }
 
-/** It is ready with its topics; a broker that cannot have them stops again. */
+/**
+ * Creates the topics, reports readiness and serves until a stop is requested. The broker stops if the topics cannot be
+ * created.
+ */
 async function serveUntilAsked(broker: Broker, supervision: Supervision, options: UpOptions): Promise<ExitCode> {
   const { voters, isController } = clusterPlace(new BrokerSettings(options.set))
   try {
@@ -173,7 +175,7 @@ async function startBroker(world: RealWorld, options: UpOptions): Promise<Broker
   }
 }
 
-/** What happened, why, and what to do next. */
+/** Turns a startup error into a command error with advice. */
 function explained(error: unknown, { dir, host, port, set }: UpOptions): unknown {
   const address = endpointOf({ host, port })
   if (error instanceof NetworkError && set['listeners'] !== undefined) {
@@ -203,7 +205,7 @@ const listenFailures: Readonly<Partial<Record<NetworkError['code'], string>>> = 
   HOST_NOT_FOUND: 'no such host is known; choose another with --host, such as 127.0.0.1',
 }
 
-/** A promise, and the means to settle it. */
+/** A promise together with its resolve function. */
 class Deferred<T> {
   readonly resolve: (value: T) => void
   readonly promise: Promise<T>
@@ -217,7 +219,7 @@ class Deferred<T> {
   }
 }
 
-/** Where others connect; undefined of a controller alone. */
+/** The address that others connect to. Undefined for a single controller-only node. */
 function endpointOfNode({ isBroker, address, controllerAddress }: Broker): string | undefined {
   const open = isBroker ? address : controllerAddress
   return open === undefined ? undefined : endpointOf(open)

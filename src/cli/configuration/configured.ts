@@ -1,6 +1,6 @@
 /**
- * What `samsa up` is started with, gathered from where people have it: options go before the variables of container images
- * (`--env`), those before the file (`--config`), the file before the defaults. Start here.
+ * Builds the configuration of `samsa up`. In order of precedence, the sources are options, container variables
+ * (`--env`), a properties file (`--config`), and defaults. Start here.
  */
 
 import { BrokerSettings, isUnheardOf } from '../../broker/config/broker-settings.ts'
@@ -21,17 +21,17 @@ import { withAdvertised, withTypedAddress } from './typed-address.ts'
 import { valueHint, warnOfLiterals } from './value-hints.ts'
 import { checkZooKeeper } from './zookeeper.ts'
 
-/** As it was typed, without defaults. */
+/** The options that the user passed, without defaults. */
 export interface UpFlags extends Omit<UpOptions, 'dir' | 'host' | 'port'> {
   readonly dir?: string
   readonly host?: string
   readonly port?: number
   /** The path of a `server.properties`. */
   readonly config?: string
-  /** Whether the variables of container images count. */
+  /** Whether to read the `KAFKA_…` variables. */
   readonly env?: boolean
   readonly brokers?: number
-  /** What clients are told; port 0 stands for the one that it listens at. Default: where it listens. */
+  /** The address to advertise. Port 0 means the listening port. Default: the listening address. */
   readonly advertise?: Address
   /** Default: text. */
   readonly log?: LogFormat
@@ -89,7 +89,7 @@ function readConfiguration(path: string): GivenSettings {
   return file
 }
 
-/** What the options set, under Kafka's names; `--set` has the last word. */
+/** The settings that options stand for, with Kafka's names. `--set` overrides the other options. */
 function typedSettings({ nodeId, role, controllers, set }: Omit<UpFlags, 'dir'>): GivenSettings {
   const typed: Readonly<Record<string, GivenSetting | undefined>> = {
     'node.id': nodeId === undefined ? undefined : { value: String(nodeId), at: '--node-id' },

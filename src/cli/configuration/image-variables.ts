@@ -1,10 +1,8 @@
 /**
- * The variables by which container images of Kafka are configured: `KAFKA_NUM_PARTITIONS` is `num.partitions`. In the rest of a
- * name `_` stands for `.`, `__` for `_` and `___` for `-`, as in the images of Apache and Confluent; Bitnami's begin with
- * `KAFKA_CFG_`.
- *
- * Some are for the image alone: those for Java's virtual machine mean nothing here, and `CLUSTER_ID` is the cluster that an
- * empty directory is formatted for. `KAFKA_CREATE_TOPICS` is that of wurstmeister's.
+ * The environment variables of Kafka's container images: `KAFKA_NUM_PARTITIONS` is `num.partitions`. After the prefix,
+ * `_` stands for `.`, `__` for `_` and `___` for `-`, as in Apache's and Confluent's images. Bitnami's prefix is
+ * `KAFKA_CFG_`. Some variables are not settings. Those for the JVM are ignored, `CLUSTER_ID` is the id for formatting
+ * an empty directory, and `KAFKA_CREATE_TOPICS` works as in wurstmeister's image.
  */
 
 import type { ReportProblem } from '../../broker/config/setting.ts'
@@ -17,21 +15,21 @@ import type { GivenSetting, GivenSettings } from './source.ts'
 export interface ImageVariables {
   readonly settings: GivenSettings
   readonly clusterId?: GivenSetting
-  /** Of `KAFKA_CREATE_TOPICS`, by name. */
+  /** The topics in `KAFKA_CREATE_TOPICS`, by name. */
   readonly topics: StartingTopics
-  /** Names of those that are there, and are for Java alone. */
+  /** The names of the variables that are set but only concern Java. */
   readonly withoutEffect: readonly string[]
 }
 
 const SETTING = /^KAFKA_(?:CFG_)?(.+)$/
 const CREATE_TOPICS = 'KAFKA_CREATE_TOPICS'
 const CLUSTER_ID = ['CLUSTER_ID', 'KAFKA_CLUSTER_ID', 'KAFKA_KRAFT_CLUSTER_ID']
-/** For Java, and for its logs. */
+/** Options of the JVM and of its logging. */
 const OF_JAVA = /^KAFKA_(HEAP_OPTS|OPTS|JVM_PERFORMANCE_OPTS|GC_LOG_OPTS|JMX_.*|(TOOLS_)?LOG4J.*|DEBUG)$/
-/** Of the image itself, or put there by Kubernetes where there is a service called kafka: nobody has set them. */
+/** Set by the image itself, or by Kubernetes if there is a service named kafka, and not by the user. */
 const OF_SURROUNDINGS = /^KAFKA_(VERSION|HOME|ENABLE_KRAFT|SERVICE_HOST|SERVICE_PORT.*|PORT|PORT_\d+_.*)$/
 
-/** What the variables say; none but those of the images is looked at. */
+/** Reads the variables of Kafka's images and ignores all others. */
 export function readImageVariables(
   variables: Readonly<Record<string, string | undefined>>,
   report: ReportProblem,
@@ -52,7 +50,7 @@ export function readImageVariables(
   return { settings, topics, withoutEffect, ...(clusterId === undefined ? {} : { clusterId }) }
 }
 
-/** `NAME:PARTITIONS:REPLICAS[:CLEANUP_POLICY]`, with commas or line ends between. */
+/** Parses a list of `NAME:PARTITIONS:REPLICAS[:CLEANUP_POLICY]`, separated by commas or white space. */
 function topicsIn(text: string, report: ReportProblem): StartingTopics {
   const parts = text.split(/[,\s]+/).filter((part) => part !== '')
   const topics = parts.flatMap((part) => {

@@ -1,4 +1,4 @@
-/** A configuration file of Kafka's, `server.properties`, as people have it: in whatever encoding an editor or a shell has left it. */
+/** Reads a `server.properties` file in any encoding that common editors and shells write. */
 
 import { basename } from 'node:path'
 import { wrongUsage } from '../command-error.ts'
@@ -6,10 +6,10 @@ import { readTextFile } from '../text-file.ts'
 import { PropertiesError, parseProperties } from './properties.ts'
 import type { GivenSettings } from './source.ts'
 
-/** What the file sets; of several lines for one setting the last counts. @throws {CommandError} */
+/** Returns the settings of the file. If a name occurs more than once, the last line wins. @throws {CommandError} */
 export function readPropertiesFile(path: string): GivenSettings {
   const name = basename(path)
-  // Java takes these files for ISO-8859-1.
+  // Java reads these files as ISO-8859-1.
   const text = readTextFile(path, 'give the path of a file such as server.properties', 'latin1')
   try {
     const properties = parseProperties(text)

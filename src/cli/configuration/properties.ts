@@ -1,17 +1,17 @@
 /**
- * Java's properties format, in which Kafka's configuration files are written: `name=value`, `name: value` or `name value`, a line
- * each; comments begin with `#` or `!`; a backslash at its end continues a line; `\t`, `\n`, `\r`, `\f` and `\uXXXX` are characters, any
- * other character behind a backslash is itself (`java.util.Properties`).
+ * The format of `java.util.Properties`, which Kafka's configuration files use. Each line is `name=value`, `name: value`
+ * or `name value`. Comments begin with `#` or `!`, and a trailing backslash continues a line. `\t`, `\n`, `\r`, `\f`
+ * and `\uXXXX` are escapes; any other character after a backslash stands for itself.
  */
 
 export interface Property {
   readonly name: string
   readonly value: string
-  /** In which it begins, from 1. */
+  /** The line on which the property begins, counted from 1. */
   readonly line: number
 }
 
-/** A text that Java refuses, too. */
+/** The text is malformed. Java rejects it too. */
 export class PropertiesError extends Error {
   override readonly name = 'PropertiesError'
   readonly line: number
@@ -22,10 +22,10 @@ export class PropertiesError extends Error {
   }
 }
 
-/** Every property, in the order of the text; of several with one name the last counts. @throws {PropertiesError} */
+/** Returns all properties in the order of the text, including those with a repeated name. @throws {PropertiesError} */
 export function parseProperties(text: string): readonly Property[] {
   return logicalLines(text).map(({ content, line }) => {
-    // The name ends at the first blank, `=` or `:` that has no backslash before it.
+    // The name ends at the first unescaped white space, `=` or `:`.
     const [, name, value] = /^((?:\\[\s\S]|[^\\=: \t\f])*)(?:[ \t\f]*[=:])?[ \t\f]*([\s\S]*)$/.exec(content)!
     return { name: unescaped(name!, line), value: unescaped(value!, line), line }
   })
@@ -36,7 +36,7 @@ interface LogicalLine {
   readonly line: number
 }
 
-/** Lines with what continues them, without comments and blank ones. */
+/** Joins continued lines, and drops comments and blank lines. */
 function logicalLines(text: string): readonly LogicalLine[] {
   const lines: LogicalLine[] = []
   let open: LogicalLine | undefined
@@ -46,7 +46,7 @@ function logicalLines(text: string): readonly LogicalLine[] {
     const { content, line }: LogicalLine = open ?? { content: '', line: index + 1 }
     const isContinued = /(^|[^\\])(\\\\)*\\$/.test(trimmed)
     const whole = { content: content + (isContinued ? trimmed.slice(0, -1) : trimmed), line }
-    // Where there is nothing yet, there is nothing to continue.
+    // A line with only a backslash does not start a property.
     open = isContinued && whole.content !== '' ? whole : undefined
     if (!isContinued) lines.push(whole)
   }

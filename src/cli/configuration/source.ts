@@ -1,8 +1,8 @@
-/** Settings of a broker as one source has them: a file, or the variables of a container. */
+/** Broker settings together with their origin: a line of a file, a variable or an option. */
 
 export interface GivenSetting {
   readonly value: string
-  /** Where it stands, as its reader finds it: `server.properties, line 12`. */
+  /** The origin, for messages: `server.properties, line 12`. */
   readonly at: string
 }
 

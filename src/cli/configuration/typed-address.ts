@@ -1,6 +1,7 @@
 /**
- * `--host` and `--port` go before the `listeners` of a file or of variables: they are where the first listener for clients listens.
- * `--advertise` is what its clients are told. The other listeners, that of the controller among them, stay as they are.
+ * Applies the address options to the listener settings. `--host` and `--port` override the address of the first
+ * listener for clients, and `--advertise` sets its advertised address. Other listeners, including the controller's, are
+ * not changed.
  */
 
 import { endpointOf } from '../../cluster/endpoint.ts'
@@ -15,7 +16,7 @@ interface TypedAddress {
 /** `NAME://HOST:PORT`. */
 const LISTENER = /^\s*([^:\s]+):\/\/(.*):(\d+)\s*$/
 
-/** The settings with the address that was typed; the same where none was, or where they have no `listeners`. */
+/** Applies `--host` and `--port`. Returns the settings unchanged if neither was passed or `listeners` is not set. */
 export function withTypedAddress(given: GivenSettings, { host, port }: TypedAddress): GivenSettings {
   const listeners = given['listeners']
   if (listeners === undefined || (host === undefined && port === undefined)) return given
@@ -25,7 +26,8 @@ export function withTypedAddress(given: GivenSettings, { host, port }: TypedAddr
   const listening = changed(listeners.value, name!, host ?? oldHost!, String(port ?? oldPort))
   const advertised = given['advertised.listeners']
   if (advertised === undefined) return { ...given, listeners: { ...listeners, value: listening } }
-  // Whoever is told the port at which it listened is told the new one; a port of a container that is mapped stays.
+  // An advertised port that equals the old listening port follows the change. A different one is a port mapping, and
+  // stays.
   const told = partsOf(advertised.value).find((part) => isNamed(part, name!) && LISTENER.exec(part)?.[3] === oldPort)
   const toldHost = told === undefined ? undefined : LISTENER.exec(told)![2]!
   const telling =
@@ -37,7 +39,7 @@ export function withTypedAddress(given: GivenSettings, { host, port }: TypedAddr
   }
 }
 
-/** The settings with what clients of that listener are told, where it was typed (`--advertise`). */
+/** Applies `--advertise`, if it was passed. */
 export function withAdvertised(given: GivenSettings, advertise: Address | undefined): GivenSettings {
   if (advertise === undefined) return given
   const listeners = given['listeners']?.value
@@ -71,7 +73,7 @@ function partsOf(list: string): readonly string[] {
   return list.split(',').map((part) => part.trim())
 }
 
-/** Kafka does not tell `internal` from `INTERNAL`. */
+/** Listener names are case-insensitive. */
 function isNamed(listener: string, name: string): boolean {
   return listener.toUpperCase().startsWith(`${name.toUpperCase()}://`)
 }

@@ -1,6 +1,6 @@
 /**
- * The state of a cluster as one of its brokers tells it: who is its controller, what the controller's clock says, and which
- * partitions cannot be written or read.
+ * Checks the state of a cluster as one broker reports it: the active controller, its clock, and the partitions that
+ * cannot be read or written.
  */
 
 import { apis } from '../../protocol/apis.ts'
@@ -12,12 +12,12 @@ import { NoAnswer } from './conversation.ts'
 import type { Finding } from './finding.ts'
 import { type OpenBroker, sharedVersion } from './listener.ts'
 
-/** Records a minute off are found a minute off; beyond an hour brokers refuse them. */
+/** Clock skew shifts lookups by timestamp. Beyond an hour, brokers reject records. */
 const CLOCK_TOLERANCE_MS = 60_000
 
 const METADATA_TOPIC = '__cluster_metadata'
 
-/** The findings about controller and clock. */
+/** Checks that there is an active controller, and compares its clock with this machine's. */
 export async function checkController(broker: OpenBroker): Promise<readonly Finding[]> {
   const check = 'controller'
   const version = sharedVersion(broker.versions, apis.describeQuorum)
@@ -40,7 +40,7 @@ export async function checkController(broker: OpenBroker): Promise<readonly Find
   return [{ check, result: 'ok', message }, ...checkClock(partition, middleMs)]
 }
 
-/** Kafka with ZooKeeper, and others without a quorum, name theirs in the metadata. */
+/** Clusters without a KRaft quorum, such as those under ZooKeeper, name their controller in the Metadata response. */
 function controllerOfMetadata({ controllerId }: MetadataResponse): Finding {
   if (controllerId < 0) return withoutController('the broker knows of none')
   return { check: 'controller', result: 'ok', message: `node ${controllerId} is active` }
@@ -63,7 +63,7 @@ const silentController: Finding = {
   next: 'try again, because an election may be in progress; otherwise check that a majority of controller.quorum.voters is running',
 }
 
-/** The leader of the quorum names the present moment as the time of its own last fetch (KIP-836). */
+/** The quorum leader reports its current time as its own last fetch time (KIP-836). */
 function checkClock(
   { leaderId, currentVoters }: DescribeQuorumResponse['topics'][number]['partitions'][number],
   hereMs: number,
@@ -89,7 +89,7 @@ export function checkFencedBrokers({ brokers, topics }: MetadataResponse): reado
   return [...ids].sort((a, b) => a - b).map((id) => ({ check: `broker ${id}`, result: 'note', message, next }))
 }
 
-/** The findings about partitions: without a leader, and with fewer replicas in sync than acks=all needs. */
+/** Finds partitions without a leader, below `min.insync.replicas`, or under-replicated. */
 export async function checkPartitions(broker: OpenBroker): Promise<readonly Finding[]> {
   const { topics } = broker.cluster
   const partitions = topics.flatMap((topic) =>
@@ -129,7 +129,7 @@ export async function checkPartitions(broker: OpenBroker): Promise<readonly Find
   return [{ check, result: 'ok', message: `${all}; the metadata lists a leader and a full ISR for each` }]
 }
 
-/** `min.insync.replicas` by topic; undefined where the broker does not tell. */
+/** Returns `min.insync.replicas` by topic, or undefined if the broker does not report it. */
 async function replicasNeeded(broker: OpenBroker): Promise<ReadonlyMap<string, number> | undefined> {
   const version = sharedVersion(broker.versions, apis.describeConfigs)
   const names = broker.cluster.topics.flatMap(({ name }) => name ?? [])
@@ -143,7 +143,7 @@ async function replicasNeeded(broker: OpenBroker): Promise<ReadonlyMap<string, n
   return new Map(told.map(({ resourceName, configs }) => [resourceName, Number(configs[0]!.value)]))
 }
 
-/** Kafka's number of topics among resources. */
+/** Kafka's resource type for topics. */
 const TOPIC = 2
 const NAMES_MAX = 3
 

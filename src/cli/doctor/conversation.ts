@@ -1,9 +1,7 @@
 /**
- * One connection to a port of which nobody knows yet what it is: requests are asked one at a time, and everything that is not
- * a fitting answer is told apart.
- *
- * Not samsa's own client: that one connects by itself to whatever a cluster advertises, and tries again in silence. Every wait
- * is bounded by the command's `Patience`.
+ * A connection to a port that may or may not be Kafka's. It sends one request at a time, and classifies every way in
+ * which a response can fail to arrive. samsa's client is not used here, because it connects to advertised addresses on
+ * its own and retries silently. Every wait is bounded by the command's deadline.
  */
 
 import { lookup } from 'node:dns/promises'
@@ -16,10 +14,10 @@ import type { Decoded, Encodable, Message } from '../../protocol/schema.ts'
 import type { Address } from '../../world/network.ts'
 import { type Patience, within } from './patience.ts'
 
-/** The addresses of a name, as the machine knows it; rejected where it does not. */
+/** Resolves a host name to its addresses. Rejects if the name is unknown. */
 export type LookUp = (name: string) => Promise<readonly { readonly address: string; readonly family: number }[]>
 
-/** What the doctor works with: the machine's names, and how long all of it may take. */
+/** The name resolver and the overall deadline, which tests replace. */
 export interface Surroundings {
   readonly lookUp: LookUp
   readonly patience: Patience
@@ -28,16 +26,22 @@ export interface Surroundings {
 export type Transport = 'plaintext' | 'tls'
 
 /**
- * Why there is no answer. `NO_NAME`: the name is not known; `REFUSED`: nothing listens; `NO_WAY`: the system has no route, or gave
- * up; `NO_CONNECTION`: not in time; `NO_TLS`: the handshake failed; `ENDED`: the other side ended the connection; `SILENT`: it said
- * nothing in time; `NOT_KAFKA`: it said something else.
+ * Why there is no response.
+ * - `NO_NAME`: the host name does not resolve.
+ * - `REFUSED`: nothing listens on the port.
+ * - `NO_WAY`: there is no route, or the system gave up.
+ * - `NO_CONNECTION`: connecting timed out.
+ * - `NO_TLS`: the TLS handshake failed.
+ * - `ENDED`: the peer closed the connection.
+ * - `SILENT`: the peer sent nothing in time.
+ * - `NOT_KAFKA`: the peer sent something else.
  */
 export type Silence = 'NO_NAME' | 'REFUSED' | 'NO_WAY' | 'NO_CONNECTION' | 'NO_TLS' | 'ENDED' | 'SILENT' | 'NOT_KAFKA'
 
 export class NoAnswer extends Error {
   override readonly name = 'NoAnswer'
   readonly code: Silence
-  /** How what came instead begins. */
+  /** The first bytes that arrived instead of a response. */
   readonly said: Buffer
 
   constructor(code: Silence, message: string, said: Buffer = Buffer.alloc(0)) {
@@ -49,16 +53,16 @@ export class NoAnswer extends Error {
 
 const CONNECT_MS = 3000
 const ANSWER_MS = 3000
-/** A larger answer is something else: `HTTP` and the alerts of TLS, read as a length, are beyond it. */
+/** A larger length means another protocol: `HTTP` and TLS alerts both exceed this if read as a length. */
 const FRAME_BYTES_MAX = 128 * 1024 * 1024
 
-/** What this machine knows. */
+/** The resolver of the operating system. */
 export const systemLookUp: LookUp = (name) => lookup(name, { all: true })
 
-/** See the head of this file. */
+/** One connection, with at most one request in flight. */
 export class Conversation {
   readonly transport: Transport
-  /** Why clients that check certificates would refuse this one; undefined where they would not, and without TLS. */
+  /** Why a client that verifies certificates would reject this one. Undefined if it is trusted, or without TLS. */
   readonly certificateProblem: string | undefined
   readonly #socket: Socket
   readonly #patience: Patience
@@ -89,7 +93,7 @@ export class Conversation {
   /** Connects. @throws {NoAnswer} */
   static async open({ host, port }: Address, transport: Transport, around: Surroundings): Promise<Conversation> {
     const { lookUp, patience } = around
-    // Both may come from the network.
+    // The host and the port may come from a Metadata response.
     if (host === '') throw new NoAnswer('NO_NAME', 'the name is empty')
     if (port < 1 || port > 65_535) throw new NoAnswer('NO_WAY', 'there is no such port')
     const addresses = await within(patience.upTo(CONNECT_MS), lookUp(host), undefined).catch((error: Error) => {
@@ -116,7 +120,7 @@ export class Conversation {
     throw new NoAnswer('NO_CONNECTION', 'no connection in time')
   }
 
-  /** The answer to a request. @throws {NoAnswer} */
+  /** Sends a request and returns its response. @throws {NoAnswer} */
   async ask<Request extends Message, Response extends Message>(
     api: Api<Request, Response>,
     version: number,
@@ -138,7 +142,7 @@ export class Conversation {
     this.#socket.destroy()
   }
 
-  /** The next frame without its length. */
+  /** Waits for the next frame, and returns it without its length prefix. */
   async #frame(milliseconds: number): Promise<Buffer> {
     const endMs = performance.now() + milliseconds
     for (;;) {
@@ -158,7 +162,7 @@ export class Conversation {
     }
   }
 
-  /** How long the frame at hand is; undefined where too little of it is there. */
+  /** The length of the next frame, or undefined if its prefix has not arrived yet. */
   #frameBytes(): number | undefined {
     if (this.#receivedBytes < 4) return undefined
     if (this.#received[0]!.length < 4) this.#received = [Buffer.concat(this.#received)]
@@ -178,11 +182,11 @@ function isName(host: string): boolean {
   return !/^[\d.]+$|:/.test(host)
 }
 
-/** Of several addresses of a name the last failure stands for all: they fail alike, or the first did not count. */
+/** Classifies a connection error. If a name has several addresses, the error of the last one is used. */
 function explained(error: Error, transport: Transport): NoAnswer {
   const last = error instanceof AggregateError ? (error.errors.at(-1) as Error) : error
   const code = 'code' in last && typeof last.code === 'string' ? last.code : ''
-  // Who refuses a handshake in so many words speaks TLS: it wants a certificate, say.
+  // A peer that sends a TLS alert does speak TLS. It may require a client certificate.
   if (code.startsWith('ERR_SSL') && code.includes('ALERT')) return new NoAnswer('ENDED', last.message)
   if (code === 'ECONNREFUSED') return new NoAnswer('REFUSED', code)
   const isHandshake = code.startsWith('ERR_SSL') || code === 'EPROTO' || code === 'ECONNRESET' || code === 'ENDED'

@@ -1,6 +1,6 @@
 /**
- * The metadata.version that the metadata log in a directory has reached, read without touching anything: from the newest
- * snapshot, then from the records behind it. Records that are not committed count too, so that a level may be told early.
+ * Reads the metadata.version of a data directory without changing anything: from the newest snapshot, and then from the
+ * records after it. Uncommitted records are included, so the level may not be committed yet.
  */
 
 import { closeSync, existsSync, openSync, readdirSync, readSync } from 'node:fs'
@@ -13,13 +13,13 @@ import { ProtocolError } from '../../protocol/protocol-error.ts'
 import { batchBytes, isControlBatch, LOG_OVERHEAD } from '../../protocol/record-batch.ts'
 import { decodeRecords } from '../../protocol/records.ts'
 
-/** A batch of metadata is at most 8 MiB; what claims to be much more is none. */
+/** A metadata batch is at most 8 MiB, so a much larger length means corruption. */
 const BATCH_BYTES_MAX = 64 * 1024 * 1024
 const CHUNK_BYTES = 1024 * 1024
-/** The type of a FeatureLevelRecord, behind the version of the frame. */
+/** The record type of a FeatureLevelRecord. It follows the frame version. */
 const FEATURE_LEVEL_RECORD = 12
 
-/** The level, or undefined where none is found. @throws what the file system throws. */
+/** Returns undefined if no level is found. @throws errors of the file system. */
 export function metadataVersionOf(directory: string): number | undefined {
   const log = join(directory, METADATA_DIRECTORY)
   const names = existsSync(log) ? readdirSync(log).sort() : []
@@ -33,7 +33,7 @@ export function metadataVersionOf(directory: string): number | undefined {
   return level
 }
 
-/** The last level that the batches of a file set; reading ends where no whole batch follows. */
+/** The last level that is set in a file. Reading stops at the first incomplete batch. */
 function lastLevelIn(path: string): number | undefined {
   const fd = openSync(path, 'r')
   try {
@@ -52,7 +52,7 @@ function lastLevelIn(path: string): number | undefined {
         at += bytes
       }
       if (at === 0 && (count < chunk.length || bytes <= chunk.length)) return level
-      // The batch at hand is longer than the chunk: the next read takes all of it.
+      // The next batch is larger than the chunk, so grow the chunk to read all of it.
       if (at === 0) chunk = Buffer.alloc(bytes)
       position += at
     }
@@ -71,7 +71,7 @@ function levelIn(bytes: Uint8Array, at: number): number | undefined {
       if (record.type === 'FeatureLevelRecord' && record.name === METADATA_VERSION) level = record.featureLevel
     }
   } catch (error) {
-    // Damage is for the broker to judge.
+    // Corruption is left for the broker to report.
     if (!(error instanceof ProtocolError)) throw error
   }
   return level

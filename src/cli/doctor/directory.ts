@@ -1,6 +1,6 @@
 /**
- * Whether `samsa up` could use a directory: who may write there, whose it is, whether another process has it, and how much
- * room its disk has. A formatted directory is locked for a moment; nothing is written.
+ * Checks whether `samsa up` could use a directory: write permission, the node it belongs to, use by another process,
+ * and free space. A formatted directory is locked briefly, but nothing is written.
  */
 
 import { accessSync, constants, existsSync, statfsSync, statSync } from 'node:fs'
@@ -23,7 +23,7 @@ import type { Finding } from './finding.ts'
 const check = 'directory'
 const another = 'choose another with --dir'
 
-/** Whose it is, or why it cannot be used. */
+/** Reports which node the directory belongs to, or why it cannot be used. */
 export async function checkDirectory(dir: string): Promise<Finding> {
   const path = resolve(dir)
   const isThere = existsSync(path)
@@ -42,7 +42,7 @@ export async function checkDirectory(dir: string): Promise<Finding> {
     return await ownerOf(world, path)
   } catch (error) {
     if (!(error instanceof DirectoryError || error instanceof DiskError)) throw error
-    // What a `DirectoryError` says has the advice in it.
+    // The message of a `DirectoryError` already includes advice.
     const advice = error instanceof DiskError ? { next: another } : {}
     return { check, result: 'wrong', message: `${path}: ${messageOf(error)}`, ...advice }
   } finally {
@@ -50,7 +50,7 @@ export async function checkDirectory(dir: string): Promise<Finding> {
   }
 }
 
-/** @throws {DirectoryError} where it is something else's. */
+/** @throws {DirectoryError} if it is not a Kafka data directory. */
 async function ownerOf(world: RealWorld, path: string): Promise<Finding> {
   const found = await readMetaProperties(world)
   if (found === undefined) {
@@ -61,13 +61,13 @@ async function ownerOf(world: RealWorld, path: string): Promise<Finding> {
     const message = `${path} is in use by another process, as node ${found.nodeId} of cluster ${found.clusterId}`
     return { check, result: 'wrong', message, next: `stop that process, or ${another}` }
   }
-  // Refuses clusters that cannot be opened.
+  // Throws for a dynamic quorum, which samsa cannot open.
   await readQuorumState(world)
   return formattedFor(found, metadataVersionOf(path), path)
 }
 
 async function isInUse(world: RealWorld, path: string): Promise<boolean> {
-  // Nobody holds a lock that is not there, and taking it would make the file.
+  // Without a lock file the directory is not in use, and locking it would create the file.
   if (!existsSync(join(path, '.lock'))) return false
   try {
     const lock = await takeDirectory(world)
@@ -98,19 +98,19 @@ function formattedFor({ nodeId, clusterId }: MetaProperties, level: number | und
   return { check, result: 'ok', message: whole, next: `start it with --node-id ${nodeId}` }
 }
 
-/** Appends are refused when nothing is left; a broker with topics soon writes as much. */
+/** A full disk rejects appends, and a broker in use soon writes this much. */
 const ROOM_MIN = 100e6
-/** What one segment of a partition's log may take (`log.segment.bytes`). */
+/** The default size of one log segment (`log.segment.bytes`). */
 const SEGMENT_BYTES = 2 ** 30
 
-/** How much room there is on the disk of the directory. */
+/** Checks the free space on the directory's disk. */
 export function checkSpace(dir: string): Finding {
   const path = nearest(resolve(dir))
   const { bavail, bsize } = statfsSync(path)
   return roomFor(bavail * bsize)
 }
 
-/** What so many free bytes mean. */
+/** The finding for this many free bytes. */
 export function roomFor(bytes: number): Finding {
   const message = `${bytes < 1e9 ? `${Math.floor(bytes / 1e6)} MB` : `${(bytes / 1e9).toFixed(1)} GB`} are free`
   if (bytes >= SEGMENT_BYTES) return { check: 'disk', result: 'ok', message }
@@ -118,7 +118,7 @@ export function roomFor(bytes: number): Finding {
   return { check: 'disk', result: bytes < ROOM_MIN ? 'wrong' : 'note', message, next }
 }
 
-/** The path, or the nearest above it that exists. */
+/** The path if it exists, or else its nearest existing ancestor. */
 function nearest(path: string): string {
   return existsSync(path) ? path : nearest(dirname(path))
 }

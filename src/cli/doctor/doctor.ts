@@ -1,6 +1,6 @@
 /**
- * `samsa doctor`: what stands in the way of using a Kafka cluster from this machine, or of starting samsa on it. One line a
- * check, with what to do next; the exit code says whether anything is wrong. Nothing is changed anywhere.
+ * `samsa doctor`: finds what prevents this machine from using a Kafka cluster, or from starting samsa. It prints one
+ * line per check, with advice, and fails if any check is wrong. It changes nothing.
  */
 
 import { endpointOf } from '../../cluster/endpoint.ts'
@@ -18,10 +18,10 @@ export interface DoctorOptions extends Place {
   readonly json?: boolean
 }
 
-/** All of it ends by then, whatever hangs. */
+/** The deadline for all checks together. */
 const TOTAL_MS = 10_000
 
-/** Checks the cluster at an address, or without one this machine; prints what it finds. */
+/** Checks the cluster at the address, or this machine if there is no address, and prints the findings. */
 export async function doctor(address: Address | undefined, options: DoctorOptions): Promise<ExitCode> {
   boundLookUps()
   const around = { lookUp: systemLookUp, patience: new Patience(TOTAL_MS) }
@@ -30,7 +30,7 @@ export async function doctor(address: Address | undefined, options: DoctorOption
   return findings.some(({ result }) => result === 'wrong') ? ExitCode.failed : ExitCode.ok
 }
 
-/** Everything that can be said of a cluster from here. */
+/** Runs all checks of a cluster. */
 export async function checkCluster(address: Address, around: Surroundings): Promise<readonly Finding[]> {
   const check = endpointOf(address)
   const found = await whoListens(address, around)
@@ -39,7 +39,8 @@ export async function checkCluster(address: Address, around: Surroundings): Prom
     return [{ check, result: isBroker ? 'note' : 'wrong', message, next }]
   }
   try {
-    // In this order: without a controller the broker holds back its answer, and with it all that are asked for later.
+    // The controller is checked last. Without one, the broker delays that response, and all later ones on the
+    // connection.
     const health = async () => [...(await checkPartitions(found)), ...(await checkController(found))]
     const [advertised, state] = await Promise.all([checkAdvertised(address, found, around), health()])
     return [greeting(check, found), ...advertised, ...checkFencedBrokers(found.cluster), ...state]
@@ -59,8 +60,8 @@ function greeting(check: string, { cluster, conversation }: OpenBroker): Finding
 }
 
 /**
- * A name server that does not answer keeps a process alive, and nothing can cancel that. The C library of most Linuxes reads
- * this before its first look-up; others have bounds of their own.
+ * A lookup at an unresponsive name server cannot be cancelled, and keeps the process alive. On most Linux systems the C
+ * library reads this variable before its first lookup. Other systems have their own timeouts.
  */
 function boundLookUps(): void {
   process.env['RES_OPTIONS'] ??= 'timeout:1 attempts:1'

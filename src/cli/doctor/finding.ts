@@ -1,27 +1,30 @@
-/** What `samsa doctor` finds: one line a check, and how it is printed. */
+/** The result of one check of `samsa doctor`, and its text and JSON forms. */
 
 import { printable } from '../printable.ts'
 
-/** `note`: nothing is broken, and somebody should know. Only `wrong` makes the command fail. */
+/** A `note` is worth knowing, but clients can work. Only `wrong` makes the command fail. */
 export type Result = 'ok' | 'note' | 'wrong'
 
 export interface Finding {
-  /** What was looked at, such as `broker 1` or `port`. */
+  /** What was checked, such as `broker 1` or `port`. */
   readonly check: string
   readonly result: Result
-  /** What was seen, as a sentence without its end. May hold text from the network. */
+  /** What was observed, without a final full stop. It may contain text from the network. */
   readonly message: string
   /** What to do about it. */
   readonly next?: string
 }
 
-/** The finding as a line for a person. Whatever the network said is shown as text. */
+/** Formats a finding as one line. Control characters from the network are escaped. */
 export function lineOf({ check, result, message, next }: Finding): string {
   const advice = next === undefined ? '' : `; ${next}`
   return `${result.padEnd(5)}  ${printable(`${check}: ${message}${advice}`)}`
 }
 
-/** All findings as one JSON object; control characters are written as JSON escapes, those of the C1 range too. */
+/**
+ * Formats all findings as one JSON object. Everything except printable ASCII is escaped, including the C1 control
+ * characters.
+ */
 export function jsonOf(findings: readonly Finding[]): string {
   const isOk = findings.every(({ result }) => result !== 'wrong')
   return JSON.stringify({ ok: isOk, checks: findings }).replace(/[^ -~]/g, escaped)

@@ -1,8 +1,7 @@
 /**
- * What listens at a port: a broker that can be asked, or what else, in words.
- *
- * A broker answers ApiVersions before it knows who asks, and anything else only then: where the second request ends the
- * connection, it wants SASL. A port that does not answer in plaintext is tried with TLS. A controller does not serve Metadata.
+ * Identifies what listens on a port. A broker responds to ApiVersions before authentication, but to nothing else, so a
+ * connection that closes on the second request indicates SASL. A port that does not respond in plaintext is tried with
+ * TLS. A controller is recognised because it does not support Metadata.
  */
 
 import { type Api, apis } from '../../protocol/apis.ts'
@@ -13,7 +12,7 @@ import type { Address } from '../../world/network.ts'
 import { Conversation, NoAnswer, type Silence, type Surroundings, type Transport } from './conversation.ts'
 import { saslHandshake } from './sasl-handshake.ts'
 
-/** A broker that answers anybody; the conversation is the caller's to close. */
+/** A broker that requires no authentication. The caller must close the conversation. */
 export interface OpenBroker {
   readonly kind: 'broker'
   readonly conversation: Conversation
@@ -21,12 +20,12 @@ export interface OpenBroker {
   readonly cluster: MetadataResponse
 }
 
-/** Anything else. */
+/** Anything that is not such a broker, including nothing at all. */
 export interface OtherListener {
   readonly kind: 'other'
-  /** A broker all the same: one that wants to know who asks. */
+  /** True for a broker that requires authentication. */
   readonly isBroker: boolean
-  /** What is there, or why nothing is: a clause. */
+  /** A clause that describes what was found. */
   readonly problem: string
   /** What to do about it. */
   readonly next: string
@@ -34,7 +33,7 @@ export interface OtherListener {
   readonly silence?: Silence | undefined
 }
 
-/** Finds out who is at an address. `transport` is what to begin with: brokers of one cluster are alike. */
+/** Identifies the listener at an address. `transport` is tried first, because the brokers of a cluster use the same one. */
 export async function whoListens(
   address: Address,
   around: Surroundings,
@@ -49,7 +48,7 @@ export async function whoListens(
   return secure.code === 'ENDED' ? behindTls() : inWords(address, secure)
 }
 
-/** The highest version of the API that both sides have; undefined where there is none. */
+/** The highest version of the API that both sides support, or undefined if there is none. */
 export function sharedVersion<Request extends Message, Response extends Message>(
   versions: OpenBroker['versions'],
   api: Api<Request, Response>,
@@ -68,7 +67,7 @@ async function greet(
   let conversation: Conversation | undefined
   try {
     conversation = await Conversation.open(address, transport, around)
-    // Every broker since 0.10 answers version 0.
+    // Every broker since Kafka 0.10 supports version 0.
     const { apiKeys: versions } = await conversation.ask(apis.apiVersions, 0, {})
     const version = sharedVersion(versions, apis.metadata)
     if (version === undefined) return withoutMetadata(versions, conversation)
@@ -104,7 +103,7 @@ function withoutMetadata(versions: OpenBroker['versions'], conversation: Convers
   return { kind: 'other', isBroker: false, problem: 'that is the port of a controller, which serves no clients', next }
 }
 
-/** Asks for the mechanisms on a connection of its own, for the broker has ended the last. */
+/** Asks for the SASL mechanisms on a new connection, because the broker has closed the first one. */
 async function behindSasl(address: Address, around: Surroundings, transport: Transport): Promise<OtherListener> {
   const conversation = await Conversation.open(address, transport, around)
   try {
@@ -126,7 +125,7 @@ function behindTls(): OtherListener {
   return { kind: 'other', isBroker: true, problem, next }
 }
 
-/** Somebody took the connection. */
+/** Whether something accepted the connection. */
 function isThere({ code }: NoAnswer): boolean {
   return code === 'ENDED' || code === 'SILENT' || code === 'NOT_KAFKA'
 }

@@ -1,6 +1,6 @@
 /**
- * Whether `samsa up` could start on this machine: Node, the port, open files. The directory and its disk are in
- * `directory.ts`.
+ * Checks whether `samsa up` could start on this machine: the Node version, the port and the open file limit.
+ * `directory.ts` checks the directory and its disk.
  */
 
 import { readFileSync } from 'node:fs'
@@ -14,18 +14,18 @@ import { checkDirectory, checkSpace } from './directory.ts'
 import type { Finding } from './finding.ts'
 import { whoListens } from './listener.ts'
 
-/** Where `samsa up` is to run; its options have the same names. */
+/** The `--host`, `--port` and `--dir` that `samsa up` would get. */
 export interface Place extends Address {
   readonly dir: string
 }
 
-/** One finding each, in the order in which a start would meet them. */
+/** Returns the findings in the order in which they would affect a start. */
 export async function checkMachine(place: Place, around: Surroundings): Promise<readonly Finding[]> {
   const port = await checkPort(place, around)
   return [checkNode(), port, await checkDirectory(place.dir), checkSpace(place.dir), checkOpenFiles(openFilesMax())]
 }
 
-/** `version` is that of Node; only a test names another. */
+/** Checks the Node version. Only tests pass `version`. */
 export function checkNode(version: string = process.versions.node): Finding {
   const manifest = JSON.parse(readFileSync(new URL('../../../package.json', import.meta.url), 'utf8'))
   const needed = String(manifest.engines.node).replace(/^>=/, '')
@@ -53,10 +53,10 @@ async function checkPort({ host, port }: Place, around: Surroundings): Promise<F
   return { check, result: 'wrong', message: `${address} is taken: ${who}`, next }
 }
 
-/** Who listens everywhere is reached here. */
+/** The loopback address for each wildcard address. */
 const anywhere: Readonly<Record<string, string>> = { '0.0.0.0': '127.0.0.1', '::': '::1' }
 
-/** Listens and stops at once; the system's code where that fails. */
+/** Binds the address and releases it at once. Resolves with the system's error code if that fails. */
 function listenOnce(address: Address): Promise<string | undefined> {
   return new Promise((resolve) => {
     const server = createServer((visitor) => visitor.destroy())
@@ -65,10 +65,10 @@ function listenOnce(address: Address): Promise<string | undefined> {
   })
 }
 
-/** Below this a broker with some topics and clients is soon short of them. */
+/** With fewer handles, a broker with some topics and clients soon runs out. */
 const OPEN_FILES_MIN = 4096
 
-/** `max`: how many this process may have open; undefined where the system does not tell. */
+/** `max` is the open file limit of this process, or undefined if the system does not report one. */
 export function checkOpenFiles(max: number | undefined): Finding {
   const check = 'open files'
   if (max === undefined) return { check, result: 'ok', message: 'the system names no limit' }

@@ -1,4 +1,4 @@
-/** One deadline for a whole command: every wait has its own bound, and none goes beyond what is left of the whole. */
+/** The deadline of a whole command. Each wait has its own timeout, which is cut to the time that remains. */
 
 export class Patience {
   readonly #endMs: number
@@ -7,13 +7,13 @@ export class Patience {
     this.#endMs = performance.now() + totalMs
   }
 
-  /** So many milliseconds, or what is left of the whole; at least 1. */
+  /** The smaller of `milliseconds` and the remaining time, but at least 1. */
   upTo(milliseconds: number): number {
     return Math.max(1, Math.min(milliseconds, this.#endMs - performance.now()))
   }
 }
 
-/** The promise's value, or `late` when it is not there in time. What comes of the promise later is ignored. */
+/** Resolves with the promise's value, or with `late` after the timeout. A later result is ignored. */
 export function within<T, L>(milliseconds: number, promise: Promise<T>, late: L): Promise<T | L> {
   return new Promise((resolve, reject) => {
     const timer = setTimeout(() => resolve(late), milliseconds)

@@ -1,6 +1,6 @@
 /**
- * SaslHandshake (key 17), version 1: which mechanisms a port takes. Only the doctor asks; samsa's brokers and client have no
- * authentication.
+ * SaslHandshake (key 17), version 1, which lists the SASL mechanisms of a listener. Only the doctor sends it, because
+ * samsa's broker and client have no authentication.
  */
 
 import type { Api } from '../../protocol/apis.ts'

@@ -1,4 +1,4 @@
-/** Grades as files: a table for spreadsheets, and what Gradescope reads from an autograder. */
+/** Grades as files: CSV for spreadsheets, and the results of a Gradescope autograder. */
 
 import type { Language } from '../../lab/bilingual.ts'
 import { gradesOfNobody, type TaskGrade } from '../../lab/grading/student-grades.ts'
@@ -6,8 +6,8 @@ import type { Lesson } from '../../lab/lessons/lesson.ts'
 import { type Graded, nameOf, taskLabel } from './grade-report.ts'
 
 /**
- * A line for each student: 1 for a task that is solved, 0 for one that is not, nothing where it was not tried. It begins with a
- * byte-order mark, without which Excel takes it for another encoding.
+ * One row per student. A task is 1 if it is solved, 0 if it is not, and empty if it was not attempted. The text begins
+ * with a byte-order mark, which Excel needs to recognise UTF-8.
  */
 export function csvOf(graded: readonly Graded[], counted: readonly Lesson[]): string {
   const heads = gradesOfNobody(counted).map(taskLabel)
@@ -19,7 +19,7 @@ export function csvOf(graded: readonly Graded[], counted: readonly Lesson[]): st
   return `\ufeff${lines.join('\r\n')}\r\n`
 }
 
-/** Spreadsheets would calculate a name that begins like a formula. */
+/** A leading apostrophe keeps spreadsheets from evaluating a name that looks like a formula. */
 function csvCell(text: string): string {
   const safe = /^[=+\-@\t\r]/.test(text) ? `'${text}` : text
   return /[",\r\n]/.test(safe) ? `"${safe.replaceAll('"', '""')}"` : safe
@@ -28,14 +28,14 @@ function csvCell(text: string): string {
 export interface GradescopeOptions {
   readonly graded: readonly Graded[]
   readonly problems: readonly string[]
-  /** The lessons that count. */
+  /** The lessons that are graded. */
   readonly counted: readonly Lesson[]
   readonly language: Language
 }
 
 /**
- * `results.json` of one submission, one point a task. Gradescope wants the file whatever was submitted, so what has no attempts,
- * or those of several students, has it too: with no points, and the reason.
+ * The `results.json` of one submission, with one point per task. Gradescope always requires this file, so a submission
+ * with no attempts, or with those of several students, gets zero points and the reason.
  */
 export function gradescopeOf({ graded, problems, counted, language }: GradescopeOptions): string {
   const [first, ...others] = graded
@@ -55,7 +55,7 @@ export function gradescopeOf({ graded, problems, counted, language }: Gradescope
   return `${JSON.stringify({ output: output.join('\n'), tests }, null, 2)}\n`
 }
 
-/** Why it counts, or does not; then with the attempt that shows it. */
+/** The reason for the grade. An unsolved task also shows the attempt. */
 function outputOf({ isSolved, says, line }: TaskGrade, language: Language): string {
   return isSolved || line === undefined ? says[language] : `${says[language]}\n${line}`
 }

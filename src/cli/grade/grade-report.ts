@@ -1,4 +1,4 @@
-/** Grades for the terminal: a line for each student, then why tasks are not solved, each with the attempt that shows it. */
+/** Grades for the terminal: one line per student, then the reason and the attempt for each unsolved task. */
 
 import type { Bilingual, Language } from '../../lab/bilingual.ts'
 import type { TaskGrade } from '../../lab/grading/student-grades.ts'
@@ -21,7 +21,7 @@ const words = {
   },
 } satisfies Readonly<Record<string, Bilingual>>
 
-/** As on the page, where the tasks of a lesson are numbered: `offsets 3`. */
+/** Names a task by its lesson and number, as the page does: `offsets 3`. */
 export function taskLabel({ lesson, task }: TaskGrade): string {
   return `${lesson} ${1 + (lessonNamed(lesson)?.tasks.findIndex(({ id }) => id === task) ?? -1)}`
 }

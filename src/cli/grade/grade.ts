@@ -1,4 +1,7 @@
-/** `samsa grade`: runs what students have handed in, and says who has solved what, and why not. */
+/**
+ * `samsa grade`: replays the attempts that students submitted, and reports which tasks each has solved and why the
+ * others failed.
+ */
 
 import { writeFileSync } from 'node:fs'
 import type { Language } from '../../lab/bilingual.ts'
@@ -14,11 +17,11 @@ import { gradeAll } from './graders.ts'
 import { submissionsIn } from './submitted-files.ts'
 
 export interface GradeOptions {
-  /** Where a table for spreadsheets is written. */
+  /** The path of the CSV file to write. */
   readonly csv?: string
-  /** Where Gradescope's `results.json` for one submission is written. */
+  /** The path of Gradescope's `results.json` for one submission. */
   readonly gradescope?: string
-  /** The ids of the lessons that count. Default: all. */
+  /** The ids of the lessons to grade. Default: all. */
   readonly lessons?: readonly string[]
   readonly lang: Language
 }

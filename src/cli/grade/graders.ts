@@ -1,4 +1,7 @@
-/** Grades students on several cores, each in a worker thread of the built package; one alone, or from the sources, in this thread. */
+/**
+ * Grades students in worker threads. A single student is graded in this thread, and so is everyone if samsa runs from
+ * its sources.
+ */
 
 import { availableParallelism } from 'node:os'
 import { Piscina } from 'piscina'
@@ -6,7 +9,7 @@ import { tuneEngineForRuns } from '../../campaign/engine-flags.ts'
 import type { TaskGrade } from '../../lab/grading/student-grades.ts'
 import { type GradingTask, gradeOne } from './grading-worker.ts'
 
-/** The grades of each, in the order of the tasks. */
+/** Returns the grades of each student, in the order of `tasks`. */
 export async function gradeAll(tasks: readonly GradingTask[]): Promise<readonly (readonly TaskGrade[])[]> {
   tuneEngineForRuns()
   if (tasks.length <= 1 || !import.meta.url.endsWith('.js')) {

@@ -1,10 +1,10 @@
-/** What a thread that grades can be asked to do. Loaded by the pool, by name. */
+/** The entry point of a grading thread. The pool calls it by name. */
 
 import { nodeHost } from '../../campaign/node-host.ts'
 import { gradeStudent, type TaskGrade } from '../../lab/grading/student-grades.ts'
 import { lessons } from '../../lab/lessons/table.ts'
 
-/** The attempts of one student, and the lessons that count, by their ids. */
+/** The attempts of one student, and the ids of the lessons to grade. */
 export interface GradingTask {
   readonly lines: readonly string[]
   readonly lessons: readonly string[]

@@ -1,6 +1,6 @@
 /**
- * What students have handed in, from files and folders. A file that cannot be read as that is named with the reason, and does not
- * keep the others from being graded.
+ * Collects submissions from files and folders. An unreadable file is reported with the reason, and the others are still
+ * graded.
  */
 
 import { readdirSync, type Stats, statSync } from 'node:fs'
@@ -11,28 +11,28 @@ import { seedOf } from '../../lab/sharing/student.ts'
 import { messageOf, wrongUsage } from '../command-error.ts'
 import { readTextFile } from '../text-file.ts'
 
-/** All that came from one student. */
+/** All attempts of one student. */
 export interface Submission {
-  /** As the first attempt has it; empty where the page had no name. */
+  /** The name in the first attempt. Empty if the student entered none. */
   readonly student: string
   readonly files: readonly string[]
   readonly lines: readonly string[]
 }
 
 export interface Submissions {
-  /** In the order of their names. */
+  /** Sorted by student name. */
   readonly submissions: readonly Submission[]
-  /** Why a file or a line of it was not graded, with its path. */
+  /** One message, with the path, for each file or line that was not graded. */
   readonly problems: readonly string[]
 }
 
 const ADVICE = 'give files that students have handed in, or folders of them'
 const BYTES_MAX = 1_000_000
-/** More than a class has tasks; each takes a run of the brokers. */
+/** Far more than there are tasks. The limit bounds the work, because each line needs a simulation run. */
 const LINES_MAX = 2000
 const FILES_MAX = 5000
 
-/** @throws {CommandError} where a path that was typed leads nowhere. */
+/** @throws {CommandError} if a path does not exist. */
 export function submissionsIn(paths: readonly string[]): Submissions {
   const files = [...new Set(paths.flatMap((path) => filesAt(path)))]
   if (files.length > FILES_MAX) {
@@ -65,7 +65,7 @@ export function submissionsIn(paths: readonly string[]): Submissions {
   return { submissions: submissions.sort((a, b) => a.student.localeCompare(b.student)), problems }
 }
 
-/** The file itself, or all below a folder but what systems leave there. */
+/** The file itself, or all files below a folder except hidden ones and macOS metadata. */
 function filesAt(path: string): readonly string[] {
   if (!statsOf(path).isDirectory()) return [path]
   return readdirSync(path, { withFileTypes: true })
@@ -93,7 +93,7 @@ function linesOf(path: string): { readonly lines: readonly string[] } | { readon
     return { problem: `${path}: it has ${size} bytes, and what the page hands in has far less than ${BYTES_MAX}` }
   }
   try {
-    // Of other encodings the lines of attempts are the same.
+    // Attempt lines are ASCII, so Latin-1 reads them correctly from any other single-byte encoding.
     const lines = attemptLinesIn(readTextFile(path, ADVICE, 'latin1'))
     if (lines.length === 0) {
       return { problem: `${path}: there is no attempt in it; ask for the text file that "Hand in" on the page saves` }

@@ -1,8 +1,8 @@
-/** Text in columns: each as wide as its widest cell, numbers to the right. */
+/** Prints a table. Each column is as wide as its widest cell, and numbers are right-aligned. */
 
 import { printable } from '../printable.ts'
 
-/** Prints a heading and rows of as many cells; of no rows the heading is left out, for a pipe to find nothing. */
+/** Prints nothing, not even the heading, if there are no rows, so that a pipe receives no output. */
 export function printColumns(heading: readonly string[], rows: readonly (readonly (string | number)[])[]): void {
   if (rows.length === 0) return
   const cells = rows.map((row) => row.map((cell) => printable(String(cell))))

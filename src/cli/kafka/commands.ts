@@ -1,4 +1,4 @@
-/** The commands that use a broker, samsa's or any other that speaks Kafka's protocol, as commander knows them. */
+/** The commands and options of the terminal client. It works with any broker that speaks Kafka's protocol. */
 
 import { Argument, type Command, InvalidArgumentError, Option } from 'commander'
 import type { ExitCode } from '../exit-codes.ts'
@@ -14,7 +14,7 @@ import type { AlterTopicOptions, CreateTopicOptions, ListTopicsOptions } from '.
 
 type Done = (code: ExitCode) => void
 
-/** The protocol gives the length of a string in 16 bits. */
+/** The protocol encodes the length of a string as an int16. */
 const NAME_BYTES_MAX = 32_767
 
 const partition = integerIn(0, 2_147_483_647)
@@ -52,7 +52,7 @@ function withRows(command: Command): Command {
   return command.addOption(formatOption('print columns, or one JSON object per row'))
 }
 
-/** `list`, which also runs without its name, and so receives every word that names no command. */
+/** Adds `list`. It is the default subcommand, so it also receives misspelt command names. */
 function listOf(parent: Command, description: string): Command {
   return withRows(ofBroker(parent, 'list', description, true))
     .allowExcessArguments()
@@ -179,7 +179,7 @@ function nameOf(usage: string): Argument {
   return new Argument(usage).argParser(checkedName)
 }
 
-/** An empty name is mostly a shell variable that is not set. */
+/** An empty name usually comes from an unset shell variable. */
 function checkedName(text: string): string {
   if (text !== '' && Buffer.byteLength(text) <= NAME_BYTES_MAX) return text
   throw new InvalidArgumentError(`It takes a name of 1 to ${NAME_BYTES_MAX} bytes.`)
@@ -204,7 +204,7 @@ function place(text: string): Place {
   if (/^(beginning|earliest)$/i.test(text)) return 'beginning'
   if (/^(end|latest)$/i.test(text)) return 'end'
   if (/^\d{1,15}$/.test(text)) return Number(text)
-  // Of a day alone engines know what is meant; of other forms each thinks something else.
+  // Only ISO 8601 is accepted, because JavaScript engines parse other forms differently.
   const time = /^\d{4}-\d\d-\d\d(T[\d:.]+(Z|[+-]\d\d:\d\d)?)?$/.test(text) ? new Date(text) : undefined
   if (time !== undefined && !Number.isNaN(time.getTime())) return time
   throw new InvalidArgumentError(`It takes ${PLACES}.`)

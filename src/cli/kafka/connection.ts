@@ -1,4 +1,4 @@
-/** How commands reach a broker, samsa's or any other that speaks Kafka's protocol, and what becomes of its refusals. */
+/** Connects commands to a cluster, and turns the client's failures into command errors. */
 
 import { Client } from '../../client/client.ts'
 import type { ClientOptions } from '../../client/options.ts'
@@ -10,14 +10,14 @@ import { printable } from '../printable.ts'
 
 export interface BootstrapOptions {
   readonly bootstrap: readonly Address[]
-  /** Where to connect instead of an address that brokers tell. Default: to that address. */
+  /** Maps an advertised address to the one to connect to. Default: the advertised address. */
   readonly placeOf?: (told: Address) => Address
 }
 
-/** Somebody sits before it: what no broker answers in so many ms fails. */
+/** A user is waiting, so calls time out sooner than the client's default. */
 const PATIENCE_MS = 10_000
 
-/** Does something with a client, which is closed afterwards. */
+/** Runs `use` with a new client, and closes the client afterwards. */
 export async function withClient<T>(
   { bootstrap, placeOf = (told) => told }: BootstrapOptions,
   use: (client: Client) => Promise<T>,
@@ -43,13 +43,13 @@ function throughPlaces(network: Network, placeOf: (told: Address) => Address): N
   }
 }
 
-/** The value of an outcome. @throws {CommandError} with the reason, where there is none. */
+/** Returns the value of an outcome. @throws {CommandError} if it is a failure. */
 export function resultOf<T>(outcome: Outcome<T>): T {
   if (outcome.kind === 'ok') return outcome.value
   throw failed(outcome)
 }
 
-/** Why there is nothing to show; where nobody answered, with what to look at. */
+/** The command error for a failure. A timeout gets a hint to check the address. */
 export function failed({ error, message }: Failure): Error {
   const hint = unanswered.has(error) ? '; see whether a broker runs there, or name another with --bootstrap' : ''
   return operatingFailure(`${printable(message)}${hint}`)

@@ -1,6 +1,6 @@
 /**
- * `samsa consume`: writes the records of a topic to standard output, a line each, and goes on with those that come. As a
- * member of a group it commits what it has written, and may read many topics, by a pattern; else it reads every partition by itself.
+ * `samsa consume`: prints the records of a topic, one per line, and waits for new ones. As a group member it commits
+ * what it has printed, and can subscribe to a pattern. Without a group it reads every partition.
  */
 
 import type { TopicDescription } from '../../client/admin.ts'
@@ -18,29 +18,29 @@ import { RecordOutput } from './record-output.ts'
 import { checkLineForm, type LineForm, linesOf } from './record-text.ts'
 
 export interface ConsumeOptions extends BootstrapOptions, LineForm {
-  /** With a group: where nothing is committed. */
+  /** With a group, this applies only to partitions without a committed offset. */
   readonly from: Place
   readonly group?: string
-  /** Instead of a topic: all whose names match, also those that are created later. */
+  /** A pattern to subscribe to instead of a topic. It also matches topics that are created later. */
   readonly include?: string
   /** Default: `classic`. */
   readonly protocol?: GroupProtocol
   /** Default: all. */
   readonly partition?: number
-  /** Ends after so many. Default: never. */
+  /** Stops after this many records. Default: no limit. */
   readonly count?: number
-  /** Ends when everything is written that was there at the start. */
+  /** Stops after the records that existed at the start. */
   readonly untilEnd?: boolean
 }
 
 /** When to stop. */
 interface Bounds {
   readonly count: number
-  /** No record at or above these offsets is printed, and none of other partitions. Undefined: there is no such bound. */
+  /** Only records of these partitions, below these offsets, are printed. Undefined means no bound. */
   readonly ends: readonly EndOffset[] | undefined
 }
 
-/** Who reads already sits out that a broker dies and others take over. */
+/** Once reading has begun, wait long enough to survive a failover. */
 const READING_PATIENCE_MS = 60_000
 
 export async function consume(topic: string | undefined, options: ConsumeOptions): Promise<ExitCode> {
@@ -88,7 +88,10 @@ async function print(reader: Reader, output: RecordOutput, { count, ends }: Boun
   }
 }
 
-/** An offset beyond the end is out of range, after which a consumer would start at the beginning: it becomes the end here. */
+/**
+ * An offset beyond the end is clamped to the end. Otherwise it would be out of range, and the consumer would reset to
+ * the beginning.
+ */
 async function startsAt(
   client: Client,
   partitions: readonly TopicPartition[],
@@ -101,7 +104,7 @@ async function startsAt(
   return partitions.map((each) => ({ ...each, from }))
 }
 
-/** Which topics are meant: the one that is named, or those that the pattern matches. */
+/** Returns a filter for the topics to read: the named one, or those that match the pattern. */
 function topicsMeant(
   topic: string | undefined,
   { include, group }: ConsumeOptions,
@@ -125,7 +128,7 @@ function partitionsMeant(
   return one
 }
 
-/** How to join the group; undefined without one. @throws {CommandError} for options that do not go together. */
+/** The options for joining the group, or undefined without `--group`. @throws {CommandError} if the options conflict. */
 function membershipOf(topic: string | undefined, options: ConsumeOptions): GroupConsumerOptions | undefined {
   const { group: groupId, from, partition, protocol } = options
   if (groupId === undefined) {

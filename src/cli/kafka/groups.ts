@@ -1,4 +1,4 @@
-/** `samsa groups`: which there are, how far each is behind, who reads what; setting offsets, and deleting groups. */
+/** `samsa groups`: lists groups with their lag and members, resets their offsets, and deletes them. */
 
 import type { Client } from '../../client/client.ts'
 import type { EndOffset, TopicPartition } from '../../client/consumer.ts'
@@ -24,10 +24,10 @@ interface Group extends GroupDescription {
   readonly committed: readonly EndOffset[]
 }
 
-/** Groups that are asked about at a time. */
+/** How many groups are described concurrently. */
 const GROUPS_AT_ONCE = 50
 
-/** A group that cannot be described has its row all the same; the command then fails with the first reason. */
+/** A group that cannot be described still gets a row. The command then fails with the first such error. */
 export function listGroups(options: GroupsOptions): Promise<ExitCode> {
   return withClient(options, async (client) => {
     const listed = resultOf(await client.groups())
@@ -119,7 +119,7 @@ async function endsOf(client: Client, partitions: readonly TopicPartition[]): Pr
   return knownOffsets(client, resultOf(await client.describeTopics()), partitions, 'end')
 }
 
-/** Null where the lag in one of the partitions is unknown: a part of the sum would look like good news. */
+/** Returns null if the lag of any partition is unknown, because a partial sum would understate it. */
 function totalLag(committed: readonly EndOffset[], ends: ReadonlyMap<string, number>): number | null {
   let sum = 0
   for (const each of committed) {

@@ -1,7 +1,6 @@
 /**
- * The lines of a stream of bytes, as they are: only their ends (LF, or CR LF) and a byte-order mark at the very start, which
- * editors put there, are left out. A last line without an end counts too. Where the mark is of UTF-16, which PowerShell
- * writes, the lines are given back in UTF-8.
+ * Splits a byte stream into lines. Only the line ends (LF or CR LF) and a leading byte-order mark are removed. The last
+ * line needs no line end. Input with a UTF-16 mark, which PowerShell writes, is converted to UTF-8.
  */
 
 import type { Readable } from 'node:stream'
@@ -9,7 +8,7 @@ import { TextDecoder } from 'node:util'
 import { operatingFailure } from '../command-error.ts'
 
 export interface InputLine {
-  /** From 1. */
+  /** Counted from 1. */
   readonly number: number
   readonly bytes: Uint8Array
 }
@@ -17,7 +16,7 @@ export interface InputLine {
 const LF = 0x0a
 const CR = 0x0d
 const UTF8_MARK = Buffer.from([0xef, 0xbb, 0xbf])
-/** How a text begins that was saved as UTF-16. */
+/** The byte-order marks of UTF-16. */
 const UTF16_MARKS = [
   { mark: Buffer.from([0xff, 0xfe]), encoding: 'utf-16le' },
   { mark: Buffer.from([0xfe, 0xff]), encoding: 'utf-16be' },
@@ -40,14 +39,14 @@ export async function* inputLines(input: Readable, bytesMax: number): AsyncGener
       yield line(bytes.subarray(0, end))
       bytes = bytes.subarray(end + 1)
     }
-    // What is over is a line that has not ended; a stream without any would fill the memory.
+    // The rest is an unfinished line. Check it now, because input without line ends would fill the memory.
     if (bytes.length > bytesMax + UTF8_MARK.length + 1) throw tooLong(number + 1, bytesMax)
     rest = bytes
   }
   if (rest.length > 0) yield line(rest)
 }
 
-/** The same bytes; those of a text in UTF-16 as UTF-8, without its mark. */
+/** Converts input with a UTF-16 mark to UTF-8, without the mark. Other input passes through unchanged. */
 async function* inUtf8(input: Readable): AsyncGenerator<Buffer, void> {
   let start: Buffer | undefined = Buffer.alloc(0)
   let decoder: TextDecoder | undefined

@@ -1,11 +1,11 @@
-/** Where partitions begin or end, as far as that can be known now: one without a leader must not hide the others. */
+/** The start or end offsets of those partitions that have a leader. A partition without one must not hide the others. */
 
 import type { TopicDescription } from '../../client/admin.ts'
 import type { Client } from '../../client/client.ts'
 import type { TopicPartition } from '../../client/consumer.ts'
 import { keyOf, offsetsAt } from './places.ts'
 
-/** Offsets by `keyOf`. Partitions that `topics` does not have, or shows without a leader, are left out. */
+/** Returns the offsets by `keyOf`. Partitions that are not in `topics`, or have no leader, are omitted. */
 export async function knownOffsets(
   client: Client,
   topics: readonly TopicDescription[],

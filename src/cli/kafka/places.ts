@@ -1,4 +1,4 @@
-/** Places in a partition as people name them, and their offsets. */
+/** Positions in a partition as users name them, and their offsets. */
 
 import type { Client } from '../../client/client.ts'
 import type { EndOffset, TopicPartition } from '../../client/consumer.ts'
@@ -6,7 +6,10 @@ import { resultOf } from './connection.ts'
 
 export type Place = 'beginning' | 'end' | number | Date
 
-/** The offset of the place in each partition, in their order. A place outside of a partition becomes its start or its end. */
+/**
+ * Returns the offset of the position in each partition, in the same order. Positions outside a partition are clamped to
+ * its range.
+ */
 export async function offsetsAt(
   client: Client,
   partitions: readonly TopicPartition[],
@@ -23,7 +26,7 @@ export async function offsetsAt(
   return ends.map((end, index) => ({ ...end, offset: Math.min(Math.max(place, starts[index]!.offset), end.offset) }))
 }
 
-/** A partition as the key of a map. Topic names have no slash. */
+/** A map key for a partition. Topic names cannot contain a slash. */
 export function keyOf({ topic, partition }: TopicPartition): string {
   return `${topic}/${partition}`
 }

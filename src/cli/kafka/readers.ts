@@ -1,4 +1,4 @@
-/** The two ways in which `samsa consume` reads: every partition by itself, or its share as a member of a group. */
+/** The two readers of `samsa consume`: one with assigned partitions, and one that is a member of a group. */
 
 import type { Client } from '../../client/client.ts'
 import type { Assignment, EndOffset } from '../../client/consumer.ts'
@@ -12,13 +12,13 @@ import { failed, resultOf } from './connection.ts'
 import { keyOf, offsetsAt } from './places.ts'
 
 export interface Reader {
-  /** The next records; none where nothing came in time. */
+  /** Returns the next records, or none if the poll timed out. */
   poll(): Promise<readonly ConsumedRecord[]>
-  /** The records of the last poll are printed, except these. */
+  /** Reports that the records of the last poll have been printed, except these. */
   printed(except: readonly ConsumedRecord[]): Promise<void>
   /** Whether everything below these offsets that this reader is responsible for has been read. */
   hasReached(ends: readonly EndOffset[]): Promise<boolean>
-  /** Also after a failure. */
+  /** Must be called after a failure too. */
   end(): Promise<void>
 }
 
@@ -48,11 +48,11 @@ export class MemberReader implements Reader {
   readonly #client: Client
   readonly #groupId: string
   readonly #member: GroupConsumer
-  /** The first offset that was polled and not printed, by partition. No commit passes it. */
+  /** For each partition, the first offset that was polled but not printed. Commits never go past it. */
   readonly #unprinted = new Map<string, number>()
   readonly #committed = new Map<string, number>()
   #refusal: Failure | undefined
-  /** The last poll brought neither records nor news of the group. */
+  /** Whether the last poll returned neither records nor a change of assignment. */
   #wasIdle = false
 
   constructor(client: Client, options: GroupConsumerOptions) {
@@ -67,7 +67,7 @@ export class MemberReader implements Reader {
     this.#wasIdle = outcome.kind === 'records' && outcome.records.length === 0
     if (outcome.kind === 'records') return outcome.records
     if (outcome.kind === 'assigned') {
-      // Other members may have moved these on.
+      // Other members may have committed later offsets in the meantime.
       for (const key of outcome.partitions.map(keyOf)) {
         this.#unprinted.delete(key)
         this.#committed.delete(key)
@@ -87,7 +87,7 @@ export class MemberReader implements Reader {
     if (moved.length === 0) return
     const outcome = await this.#member.commit(moved)
     if (outcome.kind === 'failed' && outcome.certainty === 'indefinite') throw failed(outcome)
-    // A rebalance refuses commits. The next poll tries again; at worst another member prints these records too.
+    // Commits fail during a rebalance. The next poll retries; at worst another member prints these records again.
     this.#refusal = outcome.kind === 'failed' ? outcome : undefined
     if (outcome.kind === 'ok') for (const each of moved) this.#committed.set(keyOf(each), each.offset)
   }
@@ -97,7 +97,7 @@ export class MemberReader implements Reader {
     const own = new Set(member.assignment.map(keyOf))
     const due = ends.filter((end) => own.has(keyOf(end)))
     if (due.length > 0) return due.every((end) => (member.position(end.topic, end.partition) ?? -1) >= end.offset)
-    // Without a share it is done once the others are: until then it may get one.
+    // A member without partitions may still get some, so it finishes only when the group has committed everything.
     return this.#wasIdle && member.generation >= 0 && (await this.#hasGroupReached(ends))
   }
 

@@ -1,6 +1,6 @@
 /**
- * Standard output of a command that prints until it is stopped: by SIGINT, by SIGTERM, or because its reader is gone. It does not end
- * the process, so that the command can leave its group first. The same signal again ends the process at once.
+ * Standard output of a command that prints until SIGINT, SIGTERM or a closed pipe stops it. A stop does not end the
+ * process, so the command can leave its group first. Repeating the signal ends the process at once.
  */
 
 import { isBrokenPipe, outputFailure } from '../standard-output.ts'
@@ -9,7 +9,7 @@ const SIGNALS = ['SIGINT', 'SIGTERM'] as const
 
 export class RecordOutput {
   #isStopped = false
-  /** Ends the wait for the write under way. */
+  /** Abandons the pending write. */
   #giveUp: (() => void) | undefined
   #hasGivenUp = false
 
@@ -23,7 +23,10 @@ export class RecordOutput {
     return this.#isStopped
   }
 
-  /** Whether the system took all of it; false only once the output is stopped. @throws {CommandError} where it cannot be written. */
+  /**
+   * Resolves with true once all bytes are written, or with false if the output was stopped. @throws {CommandError} on a
+   * write error.
+   */
   write(bytes: Uint8Array): Promise<boolean> {
     if (this.#isStopped) return Promise.resolve(false)
     return new Promise((resolve, reject) => {
@@ -37,7 +40,7 @@ export class RecordOutput {
     })
   }
 
-  /** Last of all. A write that nobody reads would keep the process alive, so then this ends it. */
+  /** Call this last. An abandoned write would keep the process alive, so in that case this exits. */
   close(): void {
     for (const signal of SIGNALS) process.off(signal, this.#stop)
     if (this.#hasGivenUp) process.exit()

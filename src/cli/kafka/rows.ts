@@ -1,4 +1,4 @@
-/** What `samsa topics` and `samsa groups` print: rows in columns for people, or one JSON object a line for programs. */
+/** The output of `samsa topics` and `samsa groups`: a table, or one JSON object per row. */
 
 import { printColumns } from './columns.ts'
 
@@ -8,10 +8,10 @@ export interface FormatOptions {
   readonly format: Format
 }
 
-/** Null: unknown, or none. */
+/** Null means unknown or none. */
 type Cell = string | number | readonly number[] | null
 
-/** `headings` names the columns by the keys of the JSON objects, in their order. */
+/** `headings` maps each JSON key to its column heading, in the order of the columns. */
 export function printRows<Key extends string>(
   { format }: FormatOptions,
   headings: Readonly<Record<Key, string>>,

@@ -9,7 +9,7 @@ import { keyOf } from './places.ts'
 import { type FormatOptions, printRows } from './rows.ts'
 
 export interface ListTopicsOptions extends BootstrapOptions, FormatOptions {
-  /** Also Kafka's own. */
+  /** Includes internal topics. */
   readonly all?: boolean
 }
 

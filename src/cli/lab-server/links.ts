@@ -1,11 +1,11 @@
-/** Under which links others reach a server of this machine. */
+/** The URLs at which other machines can reach a local server. */
 
 import type { AddressInfo } from 'node:net'
 import type { NetworkInterfaceInfo, networkInterfaces } from 'node:os'
 
 /**
- * One for each address of this machine in a network, those that people can type first; of a server at one address, that one. A
- * machine without a network has the link that works on itself.
+ * A server on a wildcard address gets one URL per external address, IPv4 first because it is easier to type. A machine
+ * without a network gets the loopback URL.
  */
 export function linksTo(
   { address, port }: AddressInfo,
@@ -20,7 +20,7 @@ export function linksTo(
   return others.length > 0 ? others : [linkOf('127.0.0.1', port)]
 }
 
-/** Browsers take no link-local address of IPv6, which has a zone. */
+/** Browsers do not accept link-local IPv6 addresses, which need a zone. */
 function isReached({ family, address }: NetworkInterfaceInfo): boolean {
   return family === 'IPv4' || !/^fe[89ab]/i.test(address)
 }

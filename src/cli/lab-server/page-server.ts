@@ -3,11 +3,11 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http'
 import { gzipSync } from 'node:zlib'
 
-/** The page is one file: it loads nothing, and sends nothing anywhere. */
+/** The page is self-contained, so the policy forbids all requests. */
 const POLICY =
   "default-src 'none'; script-src 'unsafe-inline'; style-src 'unsafe-inline'; img-src data:; base-uri 'none'; form-action 'none'"
 
-/** Does not listen yet. */
+/** Creates the server. The caller makes it listen. */
 export function pageServer(html: string): Server {
   const plain = Buffer.from(html)
   const packed = gzipSync(plain)

@@ -1,13 +1,13 @@
-/** A link as a QR code for the terminal. Where uqr is not installed there is none. */
+/** Renders a link as a QR code for the terminal, if the optional package uqr is installed. */
 
 /// <reference path="./uqr.d.ts" />
 
-/** As wide as scanners want it. */
+/** The quiet zone that scanners need, in modules. */
 const BORDER = 4
 /** Black on white, whatever the colours of the terminal are. */
 const [PAPER, END] = ['\u001b[38;5;16;48;5;231m', '\u001b[0m']
 
-/** Undefined where uqr is not installed. Two rows of the code make a line. */
+/** Returns undefined if uqr is not installed. Each line of text shows two rows of the code. */
 export async function qrCodeOf(link: string): Promise<string | undefined> {
   const encode = await loadEncode()
   if (encode === undefined) return undefined

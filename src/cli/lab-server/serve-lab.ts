@@ -1,4 +1,4 @@
-/** `samsa lab --serve`: shows the page to a class in the same network, until a signal ends it. */
+/** `samsa lab --serve`: serves the page to a class on the local network until a signal arrives. */
 
 import { once } from 'node:events'
 import type { AddressInfo } from 'node:net'
@@ -12,7 +12,7 @@ import { linksTo } from './links.ts'
 import { pageServer } from './page-server.ts'
 import { qrCodeOf } from './qr-code.ts'
 
-/** Without an address it listens at all of this machine, at a port that is free. */
+/** Without an address, it listens on a free port of all interfaces. */
 export async function serveLab(html: string, address: Address | undefined): Promise<ExitCode> {
   const server = pageServer(html)
   const supervision = new SignalSupervision()

@@ -1,4 +1,4 @@
-/** Who a cluster is shown to: a person at a terminal (`terminal-audience.ts`), or whoever reads standard error. */
+/** Where the state of a cluster is shown: on an interactive terminal (`terminal-audience.ts`), or as log lines. */
 
 import type { LogLevel } from '../../broker/observe/observer.ts'
 import { say, sayEntry } from '../log-lines.ts'
@@ -7,24 +7,24 @@ import { brokerNews, partitionNews } from './cluster-news.ts'
 import type { ClusterView } from './cluster-view.ts'
 
 export interface Audience {
-  /** The first view comes with itself as the one before. */
+  /** In the first call, `before` is the view itself. */
   show(view: ClusterView, before: ClusterView): void
-  /** A line that a broker wrote on its standard error. */
+  /** Shows a line from a broker's standard error. */
   logged(broker: number, line: string): void
-  /** All brokers are to end, for who or what asked for it. */
+  /** Shows that the cluster is stopping. `by` names the signal or key. */
   ending(by: string): void
-  /** Harmless when repeated. */
+  /** Idempotent. */
   close(): void
 }
 
-/** Plain lines on standard error, each with its time. */
+/** Writes timestamped log lines to standard error. */
 export const lineAudience: Audience = {
   show: (view, before) => {
     for (const line of [...brokerNews(before, view), ...partitionNews(before, view)]) say(line)
   },
   logged: (broker, line) => {
     const [, time, level, message] = LOG_LINE.exec(line) ?? []
-    // What is no log line is what a process says last.
+    // Any other line is the error with which the process exits.
     if (message === undefined) sayEntry({ level: 'error', message: line, nodeId: broker })
     else sayEntry({ time: time!, level: level as LogLevel, message, nodeId: broker })
   },
@@ -32,10 +32,10 @@ export const lineAudience: Audience = {
   close: () => undefined,
 }
 
-/** What a broker writes, as text. */
+/** A broker's log line in the text format. */
 const LOG_LINE = /^(\d{4}-\S+Z) (info|warn|error) (.*)$/
 
-/** What a line says, with the broker it is from, fit for a terminal. */
+/** The message of a log line with the broker's id, escaped for a terminal. */
 export function brokerText(broker: number, line: string): string {
   return printable(`broker ${broker}: ${LOG_LINE.exec(line)?.[3] ?? line}`)
 }

@@ -1,9 +1,7 @@
 /**
- * A broker of a cluster on this machine, as a process of its own that can be killed, paused, stopped and started again on
- * its directory, at its address.
- *
- * down → starting → running → stopping → down. It can die in any of them. Paused (SIGSTOP) is beside that: the process is
- * there, and does nothing.
+ * One broker of a local cluster, as a child process. It can be killed, paused, stopped, and restarted with the same
+ * directory and address. The states are down → starting → running → stopping → down, and the process can die in any of
+ * them. Being paused (SIGSTOP) is independent of the state.
  */
 
 import { type ChildProcess, spawn } from 'node:child_process'
@@ -15,23 +13,23 @@ const command = fileURLToPath(new URL('../../../bin/samsa.js', import.meta.url))
 
 export interface BrokerProcessOptions {
   readonly id: number
-  /** Of `samsa up`, without the command itself. */
+  /** The options of `samsa up`. */
   readonly args: readonly string[]
-  /** It is in another state, or in another process. */
+  /** Called when the state or the process changes. */
   readonly onChange: () => void
-  /** What it writes on standard error, a line at a time. */
+  /** Called with each line of the broker's standard error. */
   readonly onLine: (line: string) => void
 }
 
 export type ProcessState = 'down' | 'starting' | 'running' | 'stopping'
 
-/** A process writes one reason at its end; so much of it is kept. */
+/** The maximum length that is kept of a broker's final error message. */
 const REASON_LENGTH_MAX = 2_000
 const REASON = /^samsa: (.*)$/
 
 interface Life {
   readonly child: ChildProcess
-  /** Settled by the messages of its kind, and at its end. */
+  /** `ready` and `left` resolve on the messages with these names, and `ended` when the process exits. */
   readonly ready: Promise<void>
   readonly left: Promise<void>
   readonly ended: Promise<void>
@@ -43,7 +41,7 @@ export class BrokerProcess {
   #life: Life | undefined
   #state: ProcessState = 'down'
   #isPaused = false
-  /** Whether somebody here asked for the end that comes. */
+  /** Whether this process requested the stop or kill. */
   #isEndWanted = false
   #failure: string | undefined
 
@@ -65,12 +63,15 @@ export class BrokerProcess {
     return this.#life?.child.pid
   }
 
-  /** Why it ended, where nobody here asked for that; undefined after another start. */
+  /** Why the broker failed. Undefined after a clean stop, a requested kill or a restart. */
   get failure(): string | undefined {
     return this.#failure
   }
 
-  /** Starts the next life, where none is under way; resolves when clients can connect, or it has ended: with false. */
+  /**
+   * Starts the process unless it is running. Resolves with true when clients can connect, or with false if it exits
+   * first.
+   */
   async start(): Promise<boolean> {
     if (this.#life !== undefined) return true
     const args = [command, 'up', '--member', ...this.#options.args]
@@ -83,7 +84,7 @@ export class BrokerProcess {
     return Promise.race([life.ready.then(() => true), life.ended.then(() => false)])
   }
 
-  /** As `kill -9`: at once, whatever it is doing. Resolves when it has ended. */
+  /** Sends SIGKILL. Resolves when the process has exited. */
   async kill(): Promise<void> {
     if (this.#life === undefined) return
     this.#isEndWanted = true
@@ -91,7 +92,7 @@ export class BrokerProcess {
     await this.#life.ended
   }
 
-  /** Stops the process where it stands, or lets it go on. */
+  /** Pauses or resumes the process. */
   pause(isPaused: boolean): void {
     if (this.#life === undefined || this.#isPaused === isPaused) return
     this.#life.child.kill(isPaused ? 'SIGSTOP' : 'SIGCONT')
@@ -99,13 +100,16 @@ export class BrokerProcess {
     this.#options.onChange()
   }
 
-  /** Has it ask the controller to be let go; resolves when that is so, or it has ended. It goes on if it was paused. */
+  /**
+   * Requests a controlled shutdown, resuming the process if it is paused. Resolves when the controller has agreed or
+   * the process has exited.
+   */
   async leave(): Promise<void> {
     const life = this.#ask('leave')
     if (life !== undefined) await Promise.race([life.left, life.ended])
   }
 
-  /** Stops it cleanly; resolves when it has ended. */
+  /** Stops the broker cleanly. Resolves when the process has exited. */
   async stop(): Promise<void> {
     await this.#ask('stop')?.ended
   }
@@ -116,7 +120,7 @@ export class BrokerProcess {
     this.pause(false)
     this.#isEndWanted = true
     this.#enter('stopping')
-    // One that has just died is told of by its end.
+    // Sending fails if the process has just died. Its close event handles that.
     life.child.send(message, () => undefined)
     return life
   }

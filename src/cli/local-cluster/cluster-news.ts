@@ -1,10 +1,10 @@
-/** What has changed in a cluster between two looks at it, in lines for people. How far replicas are behind is no news. */
+/** Describes the changes between two views of a cluster as log lines. Changes of replica lag are not reported. */
 
 import { counted, grouped } from '../../reporters/figures.ts'
 import { type BrokerSums, nothing, sumsByBroker } from './cluster-picture.ts'
 import { type ClusterView, isAbsent } from './cluster-view.ts'
 
-/** Brokers that run or run no longer, and another active controller. */
+/** Changes of the brokers' states and of the active controller. */
 export function brokerNews(before: ClusterView, after: ClusterView): readonly string[] {
   const states = after.brokers.flatMap(({ id, state, failure }, index) => {
     const isSame = before.brokers[index]?.state === state
@@ -17,7 +17,7 @@ export function brokerNews(before: ClusterView, after: ClusterView): readonly st
   return [...states, who]
 }
 
-/** Leaderships and replicas in sync, by broker, and partitions that nobody leads. */
+/** Changes of each broker's leader and ISR counts, and of the number of partitions without a leader. */
 export function partitionNews(before: ClusterView, after: ClusterView): readonly string[] {
   const [earlier, later] = [sumsByBroker(before.picture), sumsByBroker(after.picture)]
   const changed = after.brokers.filter(({ id }) => sumsText(earlier.get(id)) !== sumsText(later.get(id)))

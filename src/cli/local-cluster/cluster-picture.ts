@@ -1,19 +1,17 @@
-/**
- * What a cluster looks like at one moment: who leads each partition, whose replicas are in sync, how far each is behind.
- */
+/** A snapshot of a cluster: the leader and ISR of each partition, and the lag of each replica. */
 
 /** One replica of a partition. */
 export interface ReplicaPicture {
   readonly broker: number
   readonly isInSync: boolean
-  /** Records that the leader had and this replica did not have a moment later; undefined where one of them never told. */
+  /** The lag in records. Undefined if the leader or this replica has never reported its log end. */
   readonly behind: number | undefined
 }
 
 export interface PartitionPicture {
   readonly topic: string
   readonly partition: number
-  /** -1 where nobody leads. */
+  /** -1 if there is no leader. */
   readonly leader: number
   readonly replicas: readonly ReplicaPicture[]
 }
@@ -26,18 +24,18 @@ export interface ClusterPicture {
   readonly unresponsive?: readonly number[]
 }
 
-/** The partitions of one broker, added up. */
+/** Totals over the partitions of one broker. */
 export interface BrokerSums {
   readonly leads: number
   readonly replicas: number
   readonly inSync: number
-  /** Records, over all of its replicas. */
+  /** The total lag of its replicas, in records. */
   readonly behind: number
 }
 
 export const nothing: BrokerSums = { leads: 0, replicas: 0, inSync: 0, behind: 0 }
 
-/** By the brokers' ids; those without a replica are not in it. */
+/** By broker id. Brokers without replicas are omitted. */
 export function sumsByBroker({ partitions }: ClusterPicture): ReadonlyMap<number, BrokerSums> {
   const sums = new Map<number, BrokerSums>()
   for (const { leader, replicas } of partitions) {

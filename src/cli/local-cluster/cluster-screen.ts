@@ -1,8 +1,6 @@
 /**
- * A cluster as lines of a terminal: its brokers, as many partitions as there is room for, what happened last, the keys.
- *
- * Each line is plain ASCII and as long as the terminal is wide; there are as many as the terminal has rows. Where rows are
- * few, the brokers and the keys stay longest.
+ * Renders a cluster for a terminal: the brokers, as many partitions as fit, recent events, and the keys. The lines are
+ * plain ASCII and fill the screen exactly. On a short screen, the brokers and the keys are dropped last.
  */
 
 import { counted, grouped } from '../../reporters/figures.ts'
@@ -21,15 +19,15 @@ export interface ScreenSize {
 }
 
 export interface Shown extends ClusterView {
-  /** The id of the broker that keys are about. */
+  /** The id of the selected broker. */
   readonly chosen: number
   /** Oldest first. */
   readonly happened: readonly string[]
-  /** What is under way that cannot be taken back. */
+  /** Whether the cluster is stopping. */
   readonly isEnding: boolean
 }
 
-/** Of the rows that the brokers leave, so many at least are for what happened. */
+/** Up to this many rows are reserved for recent events. */
 const HAPPENED_ROWS = 5
 
 export function screenLines(shown: Shown, { columns, rows }: ScreenSize): readonly ScreenLine[] {
@@ -41,7 +39,7 @@ export function screenLines(shown: Shown, { columns, rows }: ScreenSize): readon
   return [...lines, keys].map((line) => ({ ...line, text: fitted(line.text, columns) }))
 }
 
-/** Where columns are few, the addresses go first. */
+/** On a narrow screen, the addresses are omitted. */
 function brokerLines(shown: Shown, columns: number): ScreenLine[] {
   const { brokers, chosen } = shown
   const table = brokerTable(shown)
@@ -98,7 +96,7 @@ function partitionsText(view: ClusterView): string {
   return `${grouped(whole)} of ${counted(total, 'partition')} fully in sync${leaderless}`
 }
 
-/** Partitions and what happened, each with a blank line before it. */
+/** The partitions and the recent events, each after a blank line. */
 function rest(shown: Shown, rows: number): ScreenLine[] {
   const { picture, happened } = shown
   const wanted = picture.partitions.length === 0 ? 0 : picture.partitions.length + 2
@@ -109,7 +107,7 @@ function rest(shown: Shown, rows: number): ScreenLine[] {
   return [...partitions, ...(latest.length === 0 ? [] : [{ text: '' }]), ...latest.map((text) => ({ text }))]
 }
 
-/** Those that are not in sync everywhere come first. */
+/** Unhealthy partitions come first. */
 function partitionLines(partitions: readonly PartitionPicture[], absences: Absences, rows: number): ScreenLine[] {
   if (rows < 3) return []
   const sorted = [...partitions].sort((a, b) => Number(isHealthy(a, absences)) - Number(isHealthy(b, absences)))
@@ -144,7 +142,7 @@ function keysText({ brokers, isEnding }: Shown): string {
   return `${choice}k kill   p pause or go on   r restart   q quit`
 }
 
-/** Cells in columns; those from `numbersFrom` on stand to the right. */
+/** Pads cells into columns. Columns from `numbersFrom` on are right-aligned. */
 function aligned(table: readonly (readonly string[])[], numbersFrom: number): string[] {
   const widths = table[0]!.map((_, column) => Math.max(...table.map((row) => row[column]!.length)))
   return table.map((row) =>
@@ -155,7 +153,7 @@ function aligned(table: readonly (readonly string[])[], numbersFrom: number): st
   )
 }
 
-/** Names of topics may have 249 characters. */
+/** Topic names can have up to 249 characters, so they are shortened. */
 const TOPIC_LENGTH_MAX = 30
 
 function shortened(topic: string, lengthMax: number): string {

@@ -1,4 +1,4 @@
-/** What there is to show of a cluster on this machine: its processes, and what they answer. */
+/** What is shown of a local cluster: the states of its processes, combined with their responses. */
 
 import { endpointOf } from '../../cluster/endpoint.ts'
 import type { ProcessState } from './broker-process.ts'
@@ -10,7 +10,7 @@ export interface ShownBroker {
   /** `HOST:PORT` */
   readonly endpoint: string
   readonly state: ProcessState | 'paused' | 'unresponsive'
-  /** Why it is down, where nobody asked for that. */
+  /** Why the broker is down, if it failed. */
   readonly failure: string | undefined
 }
 
@@ -19,7 +19,7 @@ export interface ClusterView {
   readonly picture: ClusterPicture
 }
 
-/** The brokers as they are now, with what was seen of their cluster. */
+/** Combines the current process states with the latest snapshot of the cluster. */
 export function viewOf(brokers: readonly LocalBroker[], picture: ClusterPicture): ClusterView {
   const isUnresponsive = (id: number, state: ProcessState) => state === 'running' && picture.unresponsive?.includes(id)
   const shown = brokers.map(({ id, address, process: { state, isPaused, failure } }) => ({

@@ -1,10 +1,8 @@
 /**
- * Looks at a cluster through what its nodes answer: Metadata, DescribeQuorum, and ListOffsets as a debugging replica asks
- * it, which every replica answers and not the leader alone.
- *
- * Leaders are asked for the ends of their logs first, followers a moment later: whatever a follower lacks then, it is
- * behind. Of a broker that does not answer the last that it told counts. Nothing is asked of brokers that are known to be
- * down or paused. Not here: how it is shown.
+ * Polls a cluster with Metadata, DescribeQuorum and ListOffsets. ListOffsets is sent as the debugging replica, so
+ * followers respond to it too. Leaders are asked for their log ends first and followers afterwards, so any difference
+ * is real lag. If a broker does not respond, its last reported offsets are used. Brokers that are known to be down or
+ * paused are not polled.
  */
 
 import { Peers } from '../../broker/peers/peers.ts'
@@ -17,7 +15,7 @@ import type { Address } from '../../world/network.ts'
 import type { ClusterPicture, PartitionPicture } from './cluster-picture.ts'
 import type { LocalBroker } from './local-cluster.ts'
 
-/** Nodes are on this machine: who takes longer is not there. */
+/** The nodes are on this machine, so a short timeout is enough. */
 const ANSWER_MS_MAX = 1_000
 /** One missed poll may be a busy moment. */
 const MISSED_POLLS_MAX = 2
@@ -25,7 +23,7 @@ const DEBUGGING_REPLICA = -2
 const LATEST = -1
 
 type Topics = MetadataResponse['topics']
-/** Ends of logs, by broker and then by `TOPIC-PARTITION`. */
+/** Log end offsets, by broker and then by `TOPIC-PARTITION`. */
 type LogEnds = ReadonlyMap<number, ReadonlyMap<string, number>>
 
 export class ClusterWatch {
@@ -43,7 +41,7 @@ export class ClusterWatch {
     this.#peers = new Peers({ world: this.#world, clientId: 'samsa-up', setupTimeoutMs: ANSWER_MS_MAX })
   }
 
-  /** A picture of now; where nobody answers, of before, without a controller. */
+  /** Returns a current snapshot. If no broker responds, it has the partitions of the previous one. */
   async look(): Promise<ClusterPicture> {
     const controller = await this.#controller()
     const topics = await this.#topics(controller)
@@ -65,7 +63,7 @@ export class ClusterWatch {
     return this.#brokers.filter(({ process }) => process.state !== 'down' && !process.isPaused)
   }
 
-  /** Whom the newest epoch has for its leader. */
+  /** The quorum leader in the newest epoch that any node reports. */
   async #controller(): Promise<number | undefined> {
     const body = { topics: [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }] }
     const asked = this.#answering
@@ -82,7 +80,7 @@ export class ClusterWatch {
     return seen.find(({ leaderEpoch, leaderId }) => leaderEpoch === newest && leaderId >= 0)?.leaderId
   }
 
-  /** As the active controller's node has them, which knows them first, or another. */
+  /** Asks the active controller's node first, because its metadata is the newest. */
   async #topics(controller: number | undefined): Promise<Topics | undefined> {
     const first = (broker: LocalBroker): number => (broker.id === controller ? 0 : 1)
     for (const { address } of [...this.#answering].sort((a, b) => first(a) - first(b))) {
@@ -114,7 +112,7 @@ export class ClusterWatch {
     return new Map(await Promise.all(ends))
   }
 
-  /** Undefined where no answer comes in time. */
+  /** Resolves with undefined if no response arrives in time. */
   #ask<Request extends Message, Response extends Message>(
     address: Address,
     api: Api<Request, Response>,
@@ -132,7 +130,7 @@ export class ClusterWatch {
   }
 }
 
-/** What was told last of each log. */
+/** Keeps the latest reported end of each log. */
 function merged(brokers: readonly LocalBroker[], all: readonly LogEnds[]): LogEnds {
   return new Map(
     brokers.map(({ id }) => [id, new Map(all.flatMap((ends) => [...(ends.get(id) ?? new Map<string, number>())]))]),

@@ -1,17 +1,17 @@
-/** Whoever asks for the end of a cluster: the first is waited for, the next does not wait any more. */
+/** Requests to stop a cluster, from signals or keys. The first starts a clean stop, and any later one forces it. */
 
-/** A terminal that is closed sends the last one. */
+/** Closing the terminal sends SIGHUP. */
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
 
 export class EndRequests {
-  /** Resolves with who or what asked first. */
+  /** Resolves with the source of the first request. */
   readonly asked: Promise<string>
   readonly #onSecond: () => void
   readonly #onSignal = (signal: string): void => this.ask(signal)
   #wasAsked = false
   #settle: (by: string) => void = () => undefined
 
-  /** Listens from now on. */
+  /** Starts listening for signals. */
   constructor(onSecond: () => void) {
     this.#onSecond = onSecond
     this.asked = new Promise((resolve) => {

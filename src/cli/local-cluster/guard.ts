@@ -1,22 +1,24 @@
 /**
- * What is left to do when this process dies without having done it, by SIGKILL say: its brokers are killed, also those that
- * are paused and would never notice, and the terminal gets back its cursor, its screen and its keys.
- *
- * A shell does it that reads from this process, one line for each state of things; when nothing more can come, it acts on
- * the last line. Systems without `sh` have no such guard; there are no paused processes there either.
+ * Cleans up if this process dies abruptly, for example by SIGKILL. The guard kills the brokers, including paused ones
+ * that would never notice, and restores the terminal's cursor, screen and input mode. It is a shell that reads one line
+ * from this process for each change of state, and acts on the last line when the pipe closes. Windows has no guard, but
+ * it cannot pause processes either.
  */
 
 import { type ChildProcess, spawn } from 'node:child_process'
 import { LEAVE_SCREEN } from './terminal-codes.ts'
 
-/** What there is to see to. */
+/** What the guard must clean up. */
 export interface Guarded {
-  /** Processes to be killed. */
+  /** The processes to kill. */
   readonly pids: readonly number[]
   readonly hasTerminal: boolean
 }
 
-/** `SCREEN PID PID …` a line; SCREEN is 1 while the terminal is ours. A terminal stops who writes from the background. */
+/**
+ * Each input line is `SCREEN PID PID …`, where SCREEN is 1 while samsa holds the terminal. The job control signals are
+ * ignored, because they would stop a background process that writes to the terminal.
+ */
 const SCRIPT = `
 trap '' HUP INT QUIT TERM TSTP TTIN TTOU
 modes=$( (stty -g </dev/tty) 2>/dev/null)
@@ -38,14 +40,14 @@ export class Guard {
   constructor() {
     if (process.platform === 'win32') return
     const shell = spawn('sh', ['-c', SCRIPT], { stdio: ['pipe', 'ignore', 'ignore'] })
-    // Without a shell the brokers still end when they notice that this process is gone.
+    // Without a shell, the brokers still exit when they notice that this process is gone.
     shell.on('error', () => undefined)
     shell.stdin.on('error', () => undefined)
     shell.unref()
     this.#shell = shell
   }
 
-  /** From now on there is this to see to, and nothing else. */
+  /** Replaces what the guard must clean up. */
   see({ pids, hasTerminal }: Guarded): void {
     this.#shell?.stdin?.write(`${hasTerminal ? 1 : 0} ${pids.join(' ')}\n`)
   }

@@ -1,10 +1,9 @@
 /**
- * A cluster on this machine, each broker a process of its own that is also a controller of the one quorum.
- *
- * Clients connect at the ports from `port` on, the controllers listen at those behind them. Where clients may come from
- * elsewhere, brokers and whoever is on this machine have ports of their own behind those, so that neither needs the address
- * that the others are told. Data lies in `broker-1` and so on; the cluster that an earlier start left there is found again. No
- * broker outlives this process (`guard.ts`).
+ * A cluster on this machine. Each broker is a separate process, and also a voter of the quorum. The client listeners
+ * use consecutive ports from `port`, and the controller listeners the ports after them. If clients may connect from
+ * other hosts, a third range serves the brokers and this machine, so they do not depend on the advertised address. Data
+ * is stored in `broker-1`, `broker-2` and so on, and an existing cluster there is resumed. No broker outlives this
+ * process (`guard.ts`).
  */
 
 import { isEveryAddress } from '../../broker/config/node-listeners.ts'
@@ -19,35 +18,41 @@ import { BrokerProcess } from './broker-process.ts'
 import { Guard } from './guard.ts'
 
 export interface LocalClusterOptions {
-  /** How many, 1 to 9. */
+  /** The number of brokers, 1 to 9. */
   readonly brokers: number
   readonly dir: string
   readonly host: string
-  /** The first of the ports, of which each broker needs `portsOfEach`; 0 takes free ones. */
+  /** The first port. Each broker needs `portsOfEach` ports. 0 picks free ones. */
   readonly port: number
-  /** What clients are told of the first broker; the next port stands for the next broker, 0 for where it listens. */
+  /**
+   * The advertised address of the first broker. The others advertise the following ports; port 0 means each broker's
+   * listening port.
+   */
   readonly advertise?: Address | undefined
-  /** Default: as the directory has it, or a new one. */
+  /** Default: the id in the directory, or a new one. */
   readonly clusterId?: string
-  /** Broker settings by Kafka's names; they go before those that clusters have by default. */
+  /** Broker settings by Kafka's names. They override the defaults for local clusters. */
   readonly set: Readonly<Record<string, string>>
-  /** A broker is in another state. */
+  /** Called when the state of a broker changes. */
   readonly onChange: () => void
   readonly onLine: (broker: number, line: string) => void
 }
 
-/** A broker with the places where it can be asked. */
+/** A broker process and its addresses. */
 export interface LocalBroker {
   readonly id: number
   readonly process: BrokerProcess
-  /** Where it is reached from here. */
+  /** The address at which this process reaches the broker. */
   readonly address: Address
-  /** What clients are told. */
+  /** The address for clients. */
   readonly advertised: Address
   readonly controllerAddress: Address
 }
 
-/** For clients and for controllers; for this machine too, where clients are told an address that may mean nothing here. */
+/**
+ * A broker needs a client port and a controller port, and an internal port if its advertised address may not work from
+ * this machine.
+ */
 export function portsOfEach({ host, advertise }: Pick<LocalClusterOptions, 'host' | 'advertise'>): 2 | 3 {
   return isEveryAddress(host) || advertise !== undefined ? 3 : 2
 }
@@ -65,14 +70,14 @@ export class LocalCluster {
   }
 
   /**
-   * Makes the directories and finds the ports; no broker has started then.
-   * @throws {ClusterError | DirectoryError | DiskError | NetworkError} with what to do about it.
+   * Creates the directories and finds the ports, but starts no broker.
+   * @throws {ClusterError | DirectoryError | DiskError | NetworkError} with advice in the message.
    */
   static async prepare(options: LocalClusterOptions): Promise<LocalCluster> {
     const { brokers: count, host, port, set, onLine, advertise } = options
     const directories = clusterDirectories(options.dir, count)
     const ports = await freePorts(host, portsOfEach(options) * count, port)
-    // Nobody else needs the controllers.
+    // Only this machine needs to reach the controllers.
     const inside = isEveryAddress(host) ? '127.0.0.1' : host
     const quorum = await prepareQuorum({ host: inside, count, directories, ports: ports.slice(count, 2 * count) })
     const told = advertise ?? { host: isEveryAddress(host) ? await ownName() : host, port: 0 }
@@ -95,18 +100,18 @@ export class LocalCluster {
     return new LocalCluster(make, options.onChange)
   }
 
-  /** `HOST:PORT,HOST:PORT,…`, as clients take it. */
+  /** The bootstrap list for clients: `HOST:PORT,HOST:PORT,…`. */
   get bootstrap(): string {
     return this.brokers.map(({ advertised }) => endpointOf(advertised)).join(',')
   }
 
-  /** Whether the terminal must be given back when this process dies. */
+  /** Whether the guard must restore the terminal if this process dies. */
   set hasTerminal(hasTerminal: boolean) {
     this.#hasTerminal = hasTerminal
     this.#tellGuard()
   }
 
-  /** Starts every broker; resolves when all are ready, or with the first that ended instead. */
+  /** Starts all brokers. Resolves with undefined when all are ready, or with the first one that exits instead. */
   start(): Promise<BrokerProcess | undefined> {
     return new Promise((resolve) => {
       const starts = this.brokers.map(async ({ process }) => {
@@ -116,13 +121,16 @@ export class LocalCluster {
     })
   }
 
-  /** Stops all brokers cleanly, paused ones too: the quorum lives until the last of them was let go. */
+  /**
+   * Stops all brokers cleanly, including paused ones. The quorum keeps running until every broker has completed its
+   * controlled shutdown.
+   */
   async stop(): Promise<void> {
     await Promise.all(this.brokers.map(({ process }) => process.leave()))
     await Promise.all(this.brokers.map(({ process }) => process.stop()))
   }
 
-  /** Ends all brokers at once, as their deaths would. */
+  /** Kills all brokers. */
   async kill(): Promise<void> {
     await Promise.all(this.brokers.map(({ process }) => process.kill()))
   }
@@ -133,7 +141,7 @@ export class LocalCluster {
   }
 }
 
-/** Where a broker is reached from here, and its options. */
+/** The internal address and the options of a broker with an internal and an external listener. */
 function reachedTwice(
   inside: Address,
   outside: TwoListeners['outside'],
@@ -146,7 +154,7 @@ function asOptions(settings: Readonly<Record<string, string>>): readonly string[
   return Object.entries(settings).flatMap(([name, value]) => ['--set', `${name}=${value}`])
 }
 
-/** The name of this machine, as brokers tell it by themselves. */
+/** The host name that brokers advertise by default. */
 function ownName(): Promise<string> {
   return within('memory', ({ network, promises }) =>
     promised<string>(promises, (done) => network.ownName((name) => done(undefined, name))),

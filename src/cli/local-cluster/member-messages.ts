@@ -1,7 +1,7 @@
-/** What the process of `samsa up --brokers` and the processes of its brokers say to each other. */
+/** The IPC messages between `samsa up --brokers` and its broker processes. */
 
-/** To a broker: ask the controller to let you go; then stop. Both are harmless when repeated. */
+/** `leave` requests a controlled shutdown, and `stop` then ends the broker. Both are idempotent. */
 export type ToMember = 'leave' | 'stop'
 
-/** From a broker: clients can connect; the controller has let it go. */
+/** `ready`: clients can connect. `left`: the controlled shutdown is complete. */
 export type FromMember = 'ready' | 'left'

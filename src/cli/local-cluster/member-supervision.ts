@@ -1,9 +1,7 @@
 /**
- * A broker of `samsa up --brokers`, as it is watched over: the process that started it asks it to leave the cluster and
- * then to stop, so that all brokers can do the first before one does the second.
- *
- * Ctrl-C reaches every process of a terminal; here it is left to that process. A SIGTERM stops this broker alone. Nothing
- * holds this process when that one is gone: it ends at once.
+ * The supervision of a broker under `samsa up --brokers`. The parent process first asks it to leave the cluster and
+ * then to stop, so that all brokers can leave while the quorum still runs. Ctrl-C reaches every process of a terminal,
+ * and is left to the parent. SIGTERM stops only this broker. If the parent dies, this process exits at once.
  */
 
 import type { Broker } from '../../broker/broker.ts'
@@ -12,7 +10,7 @@ import { ExitCode } from '../exit-codes.ts'
 import type { Supervision } from '../supervision.ts'
 import type { FromMember, ToMember } from './member-messages.ts'
 
-/** Sent by a terminal to all of its processes. */
+/** A terminal sends these to all of its processes. */
 const LEFT_TO_THE_OTHER = ['SIGINT', 'SIGHUP'] as const
 
 export class MemberSupervision implements Supervision {
@@ -20,7 +18,10 @@ export class MemberSupervision implements Supervision {
   readonly #mayStop: Promise<void>
   #isOver = false
 
-  /** For the whole life of this process. @throws {CommandError} where no other watches over it. */
+  /**
+   * The listeners stay for the lifetime of the process. @throws {CommandError} if there is no parent with an IPC
+   * channel.
+   */
   constructor() {
     if (process.send === undefined) throw wrongUsage('--member is for brokers that samsa up --brokers starts')
     let [ask, letStop] = [(_by: string): void => undefined, (): void => undefined]
@@ -60,7 +61,7 @@ export class MemberSupervision implements Supervision {
   }
 
   #tell(message: FromMember): void {
-    // Where the other is gone, this process ends by the event that tells so.
+    // Sending fails if the parent is gone. The disconnect event handles that.
     process.send?.(message, () => undefined)
   }
 }

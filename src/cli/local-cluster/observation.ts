@@ -1,4 +1,4 @@
-/** A cluster under observation: looked at again and again, and shown then, and whenever a broker is in another state. */
+/** Polls a cluster, and updates the display after each poll and whenever the state of a broker changes. */
 
 import type { Audience } from './audience.ts'
 import type { ClusterPicture } from './cluster-picture.ts'
@@ -6,7 +6,7 @@ import { type ClusterView, viewOf } from './cluster-view.ts'
 import { ClusterWatch } from './cluster-watch.ts'
 import type { LocalBroker } from './local-cluster.ts'
 
-/** The pause between two looks; many partitions take long to look at, and get a longer one. */
+/** The pause between polls. It grows with the duration of a poll, which is long if there are many partitions. */
 const PAUSE_MS = 500
 const PAUSE_FOR_EACH_MS = 10
 /** A poll that waited for an unresponsive broker must not freeze the view. */
@@ -20,7 +20,7 @@ export class Observation {
   #timer: NodeJS.Timeout | undefined
   #isOver = false
 
-  /** Begins with the brokers as they are. */
+  /** Shows the current state and starts polling. */
   constructor(brokers: readonly LocalBroker[], audience: Audience) {
     this.#brokers = brokers
     this.#audience = audience
@@ -30,7 +30,7 @@ export class Observation {
     void this.#look()
   }
 
-  /** A broker is in another state. */
+  /** Call this when the state of a broker changes. */
   brokerChanged(): void {
     if (!this.#isOver) this.#show(this.#view.picture)
   }

@@ -1,4 +1,4 @@
-/** A person at a terminal, who sees the cluster on a screen and strikes its brokers with keys. */
+/** The interactive display of a cluster, with keys to kill, pause and restart its brokers. */
 
 import { type Audience, brokerText, lineAudience } from './audience.ts'
 import type { BrokerProcess } from './broker-process.ts'
@@ -8,7 +8,7 @@ import type { ClusterView } from './cluster-view.ts'
 import type { LocalCluster } from './local-cluster.ts'
 import { Terminal } from './terminal.ts'
 
-/** Lines that are kept of what happened: more than any screen shows. */
+/** How many event lines are kept. No screen shows more. */
 const HAPPENED_MAX = 200
 const CTRL_C = '\u0003'
 
@@ -21,7 +21,7 @@ export class TerminalAudience implements Audience {
   #happened: string[] = []
   #isEnding = false
 
-  /** Takes the terminal; `onQuit` is called whenever a key asks for the end. */
+  /** Takes over the terminal. `onQuit` is called for each key press that requests a stop. */
   constructor(cluster: LocalCluster, onQuit: () => void) {
     this.#cluster = cluster
     this.#onQuit = onQuit
@@ -34,21 +34,21 @@ export class TerminalAudience implements Audience {
     })
   }
 
-  /** The screen itself tells of partitions. */
+  /** Partition changes are not listed as events, because the table shows them. */
   show(view: ClusterView, before: ClusterView): void {
     this.#view = view
     for (const line of brokerNews(before, view)) this.#happens(line)
     this.#draw()
   }
 
-  /** Who has put standard error elsewhere finds everything there, too. */
+  /** If standard error is redirected, the line is written there too. */
   logged(broker: number, line: string): void {
     this.#happens(brokerText(broker, line))
     if (!process.stderr.isTTY) lineAudience.logged(broker, line)
     this.#draw()
   }
 
-  /** Keys strike no more. */
+  /** From now on only the quit keys work. */
   ending(): void {
     this.#isEnding = true
     this.#draw()
@@ -59,7 +59,7 @@ export class TerminalAudience implements Audience {
     this.#cluster.hasTerminal = false
   }
 
-  /** Something to be read for a while, with the time. */
+  /** Adds a timestamped line to the recent events. */
   #happens(line: string): void {
     const time = new Date().toTimeString().slice(0, 8)
     this.#happened = [...this.#happened, `${time} ${line}`].slice(-HAPPENED_MAX)
@@ -91,7 +91,7 @@ export class TerminalAudience implements Audience {
   }
 }
 
-/** One that runs is stopped cleanly first. */
+/** A running broker is stopped cleanly first. */
 async function restart(broker: BrokerProcess): Promise<void> {
   await broker.leave()
   await broker.stop()

@@ -1,8 +1,6 @@
 /**
- * A terminal in our hands: a screen of its own, keys as they are pressed, and everything given back at every end of this
- * process that it lives to see (`guard.ts` sees to the others).
- *
- * Only lines that have changed are written, in one piece, so that nothing flickers.
+ * A full-screen terminal with raw key input. It is restored on every exit that this process can handle; `guard.ts`
+ * covers the others. Only changed lines are redrawn, in a single write, to avoid flicker.
  */
 
 import type { ScreenLine, ScreenSize } from './cluster-screen.ts'
@@ -11,18 +9,18 @@ import { CLEAR_SCREEN, ENTER_SCREEN, LEAVE_SCREEN, moveTo, styled } from './term
 export interface TerminalOptions {
   readonly input: NodeJS.ReadStream
   readonly output: NodeJS.WriteStream
-  /** A key: the character, or the name of an arrow. */
+  /** Called with the character, or with the name of an arrow key. */
   readonly onKey: (key: string) => void
-  /** The lines are to be made anew, for another size. */
+  /** Called when the screen must be rendered again for a new size. */
   readonly onResize: () => void
 }
 
-/** What arrow keys send, in both modes that terminals have for them; anything else that begins so is one key, too. */
+/** Matches one key: an escape sequence, in either cursor key mode, or a single character. */
 // biome-ignore lint/suspicious/noControlCharactersInRegex: keys send them
 const KEYS = /\u001b[[O][0-9;]*[A-Za-z~]|[\s\S]/gu
 const ARROWS: Readonly<Record<string, string>> = { A: 'up', B: 'down' }
 
-/** Where a terminal does not tell how large it is. */
+/** Used if the terminal does not report its size. */
 const SIZE_UNTOLD: ScreenSize = { columns: 80, rows: 24 }
 
 export class Terminal {
@@ -41,12 +39,12 @@ export class Terminal {
   #shown: string[] = []
   #isOpen = true
 
-  /** Takes the terminal. */
+  /** Takes over the terminal. */
   constructor(options: TerminalOptions) {
     const { input, output } = options
     this.#options = options
     process.on('exit', this.#onEnd)
-    // Before the error is told: on this screen nobody would read it.
+    // Leave the alternate screen before the error is printed, or the error would disappear with it.
     process.on('uncaughtExceptionMonitor', this.#onEnd)
     output.write(ENTER_SCREEN)
     output.on('resize', this.#onResize)
@@ -70,7 +68,7 @@ export class Terminal {
     if (written !== '') this.#options.output.write(written)
   }
 
-  /** Gives the terminal back as it was. Harmless when repeated. */
+  /** Restores the terminal. Idempotent. */
   close(): void {
     if (!this.#isOpen) return
     this.#isOpen = false
@@ -84,7 +82,7 @@ export class Terminal {
     try {
       input.setRawMode(false)
     } catch {
-      // The terminal has gone, and its modes with it.
+      // The terminal is already closed, so there is nothing to restore.
     }
   }
 }

@@ -1,9 +1,8 @@
 /**
- * `samsa up --brokers N`: a cluster on this machine in one command, until it is asked to end. Start here.
- *
- * Standard output has one line, `ready HOST:PORT,HOST:PORT,…`, once clients can connect to every broker. On a terminal a live
- * view follows; elsewhere standard error has a line for whatever changes, and what the brokers log. The first Ctrl-C, SIGTERM
- * or SIGHUP stops all brokers cleanly; the second ends them at once, which loses nothing that was acknowledged.
+ * `samsa up --brokers N`: runs a cluster on this machine until it is asked to stop. Start here. Once clients can
+ * connect to every broker, it prints `ready HOST:PORT,HOST:PORT,…` to standard output. On a terminal a live view
+ * follows; otherwise changes and the brokers' logs go to standard error. The first Ctrl-C, SIGTERM or SIGHUP stops all
+ * brokers cleanly. A second one kills them, which loses no acknowledged record.
  */
 
 import { readFileSync } from 'node:fs'
@@ -27,11 +26,14 @@ import { TerminalAudience } from './terminal-audience.ts'
 
 export interface UpClusterOptions extends UpOptions {
   readonly brokers: number
-  /** What clients are told of the first broker, the others having the ports that follow. Default: where it listens. */
+  /**
+   * The advertised address of the first broker. The others advertise the following ports. Default: the listening
+   * address.
+   */
   readonly advertise?: Address | undefined
 }
 
-/** Runs the command until every broker has ended; gives back its exit code. */
+/** Runs until every broker has exited, and returns the exit code. */
 export async function upCluster(options: UpClusterOptions): Promise<ExitCode> {
   checkOptions(options)
   return new ClusterCommand(options).run()
@@ -75,7 +77,7 @@ class ClusterCommand {
     return ExitCode.ok
   }
 
-  /** Resolves with whoever asked for the end before they were there. */
+  /** Resolves with undefined when the topics exist, or with the source of a stop request that came first. */
   async #createTopics(cluster: LocalCluster): Promise<string | undefined> {
     const bootstrap = cluster.brokers.map(({ address }) => address)
     const { topic: topics = {} } = this.#options
@@ -114,14 +116,14 @@ class ClusterCommand {
     }
   }
 
-  /** From now on whatever changes is shown. */
+  /** Prints `ready` and starts the display. */
   #show(cluster: LocalCluster): void {
     process.stdout.write(`ready ${cluster.bootstrap}\n`)
     if (isWatchedByPerson()) this.#audience = new TerminalAudience(cluster, () => this.#ends.ask('a key'))
     this.#observation = new Observation(cluster.brokers, this.#audience)
   }
 
-  /** With a person at the keys there is somebody to start one again. */
+  /** Never resolves on an interactive terminal, where the user can restart a broker. */
   #whenNoneIsLeft(): Promise<undefined> {
     if (this.#audience !== lineAudience) return new Promise(() => undefined)
     return new Promise((resolve) => {
@@ -146,7 +148,7 @@ function noneLeft({ brokers }: LocalCluster): Error {
   return operatingFailure(`every broker has ended. ${ends.join('. ')}. Start the cluster again to go on with its data`)
 }
 
-/** A terminal or a pipe that has gone takes no more lines; the brokers are stopped cleanly all the same. */
+/** Ignores write errors, so that the brokers are still stopped cleanly after the terminal or pipe has closed. */
 function outliveReaders(): void {
   for (const stream of [process.stdout, process.stderr]) {
     stream.removeAllListeners('error')
@@ -154,7 +156,7 @@ function outliveReaders(): void {
   }
 }
 
-/** What says the same as `--brokers`, or another thing. */
+/** Rejects options that conflict with `--brokers`. */
 function checkOptions(options: UpClusterOptions): void {
   const { brokers, host, port, advertise, nodeId, controllers, role, set } = options
   const refuse = (name: string, value: string | number): never => {
@@ -174,7 +176,7 @@ function checkOptions(options: UpClusterOptions): void {
   checkSettings(set)
 }
 
-/** What changes nothing is said once, and not by every broker. */
+/** Logs the settings without effect once and removes them, so that each broker does not log them again. */
 function withEffect(set: Readonly<Record<string, string>>): Readonly<Record<string, string>> {
   const { withoutEffect } = new BrokerSettings(set)
   if (withoutEffect.size > 0) say(sayWithoutEffect(withoutEffect))
@@ -184,13 +186,13 @@ function withEffect(set: Readonly<Record<string, string>>): Readonly<Record<stri
 
 const PORT_MAX = 65_535
 
-/** Whether a terminal is there to be written to and read from, and this process may: it may not from the background. */
+/** Whether input and output are a terminal, and this process is in its foreground. */
 function isWatchedByPerson(): boolean {
   const isTerminal = process.stdin.isTTY && process.stdout.isTTY && process.env['TERM'] !== 'dumb'
   return isTerminal && !isInBackground()
 }
 
-/** As Linux tells: the terminal's foreground group is another than this process's. */
+/** Compares the process group with the terminal's foreground group. This works only on Linux. */
 function isInBackground(): boolean {
   try {
     const [, , group, , , foreground] = readFileSync('/proc/self/stat', 'utf8').split(') ').at(-1)!.split(' ')
