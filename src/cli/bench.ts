@@ -74,19 +74,19 @@ export async function bench(options: BenchOptions, command: string): Promise<Exi
 
 async function benchBroker(options: BenchOptions, command: string): Promise<ExitCode> {
   const { bootstrap, against, againstName, svg } = options
-  const result = await watched((watcher) =>
+  const result = await withProgress((watcher) =>
     runClusterBenchmark({ settings: settingsOf(options), bootstrap, against, againstName, command, watcher }),
   )
   const page = await writeBenchReport(folderOf(options, result), result)
   if (svg !== undefined && !(await writeBenchPicture(svg, result))) {
     process.stderr.write(`${svg} was not written: there is no chart to draw\n`)
   }
-  return ended(options, result, page, [...benchFindings(result), '', ...benchTableLines(result)])
+  return printResults(options, result, page, [...benchFindings(result), '', ...benchTableLines(result)])
 }
 
 async function benchWorkloads(options: BenchOptions, command: string): Promise<ExitCode> {
   const choice = workloadChoice(options)
-  const result = await watched((watcher) => runWorkloadBenchmark({ ...options, ...choice, command, watcher }))
+  const result = await withProgress((watcher) => runWorkloadBenchmark({ ...options, ...choice, command, watcher }))
   if (options.json !== undefined) writeJson(options.json, result)
   printWorkloadRuns(result)
   return reportFailures(result)
@@ -100,13 +100,13 @@ async function benchImage(
   const base = quick === true ? quickImageSettings : usualImageSettings
   const ascending = sizes === true ? base.sizes : [...sizes].sort((a, b) => a - b)
   const settings = { sizes: ascending, repeats: repeats ?? base.repeats }
-  const result = await watched((watcher) => runImageBenchmark({ settings, command, watcher }))
+  const result = await withProgress((watcher) => runImageBenchmark({ settings, command, watcher }))
   const page = await writeImageReport(folderOf(options, result), result)
-  return ended(options, result, page, [...imageFindings(result), '', ...imageTableLines(result)])
+  return printResults(options, result, page, [...imageFindings(result), '', ...imageTableLines(result)])
 }
 
 /** Prints the results, and writes the JSON file if one was requested. */
-async function ended(
+async function printResults(
   { json }: Pick<BenchOptions, 'json'>,
   result: ClusterBenchmark | ImageBenchmark,
   page: string,
@@ -120,13 +120,13 @@ async function ended(
 }
 
 function reportFailures(result: Pick<ClusterBenchmark, 'failures' | 'wasInterrupted'>): ExitCode {
-  for (const failure of result.failures) process.stderr.write(`no figure: ${failure}\n`)
+  for (const failure of result.failures) process.stderr.write(`not measured: ${failure}\n`)
   if (result.wasInterrupted) return ExitCode.interrupted
   return result.failures.length > 0 ? ExitCode.failed : ExitCode.ok
 }
 
 /** Runs a measurement with a progress display, and lets signals interrupt it. */
-async function watched<T>(measure: (watcher: BenchWatcher) => Promise<T>): Promise<T> {
+async function withProgress<T>(measure: (watcher: BenchWatcher) => Promise<T>): Promise<T> {
   const interruption = new Interruption()
   // The default action of SIGTERM would skip the exit handlers and leave the child processes running.
   const end = (): void => process.exit(ExitCode.interrupted)

@@ -18,8 +18,13 @@ export function addFormatCommands(program: Command, done: (code: ExitCode) => vo
     .option('--dir <dir>', 'the data directory; created if missing', UP_DEFAULTS.dir)
     .option('--node-id <id>', 'the id of the node', integerIn(0, 999_999_999), 1)
     .option('-s, --standalone', 'check that the node is the only controller')
-    .option('-r, --release-version <release>', 'begin with the metadata.version of this release, such as 4.0')
-    .option('-f, --feature <feature=level>', 'begin with this feature level; may be repeated', featureLevel, new Map())
+    .option('-r, --release-version <release>', 'start the cluster at the metadata.version of this release, such as 4.0')
+    .option(
+      '-f, --feature <feature=level>',
+      'start the cluster at this feature level; may be repeated',
+      featureLevel,
+      new Map(),
+    )
     .option('-g, --ignore-formatted', 'skip a directory that is already formatted', false)
     .action(async (values: FormatFlags, command: Command) => {
       const { format } = await import('./format.ts')

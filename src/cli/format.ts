@@ -89,7 +89,7 @@ function checkStandalone({ nodeId, isController, voters }: ClusterPlace): void {
   if (isController && voters.size === 1) return
   const ids = [...voters.keys()].join(', ')
   throw wrongUsage(
-    `--standalone is for a node that is the only controller, and controller.quorum.voters of node ${nodeId} names ${ids}; leave --standalone out`,
+    `--standalone is for a node that is the only controller, but controller.quorum.voters of node ${nodeId} lists ${ids}; remove --standalone`,
   )
 }
 

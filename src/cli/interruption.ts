@@ -12,7 +12,7 @@ export class Interruption {
   readonly #onSignal: () => void
 
   /** Starts listening. `next` tells the user what happens after the first Ctrl-C. */
-  constructor(next = 'finishing what was begun and writing the report') {
+  constructor(next = 'finishing the current work and writing the report') {
     let resolveAsked: () => void = () => undefined
     this.asked = new Promise((resolve) => {
       resolveAsked = resolve
@@ -20,7 +20,7 @@ export class Interruption {
     this.#onSignal = () => {
       if (this.wasAsked) process.exit(ExitCode.interrupted)
       this.wasAsked = true
-      process.stderr.write(`\nInterrupted: ${next}. Ctrl-C again ends at once.\n`)
+      process.stderr.write(`\nInterrupted: ${next}. Press Ctrl-C again to exit at once.\n`)
       resolveAsked()
     }
     process.on('SIGINT', this.#onSignal)

@@ -69,7 +69,7 @@ interface Stop {
 
 function stopProblem(text: string, stop: Stop | undefined): string {
   // This is the only error that `walk` accepts and `JSON.parse` rejects.
-  if (stop === undefined) return 'a text in it has a control character, which JSON does not allow'
+  if (stop === undefined) return 'a string in it has a control character, which JSON does not allow'
   const { at, before, wants } = stop
   const rest = text.slice(at)
   const line = `line ${lineAt(text, at)}`
@@ -79,9 +79,9 @@ function stopProblem(text: string, stop: Stop | undefined): string {
     return `line ${lineAt(text, before.at)} has a comma before the closing ${rest[0]}, which JSON does not allow; delete it`
   }
   if (/^['‘’‚“”„«]/.test(rest)) return `${line} has ${rest[0]} where JSON has a straight double quote (")`
-  if (/^(<{7}|={7}|>{7})/.test(rest)) return `${line} is a mark of a merge conflict; choose one side of it`
+  if (/^(<{7}|={7}|>{7})/.test(rest)) return `${line} is a merge conflict marker; resolve the conflict`
   if (rest.startsWith('```')) return `${line} is a Markdown fence; delete the lines that begin with \`\`\``
-  if (wants === 'the end') return `${line} goes on after the end of the JSON value`
+  if (wants === 'the end') return `${line} continues after the end of the JSON value`
   const found = /^(?:[\w.+-]+|.)/su.exec(rest)?.[0] ?? ''
   return `${line} has ${JSON.stringify(found.slice(0, 40))} where ${wants} belongs`
 }

@@ -38,7 +38,7 @@ function report(error: unknown): ExitCode {
     return ExitCode.failed
   }
   const stack = error instanceof Error ? (error.stack ?? error.message) : String(error)
-  sayFailure(`a bug in samsa itself, not in what you did; please report it with this:\n${stack}`)
+  sayFailure(`this is a bug in samsa itself; please report it with this stack trace:\n${stack}`)
   return ExitCode.simulatorBug
 }
 

@@ -91,7 +91,7 @@ export function secondsUpTo(max: number): (text: string) => number {
 export function codecs(text: string): readonly Compression[] {
   return text.split(',').map((part) => {
     const codec = COMPRESSIONS.find((name) => name === part.trim())
-    if (codec === undefined) throw new InvalidArgumentError(`It takes some of ${COMPRESSIONS.join(', ')}.`)
+    if (codec === undefined) throw new InvalidArgumentError(`It takes a list of ${COMPRESSIONS.join(', ')}.`)
     return codec
   })
 }

@@ -36,15 +36,17 @@ import { addChaos, addDemo, addMutants, addReplay } from './simulator-commands.t
 import { typedOnly } from './typed-options.ts'
 
 const EXIT_CODES = `
-Exit codes: 0 nothing found, 10 a promise broken, 11 no progress, 12 two runs differ, 64 wrong usage, 70 a bug of the
-simulator, 130 interrupted, 1 any other failure.`
+Exit codes: 0 success, 10 invariant violated, 11 no progress, 12 two runs differ, 64 usage error, 70 a bug in
+samsa, 130 interrupted, 1 any other failure.`
 
 /** Builds the program. `done` receives the exit code of the command that ran. */
 export function samsaProgram(argv: readonly string[], done: (code: ExitCode) => void): Command {
   const program = new Command('samsa')
-    .description('Kafka rebuilt in TypeScript so that it can be tested to destruction, measured and taught.')
+    .description(
+      'A Kafka-compatible broker in TypeScript, with a deterministic fault simulator, benchmarks and an interactive lab.',
+    )
     .version(packageVersion())
-    .showHelpAfterError('(add --help to see how it is used)')
+    .showHelpAfterError('(add --help for usage)')
     .addHelpText('after', EXIT_CODES)
     .exitOverride()
   addChaos(program, argv, done)
@@ -84,8 +86,8 @@ function addUp(program: Command, done: (code: ExitCode) => void): void {
     )
     .option('--node-id <id>', 'the id of this node', integerIn(0, 999_999_999))
     .option('--role <roles>', 'broker, controller, or broker,controller')
-    .option('--controllers <list>', "the cluster's controllers, the same for every node: ID@HOST:PORT,…")
-    .option('--cluster-id <id>', 'the cluster id for formatting an empty directory, the same for every node')
+    .option('--controllers <list>', "the cluster's controllers; use the same list on every node: ID@HOST:PORT,…")
+    .option('--cluster-id <id>', 'the cluster id for formatting an empty directory; use the same id on every node')
     .option('--set <key=value>', "a broker setting, by Kafka's name; may be repeated", keyValue, {})
     .option(
       '--brokers <n>',
@@ -126,9 +128,7 @@ function addDoctor(program: Command, done: (code: ExitCode) => void): void {
     .action(async (address: Address | undefined, options: DoctorOptions, command: Command) => {
       const ofMachine = ['dir', 'host', 'port'].find((name) => command.getOptionValueSource(name) === 'cli')
       if (address !== undefined && ofMachine !== undefined) {
-        command.error(
-          `error: --${ofMachine} is about this machine, and HOST:PORT about a cluster; leave one of them out`,
-        )
+        command.error(`error: --${ofMachine} checks this machine, but HOST:PORT checks a cluster; use only one of them`)
       }
       const { doctor } = await import('./doctor/doctor.ts')
       done(await doctor(address, options))
@@ -165,14 +165,14 @@ function addBench(program: Command, argv: readonly string[], done: (code: ExitCo
       integerIn(1, 9),
     )
     .option('--in-flight <n>', 'requests in flight per connection', integerIn(1, 100))
-    .option('--repeats <n>', 'how often each point is measured', integerIn(1, 100))
+    .option('--repeats <n>', 'how many times each point is measured', integerIn(1, 100))
     .option('--seconds <n>', 'how long each point is measured; may be fractional', secondsUpTo(600))
     .option('--loads <list>', 'offered loads in percent of the highest rate', integersIn(1, 1_000))
     .option('--no-latency', 'skip the latency measurement')
     .option('--no-floor', 'skip the baseline (the minimal path)')
     .option(
       '--image [list]',
-      'measure one metadata image instead, of this many partitions: memory, time, how long the event loop is blocked (default: 1000,3000,10000)',
+      'instead, measure the memory, time and event loop delay of a metadata image with this many partitions (default: 1000,3000,10000)',
       partitionCounts,
     )
     .addOption(
@@ -189,7 +189,7 @@ function addBench(program: Command, argv: readonly string[], done: (code: ExitCo
     .option('--quick', 'a smoke test of a few seconds; its figures are not reliable')
     .option('--json <file>', 'also write the result as JSON')
     .option('--svg <file>', 'write the first chart as SVG')
-    .option('--report <folder>', 'where the page is written (default: reports/benchmarks/<date>)')
+    .option('--report <folder>', 'the folder for the report (default: reports/benchmarks/<date>)')
     .action(async (options: BenchOptions) => {
       const { bench } = await import('./bench.ts')
       done(await bench(options, provenanceOf(argv).command))
@@ -203,7 +203,7 @@ function addLab(program: Command, done: (code: ExitCode) => void): void {
     .argument('[scene|plan.json]', "a shared scene, '#lesson=…', or a plan whose run is shown instead of the lessons")
     .option('--out <file>', 'write the page to this file instead; it needs no server and no network')
     .addOption(
-      new Option('--serve [host:port]', 'show the page to a class in the same network, until Ctrl-C')
+      new Option('--serve [host:port]', 'serve the page to a class on the local network, until Ctrl-C')
         .argParser(hostAndPort)
         .conflicts('out'),
     )

@@ -45,9 +45,9 @@ const ROUND_MS = 500
 
 async function create(client: Client, { topics, areBrokersToCome }: TopicsStart): Promise<undefined> {
   for (let round = 0; areBrokersToCome && round < ROUNDS_MAX; round++) {
-    const lack = await createWherePossible(client, topics)
-    if (lack === undefined) break
-    if (round === 0) say(`waiting for more brokers: ${lack}`)
+    const shortage = await createWherePossible(client, topics)
+    if (shortage === undefined) break
+    if (round === 0) say(`waiting for more brokers: ${shortage}`)
     await pause(ROUND_MS)
   }
   await createTopics(client, topics, pause)
@@ -77,9 +77,11 @@ function pause(ms: number): Promise<void> {
  * the bound ones.
  */
 export function reachedHere({ listeners }: Pick<Broker, 'listeners'>): BootstrapOptions {
-  const placeOf = (told: Address): Address => {
-    const listener = listeners.find(({ advertised }) => advertised?.host === told.host && advertised.port === told.port)
-    return listener === undefined ? told : reachableHere(listener.bound)
+  const placeOf = (address: Address): Address => {
+    const listener = listeners.find(
+      ({ advertised }) => advertised?.host === address.host && advertised.port === address.port,
+    )
+    return listener === undefined ? address : reachableHere(listener.bound)
   }
   return { bootstrap: listeners.flatMap(({ advertised }) => advertised ?? []), placeOf }
 }

@@ -45,7 +45,7 @@ export class SignalSupervision implements Supervision {
   }
 
   async beforeStop(): Promise<void> {
-    say(`${this.#signal}: stopping; the same signal again ends it at once`)
+    say(`${this.#signal}: stopping; send the signal again to exit at once`)
   }
 
   dispose(): void {

@@ -31,7 +31,7 @@ export function readTextFile(path: string, advice: string, otherwise?: 'latin1')
     return new TextDecoder(encoding, { fatal: true }).decode(bytes)
   } catch {
     if (otherwise !== undefined && encoding === 'utf-8') return new TextDecoder(otherwise).decode(bytes)
-    const where = encoding === 'utf-8' ? ` (line ${lineOfStrangeByte(bytes)} has other bytes)` : ''
+    const where = encoding === 'utf-8' ? ` (line ${lineOfInvalidByte(bytes)} has invalid bytes)` : ''
     throw wrongUsage(`${path} is not text in UTF-8 or UTF-16${where}; save it as UTF-8`)
   }
 }
@@ -56,7 +56,7 @@ function readAtMost(path: string, bytesMax: number): Uint8Array {
 const reasons: Readonly<Record<string, string>> = {
   ENOENT: 'there is no such file',
   EISDIR: 'it is a directory',
-  EACCES: 'its permissions do not allow it',
+  EACCES: 'permission denied',
 }
 
 function reasonOf(error: unknown): string {
@@ -73,7 +73,7 @@ function encodingOf([first, second]: Uint8Array): 'utf-8' | 'utf-16le' | 'utf-16
 }
 
 /** The first line, counted from 1, that is not valid UTF-8. */
-function lineOfStrangeByte(bytes: Uint8Array): number {
+function lineOfInvalidByte(bytes: Uint8Array): number {
   const lines = Buffer.from(bytes).toString('latin1').split('\n')
   return 1 + lines.findIndex((line) => Buffer.from(line, 'latin1').toString('utf8').includes('\ufffd'))
 }

@@ -57,11 +57,11 @@ export async function up(options: UpOptions): Promise<ExitCode> {
       startBroker(world, options),
       supervision.asked,
       halted.promise.then((reason) => {
-        throw unstarted(reason, options)
+        throw startupFailure(reason, options)
       }),
     ])
     if (typeof broker === 'string') {
-      say(`${broker}: ended while it was starting`)
+      say(`${broker}: stopped during startup`)
       return ExitCode.ok
     }
     return await serveWatched(broker, supervision, halted, options)
@@ -79,7 +79,7 @@ async function serveWatched(
   options: UpOptions,
 ): Promise<ExitCode> {
   const watch = new DirectoryWatch(resolve(options.dir), () => halted.resolve(directoryRemoved(options)))
-  const served = serveUntilAsked(broker, supervision, options).catch((error: unknown) => {
+  const served = serveUntilStopped(broker, supervision, options).catch((error: unknown) => {
     if (error instanceof DiskError || watch.isRemoved) return asError(error)
     throw error
   })
@@ -103,19 +103,19 @@ function haltFailure(reason: Error, options: UpOptions): Error {
   const isMissing = reason instanceof DiskError && (reason.code === 'NOT_FOUND' || reason.code === 'NOT_A_DIRECTORY')
   const consequence = isMissing
     ? `Files were removed from the data directory ${options.dir} while the broker was using it; records in them are gone from this broker`
-    : `The stop itself loses no acknowledged record${toDoAfter(reason, options)}`
+    : `The stop itself loses no acknowledged record${diskAdvice(reason, options)}`
   return operatingFailure(`the broker stopped itself: ${reason.message}. ${consequence}`, reason)
 }
 
 /** The error for a halt during startup. A metadata log that cannot be applied is reported as a problem of the directory. */
-function unstarted(reason: Error, options: UpOptions): Error {
+function startupFailure(reason: Error, options: UpOptions): Error {
   const isDirectory = reason instanceof DirectoryError || reason instanceof MetadataError
   const what = isDirectory ? `cannot use the directory ${options.dir}` : 'the broker could not start'
-  return operatingFailure(`${what}: ${reason.message}${toDoAfter(reason, options)}`, reason)
+  return operatingFailure(`${what}: ${reason.message}${diskAdvice(reason, options)}`, reason)
 }
 
-function toDoAfter(reason: Error, { dir }: UpOptions): string {
-  return reason instanceof DiskError ? `; see to the disk that holds ${dir}, then start it again` : ''
+function diskAdvice(reason: Error, { dir }: UpOptions): string {
+  return reason instanceof DiskError ? `; check the disk that holds ${dir}, then restart the broker` : ''
 }
 
 /** @throws {CommandError} if the settings are invalid. */
@@ -140,7 +140,7 @@ function openWorld({ dir }: UpOptions, onHalt: (reason: Error) => void): RealWor
  * Creates the topics, reports readiness and serves until a stop is requested. The broker stops if the topics cannot be
  * created.
  */
-async function serveUntilAsked(broker: Broker, supervision: Supervision, options: UpOptions): Promise<ExitCode> {
+async function serveUntilStopped(broker: Broker, supervision: Supervision, options: UpOptions): Promise<ExitCode> {
   const { voters, isController } = clusterPlace(new BrokerSettings(options.set))
   try {
     const by = await createStartingTopics({
@@ -171,15 +171,15 @@ async function startBroker(world: RealWorld, options: UpOptions): Promise<Broker
       onLogLine: sayLogLine,
     })
   } catch (error) {
-    throw explained(error, options)
+    throw withAdvice(error, options)
   }
 }
 
 /** Turns a startup error into a command error with advice. */
-function explained(error: unknown, { dir, host, port, set }: UpOptions): unknown {
+function withAdvice(error: unknown, { dir, host, port, set }: UpOptions): unknown {
   const address = endpointOf({ host, port })
   if (error instanceof NetworkError && set['listeners'] !== undefined) {
-    return operatingFailure(`cannot listen as listeners=${set['listeners']} says: ${error.message}`, error)
+    return operatingFailure(`cannot open listeners=${set['listeners']}: ${error.message}`, error)
   }
   if (error instanceof NetworkError) {
     const reason = listenFailures[error.code] ?? `${error.message}; choose another address with --host and --port`
@@ -189,7 +189,7 @@ function explained(error: unknown, { dir, host, port, set }: UpOptions): unknown
     return operatingFailure(`cannot use the directory ${dir}: ${error.message}`, error)
   if (error instanceof DiskError) {
     return operatingFailure(
-      `the disk failed in the directory ${dir}: ${error.message}; see to it, or choose another directory with --dir DIR`,
+      `the disk failed in the directory ${dir}: ${error.message}; check the disk, or choose another directory with --dir DIR`,
       error,
     )
   }
@@ -199,10 +199,10 @@ function explained(error: unknown, { dir, host, port, set }: UpOptions): unknown
 
 const listenFailures: Readonly<Partial<Record<NetworkError['code'], string>>> = {
   ADDRESS_IN_USE:
-    'another program listens there already; stop it, or choose another port with --port (0 takes a free one)',
+    'another program is already listening there; stop it, or choose another port with --port (0 picks a free one)',
   ADDRESS_UNAVAILABLE:
     'this machine has no such address, or the port is reserved; choose another with --host and --port',
-  HOST_NOT_FOUND: 'no such host is known; choose another with --host, such as 127.0.0.1',
+  HOST_NOT_FOUND: 'the host name does not resolve; choose another with --host, such as 127.0.0.1',
 }
 
 /** A promise together with its resolve function. */

@@ -110,7 +110,7 @@ test('a record of a version that is not known stops the node with its offset, an
   appendFileSync(log, batch)
   const { code, stdout, stderr } = await run('up', '--port', '0', '--dir', 'data')
   expect(stderr).toMatch(new RegExp(`a record at offset ${last + 1} that cannot be read .*version 99`))
-  expect(stderr).not.toContain('see to the disk')
+  expect(stderr).not.toContain('check the disk')
   expect([code, stdout]).toEqual([1, ''])
   expect(readFileSync(log).subarray(whole.length, whole.length + batch.length)).toEqual(Buffer.from(batch))
 })

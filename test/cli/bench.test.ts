@@ -11,7 +11,7 @@ test('a quick benchmark has a figure for each point, a page and JSON, and leaves
   const { code, stdout, stderr } = await run(
     ...['bench', '--quick', '--json', 'bench.json', '--report', 'report', '--svg', 'picture.svg'],
   )
-  expect(stderr).not.toContain('no figure')
+  expect(stderr).not.toContain('not measured')
   expect(code).toBe(0)
   const result = JSON.parse(readFileSync(path('bench.json'), 'utf8'))
   expect(result.failures).toEqual([])
@@ -50,7 +50,7 @@ test('a benchmark of replicated partitions measures a cluster of so many brokers
     'bench.json',
   ]
   const { code, stderr } = await run('bench', '--quick', '--replicas', '3', ...options, '--report', 'report')
-  expect(stderr).not.toContain('no figure')
+  expect(stderr).not.toContain('not measured')
   expect(code).toBe(0)
   const { throughput } = JSON.parse(readFileSync(path('bench.json'), 'utf8'))
   expect(throughput.map((each: { target: string }) => each.target)).toEqual(['samsa'])
@@ -60,7 +60,7 @@ test('a benchmark of replicated partitions measures a cluster of so many brokers
 test('a quick benchmark of images has figures of every step and setup, and leaves nothing behind', async () => {
   const options = ['--image', '50', '--quick', '--json', 'image.json', '--report', 'report']
   const { code, stdout, stderr } = await run('bench', ...options)
-  expect(stderr).not.toContain('no figure')
+  expect(stderr).not.toContain('not measured')
   expect(code).toBe(0)
   const result = JSON.parse(readFileSync(path('image.json'), 'utf8'))
   expect(result.results.map((each: { partitions: number }) => each.partitions)).toEqual([50, 50, 50])

@@ -22,5 +22,5 @@ test('an address at which nobody listens is wrong, and what is no address is wro
   expect(nobody.code).toBe(1)
   expect(await run('doctor', 'localhost')).toMatchObject({ code: 64, stderr: expect.stringContaining('HOST:PORT') })
   const both = await run('doctor', `127.0.0.1:${port}`, '--dir', 'data')
-  expect(both).toMatchObject({ code: 64, stdout: '', stderr: expect.stringContaining('leave one of them out') })
+  expect(both).toMatchObject({ code: 64, stdout: '', stderr: expect.stringContaining('use only one of them') })
 })

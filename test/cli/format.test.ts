@@ -80,7 +80,7 @@ test('--standalone is refused of one controller among several, and a file that i
   const voters = 'node.id=1\ncontroller.listener.names=C\ncontroller.quorum.voters=1@localhost:9093,2@localhost:9094\n'
   writeFileSync(path('server.properties'), `${voters}listeners=PLAINTEXT://:9092,C://:9093\n`)
   const { code, stderr } = await run('format', '-t', cluster, '-c', 'server.properties', '--standalone')
-  expect(stderr).toMatch(/only controller, and controller\.quorum\.voters of node 1 names 1, 2; leave --standalone out/)
+  expect(stderr).toMatch(/only controller, but controller\.quorum\.voters of node 1 lists 1, 2; remove --standalone/)
   expect(code).toBe(64)
   const missing = await run('format', '-t', cluster, '-c', 'nowhere.properties')
   expect(missing).toMatchObject({ code: 64, stderr: expect.stringContaining('nowhere.properties') })

@@ -54,7 +54,7 @@ test('the page is served, packed where the browser takes that, and nothing else 
   server.child.kill('SIGINT')
   const { code, stderr } = await server.ended
   expect(code).toBe(0)
-  expect(stderr).toBe('Only this machine can open it. Ctrl-C ends it.\n')
+  expect(stderr).toBe('Only this machine can open it. Press Ctrl-C to stop.\n')
 })
 
 test('an address that cannot be had is named, with what to do', async () => {

@@ -118,10 +118,10 @@ describe('samsa up --brokers 3', () => {
 })
 
 test.each([
-  [['--node-id', '1'], /--node-id 1 is about a single node, and --brokers 3 starts several: leave --node-id out/],
-  [['--controllers', '1@a:1'], /--controllers 1@a:1 is about a single node/],
-  [['--role', 'broker'], /--role broker is about a single node/],
-  [['--set', 'node.id=2'], /--set node\.id 2 is about a single node/],
+  [['--node-id', '1'], /--node-id 1 applies to a single node, but --brokers 3 starts several: remove --node-id/],
+  [['--controllers', '1@a:1'], /--controllers 1@a:1 applies to a single node/],
+  [['--role', 'broker'], /--role broker applies to a single node/],
+  [['--set', 'node.id=2'], /--set node\.id 2 applies to a single node/],
   [['--set', 'no.such=2'], /unknown setting no\.such/],
   [['--port', '65533'], /3 brokers need 6 ports from 65533 on/],
   [['--brokers', '10'], /integer from 1 to 9/],

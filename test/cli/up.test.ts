@@ -51,7 +51,7 @@ test.each(['SIGTERM', 'SIGINT'] as const)('one %s ends a broker that is still st
   while (!broker.stderr.includes('data in')) await once(broker.child.stderr!, 'data')
   broker.child.kill(signal)
   const { code, stdout, stderr } = await broker.ended
-  expect(stderr).toContain(`${signal}: ended while it was starting`)
+  expect(stderr).toContain(`${signal}: stopped during startup`)
   expect([code, stdout]).toEqual([0, ''])
 })
 

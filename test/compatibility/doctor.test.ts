@@ -4,9 +4,9 @@
  */
 
 import { describe, expect, it } from 'vitest'
+import { Deadline } from '../../src/cli/doctor/deadline.ts'
 import { checkCluster } from '../../src/cli/doctor/doctor.ts'
 import { lineOf } from '../../src/cli/doctor/finding.ts'
-import { Patience } from '../../src/cli/doctor/patience.ts'
 import { selfSigned } from '../unit/cli/doctor/certificate.ts'
 import { startApache } from './apache-broker.ts'
 import { apacheKafka } from './commands.ts'
@@ -54,17 +54,17 @@ describe.skipIf(apacheKafka === undefined)(
         return [{ address: name, family: 4 }]
       }
       const examine = async (port: number): Promise<readonly string[]> =>
-        (await checkCluster({ host: '127.0.0.1', port }, { lookUp, patience: new Patience(60_000) })).map(lineOf)
+        (await checkCluster({ host: '127.0.0.1', port }, { lookUp, deadline: new Deadline(60_000) })).map(lineOf)
 
       expect(await examine(apache.port)).toEqual([
-        expect.stringMatching(/^ok .* a Kafka broker answers, of cluster .*, in plaintext$/),
+        expect.stringMatching(/^ok .* a Kafka broker of cluster .* responds, in plaintext$/),
         expect.stringMatching(/^ok .*broker 1: .*which works from here/),
         expect.stringMatching(/^ok .*partitions: there are none yet/),
         expect.stringMatching(/^ok .*controller: node 1 is active/),
         expect.stringMatching(/^ok .*clock: /),
       ])
       const [, inside] = await examine(ports.get('INSIDE')!)
-      expect(inside).toMatch(/^wrong .*advertises broker:29092; this machine does not know the name "broker"; set adv/)
+      expect(inside).toMatch(/^wrong .*advertises broker:29092; this machine cannot resolve the name "broker"; set adv/)
       expect(await examine(ports.get('LOGIN')!)).toEqual([expect.stringMatching(/^note .*log in with SASL \(PLAIN\);/)])
       const [secure, ...behind] = await examine(ports.get('SECURE')!)
       expect(secure).toMatch(/^note .*with TLS and a certificate that this machine does not trust/)

@@ -44,7 +44,8 @@ export function configured(flags: UpFlags, variables: NodeJS.ProcessEnv): UpOpti
   const report = (problem: SettingProblem): void => void problems.push(problem)
   const file = config === undefined ? {} : readConfiguration(config)
   const image = readImageVariables(env === true ? variables : {}, report)
-  if (image.withoutEffect.length > 0) say(`variables without effect here: ${image.withoutEffect.join(', ')} (for Java)`)
+  if (image.withoutEffect.length > 0)
+    say(`variables without effect here: ${image.withoutEffect.join(', ')} (they configure Java)`)
   const given = withoutUnknown(overlaid(file, image.settings))
   const isSingleNode = brokers === undefined
   const inherited = isSingleNode ? withAdvertised(withTypedAddress(given, typed), typed.advertise) : withoutPlace(given)

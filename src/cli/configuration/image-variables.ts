@@ -25,9 +25,9 @@ const SETTING = /^KAFKA_(?:CFG_)?(.+)$/
 const CREATE_TOPICS = 'KAFKA_CREATE_TOPICS'
 const CLUSTER_ID = ['CLUSTER_ID', 'KAFKA_CLUSTER_ID', 'KAFKA_KRAFT_CLUSTER_ID']
 /** Options of the JVM and of its logging. */
-const OF_JAVA = /^KAFKA_(HEAP_OPTS|OPTS|JVM_PERFORMANCE_OPTS|GC_LOG_OPTS|JMX_.*|(TOOLS_)?LOG4J.*|DEBUG)$/
+const JAVA_VARIABLE = /^KAFKA_(HEAP_OPTS|OPTS|JVM_PERFORMANCE_OPTS|GC_LOG_OPTS|JMX_.*|(TOOLS_)?LOG4J.*|DEBUG)$/
 /** Set by the image itself, or by Kubernetes if there is a service named kafka, and not by the user. */
-const OF_SURROUNDINGS = /^KAFKA_(VERSION|HOME|ENABLE_KRAFT|SERVICE_HOST|SERVICE_PORT.*|PORT|PORT_\d+_.*)$/
+const PLATFORM_VARIABLE = /^KAFKA_(VERSION|HOME|ENABLE_KRAFT|SERVICE_HOST|SERVICE_PORT.*|PORT|PORT_\d+_.*)$/
 
 /** Reads the variables of Kafka's images and ignores all others. */
 export function readImageVariables(
@@ -38,9 +38,9 @@ export function readImageVariables(
   const withoutEffect: string[] = []
   for (const name of Object.keys(variables).sort()) {
     const setting = SETTING.exec(name)?.[1]
-    const isOther = name === CREATE_TOPICS || CLUSTER_ID.includes(name) || OF_SURROUNDINGS.test(name)
+    const isOther = name === CREATE_TOPICS || CLUSTER_ID.includes(name) || PLATFORM_VARIABLE.test(name)
     if (setting === undefined || isOther) continue
-    if (OF_JAVA.test(name)) withoutEffect.push(name)
+    if (JAVA_VARIABLE.test(name)) withoutEffect.push(name)
     else settings[settingName(setting)] = { value: variables[name]!, at: name }
   }
   // An env file with Windows line ends leaves a carriage return in every value.

@@ -58,7 +58,7 @@ const CHARACTERS: Readonly<Record<string, string>> = { t: '\t', n: '\n', r: '\r'
 function unescaped(text: string, line: number): string {
   return text.replace(/\\(u[0-9a-fA-F]{4}|[\s\S]|$)/g, (_, escaped: string) => {
     if (escaped === 'u') {
-      throw new PropertiesError(line, '\\u takes four hexadecimal digits; a backslash itself is written \\\\')
+      throw new PropertiesError(line, '\\u takes four hexadecimal digits; write a literal backslash as \\\\')
     }
     if (escaped.length > 1) return String.fromCharCode(Number.parseInt(escaped.slice(1), 16))
     return CHARACTERS[escaped] ?? escaped

@@ -28,14 +28,18 @@ export function withTypedAddress(given: GivenSettings, { host, port }: TypedAddr
   if (advertised === undefined) return { ...given, listeners: { ...listeners, value: listening } }
   // An advertised port that equals the old listening port follows the change. A different one is a port mapping, and
   // stays.
-  const told = partsOf(advertised.value).find((part) => isNamed(part, name!) && LISTENER.exec(part)?.[3] === oldPort)
-  const toldHost = told === undefined ? undefined : LISTENER.exec(told)![2]!
-  const telling =
-    toldHost === undefined ? advertised.value : changed(advertised.value, name!, toldHost, String(port ?? oldPort))
+  const followed = partsOf(advertised.value).find(
+    (part) => isNamed(part, name!) && LISTENER.exec(part)?.[3] === oldPort,
+  )
+  const advertisedHost = followed === undefined ? undefined : LISTENER.exec(followed)![2]!
+  const advertising =
+    advertisedHost === undefined
+      ? advertised.value
+      : changed(advertised.value, name!, advertisedHost, String(port ?? oldPort))
   return {
     ...given,
     listeners: { ...listeners, value: listening },
-    'advertised.listeners': { ...advertised, value: telling },
+    'advertised.listeners': { ...advertised, value: advertising },
   }
 }
 
@@ -45,8 +49,8 @@ export function withAdvertised(given: GivenSettings, advertise: Address | undefi
   const listeners = given['listeners']?.value
   const name = listeners === undefined ? 'PLAINTEXT' : firstForClients(given, listeners)?.[1]
   if (name === undefined) return given
-  const told = given['advertised.listeners']?.value
-  const all = told === undefined ? listenersForClients(given, listeners ?? '') : partsOf(told)
+  const advertised = given['advertised.listeners']?.value
+  const all = advertised === undefined ? listenersForClients(given, listeners ?? '') : partsOf(advertised)
   const others = all.filter((part) => part !== '' && !isNamed(part, name))
   const value = [`${name}://${endpointOf(advertise)}`, ...others].join(',')
   return { ...given, 'advertised.listeners': { value, at: '--advertise' } }

@@ -14,7 +14,7 @@ import { counted } from '../../reporters/figures.ts'
 import type { Address } from '../../world/network.ts'
 import type { Silence, Surroundings } from './conversation.ts'
 import type { Finding } from './finding.ts'
-import { type OpenBroker, whoListens } from './listener.ts'
+import { identifyListener, type OpenBroker } from './listener.ts'
 
 type Broker = MetadataResponse['brokers'][number]
 
@@ -66,7 +66,7 @@ async function probe(broker: Broker, { cluster, conversation }: OpenBroker, arou
   const twin = cluster.brokers.find((other) => other !== broker && endpointOf(other) === endpointOf(broker))
   if (twin !== undefined) return { problem: `broker ${twin.nodeId} advertises the same address` }
   if (WILDCARDS.has(broker.host)) return { problem: 'clients cannot connect to a wildcard address' }
-  const found = await whoListens(broker, around, conversation.transport)
+  const found = await identifyListener(broker, around, conversation.transport)
   if (found.kind === 'other') return found
   found.conversation.close()
   const { clusterId } = found.cluster

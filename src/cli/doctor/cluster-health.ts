@@ -8,7 +8,7 @@ import { errorCode, errorName } from '../../protocol/errors.ts'
 import type { MetadataResponse } from '../../protocol/messages/03-metadata.ts'
 import type { DescribeQuorumResponse } from '../../protocol/messages/55-describe-quorum.ts'
 import { counted } from '../../reporters/figures.ts'
-import { NoAnswer } from './conversation.ts'
+import { NoResponse } from './conversation.ts'
 import type { Finding } from './finding.ts'
 import { type OpenBroker, sharedVersion } from './listener.ts'
 
@@ -24,16 +24,16 @@ export async function checkController(broker: OpenBroker): Promise<readonly Find
   if (version === undefined) return [controllerOfMetadata(broker.cluster)]
   const topics = [{ topicName: METADATA_TOPIC, partitions: [{ partitionIndex: 0 }] }]
   const beganMs = Date.now()
-  const answer = await broker.conversation.ask(apis.describeQuorum, version, { topics }).catch(orNothing)
-  if (answer === undefined) return [silentController]
+  const response = await broker.conversation.ask(apis.describeQuorum, version, { topics }).catch(orNothing)
+  if (response === undefined) return [silentController]
   const middleMs = (beganMs + Date.now()) / 2
-  const partition = answer.topics[0]?.partitions[0]
-  const code = answer.errorCode === errorCode.NONE ? (partition?.errorCode ?? errorCode.NONE) : answer.errorCode
+  const partition = response.topics[0]?.partitions[0]
+  const code = response.errorCode === errorCode.NONE ? (partition?.errorCode ?? errorCode.NONE) : response.errorCode
   if (code === errorCode.CLUSTER_AUTHORIZATION_FAILED) {
-    return [{ check, result: 'note', message: 'the broker does not tell strangers who it is' }]
+    return [{ check, result: 'note', message: 'this client is not authorised to describe the quorum' }]
   }
   if (code !== errorCode.NONE || partition === undefined || partition.leaderId < 0) {
-    return [withoutController(`the answer is ${errorName(code)}`)]
+    return [withoutController(`the response is ${errorName(code)}`)]
   }
   const voters = partition.currentVoters.length
   const message = `node ${partition.leaderId} is active${voters > 1 ? `, one of ${voters}` : ''}`
@@ -51,7 +51,7 @@ function withoutController(why: string): Finding {
     check: 'controller',
     result: 'wrong',
     message: `the cluster has no active controller (${why})`,
-    next: 'nothing can be created or changed, and no new leader elected; start more of the nodes in controller.quorum.voters: a majority must run',
+    next: 'topics cannot be created or changed, and leaders cannot be elected; start a majority of the nodes in controller.quorum.voters',
   }
 }
 
@@ -73,10 +73,11 @@ function checkClock(
   const seconds = Math.round((thereMs - hereMs) / 1000)
   const check = 'clock'
   if (Math.abs(thereMs - hereMs) <= CLOCK_TOLERANCE_MS) {
-    return [{ check, result: 'ok', message: "the controller's agrees with this machine's" }]
+    return [{ check, result: 'ok', message: "the controller's clock agrees with this machine's" }]
   }
-  const message = `the controller's is ${Math.abs(seconds)} s ${seconds > 0 ? 'ahead of' : 'behind'} this machine's`
-  const next = 'set both by NTP: records get wrong times, are deleted too early or too late, or are refused'
+  const message = `the controller's clock is ${Math.abs(seconds)} s ${seconds > 0 ? 'ahead of' : 'behind'} this machine's`
+  const next =
+    'synchronise both with NTP, or records may get wrong timestamps, be deleted too early or too late, or be rejected'
   return [{ check, result: 'wrong', message, next }]
 }
 
@@ -103,7 +104,7 @@ export async function checkPartitions(broker: OpenBroker): Promise<readonly Find
   )
   const findings: Finding[] = []
   if (leaderless.length > 0) {
-    const next = 'nobody can read or write them; start the brokers that hold their replicas'
+    const next = 'clients cannot read or write them; start the brokers that hold their replicas'
     findings.push({ check, result: 'wrong', message: `${listOf(leaderless)} without a leader`, next })
   }
   if (short.length > 0) {
@@ -120,7 +121,7 @@ export async function checkPartitions(broker: OpenBroker): Promise<readonly Find
     findings.push({ check, result: 'note', message: `${listOf(underReplicated)} with a replica out of sync`, next })
   }
   if (needed === undefined) {
-    const message = 'the broker does not tell min.insync.replicas, so that nobody compared it'
+    const message = 'the broker does not report min.insync.replicas, so it was not checked'
     findings.push({ check, result: 'note', message })
   }
   if (findings.length > 0) return findings
@@ -137,10 +138,12 @@ async function replicasNeeded(broker: OpenBroker): Promise<ReadonlyMap<string, n
   if (version === undefined) return undefined
   const configurationKeys = ['min.insync.replicas']
   const resources = names.map((resourceName) => ({ resourceType: TOPIC, resourceName, configurationKeys }))
-  const answer = await broker.conversation.ask(apis.describeConfigs, version, { resources }).catch(orNothing)
-  const told = answer?.results.filter((result) => result.errorCode === errorCode.NONE && result.configs.length > 0)
-  if (told === undefined || told.length === 0) return undefined
-  return new Map(told.map(({ resourceName, configs }) => [resourceName, Number(configs[0]!.value)]))
+  const response = await broker.conversation.ask(apis.describeConfigs, version, { resources }).catch(orNothing)
+  const reported = response?.results.filter(
+    (result) => result.errorCode === errorCode.NONE && result.configs.length > 0,
+  )
+  if (reported === undefined || reported.length === 0) return undefined
+  return new Map(reported.map(({ resourceName, configs }) => [resourceName, Number(configs[0]!.value)]))
 }
 
 /** Kafka's resource type for topics. */
@@ -154,5 +157,5 @@ function listOf(partitions: readonly { readonly topic: string; readonly partitio
 }
 
 function orNothing(error: unknown): undefined {
-  if (!(error instanceof NoAnswer)) throw error
+  if (!(error instanceof NoResponse)) throw error
 }

@@ -12,7 +12,7 @@ import { correlationIdOf, decodeResponse, encodeRequest } from '../../protocol/h
 import { ProtocolError } from '../../protocol/protocol-error.ts'
 import type { Decoded, Encodable, Message } from '../../protocol/schema.ts'
 import type { Address } from '../../world/network.ts'
-import { type Patience, within } from './patience.ts'
+import { type Deadline, within } from './deadline.ts'
 
 /** Resolves a host name to its addresses. Rejects if the name is unknown. */
 export type LookUp = (name: string) => Promise<readonly { readonly address: string; readonly family: number }[]>
@@ -20,7 +20,7 @@ export type LookUp = (name: string) => Promise<readonly { readonly address: stri
 /** The name resolver and the overall deadline, which tests replace. */
 export interface Surroundings {
   readonly lookUp: LookUp
-  readonly patience: Patience
+  readonly deadline: Deadline
 }
 
 export type Transport = 'plaintext' | 'tls'
@@ -38,8 +38,8 @@ export type Transport = 'plaintext' | 'tls'
  */
 export type Silence = 'NO_NAME' | 'REFUSED' | 'NO_WAY' | 'NO_CONNECTION' | 'NO_TLS' | 'ENDED' | 'SILENT' | 'NOT_KAFKA'
 
-export class NoAnswer extends Error {
-  override readonly name = 'NoAnswer'
+export class NoResponse extends Error {
+  override readonly name = 'NoResponse'
   readonly code: Silence
   /** The first bytes that arrived instead of a response. */
   readonly said: Buffer
@@ -52,7 +52,7 @@ export class NoAnswer extends Error {
 }
 
 const CONNECT_MS = 3000
-const ANSWER_MS = 3000
+const RESPONSE_MS = 3000
 /** A larger length means another protocol: `HTTP` and TLS alerts both exceed this if read as a length. */
 const FRAME_BYTES_MAX = 128 * 1024 * 1024
 
@@ -65,16 +65,16 @@ export class Conversation {
   /** Why a client that verifies certificates would reject this one. Undefined if it is trusted, or without TLS. */
   readonly certificateProblem: string | undefined
   readonly #socket: Socket
-  readonly #patience: Patience
+  readonly #deadline: Deadline
   #received: Buffer[] = []
   #receivedBytes = 0
   #isOver = false
   #wake: () => void = () => undefined
   #nextId = 1
 
-  private constructor(socket: Socket, transport: Transport, patience: Patience) {
+  private constructor(socket: Socket, transport: Transport, deadline: Deadline) {
     this.#socket = socket
-    this.#patience = patience
+    this.#deadline = deadline
     this.transport = transport
     const problem = transport === 'tls' ? (socket as TLSSocket).authorizationError : undefined
     this.certificateProblem = problem ? String(problem instanceof Error ? problem.message : problem) : undefined
@@ -90,16 +90,17 @@ export class Conversation {
     socket.on('error', end).on('end', end).on('close', end)
   }
 
-  /** Connects. @throws {NoAnswer} */
+  /** Connects. @throws {NoResponse} */
   static async open({ host, port }: Address, transport: Transport, around: Surroundings): Promise<Conversation> {
-    const { lookUp, patience } = around
+    const { lookUp, deadline } = around
     // The host and the port may come from a Metadata response.
-    if (host === '') throw new NoAnswer('NO_NAME', 'the name is empty')
-    if (port < 1 || port > 65_535) throw new NoAnswer('NO_WAY', 'there is no such port')
-    const addresses = await within(patience.upTo(CONNECT_MS), lookUp(host), undefined).catch((error: Error) => {
-      throw new NoAnswer('NO_NAME', error.message)
+    if (host === '') throw new NoResponse('NO_NAME', 'the name is empty')
+    if (port < 1 || port > 65_535) throw new NoResponse('NO_WAY', 'there is no such port')
+    const addresses = await within(deadline.upTo(CONNECT_MS), lookUp(host), undefined).catch((error: Error) => {
+      throw new NoResponse('NO_NAME', error.message)
     })
-    if (addresses === undefined || addresses.length === 0) throw new NoAnswer('NO_NAME', 'it was not resolved in time')
+    if (addresses === undefined || addresses.length === 0)
+      throw new NoResponse('NO_NAME', 'it was not resolved in time')
     const known: LookupFunction = (_name, _options, done) => done(null, [...addresses])
     const options = { host, port, lookup: known, autoSelectFamily: true, autoSelectFamilyAttemptTimeout: 1000 }
     const socket =
@@ -109,33 +110,33 @@ export class Conversation {
     const opened = new Promise<true>((resolve, reject) => {
       socket.once(transport === 'plaintext' ? 'connect' : 'secureConnect', () => resolve(true))
       socket.once('error', reject)
-      socket.once('close', () => reject(new NoAnswer('ENDED', 'the connection ended at once')))
+      socket.once('close', () => reject(new NoResponse('ENDED', 'the connection ended at once')))
     })
-    const isOpen = await within(patience.upTo(CONNECT_MS), opened, false).catch((error: Error) => {
+    const isOpen = await within(deadline.upTo(CONNECT_MS), opened, false).catch((error: Error) => {
       socket.destroy()
       throw explained(error, transport)
     })
-    if (isOpen) return new Conversation(socket, transport, patience)
+    if (isOpen) return new Conversation(socket, transport, deadline)
     socket.destroy()
-    throw new NoAnswer('NO_CONNECTION', 'no connection in time')
+    throw new NoResponse('NO_CONNECTION', 'no connection in time')
   }
 
-  /** Sends a request and returns its response. @throws {NoAnswer} */
+  /** Sends a request and returns its response. @throws {NoResponse} */
   async ask<Request extends Message, Response extends Message>(
     api: Api<Request, Response>,
     version: number,
     body: Encodable<Request>,
-    answerMs = ANSWER_MS,
+    responseMs = RESPONSE_MS,
   ): Promise<Decoded<Response>> {
     const id = this.#nextId++
     if (!this.#isOver) this.#socket.write(encodeRequest(api, version, id, 'samsa-doctor', body))
-    const frame = await this.#frame(this.#patience.upTo(answerMs))
+    const frame = await this.#frame(this.#deadline.upTo(responseMs))
     try {
       if (correlationIdOf(frame) === id) return decodeResponse(api, version, frame).body
     } catch (error) {
       if (!(error instanceof ProtocolError)) throw error
     }
-    throw new NoAnswer('NOT_KAFKA', `the answer is none to ${api.name}`, frame)
+    throw new NoResponse('NOT_KAFKA', `it is not a response to ${api.name}`, frame)
   }
 
   close(): void {
@@ -168,13 +169,13 @@ export class Conversation {
     if (this.#received[0]!.length < 4) this.#received = [Buffer.concat(this.#received)]
     const bytes = this.#received[0]!.readInt32BE(0)
     if (bytes >= 4 && bytes <= FRAME_BYTES_MAX) return bytes
-    throw new NoAnswer('NOT_KAFKA', 'no frame of Kafka', this.#received[0]!.subarray(0, 256))
+    throw new NoResponse('NOT_KAFKA', 'it is not a Kafka frame', this.#received[0]!.subarray(0, 256))
   }
 
-  #withoutFrame(): NoAnswer {
+  #withoutFrame(): NoResponse {
     const said = Buffer.concat(this.#received).subarray(0, 256)
-    if (!this.#isOver) return new NoAnswer('SILENT', 'no answer in time', said)
-    return new NoAnswer('ENDED', 'the connection ended without an answer', said)
+    if (!this.#isOver) return new NoResponse('SILENT', 'no response in time', said)
+    return new NoResponse('ENDED', 'the connection closed without a response', said)
   }
 }
 
@@ -183,13 +184,13 @@ function isName(host: string): boolean {
 }
 
 /** Classifies a connection error. If a name has several addresses, the error of the last one is used. */
-function explained(error: Error, transport: Transport): NoAnswer {
+function explained(error: Error, transport: Transport): NoResponse {
   const last = error instanceof AggregateError ? (error.errors.at(-1) as Error) : error
   const code = 'code' in last && typeof last.code === 'string' ? last.code : ''
   // A peer that sends a TLS alert does speak TLS. It may require a client certificate.
-  if (code.startsWith('ERR_SSL') && code.includes('ALERT')) return new NoAnswer('ENDED', last.message)
-  if (code === 'ECONNREFUSED') return new NoAnswer('REFUSED', code)
+  if (code.startsWith('ERR_SSL') && code.includes('ALERT')) return new NoResponse('ENDED', last.message)
+  if (code === 'ECONNREFUSED') return new NoResponse('REFUSED', code)
   const isHandshake = code.startsWith('ERR_SSL') || code === 'EPROTO' || code === 'ECONNRESET' || code === 'ENDED'
-  if (isHandshake) return new NoAnswer(transport === 'tls' ? 'NO_TLS' : 'ENDED', last.message)
-  return new NoAnswer('NO_WAY', code === '' ? last.message : code)
+  if (isHandshake) return new NoResponse(transport === 'tls' ? 'NO_TLS' : 'ENDED', last.message)
+  return new NoResponse('NO_WAY', code === '' ? last.message : code)
 }

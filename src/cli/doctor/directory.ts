@@ -35,7 +35,7 @@ export async function checkDirectory(dir: string): Promise<Finding> {
   if (refusal !== undefined) {
     return { check, result: 'wrong', message: `${place} cannot be written: ${refusal}`, next: another }
   }
-  if (!isThere) return { check, result: 'ok', message: `${path} is not there yet; samsa up makes it` }
+  if (!isThere) return { check, result: 'ok', message: `${path} does not exist yet; samsa up creates it` }
   let world: RealWorld | undefined
   try {
     world = createRealWorld({ directory: path, onHalt: () => undefined })
@@ -99,7 +99,7 @@ function formattedFor({ nodeId, clusterId }: MetaProperties, level: number | und
 }
 
 /** A full disk rejects appends, and a broker in use soon writes this much. */
-const ROOM_MIN = 100e6
+const FREE_BYTES_MIN = 100e6
 /** The default size of one log segment (`log.segment.bytes`). */
 const SEGMENT_BYTES = 2 ** 30
 
@@ -107,15 +107,15 @@ const SEGMENT_BYTES = 2 ** 30
 export function checkSpace(dir: string): Finding {
   const path = nearest(resolve(dir))
   const { bavail, bsize } = statfsSync(path)
-  return roomFor(bavail * bsize)
+  return spaceFinding(bavail * bsize)
 }
 
 /** The finding for this many free bytes. */
-export function roomFor(bytes: number): Finding {
+export function spaceFinding(bytes: number): Finding {
   const message = `${bytes < 1e9 ? `${Math.floor(bytes / 1e6)} MB` : `${(bytes / 1e9).toFixed(1)} GB`} are free`
   if (bytes >= SEGMENT_BYTES) return { check: 'disk', result: 'ok', message }
-  const next = 'make room, or choose a directory on another disk with --dir: without room nothing can be written'
-  return { check: 'disk', result: bytes < ROOM_MIN ? 'wrong' : 'note', message, next }
+  const next = 'free some space, or choose a directory on another disk with --dir; a full disk rejects all writes'
+  return { check: 'disk', result: bytes < FREE_BYTES_MIN ? 'wrong' : 'note', message, next }
 }
 
 /** The path if it exists, or else its nearest existing ancestor. */
@@ -130,6 +130,6 @@ function writingRefused(path: string): string | undefined {
   } catch (error) {
     const code = error instanceof Error && 'code' in error ? error.code : undefined
     if (code === 'EROFS') return 'the file system is read-only'
-    return code === 'EACCES' ? 'this user has no right to' : messageOf(error)
+    return code === 'EACCES' ? 'this user has no write permission' : messageOf(error)
   }
 }

@@ -9,10 +9,10 @@ import { ExitCode } from '../exit-codes.ts'
 import { checkAdvertised } from './advertised.ts'
 import { checkController, checkFencedBrokers, checkPartitions } from './cluster-health.ts'
 import { type Surroundings, systemLookUp } from './conversation.ts'
+import { Deadline } from './deadline.ts'
 import { type Finding, jsonOf, lineOf } from './finding.ts'
-import { type OpenBroker, whoListens } from './listener.ts'
+import { identifyListener, type OpenBroker } from './listener.ts'
 import { checkMachine, type Place } from './machine.ts'
-import { Patience } from './patience.ts'
 
 export interface DoctorOptions extends Place {
   readonly json?: boolean
@@ -24,7 +24,7 @@ const TOTAL_MS = 10_000
 /** Checks the cluster at the address, or this machine if there is no address, and prints the findings. */
 export async function doctor(address: Address | undefined, options: DoctorOptions): Promise<ExitCode> {
   boundLookUps()
-  const around = { lookUp: systemLookUp, patience: new Patience(TOTAL_MS) }
+  const around = { lookUp: systemLookUp, deadline: new Deadline(TOTAL_MS) }
   const findings = await (address === undefined ? checkMachine(options, around) : checkCluster(address, around))
   process.stdout.write(`${options.json === true ? jsonOf(findings) : findings.map(lineOf).join('\n')}\n`)
   return findings.some(({ result }) => result === 'wrong') ? ExitCode.failed : ExitCode.ok
@@ -33,7 +33,7 @@ export async function doctor(address: Address | undefined, options: DoctorOption
 /** Runs all checks of a cluster. */
 export async function checkCluster(address: Address, around: Surroundings): Promise<readonly Finding[]> {
   const check = endpointOf(address)
-  const found = await whoListens(address, around)
+  const found = await identifyListener(address, around)
   if (found.kind === 'other') {
     const { isBroker, problem: message, next } = found
     return [{ check, result: isBroker ? 'note' : 'wrong', message, next }]
@@ -43,20 +43,25 @@ export async function checkCluster(address: Address, around: Surroundings): Prom
     // connection.
     const health = async () => [...(await checkPartitions(found)), ...(await checkController(found))]
     const [advertised, state] = await Promise.all([checkAdvertised(address, found, around), health()])
-    return [greeting(check, found), ...advertised, ...checkFencedBrokers(found.cluster), ...state]
+    return [bootstrapFinding(check, found), ...advertised, ...checkFencedBrokers(found.cluster), ...state]
   } finally {
     found.conversation.close()
   }
 }
 
-function greeting(check: string, { cluster, conversation }: OpenBroker): Finding {
+function bootstrapFinding(check: string, { cluster, conversation }: OpenBroker): Finding {
   const { transport, certificateProblem } = conversation
-  const message = `a Kafka broker answers${cluster.clusterId === null ? '' : `, of cluster ${cluster.clusterId}`}`
+  const message = `a Kafka broker${cluster.clusterId === null ? '' : ` of cluster ${cluster.clusterId}`} responds`
   if (transport === 'plaintext') return { check, result: 'ok', message: `${message}, in plaintext` }
   const next = 'set security.protocol=SSL in clients'
   if (certificateProblem === undefined) return { check, result: 'ok', message: `${message}, with TLS`, next }
   const untrusted = `${message}, with TLS and a certificate that this machine does not trust (${certificateProblem})`
-  return { check, result: 'note', message: untrusted, next: `${next}, and give them the authority that signed it` }
+  return {
+    check,
+    result: 'note',
+    message: untrusted,
+    next: `${next}, and add the certificate's CA to their truststore`,
+  }
 }
 
 /**

@@ -9,7 +9,7 @@ import type { MetadataResponse } from '../../protocol/messages/03-metadata.ts'
 import type { ApiVersionsResponse } from '../../protocol/messages/18-api-versions.ts'
 import type { Message } from '../../protocol/schema.ts'
 import type { Address } from '../../world/network.ts'
-import { Conversation, NoAnswer, type Silence, type Surroundings, type Transport } from './conversation.ts'
+import { Conversation, NoResponse, type Silence, type Surroundings, type Transport } from './conversation.ts'
 import { saslHandshake } from './sasl-handshake.ts'
 
 /** A broker that requires no authentication. The caller must close the conversation. */
@@ -34,18 +34,18 @@ export interface OtherListener {
 }
 
 /** Identifies the listener at an address. `transport` is tried first, because the brokers of a cluster use the same one. */
-export async function whoListens(
+export async function identifyListener(
   address: Address,
   around: Surroundings,
   transport: Transport = 'plaintext',
 ): Promise<OpenBroker | OtherListener> {
-  const first = await greet(address, around, transport)
-  if (!(first instanceof NoAnswer)) return first
-  const mayBeTls = isThere(first) && transport === 'plaintext' && !isHttp(first)
-  const secure = mayBeTls ? await greet(address, around, 'tls') : first
-  if (!(secure instanceof NoAnswer)) return secure
-  if (!isThere(secure) || (transport === 'plaintext' && !mayBeTls)) return inWords(address, first)
-  return secure.code === 'ENDED' ? behindTls() : inWords(address, secure)
+  const first = await probe(address, around, transport)
+  if (!(first instanceof NoResponse)) return first
+  const mayBeTls = wasAccepted(first) && transport === 'plaintext' && !isHttp(first)
+  const secure = mayBeTls ? await probe(address, around, 'tls') : first
+  if (!(secure instanceof NoResponse)) return secure
+  if (!wasAccepted(secure) || (transport === 'plaintext' && !mayBeTls)) return describeFailure(address, first)
+  return secure.code === 'ENDED' ? behindTls() : describeFailure(address, secure)
 }
 
 /** The highest version of the API that both sides support, or undefined if there is none. */
@@ -59,11 +59,11 @@ export function sharedVersion<Request extends Message, Response extends Message>
   return shared >= Math.max(theirs.minVersion, api.versions.min) ? shared : undefined
 }
 
-async function greet(
+async function probe(
   address: Address,
   around: Surroundings,
   transport: Transport,
-): Promise<OpenBroker | OtherListener | NoAnswer> {
+): Promise<OpenBroker | OtherListener | NoResponse> {
   let conversation: Conversation | undefined
   try {
     conversation = await Conversation.open(address, transport, around)
@@ -73,7 +73,7 @@ async function greet(
     if (version === undefined) return withoutMetadata(versions, conversation)
     const everything = { topics: null, allowAutoTopicCreation: false }
     const cluster = await conversation.ask(apis.metadata, version, everything).catch((error: unknown) => {
-      if (error instanceof NoAnswer && error.code === 'ENDED') return undefined
+      if (error instanceof NoResponse && error.code === 'ENDED') return undefined
       throw error
     })
     if (cluster !== undefined) return { kind: 'broker', conversation, versions, cluster }
@@ -81,7 +81,7 @@ async function greet(
     return await behindSasl(address, around, transport)
   } catch (error) {
     conversation?.close()
-    if (error instanceof NoAnswer) return error
+    if (error instanceof NoResponse) return error
     throw error
   }
 }
@@ -94,12 +94,11 @@ function withoutMetadata(versions: OpenBroker['versions'], conversation: Convers
     return {
       kind: 'other',
       isBroker: false,
-      problem: 'what answers there speaks no version of Metadata in common',
+      problem: 'the server supports no compatible version of Metadata',
       next,
     }
   }
-  const next =
-    "connect to a broker's port instead: `listeners` has it, `controller.listener.names` says which are not for clients"
+  const next = "connect to a broker's port instead: one in `listeners` that is not in `controller.listener.names`"
   return { kind: 'other', isBroker: false, problem: 'that is the port of a controller, which serves no clients', next }
 }
 
@@ -110,8 +109,8 @@ async function behindSasl(address: Address, around: Surroundings, transport: Tra
     const { mechanisms } = await conversation.ask(saslHandshake, 1, { mechanism: 'PLAIN' })
     const protocol = transport === 'tls' ? 'SASL_SSL' : 'SASL_PLAINTEXT'
     const names = mechanisms.length === 0 ? '' : ` (${mechanisms.join(', ')})`
-    const problem = `a Kafka broker is there that wants clients to log in with SASL${names}`
-    const next = `set security.protocol=${protocol} and credentials in clients; what lies behind is not checked`
+    const problem = `the Kafka broker there requires clients to log in with SASL${names}`
+    const next = `set security.protocol=${protocol} and credentials in clients; the cluster itself was not checked`
     return { kind: 'other', isBroker: true, problem, next }
   } finally {
     conversation.close()
@@ -119,22 +118,22 @@ async function behindSasl(address: Address, around: Surroundings, transport: Tra
 }
 
 function behindTls(): OtherListener {
-  const problem = 'it expects TLS, and ends connections without a certificate of the client'
+  const problem = 'it expects TLS, and closes connections that have no client certificate'
   const next =
-    'if it is a Kafka broker, set security.protocol=SSL and a keystore in clients; what lies behind is not checked'
+    'if it is a Kafka broker, set security.protocol=SSL and a keystore in clients; the cluster itself was not checked'
   return { kind: 'other', isBroker: true, problem, next }
 }
 
 /** Whether something accepted the connection. */
-function isThere({ code }: NoAnswer): boolean {
+function wasAccepted({ code }: NoResponse): boolean {
   return code === 'ENDED' || code === 'SILENT' || code === 'NOT_KAFKA'
 }
 
-function isHttp({ said }: NoAnswer): boolean {
+function isHttp({ said }: NoResponse): boolean {
   return said.subarray(0, 5).toString('latin1') === 'HTTP/'
 }
 
-function inWords({ host }: Address, failure: NoAnswer): OtherListener {
+function describeFailure({ host }: Address, failure: NoResponse): OtherListener {
   const silence = failure.code === 'NOT_KAFKA' ? undefined : failure.code
   const other = (problem: string, next: string): OtherListener => ({
     kind: 'other',
@@ -143,16 +142,16 @@ function inWords({ host }: Address, failure: NoAnswer): OtherListener {
     next,
     silence,
   })
-  const otherPort = 'look up the port of the broker: Kafka listens at 9092 unless `listeners` says otherwise'
+  const otherPort = 'look up the port of the broker: Kafka listens on 9092 unless `listeners` says otherwise'
   switch (failure.code) {
     case 'NO_NAME':
-      return other(`this machine does not know the name "${host}"`, 'check how it is written, or use an IP address')
+      return other(`this machine cannot resolve the name "${host}"`, 'check the spelling, or use an IP address')
     case 'REFUSED':
       return other('nothing listens there', 'start the broker, or check its port')
     case 'NO_WAY':
       return other(`this machine cannot reach it (${failure.message})`, 'check the address and the network')
     case 'NO_CONNECTION':
-      return other('nobody takes the connection', 'check the address, and firewalls between here and there')
+      return other('the connection timed out', 'check the address, and firewalls between here and there')
     case 'SILENT':
       return other(
         'something accepts connections there but does not respond',
@@ -166,7 +165,7 @@ function inWords({ host }: Address, failure: NoAnswer): OtherListener {
       )
     case 'NOT_KAFKA':
       return other(
-        isHttp(failure) ? 'a web server answers there, not Kafka' : 'what answers there is not Kafka',
+        isHttp(failure) ? 'a web server responds there, not Kafka' : 'the server there is not Kafka',
         otherPort,
       )
   }

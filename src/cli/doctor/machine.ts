@@ -12,7 +12,7 @@ import { messageOf } from '../command-error.ts'
 import type { Surroundings } from './conversation.ts'
 import { checkDirectory, checkSpace } from './directory.ts'
 import type { Finding } from './finding.ts'
-import { whoListens } from './listener.ts'
+import { identifyListener } from './listener.ts'
 
 /** The `--host`, `--port` and `--dir` that `samsa up` would get. */
 export interface Place extends Address {
@@ -43,18 +43,18 @@ async function checkPort({ host, port }: Place, around: Surroundings): Promise<F
   const code = await listenOnce({ host, port })
   if (code === undefined) return { check, result: 'ok', message: port === 0 ? 'any free one' : `${address} is free` }
   if (code !== 'EADDRINUSE') {
-    const next = 'choose another address with --host and --port; ports below 1024 need rights'
+    const next = 'choose another address with --host and --port; ports below 1024 need privileges'
     return { check, result: 'wrong', message: `samsa cannot listen at ${address} (${code})`, next }
   }
-  const found = await whoListens({ host: anywhere[host] ?? host, port }, around)
+  const found = await identifyListener({ host: LOOPBACKS[host] ?? host, port }, around)
   if (found.kind === 'broker') found.conversation.close()
-  const who = found.kind === 'other' ? found.problem : `a Kafka broker answers, of cluster ${found.cluster.clusterId}`
+  const who = found.kind === 'other' ? found.problem : `a Kafka broker of cluster ${found.cluster.clusterId} responds`
   const next = 'stop the other program, or choose another port with --port'
   return { check, result: 'wrong', message: `${address} is taken: ${who}`, next }
 }
 
 /** The loopback address for each wildcard address. */
-const anywhere: Readonly<Record<string, string>> = { '0.0.0.0': '127.0.0.1', '::': '::1' }
+const LOOPBACKS: Readonly<Record<string, string>> = { '0.0.0.0': '127.0.0.1', '::': '::1' }
 
 /** Binds the address and releases it at once. Resolves with the system's error code if that fails. */
 function listenOnce(address: Address): Promise<string | undefined> {
@@ -71,9 +71,9 @@ const OPEN_FILES_MIN = 4096
 /** `max` is the open file limit of this process, or undefined if the system does not report one. */
 export function checkOpenFiles(max: number | undefined): Finding {
   const check = 'open files'
-  if (max === undefined) return { check, result: 'ok', message: 'the system names no limit' }
+  if (max === undefined) return { check, result: 'ok', message: 'the system reports no limit' }
   const { files, accepted } = shareHandles(max)
-  const message = `${max} allowed: up to ${accepted} connections, and ${files} files of logs at a time`
+  const message = `${max} allowed: up to ${accepted} connections and ${files} open log files`
   if (max >= OPEN_FILES_MIN) return { check, result: 'ok', message }
   return { check, result: 'note', message, next: 'raise the limit for many clients: ulimit -n 65536' }
 }

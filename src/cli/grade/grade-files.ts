@@ -42,7 +42,7 @@ export function gradescopeOf({ graded, problems, counted, language }: Gradescope
   const isOne = first !== undefined && others.length === 0
   const output = [
     ...graded.map((each) => nameOf(each, language)),
-    ...(others.length > 0 ? ['A submission is of one student; hand in your own attempts alone.'] : []),
+    ...(others.length > 0 ? ['A submission must come from one student; hand in only your own attempts.'] : []),
     ...problems,
   ]
   const tests = (isOne ? first.grades : gradesOfNobody(counted)).map((grade) => ({

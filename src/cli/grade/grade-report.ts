@@ -16,7 +16,7 @@ const words = {
   noName: { en: '(no name)', ko: '(이름 없음)' },
   notTried: { en: 'Not tried', ko: '시도하지 않음' },
   legend: {
-    en: '✓ solved, ✗ not solved, - not tried. To see an attempt, put its line behind the # of the page.',
+    en: '✓ solved, ✗ not solved, - not tried. To see an attempt, put its line after the # in the page address.',
     ko: '✓ 해결, ✗ 미해결, - 시도하지 않음. 시도한 내용을 보려면 해당 줄을 페이지 주소의 # 뒤에 붙이세요.',
   },
 } satisfies Readonly<Record<string, Bilingual>>

@@ -40,7 +40,7 @@ export async function grade(paths: readonly string[], options: GradeOptions): Pr
     writeFileSync(gradescope, gradescopeOf({ graded, problems, counted, language: lang }))
   }
   const isMixed = gradescope !== undefined && graded.length > 1
-  if (isMixed) process.stderr.write('--gradescope is for one submission, and these are of several students\n')
+  if (isMixed) process.stderr.write('--gradescope takes one submission, but these files are from several students\n')
   return problems.length > 0 || isMixed ? ExitCode.failed : ExitCode.ok
 }
 
@@ -48,6 +48,6 @@ function countedLessons(asked: readonly string[] | undefined): readonly Lesson[]
   const ids = lessons.map(({ id }) => id)
   const unknown = asked?.find((id) => !ids.includes(id))
   if (unknown !== undefined)
-    throw wrongUsage(`there is no lesson ${unknown}; --lessons takes some of ${ids.join(', ')}`)
+    throw wrongUsage(`there is no lesson ${unknown}; --lessons takes a list of ${ids.join(', ')}`)
   return lessons.filter(({ id }) => asked?.includes(id) ?? true)
 }

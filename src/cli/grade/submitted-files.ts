@@ -36,7 +36,7 @@ const FILES_MAX = 5000
 export function submissionsIn(paths: readonly string[]): Submissions {
   const files = [...new Set(paths.flatMap((path) => filesAt(path)))]
   if (files.length > FILES_MAX) {
-    throw wrongUsage(`these are ${files.length} files, and at most ${FILES_MAX} are graded at a time; ${ADVICE}`)
+    throw wrongUsage(`there are ${files.length} files, but at most ${FILES_MAX} are graded at a time; ${ADVICE}`)
   }
   const problems: string[] = []
   const students = new Map<number, { student: string; files: Set<string>; lines: Set<string> }>()
@@ -90,7 +90,7 @@ function statsOf(path: string): Stats {
 function linesOf(path: string): { readonly lines: readonly string[] } | { readonly problem: string } {
   const { size } = statsOf(path)
   if (size > BYTES_MAX) {
-    return { problem: `${path}: it has ${size} bytes, and what the page hands in has far less than ${BYTES_MAX}` }
+    return { problem: `${path}: it has ${size} bytes, but a submission has at most ${BYTES_MAX}` }
   }
   try {
     // Attempt lines are ASCII, so Latin-1 reads them correctly from any other single-byte encoding.
@@ -99,7 +99,7 @@ function linesOf(path: string): { readonly lines: readonly string[] } | { readon
       return { problem: `${path}: there is no attempt in it; ask for the text file that "Hand in" on the page saves` }
     }
     if (lines.length > LINES_MAX) {
-      return { problem: `${path}: it has ${lines.length} attempts, and at most ${LINES_MAX} are graded; split it` }
+      return { problem: `${path}: it has ${lines.length} attempts, but at most ${LINES_MAX} are graded; split it` }
     }
     return { lines }
   } catch (error) {

@@ -30,7 +30,7 @@ export function addKafkaCommands(program: Command, done: Done): void {
 }
 
 /** A command that needs a broker. */
-function ofBroker(parent: Command, name: string, description: string, isDefault = false): Command {
+function brokerCommand(parent: Command, name: string, description: string, isDefault = false): Command {
   return parent
     .command(name, { isDefault })
     .description(description)
@@ -53,8 +53,8 @@ function withRows(command: Command): Command {
 }
 
 /** Adds `list`. It is the default subcommand, so it also receives misspelt command names. */
-function listOf(parent: Command, description: string): Command {
-  return withRows(ofBroker(parent, 'list', description, true))
+function listCommand(parent: Command, description: string): Command {
+  return withRows(brokerCommand(parent, 'list', description, true))
     .allowExcessArguments()
     .hook('preAction', (list) => {
       const [word] = list.args
@@ -65,17 +65,17 @@ function listOf(parent: Command, description: string): Command {
 }
 
 function addTopics(topics: Command, done: Done): void {
-  listOf(topics, 'list topics')
-    .option('--all', "also Kafka's own")
+  listCommand(topics, 'list topics')
+    .option('--all', 'include internal topics')
     .action(async (options: ListTopicsOptions) => done(await (await import('./topics.ts')).listTopics(options)))
-  withRows(ofBroker(topics, 'show', 'show the leader, in-sync replicas and offset range of each partition'))
+  withRows(brokerCommand(topics, 'show', 'show the leader, in-sync replicas and offset range of each partition'))
     .alias('describe')
-    .addArgument(nameOf('<topic>'))
+    .addArgument(nameArgument('<topic>'))
     .action(async (name: string, options: BootstrapOptions & FormatOptions) =>
       done(await (await import('./topics.ts')).showTopic(name, options)),
     )
-  ofBroker(topics, 'create', 'create a topic')
-    .addArgument(nameOf('<topic>'))
+  brokerCommand(topics, 'create', 'create a topic')
+    .addArgument(nameArgument('<topic>'))
     .option('--partitions <n>', "number of partitions (default: the cluster's)", integerIn(1, 100_000))
     .option('--replicas <n>', "replicas per partition (default: the cluster's)", integerIn(1, 100))
     .option('--set <key=value>', "a topic's setting, by Kafka's name; may be repeated", keyValue)
@@ -85,22 +85,22 @@ function addTopics(topics: Command, done: Done): void {
       done(await (await import('./topics.ts')).createTopic(name, options)),
     )
   addTopicChanges(topics, done)
-  ofBroker(topics, 'delete', 'delete a topic and its records')
-    .addArgument(nameOf('<topic>'))
+  brokerCommand(topics, 'delete', 'delete a topic and its records')
+    .addArgument(nameArgument('<topic>'))
     .action(async (name: string, options: BootstrapOptions) =>
       done(await (await import('./topics.ts')).deleteTopic(name, options)),
     )
 }
 
 function addTopicChanges(topics: Command, done: Done): void {
-  withRows(ofBroker(topics, 'settings', 'show the settings of a topic, and whether each is its own or a default'))
+  withRows(brokerCommand(topics, 'settings', 'show the settings of a topic, and whether each is its own or a default'))
     .aliases(['config', 'configs'])
-    .addArgument(nameOf('<topic>'))
+    .addArgument(nameArgument('<topic>'))
     .action(async (name: string, options: BootstrapOptions & FormatOptions) =>
       done(await (await import('./topics.ts')).showTopicSettings(name, options)),
     )
-  ofBroker(topics, 'alter', 'add partitions to a topic, or change its settings')
-    .addArgument(nameOf('<topic>'))
+  brokerCommand(topics, 'alter', 'add partitions to a topic, or change its settings')
+    .addArgument(nameArgument('<topic>'))
     .option('--partitions <n>', 'the new total; keys may then map to other partitions', integerIn(1, 100_000))
     .option('--set <key=value>', "change a setting, by Kafka's name; may be repeated", keyValue)
     .addOption(aliasOf('set', '--config <key=value>').argParser(keyValue))
@@ -111,7 +111,7 @@ function addTopicChanges(topics: Command, done: Done): void {
 }
 
 function addProduce(program: Command, done: Done): void {
-  ofBroker(program, 'produce', 'send each line of standard input as a record')
+  brokerCommand(program, 'produce', 'send each line of standard input as a record')
     .addArgument(new Argument('[topic]', "with --format json, the default is each line's own").argParser(checkedName))
     .addOption(formatOption('lines are values, or JSON objects as consume writes them'))
     .option('--key-separator <text>', 'the separator between key and value in a line', keySeparator)
@@ -123,15 +123,15 @@ function addProduce(program: Command, done: Done): void {
 }
 
 function addConsume(program: Command, done: Done): void {
-  ofBroker(program, 'consume', 'print the records of a topic, one per line, and wait for new ones')
-    .addArgument(nameOf('[topic]'))
+  brokerCommand(program, 'consume', 'print the records of a topic, one per line, and wait for new ones')
+    .addArgument(nameArgument('[topic]'))
     .addOption(formatOption('write values, or JSON objects with all fields'))
     .option('--key-separator <text>', 'write the key and this separator before each value', keySeparator)
     .option('--from <place>', PLACES, place, 'beginning')
     .addOption(new Option('--from-beginning', 'the same as --from beginning').conflicts('from'))
     .option(
       '--group <id>',
-      'share the topic with the other members of this group, and commit what was written',
+      'share the topic with the other members of this group, and commit what was printed',
       checkedName,
     )
     .option('--include <pattern>', 'read all topics that match, instead of one; needs a group')
@@ -151,31 +151,31 @@ function addConsume(program: Command, done: Done): void {
 }
 
 function addGroups(groups: Command, done: Done): void {
-  listOf(groups, 'list groups and their lag').action(async (options: GroupsOptions) =>
+  listCommand(groups, 'list groups and their lag').action(async (options: GroupsOptions) =>
     done(await (await import('./groups.ts')).listGroups(options)),
   )
-  withRows(ofBroker(groups, 'show', 'show the committed offset, lag and owner of each partition'))
+  withRows(brokerCommand(groups, 'show', 'show the committed offset, lag and owner of each partition'))
     .alias('describe')
-    .addArgument(nameOf('<group>'))
+    .addArgument(nameArgument('<group>'))
     .action(async (group: string, options: GroupsOptions) =>
       done(await (await import('./groups.ts')).showGroup(group, options)),
     )
-  withRows(ofBroker(groups, 'reset', 'reset the offsets of a group without members'))
-    .addArgument(nameOf('<group>'))
+  withRows(brokerCommand(groups, 'reset', 'reset the offsets of a group without members'))
+    .addArgument(nameArgument('<group>'))
     .requiredOption('--topic <topic>', 'the topic to reset', checkedName)
     .requiredOption('--to <place>', PLACES, place)
     .action(async (group: string, options: ResetGroupOptions) =>
       done(await (await import('./groups.ts')).resetGroup(group, options)),
     )
-  ofBroker(groups, 'delete', 'delete a group without members, and its offsets')
-    .addArgument(nameOf('<group>'))
+  brokerCommand(groups, 'delete', 'delete a group without members, and its offsets')
+    .addArgument(nameArgument('<group>'))
     .action(async (group: string, options: BootstrapOptions) =>
       done(await (await import('./groups.ts')).deleteGroup(group, options)),
     )
 }
 
 /** An argument that names a topic or a group. */
-function nameOf(usage: string): Argument {
+function nameArgument(usage: string): Argument {
   return new Argument(usage).argParser(checkedName)
 }
 

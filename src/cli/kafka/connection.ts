@@ -11,21 +11,21 @@ import { printable } from '../printable.ts'
 export interface BootstrapOptions {
   readonly bootstrap: readonly Address[]
   /** Maps an advertised address to the one to connect to. Default: the advertised address. */
-  readonly placeOf?: (told: Address) => Address
+  readonly placeOf?: (advertised: Address) => Address
 }
 
 /** A user is waiting, so calls time out sooner than the client's default. */
-const PATIENCE_MS = 10_000
+const TIMEOUT_MS = 10_000
 
 /** Runs `use` with a new client, and closes the client afterwards. */
 export async function withClient<T>(
-  { bootstrap, placeOf = (told) => told }: BootstrapOptions,
+  { bootstrap, placeOf = (advertised) => advertised }: BootstrapOptions,
   use: (client: Client) => Promise<T>,
   options: Partial<ClientOptions> = {},
 ): Promise<T> {
   const real = createRealWorld({ directory: 'memory', onHalt: () => undefined })
   const world = { ...real, network: throughPlaces(real.network, placeOf) }
-  const usual = { bootstrap, clientId: 'samsa', defaultApiTimeoutMs: PATIENCE_MS }
+  const usual = { bootstrap, clientId: 'samsa', defaultApiTimeoutMs: TIMEOUT_MS }
   const client = new Client(world, { ...usual, ...options })
   try {
     return await use(client)
@@ -35,7 +35,7 @@ export async function withClient<T>(
   }
 }
 
-function throughPlaces(network: Network, placeOf: (told: Address) => Address): Network {
+function throughPlaces(network: Network, placeOf: (advertised: Address) => Address): Network {
   return {
     listen: (address, accept, done) => network.listen(address, accept, done),
     connect: (address, owner) => network.connect(placeOf(address), owner),
@@ -51,8 +51,10 @@ export function resultOf<T>(outcome: Outcome<T>): T {
 
 /** The command error for a failure. A timeout gets a hint to check the address. */
 export function failed({ error, message }: Failure): Error {
-  const hint = unanswered.has(error) ? '; see whether a broker runs there, or name another with --bootstrap' : ''
+  const hint = TIMEOUT_ERRORS.has(error)
+    ? '; check that a broker is running there, or name another with --bootstrap'
+    : ''
   return operatingFailure(`${printable(message)}${hint}`)
 }
 
-const unanswered: ReadonlySet<string> = new Set(['API_TIMED_OUT', 'METADATA_TIMED_OUT'])
+const TIMEOUT_ERRORS: ReadonlySet<string> = new Set(['API_TIMED_OUT', 'METADATA_TIMED_OUT'])

@@ -41,15 +41,15 @@ interface Bounds {
 }
 
 /** Once reading has begun, wait long enough to survive a failover. */
-const READING_PATIENCE_MS = 60_000
+const READING_TIMEOUT_MS = 60_000
 
 export async function consume(topic: string | undefined, options: ConsumeOptions): Promise<ExitCode> {
   checkLineForm(options)
-  const isRead = topicsMeant(topic, options)
+  const isRead = topicFilter(topic, options)
   const membership = membershipOf(topic, options)
   const { starts, ends } = await withClient(options, async (client) => {
     const found = resultOf(await client.describeTopics(topic === undefined ? undefined : [topic])).filter(isRead)
-    const read = partitionsMeant(found, options)
+    const read = selectedPartitions(found, options)
     return {
       starts: membership === undefined ? await startsAt(client, read, options.from) : [],
       ends: options.untilEnd === true ? await offsetsAt(client, read, 'end') : undefined,
@@ -65,7 +65,7 @@ export async function consume(topic: string | undefined, options: ConsumeOptions
       await reader.end()
     }
   }
-  await withClient(options, read, { defaultApiTimeoutMs: READING_PATIENCE_MS })
+  await withClient(options, read, { defaultApiTimeoutMs: READING_TIMEOUT_MS })
   output.close()
   return ExitCode.ok
 }
@@ -105,19 +105,19 @@ async function startsAt(
 }
 
 /** Returns a filter for the topics to read: the named one, or those that match the pattern. */
-function topicsMeant(
+function topicFilter(
   topic: string | undefined,
   { include, group }: ConsumeOptions,
 ): (found: Pick<TopicDescription, 'name' | 'isInternal'>) => boolean {
-  if ((topic === undefined) === (include === undefined)) throw wrongUsage('name a topic, or say which with --include')
+  if ((topic === undefined) === (include === undefined)) throw wrongUsage('name either a topic or an --include pattern')
   if (include === undefined) return () => true
-  if (group === undefined) throw wrongUsage('--include is for --group, which shares the topics out')
+  if (group === undefined) throw wrongUsage('--include needs --group')
   const pattern = re2Patterns.compile(include)
-  if (typeof pattern === 'string') throw wrongUsage(`--include is no regular expression of RE2: ${pattern}`)
+  if (typeof pattern === 'string') throw wrongUsage(`--include is not a valid RE2 pattern: ${pattern}`)
   return ({ name, isInternal }) => !isInternal && pattern.matches(name)
 }
 
-function partitionsMeant(
+function selectedPartitions(
   topics: readonly TopicDescription[],
   { partition }: ConsumeOptions,
 ): readonly TopicPartition[] {
@@ -132,12 +132,13 @@ function partitionsMeant(
 function membershipOf(topic: string | undefined, options: ConsumeOptions): GroupConsumerOptions | undefined {
   const { group: groupId, from, partition, protocol } = options
   if (groupId === undefined) {
-    if (protocol !== undefined) throw wrongUsage('--protocol is for --group')
+    if (protocol !== undefined) throw wrongUsage('--protocol needs --group')
     return undefined
   }
-  if (partition !== undefined) throw wrongUsage('--partition does not go with --group, which assigns the partitions')
+  if (partition !== undefined)
+    throw wrongUsage('--partition cannot be used with --group, because the group assigns the partitions')
   if (from !== 'beginning' && from !== 'end') {
-    throw wrongUsage('with --group, --from is beginning or end; samsa groups reset sets the offsets of a group')
+    throw wrongUsage('with --group, --from must be beginning or end; samsa groups reset sets the offsets of a group')
   }
   const startAt = from === 'end' ? 'latest' : 'earliest'
   const what = topic === undefined ? { pattern: options.include! } : { topics: [topic] }

@@ -103,7 +103,7 @@ async function refuseWithMembers(client: Client, groupId: string): Promise<void>
   if (members.length === 0) return
   throw operatingFailure(
     `the group ${printable(groupId)} has ${counted(members.length, 'member')}, so nothing was changed. Stop its consumers first ` +
-      '(samsa groups show names them); one that crashed is a member until its session times out',
+      '(samsa groups show lists them); a crashed consumer stays a member until its session times out',
   )
 }
 

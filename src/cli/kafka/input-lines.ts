@@ -68,5 +68,5 @@ function startsWith(bytes: Buffer, mark: Buffer): boolean {
 }
 
 function tooLong(number: number, bytesMax: number): Error {
-  return operatingFailure(`line ${number} is longer than a record may be: ${bytesMax} bytes`)
+  return operatingFailure(`line ${number} is longer than the limit of ${bytesMax} bytes`)
 }

@@ -13,13 +13,13 @@ export function pageServer(html: string): Server {
   const packed = gzipSync(plain)
   return createServer((request, response) => {
     if (!['GET', 'HEAD'].includes(request.method ?? '')) {
-      return answer(request, response, 405, Buffer.from('This page can only be read.\n'), { allow: 'GET, HEAD' })
+      return respond(request, response, 405, Buffer.from('This page can only be read.\n'), { allow: 'GET, HEAD' })
     }
     if (request.url?.replace(/\?.*$/, '') !== '/') {
-      return answer(request, response, 404, Buffer.from('There is one page here, at /\n'))
+      return respond(request, response, 404, Buffer.from('Not found. The page is at /\n'))
     }
     const isPacked = /\bgzip\b/.test(String(request.headers['accept-encoding']))
-    answer(request, response, 200, isPacked ? packed : plain, {
+    respond(request, response, 200, isPacked ? packed : plain, {
       'content-type': 'text/html; charset=utf-8',
       'content-security-policy': POLICY,
       vary: 'accept-encoding',
@@ -28,7 +28,7 @@ export function pageServer(html: string): Server {
   })
 }
 
-function answer(
+function respond(
   { method }: IncomingMessage,
   response: ServerResponse,
   status: number,

@@ -25,7 +25,7 @@ export async function serveLab(html: string, address: Address | undefined): Prom
         error,
       )
     })
-    await tell(linksTo(server.address() as AddressInfo, networkInterfaces()))
+    await printLinks(linksTo(server.address() as AddressInfo, networkInterfaces()))
     await supervision.asked
     return ExitCode.ok
   } finally {
@@ -35,15 +35,14 @@ export async function serveLab(html: string, address: Address | undefined): Prom
   }
 }
 
-async function tell(links: readonly string[]): Promise<void> {
+async function printLinks(links: readonly string[]): Promise<void> {
   process.stdout.write(`${links.join('\n')}\n`)
   if (process.stdout.isTTY) {
     const code = await qrCodeOf(links[0]!)
     process.stdout.write(code === undefined ? '' : `\n${code}`)
-    if (code === undefined)
-      process.stderr.write('With the package uqr (npm install uqr) a QR code of the link stands here.\n')
+    if (code === undefined) process.stderr.write('Install uqr (npm install uqr) to get a QR code of the link.\n')
   }
   const isAlone = links.every((link) => /\/\/(127\.|\[::1\]|localhost)/.test(link))
-  const who = isAlone ? 'Only this machine can open it' : 'Whoever is in the same network can open it'
-  process.stderr.write(`${who}. Ctrl-C ends it.\n`)
+  const who = isAlone ? 'Only this machine can open it' : 'Anyone on the same network can open it'
+  process.stderr.write(`${who}. Press Ctrl-C to stop.\n`)
 }

@@ -27,7 +27,7 @@ export type ProcessState = 'down' | 'starting' | 'running' | 'stopping'
 const REASON_LENGTH_MAX = 2_000
 const REASON = /^samsa: (.*)$/
 
-interface Life {
+interface Incarnation {
   readonly child: ChildProcess
   /** `ready` and `left` resolve on the messages with these names, and `ended` when the process exits. */
   readonly ready: Promise<void>
@@ -38,7 +38,7 @@ interface Life {
 export class BrokerProcess {
   readonly id: number
   readonly #options: BrokerProcessOptions
-  #life: Life | undefined
+  #incarnation: Incarnation | undefined
   #state: ProcessState = 'down'
   #isPaused = false
   /** Whether this process requested the stop or kill. */
@@ -60,7 +60,7 @@ export class BrokerProcess {
 
   /** Undefined while it is down. */
   get pid(): number | undefined {
-    return this.#life?.child.pid
+    return this.#incarnation?.child.pid
   }
 
   /** Why the broker failed. Undefined after a clean stop, a requested kill or a restart. */
@@ -73,29 +73,29 @@ export class BrokerProcess {
    * first.
    */
   async start(): Promise<boolean> {
-    if (this.#life !== undefined) return true
+    if (this.#incarnation !== undefined) return true
     const args = [command, 'up', '--member', ...this.#options.args]
     const child = spawn(process.execPath, args, { stdio: ['ignore', 'ignore', 'pipe', 'ipc'] })
-    const life = this.#follow(child)
-    this.#life = life
+    const incarnation = this.#follow(child)
+    this.#incarnation = incarnation
     this.#isEndWanted = false
     this.#failure = undefined
     this.#enter('starting')
-    return Promise.race([life.ready.then(() => true), life.ended.then(() => false)])
+    return Promise.race([incarnation.ready.then(() => true), incarnation.ended.then(() => false)])
   }
 
   /** Sends SIGKILL. Resolves when the process has exited. */
   async kill(): Promise<void> {
-    if (this.#life === undefined) return
+    if (this.#incarnation === undefined) return
     this.#isEndWanted = true
-    this.#life.child.kill('SIGKILL')
-    await this.#life.ended
+    this.#incarnation.child.kill('SIGKILL')
+    await this.#incarnation.ended
   }
 
   /** Pauses or resumes the process. */
   pause(isPaused: boolean): void {
-    if (this.#life === undefined || this.#isPaused === isPaused) return
-    this.#life.child.kill(isPaused ? 'SIGSTOP' : 'SIGCONT')
+    if (this.#incarnation === undefined || this.#isPaused === isPaused) return
+    this.#incarnation.child.kill(isPaused ? 'SIGSTOP' : 'SIGCONT')
     this.#isPaused = isPaused
     this.#options.onChange()
   }
@@ -105,8 +105,8 @@ export class BrokerProcess {
    * the process has exited.
    */
   async leave(): Promise<void> {
-    const life = this.#ask('leave')
-    if (life !== undefined) await Promise.race([life.left, life.ended])
+    const incarnation = this.#ask('leave')
+    if (incarnation !== undefined) await Promise.race([incarnation.left, incarnation.ended])
   }
 
   /** Stops the broker cleanly. Resolves when the process has exited. */
@@ -114,25 +114,25 @@ export class BrokerProcess {
     await this.#ask('stop')?.ended
   }
 
-  #ask(message: ToMember): Life | undefined {
-    const life = this.#life
-    if (life === undefined) return undefined
+  #ask(message: ToMember): Incarnation | undefined {
+    const incarnation = this.#incarnation
+    if (incarnation === undefined) return undefined
     this.pause(false)
     this.#isEndWanted = true
     this.#enter('stopping')
     // Sending fails if the process has just died. Its close event handles that.
-    life.child.send(message, () => undefined)
-    return life
+    incarnation.child.send(message, () => undefined)
+    return incarnation
   }
 
-  #follow(child: ChildProcess): Life {
+  #follow(child: ChildProcess): Incarnation {
     const settled = (event: 'message' | 'close', wanted?: FromMember): Promise<void> =>
       new Promise((resolve) => {
         child.on(event, (message: unknown) => {
           if (wanted === undefined || message === wanted) resolve()
         })
       })
-    const life = {
+    const incarnation = {
       child,
       ready: settled('message', 'ready'),
       left: settled('message', 'left'),
@@ -150,14 +150,14 @@ export class BrokerProcess {
       reason = error.message
     })
     child.on('close', (code, signal) => {
-      this.#life = undefined
+      this.#incarnation = undefined
       this.#isPaused = false
       // A requested stop can still fail, which gives an exit code; a requested kill gives only a signal.
       if (code === null ? !this.#isEndWanted : code !== 0)
         this.#failure = reason || `it ended with ${signal ?? `exit code ${code}`}`
       this.#enter('down')
     })
-    return life
+    return incarnation
   }
 
   #enter(state: ProcessState): void {

@@ -64,7 +64,7 @@ function brokerLines(shown: Shown, columns: number): ScreenLine[] {
 function brokerTable({ brokers, picture }: Shown): string[][] {
   const sums = sumsByBroker(picture)
   return [
-    ['broker', 'clients at', 'state', 'controller', 'leads', 'in ISR', 'behind'],
+    ['broker', 'address', 'state', 'controller', 'leads', 'in ISR', 'behind'],
     ...brokers.map(({ id, endpoint, state }) => {
       const { leads, inSync, replicas, behind } = sums.get(id) ?? nothing
       const place = [String(id), endpoint, state, picture.controller === id ? 'active' : '']
@@ -137,9 +137,9 @@ function replicaText({ broker, isInSync, behind }: ReplicaPicture, leader: numbe
 }
 
 function keysText({ brokers, isEnding }: Shown): string {
-  if (isEnding) return 'Stopping. Ctrl-C again ends at once.'
-  const choice = brokers.length === 1 ? '' : `1-${brokers.length} choose   `
-  return `${choice}k kill   p pause or go on   r restart   q quit`
+  if (isEnding) return 'Stopping. Press Ctrl-C again to exit at once.'
+  const choice = brokers.length === 1 ? '' : `1-${brokers.length} select   `
+  return `${choice}k kill   p pause or resume   r restart   q quit`
 }
 
 /** Pads cells into columns. Columns from `numbersFrom` on are right-aligned. */

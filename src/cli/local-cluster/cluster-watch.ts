@@ -16,7 +16,7 @@ import type { ClusterPicture, PartitionPicture } from './cluster-picture.ts'
 import type { LocalBroker } from './local-cluster.ts'
 
 /** The nodes are on this machine, so a short timeout is enough. */
-const ANSWER_MS_MAX = 1_000
+const RESPONSE_MS_MAX = 1_000
 /** One missed poll may be a busy moment. */
 const MISSED_POLLS_MAX = 2
 const DEBUGGING_REPLICA = -2
@@ -38,7 +38,7 @@ export class ClusterWatch {
   constructor(brokers: readonly LocalBroker[]) {
     this.#brokers = brokers
     this.#world = createRealWorld({ directory: 'memory', onHalt: () => undefined })
-    this.#peers = new Peers({ world: this.#world, clientId: 'samsa-up', setupTimeoutMs: ANSWER_MS_MAX })
+    this.#peers = new Peers({ world: this.#world, clientId: 'samsa-up', setupTimeoutMs: RESPONSE_MS_MAX })
   }
 
   /** Returns a current snapshot. If no broker responds, it has the partitions of the previous one. */
@@ -59,23 +59,23 @@ export class ClusterWatch {
     this.#world.close()
   }
 
-  get #answering(): readonly LocalBroker[] {
+  get #reachable(): readonly LocalBroker[] {
     return this.#brokers.filter(({ process }) => process.state !== 'down' && !process.isPaused)
   }
 
   /** The quorum leader in the newest epoch that any node reports. */
   async #controller(): Promise<number | undefined> {
     const body = { topics: [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }] }
-    const asked = this.#answering
-    const answers = await Promise.all(
+    const asked = this.#reachable
+    const responses = await Promise.all(
       asked.map(({ controllerAddress }) => this.#ask(controllerAddress, apis.describeQuorum, body)),
     )
-    const silent = asked.filter((_, index) => answers[index] === undefined)
+    const silent = asked.filter((_, index) => responses[index] === undefined)
     for (const broker of this.#brokers) {
       const hasMissed = silent.includes(broker) && broker.process.state === 'running'
       this.#missedPolls.set(broker.id, hasMissed ? (this.#missedPolls.get(broker.id) ?? 0) + 1 : 0)
     }
-    const seen = answers.flatMap((answer) => answer?.topics[0]?.partitions[0] ?? [])
+    const seen = responses.flatMap((response) => response?.topics[0]?.partitions[0] ?? [])
     const newest = seen.reduce((epoch, { leaderEpoch }) => Math.max(epoch, leaderEpoch), -1)
     return seen.find(({ leaderEpoch, leaderId }) => leaderEpoch === newest && leaderId >= 0)?.leaderId
   }
@@ -83,9 +83,9 @@ export class ClusterWatch {
   /** Asks the active controller's node first, because its metadata is the newest. */
   async #topics(controller: number | undefined): Promise<Topics | undefined> {
     const first = (broker: LocalBroker): number => (broker.id === controller ? 0 : 1)
-    for (const { address } of [...this.#answering].sort((a, b) => first(a) - first(b))) {
-      const answer = await this.#ask(address, apis.metadata, { topics: null, allowAutoTopicCreation: false })
-      if (answer !== undefined) return answer.topics
+    for (const { address } of [...this.#reachable].sort((a, b) => first(a) - first(b))) {
+      const response = await this.#ask(address, apis.metadata, { topics: null, allowAutoTopicCreation: false })
+      if (response !== undefined) return response.topics
     }
     return undefined
   }
@@ -94,15 +94,15 @@ export class ClusterWatch {
     topics: Topics,
     isAsked: (partition: Topics[number]['partitions'][number], broker: number) => boolean,
   ): Promise<LogEnds> {
-    const ends = this.#answering.map(async ({ id, address }) => {
+    const ends = this.#reachable.map(async ({ id, address }) => {
       const wanted = topics.flatMap(({ name, partitions }) => {
         const here = partitions.filter((each) => each.replicaNodes.includes(id) && isAsked(each, id))
         const asked = here.map(({ partitionIndex }) => ({ partitionIndex, timestamp: LATEST }))
         return asked.length === 0 ? [] : [{ name: name!, partitions: asked }]
       })
-      const body = { replicaId: DEBUGGING_REPLICA, topics: wanted, timeoutMs: ANSWER_MS_MAX }
-      const answer = wanted.length === 0 ? undefined : await this.#ask(address, apis.listOffsets, body)
-      const listed = (answer?.topics ?? []).flatMap(({ name, partitions }) =>
+      const body = { replicaId: DEBUGGING_REPLICA, topics: wanted, timeoutMs: RESPONSE_MS_MAX }
+      const response = wanted.length === 0 ? undefined : await this.#ask(address, apis.listOffsets, body)
+      const listed = (response?.topics ?? []).flatMap(({ name, partitions }) =>
         partitions
           .filter((each) => each.errorCode === errorCode.NONE)
           .map(({ partitionIndex, offset }) => [`${name}-${partitionIndex}`, offset] as const),
@@ -123,7 +123,7 @@ export class ClusterWatch {
         address,
         api,
         () => body,
-        ANSWER_MS_MAX,
+        RESPONSE_MS_MAX,
         (_error, response) => resolve(response),
       )
     })

@@ -48,7 +48,7 @@ export class Guard {
   }
 
   /** Replaces what the guard must clean up. */
-  see({ pids, hasTerminal }: Guarded): void {
+  update({ pids, hasTerminal }: Guarded): void {
     this.#shell?.stdin?.write(`${hasTerminal ? 1 : 0} ${pids.join(' ')}\n`)
   }
 }

@@ -64,7 +64,7 @@ export class LocalCluster {
 
   private constructor(brokers: (onChange: () => void) => readonly LocalBroker[], onChange: () => void) {
     this.brokers = brokers(() => {
-      this.#tellGuard()
+      this.#updateGuard()
       onChange()
     })
   }
@@ -80,18 +80,22 @@ export class LocalCluster {
     // Only this machine needs to reach the controllers.
     const inside = isEveryAddress(host) ? '127.0.0.1' : host
     const quorum = await prepareQuorum({ host: inside, count, directories, ports: ports.slice(count, 2 * count) })
-    const told = advertise ?? { host: isEveryAddress(host) ? await ownName() : host, port: 0 }
+    const first = advertise ?? { host: isEveryAddress(host) ? await ownName() : host, port: 0 }
     const clusterId = options.clusterId ?? quorum.clusterId
     const make = (onChange: () => void) =>
       directories.map((directory, index) => {
         const id = index + 1
         const listen = { host, port: ports[index]! }
-        const advertised = { host: told.host, port: told.port === 0 ? listen.port : told.port + index }
+        const advertised = { host: first.host, port: first.port === 0 ? listen.port : first.port + index }
         const controllerAddress = quorum.controllerOf(id)
         const [address, place] =
           portsOfEach(options) === 2
             ? [listen, ['--host', host, '--port', String(listen.port)]]
-            : reachedTwice({ host: inside, port: ports[2 * count + index]! }, { listen, advertised }, controllerAddress)
+            : withTwoListeners(
+                { host: inside, port: ports[2 * count + index]! },
+                { listen, advertised },
+                controllerAddress,
+              )
         const settings = { ...clusterDefaults(count), ...quorum.settingsOf(id), ...set }
         const args = [...['--dir', directory, '--cluster-id', clusterId], ...place, ...asOptions(settings)]
         const process = new BrokerProcess({ id, args, onChange, onLine: (line) => onLine(id, line) })
@@ -108,7 +112,7 @@ export class LocalCluster {
   /** Whether the guard must restore the terminal if this process dies. */
   set hasTerminal(hasTerminal: boolean) {
     this.#hasTerminal = hasTerminal
-    this.#tellGuard()
+    this.#updateGuard()
   }
 
   /** Starts all brokers. Resolves with undefined when all are ready, or with the first one that exits instead. */
@@ -135,14 +139,14 @@ export class LocalCluster {
     await Promise.all(this.brokers.map(({ process }) => process.kill()))
   }
 
-  #tellGuard(): void {
+  #updateGuard(): void {
     const pids = this.brokers.flatMap(({ process }) => process.pid ?? [])
-    this.#guard.see({ pids, hasTerminal: this.#hasTerminal })
+    this.#guard.update({ pids, hasTerminal: this.#hasTerminal })
   }
 }
 
 /** The internal address and the options of a broker with an internal and an external listener. */
-function reachedTwice(
+function withTwoListeners(
   inside: Address,
   outside: TwoListeners['outside'],
   controller: Address,

@@ -11,7 +11,7 @@ import type { Supervision } from '../supervision.ts'
 import type { FromMember, ToMember } from './member-messages.ts'
 
 /** A terminal sends these to all of its processes. */
-const LEFT_TO_THE_OTHER = ['SIGINT', 'SIGHUP'] as const
+const PARENT_SIGNALS = ['SIGINT', 'SIGHUP'] as const
 
 export class MemberSupervision implements Supervision {
   readonly asked: Promise<string>
@@ -39,19 +39,19 @@ export class MemberSupervision implements Supervision {
       ask('SIGTERM')
       letStop()
     })
-    for (const signal of LEFT_TO_THE_OTHER) process.on(signal, () => undefined)
+    for (const signal of PARENT_SIGNALS) process.on(signal, () => undefined)
     process.on('disconnect', () => {
       if (!this.#isOver) process.exit(ExitCode.interrupted)
     })
   }
 
   ready(): void {
-    this.#tell('ready')
+    this.#send('ready')
   }
 
   async beforeStop(broker: Broker): Promise<void> {
     await broker.leave()
-    this.#tell('left')
+    this.#send('left')
     await this.#mayStop
   }
 
@@ -60,7 +60,7 @@ export class MemberSupervision implements Supervision {
     if (process.connected) process.disconnect()
   }
 
-  #tell(message: FromMember): void {
+  #send(message: FromMember): void {
     // Sending fails if the parent is gone. The disconnect event handles that.
     process.send?.(message, () => undefined)
   }

@@ -37,13 +37,13 @@ export class TerminalAudience implements Audience {
   /** Partition changes are not listed as events, because the table shows them. */
   show(view: ClusterView, before: ClusterView): void {
     this.#view = view
-    for (const line of brokerNews(before, view)) this.#happens(line)
+    for (const line of brokerNews(before, view)) this.#addEvent(line)
     this.#draw()
   }
 
   /** If standard error is redirected, the line is written there too. */
   logged(broker: number, line: string): void {
-    this.#happens(brokerText(broker, line))
+    this.#addEvent(brokerText(broker, line))
     if (!process.stderr.isTTY) lineAudience.logged(broker, line)
     this.#draw()
   }
@@ -60,7 +60,7 @@ export class TerminalAudience implements Audience {
   }
 
   /** Adds a timestamped line to the recent events. */
-  #happens(line: string): void {
+  #addEvent(line: string): void {
     const time = new Date().toTimeString().slice(0, 8)
     this.#happened = [...this.#happened, `${time} ${line}`].slice(-HAPPENED_MAX)
   }
@@ -86,7 +86,7 @@ export class TerminalAudience implements Audience {
   }
 
   #pause(chosen: BrokerProcess): void {
-    if (process.platform === 'win32') this.#happens('this system cannot pause a process')
+    if (process.platform === 'win32') this.#addEvent('this system cannot pause a process')
     else chosen.pause(!chosen.isPaused)
   }
 }

@@ -21,7 +21,7 @@ const KEYS = /\u001b[[O][0-9;]*[A-Za-z~]|[\s\S]/gu
 const ARROWS: Readonly<Record<string, string>> = { A: 'up', B: 'down' }
 
 /** Used if the terminal does not report its size. */
-const SIZE_UNTOLD: ScreenSize = { columns: 80, rows: 24 }
+const DEFAULT_SIZE: ScreenSize = { columns: 80, rows: 24 }
 
 export class Terminal {
   readonly #options: TerminalOptions
@@ -55,7 +55,7 @@ export class Terminal {
 
   get size(): ScreenSize {
     const { columns, rows } = this.#options.output
-    return columns > 0 && rows > 0 ? { columns, rows } : SIZE_UNTOLD
+    return columns > 0 && rows > 0 ? { columns, rows } : DEFAULT_SIZE
   }
 
   /** One line for each row, each as long as the terminal is wide. */

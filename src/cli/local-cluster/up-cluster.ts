@@ -52,7 +52,7 @@ class ClusterCommand {
   }
 
   async run(): Promise<ExitCode> {
-    outliveReaders()
+    ignoreOutputErrors()
     const cluster = await this.#prepare()
     this.#cluster = cluster
     const { dir, brokers } = this.#options
@@ -119,7 +119,7 @@ class ClusterCommand {
   /** Prints `ready` and starts the display. */
   #show(cluster: LocalCluster): void {
     process.stdout.write(`ready ${cluster.bootstrap}\n`)
-    if (isWatchedByPerson()) this.#audience = new TerminalAudience(cluster, () => this.#ends.ask('a key'))
+    if (isInteractive()) this.#audience = new TerminalAudience(cluster, () => this.#ends.ask('a key'))
     this.#observation = new Observation(cluster.brokers, this.#audience)
   }
 
@@ -145,11 +145,13 @@ class ClusterCommand {
 
 function noneLeft({ brokers }: LocalCluster): Error {
   const ends = brokers.map(({ id, process: { failure } }) => `broker ${id}: ${failure ?? 'it was stopped'}`)
-  return operatingFailure(`every broker has ended. ${ends.join('. ')}. Start the cluster again to go on with its data`)
+  return operatingFailure(
+    `every broker has ended. ${ends.join('. ')}. Start the cluster again to continue with its data`,
+  )
 }
 
 /** Ignores write errors, so that the brokers are still stopped cleanly after the terminal or pipe has closed. */
-function outliveReaders(): void {
+function ignoreOutputErrors(): void {
   for (const stream of [process.stdout, process.stderr]) {
     stream.removeAllListeners('error')
     stream.on('error', () => undefined)
@@ -160,8 +162,8 @@ function outliveReaders(): void {
 function checkOptions(options: UpClusterOptions): void {
   const { brokers, host, port, advertise, nodeId, controllers, role, set } = options
   const refuse = (name: string, value: string | number): never => {
-    const instead = `leave ${name} out, or start each node by itself, without --brokers`
-    throw wrongUsage(`${name} ${value} is about a single node, and --brokers ${brokers} starts several: ${instead}`)
+    const instead = `remove ${name}, or start each node separately without --brokers`
+    throw wrongUsage(`${name} ${value} applies to a single node, but --brokers ${brokers} starts several: ${instead}`)
   }
   if (nodeId !== undefined) refuse('--node-id', nodeId)
   if (controllers !== undefined) refuse('--controllers', controllers)
@@ -171,7 +173,7 @@ function checkOptions(options: UpClusterOptions): void {
   }
   const ports = brokers * portsOfEach({ host, advertise })
   if (port + ports - 1 > PORT_MAX) {
-    throw wrongUsage(`${brokers} brokers need ${ports} ports from ${port} on; choose a lower one with --port`)
+    throw wrongUsage(`${brokers} brokers need ${ports} ports starting at ${port}; choose a lower one with --port`)
   }
   checkSettings(set)
 }
@@ -187,7 +189,7 @@ function withEffect(set: Readonly<Record<string, string>>): Readonly<Record<stri
 const PORT_MAX = 65_535
 
 /** Whether input and output are a terminal, and this process is in its foreground. */
-function isWatchedByPerson(): boolean {
+function isInteractive(): boolean {
   const isTerminal = process.stdin.isTTY && process.stdout.isTTY && process.env['TERM'] !== 'dumb'
   return isTerminal && !isInBackground()
 }

@@ -14,15 +14,15 @@ describe('JSON that people hand in', () => {
     ['{ "a": [1,\r\n2,\r\n] }', 'line 2 has a comma before the closing ]'],
     ["{\n  'a': 1 }", "line 2 has ' where JSON has a straight double quote"],
     ['{ “a”: 1 }', 'line 1 has “ where JSON has a straight double quote'],
-    ['{\n<<<<<<< HEAD\n}', 'line 2 is a mark of a merge conflict'],
+    ['{\n<<<<<<< HEAD\n}', 'line 2 is a merge conflict marker'],
     ['{\n  "a": [1, 2\n', 'the text ends too early, in line 3'],
-    ['{}\n{}', 'line 2 goes on after the end of the JSON value'],
+    ['{}\n{}', 'line 2 continues after the end of the JSON value'],
     ['{ "a": 1\n  "b": 2 }', 'line 2 has "\\"" where a comma belongs'],
     ['{ "a" 1 }', 'line 1 has "1" where a colon belongs'],
     ['{ a: 1 }', 'line 1 has "a" where a name in double quotes belongs'],
     ['[1, NaN]', 'line 1 has "NaN" where a value belongs'],
     ['seed: 4', 'line 1 has "seed" where a value belongs'],
-    ['["\u0001"]', 'a text in it has a control character'],
+    ['["\u0001"]', 'a string in it has a control character'],
   ])('is refused with its line and the cause: %j', (text, problem) => {
     expect(parseJson(text)).toEqual({ problem: expect.stringContaining(problem) })
   })

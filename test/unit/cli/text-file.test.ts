@@ -34,7 +34,7 @@ test('an empty file and one of a single byte are text', () => {
 
 test('a file that is not text is refused with the line', () => {
   expect(() => read(Buffer.from('{\n"name": "Gr\xf6\xdfe"\n}', 'latin1'))).toThrow(
-    /text is not text in UTF-8 or UTF-16 \(line 2 has other bytes\); save it as UTF-8/,
+    /text is not text in UTF-8 or UTF-16 \(line 2 has invalid bytes\); save it as UTF-8/,
   )
 })
 

@@ -239,7 +239,7 @@ describe('a configuration file', () => {
   it('that cannot be read says why', () => {
     expect(() => gathered({ config: 'nowhere.properties' })).toThrow(/^cannot read nowhere\.properties: .*no such file/)
     expect(() => gathered({ config: file('log.dirs=C:\\users\\me') })).toThrow(
-      'server.properties, line 1: \\u takes four hexadecimal digits; a backslash itself is written \\\\',
+      'server.properties, line 1: \\u takes four hexadecimal digits; write a literal backslash as \\\\',
     )
   })
 })

@@ -12,8 +12,8 @@ import { alone, leaderSince, ports } from './ports.ts'
 
 const { broker, closed, examine, listen } = ports()
 
-const wrongs = async (port: number, patienceMs?: number): Promise<readonly string[]> =>
-  (await examine(port, patienceMs)).filter(({ result }) => result === 'wrong').map(lineOf)
+const wrongs = async (port: number, deadlineMs?: number): Promise<readonly string[]> =>
+  (await examine(port, deadlineMs)).filter(({ result }) => result === 'wrong').map(lineOf)
 
 test('of a sound cluster of samsa every line is fine', async () => {
   const cluster = await startCluster({ topics: ['orders'] })
@@ -41,7 +41,7 @@ describe('an address that clients are told and cannot use', () => {
     const port = await advertising({ host: 'broker', port: 29_092 })
     expect(await wrongs(port)).toEqual([
       expect.stringMatching(
-        /^wrong {2}broker 1: advertises broker:29092; this machine does not know the name "broker"; set advertised\.listeners /,
+        /^wrong {2}broker 1: advertises broker:29092; this machine cannot resolve the name "broker"; set advertised\.listeners /,
       ),
     ])
     expect(await wrongs(port)).toEqual([expect.stringContaining(`such as localhost:${port}`)])
@@ -86,7 +86,7 @@ describe('an address that clients are told and cannot use', () => {
 describe('a port that is not one for plaintext clients', () => {
   test('of a broker with TLS is looked through, and the certificate judged', async () => {
     const [first, ...others] = await examine(await broker({ tls: selfSigned() }))
-    expect(lineOf(first!)).toMatch(/^note .* a Kafka broker answers, of cluster one, with TLS and a certificate that/)
+    expect(lineOf(first!)).toMatch(/^note .* a Kafka broker of cluster one responds, with TLS and a certificate that/)
     expect(lineOf(first!)).toContain('security.protocol=SSL')
     expect(others.map(({ result }) => result)).toEqual(['ok', 'ok', 'ok', 'ok'])
   })
@@ -116,7 +116,7 @@ describe('a port that is not one for plaintext clients', () => {
     ['HTTPS', () => createSecureServer({ ...selfSigned() })],
   ])('of a web server with %s', async (_protocol, create) => {
     const port = await listen(create())
-    expect(await wrongs(port)).toEqual([expect.stringContaining('a web server answers there, not Kafka')])
+    expect(await wrongs(port)).toEqual([expect.stringContaining('a web server responds there, not Kafka')])
   })
 
   test('of something that never says anything, for which nobody waits long', async () => {
@@ -128,7 +128,7 @@ describe('a port that is not one for plaintext clients', () => {
 
   test('of something that says something else', async () => {
     const port = await listen(createTcpServer((socket) => socket.write('220 mail.example ESMTP\r\n')))
-    expect(await wrongs(port)).toEqual([expect.stringContaining('what answers there is not Kafka')])
+    expect(await wrongs(port)).toEqual([expect.stringContaining('the server there is not Kafka')])
   })
 
   test('of nobody', async () => {
@@ -146,7 +146,7 @@ describe('a cluster that is not well', () => {
     const topics = [{ errorCode: 0, name: 'orders', partitions }]
     const port = await broker({ cluster: (own) => ({ ...alone(own), topics }), minInsyncReplicas: 2 })
     const [leaderless, short] = await wrongs(port)
-    expect(leaderless).toContain('partitions: 1 (orders-0) without a leader; nobody can read or write')
+    expect(leaderless).toContain('partitions: 1 (orders-0) without a leader; clients cannot read or write')
     expect(short).toContain(
       'partitions: 1 (orders-1) with fewer replicas in sync than min.insync.replicas; writes with acks',
     )
@@ -191,6 +191,8 @@ describe('a cluster that is not well', () => {
 
   test('has a clock that is an hour off', async () => {
     const lines = await wrongs(await broker({ quorum: leaderSince(Date.now() - 3_600_000) }))
-    expect(lines).toEqual([expect.stringMatching(/clock: the controller's is 3[56]\d\d s behind this machine's; /)])
+    expect(lines).toEqual([
+      expect.stringMatching(/clock: the controller's clock is 3[56]\d\d s behind this machine's; /),
+    ])
   })
 })

@@ -7,7 +7,7 @@ import { chosenLevels, formatDirectory } from '../../../../src/broker/format.ts'
 import { METADATA_VERSION } from '../../../../src/broker/metadata/features.ts'
 import { writeBootstrap } from '../../../../src/broker/quorum/snapshots/bootstrap-checkpoint.ts'
 import { snapshotRules } from '../../../../src/broker/quorum/snapshots/rules.ts'
-import { checkDirectory, roomFor } from '../../../../src/cli/doctor/directory.ts'
+import { checkDirectory, spaceFinding } from '../../../../src/cli/doctor/directory.ts'
 import { lineOf } from '../../../../src/cli/doctor/finding.ts'
 import { checkMachine, checkNode, checkOpenFiles } from '../../../../src/cli/doctor/machine.ts'
 import { startCluster } from '../../../../src/cluster/start-cluster.ts'
@@ -50,7 +50,7 @@ test('where samsa up would start, every line is fine, and nothing is made', asyn
 test('a port that is taken is named with who answers there', async () => {
   const port = await broker()
   const findings = await checkMachine({ dir: folder, host: '127.0.0.1', port }, surroundings())
-  const taken = `wrong  port: 127.0.0.1:${port} is taken: a Kafka broker answers, of cluster one; stop the other program`
+  const taken = `wrong  port: 127.0.0.1:${port} is taken: a Kafka broker of cluster one responds; stop the other program`
   expect(findings.map(lineOf).join('\n')).toContain(taken)
 })
 
@@ -96,7 +96,7 @@ describe('a directory', () => {
 })
 
 test('little room is noted, none is wrong', () => {
-  expect([50e6, 500e6, 5e9].map((bytes) => lineOf(roomFor(bytes)).slice(0, 27))).toEqual([
+  expect([50e6, 500e6, 5e9].map((bytes) => lineOf(spaceFinding(bytes)).slice(0, 27))).toEqual([
     'wrong  disk: 50 MB are free',
     'note   disk: 500 MB are fre',
     'ok     disk: 5.0 GB are fre',

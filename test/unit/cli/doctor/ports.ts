@@ -5,9 +5,9 @@ import { createServer, type Server, type Socket } from 'node:net'
 import { createServer as createTlsServer } from 'node:tls'
 import { afterEach } from 'vitest'
 import type { Surroundings } from '../../../../src/cli/doctor/conversation.ts'
+import { Deadline } from '../../../../src/cli/doctor/deadline.ts'
 import { checkCluster } from '../../../../src/cli/doctor/doctor.ts'
 import type { Finding } from '../../../../src/cli/doctor/finding.ts'
-import { Patience } from '../../../../src/cli/doctor/patience.ts'
 import { saslHandshake } from '../../../../src/cli/doctor/sasl-handshake.ts'
 import { type Api, apis } from '../../../../src/protocol/apis.ts'
 import { errorCode } from '../../../../src/protocol/errors.ts'
@@ -39,7 +39,7 @@ const lookUp = async (name: string) => {
   return [{ address: '127.0.0.1', family: 4 }]
 }
 
-const surroundings = (patienceMs = 10_000): Surroundings => ({ lookUp, patience: new Patience(patienceMs) })
+const surroundings = (deadlineMs = 10_000): Surroundings => ({ lookUp, deadline: new Deadline(deadlineMs) })
 
 export function ports() {
   const servers: Server[] = []
@@ -78,8 +78,8 @@ export function ports() {
       return port
     },
     /** What the doctor says of the cluster at a port. */
-    examine: (port: number, patienceMs = 10_000): Promise<readonly Finding[]> =>
-      checkCluster({ host: 'localhost', port }, surroundings(patienceMs)),
+    examine: (port: number, deadlineMs = 10_000): Promise<readonly Finding[]> =>
+      checkCluster({ host: 'localhost', port }, surroundings(deadlineMs)),
     surroundings,
   }
 }

@@ -30,7 +30,7 @@ describe('the screen of a cluster', () => {
   it('says who leads, who is in sync, how far each replica is behind, and who is the active controller', () => {
     expect(texts(shown([partition('orders', 0), partition('orders', 1, 3)])).slice(0, 9)).toEqual([
       'samsa: 3 brokers, 1 of 2 partitions fully in sync',
-      '  broker  clients at      state    controller  leads  in ISR  behind',
+      '  broker  address         state    controller  leads  in ISR  behind',
       '> 1       127.0.0.1:9092  running                  2  2 of 2       0',
       '  2       127.0.0.1:9093  running  active          0  2 of 2       0',
       '  3       127.0.0.1:9094  running                  0  1 of 2   1 234',
@@ -78,7 +78,7 @@ describe('the screen of a cluster', () => {
       '> 1       running                  1  1 of 1       0',
       '  2       running  active          0  1 of 1       0',
       '  3       running                  0  1 of 1       0',
-      '1-3 choose   k kill   p pause or go on   r restart   q quit',
+      '1-3 select   k kill   p pause or resume   r restart   q quit',
     ])
   })
 

@@ -1,6 +1,6 @@
 /** The deadline of a whole command. Each wait has its own timeout, which is cut to the time that remains. */
 
-export class Patience {
+export class Deadline {
   readonly #endMs: number
 
   constructor(totalMs: number) {
