@@ -10,7 +10,7 @@ const { start, path } = samsaInTests()
 /** Interrupts twice, the second time when the first was understood. */
 async function interruptTwice(samsa: Samsa): Promise<number | null> {
   samsa.child.kill('SIGINT')
-  while (!samsa.stderr.includes('again ends')) await once(samsa.child.stderr!, 'data')
+  while (!samsa.stderr.includes('again to exit')) await once(samsa.child.stderr!, 'data')
   samsa.child.kill('SIGINT')
   return (await samsa.ended).code
 }
