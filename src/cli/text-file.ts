@@ -4,7 +4,7 @@
  */
 
 import { closeSync, openSync, readSync } from 'node:fs'
-import { messageOf, wrongUsage } from './command-error.ts'
+import { messageOf, systemCodeOf, wrongUsage } from './command-error.ts'
 
 /** Room for a plan at all its limits, indented and in UTF-16. */
 const TEXT_FILE_BYTES_MAX = 8 * 2 ** 20
@@ -60,8 +60,7 @@ const reasons: Readonly<Record<string, string>> = {
 }
 
 function reasonOf(error: unknown): string {
-  const code = error instanceof Error && 'code' in error ? String(error.code) : ''
-  return reasons[code] ?? messageOf(error)
+  return reasons[systemCodeOf(error)] ?? messageOf(error)
 }
 
 /** Detects the encoding from the byte-order mark, or from the zero byte that UTF-16 adds to a leading ASCII character. */

@@ -12,6 +12,7 @@ import { correlationIdOf, decodeResponse, encodeRequest } from '../../protocol/h
 import { ProtocolError } from '../../protocol/protocol-error.ts'
 import type { Decoded, Encodable, Message } from '../../protocol/schema.ts'
 import type { Address } from '../../world/network.ts'
+import { systemCodeOf } from '../command-error.ts'
 import { type Deadline, within } from './deadline.ts'
 
 /** Resolves a host name to its addresses. Rejects if the name is unknown. */
@@ -186,7 +187,7 @@ function isName(host: string): boolean {
 /** Classifies a connection error. If a name has several addresses, the error of the last one is used. */
 function explained(error: Error, transport: Transport): NoResponse {
   const last = error instanceof AggregateError ? (error.errors.at(-1) as Error) : error
-  const code = 'code' in last && typeof last.code === 'string' ? last.code : ''
+  const code = systemCodeOf(last)
   // A peer that sends a TLS alert does speak TLS. It may require a client certificate.
   if (code.startsWith('ERR_SSL') && code.includes('ALERT')) return new NoResponse('ENDED', last.message)
   if (code === 'ECONNREFUSED') return new NoResponse('REFUSED', code)

@@ -16,7 +16,7 @@ import { levelProblem, METADATA_VERSION, RELEASES, SUPPORTED_FEATURES } from '..
 import { readQuorumState } from '../../broker/quorum/quorum-state.ts'
 import { createRealWorld, type RealWorld } from '../../real/world.ts'
 import { DiskError } from '../../world/disk.ts'
-import { messageOf } from '../command-error.ts'
+import { messageOf, systemCodeOf } from '../command-error.ts'
 import { metadataVersionOf } from './directory-level.ts'
 import type { Finding } from './finding.ts'
 
@@ -128,7 +128,7 @@ function writingRefused(path: string): string | undefined {
     accessSync(path, constants.W_OK | constants.X_OK)
     return undefined
   } catch (error) {
-    const code = error instanceof Error && 'code' in error ? error.code : undefined
+    const code = systemCodeOf(error)
     if (code === 'EROFS') return 'the file system is read-only'
     return code === 'EACCES' ? 'this user has no write permission' : messageOf(error)
   }

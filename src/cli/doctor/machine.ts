@@ -8,7 +8,7 @@ import { createServer } from 'node:net'
 import { endpointOf } from '../../cluster/endpoint.ts'
 import { openFilesMax, shareHandles } from '../../real/process-limits.ts'
 import type { Address } from '../../world/network.ts'
-import { messageOf } from '../command-error.ts'
+import { messageOf, systemCodeOf } from '../command-error.ts'
 import type { Surroundings } from './conversation.ts'
 import { checkDirectory, checkSpace } from './directory.ts'
 import type { Finding } from './finding.ts'
@@ -60,7 +60,7 @@ const LOOPBACKS: Readonly<Record<string, string>> = { '0.0.0.0': '127.0.0.1', ':
 function listenOnce(address: Address): Promise<string | undefined> {
   return new Promise((resolve) => {
     const server = createServer((visitor) => visitor.destroy())
-    server.once('error', (error) => resolve('code' in error ? String(error.code) : messageOf(error)))
+    server.once('error', (error) => resolve(systemCodeOf(error) || messageOf(error)))
     server.listen({ ...address, exclusive: true }, () => server.close(() => resolve(undefined)))
   })
 }

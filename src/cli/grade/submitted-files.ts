@@ -8,7 +8,7 @@ import { join } from 'node:path'
 import { attemptLinesIn } from '../../lab/grading/hand-in-text.ts'
 import { addressOfText } from '../../lab/sharing/address.ts'
 import { seedOf } from '../../lab/sharing/student.ts'
-import { messageOf, wrongUsage } from '../command-error.ts'
+import { messageOf, systemCodeOf, wrongUsage } from '../command-error.ts'
 import { readTextFile } from '../text-file.ts'
 
 /** All attempts of one student. */
@@ -82,7 +82,7 @@ function statsOf(path: string): Stats {
   try {
     return statSync(path)
   } catch (error) {
-    const isMissing = error instanceof Error && 'code' in error && error.code === 'ENOENT'
+    const isMissing = systemCodeOf(error) === 'ENOENT'
     throw wrongUsage(`cannot read ${path}: ${isMissing ? 'there is no such file' : messageOf(error)}; ${ADVICE}`)
   }
 }

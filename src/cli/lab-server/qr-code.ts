@@ -2,6 +2,8 @@
 
 /// <reference path="./uqr.d.ts" />
 
+import { systemCodeOf } from '../command-error.ts'
+
 /** The quiet zone that scanners need, in modules. */
 const BORDER = 4
 /** Black on white, whatever the colours of the terminal are. */
@@ -24,7 +26,7 @@ async function loadEncode(): Promise<typeof import('uqr')['encode'] | undefined>
   try {
     return (await import('uqr')).encode
   } catch (error) {
-    if (error instanceof Error && 'code' in error && error.code === 'ERR_MODULE_NOT_FOUND') return undefined
+    if (systemCodeOf(error) === 'ERR_MODULE_NOT_FOUND') return undefined
     throw error
   }
 }

@@ -40,7 +40,7 @@ test('settings gather by key; a value may hold an equals sign, or be empty', () 
   for (const text of ['a', '=1', '']) expect(() => keyValue(text)).toThrow(/KEY=VALUE/)
 })
 
-test('an unknown mutant is answered with the names there are', () => {
-  expect(() => knownMutant('nobody')).toThrow(new RegExp(mutants[0]!.name))
+test('an unknown mutant is rejected with the nearest name', () => {
+  expect(() => knownMutant(mutants[0]!.name.slice(0, -1))).toThrow(`did you mean ${mutants[0]!.name}`)
   expect(knownMutant(mutants[0]!.name)).toBe(mutants[0])
 })
