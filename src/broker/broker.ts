@@ -123,7 +123,7 @@ export class Broker {
    * cause.
    */
   static async start(surroundings: World, options: BrokerOptions): Promise<Broker> {
-    const problem = fieldProblem(options, 'what Broker.start takes', fields) ?? settingsProblem(options)
+    const problem = fieldProblem(options, 'the options object of Broker.start', fields) ?? settingsProblem(options)
     if (problem !== undefined) throw new TypeError(problem)
     const settings = new BrokerSettings(options.settings)
     const place = clusterPlace(settings, options)

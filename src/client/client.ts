@@ -75,7 +75,7 @@ export class Client {
    * exist, or of another type; so do producers and consumers.
    */
   constructor(world: World, given: ClientOptions, rules: ClientRules = clientRules) {
-    const options = checkedOptions(given, 'what a client takes', clientFields)
+    const options = checkedOptions(given, 'the options object of a client', clientFields)
     this.#world = world
     this.#rules = rules
     this.#settings = clientSettings(options)
@@ -90,7 +90,7 @@ export class Client {
 
   /** A producer with connections of its own. */
   producer(options: ProducerOptions = {}): Producer {
-    const checked = checkedOptions(options, 'what a producer takes', producerFields)
+    const checked = checkedOptions(options, 'the options object of a producer', producerFields)
     const producer = new Producer(openServices(this.#world, this.#producerSettings, this.#rules), checked)
     this.#keep(producer)
     return producer
@@ -98,7 +98,7 @@ export class Client {
 
   /** A consumer with connections of its own. */
   consumer(options: ConsumerOptions = {}): Consumer {
-    const checked = checkedOptions(options, 'what a consumer takes', consumerFields)
+    const checked = checkedOptions(options, 'the options object of a consumer', consumerFields)
     const consumer = new Consumer(openServices(this.#world, this.#settings, this.#rules), checked)
     this.#keep(consumer)
     return consumer
@@ -106,7 +106,7 @@ export class Client {
 
   /** A consumer that shares topics with the others of its group, with connections of its own. */
   groupConsumer(given: GroupConsumerOptions): GroupConsumer {
-    const options = checkedOptions(given, 'what a group consumer takes', groupConsumerFields)
+    const options = checkedOptions(given, 'the options object of a group consumer', groupConsumerFields)
     const consumer = new Consumer(openServices(this.#world, this.#settings, this.#rules), options)
     const member = new GroupConsumer(openServices(this.#world, this.#settings, this.#rules), consumer, options)
     this.#keep(member)
@@ -155,7 +155,11 @@ export class Client {
    */
   createTopics(topics: readonly NewTopic[], options: CreateTopicsOptions = {}): Promise<TopicOutcome[]> {
     const checked = topics.map((topic) => checkedOptions(topic, 'a new topic', newTopicFields))
-    return createTopics(this.#services, checked, checkedOptions(options, 'what createTopics takes', createTopicsFields))
+    return createTopics(
+      this.#services,
+      checked,
+      checkedOptions(options, 'the options object of createTopics', createTopicsFields),
+    )
   }
 
   /**
@@ -190,7 +194,10 @@ export class Client {
    * @throws {TypeError} on a field that does not exist: with a misspelt `below` all records would go
    */
   deleteRecords(records: RecordsToDelete): Promise<Outcome<number>> {
-    return deleteRecords(this.#services, checkedOptions(records, 'what deleteRecords takes', recordsToDeleteFields))
+    return deleteRecords(
+      this.#services,
+      checkedOptions(records, 'the argument of deleteRecords', recordsToDeleteFields),
+    )
   }
 
   /** Closes every producer and consumer, and all connections. What is under way fails as `CLOSED`. */

@@ -32,7 +32,7 @@ type Pause = (ms: number) => Promise<void>
 /** Creates the missing topics, and resolves when every partition has a leader. @throws {ClusterError} */
 export async function createTopics(client: Client, topics: TopicsToCreate, pause: Pause): Promise<void> {
   const notText = Array.isArray(topics) ? topics.find((name: unknown) => typeof name !== 'string') : undefined
-  if (notText !== undefined) throw new ClusterError(`the name of a topic is text, not ${inspect(notText)}`)
+  if (notText !== undefined) throw new ClusterError(`the name of a topic must be text, not ${inspect(notText)}`)
   const options: Readonly<Record<string, TopicOptions>> = Array.isArray(topics)
     ? Object.fromEntries((topics as readonly string[]).map((name) => [name, {}]))
     : (topics as Readonly<Record<string, TopicOptions>>)

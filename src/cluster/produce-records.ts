@@ -35,7 +35,7 @@ export async function produceRecords(client: Client, topic: string, records: rea
     checkFields(record, 'a record', fields)
     for (const [name, value] of Object.entries(record.headers ?? {})) {
       if (typeof value === 'string' || typeof value === 'object') continue
-      throw new ClusterError(`the header ${name} of a record is ${content}, not ${value}`)
+      throw new ClusterError(`the header ${name} of a record must be ${content}, not ${value}`)
     }
   }
   const producer = client.producer({ lingerMs: 0, deliveryTimeoutMs: 10_000 })

@@ -63,7 +63,7 @@ const fields: FieldKinds<RealWorldOptions> = {
  * @throws {TypeError} for an unknown or invalid option.
  */
 export function createRealWorld(given: RealWorldOptions): RealWorld {
-  const options = checkedOptions(given, 'what createRealWorld takes', fields)
+  const options = checkedOptions(given, 'the options object of createRealWorld', fields)
   const { directory, onHalt, trace = silentTrace, reading = 'direct', handles = shareHandles(openFilesMax()) } = options
   const life = new Life()
   return {

@@ -41,7 +41,7 @@ export const processorFields: FieldKinds<ProcessorOptions> = {
 /** Fills in the defaults. @throws {TypeError} if an option is missing, unknown or invalid */
 export function processorSettings(given: ProcessorOptions): ProcessorSettings {
   const defaults = { consumer: {}, changelogConfigs: {}, restartsMax: 20, onEvent: () => undefined }
-  const settings = { ...defaults, ...checkedOptions(given, 'what a processor takes', processorFields) }
+  const settings = { ...defaults, ...checkedOptions(given, 'the options object of a processor', processorFields) }
   const problem = problemOf(settings)
   if (problem !== undefined) throw new TypeError(problem)
   return settings

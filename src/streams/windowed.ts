@@ -85,7 +85,7 @@ function startOf(row: string): number {
 }
 
 function windowSettings<Value>(given: WindowOptions<Value>): Required<WindowOptions<Value>> {
-  const options = checkedOptions(given, 'what windowed takes', fields)
+  const options = checkedOptions(given, 'the options object of windowed', fields)
   const { sizeMs, advanceMs = sizeMs, graceMs = 0 } = options
   for (const name of ['sizeMs', 'keyOf', 'aggregate', 'onClose'] as const) {
     if (options[name] === undefined) throw new TypeError(`windowed needs the option ${name}`)

@@ -31,7 +31,7 @@ export type FieldKinds<T> = Readonly<Record<keyof T, FieldKind>>
  * allowed.
  */
 export function fieldProblem<T>(given: T, what: string, fields: FieldKinds<T>): string | undefined {
-  if (!isObject(given)) return `${what} is an object, not ${shown(given)}`
+  if (!isObject(given)) return `${what} must be an object, not ${shown(given)}`
   for (const [name, value] of Object.entries(given)) {
     if (!Object.hasOwn(fields, name)) {
       return `${what} has no field ${name}; it may have: ${Object.keys(fields).join(', ')}`
@@ -39,18 +39,18 @@ export function fieldProblem<T>(given: T, what: string, fields: FieldKinds<T>): 
     const kind = fields[name as keyof T]
     if (value === undefined || isOfKind(value, kind)) continue
     const wanted = typeof kind === 'string' ? kind : `one of ${kind.map(shown).join(', ')}`
-    return `${name} of ${what} is ${wanted}, not ${shown(value)}`
+    return `${name} in ${what} must be ${wanted}, not ${shown(value)}`
   }
   return undefined
 }
 
 /** Like `fieldProblem`, for an object with arbitrary names and string values, such as settings. */
 export function textsProblem(given: unknown, what: string): string | undefined {
-  if (!isObject(given)) return `${what} are an object, not ${shown(given)}`
+  if (!isObject(given)) return `${what} must be an object, not ${shown(given)}`
   const wrong = Object.entries(given).find(([, value]) => typeof value !== 'string')
   if (wrong === undefined) return undefined
   const [name, value] = wrong
-  return `${name} of ${what} is text, such as '${String(value)}', not ${shown(value)}`
+  return `${name} in ${what} must be text, such as '${String(value)}', not ${shown(value)}`
 }
 
 function isOfKind(value: unknown, kind: FieldKind): boolean {

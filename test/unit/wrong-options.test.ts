@@ -23,23 +23,35 @@ const any = (value: unknown): never => value as never
 const plan = generatePlan(1)
 
 const calls: readonly (readonly [string, () => unknown, string])[] = [
-  ['client', () => cluster.client(any({ clientid: 'a' })), 'what a client takes has no field clientid; it may have:'],
+  [
+    'client',
+    () => cluster.client(any({ clientid: 'a' })),
+    'the options object of a client has no field clientid; it may have:',
+  ],
   [
     'client',
     () => cluster.client(any({ retryBackoffMs: '5' })),
-    "retryBackoffMs of what a client takes is a number, not '5'",
+    "retryBackoffMs in the options object of a client must be a number, not '5'",
   ],
-  ['producer', () => cluster.client().producer(any({ linger: 5 })), 'what a producer takes has no field linger'],
+  [
+    'producer',
+    () => cluster.client().producer(any({ linger: 5 })),
+    'the options object of a producer has no field linger',
+  ],
   [
     'producer',
     () => cluster.client().producer(any({ acks: 'leader' })),
-    "acks of what a producer takes is one of 'all', 0, 1, -1, not 'leader'",
+    "acks in the options object of a producer must be one of 'all', 0, 1, -1, not 'leader'",
   ],
-  ['consumer', () => cluster.client().consumer(any({ groupId: 'a' })), 'what a consumer takes has no field groupId'],
+  [
+    'consumer',
+    () => cluster.client().consumer(any({ groupId: 'a' })),
+    'the options object of a consumer has no field groupId',
+  ],
   [
     'groupConsumer',
     () => cluster.client().groupConsumer(any({ groupId: 'a', topic: 'orders' })),
-    'what a group consumer takes has no field topic',
+    'the options object of a group consumer has no field topic',
   ],
   [
     'groupConsumer',
@@ -54,28 +66,44 @@ const calls: readonly (readonly [string, () => unknown, string])[] = [
     'an expected record has no field keys',
   ],
   ['generatePlan', () => generatePlan(any('7')), 'a seed is a whole number from 0 on, not 7'],
-  ['generatePlan', () => generatePlan(7, any({ mutants: 'a' })), 'what generatePlan takes has no field mutants'],
+  [
+    'generatePlan',
+    () => generatePlan(7, any({ mutants: 'a' })),
+    'the options object of generatePlan has no field mutants',
+  ],
   [
     'generatePlan',
     () => generatePlan(7, any({ profile: 'a' })),
-    "profile of what generatePlan takes is one of 'default'",
+    "profile in the options object of generatePlan must be one of 'default'",
   ],
   ['simulate', () => simulate(any({}), nodeHost()), 'this plan cannot be simulated: it has no version'],
   ['simulate', () => simulate(plan, any(undefined)), 'simulate takes a plan and a host; nodeHost() makes one'],
-  ['simulate', () => simulate(plan, nodeHost(), any({ recrod: true })), 'what simulate takes has no field recrod'],
+  [
+    'simulate',
+    () => simulate(plan, nodeHost(), any({ recrod: true })),
+    'the options object of simulate has no field recrod',
+  ],
   ['shrink', () => shrink(plan, any({})), 'shrink needs the function fails'],
   ['benchmark', () => benchmark(any({ repeats: 1 })), 'the argument of benchmark has no field repeats'],
   [
     'benchmark',
     () => benchmark({ settings: any({ repeat: 1 }) }),
-    'what settings of benchmark takes has no field repeat',
+    'the settings object of benchmark has no field repeat',
   ],
-  ['createRealWorld', () => createRealWorld(any({ dir: 'data' })), 'what createRealWorld takes has no field dir'],
-  ['Broker.start', () => Broker.start(any({}), any({ port: 9092 })), 'what Broker.start takes has no field port'],
+  [
+    'createRealWorld',
+    () => createRealWorld(any({ dir: 'data' })),
+    'the options object of createRealWorld has no field dir',
+  ],
+  [
+    'Broker.start',
+    () => Broker.start(any({}), any({ port: 9092 })),
+    'the options object of Broker.start has no field port',
+  ],
   [
     'Broker.start',
     () => Broker.start(any({}), any({ settings: { 'num.partitions': 3 } })),
-    "num.partitions of the settings is text, such as '3', not 3",
+    "num.partitions in the settings must be text, such as '3', not 3",
   ],
 ]
 

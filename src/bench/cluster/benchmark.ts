@@ -59,7 +59,7 @@ const settingFields: FieldKinds<BenchSettings> = {
 export async function benchmark(options: BenchmarkOptions = {}): Promise<ClusterBenchmark> {
   const checked = checkedOptions(options, 'the argument of benchmark', fields)
   const { bootstrap, against, againstName, onProgress = () => undefined, signal } = checked
-  const settings = checkedOptions(checked.settings ?? {}, 'what settings of benchmark takes', settingFields)
+  const settings = checkedOptions(checked.settings ?? {}, 'the settings object of benchmark', settingFields)
   return runClusterBenchmark({
     settings: { ...usualSettings, ...settings },
     bootstrap,

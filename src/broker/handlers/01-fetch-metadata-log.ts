@@ -6,7 +6,7 @@
 
 import { apis } from '../../protocol/apis.ts'
 import { errorCode } from '../../protocol/errors.ts'
-import { fetchResponse, understandFetch } from '../quorum/raft-wire.ts'
+import { fetchResponse, parseFetch } from '../quorum/raft-wire.ts'
 import { handler } from './services.ts'
 
 /** The longest a fetch is held, in ms; who asks for more is answered early. */
@@ -17,7 +17,7 @@ const QUORUM_FIELDS_SINCE = 12
 export const handleFetchMetadataLog = handler(apis.fetch, (services, { apiVersion }, request, answer) => {
   const { quorum, clusterId, voters } = services
   if (apiVersion < QUORUM_FIELDS_SINCE) return answer({ errorCode: errorCode.UNSUPPORTED_VERSION, responses: [] })
-  const understood = understandFetch(request, apiVersion, clusterId)
+  const understood = parseFetch(request, apiVersion, clusterId)
   if ('error' in understood) return answer({ errorCode: understood.error, responses: [] })
   const waitMs = Math.max(0, Math.min(request.maxWaitMs, WAIT_MAX_MS))
   quorum.handle(understood.request, waitMs, (answered) => {

@@ -4,11 +4,11 @@
  */
 
 import { apis } from '../../protocol/apis.ts'
-import { understandVote } from '../quorum/raft-wire.ts'
+import { parseVote } from '../quorum/raft-wire.ts'
 import { askQuorum } from './quorum-answers.ts'
 import { handler } from './services.ts'
 
 export const handleVote = handler(apis.vote, (services, _context, request, answer) => {
-  const understood = understandVote(request, services.clusterId)
+  const understood = parseVote(request, services.clusterId)
   askQuorum(services, understood, ({ granted }) => ({ voteGranted: granted === true }), answer)
 })

@@ -6,7 +6,7 @@
 
 import { errorCode } from '../../protocol/errors.ts'
 import type { PeerAnswer } from '../quorum/raft/raft-events.ts'
-import { METADATA_TOPIC, type Understood } from '../quorum/raft-wire.ts'
+import { METADATA_TOPIC, type ParsedRequest } from '../quorum/raft-wire.ts'
 import type { Services } from './services.ts'
 
 /**
@@ -19,7 +19,7 @@ const EPOCH_JUMP_MAX = 1000
 /** Has the quorum answer; `rest` is what the API adds to the partition. */
 export function askQuorum<Rest extends object>(
   { quorum }: Services,
-  understood: Understood,
+  understood: ParsedRequest,
   rest: (answered: PeerAnswer) => Rest,
   answer: (response: QuorumResponse<Rest>) => void,
 ): void {

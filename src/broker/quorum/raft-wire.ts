@@ -30,7 +30,7 @@ export const METADATA_TOPIC = '__cluster_metadata'
 const FETCH_WAIT_MS = 500
 
 /** A parsed request, or the error to respond with. */
-export type Understood = { readonly request: PeerRequest } | { readonly error: ErrorCode }
+export type ParsedRequest = { readonly request: PeerRequest } | { readonly error: ErrorCode }
 
 /** The options of a request to a voter. */
 export interface VoterCall {
@@ -102,7 +102,7 @@ export function sendToVoter(
 }
 
 /** Parses a Vote request. */
-export function understandVote(message: VoteMessage, clusterId: string): Understood {
+export function parseVote(message: VoteMessage, clusterId: string): ParsedRequest {
   const partition = solePartition(message, clusterId)
   if (typeof partition === 'number') return { error: partition }
   const { replicaEpoch, replicaId, replicaDirectoryId, voterDirectoryId, lastOffsetEpoch, lastOffset, preVote } =
@@ -120,7 +120,7 @@ export function understandVote(message: VoteMessage, clusterId: string): Underst
 }
 
 /** Parses a BeginQuorumEpoch request. */
-export function understandBeginEpoch(message: BeginQuorumEpochRequest, clusterId: string): Understood {
+export function parseBeginEpoch(message: BeginQuorumEpochRequest, clusterId: string): ParsedRequest {
   const partition = solePartition(message, clusterId)
   if (typeof partition === 'number') return { error: partition }
   const { leaderEpoch: epoch, leaderId, voterDirectoryId } = partition
@@ -129,7 +129,7 @@ export function understandBeginEpoch(message: BeginQuorumEpochRequest, clusterId
 }
 
 /** Parses an EndQuorumEpoch request. */
-export function understandEndEpoch(message: EndQuorumEpochRequest, clusterId: string): Understood {
+export function parseEndEpoch(message: EndQuorumEpochRequest, clusterId: string): ParsedRequest {
   const partition = solePartition(message, clusterId)
   if (typeof partition === 'number') return { error: partition }
   const { leaderEpoch: epoch, leaderId, preferredSuccessors, preferredCandidates } = partition
@@ -139,7 +139,7 @@ export function understandEndEpoch(message: EndQuorumEpochRequest, clusterId: st
 }
 
 /** Parses a Fetch request for the metadata partition. */
-export function understandFetch(message: FetchMessage, version: number, clusterId: string): Understood {
+export function parseFetch(message: FetchMessage, version: number, clusterId: string): ParsedRequest {
   if (message.clusterId !== null && message.clusterId !== clusterId) return { error: errorCode.INCONSISTENT_CLUSTER_ID }
   const topic = message.topics[0]
   const partition = topic?.partitions[0]

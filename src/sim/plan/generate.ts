@@ -37,7 +37,7 @@ const fields: FieldKinds<GenerateOptions> = { mutant: 'a name or null', profile:
 /** The plan of a seed, a safe integer ≥ 0. @throws {TypeError} on another seed, and on options that there are not */
 export function generatePlan(seed: number, given: GenerateOptions = {}): Plan {
   if (!Number.isSafeInteger(seed) || seed < 0) throw new TypeError(`a seed is a whole number from 0 on, not ${seed}`)
-  const options = checkedOptions(given, 'what generatePlan takes', fields)
+  const options = checkedOptions(given, 'the options object of generatePlan', fields)
   const draws = new KeyedDraws(seed)
   const draw: PlanDraw = (purpose, ordinal, below) => draws.of(`plan.${purpose}`, 0, 0).below(below, ordinal)
   const choose: Choose = (purpose, ordinal, below) => draws.of(`workload.${purpose}`, 0, 0).below(below, ordinal)

@@ -42,7 +42,7 @@ const fields: FieldKinds<SimulateOptions> = {
  * plan, no host, or an option that there is not.
  */
 export async function simulate(planned: Plan, host: Host, given: SimulateOptions = {}): Promise<RunResult> {
-  const options = checkedOptions(given, 'what simulate takes', fields)
+  const options = checkedOptions(given, 'the options object of simulate', fields)
   const parsed = parsePlan(planned)
   if ('problem' in parsed) throw new TypeError(`this plan cannot be simulated: ${parsed.problem}`)
   if (typeof host?.drain !== 'function') throw new TypeError('simulate takes a plan and a host; nodeHost() makes one')

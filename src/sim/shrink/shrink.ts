@@ -62,7 +62,7 @@ const fields: FieldKinds<ShrinkOptions> = {
 
 /** Shrinks a plan that `fails`; the caller has seen it fail. Rejects with a `TypeError` options that there are not. */
 export async function shrink(plan: Plan, given: ShrinkOptions): Promise<ShrinkResult> {
-  const options = checkedOptions(given, 'what shrink takes', fields)
+  const options = checkedOptions(given, 'the options object of shrink', fields)
   if (options.fails === undefined)
     throw new TypeError('shrink needs the function fails, which runs a plan and judges it')
   const search = new Search(plan, options)

@@ -14,28 +14,28 @@ const any = (value: unknown): never => value as never
 describe('what a caller gets wrong is refused by name', () => {
   test.each([
     [{ topic: ['a'] }, 'the argument of startCluster has no field topic; it may have: brokers, directory, topics'],
-    [{ brokers: '3' }, "brokers of the argument of startCluster is a number, not '3'"],
+    [{ brokers: '3' }, "brokers in the argument of startCluster must be a number, not '3'"],
     [{ advertise: 'a:b' }, 'advertise is HOST or HOST:PORT, such as host.docker.internal, not a:b'],
     [{ advertise: 'a', settings: { listeners: 'PLAINTEXT://:0' } }, 'advertise and listeners cannot be combined'],
     [{ brokers: 3, settings: { listeners: 'PLAINTEXT://:0' } }, 'listeners can only be set for a single broker'],
-    [{ settings: { 'num.partitions': 3 } }, "num.partitions of the settings is text, such as '3', not 3"],
-    [{ topics: [{ name: 'a' }] }, "the name of a topic is text, not { name: 'a' }"],
+    [{ settings: { 'num.partitions': 3 } }, "num.partitions in the settings must be text, such as '3', not 3"],
+    [{ topics: [{ name: 'a' }] }, "the name of a topic must be text, not { name: 'a' }"],
     [{ topics: { a: { partition: 3 } } }, 'the topic a has no field partition; it may have: partitions'],
     [
       { topics: { a: { configs: { 'retention.ms': 1 } } } },
-      "retention.ms of the configs of the topic a is text, such as '1'",
+      "retention.ms in the configs of the topic a must be text, such as '1'",
     ],
   ])('startCluster(%j)', async (options, message) => {
     await expect(startCluster(any(options))).rejects.toThrow(message)
   })
 
   test.each([
-    ['text', "a record is an object, not 'text'"],
+    ['text', "a record must be an object, not 'text'"],
     [{ timestamp: 1 }, 'a record has no field timestamp; it may have: key, value, headers, partition, timestampMs'],
-    [{ value: 5 }, 'value of a record is text, bytes, null, or an object to be written as JSON, not 5'],
+    [{ value: 5 }, 'value in a record must be text, bytes, null, or an object to be written as JSON, not 5'],
     [{ value: new Map([['a', 1]]) }, 'its value (Map) cannot be written as JSON'],
     [{ value: Promise.resolve('not awaited') }, 'its value (Promise) cannot be written as JSON'],
-    [{ headers: { a: undefined } }, 'the header a of a record is text, bytes, null, or an object'],
+    [{ headers: { a: undefined } }, 'the header a of a record must be text, bytes, null, or an object'],
   ])('produce of %j', async (record, message) => {
     await expect(cluster.produce('orders', [any(record)])).rejects.toThrow(message)
     expect(await cluster.records('orders')).toEqual([])
