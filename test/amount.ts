@@ -1,8 +1,6 @@
-/**
- * How much is drawn and simulated: `npm test` takes a share, so that it stays short; `npm run test:long thorough` runs the same tests
- * with all of it.
- */
+/** `npm test` takes a sample of random draws and simulated seeds. `npm run test:long thorough` runs the same tests in full. */
 
 const isThorough = process.env['SAMSA_THOROUGH'] === '1'
 
-export const amount = (all: number, share: number): number => (isThorough ? all : share)
+/** Returns the full amount in a thorough run, and the sample otherwise. */
+export const amount = <T>(all: T, sample: T): T => (isThorough ? all : sample)

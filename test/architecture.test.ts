@@ -1,6 +1,7 @@
 import { spawnSync } from 'node:child_process'
 import { dirname } from 'node:path'
 import { describe, expect, test } from 'vitest'
+import { amount } from './amount.ts'
 import { layerPicture, layerTables } from './architecture/layer-picture.ts'
 import { filesIn, foldersIn, isThere, pathOf, read } from './architecture/source-tree.ts'
 import {
@@ -17,8 +18,9 @@ import {
 } from './architecture/tidy-rules.ts'
 
 describe('the import rules', { timeout: 120_000 }, () => {
-  test('hold in every source file and test', () => {
-    const { violations, modules } = cruise('.', ['src', 'test'])
+  test('hold in every source file', () => {
+    // The only rule for tests is that their imports resolve, which `npm run check` also verifies.
+    const { violations, modules } = cruise('.', amount(['src', 'test'], ['src']))
     expect(violations).toEqual([])
     // A run that found nothing because it looked at nothing is a failure too.
     expect(modules).toBeGreaterThan(filesIn('src', '.ts').length)

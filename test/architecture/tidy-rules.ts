@@ -120,7 +120,7 @@ export const keepsNoModuleState: TidyRule = (source) => {
 
 /** No test is run alone by accident. */
 export const runsEveryTest: TidyRule = (source) => {
-  if (!/^test\/.*\.ts$/.test(source.path)) return []
+  if (!/^test\/.*\.ts$/.test(source.path) || !/\.\s*only\b/.test(source.text)) return []
   const tree = parse(source)
   const problems: string[] = []
   const visit = (node: ts.Node): void => {

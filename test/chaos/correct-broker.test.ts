@@ -17,11 +17,26 @@ const alone: Simulator = { ...realSimulator(), plan: (seed, mutant) => generateP
 const mustStrike = ['power-loss', 'process-kill', 'clean-restart', 'reset-connections', 'disk-error', 'torn-append']
 const mustBeSeen = ['LogLoaded', 'BatchAppended', 'LogFlushed', 'SegmentRolled', 'TopicPublished', 'DiskFailed']
 
-async function campaign(simulator: Simulator, count: number): Promise<ChaosReport> {
+const RUNS_MAX = 100
+const SEEDS_MAX = 2000
+
+/** Runs the first `count` seeds, and then further plans until every required fault and event has occurred. */
+async function campaign(simulator: Simulator, count: number, events: readonly string[]): Promise<ChaosReport> {
   const fold = new CampaignFold(from)
   const startedMs = performance.now()
-  for (let seed = from; seed < from + count; seed++) {
-    const [outcome] = await runSeeds({ from: seed, count: 1, mutant: null, twice: false }, simulator)
+  let seed = from
+  for (let runs = 0; runs < Math.max(count, RUNS_MAX) && seed < from + SEEDS_MAX; seed++) {
+    const { struck, coverage } = fold.totals()
+    const missing = mustStrike.filter((kind) => !struck.get(kind))
+    const plan = simulator.plan(seed, null)
+    if (runs >= count && missing.length === 0 && events.every((type) => coverage.get(type))) break
+    // Generating a plan is cheap, so only plans with a fault that is still missing are run.
+    if (runs >= count && missing.length > 0 && !plan.faults.some(({ strike }) => missing.includes(strike.kind)))
+      continue
+    // The fold numbers its runs consecutively; a failure is reported with the seed of its plan.
+    const batch = { from: from + runs++, count: 1, mutant: null, twice: false }
+    const [outcome] = await runSeeds(batch, { ...simulator, plan: () => plan })
+    expect(outcome!.failure, `seed ${seed}`).toBeUndefined()
     fold.add(outcome!)
   }
   const totals = fold.totals()
@@ -36,15 +51,15 @@ async function campaign(simulator: Simulator, count: number): Promise<ChaosRepor
 }
 
 test.each([
-  ['alone', alone, amount(150, 30), []],
+  ['alone', alone, amount(150, 10), []],
   [
     'in clusters, and alone in one plan of four',
     realSimulator(),
-    amount(100, 30),
+    amount(100, 10),
     ['ReplicaRoleChanged', 'ControllerElected'],
   ],
 ] as const)('%s the correct broker keeps every promise', async (_where, simulator, count, seen) => {
-  const report = await campaign(simulator, count)
+  const report = await campaign(simulator, count, [...mustBeSeen, ...seen])
   process.stdout.write(`${[sizeLine(report), ...tallyLines(report)].join('\n')}\n`)
   expect(brokenLines(report)).toEqual([])
   expect(mustStrike.filter((kind) => !report.struck.get(kind))).toEqual([])

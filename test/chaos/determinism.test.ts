@@ -10,7 +10,7 @@ import { immediateHost } from '../unit/sim/loop/immediate-host.ts'
 import { hashesByNode } from './built.ts'
 
 const from = 1000
-const count = amount(25, 4)
+const count = amount(25, 2)
 const plans: readonly Plan[] = Array.from({ length: count }, (_, index) => generatePlan(from + index))
 
 /** The hashes of the plans, run here one after the other. */
@@ -66,7 +66,8 @@ describe('the same plan', () => {
 
 describe('another plan', () => {
   test('has another hash: another seed, one fault less, one record less', async () => {
-    const plan = plans.find(({ faults }) => faults.some(({ trigger }) => trigger.on === 'time'))!
+    const candidates = Array.from({ length: 25 }, (_, index) => generatePlan(from + index))
+    const plan = candidates.find(({ faults }) => faults.some(({ trigger }) => trigger.on === 'time'))!
     const [first, ...others] = plan.operations
     const changed: readonly Plan[] = [
       plan,

@@ -16,7 +16,7 @@ import { parsePlan } from '../../src/sim/plan/parse.ts'
 /** Seeds that a mutant may survive before it counts as one that cannot be seen. */
 const seedsMax = 500
 const sample: readonly string[] = [
-  'kafka-1112-torn-tail-trusted',
+  'redpanda-3039-retry-not-recognised',
   'kafka-10533-answered-before-flushed',
   'kafka-14618-snapshot-named-after-its-last-record',
   'kip-32-append-time-told-and-not-given',

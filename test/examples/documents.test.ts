@@ -9,6 +9,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
+import { transformSync } from 'esbuild'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
@@ -28,11 +29,13 @@ const programs = pages.flatMap((page) => {
 
 test('there are programs', () => expect(programs.length).toBeGreaterThanOrEqual(3))
 
-test.for(programs.map((program, index) => ({ program, name: `program-${index}.ts` })))('$program', async (block) => {
+test.for(programs.map((program, index) => ({ program, name: `program-${index}.js` })))('$program', async (block) => {
   const { program, name } = block
   const isWhole = program.includes("from 'samsa'")
-  writeFileSync(join(folder, name), isWhole ? program : `import { startCluster } from 'samsa'\n${program}`)
-  const { stderr } = await promisify(execFile)(process.execPath, ['--import', import.meta.resolve('tsx'), name], {
+  const source = isWhole ? program : `import { startCluster } from 'samsa'\n${program}`
+  // Compiled here, because tsx would slow down the loading of every module of the package.
+  writeFileSync(join(folder, name), transformSync(source, { loader: 'ts', target: 'node20' }).code)
+  const { stderr } = await promisify(execFile)(process.execPath, [name], {
     cwd: folder,
   })
   expect(stderr).toBe('')

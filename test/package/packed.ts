@@ -12,7 +12,7 @@ const run = promisify(execFile)
 /** The root of this repository. */
 export const root = fileURLToPath(new URL('../..', import.meta.url))
 
-/** The environment without the repository's npm settings, and with the certificates that `test/workers.ts` hides. */
+/** The environment without the repository's npm settings, and with the certificates that `test/projects.ts` hides. */
 const env = {
   ...Object.fromEntries(
     Object.entries(process.env).filter(

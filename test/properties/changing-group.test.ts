@@ -3,6 +3,7 @@
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
 import type { GroupConsumerOptions } from '../../src/client/group/group-options.ts'
+import { amount } from '../amount.ts'
 import { GroupOnCluster, type Member } from '../unit/client/group/group-on-cluster.ts'
 
 const SETTINGS = {
@@ -72,5 +73,5 @@ it('a group never gives a partition to two members while it changes its protocol
       expect(owned()).toEqual(PARTITIONS)
     },
   )
-  await fc.assert(property, { numRuns: 25 })
+  await fc.assert(property, { numRuns: amount(25, 10) })
 })

@@ -9,6 +9,7 @@ import { COMPRESSIONS, nextSequence } from '../../src/protocol/record-batch.ts'
 import { compressBatch } from '../../src/protocol/record-batch-compression.ts'
 import { encodeBatch } from '../../src/protocol/record-batch-encode.ts'
 import { simCodecs } from '../../src/sim/devices/sim-codecs.ts'
+import { amount } from '../amount.ts'
 import { beginCleaning } from '../unit/broker/log/cleaner/cleaner-fixture.ts'
 import { configOf, flush } from '../unit/broker/log/log-fixture.ts'
 import { CompactionModel, storedBatch } from './compaction-model.ts'
@@ -204,6 +205,6 @@ it('a compacted log tells everybody what it told before, however its lives end',
         await new CompactionRun(seed, config).run(operations)
       },
     ),
-    { numRuns: 100 },
+    { numRuns: amount(100, 35) },
   )
 })

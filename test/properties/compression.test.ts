@@ -163,7 +163,7 @@ describe('LZ4 into a borrowed array', () => {
           content !== undefined && content.length <= outputLimit ? content : expect.any(CompressionError),
         )
       }),
-      { numRuns: 300 },
+      { numRuns: 500 },
     )
     expect(Math.min(accepted, refused)).toBeGreaterThan(10)
   })

@@ -1,6 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { groupRules } from '../../src/broker/groups/rules.ts'
+import { amount } from '../amount.ts'
 import { type ConsumerAct, type ConsumerActKind, ConsumerGroupModel, consumerActs } from './consumer-group-model.ts'
 
 const WEIGHTS: Readonly<Partial<Record<ConsumerActKind, number>>> = { heartbeat: 12, giveBack: 5, lostAnswer: 2 }
@@ -24,7 +25,7 @@ describe('a group of the new protocol, whatever its members do', () => {
       fc.property(fc.integer({ min: 1, max: 5 }), history, fc.boolean(), (consumers, acts, haveOneName) => {
         run(consumers, acts, groupRules, haveOneName)
       }),
-      { numRuns: 1000 },
+      { numRuns: amount(1000, 300) },
     )
   })
 
@@ -35,7 +36,7 @@ describe('a group of the new protocol, whatever its members do', () => {
         expect(model.settle(30)).toBeLessThan(30)
         expect(model.problems()).toEqual([])
       }),
-      { numRuns: 400 },
+      { numRuns: amount(400, 120) },
     )
   })
 

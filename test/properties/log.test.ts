@@ -73,7 +73,7 @@ it('a log is the array of its batches, whatever is done to it and however its li
       for (const operation of planned) await run.perform(operation)
       await run.finish()
     }),
-    { numRuns: amount(200, 80), examples: [forgottenProducer, emptiedInGap] },
+    { numRuns: amount(200, 40), examples: [forgottenProducer, emptiedInGap] },
   )
 })
 
@@ -98,7 +98,7 @@ it('whatever byte of a log is wrong after a crash, only whole batches that were 
       expect(log.endOffset).toBe(end)
       run.appendOne()
     }),
-    { numRuns: amount(300, 120) },
+    { numRuns: amount(300, 50) },
   )
 })
 
@@ -121,7 +121,7 @@ it('whatever byte of a log is wrong that is trusted without a look, it can be lo
         run.appendOne()
       },
     ),
-    { numRuns: amount(300, 120) },
+    { numRuns: amount(300, 50) },
   )
 })
 

@@ -18,7 +18,7 @@ test('no plan makes the correct broker break a promise', async () => {
       expect(violations).toEqual([])
     }),
     // Past this time the smallest counterexample so far is told.
-    { numRuns: Number(process.env['SAMSA_PLANS'] ?? amount(60, 20)), interruptAfterTimeLimit: 90_000 },
+    { numRuns: Number(process.env['SAMSA_PLANS'] ?? amount(60, 8)), interruptAfterTimeLimit: 90_000 },
   )
 })
 

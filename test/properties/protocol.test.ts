@@ -91,7 +91,7 @@ for (const schema of messages) {
             const whole = joined([...parts, prefix])
             expect(decodeMessage(schema, version, whole, offset, whole.length - offset)).toStrictEqual(value)
           }),
-          { numRuns: amount(40, 15) },
+          { numRuns: amount(40, 5) },
         )
       })
 
@@ -103,7 +103,7 @@ for (const schema of messages) {
             const length = seed % encoded.length
             expect(decodedOrRefused(schema, version, encoded.subarray(0, length))).toBeUndefined()
           }),
-          { numRuns: amount(40, 15) },
+          { numRuns: amount(40, 5) },
         )
       })
 
@@ -122,7 +122,7 @@ for (const schema of messages) {
             const again = encodeMessage(schema, version, decoded as never)
             expect(decodeMessage(schema, version, again)).toStrictEqual(decoded)
           }),
-          { numRuns: amount(60, 20) },
+          { numRuns: amount(60, 8) },
         )
       })
     }

@@ -1,14 +1,24 @@
 /**
  * Checks that the simulator catches every mutant.
  *
- * `npm run test:long mutants PATTERN` hunts only the mutants whose names match. Takes about a quarter of an hour.
+ * `npm run test:long mutants PATTERN` hunts only the mutants whose names match. Hunting all takes about ten minutes.
  */
 
+import { mutants } from '../../../src/sim/mutants/table.ts'
 import { program, runVitest } from './program.ts'
 
-const [pattern] = program('mutants', 'Checks that the simulator catches every mutant.')
-  .argument('[pattern]', 'a regular expression for the names of the mutants (default: all)')
-  .parse().args
+const SAMPLE_EVERY = 6
 
-if (pattern !== undefined) process.env['SAMSA_MUTANTS'] = pattern
-process.exitCode = await runVitest('vitest.mutants.config.ts')
+const command = program('mutants', 'Checks that the simulator catches every mutant.')
+  .argument('[pattern]', 'a regular expression for the names of the mutants (default: all)')
+  .option('--sample', `hunt every ${SAMPLE_EVERY}th of them`)
+  .parse()
+
+const [pattern = '.'] = command.args
+const every = command.opts<{ readonly sample?: true }>().sample ? SAMPLE_EVERY : 1
+const names = mutants
+  .map(({ name }) => name)
+  .filter((name) => new RegExp(pattern).test(name))
+  .filter((_, index) => index % every === 0)
+if (names.length === 0) command.error(`No mutant matches "${pattern}".`)
+process.exitCode = await runVitest(['test/chaos/mutants.test.ts'], { SAMSA_MUTANTS: `^(${names.join('|')})$` })

@@ -35,11 +35,18 @@ export function requireApache(): string {
   return apacheKafka ?? skip('Apache Kafka is needed: set SAMSA_APACHE_KAFKA to the script that runs it.')
 }
 
-/** Runs vitest on the build with a configuration file of the project, and returns its exit code. */
-export async function runVitest(config: string, args: readonly string[] = []): Promise<number> {
+/** Runs vitest on the build for the test files that match the filters, or for all, and returns its exit code. */
+export async function runVitest(
+  filters: readonly string[],
+  env: Readonly<Record<string, string>> = {},
+): Promise<number> {
   const cwd = fileURLToPath(new URL('../../..', import.meta.url))
-  const command = ['node_modules/vitest/vitest.mjs', 'run', '--mode', 'built', '--config', config, ...args]
-  const vitest = spawn(process.execPath, command, { cwd, stdio: 'inherit' })
+  const command = ['node_modules/vitest/vitest.mjs', 'run', '--mode', 'built', '--config', 'vitest.thorough.config.ts']
+  const vitest = spawn(process.execPath, [...command, ...filters], {
+    cwd,
+    env: { ...process.env, ...env },
+    stdio: 'inherit',
+  })
   for (const signal of ['SIGTERM', 'SIGINT'] as const) process.once(signal, () => vitest.kill(signal))
   const [code] = (await once(vitest, 'close')) as [number | null]
   return code ?? 1

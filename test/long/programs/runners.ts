@@ -29,7 +29,10 @@ const others = [
 ]
 const TEST_MS_MAX = 120_000
 
-program('runners', 'Runs other people’s test frameworks with the package installed.').parse()
+const { sample } = program('runners', 'Runs other test frameworks with the installed package.')
+  .option('--sample', 'install only the packed file, and run each project on one version of Node')
+  .parse()
+  .opts<{ readonly sample?: true }>()
 endWhenInterrupted()
 const { folder, remove } = newFolder()
 process.on('exit', remove)
@@ -38,16 +41,19 @@ const nodes = [process.execPath, process.env['SAMSA_NODE_22'], process.env['SAMS
 ) as readonly string[]
 
 let failures = 0
-for (const [name, source] of [
+const sources = [
   ['packed', (await pack(folder)).file],
   ['git', `git+${pathToFileURL(root)}`],
-] as const) {
+] as const
+for (const [name, source] of sample ? sources.slice(0, 1) : sources) {
   const place = join(folder, name)
   const whyNot = await install([source, ...others], place)
   if (whyNot !== undefined && failures === 0) skip(`The ${name} package was not installed: ${whyNot}`)
   if (whyNot !== undefined) break
   cpSync(projects, place, { recursive: true })
-  for (const project of readdirSync(projects)) for (const node of nodes) await run(name, place, project, node)
+  for (const [index, project] of readdirSync(projects).entries()) {
+    for (const node of sample ? [nodes[index % nodes.length]!] : nodes) await run(name, place, project, node)
+  }
 }
 process.exitCode = failures === 0 ? 0 : 1
 

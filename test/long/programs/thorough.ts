@@ -1,10 +1,18 @@
 /**
- * Runs the tests that `npm test` samples or leaves out, in full.
+ * Runs the whole test suite, including what `npm test` samples or leaves out.
  *
- * These are all random draws and simulated seeds, most tests with Apache Kafka, and every documented command and example.
- * Arguments go to vitest: `npm run test:long thorough apache-tools` runs one file. Takes about half an hour.
+ * That adds all random draws and simulated seeds (`test/amount.ts`) and the slow files (`test/slow-tests.ts`): most tests with
+ * Apache Kafka, the installed package, and every documented command and example. Takes about half an hour.
  */
 
-import { runVitest } from './program.ts'
+import { slowSample } from '../../slow-tests.ts'
+import { program, runVitest } from './program.ts'
 
-process.exitCode = await runVitest('vitest.thorough.config.ts', process.argv.slice(2))
+const command = program('thorough', 'Runs the whole test suite in full.')
+  .argument('[filters...]', 'run only the test files whose path contains one of these')
+  .option('--sample', 'run only the slow files that are chosen for every push, with sampled amounts')
+  .parse()
+
+const isSample = command.opts<{ readonly sample?: true }>().sample === true
+if (isSample && command.args.length > 0) command.error('Use either --sample or filters, not both.')
+process.exitCode = isSample ? await runVitest(slowSample) : await runVitest(command.args, { SAMSA_THOROUGH: '1' })

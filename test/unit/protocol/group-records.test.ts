@@ -16,6 +16,7 @@ import {
 } from '../../../src/protocol/group-records/table.ts'
 import { ProtocolError } from '../../../src/protocol/protocol-error.ts'
 import type { Message } from '../../../src/protocol/schema.ts'
+import { amount } from '../../amount.ts'
 import { arbitraryMessage } from './arbitrary-message.ts'
 import { compareSchema, parseOfficialSchema } from './compare-schema.ts'
 import { hex, toHex } from './hex.ts'
@@ -42,7 +43,7 @@ describe('a record of __consumer_offsets', () => {
             const bytes = encodeGroupRecord(record)
             expect(decodeGroupRecord(bytes.key, bytes.value)).toStrictEqual(record)
           }),
-          { numRuns: 30 },
+          { numRuns: amount(30, 10) },
         )
       }
     }
@@ -112,7 +113,7 @@ describe('what consumers of a group tell each other', () => {
             const bytes = encodeConsumerProtocol<Message>(schema, version, value)
             expect(decodeConsumerProtocol<Message>(schema, bytes)).toStrictEqual(value)
           }),
-          { numRuns: 30 },
+          { numRuns: amount(30, 10) },
         )
       }
     }

@@ -23,6 +23,7 @@ import { validateBatch } from '../../../src/protocol/record-batch-validation.ts'
 import { decodeRecords } from '../../../src/protocol/records.ts'
 import type { Message } from '../../../src/protocol/schema.ts'
 import { type Uuid, ZERO_UUID } from '../../../src/protocol/uuid.ts'
+import { amount } from '../../amount.ts'
 import { metadataBatches } from './apache-batches.ts'
 import { arbitraryMessage } from './arbitrary-message.ts'
 import { compareSchema, parseOfficialSchema } from './compare-schema.ts'
@@ -114,7 +115,7 @@ describe('a metadata record', () => {
             const record = { type, version, ...fields } as MetadataRecord
             expect(decodeMetadataRecord(encodeMetadataRecord(record))).toStrictEqual(record)
           }),
-          { numRuns: 30 },
+          { numRuns: amount(30, 10) },
         )
       }
     }

@@ -5,8 +5,11 @@ import { judgeHistory } from '../../../src/workloads/judge-history.ts'
 import { partsOf } from '../../../src/workloads/record-content.ts'
 import { workloadNamed, workloads } from '../../../src/workloads/table.ts'
 import { WorkloadStuck } from '../../../src/workloads/workload-errors.ts'
+import { amount } from '../../amount.ts'
 import { chooseBy } from './choose.ts'
 import { simulate } from './simulated-run.ts'
+
+const seeds = amount([1, 2, 3], [1])
 
 /** How many operations of each kind ended how. */
 function endings(operations: readonly Operation[]): ReadonlyMap<string, number> {
@@ -58,7 +61,7 @@ describe.each(workloads.filter(({ writesRecords }) => writesRecords))('the workl
     }
   })
 
-  it.each([1, 2, 3])('finds nothing wrong with a broker that nobody harms (seed %i)', async (seed) => {
+  it.each(seeds)('finds nothing wrong with a broker that nobody harms (seed %i)', async (seed) => {
     const history = await simulate(workload, workload.generate(chooseBy(seed), 40), seed)
     expect(judgeHistory(workload, history)).toEqual([])
     const ended = endings(history)
@@ -69,7 +72,7 @@ describe.each(workloads.filter(({ writesRecords }) => writesRecords))('the workl
     expect(errors.filter((error) => !error?.endsWith('_INSTANCE_ID'))).toEqual([])
   })
 
-  it.each([1, 2, 3])('finds nothing wrong with a broker that is killed and started again (seed %i)', async (seed) => {
+  it.each(seeds)('finds nothing wrong with a broker that is killed and started again (seed %i)', async (seed) => {
     const plan = workload.generate(chooseBy(seed), 40)
     const crashes = [900, 2500, 4000, 6100].map((atMs) => ({ atMs, how: 'kill' as const }))
     const history = await simulate(workload, plan, seed, { crashes })
@@ -77,7 +80,7 @@ describe.each(workloads.filter(({ writesRecords }) => writesRecords))('the workl
     expect(endings(history).get('send ok') ?? 0).toBeGreaterThan(5)
   })
 
-  it.each([1, 2, 3])('finds nothing missing where all is flushed and the power fails (seed %i)', async (seed) => {
+  it.each(seeds)('finds nothing missing where all is flushed and the power fails (seed %i)', async (seed) => {
     const { topics, operations } = workload.generate(chooseBy(seed), 40)
     const flushed = topics.map((topic) => ({ ...topic, settings: { ...topic.settings, 'flush.messages': '1' } }))
     // Topics made during the run have settings of their own.

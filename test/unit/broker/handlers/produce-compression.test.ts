@@ -16,6 +16,7 @@ import { checkBatchFrame } from '../../../../src/protocol/record-batch-validatio
 import { decodeRecords } from '../../../../src/protocol/records.ts'
 import { simCodecs } from '../../../../src/sim/devices/sim-codecs.ts'
 import type { CompressionCodec } from '../../../../src/world/codecs.ts'
+import { amount } from '../../../amount.ts'
 import { batchOf, configOf } from '../log/log-fixture.ts'
 import { SimulatedMachine } from '../simulated-machine.ts'
 
@@ -36,6 +37,20 @@ function damaged(codec: CompressionCodec, change: (batch: Uint8Array) => void): 
   return batch
 }
 
+it.each(amount<readonly CompressionCodec[]>(codecs, ['lz4']))(
+  'a %s batch is refused as too large if it decompresses to more than is allowed',
+  (codec) => {
+    const bomb = batchOf({ values: ['x'.repeat(105_000_000 >> 4)] })
+    const many = new Uint8Array(bomb.length * 16)
+    for (let index = 0; index < 16; index++)
+      many.set(bomb.subarray(index === 0 ? 0 : BATCH_HEADER_BYTES), index * bomb.length)
+    writeInt32(many, BATCH_FIELD.batchLength, many.length - 12)
+    const compressed = compressBatch(many, simCodecs, codec)
+    const config = configOf({ 'max.message.bytes': '2147483647' })
+    expect(produceProblem(world, config, request, compressed)?.errorCode).toBe(errorCode.MESSAGE_TOO_LARGE)
+  },
+)
+
 describe.each(codecs)('a batch compressed with %s', (codec) => {
   it('is taken where its records are right', () => {
     expect(problemOf(compressBatch(plain, simCodecs, codec))).toBeUndefined()
@@ -55,17 +70,6 @@ describe.each(codecs)('a batch compressed with %s', (codec) => {
     const batch = damaged(codec, (bytes) => bytes.fill(0xff, BATCH_HEADER_BYTES))
     expect(problemOf(batch)?.errorCode).toBe(errorCode.INVALID_RECORD)
   })
-
-  it('is refused as too large where it decompresses to more than is allowed', () => {
-    const bomb = batchOf({ values: ['x'.repeat(105_000_000 >> 4)] })
-    const many = new Uint8Array(bomb.length * 16)
-    for (let index = 0; index < 16; index++)
-      many.set(bomb.subarray(index === 0 ? 0 : BATCH_HEADER_BYTES), index * bomb.length)
-    writeInt32(many, BATCH_FIELD.batchLength, many.length - 12)
-    const compressed = compressBatch(many, simCodecs, codec)
-    const config = configOf({ 'max.message.bytes': '2147483647' })
-    expect(produceProblem(world, config, request, compressed)?.errorCode).toBe(errorCode.MESSAGE_TOO_LARGE)
-  }, 60_000)
 
   it('has its largest timestamp corrected', () => {
     const batch = damaged(codec, (bytes) => writeInt64(bytes, BATCH_FIELD.maxTimestamp, 5))

@@ -1,11 +1,13 @@
 import { expect, it } from 'vitest'
 import { parseOffsetFileName } from '../../../../src/broker/log/files.ts'
 import { finishSwap } from '../../../../src/broker/log/swap-recovery.ts'
+import { amount } from '../../../amount.ts'
 import { SimulatedMachine } from '../simulated-machine.ts'
 import { appendKeyed, beginCleaning, clean, smallSegments } from './cleaner/cleaner-fixture.ts'
 import { configOf, createLog, DIRECTORY, file, flush, hex, markerOf } from './log-fixture.ts'
 
-const SEEDS = 600
+/** 130 seeds reach every pair of moments for the two power losses. */
+const SEEDS = amount(600, 130)
 
 /** Segments that one cleaning makes one of, and the active one. */
 async function dirtyLog(seed: number, hasAborted: boolean) {

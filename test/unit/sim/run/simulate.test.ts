@@ -4,6 +4,7 @@ import { generatePlan } from '../../../../src/sim/plan/generate.ts'
 import type { Fault, Plan } from '../../../../src/sim/plan/plan.ts'
 import { simulate } from '../../../../src/sim/run/simulate.ts'
 import type { PlannedOperation } from '../../../../src/workloads/workload.ts'
+import { amount } from '../../../amount.ts'
 
 const send = (id: number, atMs: number): PlannedOperation => ({
   ...{ id, atMs, actor: 'writer-0', kind: 'send', topic: 'orders', partition: 0, count: 3 },
@@ -104,7 +105,7 @@ describe('beyond the promise', () => {
 
   test('generated plans cost records, and nothing that goes unnoticed', async () => {
     const host = nodeHost()
-    for (let seed = 5000; seed < 5010; seed++) {
+    for (let seed = 5000; seed < 5000 + amount(10, 3); seed++) {
       const { violations } = await simulate(generatePlan(seed, { profile: 'beyond-the-promise' }), host)
       expect(violations).toEqual([])
     }

@@ -1,0 +1,34 @@
+/** The test files that `npm test` leaves out, because they start Apache Kafka or many other processes. */
+
+const inFolder = (folder: string, ...names: readonly string[]) => names.map((name) => `test/${folder}/${name}.test.ts`)
+
+/** These run on every push, by `npm run test:long thorough -- --sample`. */
+export const slowSample: readonly string[] = [
+  ...inFolder('cli', 'bench', 'chaos', 'leader-blows', 'pictures', 'readme', 'replay', 'up-cluster'),
+  ...inFolder(
+    'compatibility',
+    'apache-boots',
+    'apache-log',
+    'apache-replicates',
+    'apache-tools',
+    'avro-schemas',
+    'broker-kills',
+  ),
+  ...inFolder('compatibility', 'cluster', 'doctor', 'serializers'),
+  ...inFolder('examples', 'bug-your-users-will-find', 'documents', 'examples'),
+  ...inFolder('lab', 'every-lesson'),
+  ...inFolder('released', 'programs'),
+  ...inFolder('package', 'installed', 'types'),
+  ...inFolder('twin', 'sequences'),
+]
+
+/** All of them run by `npm run test:long thorough`. */
+export const slowTests: readonly string[] = [
+  ...slowSample,
+  ...inFolder('compatibility', 'apache-administration', 'apache-broker-joins', 'apache-cleaned-logs'),
+  ...inFolder('compatibility', 'apache-cluster-tools', 'apache-compaction', 'apache-format', 'apache-groups-tool'),
+  ...inFolder('compatibility', 'apache-listeners', 'apache-metadata', 'apache-mirror', 'apache-offsets'),
+  ...inFolder('compatibility', 'apache-properties', 'apache-reassignment', 'apache-registry', 'apache-settings'),
+  ...inFolder('compatibility', 'apache-snapshots', 'apache-transactions', 'apache-uses', 'joins-apache'),
+  ...inFolder('compatibility', 'new-groups', 'other-machines'),
+]
