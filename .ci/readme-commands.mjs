@@ -1,5 +1,5 @@
-// Prints the commands of the README that end by themselves within minutes, one a line, as they are written there: not `bench`,
-// whose usual settings take longer than all the rest, and which the tests have tried.
+// Prints the README's commands that finish within minutes, one per line, exactly as they are written. `bench` is left out,
+// because its default settings take too long; the tests run it with shorter ones.
 
 import { readFileSync } from 'node:fs'
 
