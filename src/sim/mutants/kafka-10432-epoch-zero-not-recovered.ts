@@ -4,7 +4,7 @@ import type { Mutant } from './mutant.ts'
 
 export const epochZeroNotRecovered: Mutant = {
   name: 'kafka-10432-epoch-zero-not-recovered',
-  story: 'Recovery passes over the records of epoch 0: the log has them and has never heard of their epoch.',
+  story: 'Recovery skips leader epoch 0, so the log has records whose epoch is missing from the epoch cache.',
   source: 'KAFKA-10432',
   fault: 'a crash while the log has unflushed records of its first epoch',
   invariants: ['S20 storage refinement'],

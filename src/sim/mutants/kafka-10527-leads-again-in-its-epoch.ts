@@ -4,10 +4,9 @@ import type { Mutant } from './mutant.ts'
 
 export const leadsAgainInItsEpoch: Mutant = {
   name: 'kafka-10527-leads-again-in-its-epoch',
-  story:
-    'A leader whose power fails comes back as the leader of the same epoch, with a log that lost its unflushed end: it gives offsets away a second time, with other records.',
+  story: 'A quorum leader loses power and resumes as leader of the same epoch, without the unflushed end of its log. It assigns the same offsets to different records.',
   source: 'KAFKA-10527; Raft §5.2',
-  fault: 'a power loss, or a kill, of the leader and a fast restart',
+  fault: 'the leader loses power or is killed, and restarts quickly',
   topology: { controllers: 3 },
   invariants: ['S6 election safety', 'S3 leader completeness', 'S2 log matching'],
   replace: (rules) => ({ ...rules, quorum: { ...rules.quorum, leadsAgainAfterRestart: true } }),

@@ -4,8 +4,7 @@ import type { Mutant } from './mutant.ts'
 
 export const swappedInNoOrder: Mutant = {
   name: 'kafka-12520-swapped-in-no-order',
-  story:
-    'A cleaned segment replaces others by renames of which none waits for the one before to be durable: where the file system does not happen to keep their order, a crash leaves neither the old segments nor the new one.',
+  story: 'The cleaner swaps segments with renames and does not sync between them. If the file system reorders the renames, a crash leaves neither the old segments nor the new one.',
   source: 'KAFKA-12520; KAFKA-6264',
   fault: 'a power loss while segments are replaced',
   invariants: ['S19 compaction', 'S20 storage refinement', 'S1 acknowledged records survive'],

@@ -4,8 +4,7 @@ import type { Mutant } from './mutant.ts'
 
 export const markersCompactedByKey: Mutant = {
   name: 'kafka-14055-markers-compacted-by-key',
-  story:
-    'A cleaner drops the marker of a transaction where something later has the same key, and the records of that transaction are left: they hang, or count for the next one of their producer.',
+  story: "The cleaner drops a transaction marker because a later marker has the same key. The transaction's records remain, and either hang or become part of the producer's next transaction.",
   source: 'KAFKA-14055',
   fault: 'none: compaction and transactions',
   invariants: ['S19 compaction', 'L7 logs are compacted'],

@@ -4,10 +4,9 @@ import type { Mutant } from './mutant.ts'
 
 export const metadataTrimmedLikeATopic: Mutant = {
   name: 'kafka-14238-metadata-trimmed-like-a-topic',
-  story:
-    'Retention as topics have it deletes records of the metadata log that lie behind its newest snapshot: a node that starts, or catches up, never learns of them.',
+  story: 'Topic retention is applied to the metadata log and deletes records that no snapshot covers yet. A node that starts or catches up never sees them.',
   source: 'KAFKA-14238',
-  fault: 'none but a log that is long enough to be trimmed',
+  fault: 'none: a log that is long enough to be trimmed',
   topology: { controllers: 3 },
   invariants: ['S22 snapshots'],
   replace: (rules) => ({

@@ -4,8 +4,7 @@ import type { Mutant } from './mutant.ts'
 
 export const snapshotNamedAfterItsLastRecord: Mutant = {
   name: 'kafka-14618-snapshot-named-after-its-last-record',
-  story:
-    'A snapshot is named after its last record instead of the offset behind it: who begins with it applies that record a second time.',
+  story: 'A snapshot is named after its last record instead of the next offset. A node that loads it applies that record twice.',
   source: 'KAFKA-14618; KIP-630',
   fault: 'a snapshot is written',
   topology: { controllers: 3 },

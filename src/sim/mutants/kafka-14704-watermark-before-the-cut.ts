@@ -4,10 +4,9 @@ import type { Mutant } from './mutant.ts'
 
 export const watermarkBeforeTheCut: Mutant = {
   name: 'kafka-14704-watermark-before-the-cut',
-  story:
-    'A leader that was replaced comes back as a follower and is told how far records are committed, and where its log parts from that. It takes the first before it does the second: consumers that read from it are shown records that never were.',
+  story: 'A former leader returns as a follower, and a fetch response gives it both the high watermark and a diverging epoch. It raises its high watermark before it truncates, so consumers can read records that were never committed.',
   source: 'KAFKA-14704',
-  fault: 'a leader with records that were not copied is replaced, and follows',
+  fault: 'a leader with unreplicated records is replaced and becomes a follower',
   topology: { controllers: 1, brokers: 3 },
   invariants: ['S9 shown is committed', 'S2 committed records stay'],
   replace: (rules) => ({ ...rules, replication: { ...rules.replication, learnsWhileParted: true } }),

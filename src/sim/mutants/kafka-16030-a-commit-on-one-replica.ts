@@ -4,10 +4,9 @@ import type { Mutant } from './mutant.ts'
 
 export const aCommitOnOneReplica: Mutant = {
   name: 'kafka-16030-a-commit-on-one-replica',
-  story:
-    'A commit is answered as soon as the coordinator has it. It falls before another replica has copied the record, and the group begins behind where it had committed.',
+  story: 'An offset commit is acknowledged before it is replicated. If the coordinator then crashes, the group resumes from an older offset.',
   source: 'KAFKA-16030',
-  fault: 'none: an answer on the wire shows it',
+  fault: 'none: a response on the wire shows it',
   topology: { controllers: 1, brokers: 3 },
   invariants: ['S17 committed positions stay', 'S16 one partition has one owner', 'S16 members hear what is on record'],
   replace: (rules) => ({ ...rules, coordinator: { ...rules.coordinator, isCommitted: () => true } }),

@@ -4,10 +4,9 @@ import type { Mutant } from './mutant.ts'
 
 export const registeredAnewWithEveryRequest: Mutant = {
   name: 'kafka-16952-registered-anew-with-every-request',
-  story:
-    'A registration that is repeated, for its answer was lost, gives the same process a new broker epoch: requests that carry the one it had are refused.',
+  story: 'A broker retries its registration because the response was lost, and the same process gets a new broker epoch. Requests with its previous epoch are rejected.',
   source: 'KAFKA-16952',
-  fault: 'the answer to a registration is lost',
+  fault: 'the response to a registration is lost',
   topology: { controllers: 3, brokers: 3 },
   invariants: ['S21 registrations', 'S21 registration answers'],
   replace: (rules) => ({ ...rules, controller: { ...rules.controller, isSameIncarnation: () => false } }),

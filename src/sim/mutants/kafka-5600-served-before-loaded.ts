@@ -4,10 +4,9 @@ import type { Mutant } from './mutant.ts'
 
 export const servedBeforeLoaded: Mutant = {
   name: 'kafka-5600-served-before-loaded',
-  story:
-    'A new coordinator answers while it still reads what groups have committed. Consumers are told that there is nothing, and begin at the start of their partitions.',
+  story: 'A new coordinator serves requests while it is still loading committed offsets. Consumers find no offset and restart from the beginning of their partitions.',
   source: 'KAFKA-5600',
-  fault: 'a coordinator that starts again, or another one that takes over',
+  fault: 'a coordinator restarts or fails over',
   topology: { controllers: 1, brokers: 3 },
   invariants: [
     'S16 only members are answered as members',

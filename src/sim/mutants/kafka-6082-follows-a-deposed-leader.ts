@@ -4,10 +4,9 @@ import type { Mutant } from './mutant.ts'
 
 export const followsADeposedLeader: Mutant = {
   name: 'kafka-6082-follows-a-deposed-leader',
-  story:
-    'A node hears of a leader that was deposed, by a message that was long under way, and follows it: it goes back to an epoch that is over.',
+  story: 'A delayed message from a former leader makes a node follow that leader again, in an epoch that has ended.',
   source: 'KAFKA-6082; Raft §5.1',
-  fault: 'messages of a leader that are held until another one is elected',
+  fault: 'messages of a leader are delayed until another leader is elected',
   topology: { controllers: 3 },
   invariants: [
     'S8 monotone epochs of the quorum',

@@ -4,10 +4,9 @@ import type { Mutant } from './mutant.ts'
 
 export const sequencesDoNotWrap: Mutant = {
   name: 'kafka-7692-sequences-do-not-wrap',
-  story:
-    'A producer that has sent 2^31 records goes on with sequence 0, as agreed, and the broker takes it for a gap: it can never write again.',
+  story: "After 2^31 records a producer's sequence number wraps to 0, as the protocol requires. The broker treats that as a gap, and the producer can never write again.",
   source: 'KAFKA-7692, KAFKA-7693',
-  fault: 'none but a producer that has sent many records',
+  fault: 'none: a producer that has sent many records',
   invariants: ['S10 idempotence', 'S20 storage refinement', 'L2 everything is answered'],
   replace: (rules) => ({ ...rules, log: { ...rules.log, sequenceAfter: (sequence, count) => sequence + count } }),
 }

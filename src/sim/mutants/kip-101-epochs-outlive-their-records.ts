@@ -4,10 +4,9 @@ import type { Mutant } from './mutant.ts'
 
 export const epochsOutliveTheirRecords: Mutant = {
   name: 'kip-101-epochs-outlive-their-records',
-  story:
-    'Retention, or a deletion of records, moves the start of a log, and the leader epochs that ended below it stay in the cache and in its checkpoint, more with every leader: who asks where such an epoch ended is sent to an offset that is gone.',
+  story: 'Retention or DeleteRecords moves the log start offset, but older leader epochs stay in the epoch cache and its checkpoint. A client that asks for the end of such an epoch gets an offset that no longer exists.',
   source: 'KIP-101; KIP-107',
-  fault: 'none but retention, or a deletion of records',
+  fault: 'none: retention or DeleteRecords',
   invariants: ['S20 storage refinement'],
   replace: (rules) => ({ ...rules, log: { ...rules.log, forgetsEpochsBelowStart: false } }),
 }

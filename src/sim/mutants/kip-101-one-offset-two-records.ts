@@ -4,10 +4,9 @@ import type { Mutant } from './mutant.ts'
 
 export const oneOffsetTwoRecords: Mutant = {
   name: 'kip-101-one-offset-two-records',
-  story:
-    'A leader that lost its lead with records that nobody copied goes on as a follower from where its log ends: two replicas have different records at one offset, and both are shown.',
+  story: 'A former leader with unreplicated records becomes a follower without truncating them. Two replicas then have different records at the same offset, and consumers can see both.',
   source: 'KIP-101; KAFKA-3919',
-  fault: 'a leader is cut off, or killed, with records that were not copied',
+  fault: 'a leader with unreplicated records is cut off or killed',
   topology: { controllers: 1, brokers: 3 },
   invariants: [
     'S2 committed records stay',

@@ -4,10 +4,9 @@ import type { Mutant } from './mutant.ts'
 
 export const deletionAnsweredBeforeItIsOnRecord: Mutant = {
   name: 'kip-107-deletion-answered-before-it-is-on-record',
-  story:
-    'A deletion of records is answered once the start of the log has moved in memory; it is put on record within a minute. The broker dies before that, and begins the log where it began before: what was answered to be deleted is there again.',
+  story: 'DeleteRecords is acknowledged when the log start offset has moved in memory, and the checkpoint follows up to a minute later. If the broker crashes in between, the deleted records reappear.',
   source: 'KIP-107; Kafka says so where it raises the start of a log',
-  fault: 'a kill, or a power loss, after a deletion was answered',
+  fault: 'a kill or power loss after DeleteRecords was acknowledged',
   invariants: ['S1 deletions last'],
   replace: (rules) => ({
     ...rules,

@@ -4,10 +4,9 @@ import type { Mutant } from './mutant.ts'
 
 export const anEndWithoutItsEpoch: Mutant = {
   name: 'kip-279-an-end-without-its-epoch',
-  story:
-    'Two leaders hand over in turn, each with records that the next one lacks. A follower comes back with an epoch that the leader never had. The end of an earlier epoch is taken for the end of that one, and the follower keeps records that the leader does not have.',
+  story: 'After two quick leader changes, a follower asks about an epoch that the leader never had. It mistakes the end of an earlier epoch for the end of that one, and keeps records that the leader does not have.',
   source: 'KIP-279; KAFKA-6361',
-  fault: 'two changes of leader while a replica cannot copy',
+  fault: 'two leader changes while a replica cannot fetch',
   topology: { controllers: 1, brokers: 3 },
   invariants: [
     'S2 committed records stay',

@@ -4,10 +4,9 @@ import type { Mutant } from './mutant.ts'
 
 export const appendTimeToldAndNotGiven: Mutant = {
   name: 'kip-32-append-time-told-and-not-given',
-  story:
-    'A topic has LogAppendTime: the broker tells producers when it appended their records, and leaves in them the times that they came with. Whoever reads, looks up a time, or waits for retention goes by clocks that the topic was not to trust.',
+  story: "On a topic with LogAppendTime, the broker returns the append time to producers but leaves their timestamps in the records. Consumers, timestamp lookups and retention then depend on the producers' clocks.",
   source: 'KIP-32',
-  fault: 'none but a topic with message.timestamp.type=LogAppendTime',
+  fault: 'none: a topic with message.timestamp.type=LogAppendTime',
   invariants: ['S5 timestamps'],
   replace: (rules) => ({ ...rules, log: { ...rules.log, givesAppendTime: () => false } }),
 }

@@ -4,10 +4,9 @@ import type { Mutant } from './mutant.ts'
 
 export const anybodyMayAskADeposedLeader: Mutant = {
   name: 'kip-320-anybody-may-ask-a-deposed-leader',
-  story:
-    'A leader that was deposed, and has not heard of it, goes on answering followers and consumers that know better; a new one counts how far followers of the leader before had come.',
+  story: 'Fetches are not checked against the leader epoch. A former leader keeps serving followers and consumers that know a newer epoch, and a new leader counts fetches that were meant for its predecessor.',
   source: 'KIP-320; KAFKA-7395',
-  fault: 'a leader does not hear from the controller that it was replaced',
+  fault: 'a leader does not learn that it was replaced',
   topology: { controllers: 1, brokers: 3 },
   invariants: [
     'S8 other leader epochs are refused',

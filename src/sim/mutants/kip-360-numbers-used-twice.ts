@@ -4,10 +4,9 @@ import type { Mutant } from './mutant.ts'
 
 export const numbersUsedTwice: Mutant = {
   name: 'kip-360-numbers-used-twice',
-  story:
-    'A producer whose numbers have a gap begins at 0 again in the same epoch. The broker refuses its batches as out of order for ever, or takes one for an earlier batch of the same numbers: acknowledged, and not in the log.',
+  story: 'After a gap in its sequence numbers, a producer restarts at 0 without bumping its epoch. The broker rejects its batches as out of order, or mistakes one for a duplicate and acknowledges it without appending it.',
   source: 'KIP-360, KAFKA-8710',
-  fault: 'a batch of which the producer never learns what became',
+  fault: 'a batch whose outcome the producer never learns',
   invariants: ['L2 everything is answered', 'S1 acknowledged records survive', 'inconsistent-offsets', 'lost-write'],
   replace: (rules) => ({ ...rules, client: { ...rules.client, beginsNewEpoch: false } }),
 }

@@ -4,8 +4,7 @@ import type { Mutant } from './mutant.ts'
 
 export const resumedByCounting: Mutant = {
   name: 'kip-382-resumed-by-counting',
-  story:
-    'After a restart a mirror takes whatever lies behind its last saved offset for its own copies. For each record that somebody else wrote there, or that is there twice, it leaves one out.',
+  story: 'After a restart, a mirror assumes that every record after its last saved offset is one of its own copies. It skips one source record for each duplicate or foreign record there.',
   source: 'KIP-382; constructed, not shipped',
   fault: 'a mirror that is killed, and a record in the copy that it does not expect',
   topology: { services: ['mirror'] },

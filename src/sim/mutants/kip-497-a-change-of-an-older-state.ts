@@ -4,10 +4,9 @@ import type { Mutant } from './mutant.ts'
 
 export const aChangeOfAnOlderState: Mutant = {
   name: 'kip-497-a-change-of-an-older-state',
-  story:
-    'A leader asks for another ISR, and the partition changes before the request arrives. The controller applies it all the same, and adds a follower that the high watermark may not have waited for.',
+  story: 'A leader requests an ISR change, and the partition changes before the request arrives. The controller applies the stale request and adds a follower that may lack committed records.',
   source: 'KIP-497',
-  fault: 'a partition changes while AlterPartition is on its way',
+  fault: 'a partition changes while AlterPartition is in flight',
   topology: { controllers: 1, brokers: 3 },
   invariants: ['S21 ISRs grow as asked'],
   replace: (rules) => ({ ...rules, controller: { ...rules.controller, isPartitionEpochCurrent: () => true } }),

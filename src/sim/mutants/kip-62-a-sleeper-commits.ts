@@ -4,8 +4,7 @@ import type { Mutant } from './mutant.ts'
 
 export const aSleeperCommits: Mutant = {
   name: 'kip-62-a-sleeper-commits',
-  story:
-    'A member that slept through a rebalance wakes up and commits where it stood. Others have had its partitions since: whoever gets them next goes back, and processes again what was done.',
+  story: 'A member that was paused during a rebalance commits its old position. Other members have advanced since then, so the next owner processes their records again.',
   source: 'KIP-62; KIP-848',
   fault: 'a member that is silent for longer than its session',
   invariants: ['S17 dead generations commit nothing', 'commit-lost', 'order-processed-twice'],

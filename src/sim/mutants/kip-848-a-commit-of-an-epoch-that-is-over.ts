@@ -4,8 +4,7 @@ import type { Mutant } from './mutant.ts'
 
 export const aCommitOfAnEpochThatIsOver: Mutant = {
   name: 'kip-848-a-commit-of-an-epoch-that-is-over',
-  story:
-    'A member is held up for so long that its group goes on without it. It wakes up, and commits where it stood in an epoch that is over: whoever gets its partitions next goes back there.',
+  story: 'A member pauses for so long that its group continues without it, and then commits with a stale member epoch. The next owner of its partitions goes back to that offset.',
   source: 'KIP-848, STALE_MEMBER_EPOCH',
   fault: 'a member that is silent for longer than its session',
   invariants: ['S17 dead generations commit nothing', 'commit-lost', 'order-processed-twice'],

@@ -4,8 +4,7 @@ import type { Mutant } from './mutant.ts'
 
 export const givenBeforeItIsGivenBack: Mutant = {
   name: 'kip-848-given-before-it-is-given-back',
-  story:
-    'A group has a new member, and partitions are to move. The new one is given them at once. The old one has not heard of it yet, and goes on: both process the same records.',
+  story: 'A new member gets its partitions before their previous owner has revoked them. Both members process the same records.',
   source: 'KIP-848; KAFKA-14639',
   fault: 'a member that joins',
   invariants: ['S16 assigned partitions have one owner'],

@@ -4,8 +4,7 @@ import type { Mutant } from './mutant.ts'
 
 export const silenceTakenForConsent: Mutant = {
   name: 'kip-848-silence-taken-for-consent',
-  story:
-    'A member is told to give a partition back, and goes on with its last records. Its next heartbeat says only that it is there. The coordinator takes that for an answer, and gives the partition to another.',
+  story: 'A member is asked to revoke a partition and is still processing its records. The coordinator treats its next heartbeat as confirmation, and assigns the partition to another member.',
   source: 'KIP-848',
   fault: 'a member that joins',
   invariants: ['S16 assigned partitions have one owner'],

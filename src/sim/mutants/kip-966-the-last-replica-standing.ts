@@ -4,10 +4,9 @@ import type { Mutant } from './mutant.ts'
 
 export const theLastReplicaStanding: Mutant = {
   name: 'kip-966-the-last-replica-standing',
-  story:
-    'An ISR shrinks to its leader, and that broker goes too. It stays in the ISR, so that it leads again even if it comes back without its unflushed records, and the others cut theirs to match.',
+  story: 'The ISR shrinks to the leader, which then fails too. It stays in the ISR and is elected again even if it has lost unflushed records, and the other replicas truncate to match it.',
   source: 'KIP-966',
-  fault: 'every replica of a partition goes in turn',
+  fault: 'all replicas of a partition fail, one after the other',
   topology: { controllers: 1, brokers: 3 },
   invariants: ['S21 registrations', 'S23 unclean stops exclude'],
   replace: (rules) => ({ ...rules, controller: { ...rules.controller, mayEmptyIsr: () => false } }),

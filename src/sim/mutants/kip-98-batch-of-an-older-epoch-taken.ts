@@ -4,10 +4,9 @@ import type { Mutant } from './mutant.ts'
 
 export const batchOfAnOlderEpochTaken: Mutant = {
   name: 'kip-98-batch-of-an-older-epoch-taken',
-  story:
-    'A producer gives a batch up, for no answer came, and goes on under the next epoch. The batch was only late: it arrives, and its sequence number fits by chance. It is appended behind what was sent later, or answered with the offset of another batch.',
+  story: "A producer times out on a batch and bumps its epoch. The old batch arrives late, and its sequence number happens to fit. It is appended after newer records, or acknowledged with another batch's offset.",
   source: 'KIP-98; KIP-360',
-  fault: 'requests of a producer that are held up for longer than it waits',
+  fault: 'Produce requests are delayed beyond the delivery timeout',
   invariants: ['S8 monotone epochs', 'S1 acknowledged records survive', 'S10 idempotence'],
   replace: (rules) => ({ ...rules, log: { ...rules.log, isFenced: () => false } }),
 }

@@ -4,8 +4,7 @@ import type { Mutant } from './mutant.ts'
 
 export const answersBeforeItPersists: Mutant = {
   name: 'raft-answers-before-it-persists',
-  story:
-    'A voter says yes before its vote is durable: the power fails, the voter comes back without a memory of it and votes for another in the same epoch.',
+  story: 'A voter grants a vote before persisting it. After a power loss it has forgotten the vote, and votes for another candidate in the same epoch.',
   source: 'Raft §5.2 (persistent state)',
   fault: 'a power loss right after a vote',
   topology: { controllers: 3 },

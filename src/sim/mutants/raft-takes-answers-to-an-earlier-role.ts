@@ -4,10 +4,9 @@ import type { Mutant } from './mutant.ts'
 
 export const takesAnswersToAnEarlierRole: Mutant = {
   name: 'raft-takes-answers-to-an-earlier-role',
-  story:
-    'A node takes the answer to a fetch that it sent in an earlier epoch, to a leader of before: it cuts or goes on with its log as that leader would have it.',
+  story: 'A node accepts the response to a fetch that it sent to a former leader in an earlier epoch, and truncates or extends its log accordingly.',
   source: 'KIP-595; Raft §5.3',
-  fault: 'a fetch whose answer is held while another leader is elected',
+  fault: 'a fetch response is delayed while another leader is elected',
   topology: { controllers: 3 },
   invariants: [
     'S2 followers copy their leader',

@@ -4,10 +4,9 @@ import type { Mutant } from './mutant.ts'
 
 export const votesForALogThatLacksRecords: Mutant = {
   name: 'raft-votes-for-a-log-that-lacks-records',
-  story:
-    'A voter gives its vote to whoever asks first: a node that was cut off while records were committed is elected, and what it lacks is gone.',
+  story: 'A voter grants its vote to the first candidate without comparing logs. A node that missed committed records is elected, and those records are lost.',
   source: 'Raft §5.4.1',
-  fault: 'a voter that is cut off, or down, while records are committed, and then stands',
+  fault: 'a voter is cut off or down while records are committed, and then becomes a candidate',
   topology: { controllers: 3 },
   invariants: [
     'S3 leader completeness',

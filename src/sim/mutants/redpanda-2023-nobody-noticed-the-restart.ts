@@ -4,8 +4,7 @@ import type { Mutant } from './mutant.ts'
 
 export const nobodyNoticedTheRestart: Mutant = {
   name: 'redpanda-2023-nobody-noticed-the-restart',
-  story:
-    'A broker loses power and is back within its session. It is taken for the same process, keeps its epoch and its place in every ISR, and has lost records that were not flushed.',
+  story: 'A broker loses power and restarts within its session timeout. It keeps its broker epoch and its place in every ISR, although it has lost unflushed records.',
   source: 'Redpanda, “Why fsync is needed for data safety in Kafka”, 2023',
   fault: 'power is lost, and the restart is quick',
   topology: { controllers: 1, brokers: 3 },

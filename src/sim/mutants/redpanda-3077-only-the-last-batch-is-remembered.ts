@@ -5,8 +5,7 @@ import type { Mutant } from './mutant.ts'
 
 export const onlyTheLastBatchIsRemembered: Mutant = {
   name: 'redpanda-3077-only-the-last-batch-is-remembered',
-  story:
-    'Of each producer only the last batch is remembered, though five may be in flight: when a connection is lost with several unanswered, the retry of all but the last is refused.',
+  story: 'The broker remembers only the last batch of each producer, although five may be in flight. After a lost connection, the retries of all earlier batches are rejected.',
   source: 'redpanda-data/redpanda #3077; KAFKA-5494',
   fault: 'a connection is lost with several batches in flight',
   invariants: ['S10 idempotence'],
