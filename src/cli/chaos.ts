@@ -169,7 +169,7 @@ async function tellFirst(
   const first = totals.failures.find(({ violations }) => violations[0]!.invariant !== CRASHED)
   if (first === undefined) return undefined
   const simulator = realSimulator()
-  process.stderr.write(`Seed ${first.seed} broke something; its plan is shrunk.\n`)
+  process.stderr.write(`Seed ${first.seed} failed; shrinking its plan.\n`)
   const investigation = await investigate(
     simulator.plan(first.seed, mutant, topology),
     first.violations[0]!,

@@ -22,12 +22,12 @@ function medianLines(rows: readonly MatrixRow[]): readonly string[] {
   if (efforts.length === 0) return []
   const seeds = Math.ceil(medianOf(efforts.map((effort) => effort.seeds)))
   const wallMs = medianOf(efforts.map((effort) => effort.wallMs))
-  return ['', `Median of those caught: first seen after ${counted(seeds, 'seed')}, ${duration(wallMs)} of one job.`]
+  return ['', `Median of the caught mutants: ${counted(seeds, 'seed')}, ${duration(wallMs)} in one job.`]
 }
 
 function became({ outcome, error }: MatrixRow): string {
-  if (error !== undefined) return 'ERROR     the hunt broke down'
-  if (outcome === undefined) return 'not hunted to the end'
+  if (error !== undefined) return 'ERROR     the search failed'
+  if (outcome === undefined) return 'not finished'
   if (outcome.caught === undefined) return `SURVIVED  ${counted(outcome.totals.seeds, 'seed')}`
   const { seed, investigation } = outcome.caught
   const { after, violation } = investigation

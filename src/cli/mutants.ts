@@ -50,7 +50,7 @@ export async function mutants(options: MutantsOptions, provenance: Provenance): 
   if (options.json !== undefined) checkWritable(options.json)
   if (options.list === true) return list(hunted, options)
   const startedMs = performance.now()
-  const interruption = new Interruption('the mutants that were caught until now follow')
+  const interruption = new Interruption('printing the results so far')
   print(expectation(hunted.length, options))
   try {
     const results = await huntAll(hunted, options, interruption)
@@ -82,7 +82,7 @@ function list(listed: readonly Mutant[], { json }: MutantsOptions): ExitCode {
 function expectation(count: number, { jobs, shrink }: MutantsOptions): string {
   const together = Math.min(count, jobs, availableParallelism())
   const minutes = Math.ceil((count * HUNT_SECONDS[shrink ? 'shrunk' : 'whole']) / together / 60)
-  return `${counted(count, 'mutant')}, ${together} at a time: about ${minutes} min. Ctrl-C shows what was caught until then.`
+  return `${counted(count, 'mutant')}, ${together} at a time: about ${minutes} min. Ctrl-C shows the results so far.`
 }
 
 /** In the order of the table, whichever ends first. Those that an interruption leaves behind have no outcome. */
@@ -125,10 +125,10 @@ function writeCaughtPlan({ mutant, caught }: HuntOutcome): string | undefined {
 
 /** What became of a mutant; writes the plan that caught it. */
 function outcomeLines({ mutant, outcome, error }: Hunted): readonly string[] {
-  if (outcome === undefined) return [`ERROR     ${mutant.name}: the hunt broke down: ${error}`]
+  if (outcome === undefined) return [`ERROR     ${mutant.name}: the search failed: ${error}`]
   const { caught, effort: took } = outcome
   const effort = `${counted(took.seeds, 'seed')}, ${(took.virtualUs / 1_000_000).toFixed(1)} s of virtual time in ${duration(took.wallMs)}`
-  if (caught === undefined) return [`SURVIVED  ${mutant.name}: nothing was seen in ${effort}`]
+  if (caught === undefined) return [`SURVIVED  ${mutant.name}: not caught in ${effort}`]
   const { violation, after, before } = caught.investigation
   const from = `seed ${caught.seed}, from ${before.faults} and ${before.operations}`
   return [

@@ -26,10 +26,12 @@ export function topologyOf(options: PlanOptions, base?: Topology): Topology | un
     ...(services === undefined ? {} : { services: namesIn('--with', services, serviceKinds) }),
   }
   if (topology.workloads !== undefined && topology.services !== undefined) {
-    throw wrongUsage('services bring their own users and run without a workload; leave --workload out')
+    throw wrongUsage(
+      '--with and --workload cannot be combined, because services have their own clients; omit --workload',
+    )
   }
   if (brokers === 0 && (topology.workloads ?? topology.services) !== undefined) {
-    throw wrongUsage('clients need a broker; give --brokers 1 or more, or leave it out')
+    throw wrongUsage('clients need a broker; give --brokers 1 or more, or omit it')
   }
   return Object.keys(topology).length === 0 ? undefined : topology
 }

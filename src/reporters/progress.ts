@@ -80,5 +80,5 @@ function tally({ seeds, events, failures, firstFailure, differences }: ProgressS
   }
   const differing = differences > 0 ? `, ${counted(differences, 'difference')}` : ''
   const where = firstFailure === undefined ? '' : ` (seed ${firstFailure}${failures > 1 ? ', …' : ''})`
-  return `${perSecond(seeds)} seeds/s, ${perSecond(events)} events/s, ${grouped(failures)} broken${where}${differing}`
+  return `${perSecond(seeds)} seeds/s, ${perSecond(events)} events/s, ${grouped(failures)} failed${where}${differing}`
 }

@@ -25,8 +25,8 @@ export function storyLines(told: ToldFailure): readonly string[] {
   const sentences = storyEntries(told).map(({ atUs, who: actor, what }) => `  ${instant(atUs)}  ${actor}: ${what}`)
   return [
     `${headline(violation)}: ${asClause(whatIsWrong(violation))}`,
-    `  Seen: ${violation.message} (${violation.invariant})`,
-    `Seed ${told.seed} of ${who}, as it happened in the smallest plan:`,
+    `  Observed: ${violation.message} (${violation.invariant})`,
+    `Seed ${told.seed} of ${who}, shrunk to the smallest plan that fails:`,
     ...sentences,
     `Shrunk ${shrinkingClause(told)}; ${reproducedClause(told)}${told.reproduced === 2 ? ` with hash ${hash}` : ''}.`,
     `Replay it: ${command}`,
@@ -40,7 +40,7 @@ export function whatIsWrong({ invariant }: Pick<Violation, 'invariant'>): string
 
 /** What broke, in plain words, as a headline. */
 export function brokenPromise(violation: Pick<Violation, 'kind' | 'invariant'>): string {
-  const broken = violation.kind === 'liveness' ? 'No progress' : 'A promise was broken'
+  const broken = violation.kind === 'liveness' ? 'No progress' : 'Invariant violated'
   return `${broken}: ${asClause(whatIsWrong(violation)).replace(/\.$/, '')}`
 }
 
@@ -56,19 +56,21 @@ export function asClause(text: string): string {
   return text.slice(0, 1).toLowerCase() + text.slice(1)
 }
 
-/** `34 faults → 1 (61 runs, nothing more can be left out)`. */
+/** `34 faults → 1 (61 runs, minimal)`. */
 export function shrinkingClause({ before, after, runs, isMinimal }: ToldFailure): string {
-  const bound = isMinimal ? 'nothing more can be left out' : 'the search was cut short'
+  const bound = isMinimal ? 'minimal' : 'stopped early'
   return `${shrunkBy(before, after)} (${counted(runs, 'run')}, ${bound})`
 }
 
 export function reproducedClause({ reproduced }: ToldFailure): string {
-  return reproduced === 2 ? 'reproduced twice' : `NOT reproduced: ${reproduced} of 2 further runs did the same`
+  return reproduced === 2
+    ? 'reproduced twice'
+    : `NOT reproduced: ${reproduced} of 2 further runs failed in the same way`
 }
 
 function headline({ kind }: Violation): string {
   if (kind === 'liveness') return 'NO PROGRESS'
-  return kind === 'simulator' ? 'A BUG OF THE SIMULATOR' : 'A PROMISE IS BROKEN'
+  return kind === 'simulator' ? 'SIMULATOR BUG' : 'INVARIANT VIOLATED'
 }
 
 /** At most seven entries, in their order; runs of like entries count as one. */

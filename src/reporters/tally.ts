@@ -14,16 +14,16 @@ export function verdictLines(report: ChaosReport): readonly string[] {
   const stuck = report.broken.filter(({ violation }) => violation.kind === 'liveness').length
   const simulator = report.broken.length - broken - stuck
   const lines: string[] = []
-  if (report.wasInterrupted) lines.push('The campaign was interrupted; this is what it saw until then.')
-  if (broken > 0) lines.push(`${counted(broken, 'seed')} broke a promise.`)
+  if (report.wasInterrupted) lines.push('The campaign was interrupted; these are the results so far.')
+  if (broken > 0) lines.push(`${counted(broken, 'seed')} violated an invariant.`)
   if (stuck > 0) lines.push(`${counted(stuck, 'seed')} made no progress.`)
-  if (simulator > 0) lines.push(`${counted(simulator, 'seed')} met a bug of the simulator itself.`)
+  if (simulator > 0) lines.push(`${counted(simulator, 'seed')} hit a bug in the simulator itself.`)
   if (report.differences.length > 0) {
     lines.push(`${counted(report.differences.length, 'seed')} did not run the same way twice.`)
   }
   if (report.broken.length + report.differences.length === 0) {
     const twice = report.twice ? ', and every seed ran the same way twice' : ''
-    lines.push(`No promise was broken${twice}.`)
+    lines.push(`No invariant was violated${twice}.`)
   }
   return lines
 }
@@ -113,7 +113,7 @@ export function differenceLines(
   const mutant = report.mutant === null ? '' : ` --mutant ${report.mutant}`
   return report.differences.map(({ seed, from, to, left, right }) => {
     const shown = (event: typeof left) =>
-      event === undefined ? 'the run is over' : `${event.kind} of node ${event.node} at ${event.timeUs} us`
+      event === undefined ? 'the run has ended' : `${event.kind} of node ${event.node} at ${event.timeUs} us`
     const where =
       left === undefined && right === undefined
         ? `somewhere in events [${from}, ${to}); two further runs agreed there`

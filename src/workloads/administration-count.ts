@@ -120,7 +120,7 @@ function* madeTwice(
     const liesBetween = (deletion: Attempt<'delete-topic'>): boolean =>
       deletion.began.index < latest && mayFollow(deletion, earliest, copies)
     if (deletions.some((deletion) => deletion.began.value === name && liesBetween(deletion))) continue
-    const message = `The creation of topic ${name} was answered twice, and nobody deleted it.`
+    const message = `The creation of topic ${name} was acknowledged twice, but it was never deleted.`
     yield finding('topic-made-twice', name, message, [first.endIndex, second.endIndex])
   }
 }
@@ -142,7 +142,7 @@ function* undoneDeletions(
     const isAgain = (creation: Attempt<'create-topic'>) =>
       creation.began.value.topic === name && mayFollow(creation, began, copies)
     if (creations.some(isAgain)) continue
-    const message = `Topic ${name}, whose deletion was answered, is shown by the last listing.`
+    const message = `Topic ${name}, whose deletion was acknowledged, appears in the final listing.`
     yield finding('deletion-undone', name, message, [endIndex, listing.ok.index])
   }
 }
@@ -165,7 +165,7 @@ function* lostSettings(
     const allowed = own.filter((attempt) => !isSuperseded(attempt)).map(({ began }) => began.value.text)
     if (allowed.includes(shown.text)) continue
     const { topic, setting, text } = shown
-    const message = `${setting} of topic ${topic} is shown as ${text}, and ${allowed.join(' or ')} was set.`
+    const message = `${setting} of topic ${topic} is reported as ${text}, but ${allowed.join(' or ')} was set.`
     yield finding('setting-lost', topic, message, [...before.map(({ endIndex }) => endIndex), description.ok.index])
   }
 }

@@ -82,7 +82,7 @@ function findingOf(poll: OperationOf<'poll'>, record: PolledRecord, { commit }: 
   return {
     anomaly: 'commit-lost',
     key,
-    message: `Process ${poll.process} was assigned ${key} and began at offset ${offset}; the group ${group} had committed ${commit.offset} in its generation ${generation}.`,
+    message: `Process ${poll.process} was assigned ${key} and started at offset ${offset}, but the group ${group} had committed ${commit.offset} in generation ${generation}.`,
     operations: ascending([commit.completion!.index, poll.index]),
     values: [value],
     offsets: [offset],

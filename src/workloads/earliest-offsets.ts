@@ -46,7 +46,7 @@ function deletionsThatFellShort(operations: readonly Operation[]): OracleFinding
       {
         anomaly: 'deletion-fell-short',
         key,
-        message: `${key} was to begin at offset ${below}, and was answered to begin at ${lowWatermark}.`,
+        message: `DeleteRecords up to offset ${below} of ${key} returned the log start offset ${lowWatermark}.`,
         operations: [operation.index],
         values: [],
         offsets: [lowWatermark, below],
@@ -70,7 +70,7 @@ function missingAboveStarts(operations: readonly Operation[], excuses: readonly 
       {
         anomaly: 'missing-above-start',
         key,
-        message: `The reading of everything did not return ${values.join(', ')}, acknowledged before, though ${key} was said to begin at offset ${start} afterwards.`,
+        message: `The final read did not return the acknowledged ${values.join(', ')}, although the earliest offset of ${key} was ${start} afterwards.`,
         operations: ascending([...missing.map((copy) => copy.operations[0]!), final.beganIndex]),
         values,
         offsets: ascending(missing.map(({ offset }) => offset)),
@@ -126,7 +126,7 @@ class LookUps {
         findings.push({
           anomaly: 'start-went-back',
           key,
-          message: `${key} was said to begin at offset ${offset}, and at offset ${before.offset} before.`,
+          message: `The earliest offset of ${key} went back from ${before.offset} to ${offset}.`,
           operations: ascending([before.completion.index, completion.index]),
           values: [],
           offsets: ascending([offset, before.offset]),
@@ -152,7 +152,7 @@ function readBelowStarts(operations: readonly Operation[], lookUps: LookUps): Or
       findings.push({
         anomaly: 'read-below-start',
         key,
-        message: `Process ${operation.process} was given ${value} at offset ${offset} of ${key}, which had been said to begin at offset ${told.offset} before it sought its position.`,
+        message: `Process ${operation.process} received ${value} at offset ${offset} of ${key}, although the earliest offset was already ${told.offset} before its seek.`,
         operations: ascending([told.completion.index, operation.index]),
         values: [value],
         offsets: [offset],

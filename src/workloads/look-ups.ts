@@ -100,12 +100,12 @@ function judge(reference: Reference, poll: OperationOf<'poll'>): OracleFinding |
   if (found === undefined || soughtMs === undefined || foundMs === undefined) return undefined
   const due = records.find((record) => record.offset < found.offset && (timeOf(record) ?? soughtMs - 1) >= soughtMs)
   if (foundMs >= soughtMs && due === undefined) return undefined
-  const why = due === undefined ? `is of an earlier time` : `lies behind ${due.value} at offset ${due.offset}`
+  const why = due === undefined ? 'has an earlier timestamp' : `comes after ${due.value} at offset ${due.offset}`
   const shown = due === undefined ? [found] : [due, found]
   return {
     anomaly: 'wrong-look-up',
     key,
-    message: `Looking up the time ${soughtMs} in ${key} led to ${found.value} at offset ${found.offset}, which ${why}.`,
+    message: `A lookup of timestamp ${soughtMs} in ${key} returned ${found.value} at offset ${found.offset}, which ${why}.`,
     operations: ascending([reference.poll, poll.index]),
     values: shown.map(({ value }) => value),
     offsets: ascending(shown.map(({ offset }) => offset)),

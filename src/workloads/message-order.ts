@@ -92,7 +92,7 @@ class Stream {
     return {
       anomaly,
       key,
-      message: `Process ${process}, which reads ${key}, was given message ${what}.`,
+      message: `Process ${process}, which reads ${key}, received message ${what}.`,
       operations: ascending([...messages.map((message) => message.operations[0]!), index]),
       values: messages.map(({ value }) => value),
       offsets: ascending(messages.map(({ offset }) => offset)),
@@ -119,7 +119,7 @@ function neverGiven(evidence: KeyEvidence, final: FinalReading): readonly Oracle
     {
       anomaly: 'message-gap',
       key,
-      message: `Process ${final.process} read all of ${key} at the end, but not ${values.join(', ')}, acknowledged before.`,
+      message: `Process ${final.process} read all of ${key} at the end, but not the acknowledged ${values.join(', ')}.`,
       operations: ascending([...missing.map((copy) => copy.operations[0]!), final.beganIndex]),
       values,
       offsets: ascending(missing.map(({ offset }) => offset)),

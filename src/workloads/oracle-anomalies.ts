@@ -8,77 +8,72 @@ import type { Finding } from './checker/anomalies.ts'
 export const oracleAnomalies = {
   miscounted: {
     definition:
-      'By the reading of everything at the end, an acknowledged event of a user is missing, or one of an idempotent producer counts twice.',
+      'In the final read, an acknowledged event is missing, or an event from an idempotent producer occurs twice.',
     workloads: ['activity-tracking'],
   },
   'message-order': {
-    definition: 'A consumer was given a message after one that was sent once it had been acknowledged.',
+    definition:
+      'A consumer received two messages in the wrong order: the one received first was sent after the other was acknowledged.',
     workloads: ['messaging'],
   },
   'message-gap': {
-    definition: 'A consumer was given a message without an earlier acknowledged one, or never the last ones.',
+    definition: 'A consumer missed an acknowledged message.',
     workloads: ['messaging'],
   },
   'wrong-look-up': {
-    definition: 'Looking up a time led to a record of an earlier time, or past the first record of that time or later.',
+    definition: 'A timestamp lookup did not return the first record at or after that timestamp.',
     workloads: ['messaging'],
   },
   'position-lost': {
-    definition:
-      'A consumer that had read in order was told that its position is not in the log, or that the log was cut.',
+    definition: 'A consumer that had read in order got an out-of-range or log truncation error.',
     workloads: ['activity-tracking', 'messaging', 'metrics-and-logs'],
   },
   'missing-above-start': {
-    definition:
-      'The reading of everything at the end did not return an acknowledged record, although the log was said to begin at or before it afterwards.',
+    definition: 'The final read did not return an acknowledged record at or above the log start offset.',
     workloads: ['expiring-events'],
   },
   'read-below-start': {
-    definition: 'A consumer was given a record that it had fetched after the log was said to begin behind it.',
+    definition: 'A consumer fetched a record below a log start offset that had already been reported.',
     workloads: ['expiring-events'],
   },
   'start-went-back': {
-    definition: 'The log was said to begin at an earlier offset than before.',
+    definition: 'The reported log start offset went back.',
     workloads: ['expiring-events'],
   },
   'deletion-fell-short': {
-    definition: 'A deletion of records was answered, and the log was said to begin before where it was to begin.',
+    definition: 'DeleteRecords succeeded, but returned a log start offset below the requested one.',
     workloads: ['expiring-events'],
   },
   'row-went-back': {
-    definition: 'By the reading at the end a row has a value that was replaced, or that was deleted.',
+    definition: 'In the final read, a row has a value that was overwritten or deleted.',
     workloads: ['changing-tables'],
   },
   'row-missing': {
-    definition: 'By the reading at the end a row is missing that was written and not deleted since.',
+    definition: 'In the final read, a row that was written and not deleted is missing.',
     workloads: ['changing-tables'],
   },
   'topic-made-twice': {
-    definition:
-      'Two creations of one name were answered without a deletion that could lie between, or it is listed twice.',
+    definition: 'A topic was created twice without a deletion in between, or is listed twice.',
     workloads: ['topic-administration'],
   },
   'deletion-undone': {
-    definition: 'A topic whose deletion was answered is shown by the last listing, and nobody created it again.',
+    definition: 'A deleted topic appears in the final listing, although it was not created again.',
     workloads: ['topic-administration'],
   },
   'setting-lost': {
-    definition:
-      'A configuration is shown at the end with a value that a later answered one had replaced, or nobody set.',
+    definition: 'At the end, a topic setting has a value that was overwritten or never set.',
     workloads: ['topic-administration'],
   },
   'order-forgotten': {
-    definition:
-      'The members of a group, which commit after they have processed, never processed an acknowledged record.',
+    definition: 'A group that commits after processing never processed an acknowledged record.',
     workloads: ['order-processing'],
   },
   'order-processed-twice': {
-    definition:
-      'A record was processed twice by a group whose members process only what their commit was acknowledged for.',
+    definition: 'A group that commits before processing processed a record twice.',
     workloads: ['order-processing'],
   },
   'commit-lost': {
-    definition: 'A member of a group was given records that its group had committed in an earlier generation.',
+    definition: 'A group member received records that its group had committed in an earlier generation.',
     workloads: ['order-processing'],
   },
   'archive-differs': {

@@ -30,7 +30,7 @@ export function positionsLost(
     findings.push({
       anomaly: 'position-lost',
       key: keys[0] ?? '',
-      message: `Process ${process}, which reads ${keys.join(', ')}, was answered ${error}, although nothing of these was lost.`,
+      message: `Process ${process}, which reads ${keys.join(', ')}, got ${error}, although no records of these partitions were lost.`,
       operations: [index],
       values: [],
       offsets: [],

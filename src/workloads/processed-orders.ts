@@ -84,7 +84,7 @@ function forgottenFinding(group: string, key: Key, missing: readonly Copy[]): Or
   return {
     anomaly: 'order-forgotten',
     key,
-    message: `Nobody of the group ${group} has processed ${values.join(', ')} of ${key}, acknowledged before.`,
+    message: `No member of the group ${group} has processed the acknowledged ${values.join(', ')} of ${key}.`,
     operations: ascending(missing.map((copy) => copy.operations[0]!)),
     values,
     offsets: ascending(missing.map(({ offset }) => offset)),
@@ -151,7 +151,7 @@ function twiceFinding(
   return {
     anomaly: 'order-processed-twice',
     key,
-    message: `Processes ${before.process} and ${again.process} of the group ${again.group} have both processed ${value} at offset ${offset} of ${key}, which each had committed before.`,
+    message: `Processes ${before.process} and ${again.process} of the group ${again.group} have both processed ${value} at offset ${offset} of ${key}, although each committed it first.`,
     operations: [before.index, again.index],
     values: [value],
     offsets: [offset],

@@ -83,7 +83,7 @@ class Reader {
       const problem = polled.kind === 'failed' ? polled : undefined
       if (problem !== undefined && lostPositionErrors.has(problem.error)) this.#actor.assign(consumer, reading)
       const where = unread.map((end) => `${keyOf(end)} before offset ${end.offset}`).join(', ')
-      const what = `Not everything could be read: ${where}`
+      const what = `The final read did not finish (${where})`
       if (problem === undefined) this.#checkTime(what)
       else await this.#retry(`${what} (${problem.message})`)
     }
@@ -93,7 +93,7 @@ class Reader {
   async lookUpEarliest(partitions: readonly TopicPartition[]): Promise<void> {
     const consumer = this.#session.client.consumer({})
     while ((await this.#actor.earliestOffsets(consumer, partitions)) === undefined) {
-      await this.#retry('The earliest offsets could not be told')
+      await this.#retry('The earliest offsets could not be listed')
     }
     consumer.close()
   }
@@ -102,7 +102,7 @@ class Reader {
     for (;;) {
       const outcome = await consumer.endOffsets(partitions)
       if (outcome.kind === 'ok') return outcome.value
-      await this.#retry(`The ends of the partitions could not be told (${outcome.message})`)
+      await this.#retry(`The end offsets could not be listed (${outcome.message})`)
     }
   }
 
@@ -113,6 +113,6 @@ class Reader {
 
   #checkTime(what: string): void {
     if (this.#session.world.clock.monotonicUs() <= this.#deadlineUs) return
-    throw new WorkloadStuck(`${what}, in ${readAllMsMax} ms with nothing in the way.`)
+    throw new WorkloadStuck(`${what} within ${readAllMsMax} ms, although all faults are healed.`)
   }
 }

@@ -80,7 +80,7 @@ function rowProblem(evidence: KeyEvidence, attempts: readonly Attempt[], found: 
     {
       anomaly: value === undefined ? 'row-missing' : 'row-went-back',
       key,
-      message: `By the reading at the end ${row} of ${key} is ${value ?? 'not there'}, and it was ${was} last.`,
+      message: `In the final read, ${row} of ${key} is ${value ?? 'missing'}, but it was last ${was}.`,
       operations: ascending([certain.invocation.index, ...found.polls]),
       values: value === undefined ? [certain.value] : [certain.value, value],
       offsets: certain.offset === undefined ? [] : [certain.offset],

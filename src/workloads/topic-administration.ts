@@ -55,7 +55,7 @@ async function readTopics(session: ActorSession): Promise<void> {
       const value = await attempt()
       if (value !== undefined) return value
       if (session.world.clock.monotonicUs() > deadlineUs) {
-        throw new WorkloadStuck(`${what}, in ${readAllMsMax} ms with nothing in the way.`)
+        throw new WorkloadStuck(`${what} within ${readAllMsMax} ms, although all faults are healed.`)
       }
       await actor.pause(pauseMs)
     }

@@ -9,7 +9,7 @@ const readJson = (name: string) => JSON.parse(readFileSync(path(name), 'utf8'))
 test('a small campaign says what struck, what came out and where the report is', async () => {
   const { code, stdout } = await run('chaos', '--seeds', '6', '--jobs', '2', '--json', 'out.json')
   expect(code).toBe(0)
-  expect(stdout).toContain('No promise was broken.')
+  expect(stdout).toContain('No invariant was violated.')
   expect(stdout).toContain('Faults injected:')
   expect(stdout).toMatch(/Never happened: /)
   expect(stdout).toMatch(/^APIs never called: .*DescribeLogDirs/m)
@@ -36,7 +36,7 @@ test('a broken promise is told as a story with one command, which shows it again
   const mutant = 'redpanda-3077-only-the-last-batch-is-remembered'
   const { code, stdout } = await run('chaos', '--mutant', mutant, '--json', 'out.json')
   expect(code).toBe(10)
-  const story = stdout.slice(stdout.indexOf('A PROMISE IS BROKEN')).split('\n\n')[0]!
+  const story = stdout.slice(stdout.indexOf('INVARIANT VIOLATED')).split('\n\n')[0]!
   expect(story.trimEnd().split('\n').length).toBeLessThanOrEqual(12)
   const [, plan] = /Replay it: npx samsa replay (\S+)/.exec(story) ?? []
   const { violations, shrunk, seeds } = readJson('out.json')

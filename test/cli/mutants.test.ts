@@ -17,7 +17,7 @@ test('mutants say beforehand how long they take, and Ctrl-C shows what became of
   samsa.child.kill('SIGINT')
   const { code, stdout } = await samsa.ended
   expect(code).toBe(130)
-  for (const { name } of mutants) expect(stdout).toMatch(new RegExp(`^${name} +(caught|not hunted to the end)`, 'm'))
+  for (const { name } of mutants) expect(stdout).toMatch(new RegExp(`^${name} +(caught|not finished)`, 'm'))
   expect(stdout).toMatch(new RegExp(`^\\d+ mutants? of ${mutants.length} caught\\.$`, 'm'))
   const { mutants: told } = JSON.parse(readFileSync(path('mutants.json'), 'utf8')) as { mutants: readonly object[] }
   expect(told).toHaveLength(mutants.length)

@@ -35,7 +35,7 @@ test('a failure is run in the browser as in Node, and told', async ({ skip }) =>
   await page.until(`/run [0-9a-f]{16}/.test(document.querySelector('#run').textContent)`)
   expect(await textOf('#run')).toBe(`seed 1, run ${hash}`)
   expect(await textOf('#title')).toBe(
-    'A promise was broken: committed records are the same on every replica, and never change',
+    'Invariant violated: committed records are the same on every replica, and never change',
   )
   expect((await textOf('#seen')).toLowerCase()).toContain(violations[0]!.message)
   expect(await textOf('#logs .marked-name')).toBe('offset 7')

@@ -52,7 +52,7 @@ function section({ title, report, charts, link }: Section): string {
   const differences = differenceLines(report).map((line) => `<p>${escapeHtml(line)}</p>`)
   return [
     `<h1 class="${isAsWished ? 'fine' : 'broken'}">${prose(headline(report))}</h1>`,
-    `<p class="soft">${prose([`${title}.`, ...verdictLines(report).filter((line) => line !== 'No promise was broken.')].join(' '))}</p>`,
+    `<p class="soft">${prose([`${title}.`, ...verdictLines(report).filter((line) => line !== 'No invariant was violated.')].join(' '))}</p>`,
     link,
     mutantSection(report.mutant),
     report.told === undefined ? '' : toldSection(report.told),
@@ -60,7 +60,7 @@ function section({ title, report, charts, link }: Section): string {
     brokenSection(report),
     checkedSection(report),
     triedSection(report, charts),
-    folded('How it was run, and on which machine', [provenance(report)]),
+    folded('Command and machine', [provenance(report)]),
   ]
     .filter((part) => part !== '')
     .join('\n')
@@ -76,18 +76,18 @@ function headline(report: ChaosReport): string {
   const { mutant, seeds, broken, differences } = report
   const runs = counted(seeds, 'run')
   const told = report.told?.violation ?? broken[0]?.violation
-  if (told?.kind === 'simulator') return 'The simulator has a bug: nothing else here counts'
+  if (told?.kind === 'simulator') return 'The simulator has a bug, so these results are not reliable'
   if (isOfCorrectBroker(report)) {
-    return 'The correct broker breaks a promise: the bug that was put back has no part in it'
+    return 'The correct broker violates an invariant, even without the bug that was put back'
   }
   if (mutant !== null) {
     return told === undefined
-      ? `The bug that was put back was not noticed in ${runs}`
+      ? `The bug that was put back was not caught in ${runs}`
       : 'The bug that was put back was caught'
   }
   if (told !== undefined) return brokenPromise(told)
   if (differences.length > 0) return `${counted(differences.length, 'plan')} did not run the same way twice`
-  return `No promise was broken in ${runs} under faults`
+  return `No invariant was violated in ${runs} under faults`
 }
 
 function mutantSection(name: string | null): string {
@@ -95,7 +95,7 @@ function mutantSection(name: string | null): string {
   if (mutant === undefined) return ''
   return `<h2>The bug</h2>
 <p>${prose(mutant.story)}</p>
-<p class="soft">Source: ${escapeHtml(mutant.source)}. Its name here: <code>${escapeHtml(mutant.name)}</code></p>`
+<p class="soft">Source: ${escapeHtml(mutant.source)}. Mutant: <code>${escapeHtml(mutant.name)}</code></p>`
 }
 
 function toldSection(told: ToldFailure): string {
@@ -106,13 +106,13 @@ function toldSection(told: ToldFailure): string {
   return `<h2>What happened</h2>
 <p>${prose(sentence(violation.message))}</p>
 <h2>Why that is wrong</h2>
-<p>${promiseOf(violation.invariant) === undefined ? '' : 'The promise: '}${prose(whatIsWrong(violation))} <span class="soft">(${escapeHtml(violation.invariant)})</span></p>
-<h2>How it came about</h2>
+<p>${promiseOf(violation.invariant) === undefined ? '' : 'The invariant: '}${prose(whatIsWrong(violation))} <span class="soft">(${escapeHtml(violation.invariant)})</span></p>
+<h2>What led to it</h2>
 <ol class="story">${entries.join('\n')}</ol>
-<p>Show it again:</p>
+<p>Replay it:</p>
 <pre class="command">${escapeHtml(told.command)}</pre>
 <p class="soft">${prose(`Shrunk ${shrinkingClause(told)}; ${reproducedClause(told)}. Hash ${told.hash}.`)}</p>
-${folded(`Everything that happened, ${counted(told.timeline.length, 'line')}`, [
+${folded(`The full timeline, ${counted(told.timeline.length, 'line')}`, [
   `<pre>${escapeHtml(timelineLines(told.timeline).join('\n'))}</pre>`,
 ])}
 ${folded('The smallest plan', [`<pre>${escapeHtml(JSON.stringify(told.plan, null, 2))}</pre>`])}`
@@ -128,8 +128,8 @@ function brokenSection({ broken, mutant, seedOptions = '' }: ChaosReport): strin
     return `<tr><td>${prose(violation.message)}</td><td>${prose(whatIsWrong(violation))} <span class="soft">(${escapeHtml(violation.invariant)})</span></td><td><code>${escapeHtml(replay)}</code></td></tr>`
   })
   const more = broken.length > BROKEN_SHOWN_MAX ? `<p>${broken.length - BROKEN_SHOWN_MAX} more are not shown.</p>` : ''
-  return folded(`Every run that broke something (${grouped(broken.length)})`, [
-    `<table><thead><tr><th>what was seen</th><th>why that is wrong</th><th>show it again</th></tr></thead><tbody>${rows.join('\n')}</tbody></table>${more}`,
+  return folded(`All failed runs (${grouped(broken.length)})`, [
+    `<table><thead><tr><th>observed</th><th>invariant</th><th>replay</th></tr></thead><tbody>${rows.join('\n')}</tbody></table>${more}`,
   ])
 }
 
@@ -162,7 +162,7 @@ function triedSection(report: ChaosReport, charts: Charts | undefined): string {
   const coverage = [...report.coverage].map(([name, count]) => [inWords(name, eventWords), grouped(count)] as const)
   const never = unseen(report).map((name) => `<li>${escapeHtml(inWords(name, { ...strikeWords, ...eventWords }))}</li>`)
   const uncalled = neverCalled(report)
-  const bars = charts && struck.length > 0 ? charts.bars('Faults that struck, by kind', struck) : ''
+  const bars = charts && struck.length > 0 ? charts.bars('Injected faults, by kind', struck) : ''
   const sizes =
     charts && report.eventsPerRun.length > 0
       ? charts.histogram('Runs by their number of events', report.eventsPerRun)
@@ -170,14 +170,14 @@ function triedSection(report: ChaosReport, charts: Charts | undefined): string {
   return `<h2>What was tried</h2>
 <p>${prose(summaryLine(report))}</p>
 ${charts === undefined ? `<p>${escapeHtml(WITHOUT_CHARTS)}</p>` : ''}
-<div class="charts">${figure('Faults that struck', bars)}${figure('Runs, by their number of events', sizes)}</div>
-${folded('What each fault does, and how often it struck', [
+<div class="charts">${figure('Injected faults', bars)}${figure('Runs, by their number of events', sizes)}</div>
+${folded('What each fault does, and how often it was injected', [
   countTable(
     'times',
     struck.map(([name, count]) => [inWords(name, strikeWords), grouped(count)] as const),
   ),
 ])}
-${folded('What was seen of the brokers', [countTable('times', coverage)])}
+${folded('Broker events, requests and features', [countTable('times', coverage)])}
 ${folded('What never happened', [
   never.length > 0 ? `<ul>${never.join('')}</ul>` : '<p>Every kind of fault and broker event occurred.</p>',
 ])}

@@ -23,7 +23,7 @@ export function deletionsLast(): Invariant {
       const least = answered.get(partition) ?? 0
       if (startOffset >= least) return
       judged.broken(
-        `${partition} was loaded with its start at ${startOffset}, though its records below ${least} were answered to be deleted`,
+        `${partition} was loaded with log start offset ${startOffset}, although the deletion of records below ${least} was acknowledged`,
         { partition, offset: startOffset },
       )
     },
@@ -40,10 +40,11 @@ function checkAnswer(judged: Judged, { request, body }: SeenResponse, answered: 
       const partition = `${name}-${partitionIndex}`
       const where = { partition, offset: lowWatermark }
       const { startOffset } = judged.ghost.partition(partition)
-      const said = `a deletion of records of ${partition} was answered with its start at ${lowWatermark}`
+      const said = `DeleteRecords for ${partition} returned the log start offset ${lowWatermark}`
       const asked = askedOffset(request.body as DeleteRecordsRequest, name, partitionIndex)
-      if (lowWatermark > startOffset) judged.broken(`${said}, and it begins at ${startOffset}`, where)
-      if (asked !== undefined && lowWatermark < asked) judged.broken(`${said}, and was asked for up to ${asked}`, where)
+      if (lowWatermark > startOffset) judged.broken(`${said}, but the log starts at ${startOffset}`, where)
+      if (asked !== undefined && lowWatermark < asked)
+        judged.broken(`${said}, but the request was for offset ${asked}`, where)
       answered.set(partition, Math.max(answered.get(partition) ?? 0, lowWatermark))
     }
   }

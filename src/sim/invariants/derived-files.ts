@@ -25,9 +25,10 @@ export function indexProblem(disk: DiskView, partition: string, segment: DiskSeg
     const position = view.getInt32(at + 4)
     const batch = segment.batches.find((candidate) => candidate.position === position)
     if (batch?.header.lastOffset !== offset || offset <= last) {
-      const truth = batch === undefined ? 'no batch begins there' : `offset ${batch.header.lastOffset} does`
+      const truth =
+        batch === undefined ? 'no batch starts there' : `that batch ends at offset ${batch.header.lastOffset}`
       const wrong = batch?.header.lastOffset === offset ? 'its entries are not in order' : truth
-      return `the offset index of segment ${segment.baseOffset} says that offset ${offset} ends the batch at ${position}, and ${wrong}`
+      return `the offset index of segment ${segment.baseOffset} maps offset ${offset} to position ${position}, but ${wrong}`
     }
     last = offset
   }
@@ -47,9 +48,10 @@ export function timeIndexProblem(disk: DiskView, partition: string, segment: Dis
     const isFirst = segment.batches.slice(0, Math.max(index, 0)).every(({ header }) => header.maxTimestamp < timestamp)
     if (index < 0 || segment.batches[index]!.header.maxTimestamp !== timestamp || !isFirst || timestamp <= last) {
       const first = segment.batches.find(({ header }) => header.maxTimestamp >= timestamp)?.header
-      const truth = first === undefined ? 'no record is as late' : `the first such batch ends at ${first.lastOffset}`
+      const truth =
+        first === undefined ? 'no record has such a high timestamp' : `the first such batch ends at ${first.lastOffset}`
       const wrong = first?.lastOffset === offset ? 'its entries are not in order' : truth
-      return `the time index of segment ${segment.baseOffset} says that ${timestamp} is first reached at ${offset}, and ${wrong}`
+      return `the time index of segment ${segment.baseOffset} maps timestamp ${timestamp} to offset ${offset}, but ${wrong}`
     }
     last = timestamp
   }
@@ -70,8 +72,8 @@ export function snapshotProblem(disk: DiskView, ghost: GhostPartition): string |
 
 function oneSnapshotProblem(bytes: Uint8Array, ghost: GhostPartition, offset: number): string | undefined {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength)
-  if (bytes.length < 10 || view.getUint32(2) !== simCodecs.crc32c(bytes, 6, bytes.length)) return 'is not whole'
-  if (offset > ghost.endOffset) return `lies above the end ${ghost.endOffset}`
+  if (bytes.length < 10 || view.getUint32(2) !== simCodecs.crc32c(bytes, 6, bytes.length)) return 'is corrupt'
+  if (offset > ghost.endOffset) return `is beyond the log end offset ${ghost.endOffset}`
   /** Rows are read from the end; a producer's next row lies below this offset. */
   const bounds = new Map<number, number>()
   for (let at = bytes.length - 46; at >= 10; at -= 46) {
@@ -93,14 +95,14 @@ function oneSnapshotProblem(bytes: Uint8Array, ghost: GhostPartition, offset: nu
     ) {
       const truth =
         expected === undefined
-          ? 'there is none'
-          : `it is epoch ${expected.producerEpoch}, sequence ${lastSequenceOf(expected)} at ${expected.lastOffset}`
-      return `says epoch ${epoch}, sequence ${lastSequence} at ${lastOffset} of producer ${producerId}, and ${truth}`
+          ? 'the log has no batch of that producer'
+          : `the log has epoch ${expected.producerEpoch}, sequence ${lastSequenceOf(expected)} at ${expected.lastOffset}`
+      return `has epoch ${epoch}, sequence ${lastSequence} at ${lastOffset} for producer ${producerId}, but ${truth}`
     }
   }
   for (const [producerId, headers] of ghost.headersOf) {
     const last = bounds.has(producerId) ? undefined : lastBelow(headers, offset)
-    if (last !== undefined && last.lastOffset >= ghost.startOffset) return `has nothing of producer ${producerId}`
+    if (last !== undefined && last.lastOffset >= ghost.startOffset) return `lacks producer ${producerId}`
   }
   return undefined
 }
@@ -120,7 +122,7 @@ export function epochCheckpointProblem(disk: DiskView, ghost: GhostPartition): s
   const bytes = disk.read(ghost.name, 'leader-epoch-checkpoint')
   if (bytes === undefined) return undefined
   const text = decodeUtf8(bytes, 0, bytes.length)
-  if (text === undefined) return 'the leader-epoch checkpoint is not a text'
+  if (text === undefined) return 'the leader-epoch checkpoint cannot be parsed'
   const noted = new Set<number>()
   const begins = epochBegins(ghost.batches)
   for (const line of text.trimEnd().split('\n').slice(2)) {
@@ -136,11 +138,11 @@ export function epochCheckpointProblem(disk: DiskView, ghost: GhostPartition): s
         ? ghost.epochsLed.has(epoch!) && liesBetweenEpochs(ghost.batches, epoch!, startOffset!)
         : startOffset! >= first && startOffset! <= highest
     if (!isRight) {
-      const truth = first === undefined ? 'no record is of that epoch' : `its first record is at ${first}`
-      return `the leader-epoch checkpoint says that epoch ${epoch} begins at ${startOffset}, and ${truth}`
+      const truth = first === undefined ? 'no record has that epoch' : `its first record is at ${first}`
+      return `the leader-epoch checkpoint says that epoch ${epoch} starts at ${startOffset}, but ${truth}`
     }
     if (startOffset! < ghost.epochsFrom) {
-      return `the leader-epoch checkpoint has epoch ${epoch} from ${startOffset} on, and the log has begun at ${ghost.epochsFrom} for a whole flush`
+      return `the leader-epoch checkpoint has epoch ${epoch} starting at ${startOffset}, although the log start offset was ${ghost.epochsFrom} before the last flush`
     }
     noted.add(epoch!)
   }
@@ -177,7 +179,7 @@ function missingEpochProblem(
     if (lastOffset >= flushedEnd) return undefined
     if (baseOffset < startOffset || leaderEpoch === last) continue
     if (!noted.has(leaderEpoch)) {
-      return `the leader-epoch checkpoint has no epoch ${leaderEpoch}, of which offset ${baseOffset} is flushed`
+      return `the leader-epoch checkpoint lacks epoch ${leaderEpoch}, although offset ${baseOffset} of that epoch is flushed`
     }
     last = leaderEpoch
   }

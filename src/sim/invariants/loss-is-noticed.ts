@@ -26,7 +26,7 @@ export function lossIsNoticed(): Invariant {
       const isLonger = endOffset >= least && startOffset <= ghost.startOffset
       if (isLonger || truncatedBytes > 0 || starts > 1) return
       judged.broken(
-        `${partition} had [${ghost.startOffset}, ${least}) for good and was loaded with [${startOffset}, ${endOffset}), and nothing says that bytes were cut off`,
+        `${partition} had durably stored [${ghost.startOffset}, ${least}) but was loaded with [${startOffset}, ${endOffset}), and no truncation was reported`,
         { partition, offset: endOffset },
       )
     },

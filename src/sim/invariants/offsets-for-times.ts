@@ -52,9 +52,11 @@ function checkFound(
   const isRight = due?.offset === offset && due.timestamp === timestamp && (leaderEpoch < 0 || leaderEpoch === epoch)
   if (isRight) return
   const expected =
-    due === undefined ? 'no record is of that time' : `offset ${due.offset} of time ${due.timestamp} was due`
+    due === undefined
+      ? 'no record has such a timestamp'
+      : `expected offset ${due.offset} with timestamp ${due.timestamp}`
   judged.broken(
-    `${partition} told offset ${offset} of time ${timestamp} and epoch ${leaderEpoch} for the time ${soughtMs}: ${expected}, and the epoch there is ${epoch}`,
+    `a lookup of timestamp ${soughtMs} in ${partition} returned offset ${offset} with timestamp ${timestamp} and epoch ${leaderEpoch}; ${expected}, and the epoch there is ${epoch}`,
     { partition, offset },
   )
 }

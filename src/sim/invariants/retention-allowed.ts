@@ -47,7 +47,7 @@ export function retentionAllowed(): Invariant {
       const isSurplus =
         retentionBytes >= 0 && behind.reduce((sum, { bytes }) => sum + bytes.length, 0) >= retentionBytes
       if (startOffset > ghost.highWatermark)
-        judged.broken(`${name} deleted up to ${startOffset}, above the high watermark`, where)
+        judged.broken(`${name} deleted records up to ${startOffset}, above the high watermark`, where)
       const isAskedFor = startOffset <= Math.max(asked.get(name) ?? 0, judged.deletedBelow(name))
       if (young !== undefined && !isSurplus && !isAskedFor)
         judged.broken(`${name} deleted records up to ${startOffset} that it must keep`, where)
@@ -72,13 +72,10 @@ function checkLoaded(judged: Judged, { partition: name, startOffset }: LogLoaded
   const where = { partition: name, offset: startOffset }
   if (startOffset <= removedBase) {
     judged.broken(
-      `${name} was loaded with its start at ${startOffset}, though segment ${removedBase} was removed`,
+      `${name} was loaded with log start offset ${startOffset}, although segment ${removedBase} was removed`,
       where,
     )
   } else if (judged.ghost.lastEnd === 'clean' && startOffset < before) {
-    judged.broken(
-      `${name} was loaded with its start at ${startOffset} after a clean stop, and had it at ${before}`,
-      where,
-    )
+    judged.broken(`${name} had log start offset ${before} before a clean shutdown and ${startOffset} after it`, where)
   }
 }

@@ -56,7 +56,7 @@ export function acknowledgedRecordsSurvive(): Invariant {
       const snapshots = event.partition === METADATA_DIRECTORY ? snapshotEndsOn(judged.disk()) : []
       if (event.startOffset > ghost.startOffset && !snapshots.includes(event.startOffset)) {
         judged.broken(
-          `${event.partition} was loaded with its start at ${event.startOffset}, and had it at ${ghost.startOffset}`,
+          `${event.partition} had log start offset ${ghost.startOffset} before the restart and ${event.startOffset} after it`,
           { partition: event.partition, offset: event.startOffset },
         )
       }
@@ -108,7 +108,7 @@ function vanished(partition: string): BrokerEvent {
 
 function checkLoaded(judged: Judged, partition: GhostPartition, endOffset: number): void {
   const { name, flushedEnd, answeredEnd } = partition
-  const lost = `${name} ended at ${partition.endOffset} and was loaded with its end at ${endOffset}`
+  const lost = `the log end offset of ${name} fell from ${partition.endOffset} to ${endOffset} in a restart`
   if (endOffset >= partition.endOffset) return
   // It had begun anew elsewhere, and holds nothing before that is on record.
   if (partition.isCut && partition.batches.length === 0) return
@@ -116,13 +116,16 @@ function checkLoaded(judged: Judged, partition: GhostPartition, endOffset: numbe
   const { lastEnd } = judged.ghost
   if (lastEnd !== 'power-loss' && lastEnd !== 'failed-sync') {
     return judged.broken(
-      `${lost}, though the broker was ${lastEnd === 'process-kill' ? 'only killed' : 'stopped cleanly'}`,
+      `${lost}, although the broker was ${lastEnd === 'process-kill' ? 'only killed' : 'stopped cleanly'}`,
       where,
     )
   }
-  if (endOffset < flushedEnd) judged.broken(`${lost}, though it was flushed to ${flushedEnd}`, where)
+  if (endOffset < flushedEnd) judged.broken(`${lost}, although it was flushed up to ${flushedEnd}`, where)
   else if (partition.isFlushedBeforeAnswer() && endOffset < answeredEnd) {
-    judged.broken(`${lost}, though records up to ${answeredEnd} were answered, flushed as was promised`, where)
+    judged.broken(
+      `${lost}, although records up to ${answeredEnd} were acknowledged on a topic that must flush first`,
+      where,
+    )
   }
 }
 
@@ -139,7 +142,10 @@ function checkAcknowledged(judged: Judged, { request, body }: SeenResponse): voi
       const where = { partition, offset: baseOffset }
       if (sent === undefined || sent === null) return
       if (batch === undefined || batch.header.baseOffset !== baseOffset) {
-        judged.broken(`records were acknowledged at offset ${baseOffset} of ${partition}, where no batch begins`, where)
+        judged.broken(
+          `records were acknowledged at offset ${baseOffset} of ${partition}, but no batch starts there`,
+          where,
+        )
         return
       }
       const isSame =
@@ -147,7 +153,10 @@ function checkAcknowledged(judged: Judged, { request, body }: SeenResponse): voi
         batch.header.producerId === batchProducerId(sent, 0) &&
         sameRecords(batch.bytes, sent)
       if (!isSame && !isCleanedOf(batch, sent))
-        judged.broken(`records were acknowledged at offset ${baseOffset} of ${partition}, where others lie`, where)
+        judged.broken(
+          `records were acknowledged at offset ${baseOffset} of ${partition}, but other records are stored there`,
+          where,
+        )
       judged.ghost.answered(partition, batch.header.lastOffset + 1)
     })
   })
@@ -178,7 +187,7 @@ function rememberTopics({ request, body }: SeenResponse, topics: Map<string, str
 function checkProducerId(judged: Judged, { body }: SeenResponse, given: Set<number>): void {
   const { errorCode: code, producerId } = body as InitProducerIdResponse
   if (code !== errorCode.NONE) return
-  if (given.has(producerId)) judged.broken(`producer id ${producerId} was given twice`)
+  if (given.has(producerId)) judged.broken(`producer id ${producerId} was assigned twice`)
   given.add(producerId)
 }
 
@@ -218,10 +227,10 @@ function checkMetadata(
   }
   for (const name of topics.keys()) {
     if (!found.has(name) && !isTrimmed)
-      judged.broken(`the creation of topic ${name} was answered and is not in the metadata log`)
+      judged.broken(`the creation of topic ${name} was acknowledged but is not in the metadata log`)
   }
   for (const id of producerIds) {
     if (id >= nextProducerId)
-      judged.broken(`producer id ${id} was given out of a block that is not in the metadata log`)
+      judged.broken(`producer id ${id} was assigned from a block that is not in the metadata log`)
   }
 }

@@ -42,7 +42,7 @@ export function idempotence(): Invariant {
       if (sequence === expected || (isCopied && isCompacted(judged.compactionOf(partition)))) return
       // A leader whose log began behind the producer's deleted records does not know it, and takes any sequence.
       if (isCopied && before.lastOffset < judged.deletedBelow(partition)) return
-      judged.broken(`${partition} took sequence ${sequence} of producer ${producerId} where ${expected} was next`, {
+      judged.broken(`${partition} accepted sequence ${sequence} of producer ${producerId}; expected ${expected}`, {
         partition,
         offset: baseOffset,
       })
@@ -73,7 +73,7 @@ function checkRetries(judged: Judged, { request, body }: SeenResponse): void {
         .findLast((batch) => batch.firstSequence === baseSequence && batch.recordCount === recordCount)
       if (original === undefined) return
       judged.broken(
-        `a retry of the batch at offset ${original.baseOffset} of ${partition} was answered ${errorName(answer.errorCode)} instead of that offset`,
+        `a retry of the batch at offset ${original.baseOffset} of ${partition} failed with ${errorName(answer.errorCode)} instead of returning that offset`,
         { partition, offset: original.baseOffset },
       )
     })

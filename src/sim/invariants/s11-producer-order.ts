@@ -35,7 +35,7 @@ export function producerOrder(): Invariant {
           const before = lastOffsets.get(key) ?? -1
           if (baseOffset <= before) {
             judged.broken(
-              `a later request of one connection was appended to ${partition} at ${baseOffset}, an earlier one at ${before}`,
+              `two requests on one connection were appended to ${partition} out of order: the later at ${baseOffset}, the earlier at ${before}`,
               { partition, offset: baseOffset },
             )
           }

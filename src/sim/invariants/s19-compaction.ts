@@ -83,7 +83,7 @@ function checkBegun(judged: Judged, partition: string, endOffset: number): void 
   const stable = Math.min(highWatermark, firstOpenOffset(batches) ?? highWatermark)
   if (endOffset <= stable) return
   const what = endOffset > highWatermark ? 'the high watermark is' : 'a transaction is open from'
-  judged.broken(`${partition} is cleaned up to ${endOffset}, and ${what} ${stable}`, { partition, offset: stable })
+  judged.broken(`${partition} is compacted up to ${endOffset}, but ${what} ${stable}`, { partition, offset: stable })
 }
 
 function begun(known: Cleanings | undefined, endOffset: number, atMs: number): Cleanings {
@@ -124,15 +124,23 @@ function tableProblem(look: Look): Problem | undefined {
     const now = found.below.get(key)
     if (now?.offset === last.offset) continue
     const { offset } = last
-    if (now !== undefined) return { message: `offset ${offset} is gone, and with it what its key had last`, offset }
-    if (!last.isTombstone) return { message: `offset ${offset} is gone, the last record of its key`, offset }
+    if (now !== undefined)
+      return { message: `offset ${offset} was removed, and with it the latest value of its key`, offset }
+    if (!last.isTombstone)
+      return { message: `offset ${offset} was removed, although it is the last record of its key`, offset }
     const horizonMs = horizonOf(look, last.batch)
     if (known.latestMs >= horizonMs) continue
-    return { message: `the tombstone at ${offset} is gone before ${horizonMs}, at ${known.latestMs}`, offset }
+    return {
+      message: `the tombstone at ${offset} was removed at ${known.latestMs}, before its delete horizon ${horizonMs}`,
+      offset,
+    }
   }
   const missing = written.above.find((offset, index) => found.above[index] !== offset)
   if (missing === undefined) return undefined
-  return { message: `offset ${missing} is gone, and the log was cleaned up to ${known.endOffset}`, offset: missing }
+  return {
+    message: `offset ${missing} was removed, but the log is compacted only up to ${known.endOffset}`,
+    offset: missing,
+  }
 }
 
 /** From when on what may go of the batch may be gone. A follower may have it with a horizon. */
@@ -151,11 +159,17 @@ function markerProblem(look: Look): Problem | undefined {
     const alive = batches.find(({ header }) => there.has(header.baseOffset))
     if (alive !== undefined) {
       const { baseOffset } = alive.header
-      return { message: `the marker at ${offset} is gone, and its transaction has a batch at ${baseOffset}`, offset }
+      return {
+        message: `the marker at ${offset} was removed, but its transaction still has a batch at ${baseOffset}`,
+        offset,
+      }
     }
     const horizonMs = horizonOf(look, marker)
     if (known.latestMs < horizonMs) {
-      return { message: `the marker at ${offset} is gone before ${horizonMs}, at ${known.latestMs}`, offset }
+      return {
+        message: `the marker at ${offset} was removed at ${known.latestMs}, before its delete horizon ${horizonMs}`,
+        offset,
+      }
     }
   }
   return undefined
@@ -168,7 +182,7 @@ function producerProblem({ ghost, left, known }: Look): Problem | undefined {
     const { lastOffset } = headers.at(-1)!
     if (lastOffset < ghost.startOffset || there.has(lastOffset)) continue
     return {
-      message: `nothing at ${lastOffset} tells any more what producer ${producerId} wrote last`,
+      message: `the last batch of producer ${producerId}, at ${lastOffset}, was removed`,
       offset: lastOffset,
     }
   }

@@ -26,7 +26,7 @@ export function storageRefinement(): Invariant {
       if (event.type === 'BatchAppended') hasAppended = true
       if (event.type === 'LogsClosing') hasAppended = false
       if (event.type === 'BrokerStarting' && event.clean && hasAppended) {
-        judged.broken('a start takes the last stop for a clean one, and records were appended since')
+        judged.broken('the broker assumes a clean shutdown, although records were appended after the last one')
       }
     },
     recompute(judged, disk, partition) {
@@ -65,24 +65,25 @@ function partitionProblem(disk: DiskView, ghost: GhostPartition, isCleaned: bool
 function batchesProblem(segments: readonly DiskSegment[], ghost: GhostPartition): Problem | undefined {
   let next = segments[0]?.baseOffset ?? 0
   const first = Math.max(ghost.startOffset, ghost.verifiedFrom)
-  if (next > first) return problemAt(`the log begins at ${next} on the disk, and has records from ${first} on`, first)
+  if (next > first)
+    return problemAt(`the log on disk starts at ${next}, but should have records from ${first} on`, first)
   let at = firstBatchFrom(ghost.batches, next)
   for (const { baseOffset, batches, garbageBytes } of segments) {
     if (baseOffset !== next)
-      return problemAt(`a segment begins at ${baseOffset} and the one before ends at ${next}`, next)
+      return problemAt(`a segment starts at ${baseOffset}, but the previous one ends at ${next}`, next)
     for (const { header, bytes } of batches) {
       const appended = ghost.batches[at]
       if (header.baseOffset !== next) return problemAt(`offset ${next} is missing`, next)
       if (appended === undefined || appended.header.baseOffset !== next)
         return problemAt(`offset ${next} was never appended`, next)
-      if (!sameBytes(bytes, appended.bytes)) return problemAt(`offset ${next} is not as it was appended`, next)
+      if (!sameBytes(bytes, appended.bytes)) return problemAt(`offset ${next} differs from what was appended`, next)
       next = header.lastOffset + 1
       at++
     }
-    if (garbageBytes > 0) return problemAt(`${garbageBytes} bytes behind offset ${next} are no whole batch`, next)
+    if (garbageBytes > 0) return problemAt(`${garbageBytes} bytes at offset ${next} are not a valid batch`, next)
   }
   return next < ghost.endOffset
-    ? problemAt(`the log ends at ${next} on the disk, and ${ghost.endOffset} was appended`, next)
+    ? problemAt(`the log on disk ends at ${next}, but records were appended up to ${ghost.endOffset}`, next)
     : undefined
 }
 
@@ -90,25 +91,26 @@ function batchesProblem(segments: readonly DiskSegment[], ghost: GhostPartition)
 function cleanedProblem(segments: readonly DiskSegment[], ghost: GhostPartition): Problem | undefined {
   let next = segments[0]?.baseOffset ?? 0
   const first = Math.max(ghost.startOffset, ghost.verifiedFrom)
-  if (next > first) return problemAt(`the log begins at ${next} on the disk, and has records from ${first} on`, first)
+  if (next > first)
+    return problemAt(`the log on disk starts at ${next}, but should have records from ${first} on`, first)
   for (const { baseOffset: base, batches, garbageBytes } of segments) {
-    if (base !== next) return problemAt(`a segment begins at ${base} and the one before ends at ${next}`, next)
+    if (base !== next) return problemAt(`a segment starts at ${base}, but the previous one ends at ${next}`, next)
     for (const { header, bytes } of batches) {
       const { baseOffset, lastOffset } = header
       const appended = ghost.batches[firstBatchFrom(ghost.batches, baseOffset)]
-      if (baseOffset < next) return problemAt(`offset ${baseOffset} comes behind ${next}`, baseOffset)
+      if (baseOffset < next) return problemAt(`offset ${baseOffset} is out of order after ${next}`, baseOffset)
       if (appended?.header.baseOffset !== baseOffset)
         return problemAt(`offset ${baseOffset} was never appended`, baseOffset)
       if (!sameBatch(bytes, appended.bytes))
-        return problemAt(`offset ${baseOffset} is not as it was appended`, baseOffset)
+        return problemAt(`offset ${baseOffset} differs from what was appended`, baseOffset)
       next = lastOffset + 1
     }
-    if (garbageBytes > 0) return problemAt(`${garbageBytes} bytes behind offset ${next} are no whole batch`, next)
+    if (garbageBytes > 0) return problemAt(`${garbageBytes} bytes at offset ${next} are not a valid batch`, next)
   }
   // The log may have been cut in a gap.
   const isLacking = firstBatchFrom(ghost.batches, next) < ghost.batches.length
   return isLacking
-    ? problemAt(`the log ends at ${next} on the disk, and ${ghost.endOffset} was appended`, next)
+    ? problemAt(`the log on disk ends at ${next}, but records were appended up to ${ghost.endOffset}`, next)
     : undefined
 }
 

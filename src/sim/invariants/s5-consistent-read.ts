@@ -33,10 +33,10 @@ function checkServed(judged: Judged, partition: string, records: Uint8Array): vo
   for (let at = 0; at < records.length; at += batchBytes(records, at)) {
     const problem =
       at + BATCH_HEADER_BYTES > records.length
-        ? { message: 'it is cut short' }
+        ? { message: 'it is truncated' }
         : checkBatchFrame(records, at, records.length, simCodecs.crc32c)
     if (problem !== undefined) {
-      return judged.broken(`${partition} served a batch that is not whole: ${problem.message}`, { partition })
+      return judged.broken(`${partition} served a corrupt batch: ${problem.message}`, { partition })
     }
     const { baseOffset, lastOffset } = readBatchHeader(records, at)
     const appended = judged.ghost.batchAt(partition, baseOffset)

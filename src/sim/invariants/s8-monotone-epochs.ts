@@ -20,12 +20,14 @@ export function monotoneEpochs(): Invariant {
       const leaderEpoch = batchLeaderEpoch(batch, 0)
       const last = judged.ghost.partition(partition).batches.at(-1)?.header
       if (last !== undefined && leaderEpoch < last.leaderEpoch) {
-        judged.broken(`${partition} got leader epoch ${leaderEpoch} behind ${last.leaderEpoch}`, { partition })
+        judged.broken(`${partition} got leader epoch ${leaderEpoch} after ${last.leaderEpoch}`, { partition })
       }
       // Where it has several nodes see `cluster/s8-monotone-quorum-epochs.ts`.
       if (partition === METADATA_DIRECTORY && !judged.ghost.isReplicated(METADATA_DIRECTORY)) {
         if (isNewLife && leaderEpoch <= highestEver) {
-          judged.broken(`a new life leads the metadata log at epoch ${leaderEpoch}, and ${highestEver} was used before`)
+          judged.broken(
+            `after a restart the node leads the metadata log in epoch ${leaderEpoch}, although ${highestEver} was used before`,
+          )
         }
         isNewLife = false
         highestEver = Math.max(highestEver, leaderEpoch)
@@ -36,7 +38,7 @@ export function monotoneEpochs(): Invariant {
       const producerEpoch = batchProducerEpoch(batch, 0)
       // Who is not known may come with any epoch (KIP-360).
       if (before !== undefined && !before.mayBeForgotten && before.epoch > producerEpoch) {
-        judged.broken(`${partition} took epoch ${producerEpoch} of producer ${producerId} after ${before.epoch}`, {
+        judged.broken(`${partition} accepted epoch ${producerEpoch} of producer ${producerId} after ${before.epoch}`, {
           partition,
           offset: baseOffset,
         })

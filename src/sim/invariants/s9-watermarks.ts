@@ -22,7 +22,8 @@ export function watermarks(): Invariant {
       const where = { partition: event.partition, offset: event.highWatermark }
       const moved = `the high watermark of ${event.partition} moved from ${ghost.highWatermark} to ${event.highWatermark}`
       if (event.highWatermark < ghost.highWatermark) judged.broken(moved, where)
-      if (event.highWatermark > ghost.endOffset) judged.broken(`${moved}, above its end ${ghost.endOffset}`, where)
+      if (event.highWatermark > ghost.endOffset)
+        judged.broken(`${moved}, above its log end offset ${ghost.endOffset}`, where)
       // A follower may know of more than it has flushed itself.
       const isItsOwn = !judged.ghost.isReplicated(event.partition)
       if (isItsOwn && ghost.isFlushedBeforeAnswer() && event.highWatermark > ghost.flushedEnd) {
@@ -40,7 +41,7 @@ export function watermarks(): Invariant {
       } else if (request.api === apis.listOffsets) {
         for (const { name, partitions } of (body as ListOffsetsResponse).topics) {
           for (const { partitionIndex, errorCode: code, offset } of partitions) {
-            if (code === errorCode.NONE) checkShown(judged, `${name}-${partitionIndex}`, offset, 'told of offset')
+            if (code === errorCode.NONE) checkShown(judged, `${name}-${partitionIndex}`, offset, 'given offset')
           }
         }
       }
@@ -53,7 +54,7 @@ function checkFetched(
   partition: string,
   fetched: FetchResponse['responses'][number]['partitions'][number],
 ): void {
-  checkShown(judged, partition, fetched.highWatermark, 'told of a high watermark of')
+  checkShown(judged, partition, fetched.highWatermark, 'given a high watermark of')
   const { records } = fetched
   for (let at = 0; records !== null && at < records.length; at += batchBytes(records, at)) {
     checkShown(judged, partition, batchLastOffset(records, at) + 1, 'shown records up to')

@@ -43,11 +43,14 @@ function checkAppended(
   const where = { partition, offset: baseOffset }
   const [type, expected] = [batchTimestampType(batch, 0), judged.timestampTypeOf(partition)]
   if (expected !== undefined && type !== expected) {
-    return judged.broken(`${partition} has ${expected}, and a batch with ${type} was appended at ${baseOffset}`, where)
+    return judged.broken(`${partition} uses ${expected}, but a batch with ${type} was appended at ${baseOffset}`, where)
   }
   const timeMs = batchMaxTimestamp(batch, 0)
   if (type === 'LogAppendTime' && (timeMs < judged.wallAtEventMs() || timeMs > judged.wallMs())) {
-    judged.broken(`${partition} gave the batch at ${baseOffset} the append time ${timeMs} at ${judged.wallMs()}`, where)
+    judged.broken(
+      `${partition} gave the batch at ${baseOffset} the append time ${timeMs} when its clock showed ${judged.wallMs()}`,
+      where,
+    )
   }
 }
 
@@ -63,7 +66,7 @@ function checkTold(
   if (header === undefined || header.maxTimestamp === logAppendTimeMs) return
   if (header.timestampType === 'CreateTime' && logAppendTimeMs === -1) return
   judged.broken(
-    `the producer of the batch at ${baseOffset} of ${partition} was told the append time ${logAppendTimeMs}, and it has ${header.timestampType} ${header.maxTimestamp}`,
+    `the producer of the batch at ${baseOffset} of ${partition} received the append time ${logAppendTimeMs}, but the batch has ${header.timestampType} ${header.maxTimestamp}`,
     { partition, offset: baseOffset },
   )
 }

@@ -245,13 +245,13 @@ export class EventLoop {
 
   #stuck(code: SimulatorStuckCode, event: ScheduledEvent): SimulatorStuck {
     const at = { timeUs: this.#nowUs, node: event.owner.node }
-    const next = `the next is "${eventKindName(event.kind)}" of node ${at.node}`
+    const next = `the next event is "${eventKindName(event.kind)}" of node ${at.node}`
     return new SimulatorStuck(
       code,
       at,
       code === 'ZERO_TIME_LOOP'
-        ? `time stands still at ${at.timeUs} us after ${this.#eventsPerInstantMax} events: ${next}; look for what schedules itself without delay`
-        : `the run is not over after ${this.#eventsMax} events, at ${at.timeUs} us: ${next}; allow more events, or look for what never settles`,
+        ? `time stands still at ${at.timeUs} us after ${this.#eventsPerInstantMax} events: ${next}; something keeps rescheduling itself without a delay`
+        : `the run is not over after ${this.#eventsMax} events, at ${at.timeUs} us: ${next}; either the plan is too large or something never settles`,
     )
   }
 }

@@ -4,7 +4,8 @@ import type { Mutant } from './mutant.ts'
 
 export const acknowledgedAlone: Mutant = {
   name: 'jepsen-2013-acknowledged-alone',
-  story: 'The ISR shrinks to the leader alone, and the leader keeps acknowledging acks=all writes. When it is killed, no other replica has those records.',
+  story:
+    'The ISR shrinks to the leader alone, and the leader keeps acknowledging acks=all writes. When it is killed, no other replica has those records.',
   source: 'Jepsen: Kafka, 2013; KAFKA-1555',
   fault: 'followers are cut off',
   topology: { controllers: 1, brokers: 3 },

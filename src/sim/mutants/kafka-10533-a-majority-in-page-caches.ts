@@ -4,7 +4,8 @@ import type { Mutant } from './mutant.ts'
 
 export const majorityInPageCaches: Mutant = {
   name: 'kafka-10533-a-majority-in-page-caches',
-  story: 'Voters count records that are only in the page cache. If a majority loses power at the same time, committed records are lost.',
+  story:
+    'Voters count records that are only in the page cache. If a majority loses power at the same time, committed records are lost.',
   source: 'KAFKA-10533',
   fault: 'a power loss of voters that hold unflushed records',
   topology: { controllers: 3 },

@@ -4,7 +4,8 @@ import type { Mutant } from './mutant.ts'
 
 export const answeredBeforeFlushed: Mutant = {
   name: 'kafka-10533-answered-before-flushed',
-  story: 'The metadata log treats records in the page cache as committed. A topic or producer id is confirmed to the client and then lost in a power failure.',
+  story:
+    'The metadata log treats records in the page cache as committed. A topic or producer id is confirmed to the client and then lost in a power failure.',
   source: 'KAFKA-10533',
   fault: 'a power loss right after a response',
   invariants: ['S1 acknowledged records survive', 'S1 committed by a majority'],

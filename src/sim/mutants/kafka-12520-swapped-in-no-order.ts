@@ -4,7 +4,8 @@ import type { Mutant } from './mutant.ts'
 
 export const swappedInNoOrder: Mutant = {
   name: 'kafka-12520-swapped-in-no-order',
-  story: 'The cleaner swaps segments with renames and does not sync between them. If the file system reorders the renames, a crash leaves neither the old segments nor the new one.',
+  story:
+    'The cleaner swaps segments with renames and does not sync between them. If the file system reorders the renames, a crash leaves neither the old segments nor the new one.',
   source: 'KAFKA-12520; KAFKA-6264',
   fault: 'a power loss while segments are replaced',
   invariants: ['S19 compaction', 'S20 storage refinement', 'S1 acknowledged records survive'],

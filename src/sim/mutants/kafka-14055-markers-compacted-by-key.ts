@@ -4,7 +4,8 @@ import type { Mutant } from './mutant.ts'
 
 export const markersCompactedByKey: Mutant = {
   name: 'kafka-14055-markers-compacted-by-key',
-  story: "The cleaner drops a transaction marker because a later marker has the same key. The transaction's records remain, and either hang or become part of the producer's next transaction.",
+  story:
+    "The cleaner drops a transaction marker because a later marker has the same key. The transaction's records remain, and either hang or become part of the producer's next transaction.",
   source: 'KAFKA-14055',
   fault: 'none: compaction and transactions',
   invariants: ['S19 compaction', 'L7 logs are compacted'],

@@ -4,7 +4,8 @@ import type { Mutant } from './mutant.ts'
 
 export const goesOnAfterAFailedApply: Mutant = {
   name: 'kafka-14275-goes-on-after-a-failed-apply',
-  story: 'A standby controller skips a record that it cannot apply. When it is elected, it makes decisions on a state that no other node has.',
+  story:
+    'A standby controller skips a record that it cannot apply. When it is elected, it makes decisions on a state that no other node has.',
   source: 'KAFKA-14275',
   fault: 'a record that cannot be applied at one node, which is elected later',
   topology: { controllers: 3 },

@@ -4,7 +4,8 @@ import type { Mutant } from './mutant.ts'
 
 export const snapshotNamedAfterItsLastRecord: Mutant = {
   name: 'kafka-14618-snapshot-named-after-its-last-record',
-  story: 'A snapshot is named after its last record instead of the next offset. A node that loads it applies that record twice.',
+  story:
+    'A snapshot is named after its last record instead of the next offset. A node that loads it applies that record twice.',
   source: 'KAFKA-14618; KIP-630',
   fault: 'a snapshot is written',
   topology: { controllers: 3 },

@@ -4,7 +4,8 @@ import type { Mutant } from './mutant.ts'
 
 export const anUncleanStopTakenForClean: Mutant = {
   name: 'kafka-15586-an-unclean-stop-taken-for-clean',
-  story: 'A broker loses power and some records, and registers again. The controller treats the shutdown as clean, so the broker can be elected leader although it lacks records.',
+  story:
+    'A broker loses power and some records, and registers again. The controller treats the shutdown as clean, so the broker can be elected leader although it lacks records.',
   source: 'KAFKA-15586',
   fault: 'a broker loses power',
   topology: { controllers: 1, brokers: 3 },

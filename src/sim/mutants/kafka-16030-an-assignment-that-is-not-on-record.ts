@@ -4,7 +4,8 @@ import type { Mutant } from './mutant.ts'
 
 export const anAssignmentThatIsNotOnRecord: Mutant = {
   name: 'kafka-16030-an-assignment-that-is-not-on-record',
-  story: 'Members receive their assignment before it is replicated. If the coordinator then crashes, its successor does not know the assignment and gives the partitions to other members in the same generation.',
+  story:
+    'Members receive their assignment before it is replicated. If the coordinator then crashes, its successor does not know the assignment and gives the partitions to other members in the same generation.',
   source: 'KAFKA-16030; KAFKA-14639',
   fault: 'none: a response on the wire shows it',
   topology: { controllers: 1, brokers: 3 },

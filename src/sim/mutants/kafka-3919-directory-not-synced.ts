@@ -4,7 +4,8 @@ import type { Mutant } from './mutant.ts'
 
 export const directoryNotSynced: Mutant = {
   name: 'kafka-3919-directory-not-synced',
-  story: 'A flush syncs a new segment file but not its directory. After a power loss the file is gone, with records that were flushed and acknowledged.',
+  story:
+    'A flush syncs a new segment file but not its directory. After a power loss the file is gone, with records that were flushed and acknowledged.',
   source: 'KAFKA-3919; fsync(2)',
   fault: 'a power loss after a segment was rolled and flushed',
   invariants: ['S1 acknowledged records survive', 'S20 storage refinement'],

@@ -4,7 +4,8 @@ import type { Mutant } from './mutant.ts'
 
 export const servedBeforeLoaded: Mutant = {
   name: 'kafka-5600-served-before-loaded',
-  story: 'A new coordinator serves requests while it is still loading committed offsets. Consumers find no offset and restart from the beginning of their partitions.',
+  story:
+    'A new coordinator serves requests while it is still loading committed offsets. Consumers find no offset and restart from the beginning of their partitions.',
   source: 'KAFKA-5600',
   fault: 'a coordinator restarts or fails over',
   topology: { controllers: 1, brokers: 3 },

@@ -4,7 +4,8 @@ import type { Mutant } from './mutant.ts'
 
 export const decidesAfterItWasDeposed: Mutant = {
   name: 'kafka-6082-decides-after-it-was-deposed',
-  story: 'A former controller appends decisions that it made while it was still the leader. Its log gets records that no leader wrote.',
+  story:
+    'A former controller appends decisions that it made while it was still the leader. Its log gets records that no leader wrote.',
   source: 'KAFKA-6082',
   fault: 'a leader is deposed while it decides',
   topology: { controllers: 3 },

@@ -4,7 +4,8 @@ import type { Mutant } from './mutant.ts'
 
 export const aRequestOfAnEarlierLife: Mutant = {
   name: 'kafka-7235-a-request-of-an-earlier-life',
-  story: 'A broker restarts while a request from its previous incarnation is in flight. The controller attributes the request to the new incarnation, and extends its session or shuts it down.',
+  story:
+    'A broker restarts while a request from its previous incarnation is in flight. The controller attributes the request to the new incarnation, and extends its session or shuts it down.',
   source: 'KAFKA-7235; KIP-380',
   fault: 'a late heartbeat, and a restart of its sender',
   topology: { controllers: 1, brokers: 3 },

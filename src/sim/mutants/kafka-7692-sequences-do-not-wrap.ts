@@ -4,7 +4,8 @@ import type { Mutant } from './mutant.ts'
 
 export const sequencesDoNotWrap: Mutant = {
   name: 'kafka-7692-sequences-do-not-wrap',
-  story: "After 2^31 records a producer's sequence number wraps to 0, as the protocol requires. The broker treats that as a gap, and the producer can never write again.",
+  story:
+    "After 2^31 records a producer's sequence number wraps to 0, as the protocol requires. The broker treats that as a gap, and the producer can never write again.",
   source: 'KAFKA-7692, KAFKA-7693',
   fault: 'none: a producer that has sent many records',
   invariants: ['S10 idempotence', 'S20 storage refinement', 'L2 everything is answered'],

@@ -4,7 +4,8 @@ import type { Mutant } from './mutant.ts'
 
 export const tornProducerSnapshotBelieved: Mutant = {
   name: 'kafka-9892-torn-producer-snapshot-believed',
-  story: 'Recovery trusts a producer snapshot that a power loss has torn. Retries are then appended twice, or rejected permanently.',
+  story:
+    'Recovery trusts a producer snapshot that a power loss has torn. Retries are then appended twice, or rejected permanently.',
   source: 'KAFKA-9892, KAFKA-5435',
   fault: 'a power loss with an unsynced producer snapshot',
   invariants: ['S20 storage refinement', 'S10 idempotence'],

@@ -4,7 +4,8 @@ import type { Mutant } from './mutant.ts'
 
 export const oneOffsetTwoRecords: Mutant = {
   name: 'kip-101-one-offset-two-records',
-  story: 'A former leader with unreplicated records becomes a follower without truncating them. Two replicas then have different records at the same offset, and consumers can see both.',
+  story:
+    'A former leader with unreplicated records becomes a follower without truncating them. Two replicas then have different records at the same offset, and consumers can see both.',
   source: 'KIP-101; KAFKA-3919',
   fault: 'a leader with unreplicated records is cut off or killed',
   topology: { controllers: 1, brokers: 3 },

@@ -4,7 +4,8 @@ import type { Mutant } from './mutant.ts'
 
 export const deletionAnsweredBeforeItIsOnRecord: Mutant = {
   name: 'kip-107-deletion-answered-before-it-is-on-record',
-  story: 'DeleteRecords is acknowledged when the log start offset has moved in memory, and the checkpoint follows up to a minute later. If the broker crashes in between, the deleted records reappear.',
+  story:
+    'DeleteRecords is acknowledged when the log start offset has moved in memory, and the checkpoint follows up to a minute later. If the broker crashes in between, the deleted records reappear.',
   source: 'KIP-107; Kafka says so where it raises the start of a log',
   fault: 'a kill or power loss after DeleteRecords was acknowledged',
   invariants: ['S1 deletions last'],

@@ -4,7 +4,8 @@ import type { Mutant } from './mutant.ts'
 
 export const anEndWithoutItsEpoch: Mutant = {
   name: 'kip-279-an-end-without-its-epoch',
-  story: 'After two quick leader changes, a follower asks about an epoch that the leader never had. It mistakes the end of an earlier epoch for the end of that one, and keeps records that the leader does not have.',
+  story:
+    'After two quick leader changes, a follower asks about an epoch that the leader never had. It mistakes the end of an earlier epoch for the end of that one, and keeps records that the leader does not have.',
   source: 'KIP-279; KAFKA-6361',
   fault: 'two leader changes while a replica cannot fetch',
   topology: { controllers: 1, brokers: 3 },

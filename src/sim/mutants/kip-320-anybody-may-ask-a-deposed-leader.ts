@@ -4,7 +4,8 @@ import type { Mutant } from './mutant.ts'
 
 export const anybodyMayAskADeposedLeader: Mutant = {
   name: 'kip-320-anybody-may-ask-a-deposed-leader',
-  story: 'Fetches are not checked against the leader epoch. A former leader keeps serving followers and consumers that know a newer epoch, and a new leader counts fetches that were meant for its predecessor.',
+  story:
+    'Fetches are not checked against the leader epoch. A former leader keeps serving followers and consumers that know a newer epoch, and a new leader counts fetches that were meant for its predecessor.',
   source: 'KIP-320; KAFKA-7395',
   fault: 'a leader does not learn that it was replaced',
   topology: { controllers: 1, brokers: 3 },

@@ -4,7 +4,8 @@ import type { Mutant } from './mutant.ts'
 
 export const tombstonesGoneAtOnce: Mutant = {
   name: 'kip-534-tombstones-gone-at-once',
-  story: "The cleaner does not count a tombstone's retention from the first cleaning that saw it. A consumer that has read the old value and continues a little later never sees the deletion.",
+  story:
+    "The cleaner does not count a tombstone's retention from the first cleaning that saw it. A consumer that has read the old value and continues a little later never sees the deletion.",
   source: 'KIP-534; KAFKA-8522',
   fault: 'none: two cleanings in a row',
   invariants: ['S19 compaction'],

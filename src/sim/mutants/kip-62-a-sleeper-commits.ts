@@ -4,7 +4,8 @@ import type { Mutant } from './mutant.ts'
 
 export const aSleeperCommits: Mutant = {
   name: 'kip-62-a-sleeper-commits',
-  story: 'A member that was paused during a rebalance commits its old position. Other members have advanced since then, so the next owner processes their records again.',
+  story:
+    'A member that was paused during a rebalance commits its old position. Other members have advanced since then, so the next owner processes their records again.',
   source: 'KIP-62; KIP-848',
   fault: 'a member that is silent for longer than its session',
   invariants: ['S17 dead generations commit nothing', 'commit-lost', 'order-processed-twice'],

@@ -4,7 +4,8 @@ import type { Mutant } from './mutant.ts'
 
 export const givenBeforeItIsGivenBack: Mutant = {
   name: 'kip-848-given-before-it-is-given-back',
-  story: 'A new member gets its partitions before their previous owner has revoked them. Both members process the same records.',
+  story:
+    'A new member gets its partitions before their previous owner has revoked them. Both members process the same records.',
   source: 'KIP-848; KAFKA-14639',
   fault: 'a member that joins',
   invariants: ['S16 assigned partitions have one owner'],

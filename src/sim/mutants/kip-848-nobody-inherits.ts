@@ -4,7 +4,8 @@ import type { Mutant } from './mutant.ts'
 
 export const nobodyInherits: Mutant = {
   name: 'kip-848-nobody-inherits',
-  story: 'A member leaves, but the group epoch is not bumped, so no new assignment is computed. No member reads the partitions of the one that left.',
+  story:
+    'A member leaves, but the group epoch is not bumped, so no new assignment is computed. No member reads the partitions of the one that left.',
   source: 'KIP-848',
   fault: 'a member that leaves',
   invariants: ['L6 partitions find a reader'],

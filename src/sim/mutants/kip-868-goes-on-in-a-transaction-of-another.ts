@@ -4,7 +4,8 @@ import type { Mutant } from './mutant.ts'
 
 export const goesOnInATransactionOfAnother: Mutant = {
   name: 'kip-868-goes-on-in-a-transaction-of-another',
-  story: 'A new controller takes over in the middle of a metadata transaction and does not abort it. None of its later decisions take effect.',
+  story:
+    'A new controller takes over in the middle of a metadata transaction and does not abort it. None of its later decisions take effect.',
   source: 'KIP-868',
   fault: 'a controller dies between two batches of a transaction',
   topology: { controllers: 3 },

@@ -4,7 +4,8 @@ import type { Mutant } from './mutant.ts'
 
 export const inSyncByAnEarlierLife: Mutant = {
   name: 'kip-903-in-sync-by-an-earlier-life',
-  story: 'A leader asks to add a follower to the ISR. The follower restarts, perhaps with an empty disk, before the request arrives. The controller adds it without checking its broker epoch.',
+  story:
+    'A leader asks to add a follower to the ISR. The follower restarts, perhaps with an empty disk, before the request arrives. The controller adds it without checking its broker epoch.',
   source: 'KIP-903; KAFKA-14617',
   fault: 'a follower restarts while AlterPartition is in flight',
   topology: { controllers: 1, brokers: 3 },

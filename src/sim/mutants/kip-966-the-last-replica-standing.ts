@@ -4,7 +4,8 @@ import type { Mutant } from './mutant.ts'
 
 export const theLastReplicaStanding: Mutant = {
   name: 'kip-966-the-last-replica-standing',
-  story: 'The ISR shrinks to the leader, which then fails too. It stays in the ISR and is elected again even if it has lost unflushed records, and the other replicas truncate to match it.',
+  story:
+    'The ISR shrinks to the leader, which then fails too. It stays in the ISR and is elected again even if it has lost unflushed records, and the other replicas truncate to match it.',
   source: 'KIP-966',
   fault: 'all replicas of a partition fail, one after the other',
   topology: { controllers: 1, brokers: 3 },

@@ -4,7 +4,8 @@ import type { Mutant } from './mutant.ts'
 
 export const epochsWithoutEnd: Mutant = {
   name: 'kip-996-epochs-without-end',
-  story: 'A voter that receives no messages keeps starting elections with higher epochs. The other voters do receive its requests, so every leader is deposed.',
+  story:
+    'A voter that receives no messages keeps starting elections with higher epochs. The other voters do receive its requests, so every leader is deposed.',
   source: 'KIP-996',
   fault: 'a voter that can send but not receive',
   topology: { controllers: 3 },

@@ -4,7 +4,8 @@ import type { Mutant } from './mutant.ts'
 
 export const takesAnswersToAnEarlierRole: Mutant = {
   name: 'raft-takes-answers-to-an-earlier-role',
-  story: 'A node accepts the response to a fetch that it sent to a former leader in an earlier epoch, and truncates or extends its log accordingly.',
+  story:
+    'A node accepts the response to a fetch that it sent to a former leader in an earlier epoch, and truncates or extends its log accordingly.',
   source: 'KIP-595; Raft §5.3',
   fault: 'a fetch response is delayed while another leader is elected',
   topology: { controllers: 3 },

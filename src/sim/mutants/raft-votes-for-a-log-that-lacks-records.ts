@@ -4,7 +4,8 @@ import type { Mutant } from './mutant.ts'
 
 export const votesForALogThatLacksRecords: Mutant = {
   name: 'raft-votes-for-a-log-that-lacks-records',
-  story: 'A voter grants its vote to the first candidate without comparing logs. A node that missed committed records is elected, and those records are lost.',
+  story:
+    'A voter grants its vote to the first candidate without comparing logs. A node that missed committed records is elected, and those records are lost.',
   source: 'Raft §5.4.1',
   fault: 'a voter is cut off or down while records are committed, and then becomes a candidate',
   topology: { controllers: 3 },

@@ -4,7 +4,8 @@ import type { Mutant } from './mutant.ts'
 
 export const nobodyNoticedTheRestart: Mutant = {
   name: 'redpanda-2023-nobody-noticed-the-restart',
-  story: 'A broker loses power and restarts within its session timeout. It keeps its broker epoch and its place in every ISR, although it has lost unflushed records.',
+  story:
+    'A broker loses power and restarts within its session timeout. It keeps its broker epoch and its place in every ISR, although it has lost unflushed records.',
   source: 'Redpanda, “Why fsync is needed for data safety in Kafka”, 2023',
   fault: 'power is lost, and the restart is quick',
   topology: { controllers: 1, brokers: 3 },

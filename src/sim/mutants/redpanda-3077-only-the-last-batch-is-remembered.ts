@@ -5,7 +5,8 @@ import type { Mutant } from './mutant.ts'
 
 export const onlyTheLastBatchIsRemembered: Mutant = {
   name: 'redpanda-3077-only-the-last-batch-is-remembered',
-  story: 'The broker remembers only the last batch of each producer, although five may be in flight. After a lost connection, the retries of all earlier batches are rejected.',
+  story:
+    'The broker remembers only the last batch of each producer, although five may be in flight. After a lost connection, the retries of all earlier batches are rejected.',
   source: 'redpanda-data/redpanda #3077; KAFKA-5494',
   fault: 'a connection is lost with several batches in flight',
   invariants: ['S10 idempotence'],

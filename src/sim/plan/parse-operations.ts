@@ -88,10 +88,11 @@ export function operationsProblem({ workload, topics, operations }: Json): Probl
   const ids = new Set<number>()
   const partitions = new Map((topics as readonly PlannedTopic[]).map((each) => [each.name, each.partitions]))
   const created = new Set(planned.flatMap((each) => (each.kind === 'create-topic' ? [each.topic] : [])))
-  return first(planned, ({ id, kind, topic: used, partition, member: profile }, index) => {
+  return first(planned, ({ id, kind, topic: used, partition, count: size, member: profile }, index) => {
     const at = ['operations', index]
     if (ids.has(id)) return wrong(id, [...at, 'id'], 'unique among the operations')
     ids.add(id)
+    if (kind === 'transact' && size === 0) return wrong(size, [...at, 'count'], '1 or more for a transaction')
     if (workload === 'order-processing' && ofMembers.includes(kind) && profile === undefined) {
       return wrong(profile, [...at, 'member'], `an object, because ${kind} is an operation of a group member`)
     }

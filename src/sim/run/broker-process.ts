@@ -241,7 +241,7 @@ export class BrokerProcess implements Victim {
     if (recordType !== (this.#failsToApply.of ?? recordType)) return
     this.#failsToApply = undefined
     // Other nodes may have been struck since the fault was.
-    if (this.#options.mayEnd()) throw new MetadataError('the plan has it fail')
+    if (this.#options.mayEnd()) throw new MetadataError('an injected failure')
   }
 
   #down(how: Exclude<LastEnd, 'none'>): void {

@@ -18,7 +18,7 @@ import type { Site } from './site.ts'
 /** Ends the safety phase; returns the core of all sites, in the plan's order. Nothing new strikes afterwards. */
 export function healCore(run: Run): readonly Server[] {
   const { faults, machines, timeline, plan } = run
-  timeline?.add('fault', `${isCluster(plan) ? 'the core' : 'everything'} is healed; nothing new strikes`)
+  timeline?.add('fault', `${isCluster(plan) ? 'the cluster' : 'everything'} is healed; no more faults are injected`)
   faults.disarm()
   run.operator.close()
   for (const { process } of run.servers) process.forgetFailure()

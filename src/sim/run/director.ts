@@ -37,6 +37,8 @@ const SYNCS_MAX = 2000
 const SAFETY_US = 20 * SECOND_US
 /** After healing: the delivery timeout of producers (120 s) and some. */
 const FINISH_US = 200 * SECOND_US
+/** `FINISH_US` covers this many records or polls of one client. Each further one may take a second. */
+const STEPS_COVERED = 200
 const READ_ALL_US = 900 * SECOND_US
 /** After the last client closed, everything it held is given back. */
 const REST_US = 5 * SECOND_US
@@ -53,6 +55,7 @@ const PEACE_EPOCHS_MAX = 1
 const LOOK_US = 100_000
 
 const ANSWERED = 'L2 everything is answered'
+const TOPICS_CREATED = 'the topics of the plan can be created'
 
 /** Damage may take what was written. It makes nobody read what was not. */
 const neverExcused: ReadonlySet<string> = new Set(['unwritten-read', 'G1a'])
@@ -128,17 +131,17 @@ export class Director {
     await Promise.race([busy, this.#sleep(this.#lastOperationUs() + SAFETY_US)])
     const healed = healCore(this.#run)
     const core = this.#site.servers.filter((server) => healed.includes(server))
-    await this.#allReady(healed, 'though nothing is in its way')
+    await this.#allReady(healed, 'although all faults are healed')
     if (using !== undefined) await this.#finishServices(using)
     if (isCluster(plan)) await this.#settle(core)
     else if (!this.#hasBrokers) await this.#sleep(slownessUs(this.#run, core))
-    const finishUs = FINISH_US + longestLingeringMs(plan.operations) * 1000
-    await this.#within(finishUs, acting, 'operations have not ended though nothing is in their way')
+    const finishUs = FINISH_US + longestLingeringMs(plan.operations) * 1000 + this.#extraStepsUs()
+    await this.#within(finishUs, acting, 'operations have not finished although all faults are healed')
     await this.#catchUp(this.#site, core)
     // Services read and judge their own topics.
     if (this.#hasBrokers && using === undefined) {
       const reader = clients.session('final-reader', this.#actors.length + 1, this.history)
-      await this.#within(READ_ALL_US, this.#workload.readAll(reader), 'the logs cannot be read to their ends')
+      await this.#within(READ_ALL_US, this.#workload.readAll(reader), 'the logs cannot be read to the end')
     }
     clients.closeAll()
     await this.#sleep(REST_US)
@@ -156,7 +159,7 @@ export class Director {
   /** Services end before the cluster is watched at rest, and a second cluster with them: idle programs only cost events. */
   async #finishServices(using: Promise<unknown>): Promise<void> {
     const { services, sites } = this.#run
-    await this.#within(FINISH_US, using, 'the users of services have not ended though nothing is in their way')
+    await this.#within(FINISH_US, using, 'the users of services have not finished although all faults are healed')
     await this.#within(READ_ALL_US, services.finish(), 'the services do not finish their work')
     for (const site of sites.slice(1)) {
       await this.#catchUp(site, site.servers)
@@ -198,13 +201,16 @@ export class Director {
     const outside = this.#site.servers.filter(({ id, process }) => !ids.includes(id) && !process.isGone)
     const stale = cluster.leaderOutside(outside.map(({ id }) => id))
     if (stale !== undefined) {
-      throw new NoProgress(LEADS, `node ${stale} takes itself for the leader, and no majority has reached it for long`)
+      throw new NoProgress(
+        LEADS,
+        `node ${stale} still acts as the leader, although it lost contact with the majority long ago`,
+      )
     }
     const changes = cluster.epochOf(ids) - before
     if (changes > PEACE_EPOCHS_MAX) {
       throw new NoProgress(
         LEADS,
-        `the epoch rose from ${before} by ${changes} in ${PEACE_US / SECOND_US} s though nothing is in the way`,
+        `the epoch rose from ${before} by ${changes} in ${PEACE_US / SECOND_US} s although all faults are healed`,
       )
     }
   }
@@ -239,11 +245,15 @@ export class Director {
       numPartitions: partitions,
       configs: settings,
     }))
-    const outcomes = await this.#within(this.#readyUs, client.createTopics(topics), 'the first topics are not created')
+    const outcomes = await this.#within(
+      this.#readyUs,
+      client.createTopics(topics),
+      "the plan's topics were not created",
+    )
     for (const outcome of outcomes) {
       if (outcome.kind === 'created') continue
       if (outcome.certainty === 'definite') {
-        throw new Error(`the plan's topics cannot be created: ${JSON.stringify(outcome)}`)
+        throw new NoProgress(TOPICS_CREATED, `${outcome.message}; check the settings, network and disks of the plan`)
       }
       // An earlier attempt of the same call may have created it.
       if (outcome.error !== 'TOPIC_ALREADY_EXISTS') {
@@ -267,6 +277,12 @@ export class Director {
     return allOperations(this.#run.plan).reduce((last, { atMs }) => Math.max(last, atMs * 1000), 0)
   }
 
+  #extraStepsUs(): number {
+    const steps = new Map<string, number>()
+    for (const { actor, count } of this.#run.plan.operations) steps.set(actor, (steps.get(actor) ?? 0) + count)
+    return (Math.max(STEPS_COVERED, ...steps.values()) - STEPS_COVERED) * SECOND_US
+  }
+
   #lastFaultUs(): number {
     const { faults } = this.#run.plan
     return faults.reduce((last, { trigger }) => Math.max(last, trigger.on === 'time' ? trigger.atMs * 1000 : 0), 0)
@@ -277,7 +293,7 @@ export class Director {
     for (const { process, name } of servers) {
       const problem = (): string | undefined => {
         const count = process.load?.waitingDecisions ?? 0
-        return count === 0 ? undefined : `${count} decisions wait at ${name}`
+        return count === 0 ? undefined : `${count} controller operations are still pending at ${name}`
       }
       await this.#until(REST_US, 'L8 nothing leaks', problem)
     }
@@ -293,7 +309,11 @@ export class Director {
       const most = what === 'fetchSessions' ? 1000 : what === 'delayedFetches' ? this.#followerFetchesMax : 0
       if (count > most) {
         const where = name === 'broker' ? '' : ` at ${name}`
-        this.#run.violated('liveness', 'L8 nothing leaks', `${count} ${what} are left${where} when no client is`)
+        this.#run.violated(
+          'liveness',
+          'L8 nothing leaks',
+          `${count} ${what} are left${where} after all clients have closed`,
+        )
       }
     }
   }
@@ -342,7 +362,7 @@ export class Director {
     for (let found = problem(); found !== undefined; found = problem()) {
       if (loop.nowUs >= deadlineUs) {
         const { message, ...where } = typeof found === 'string' ? { message: found } : found
-        throw new NoProgress(invariant, `${message}, ${us / SECOND_US} s after nothing was in the way any more`, where)
+        throw new NoProgress(invariant, `${message}, ${us / SECOND_US} s after all faults were healed`, where)
       }
       await this.#sleep(LOOK_US)
     }

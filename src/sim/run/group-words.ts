@@ -26,12 +26,14 @@ export function groupWords({ request, body }: SeenResponse, topicNames: Readonly
     case apis.heartbeat: {
       const { groupId, generationId } = request.body as HeartbeatRequest
       const { errorCode: code } = body as HeartbeatResponse
-      return code === errorCode.NONE ? [] : [`${errorName(code)} to a member of ${groupId}, generation ${generationId}`]
+      return code === errorCode.NONE
+        ? []
+        : [`the heartbeat failed with ${errorName(code)} in ${groupId}, generation ${generationId}`]
     }
     case apis.consumerGroupHeartbeat:
       return heard(request.body as ConsumerGroupHeartbeatRequest, body as ConsumerGroupHeartbeatResponse, topicNames)
     case apis.leaveGroup:
-      return [`it has left ${(request.body as LeaveGroupRequest).groupId}`]
+      return [`you have left ${(request.body as LeaveGroupRequest).groupId}`]
     case apis.offsetCommit:
       return committed(request.body as OffsetCommitRequest, body as OffsetCommitResponse)
     case apis.offsetFetch:
@@ -43,18 +45,18 @@ export function groupWords({ request, body }: SeenResponse, topicNames: Readonly
 
 function joined({ groupId }: JoinGroupRequest, response: JoinGroupResponse): string {
   const { errorCode: code, generationId, memberId, leader } = response
-  if (code !== errorCode.NONE) return `it is not in ${groupId}: ${errorName(code)}`
-  return `it ${leader === memberId ? 'leads' : 'is in'} generation ${generationId} of ${groupId} as ${memberId}`
+  if (code !== errorCode.NONE) return `you cannot join ${groupId}: ${errorName(code)}`
+  return `you ${leader === memberId ? 'lead' : 'are in'} generation ${generationId} of ${groupId} as ${memberId}`
 }
 
 function assigned({ groupId, generationId, protocolType }: SyncGroupRequest, response: SyncGroupResponse): string {
   const { errorCode: code, assignment } = response
-  if (code !== errorCode.NONE) return `${errorName(code)} instead of partitions of ${groupId}`
-  if ((protocolType ?? 'consumer') !== 'consumer') return `it is synced in generation ${generationId} of ${groupId}`
+  if (code !== errorCode.NONE) return `SyncGroup for ${groupId} failed with ${errorName(code)}`
+  if ((protocolType ?? 'consumer') !== 'consumer') return `you are synced in generation ${generationId} of ${groupId}`
   const topics =
     assignment.length === 0 ? [] : decodeConsumerProtocol(consumerProtocolAssignment, assignment).assignedPartitions
   const names = topics.flatMap(({ topic, partitions }) => partitions.map((partition) => `${topic}-${partition}`))
-  return `it has ${names.join(', ') || 'nothing'} in generation ${generationId} of ${groupId}`
+  return `you are assigned ${names.join(', ') || 'nothing'} in generation ${generationId} of ${groupId}`
 }
 
 function heard(
@@ -66,11 +68,12 @@ function heard(
     topics
       .flatMap(({ topicId, partitions }) => partitions.map((each) => `${names.get(topicId) ?? topicId}-${each}`))
       .join(', ') || 'nothing'
-  if (asked < 0) return [`it has left ${groupId}`]
-  const said = owned === null ? '' : `, having said that it reads ${wordsOf(owned)}`
-  if (code !== errorCode.NONE) return [`${errorName(code)} to a member of ${groupId}, epoch ${asked}${said}`]
-  if (assignment === null) return owned === null ? [] : [`it is in epoch ${memberEpoch} of ${groupId}${said}`]
-  return [`it has ${wordsOf(assignment.topicPartitions)} in epoch ${memberEpoch} of ${groupId}${said}`]
+  if (asked < 0) return [`you have left ${groupId}`]
+  const said = owned === null ? '' : ` (the member reported owning ${wordsOf(owned)})`
+  if (code !== errorCode.NONE)
+    return [`the heartbeat failed with ${errorName(code)} in ${groupId}, epoch ${asked}${said}`]
+  if (assignment === null) return owned === null ? [] : [`you are in epoch ${memberEpoch} of ${groupId}${said}`]
+  return [`you are assigned ${wordsOf(assignment.topicPartitions)} in epoch ${memberEpoch} of ${groupId}${said}`]
 }
 
 function committed(request: OffsetCommitRequest, { topics }: OffsetCommitResponse): readonly string[] {
@@ -78,19 +81,19 @@ function committed(request: OffsetCommitRequest, { topics }: OffsetCommitRespons
   return request.topics.flatMap(({ name, partitions }, topic) =>
     partitions.map(({ partitionIndex, committedOffset }, partition) => {
       const code = topics[topic]?.partitions[partition]?.errorCode ?? errorCode.NONE
-      const what = `${committedOffset} of ${name}-${partitionIndex} for ${groupId}, generation ${generation}`
-      return code === errorCode.NONE ? `committed is ${what}` : `${errorName(code)}, not committed is ${what}`
+      const what = `offset ${committedOffset} of ${name}-${partitionIndex} for ${groupId}, generation ${generation}`
+      return code === errorCode.NONE ? `committed ${what}` : `the commit of ${what} failed with ${errorName(code)}`
     }),
   )
 }
 
 function positions(response: OffsetFetchResponse): readonly string[] {
   const group = response.groups[0] ?? response
-  if (group.errorCode !== errorCode.NONE) return [`${errorName(group.errorCode)} instead of positions`]
+  if (group.errorCode !== errorCode.NONE) return [`OffsetFetch failed with ${errorName(group.errorCode)}`]
   return group.topics.flatMap(({ name, partitions }) =>
     partitions.map(({ partitionIndex, committedOffset, errorCode: code }) => {
       const what = code === errorCode.NONE ? committedOffset : errorName(code)
-      return `its group stands at ${what} in ${name}-${partitionIndex}`
+      return `the committed offset of ${name}-${partitionIndex} is ${what}`
     }),
   )
 }

@@ -24,9 +24,9 @@ export function changedPartitions(state: ClusterState, records: readonly Metadat
 /** One clause for each of them. */
 export function metadataWords(state: ClusterState, records: readonly MetadataRecord[]): readonly string[] {
   return changedPartitions(state, records).map(({ name, partition: { leader, leaderEpoch, isr, elr } }) => {
-    const leads = leader < 0 ? 'nobody leads' : `node ${leader} leads`
-    const eligible = elr.length === 0 ? '' : `; ${elr.join(', ')} may lead too`
-    const inSync = isr.length === 0 ? 'nobody is in sync' : `in sync are ${isr.join(', ')}`
+    const leads = leader < 0 ? 'no node leads' : `node ${leader} leads`
+    const eligible = elr.length === 0 ? '' : `; eligible leaders: ${elr.join(', ')}`
+    const inSync = isr.length === 0 ? 'the ISR is empty' : `ISR: ${isr.join(', ')}`
     return `${leads} ${name} in epoch ${leaderEpoch}; ${inSync}${eligible}`
   })
 }

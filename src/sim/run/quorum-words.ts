@@ -11,42 +11,42 @@ export function quorumWords(event: BrokerEvent): string | undefined {
       return `is ${event.role} in epoch ${event.epoch}${leader}`
     }
     case 'VotePersisted':
-      return `has on record: epoch ${event.epoch}, ${event.votedFor < 0 ? 'no vote' : `its vote for node ${event.votedFor}`}`
+      return `has persisted epoch ${event.epoch} and ${event.votedFor < 0 ? 'no vote' : `its vote for node ${event.votedFor}`}`
     case 'VoteAnswered': {
       const { epoch, candidateId, isPreVote, isGranted } = event
-      return `${isGranted ? 'gives' : 'denies'} node ${candidateId} its ${isPreVote ? 'pre-vote' : 'vote'} in epoch ${epoch}`
+      return `${isGranted ? 'grants' : 'denies'} node ${candidateId} its ${isPreVote ? 'pre-vote' : 'vote'} in epoch ${epoch}`
     }
     case 'LogTruncated':
-      return `cuts ${event.partition} at ${event.endOffset}`
+      return `truncates ${event.partition} to offset ${event.endOffset}`
     case 'LogBegunAnew':
-      return `begins ${event.partition} anew at ${event.offset}${event.partition === METADATA_DIRECTORY ? ', behind a snapshot' : ''}`
+      return `empties ${event.partition} and restarts it at offset ${event.offset}${event.partition === METADATA_DIRECTORY ? ', after a snapshot' : ''}`
     case 'IsrChangeAsked': {
       const isr = event.isr.map(({ brokerId }) => brokerId).join(', ')
-      return `asks for ISR ${isr} of ${event.partition}, in partition epoch ${event.partitionEpoch}`
+      return `requests ISR ${isr} of ${event.partition}, in partition epoch ${event.partitionEpoch}`
     }
     case 'ReplicaRoleChanged': {
       const { partition, role, leaderEpoch } = event
-      if (role === 'none') return `has no replica of ${partition} any more`
+      if (role === 'none') return `no longer has a replica of ${partition}`
       return role === 'leader'
         ? `leads ${partition} in epoch ${leaderEpoch}`
-        : `follows in ${partition}, epoch ${leaderEpoch}`
+        : `is a follower of ${partition} in epoch ${leaderEpoch}`
     }
     case 'MetadataCommitted':
-      return `knows metadata committed to ${event.endOffset}`
+      return `knows that metadata is committed up to offset ${event.endOffset}`
     case 'ControllerElected':
       return `is the active controller in epoch ${event.epoch}`
     case 'ControllerResigned':
       return `is no longer the active controller of epoch ${event.epoch}`
     case 'SnapshotWritten':
-      return `has a snapshot of the metadata below ${event.endOffset}`
+      return `writes a metadata snapshot up to offset ${event.endOffset}`
     case 'SnapshotLoaded':
-      return `loads the snapshot of the metadata below ${event.endOffset}`
+      return `loads the metadata snapshot up to offset ${event.endOffset}`
     case 'ControllerRegistered':
       return `is registered as controller ${event.controllerId}`
     case 'BrokerRegistered':
       return `is registered as broker ${event.brokerId} with epoch ${event.brokerEpoch}`
     case 'BrokerFencingChanged':
-      return `is told that broker ${event.brokerId} is ${event.isFenced ? 'fenced' : 'unfenced'}`
+      return `learns that broker ${event.brokerId} is ${event.isFenced ? 'fenced' : 'unfenced'}`
     default:
       return undefined
   }

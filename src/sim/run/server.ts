@@ -198,9 +198,8 @@ export class Server {
   /** The process ended itself; where that is for what it found in its directory, it would do so in every life. */
   onHalted(reason: Error): void {
     this.process.halted()
-    if (isOfFullDisk(reason)) this.#options.broken(LIVES_ON, `the broker ends itself: ${reason.message}`)
-    if (reason instanceof DirectoryError)
-      this.#broken(`the broker ends itself: ${reason.name}: ${reason.message}`, reason)
+    if (isOfFullDisk(reason)) this.#options.broken(LIVES_ON, `the broker halts: ${reason.message}`)
+    if (reason instanceof DirectoryError) this.#broken(`the broker halts: ${reason.name}: ${reason.message}`, reason)
   }
 
   #ready(): void {

@@ -133,7 +133,7 @@ export class ServiceMachines implements ServiceVictims {
       this.#run.violated('safety', SERVICES_DO_NOT_THROW, `${name}: ${error}`)
       if (error instanceof Error && error.stack !== undefined) this.#run.timeline?.add('verdict', error.stack)
     }
-    if (world.life > 1) machine.say('starts again')
+    if (world.life > 1) machine.say('restarts')
     world.promises.whenSettled(
       placed.service.run(machine),
       () => world.alive && this.#restart(placed, RESTART_MS),

@@ -67,7 +67,7 @@ export async function simulate(planned: Plan, host: Host, given: SimulateOptions
     const isAtEnd = (): boolean => isOver || run.hasRefused || run.violations.length > 0 || loop.nowUs > untilUs
     const outcome = await loop.runUntil(isAtEnd, host)
     if (outcome === 'idle' && !isOver)
-      run.violated('simulator', 'the run comes to its end', 'nothing is left to happen')
+      run.violated('simulator', 'the run comes to its end', 'the event queue is empty, but the run is not finished')
   } catch (error) {
     // A loop without end inside the broker is the broker's; the loop names the node.
     const isStuck = error instanceof SimulatorStuck

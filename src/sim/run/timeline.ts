@@ -44,7 +44,7 @@ export class Timeline {
   }
 
   onResponse(who: string, client: string, response: SeenResponse, names: ReadonlyMap<Uuid, string>): void {
-    for (const what of answersOf(response, names)) this.add(who, `answers ${client}: ${what}`)
+    for (const what of answersOf(response, names)) this.add(who, `responds to ${client}: ${what}`)
   }
 
   /** `victim` is the name of the node that it strikes. */
@@ -59,15 +59,17 @@ export class Timeline {
 function wordsOf(event: BrokerEvent): string | undefined {
   switch (event.type) {
     case 'BrokerStarting':
-      return event.clean ? 'starts, and takes the last stop for a clean one' : 'starts, and must recover'
+      return event.clean
+        ? 'starts without recovery, assuming a clean shutdown'
+        : 'starts after an unclean shutdown and must recover'
     case 'BrokerReady':
       return `is ready with ${event.partitions} partitions`
     case 'BrokerStopping':
       return 'stops cleanly'
     case 'BrokerStopped':
-      return 'has stopped, and leaves the clean-shutdown marker'
+      return 'has stopped and written the clean-shutdown marker'
     case 'LogLoaded': {
-      const cut = event.truncatedBytes > 0 ? `, ${event.truncatedBytes} bytes cut off` : ''
+      const cut = event.truncatedBytes > 0 ? `, ${event.truncatedBytes} bytes truncated` : ''
       return `${event.recovered ? 'recovers' : 'loads'} ${event.partition}: [${event.startOffset}, ${event.endOffset})${cut}`
     }
     case 'BatchAppended': {
@@ -76,19 +78,19 @@ function wordsOf(event: BrokerEvent): string | undefined {
       return `appends offsets ${event.baseOffset} to ${event.endOffset - 1} of ${event.partition}${by}`
     }
     case 'LogFlushed':
-      return `has flushed ${event.partition} to ${event.endOffset}`
+      return `has flushed ${event.partition} up to offset ${event.endOffset}`
     case 'SegmentRolled':
-      return `begins segment ${event.baseOffset} of ${event.partition}`
+      return `creates segment ${event.baseOffset} of ${event.partition}`
     case 'SegmentDeleted':
       return `deletes segment ${event.baseOffset} of ${event.partition}`
     case 'LogStartMoved':
-      return `moves the start of ${event.partition} to ${event.startOffset}`
+      return `moves the log start offset of ${event.partition} to ${event.startOffset}`
     case 'TopicPublished':
       return `publishes topic ${event.topic} with ${event.partitions} partitions`
     case 'DiskFilled':
-      return 'finds the disk full, and takes no records'
+      return 'has a full disk and rejects records'
     case 'DiskHasRoom':
-      return 'finds room on the disk, and takes records again'
+      return 'has free disk space and accepts records again'
     case 'DiskFailed':
       return `stops: ${event.path} failed with ${event.code}`
     default:
@@ -101,7 +103,9 @@ function* answersOf({ request, body }: SeenResponse, names: ReadonlyMap<Uuid, st
     for (const { name, topicId, partitionResponses } of (body as ProduceResponse).responses) {
       for (const { index, errorCode, baseOffset } of partitionResponses) {
         const where = `${name || (names.get(topicId) ?? topicId)}-${index}`
-        yield errorCode === 0 ? `records are in ${where} from offset ${baseOffset}` : `${where} ${errorName(errorCode)}`
+        yield errorCode === 0
+          ? `records acknowledged at offset ${baseOffset} of ${where}`
+          : `${where} ${errorName(errorCode)}`
       }
     }
   } else if (request.api === apis.fetch) {
@@ -110,13 +114,13 @@ function* answersOf({ request, body }: SeenResponse, names: ReadonlyMap<Uuid, st
         const where = `${topic || (names.get(topicId) ?? topicId)}-${partitionIndex}`
         if (errorCode !== 0) yield `${where} ${errorName(errorCode)}`
         else if (records !== null && records.length > 61) {
-          yield `records of ${where} from offset ${readBatchHeader(records, 0).baseOffset}, the first batch to ${batchLastOffset(records, 0)}`
+          yield `records of ${where} from offset ${readBatchHeader(records, 0).baseOffset}; the first batch ends at ${batchLastOffset(records, 0)}`
         }
       }
     }
   } else if (request.api === apis.createTopics) {
     const outcome = (request.body as CreateTopicsRequest).validateOnly
-      ? 'is missing, and could be created'
+      ? 'does not exist and could be created'
       : 'is created'
     for (const { name, errorCode } of (body as CreateTopicsResponse).topics) {
       yield errorCode === 0 ? `topic ${name} ${outcome}` : `topic ${name}: ${errorName(errorCode)}`

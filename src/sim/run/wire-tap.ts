@@ -141,7 +141,7 @@ export class WireTap {
     try {
       const header = decodeRequestHeader(frame)
       const api = apiByKey(header.apiKey)
-      if (api === undefined) return this.#listener.onBreach(`a request of the unknown API key ${header.apiKey}`)
+      if (api === undefined) return this.#listener.onBreach(`a request has the unknown API key ${header.apiKey}`)
       const body = decodeMessage(api.request, header.apiVersion, frame, header.bodyStart)
       const request: SeenRequest = {
         connection: flow.connection,
@@ -167,12 +167,12 @@ export class WireTap {
       const request = conversation.waiting.shift()
       const correlationId = correlationIdOf(frame)
       if (request === undefined) {
-        return this.#listener.onBreach(`response ${correlationId} answers no request that waits for an answer`)
+        return this.#listener.onBreach(`response ${correlationId} matches no pending request`)
       }
       if (request.correlationId !== correlationId) {
         const { name } = request.api
         return this.#listener.onBreach(
-          `response ${correlationId} came where ${name} ${request.correlationId} waits for its answer`,
+          `response ${correlationId} arrived before the response to ${name} ${request.correlationId}`,
         )
       }
       this.#listener.onResponse({ request, body: this.#body(request, frame) })

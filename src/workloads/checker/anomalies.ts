@@ -21,7 +21,7 @@ export const anomalies = {
     source: 'Jepsen :inconsistent-offsets',
   },
   duplicate: {
-    definition: 'One value sent by an idempotent producer lies at two offsets of its partition.',
+    definition: 'One value sent by an idempotent producer is stored at two offsets of its partition.',
     source: 'Jepsen :duplicate; KIP-98',
   },
   G1a: { definition: 'A poll returned a value whose send had certainly failed.', source: 'Jepsen :G1a (Adya)' },
@@ -30,15 +30,15 @@ export const anomalies = {
     source: 'ours; Jepsen throws :no-writer-of-value',
   },
   'lost-write': {
-    definition: 'An acknowledged record was read by nobody, although a higher offset of its partition was.',
+    definition: 'An acknowledged record was never read, although a higher offset of its partition was.',
     source: 'Jepsen :lost-write',
   },
   unseen: {
-    definition: 'An acknowledged record was read by nobody until the end, and neither was any higher offset.',
+    definition: 'An acknowledged record was never read, and neither was any higher offset.',
     source: 'Jepsen :unseen',
   },
   'poll-skip': {
-    definition: 'The next poll of a consumer passed over an offset that is known to hold a record.',
+    definition: 'The next poll of a consumer skipped an offset that is known to hold a record.',
     source: 'Jepsen :poll-skip',
   },
   'nonmonotonic-poll': {
@@ -46,11 +46,11 @@ export const anomalies = {
     source: 'Jepsen :nonmonotonic-poll',
   },
   'int-poll-skip': {
-    definition: 'Two successive records of one poll pass over an offset that is known to hold a record.',
+    definition: 'Two successive records of one poll skip an offset that is known to hold a record.',
     source: 'Jepsen :int-poll-skip',
   },
   'int-nonmonotonic-poll': {
-    definition: 'Two successive records of one poll stand still or go back.',
+    definition: 'The offsets of two successive records in one poll do not increase.',
     source: 'Jepsen :int-nonmonotonic-poll',
   },
   'nonmonotonic-send': {
@@ -62,7 +62,8 @@ export const anomalies = {
     source: 'Jepsen :int-nonmonotonic-send; KIP-98',
   },
   'wrong-time': {
-    definition: 'A record was read with another time than the broker told that it gave it, or with two times.',
+    definition:
+      'A record was read with a timestamp that differs from the one in the Produce response or in an earlier read.',
     source: 'ours; KIP-32',
   },
   'lost-topic': {

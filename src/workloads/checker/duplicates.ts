@@ -23,7 +23,7 @@ export function duplicates(evidence: KeyEvidence): readonly Finding[] {
     findings.push({
       anomaly: 'duplicate',
       key,
-      message: `Value ${value}, sent once by an idempotent producer, lies at offsets ${offsets.join(', ')} of ${key}.`,
+      message: `Value ${value}, sent once by an idempotent producer, is stored at offsets ${offsets.join(', ')} of ${key}.`,
       operations: ascending(copies.map((copy) => copy.operations[0] as number)),
       values: [value],
       offsets,

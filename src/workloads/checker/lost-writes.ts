@@ -114,7 +114,7 @@ function lostWrite(evidence: KeyEvidence, copy: Copy, proof: Reading): Finding {
   return {
     anomaly: 'lost-write',
     key,
-    message: `Value ${value}, acknowledged (acks=${attempt?.invocation.acks}) at offset ${offset} of ${key}, was read by nobody, although ${past}.`,
+    message: `Value ${value}, acknowledged (acks=${attempt?.invocation.acks}) at offset ${offset} of ${key}, was never read, although ${past}.`,
     operations: ascending([copy.operations[0] as number, proof.operation.index]),
     values: [value],
     offsets: [offset],
@@ -128,7 +128,7 @@ function unseenRecords(evidence: KeyEvidence, copies: readonly Copy[]): Finding 
   return {
     anomaly: 'unseen',
     key,
-    message: `${counted} of ${key} had been read by nobody when the history ended, the first at offset ${ascending(offsets)[0]}.`,
+    message: `${counted} of ${key} had not been read when the history ended, the first at offset ${ascending(offsets)[0]}.`,
     operations: ascending(copies.map((copy) => copy.operations[0] as number)),
     values: copies.map((copy) => copy.value),
     offsets,

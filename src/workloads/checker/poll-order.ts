@@ -80,7 +80,7 @@ function wentBack(evidence: KeyEvidence, previous: Reading, reading: Reading): F
   return {
     anomaly: within ? 'int-nonmonotonic-poll' : 'nonmonotonic-poll',
     key,
-    message: `Process ${process} was given ${where}${within ? ' within one poll' : ''}.`,
+    message: `Process ${process} received ${where}${within ? ' within one poll' : ''}.`,
     operations: ascending([previous.operation.index, reading.operation.index]),
     values: [previous.copy.value, reading.copy.value],
     offsets: [previous.copy.offset, reading.copy.offset],
@@ -95,7 +95,7 @@ function wentAhead(evidence: KeyEvidence, previous: Reading, reading: Reading, s
   return {
     anomaly: within ? 'int-poll-skip' : 'poll-skip',
     key,
-    message: `Process ${process} went ${step}${within ? ' within one poll' : ''}, passing over offsets ${skipped.join(', ')}.`,
+    message: `Process ${process} went ${step}${within ? ' within one poll' : ''}, skipping offsets ${skipped.join(', ')}.`,
     operations: ascending([previous.operation.index, reading.operation.index]),
     values: skipped.flatMap((offset) => copiesAt.get(offset)?.map((copy) => copy.value) ?? []),
     offsets: skipped,

@@ -64,7 +64,7 @@ function wentBack(evidence: KeyEvidence, anomaly: Anomaly, last: Sent, sent: Sen
   return {
     anomaly,
     key,
-    message: `Process ${process} sent value ${earlier.value} before ${later.value}, but they lie at offsets ${earlier.offset} and ${later.offset} of ${key}.`,
+    message: `Process ${process} sent value ${earlier.value} before ${later.value}, but they are stored at offsets ${earlier.offset} and ${later.offset} of ${key}.`,
     operations: ascending([earlier.operations[0] as number, later.operations[0] as number]),
     values: [earlier.value, later.value],
     offsets: [earlier.offset, later.offset],

@@ -26,12 +26,12 @@ export function wrongTimes(evidence: KeyEvidence): readonly Finding[] {
     const isTold = attempt?.outcome === 'ok' && attempt.offset === copy.offset && attempt.appendTimeMs !== undefined
     if (isTold && attempt.appendTimeMs !== appendTimeMs) {
       found.add(copy)
-      const told = `the broker told ${timeOf(attempt.appendTimeMs)}`
+      const told = `the Produce response had ${timeOf(attempt.appendTimeMs)}`
       findings.push(wrongTime(evidence, reading, told, attempt.completion?.index ?? attempt.invocation.index))
     } else if (first !== undefined && first.appendTimeMs !== appendTimeMs) {
       found.add(copy)
       findings.push(
-        wrongTime(evidence, reading, `an earlier poll ${timeOf(first.appendTimeMs)}`, first.operation.index),
+        wrongTime(evidence, reading, `an earlier poll had ${timeOf(first.appendTimeMs)}`, first.operation.index),
       )
     }
   }
@@ -44,7 +44,7 @@ function wrongTime({ key }: KeyEvidence, reading: Reading, other: string, proof:
   return {
     anomaly: 'wrong-time',
     key,
-    message: `A poll returned ${value} at offset ${offset} of ${key} with ${timeOf(appendTimeMs)}, and ${other}.`,
+    message: `A poll returned ${value} at offset ${offset} of ${key} with ${timeOf(appendTimeMs)}, but ${other}.`,
     operations: ascending([proof, operation.index]),
     values: [value],
     offsets: [offset],
@@ -52,5 +52,5 @@ function wrongTime({ key }: KeyEvidence, reading: Reading, other: string, proof:
 }
 
 function timeOf(appendTimeMs: number | undefined): string {
-  return appendTimeMs === undefined ? 'its own time' : `the append time ${appendTimeMs}`
+  return appendTimeMs === undefined ? 'its create time' : `the append time ${appendTimeMs}`
 }

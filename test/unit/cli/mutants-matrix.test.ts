@@ -15,9 +15,9 @@ test('the matrix says how soon each mutant was seen, and the median of those tha
   const lines = matrixLines([await row('a', 1), await row('b', 17), await row('c', 4), await row('d', 99)])
   expect(lines[1]).toMatch(/^b {2}caught .* first seen after 17 seeds, 8\.5 s$/)
   expect(lines[3]).toBe('d  SURVIVED  20 seeds')
-  expect(lines.at(-1)).toBe('Median of those caught: first seen after 4 seeds, 2.0 s of one job.')
+  expect(lines.at(-1)).toBe('Median of the caught mutants: 4 seeds, 2.0 s in one job.')
 })
 
 test('there is no median where nothing was caught', () => {
-  expect(matrixLines([{ mutant: { name: 'a' } }])).toEqual(['a  not hunted to the end'])
+  expect(matrixLines([{ mutant: { name: 'a' } }])).toEqual(['a  not finished'])
 })

@@ -39,13 +39,13 @@ test('a promise that the correct broker breaks too is no catch', () => {
   const report = brokenReport()
   expect(page(report)).toContain('<h1 class="fine">The bug that was put back was caught</h1>')
   const own = { ...report, told: toldFailure({ plan: { ...report.told!.plan, mutant: null } }) }
-  expect(page(own)).toContain('<h1 class="broken">The correct broker breaks a promise')
+  expect(page(own)).toContain('<h1 class="broken">The correct broker violates an invariant')
 })
 
 test('a report of a mutant has its story and source', () => {
   const [mutant] = mutants
   const html = page(chaosReport({ mutant: mutant!.name }))
-  expect(html).toContain('The bug that was put back was not noticed in 20 runs')
+  expect(html).toContain('The bug that was put back was not caught in 20 runs')
   expect(html).toContain(escapeHtml(mutant!.story))
   expect(html).toContain(escapeHtml(mutant!.source))
 })
@@ -53,7 +53,7 @@ test('a report of a mutant has its story and source', () => {
 test('the page lists an invariant as checked only if a run exercised what it is about', () => {
   const html = page(chaosReport({ coverage: new Map([['runs with idempotent producers', 12]]) }))
   const [checked, unchecked] = html.split('What was not checked')
-  expect(checked).toContain('No promise was broken in 20 runs under faults')
+  expect(checked).toContain('No invariant was violated in 20 runs under faults')
   expect(checked).toMatch(/is stored once\. <span class="soft">\(12 of 20 runs\)/)
   expect(checked).not.toMatch(/mirror|registry|new leader/i)
   expect(unchecked).toContain('(no run had a mirror)')
@@ -78,6 +78,6 @@ test('charts have a bar for each kind and each class of runs', async () => {
 test('a campaign in which nothing ran still makes a page', async () => {
   const nothing = chaosReport({ seeds: 0, events: 0, struck: new Map(), coverage: new Map(), eventsPerRun: [] })
   expect(chaosPage([{ title: 'Nothing', report: nothing }], await loadCharts())).toContain(
-    'No promise was broken in 0 runs',
+    'No invariant was violated in 0 runs',
   )
 })

@@ -7,14 +7,14 @@ import { longTimeline, toldFailure } from './made-up-report.ts'
 describe('the story of a failure', () => {
   test('says the promise, what led to it in order, how far it shrank, that it came back, and how to replay it', () => {
     expect(storyLines(toldFailure())).toEqual([
-      'A PROMISE IS BROKEN: a record that was acknowledged is still there after crashes and power losses.',
-      '  Seen: offset 7 of orders-0 is gone (S1 acknowledged records survive)',
-      'Seed 17 of the mutant marker-left-behind, as it happened in the smallest plan:',
+      'INVARIANT VIOLATED: a record that was acknowledged is still there after crashes and power losses.',
+      '  Observed: offset 7 of orders-0 is gone (S1 acknowledged records survive)',
+      'Seed 17 of the mutant marker-left-behind, shrunk to the smallest plan that fails:',
       '  0.010000 s  broker: appends offsets 7 to 7 of orders-0',
       '  0.011000 s  broker: answers producer-1: records are in orders-0 from offset 7',
       '  0.020000 s  fault: the power fails',
       '  0.030000 s  broker: recovers orders-0: [0, 7)',
-      'Shrunk 34 faults → 1, 50 operations → 1, 200 steps → 1, 9 settings → 0 (61 runs, nothing more can be left out); reproduced twice with hash 00112233aabbccdd.',
+      'Shrunk 34 faults → 1, 50 operations → 1, 200 steps → 1, 9 settings → 0 (61 runs, minimal); reproduced twice with hash 00112233aabbccdd.',
       'Replay it: npx samsa replay reports/chaos/x/plan.json',
     ])
   })
@@ -42,7 +42,7 @@ describe('the story of a failure', () => {
     const timeline = [...restarts.slice(0, 10), vote, ...restarts.slice(10)]
     const lines = storyLines(toldFailure({ violation, timeline }))
     expect(lines.join('\n')).toContain('node-3: leads the quorum in epoch 7')
-    expect(lines[0]).toBe('NO PROGRESS: once faults are over, there is an active controller, and it stays.')
+    expect(lines[0]).toBe('NO PROGRESS: once faults are healed, one controller becomes active and stays active.')
   })
 
   test('tells like entries that follow one another once, with their number', () => {
@@ -63,14 +63,16 @@ describe('the story of a failure', () => {
   test('says so when it did not come back, or when shrinking was cut short', () => {
     const text = storyLines(toldFailure({ reproduced: 1, isMinimal: false })).join('\n')
     expect(text).toContain('NOT reproduced: 1 of 2')
-    expect(text).toContain('cut short')
+    expect(text).toContain('stopped early')
   })
 
   test('tells apart a broken promise, no progress, and a bug of the simulator', () => {
     const headline = (kind: 'safety' | 'liveness' | 'simulator') =>
       storyLines(toldFailure({ violation: { ...lostRecord, kind } }))[0]
-    expect(headline('safety')).toMatch(/^A PROMISE IS BROKEN/)
+    expect(headline('safety')).toMatch(/^INVARIANT VIOLATED/)
     expect(headline('liveness')).toMatch(/^NO PROGRESS/)
-    expect(headline('simulator')).toMatch(/^A BUG OF THE SIMULATOR/)
+    expect(headline('simulator')).toMatch(
+      /^SIMULATOR BUG: a record that was acknowledged is still there after crashes and power losses\./,
+    )
   })
 })

@@ -11,7 +11,7 @@ import { brokenReport, chaosReport } from './made-up-report.ts'
 
 test('a campaign that found nothing says what struck, most often first, and what never happened', () => {
   const report = chaosReport()
-  expect(verdictLines(report)).toEqual(['No promise was broken.'])
+  expect(verdictLines(report)).toEqual(['No invariant was violated.'])
   const [, first, second, never] = tallyLines(report)
   expect(first).toMatch(/12 {2}power-loss/)
   expect(second).toMatch(/2 {2}pause/)
@@ -34,7 +34,7 @@ test('size, speed and hash stand in one line', () => {
 })
 
 test('broken promises are counted, each with its first seed and the command that shows it', () => {
-  expect(verdictLines(brokenReport())).toEqual(['2 seeds broke a promise.'])
+  expect(verdictLines(brokenReport())).toEqual(['2 seeds violated an invariant.'])
   expect(brokenLines(brokenReport())).toEqual([
     '          2  offset 7 of orders-0 is gone (S1 acknowledged records survive)',
     '             npx samsa replay 17 --mutant marker-left-behind',

@@ -143,7 +143,7 @@ export class FailurePage {
       violation !== undefined
         ? brokenPromise(violation)
         : expected === undefined
-          ? 'No promise was broken'
+          ? 'No invariant was violated'
           : `The correct broker does not break it: ${asClause(whatIsWrong(expected))}`
     document.title = `samsa: ${title}`
     elementOf('title').textContent = title
@@ -196,7 +196,7 @@ export class FailurePage {
       isNamed: true,
     })
     const goTo = (us: number): void => this.#player.goTo(us)
-    const last = run.violation && { ...run.violation, who: '', what: 'the promise is broken' }
+    const last = run.violation && { ...run.violation, who: '', what: 'the invariant is violated' }
     drawEntries(elementOf('story'), { entries: story, atUs, goTo, last })
     drawSteps(elementOf('steps'), { entries: run.timeline, atUs, goTo })
   }

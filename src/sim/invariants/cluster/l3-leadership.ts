@@ -13,7 +13,7 @@ export const LEADS = 'L3 the quorum has a leader and keeps it'
 export function leaderProblem(quorum: QuorumGhost, core: readonly number[]): string | undefined {
   const leaders = core.filter((node) => quorum.partOf(node)?.role === 'leader')
   if (leaders.length === 0) return `none of the nodes ${core.join(', ')} leads the quorum`
-  if (leaders.length > 1) return `nodes ${leaders.join(' and ')} both take themselves for the leader`
+  if (leaders.length > 1) return `nodes ${leaders.join(' and ')} both act as the leader`
   const [leader] = leaders
   const { epoch } = quorum.partOf(leader!)!
   const astray = core.filter((node) => {
@@ -22,7 +22,7 @@ export function leaderProblem(quorum: QuorumGhost, core: readonly number[]): str
   })
   return astray.length === 0
     ? undefined
-    : `node ${leader} leads in epoch ${epoch}, and nodes ${astray.join(', ')} do not follow it`
+    : `node ${leader} leads in epoch ${epoch}, but nodes ${astray.join(', ')} do not follow it`
 }
 
 /** A node outside of the core that still takes itself for the leader; undefined where there is none. */

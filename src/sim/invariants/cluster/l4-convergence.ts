@@ -27,11 +27,11 @@ export function convergenceProblem(
 ): string | undefined {
   const behind = core.find((node) => quorum.committedAt(node) < endOffset)
   if (behind !== undefined) {
-    return `node ${behind} knows metadata committed to ${quorum.committedAt(behind)}, and ${endOffset} is`
+    return `node ${behind} has the metadata high watermark ${quorum.committedAt(behind)}, but metadata is committed up to ${endOffset}`
   }
   const stale = core.find((node) => quorum.imageAt(node) < endOffset)
   if (stale !== undefined) {
-    return `node ${stale} knows metadata committed to ${endOffset}, and its image ends at ${quorum.imageAt(stale)}`
+    return `node ${stale} has the metadata high watermark ${endOffset}, but its image ends at ${quorum.imageAt(stale)}`
   }
   for (const id of brokers) {
     const broker = state.brokers.get(id)
@@ -39,5 +39,5 @@ export function convergenceProblem(
     if (broker.isFenced) return `broker ${id} is fenced`
   }
   const silent = gone.find((id) => state.brokers.get(id)?.isFenced === false)
-  return silent === undefined ? undefined : `broker ${silent} cannot be heard and is not fenced`
+  return silent === undefined ? undefined : `broker ${silent} is unreachable but not fenced`
 }

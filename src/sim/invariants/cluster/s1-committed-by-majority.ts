@@ -20,7 +20,7 @@ export function committedByMajority(): ClusterInvariant {
       const what = `metadata offsets ${baseOffset} to ${lastOffset} of epoch ${leaderEpoch}`
       if (holders.length < majority) {
         judged.broken(
-          `node ${node} tells ${what} committed, which only ${holders.length} of ${judged.voters.length} voters hold flushed (${holders.join(', ') || 'none'})`,
+          `node ${node} reports ${what} as committed, but only ${holders.length} of ${judged.voters.length} voters have flushed them (${holders.join(', ') || 'none'})`,
           { partition: METADATA_DIRECTORY, offset: baseOffset },
         )
       }

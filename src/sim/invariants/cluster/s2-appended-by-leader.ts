@@ -25,7 +25,7 @@ export function onlyTheLeaderAppends(): ClusterInvariant {
     known.add(place)
     if (led.has(`${node}/${leaderEpoch}`)) return
     judged.broken(
-      `node ${node}, which never led epoch ${leaderEpoch}, begins with offset ${baseOffset} of it in its metadata log, and has it from nobody`,
+      `node ${node}, which never led epoch ${leaderEpoch}, starts with offset ${baseOffset} of that epoch in its metadata log, but no leader sent it`,
       { partition: METADATA_DIRECTORY, offset: baseOffset },
     )
   }
@@ -44,9 +44,9 @@ export function onlyTheLeaderAppends(): ClusterInvariant {
       known.add(place)
       const part = judged.quorum.partOf(node)
       if (part?.role === 'leader' && part.epoch === leaderEpoch) return
-      const is = part === undefined ? 'has no part yet' : `is ${part.role} in epoch ${part.epoch}`
+      const is = part === undefined ? 'has no quorum role yet' : `is ${part.role} in epoch ${part.epoch}`
       judged.broken(
-        `node ${node}, which ${is}, appends offset ${baseOffset} of epoch ${leaderEpoch} to the metadata log, and has it from nobody`,
+        `node ${node}, which ${is}, appends offset ${baseOffset} of epoch ${leaderEpoch} to the metadata log, but no leader sent it`,
         { partition: METADATA_DIRECTORY, offset: baseOffset },
       )
     },

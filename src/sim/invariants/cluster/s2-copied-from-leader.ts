@@ -48,7 +48,7 @@ export function copiedFromTheLeader(): ClusterInvariant {
       )
       if (isFromLeader) return
       judged.broken(
-        `node ${node}, which follows node ${part.leaderId} in epoch ${part.epoch}, appends offset ${event.baseOffset} to its metadata log, and was sent it by another leader`,
+        `node ${node}, which follows node ${part.leaderId} in epoch ${part.epoch}, appends offset ${event.baseOffset} to its metadata log, but received it from a different leader`,
         { partition: METADATA_DIRECTORY, offset: event.baseOffset },
       )
     },

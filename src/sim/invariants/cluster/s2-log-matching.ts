@@ -38,10 +38,13 @@ export function logMatching(): ClusterInvariant {
 function checkCut(judged: ClusterJudged, node: number, endOffset: number): void {
   const committed = judged.quorum.committedAt(node)
   if (endOffset >= committed) return
-  judged.broken(`node ${node} cut its metadata log at ${endOffset}, and had told ${committed} committed`, {
-    partition: METADATA_DIRECTORY,
-    offset: endOffset,
-  })
+  judged.broken(
+    `node ${node} truncated its metadata log to ${endOffset}, although it had reported offsets below ${committed} as committed`,
+    {
+      partition: METADATA_DIRECTORY,
+      offset: endOffset,
+    },
+  )
 }
 
 function placeOf(batch: GhostBatch | undefined): string | undefined {
@@ -62,7 +65,7 @@ function checkAppended(judged: ClusterJudged, seen: Map<string, Seen>, appended:
   if (!sameBytes(first.batch.bytes, batch.bytes)) {
     judged.broken(`${what} records of epoch ${leaderEpoch} at offset ${baseOffset} of the metadata log`, where)
   } else if (first.before !== undefined && before !== undefined && first.before !== before) {
-    judged.broken(`${what} records before the same ones of epoch ${leaderEpoch} at offset ${baseOffset}`, where)
+    judged.broken(`${what} records before identical records of epoch ${leaderEpoch} at offset ${baseOffset}`, where)
   }
 }
 
@@ -77,7 +80,7 @@ function checkCommitted(judged: ClusterJudged, node: number, endOffset: number):
     const known = committed.batchAt(header.baseOffset)
     if (known === undefined || sameBytes(known.bytes, bytes)) continue
     judged.broken(
-      `node ${node} tells metadata offset ${header.baseOffset} of epoch ${header.leaderEpoch} committed, where another record, of epoch ${known.header.leaderEpoch}, was`,
+      `node ${node} reports metadata offset ${header.baseOffset} of epoch ${header.leaderEpoch} as committed, but a different record, of epoch ${known.header.leaderEpoch}, was committed there`,
       { partition: METADATA_DIRECTORY, offset: header.baseOffset },
     )
   }

@@ -30,9 +30,11 @@ function checkPartition(judged: ClusterJudged, { topicId, index, replicas, isr, 
   const twice = elr.find((id) => isr.includes(id))
   const asked = Number(state.configsOf(topic).get(MIN_IN_SYNC) ?? state.brokerConfig(MIN_IN_SYNC) ?? 1)
   const enough = Math.min(asked, replicas.length)
-  if (stranger !== undefined) judged.broken(`${who}: ${stranger} is no replica`, { partition })
+  if (stranger !== undefined) judged.broken(`${who}: ${stranger} is not a replica`, { partition })
   else if (twice !== undefined) judged.broken(`${who}: ${twice} is in both`, { partition })
   else if (isr.length >= enough) {
-    judged.broken(`${who}: ${enough} in sync are enough, so that nobody else may lead`, { partition })
+    judged.broken(`${who}: there must be no eligible leaders while at least ${enough} replicas are in sync`, {
+      partition,
+    })
   }
 }

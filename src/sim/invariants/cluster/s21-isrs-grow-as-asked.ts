@@ -60,9 +60,9 @@ function checkJoin(judged: ClusterJudged, partition: string, { partitionEpoch, a
   const [stale, last] = [inThisState.at(-1), named.at(-1)]
   const why =
     stale !== undefined
-      ? `its leader asked for its life with broker epoch ${stale.brokerEpoch}, and it has registered again with ${registered}`
+      ? `the leader's request had its broker epoch ${stale.brokerEpoch}, but it has registered again with ${registered}`
       : last !== undefined
-        ? `its leader asked for that in partition epoch ${last.askedIn}, and the partition has changed since`
-        : 'no leader asked for that'
+        ? `the leader requested that in partition epoch ${last.askedIn}, but the partition has changed since`
+        : 'no leader requested that'
   judged.broken(`node ${id} joins the ISR of ${partition} in partition epoch ${partitionEpoch}; ${why}`, { partition })
 }

@@ -31,11 +31,11 @@ export function registrationAnswers(): ClusterInvariant {
       const now = { brokerEpoch, hands: hands.of(brokerId) }
       const before = told.get(node)
       told.set(node, now)
-      const who = `broker ${brokerId} is told that it is registered with epoch ${brokerEpoch}`
+      const who = `broker ${brokerId} receives a registration response with epoch ${brokerEpoch}`
       if (!hands.wasEver(brokerId, brokerEpoch)) {
-        judged.broken(`${who}, and no such registration is committed`)
+        judged.broken(`${who}, but no such registration is committed`)
       } else if (before !== undefined && before.brokerEpoch !== brokerEpoch && before.hands === now.hands) {
-        judged.broken(`${who}, and was told ${before.brokerEpoch} in the same life, which nobody took from it`)
+        judged.broken(`${who}, but the same incarnation already has epoch ${before.brokerEpoch}, which is still valid`)
       }
     },
   }

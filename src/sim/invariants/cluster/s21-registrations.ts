@@ -58,7 +58,7 @@ function checkPartition(judged: ClusterJudged, { topicId, index, replicas, isr, 
   const who = `partition ${partition} with leader ${leader}, ISR ${isr.join(', ')} and replicas ${replicas.join(', ')}`
   const where = { partition }
   const stranger = isr.find((id) => !replicas.includes(id))
-  if (stranger !== undefined) return judged.broken(`${who}: ${stranger} is in sync and no replica`, where)
+  if (stranger !== undefined) return judged.broken(`${who}: ${stranger} is in the ISR but is not a replica`, where)
   if (leader >= 0 && !isr.includes(leader)) return judged.broken(`${who}: the leader is not in sync`, where)
   const fenced = isr.find((id) => judged.state.brokers.get(id)?.wasFencedByDecision)
   const mayStay = leader < 0 && isr.length === 1 && (replicas.length === 1 || !judged.state.tracksEligibleLeaders)

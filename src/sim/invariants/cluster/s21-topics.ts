@@ -33,8 +33,8 @@ function checkNames({ state, broken }: ClusterJudged, gone: ReadonlySet<Uuid>, {
     const other = byName.get(name)
     byName.set(name, id)
     const where = { offset: header.baseOffset }
-    if (other !== undefined) return broken(`topic ${name} is there twice, with the ids ${other} and ${id}`, where)
-    if (gone.has(id)) return broken(`topic ${name} has the id ${id}, which a topic had that was deleted`, where)
+    if (other !== undefined) return broken(`topic ${name} exists twice, with the ids ${other} and ${id}`, where)
+    if (gone.has(id)) return broken(`topic ${name} has the id ${id}, which belonged to a deleted topic`, where)
   }
 }
 
@@ -48,9 +48,9 @@ function checkPartitions({ state, broken }: ClusterJudged, { header }: GhostBatc
   const where = { offset: header.baseOffset }
   for (const [topicId, count] of counts) {
     const name = state.topics.get(topicId)
-    if (name === undefined) return broken(`partitions are there of ${topicId}, and no such topic`, where)
+    if (name === undefined) return broken(`there are partitions with the topic id ${topicId}, but no such topic`, where)
     const last = highest.get(topicId)!
     if (last + 1 !== count)
-      return broken(`topic ${name} has ${count} partitions, and the last is number ${last}`, where)
+      return broken(`topic ${name} has ${count} partitions, but the last is number ${last}`, where)
   }
 }

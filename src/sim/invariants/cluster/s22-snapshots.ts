@@ -38,7 +38,7 @@ export function snapshots(): ClusterInvariant {
 function checkStart(judged: ClusterJudged, node: number, startOffset: number): void {
   if (snapshotEndsOn(judged.disk(node)).includes(startOffset)) return
   judged.broken(
-    `the metadata log of node ${node} begins at ${startOffset}, and no snapshot of what lies below is there`,
+    `the metadata log of node ${node} starts at ${startOffset}, but no snapshot covers the earlier offsets`,
     {
       partition: METADATA_DIRECTORY,
       offset: startOffset,
@@ -50,22 +50,28 @@ function checkBegunAnew(judged: ClusterJudged, node: number, offset: number): vo
   const committed = judged.committed.endOffset
   checkStart(judged, node, offset)
   if (offset <= committed) return
-  judged.broken(`the metadata log of node ${node} begins anew at ${offset}, and ${committed} is committed`, {
-    partition: METADATA_DIRECTORY,
-    offset,
-  })
+  judged.broken(
+    `the metadata log of node ${node} restarts at ${offset}, but metadata is committed up to ${committed}`,
+    {
+      partition: METADATA_DIRECTORY,
+      offset,
+    },
+  )
 }
 
 function checkWritten(judged: ClusterJudged, node: number, endOffset: number, epoch: number): void {
   const where = { partition: METADATA_DIRECTORY, offset: endOffset }
   const committed = judged.quorum.committedAt(node)
   if (endOffset > committed) {
-    return judged.broken(`node ${node} has a snapshot of ${endOffset}, and ${committed} is committed there`, where)
+    return judged.broken(
+      `node ${node} has a snapshot up to ${endOffset}, but its high watermark is ${committed}`,
+      where,
+    )
   }
   const last = judged.committed.batchAt(endOffset - 1)
   if (endOffset === 0 || last?.header.leaderEpoch === epoch) return
   judged.broken(
-    `node ${node} named a snapshot ${endOffset} of epoch ${epoch}, where the last record below is of epoch ${last?.header.leaderEpoch ?? 'none'}`,
+    `node ${node} named a snapshot ${endOffset} of epoch ${epoch}, but the last record in it has epoch ${last?.header.leaderEpoch ?? 'none'}`,
     where,
   )
 }

@@ -38,7 +38,7 @@ function checkExcluded({ state, broken }: ClusterJudged, id: number): void {
     if (replicas.length === 1 || !(isr.includes(id) || elr.includes(id))) continue
     const partition = `${state.topics.get(topicId)}-${index}`
     const as = isr.includes(id) ? 'in sync' : 'eligible to lead'
-    return broken(`node ${id} has registered again after an unclean stop, and is still ${as} in ${partition}`, {
+    return broken(`node ${id} has registered again after an unclean shutdown, but is still ${as} in ${partition}`, {
       partition,
     })
   }

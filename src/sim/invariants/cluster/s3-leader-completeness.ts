@@ -29,7 +29,7 @@ export function leaderCompleteness(): ClusterInvariant {
       if (last === undefined || has(judged, node, last)) return
       const { baseOffset, leaderEpoch } = last.header
       judged.broken(
-        `node ${node} leads in epoch ${event.epoch} without metadata offset ${baseOffset} of epoch ${leaderEpoch}, which was told committed`,
+        `node ${node} leads in epoch ${event.epoch} without metadata offset ${baseOffset} of epoch ${leaderEpoch}, which was reported as committed`,
         { partition: METADATA_DIRECTORY, offset: baseOffset },
       )
     },
@@ -42,7 +42,7 @@ export function leaderCompleteness(): ClusterInvariant {
         const voters = judged.voters.filter((voter) => mayVote(judged, voter, candidate))
         if (voters.length <= judged.voters.length >> 1) continue
         judged.broken(
-          `node ${node} tells metadata offset ${baseOffset} of epoch ${leaderEpoch} committed, and node ${candidate}, which does not have it, can be elected by nodes ${voters.join(', ')}`,
+          `node ${node} reports metadata offset ${baseOffset} of epoch ${leaderEpoch} as committed, but node ${candidate}, which does not have it, can be elected by nodes ${voters.join(', ')}`,
           { partition: METADATA_DIRECTORY, offset: baseOffset },
         )
         return
@@ -58,7 +58,7 @@ function checkOwnEpoch(judged: ClusterJudged, node: number, { header }: GhostBat
   const holders = judged.voters.filter((voter) => holdsEpoch(judged, voter, part.epoch))
   if (holders.length > judged.voters.length >> 1) return
   judged.broken(
-    `node ${node} tells metadata offset ${baseOffset} of epoch ${leaderEpoch} committed, and of its own epoch ${part.epoch} only ${holders.length} of ${judged.voters.length} voters hold a record flushed: another can still be elected without that offset`,
+    `node ${node} reports metadata offset ${baseOffset} of epoch ${leaderEpoch} as committed, but only ${holders.length} of ${judged.voters.length} voters have flushed a record of its own epoch ${part.epoch}, so a node without that offset can still be elected`,
     { partition: METADATA_DIRECTORY, offset: baseOffset },
   )
 }

@@ -47,7 +47,7 @@ export function electionSafety(): ClusterInvariant {
         named.set(epoch, before ?? { leaderId: leader, by: node })
         if (before !== undefined && before.leaderId !== leader) {
           judged.broken(
-            `node ${node} takes node ${leader} for the leader of epoch ${epoch}, and node ${before.by} took node ${before.leaderId}`,
+            `node ${node} treats node ${leader} as the leader of epoch ${epoch}, but for node ${before.by} it was node ${before.leaderId}`,
           )
         }
       }
@@ -66,5 +66,5 @@ function checkVote(judged: ClusterJudged, votes: Map<string, number>, node: numb
   }
   const onRecord = judged.quorum.voteOf(node)
   if (onRecord?.epoch === epoch && onRecord.votedFor === candidateId) return
-  judged.broken(`node ${node} gave node ${candidateId} its vote in epoch ${epoch}, and has no such vote on record`)
+  judged.broken(`node ${node} voted for node ${candidateId} in epoch ${epoch} without persisting the vote`)
 }

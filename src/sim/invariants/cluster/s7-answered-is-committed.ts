@@ -26,8 +26,8 @@ export function answeredIsCommitted(): ClusterInvariant {
     name: 'S7 answered is committed',
     source: 'KIP-500; KIP-631; KIP-730',
     onResponse(judged, { request, body }) {
-      const by = `node ${request.server} answered ${request.api.name}`
-      const broken = (what: string): void => judged.broken(`${by}, and ${what}`)
+      const by = `node ${request.server} acknowledged ${request.api.name}`
+      const broken = (what: string): void => judged.broken(`${by}, but ${what}`)
       if (request.api === apis.createTopics) checkCreated(judged.state, broken, { request, body })
       else if (request.api === apis.deleteTopics) checkDeleted(judged.state, broken, body as DeleteTopicsResponse)
       else if (request.api === apis.incrementalAlterConfigs) checkSet(judged.state, broken, { request, body })
@@ -35,7 +35,7 @@ export function answeredIsCommitted(): ClusterInvariant {
         const { errorCode: code, producerIdStart, producerIdLen } = body as AllocateProducerIdsResponse
         if (code !== errorCode.NONE || producerIdStart + producerIdLen <= judged.state.nextProducerId) return
         broken(
-          `the log gives away producer ids below ${judged.state.nextProducerId}, not the ${producerIdLen} from ${producerIdStart} on`,
+          `the log allocates producer ids below ${judged.state.nextProducerId}, not the ${producerIdLen} from ${producerIdStart} on`,
         )
       }
     },
@@ -68,7 +68,7 @@ function checkCreated(state: State, broken: Broken, { request, body }: SeenRespo
 
 function checkDeleted(state: State, broken: Broken, { responses }: DeleteTopicsResponse): void {
   for (const { errorCode: code, name, topicId } of responses) {
-    if (code === errorCode.NONE && state.topics.has(topicId)) return broken(`topic ${name ?? topicId} is there`)
+    if (code === errorCode.NONE && state.topics.has(topicId)) return broken(`topic ${name ?? topicId} exists`)
   }
 }
 

@@ -24,9 +24,12 @@ export function metadataMatching(): ClusterInvariant {
       if (first === undefined) images.set(endOffset, { hash, node })
       else if (first.hash !== hash) {
         const other = first.node === node ? 'it had before' : `node ${first.node} has`
-        judged.broken(`after the same metadata, to offset ${endOffset}, node ${node} has another image than ${other}`, {
-          offset: endOffset,
-        })
+        judged.broken(
+          `after applying the same metadata up to offset ${endOffset}, node ${node} has a different image than ${other}`,
+          {
+            offset: endOffset,
+          },
+        )
       }
     },
     onResponse(judged, response) {
@@ -48,6 +51,6 @@ function checkShown(judged: ClusterJudged, { request }: SeenResponse, name: stri
   const isKnown = topicId === ZERO_UUID ? judged.state.wasEverNamed(name ?? '') : judged.state.wasEver(topicId)
   if (isKnown) return
   judged.broken(
-    `node ${request.server} answered ${request.api.name} with topic ${name ?? topicId}, whose creation is not committed`,
+    `node ${request.server} responded to ${request.api.name} with topic ${name ?? topicId}, whose creation is not committed`,
   )
 }

@@ -19,7 +19,7 @@ export function openTransactions(): ClusterInvariant {
       if (openIn !== undefined && epoch !== openIn) {
         const { type } = decodeMetadataRecord(decodeRecords(bytes, 0)[0]!.value!)
         if (type !== 'AbortTransactionRecord') {
-          const what = `a transaction of epoch ${openIn} is open, and the controller of epoch ${epoch} goes on with a ${type}`
+          const what = `a transaction of epoch ${openIn} is still open, but the controller of epoch ${epoch} appends a ${type}`
           return broken(what, { offset: header.baseOffset })
         }
       }

@@ -30,7 +30,7 @@ export function shownAsCommitted(): ClusterInvariant {
       if (judged.quorum.imageAt(server) !== judged.committed.endOffset) return
       if ((changedUs.get(server) ?? Number.MAX_SAFE_INTEGER) >= atUs) return
       const wrong = api === apis.metadata ? wrongTopics(judged, response) : wrongSettings(judged, response)
-      if (wrong !== undefined) judged.broken(`node ${server} knows all that is committed, and shows ${wrong}`)
+      if (wrong !== undefined) judged.broken(`node ${server} has all committed metadata, but reports ${wrong}`)
     },
   }
 }

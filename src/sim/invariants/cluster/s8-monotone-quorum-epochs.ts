@@ -17,12 +17,12 @@ export function monotoneQuorumEpochs(): ClusterInvariant {
         if (before !== undefined && epoch < before.epoch) {
           judged.broken(`node ${node} went back from epoch ${before.epoch} to ${epoch}`)
         } else if (onRecord !== undefined && epoch < onRecord.epoch) {
-          judged.broken(`node ${node} is in epoch ${epoch}, and has ${onRecord.epoch} on record`)
+          judged.broken(`node ${node} is in epoch ${epoch}, but has persisted epoch ${onRecord.epoch}`)
         }
       } else if (event.type === 'VotePersisted' && onRecord !== undefined) {
         const { epoch, votedFor } = event
         if (epoch < onRecord.epoch) {
-          judged.broken(`node ${node} put epoch ${epoch} on record after ${onRecord.epoch}`)
+          judged.broken(`node ${node} persisted epoch ${epoch} after ${onRecord.epoch}`)
         } else if (
           epoch === onRecord.epoch &&
           onRecord.votedFor >= 0 &&
@@ -30,7 +30,7 @@ export function monotoneQuorumEpochs(): ClusterInvariant {
           votedFor !== onRecord.votedFor
         ) {
           judged.broken(
-            `node ${node} has its vote of epoch ${epoch} on record for node ${votedFor} after node ${onRecord.votedFor}`,
+            `node ${node} persisted a vote for node ${votedFor} in epoch ${epoch} after one for node ${onRecord.votedFor}`,
           )
         }
       }

@@ -46,7 +46,7 @@ export function partitionsFindAReader(): GroupInvariant {
       const boundMs = rebalanceMs + setting('group.consumer.session.timeout.ms') + setting('offsets.commit.timeout.ms')
       if (waitedUs <= boundMs * 1000 + slackUs) return
       judged.late(
-        `nobody of the group ${groupId} has had ${partition} for ${Math.round(waitedUs / 1000)} ms, and members ask for it`,
+        `no member of the group ${groupId} has owned ${partition} for ${Math.round(waitedUs / 1000)} ms, although members subscribe to it`,
       )
     },
   }

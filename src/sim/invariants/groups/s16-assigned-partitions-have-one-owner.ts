@@ -41,7 +41,7 @@ function checkOwners(judged: GroupJudged, { members }: AssignedGroup, broken: Br
   for (const [memberId, member] of members) {
     for (const partition of heldBy(member)) {
       const owner = owners.get(partition)
-      if (owner !== undefined) broken(`both ${owner} and ${memberId} have ${namedPartition(judged, partition).name}`)
+      if (owner !== undefined) broken(`both ${owner} and ${memberId} own ${namedPartition(judged, partition).name}`)
       owners.set(partition, memberId)
     }
   }
@@ -60,7 +60,7 @@ function checkLeavings(
         ([, { instanceId }]) => instanceId !== null && instanceId === member.instanceId,
       )
       if (heir === undefined || member.epoch === AWAY_EPOCH || member.isClassic || heir[1].isClassic) continue
-      broken(`${heir[0]} has taken the name ${member.instanceId} from ${memberId}, which has not left`)
+      broken(`${heir[0]} has taken the instance id ${member.instanceId} from ${memberId}, which has not left`)
     } else if (now.epoch !== AWAY_EPOCH) {
       const kept = heldBy(now)
       const taken = heldBy(member)
@@ -95,5 +95,5 @@ function checkTakenOver(
 }
 
 function takenFrom(memberId: string, partition: string): string {
-  return `${partition} was taken from ${memberId}, which has not said that it has given it up`
+  return `${partition} was taken from ${memberId}, which has not confirmed its revocation`
 }

@@ -28,14 +28,14 @@ export function membersHearWhatIsOnRecord(): GroupInvariant {
       const broken = (what: string): void =>
         judged.broken(`${judged.nameOf(response.request.server)} ${what}`, { partition: records.log.name })
       if (asked > 0 && !states.some(({ epoch, previousEpoch }) => epoch === asked || previousEpoch === asked)) {
-        broken(`answered ${memberId} as a member of the group ${groupId} in epoch ${asked}, which is over`)
+        broken(`accepted ${memberId} as a member of the group ${groupId} in the stale epoch ${asked}`)
       }
       const told = assignment === null ? undefined : keysOf(assignment.topicPartitions)
       const isOnRecord = states.some(
         ({ epoch, assigned }) => epoch === memberEpoch && (told === undefined || isSame(told, assigned)),
       )
       if (isOnRecord) return
-      broken(`told ${memberId} what it has in epoch ${memberEpoch} of the group ${groupId}, and that is not on record`)
+      broken(`sent ${memberId} an assignment for epoch ${memberEpoch} of the group ${groupId} that is not persisted`)
     },
   }
 }

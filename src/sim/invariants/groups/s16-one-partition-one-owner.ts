@@ -61,7 +61,7 @@ function checkTold(judged: GroupJudged, response: SeenResponse): void {
   })
   if (isOnRecord || isAssigned) return
   judged.broken(
-    `${judged.nameOf(response.request.server)} told ${memberId} what it has in generation ${generationId} of the group ${groupId}, and that is not on record`,
+    `${judged.nameOf(response.request.server)} sent ${memberId} an assignment for generation ${generationId} of the group ${groupId} that is not persisted`,
     { partition: records.log.name },
   )
 }

@@ -33,7 +33,7 @@ export function onlyMembersAreAnsweredAsMembers(): GroupInvariant {
       const problem = whyNoMember(known, groupId, member)
       if (problem === undefined) return
       judged.broken(
-        `${judged.nameOf(server)} answered ${member.memberId} as a member of the group ${groupId}, and ${problem}`,
+        `${judged.nameOf(server)} accepted ${member.memberId} as a member of the group ${groupId}, but ${problem}`,
         { partition: records.log.name },
       )
     },

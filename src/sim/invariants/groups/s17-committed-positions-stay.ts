@@ -37,7 +37,7 @@ function checkCommitted(judged: GroupJudged, response: SeenResponse): void {
       const [, ...since] = records.positions(groupId, topic, partitionIndex, from)
       if (since.some(({ value }) => value === committedOffset)) continue
       return judged.broken(
-        `${judged.nameOf(response.request.server)} answered that the group ${groupId} has committed ${committedOffset} in ${topic}-${partitionIndex}, and that is not committed in ${records.log.name}`,
+        `${judged.nameOf(response.request.server)} acknowledged the commit of offset ${committedOffset} of ${topic}-${partitionIndex} for the group ${groupId}, but its record is not committed in ${records.log.name}`,
         { partition: records.log.name },
       )
     }
@@ -58,7 +58,7 @@ function checkFetched(judged: GroupJudged, response: SeenResponse): void {
         const possible = records.positions(group, topic, partitionIndex, from).map(({ value }) => value)
         if (possible.some((position) => position === committedOffset)) continue
         return judged.broken(
-          `${judged.nameOf(response.request.server)} answered that the group ${group} stands at ${wordOf(committedOffset)} in ${topic}-${partitionIndex}; committed is ${possible.map(wordOf).join(', then ')}`,
+          `${judged.nameOf(response.request.server)} returned ${wordOf(committedOffset)} as the position of the group ${group} in ${topic}-${partitionIndex}, but the group committed ${possible.map(wordOf).join(', then ')}`,
           { partition: records.log.name },
         )
       }

@@ -23,7 +23,7 @@ export function deadGenerationsCommitNothing(): GroupInvariant {
       const problem = whyNoMember(known, groupId, { memberId, generationId: generationIdOrMemberEpoch })
       if (problem === undefined) return
       judged.broken(
-        `${judged.nameOf(response.request.server)} took a commit of ${memberId} for the group ${groupId}, and ${problem}`,
+        `${judged.nameOf(response.request.server)} accepted a commit from ${memberId} for the group ${groupId}, but ${problem}`,
         { partition: known.records.log.name },
       )
     },

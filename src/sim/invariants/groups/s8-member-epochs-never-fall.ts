@@ -16,12 +16,12 @@ export function memberEpochsNeverFall(): GroupInvariant {
         if (later < earlier) judged.broken(`the epoch of ${whose} fell from ${earlier} to ${later}`, where)
       }
       check(`the group ${name}`, before.epoch, after.epoch)
-      check(`the target of ${name}`, before.targetEpoch, after.targetEpoch)
+      check(`the target assignment of ${name}`, before.targetEpoch, after.targetEpoch)
       for (const [memberId, { epoch }] of after.members) {
         const earlier = before.members.get(memberId)
         if (earlier !== undefined && epoch !== AWAY_EPOCH) check(`${memberId} in ${name}`, earlier.epoch, epoch)
         if (epoch > after.epoch) {
-          judged.broken(`${memberId} is in epoch ${epoch} of ${name}, and that is in ${after.epoch}`, where)
+          judged.broken(`${memberId} is in epoch ${epoch} of ${name}, but the group epoch is ${after.epoch}`, where)
         }
       }
     },

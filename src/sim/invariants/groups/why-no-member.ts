@@ -21,9 +21,9 @@ export function whyNoMember({ records, from }: Known, group: string, asking: Ask
   if (hasChangedProtocol && records.groupsSince(group, from).some((each) => isIn(each, asking))) return undefined
   const { generation } = recorded
   if (generation > asking.generationId)
-    return `that asked in generation ${asking.generationId}, with ${generation} on record`
+    return `it sent generation ${asking.generationId} and the persisted generation is ${generation}`
   const mayBeMember = generation < asking.generationId || isIn(recorded, asking)
-  return mayBeMember ? undefined : `generation ${generation} is on record without it`
+  return mayBeMember ? undefined : `it is not in the persisted generation ${generation}`
 }
 
 function isIn({ generation, members }: RecordedGroup, asking: Asking): boolean {
@@ -34,6 +34,7 @@ function isIn({ generation, members }: RecordedGroup, asking: Asking): boolean {
 function whyNotInEpoch(groups: readonly AssignedGroup[], { memberId, generationId }: Asking): string | undefined {
   const epochs = groups.flatMap(({ members }) => members.get(memberId)?.epoch ?? [])
   if (epochs.includes(generationId)) return undefined
-  const recorded = epochs.length === 0 ? 'it is not on record' : `epoch ${epochs.join(', then ')} is on record`
-  return `that asked in epoch ${generationId}, and ${recorded}`
+  const recorded =
+    epochs.length === 0 ? 'it is not a persisted member' : `its persisted epoch is ${epochs.join(', then ')}`
+  return `it sent epoch ${generationId} and ${recorded}`
 }

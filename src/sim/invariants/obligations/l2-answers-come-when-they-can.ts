@@ -87,7 +87,7 @@ export function answersComeWhenTheyCan(): Obligation {
       const what = waitedUs > momentUs ? tellable(response) : undefined
       if (what !== undefined) {
         obliged.broken(
-          `${what} was answered after ${ms(heldUs)} ms, and nothing about ${partitions.join(', ')} had changed for ${ms(waitedUs)} ms: it could have been answered then`,
+          `${what} completed after ${ms(heldUs)} ms, but could have completed ${ms(waitedUs)} ms earlier, at the last change to ${partitions.join(', ')}`,
           where,
         )
       } else if (api === apis.fetch) {
@@ -134,10 +134,10 @@ function tellable({ request, body }: SeenResponse): string | undefined {
   let bytes = 0
   for (const { partitions } of (body as FetchResponse).responses) {
     for (const { errorCode: code, divergingEpoch, records } of partitions) {
-      if (code !== errorCode.NONE) return 'a fetch with an error to tell'
-      if (divergingEpoch.endOffset >= 0) return 'a fetch from where the logs part'
+      if (code !== errorCode.NONE) return 'a fetch that returns an error'
+      if (divergingEpoch.endOffset >= 0) return 'a fetch with a diverging epoch'
       bytes += records?.length ?? 0
     }
   }
-  return bytes > 0 && bytes >= Math.min(minBytes, maxBytes) ? 'a fetch for which there were records enough' : undefined
+  return bytes > 0 && bytes >= Math.min(minBytes, maxBytes) ? 'a fetch with enough records available' : undefined
 }

@@ -84,7 +84,7 @@ export function groupsGetStable(): Obligation {
         const waitedUs = nowUs() - Math.max(sinceUs, quietSinceUs())
         if (waitedUs <= boundMs * 1000 + slackUs) continue
         return obliged.broken(
-          `${who} has waited for the answer to its ${api.name} for ${Math.round(waitedUs / 1000)} ms, and members may take ${othersMs} ms to rebalance`,
+          `${who} has waited ${Math.round(waitedUs / 1000)} ms for its ${api.name} response, but the rebalance timeout is ${othersMs} ms`,
         )
       }
     },
@@ -104,5 +104,7 @@ function noteGeneration(obliged: Obliged, groups: Map<string, Led>, { request, b
   const repetitions = members === before?.members ? before.repetitions + 1 : 0
   groups.set(groupId, { generation, members, repetitions })
   if (repetitions <= REPETITIONS_MAX) return
-  obliged.broken(`the group ${groupId} has begun ${repetitions} generations in a row with the same members: ${members}`)
+  obliged.broken(
+    `the group ${groupId} has started ${repetitions} generations in a row with the same members: ${members}`,
+  )
 }

@@ -31,14 +31,14 @@ export function expiredRecordsGo(): Obligation {
         const where = { partition: ghost.name, offset: ghost.startOffset }
         if (waiting.of(`${name}/start`, due !== undefined, obliged) > boundUs) {
           return obliged.broken(
-            `${ghost.name} begins at ${ghost.startOffset} still; its records below ${due} are more, or older, than it keeps`,
+            `${ghost.name} still starts at ${ghost.startOffset}, although its records below ${due} exceed the retention limits`,
             where,
           )
         }
         const isLeft = (segments[1]?.offset ?? Number.MAX_SAFE_INTEGER) <= ghost.startOffset
         if (waiting.of(`${name}/files`, isLeft, obliged) <= boundUs) continue
         return obliged.broken(
-          `${ghost.name} begins at ${ghost.startOffset}, and its segment ${segments[0]!.offset} is on the disk still`,
+          `${ghost.name} starts at ${ghost.startOffset}, but its segment ${segments[0]!.offset} is still on disk`,
           where,
         )
       }

@@ -21,7 +21,7 @@ export function leftoversGo(): Obligation {
           obliged.setting('log.segment.delete.delay.ms'),
         )
         if (waiting.of(directory, true, obliged) <= delayMs * 1000 + obliged.slackUs) continue
-        return obliged.broken(`${directory} is on the disk still, and was to go after ${delayMs} ms`, {
+        return obliged.broken(`${directory} is still on disk, but should have been deleted after ${delayMs} ms`, {
           partition: topic,
         })
       }

@@ -40,7 +40,7 @@ export function logsAreCompacted(): Obligation {
         const due = cleanableEnd(obliged, disk, ghost, cleaned.get(name) ?? 0)
         if (waiting.of(name, due !== undefined, obliged) <= boundUs) continue
         return obliged.broken(
-          `${ghost.name} is cleaned up to ${cleaned.get(name) ?? 0} still, and could be up to ${due}`,
+          `${ghost.name} is compacted only up to ${cleaned.get(name) ?? 0}, but could be compacted up to ${due}`,
           {
             partition: ghost.name,
             offset: due!,

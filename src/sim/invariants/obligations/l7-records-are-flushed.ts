@@ -21,13 +21,13 @@ export function recordsAreFlushed(): Obligation {
         const where = { partition: name, offset: flushedEnd }
         // The flushed end is what names the wait: a flush of some of them begins a new one.
         const late = waiting.of(`${topicId}/${name}/${flushedEnd}`, endOffset > flushedEnd, obliged)
-        const told = `${name} is flushed to ${flushedEnd} and ends at ${endOffset}`
+        const told = `${name} is flushed only up to ${flushedEnd} and ends at ${endOffset}`
         if (flushMs <= FLUSH_MS_MAX && late > flushMs * 1000 + obliged.slackUs) {
-          return obliged.broken(`${told}, and flush.ms is ${flushMs}`, where)
+          return obliged.broken(`${told}, although flush.ms is ${flushMs}`, where)
         }
         const isMuch = endOffset - flushedEnd >= flushMessages
         if (waiting.of(`${topicId}/${name}/${flushedEnd}/many`, isMuch, obliged) > obliged.slackUs) {
-          return obliged.broken(`${told}, and flush.messages is ${flushMessages}`, where)
+          return obliged.broken(`${told}, although flush.messages is ${flushMessages}`, where)
         }
       }
     },

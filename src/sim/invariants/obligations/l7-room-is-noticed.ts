@@ -20,7 +20,9 @@ export function roomIsNoticed(): Obligation {
     check(obliged) {
       const waitedUs = waiting.of('room', isFull, obliged)
       if (waitedUs <= obliged.slackUs) return
-      obliged.broken(`records are refused still, and there has been room for ${Math.round(waitedUs / 1000)} ms`)
+      obliged.broken(
+        `records are still rejected, although the disk has had free space for ${Math.round(waitedUs / 1000)} ms`,
+      )
     },
   }
 }

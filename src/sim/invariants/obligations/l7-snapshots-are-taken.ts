@@ -38,7 +38,7 @@ export function snapshotsAreTaken(): Obligation {
       if (dueSinceUs === undefined || reminders < REMINDERS) return
       if (obliged.nowUs() - Math.max(dueSinceUs, obliged.quietSinceUs()) <= obliged.slackUs) return
       obliged.broken(
-        `metadata is applied to ${appliedEnd} and the last snapshot ends at ${coveredEnd}, with more than ${limitOf(obliged)} bytes between them`,
+        `metadata is applied up to ${appliedEnd} and the last snapshot ends at ${coveredEnd}, with more than ${limitOf(obliged)} bytes between them`,
         { partition: METADATA_DIRECTORY, offset: coveredEnd },
       )
     },

@@ -59,7 +59,7 @@ export class SilentLeaders {
     // A heartbeat may have been decided long before its answer left.
     if ((api === apis.heartbeat ? request.atUs : obliged.nowUs()) <= deadlineUs(obliged, owed)) return
     obliged.broken(
-      `generation ${asked} of the group ${groupId} goes on, though its leader ${owed.leader} sent no assignment within ${owed.withinMs} ms`,
+      `generation ${asked} of the group ${groupId} continues, although its leader ${owed.leader} sent no assignment within ${owed.withinMs} ms`,
     )
   }
 }

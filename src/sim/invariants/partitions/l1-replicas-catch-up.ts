@@ -44,27 +44,30 @@ function partitionProblem(of: CatchingUp, committed: CommittedPartition): Partit
   if (![...isr, ...elr].some(isHere)) return undefined
   const candidates = [...isr, ...elr].filter(isHere).join(', ')
   if (!isHere(leader)) {
-    const is = leader < 0 ? 'nobody leads' : `node ${leader}, which is cut off, leads`
-    return { partition, message: `${is} ${partition}, and nodes ${candidates} may` }
+    const is = leader < 0 ? 'no node leads' : `node ${leader}, which is cut off, leads`
+    return { partition, message: `${is} ${partition}, although nodes ${candidates} are eligible` }
   }
   const endOffset = endAt(of, leader, partition)
   for (const node of replicas.filter(isHere)) {
     const end = endAt(of, node, partition)
     const behind = { partition, offset: end }
     if (end !== endOffset)
-      return { ...behind, message: `node ${node} has ${partition} up to ${end}, and its leader up to ${endOffset}` }
+      return {
+        ...behind,
+        message: `node ${node} has ${partition} up to ${end}, but its leader has it up to ${endOffset}`,
+      }
     if (!isr.includes(node))
-      return { ...behind, message: `node ${node} has all of ${partition} and is not in its ISR ${isr.join(', ')}` }
+      return { ...behind, message: `node ${node} has all of ${partition} but is not in its ISR ${isr.join(', ')}` }
   }
   if (committed.adding.length > 0 && replicas.every(isHere)) {
-    return { partition, message: `all replicas of ${partition} are in sync, and its reassignment does not end` }
+    return { partition, message: `all replicas of ${partition} are in sync, but its reassignment does not complete` }
   }
   const committedEnd = of.logOf(`${topicId}/${index}`)?.endOffset ?? 0
   if (committedEnd >= endOffset) return undefined
   return {
     partition,
     offset: committedEnd,
-    message: `${partition} is committed to ${committedEnd}, and ends at ${endOffset}`,
+    message: `${partition} is committed only up to ${committedEnd}, but ends at ${endOffset}`,
   }
 }
 

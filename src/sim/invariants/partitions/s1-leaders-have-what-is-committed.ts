@@ -15,7 +15,7 @@ export function leadersHaveWhatIsCommitted(): PartitionInvariant {
       const { endOffset } = ghost
       if (endOffset >= committed) return
       judged.broken(
-        `${judged.nameOf(node)} leads ${log.name} in epoch ${event.leaderEpoch} with a log that ends at ${endOffset}; everything below ${committed} was committed before`,
+        `${judged.nameOf(node)} leads ${log.name} in epoch ${event.leaderEpoch} with a log that ends at ${endOffset}, but offsets below ${committed} are committed`,
         { partition: log.name, offset: endOffset },
       )
     },

@@ -45,7 +45,7 @@ export function deletionsReachEveryReplica(): PartitionInvariant {
         if (offset < allowedEnd) log.hasMissedDeletion = true
         else {
           return judged.broken(
-            `${judged.nameOf(node)} keeps offset ${keptOffset} of ${log.name} for ever: the ${what} at ${offset} was removed before it had copied it`,
+            `${judged.nameOf(node)} keeps offset ${keptOffset} of ${log.name} forever: the ${what} at ${offset} was removed before this replica fetched it`,
             { partition: log.name, offset },
           )
         }

@@ -32,7 +32,7 @@ function checkCovered(judged: PartitionJudged, { log, node, ghost }: Replica): v
     if (committed === undefined || isSame(committed, batch)) continue
     const where = { partition: log.name, offset: baseOffset }
     return judged.broken(
-      `${judged.nameOf(node)} has offset ${baseOffset} of ${log.name} below its high watermark ${highWatermark} with a record of epoch ${batch.header.leaderEpoch}; committed there is another one, of epoch ${committed.header.leaderEpoch}`,
+      `${judged.nameOf(node)} has a record of epoch ${batch.header.leaderEpoch} at offset ${baseOffset} of ${log.name}, below its high watermark ${highWatermark}, but a different record is committed there, of epoch ${committed.header.leaderEpoch}`,
       where,
     )
   }
@@ -48,7 +48,7 @@ function checkCut(judged: PartitionJudged, { log, node, ghost }: Replica): void 
   if (lost === undefined) return
   const { baseOffset, leaderEpoch } = lost.header
   judged.broken(
-    `${judged.nameOf(node)} cut ${log.name} at ${ghost.endOffset}, and with it the record of epoch ${leaderEpoch} at ${baseOffset}; committed is everything below ${log.endOffset}`,
+    `${judged.nameOf(node)} truncated ${log.name} to ${ghost.endOffset} and removed the record of epoch ${leaderEpoch} at ${baseOffset}, but offsets below ${log.endOffset} are committed`,
     { partition: log.name, offset: baseOffset },
   )
 }

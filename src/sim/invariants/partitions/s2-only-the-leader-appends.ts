@@ -51,9 +51,9 @@ function placeOf(key: string, { header }: GhostBatch): string {
 function strangerProblem({ ghost }: Replica, isOwn: boolean): string | undefined {
   if (isOwn) return undefined
   const is = ghost.role === 'leader' ? 'leads' : 'follows'
-  return `which no leader ever had: it ${is} in epoch ${ghost.leaderEpoch}`
+  return `but no leader ever had that record; this node ${is} in epoch ${ghost.leaderEpoch}`
 }
 
 function differenceProblem(first: GhostBatch, batch: GhostBatch): string | undefined {
-  return sameBatch(first.bytes, batch.bytes) ? undefined : 'where the leader of that epoch has another record'
+  return sameBatch(first.bytes, batch.bytes) ? undefined : 'but the leader of that epoch has a different record there'
 }

@@ -49,9 +49,9 @@ interface Acknowledged {
 
 function checkHeld(judged: PartitionJudged, log: ReplicatedLog, { node, baseOffset, endOffset }: Acknowledged): void {
   const where = { partition: log.name, offset: baseOffset }
-  const said = `${judged.nameOf(node)} acknowledged offset ${baseOffset} of ${log.name} for all replicas in sync`
+  const said = `${judged.nameOf(node)} acknowledged offset ${baseOffset} of ${log.name} with acks=all`
   if (endOffset > log.endOffset)
-    return judged.broken(`${said}; only what lies below ${log.endOffset} is committed`, where)
+    return judged.broken(`${said}, but only offsets below ${log.endOffset} are committed`, where)
   const partition = judged.state.partitions.get(log.key)
   const batch = log.batchAt(baseOffset)
   if (partition === undefined || partition.replicas.length === 1 || batch === undefined) return
@@ -65,7 +65,7 @@ function checkHeld(judged: PartitionJudged, log: ReplicatedLog, { node, baseOffs
   const enough = Math.min(judged.minInSync(topic), factorOf(partition))
   if (holders.length + judged.victims(log) >= enough) return
   judged.broken(
-    `${said}; min.insync.replicas asks for ${enough} that have it, and ${holders.length} do (${holders.join(', ') || 'none'})`,
+    `${said}; min.insync.replicas requires ${enough} replicas, but only ${holders.length} have it (${holders.join(', ') || 'none'})`,
     where,
   )
 }

@@ -37,7 +37,7 @@ export function otherEpochsAreRefused(): PartitionInvariant {
         // Where the epoch has changed since the request was sent, nobody can say in which one it was taken.
         if (replica.sinceUs >= atUs) continue
         judged.broken(
-          `${judged.nameOf(server)}, in leader epoch ${replica.epoch} of ${partition}, answered a request that named epoch ${epoch}`,
+          `${judged.nameOf(server)}, in leader epoch ${replica.epoch} of ${partition}, served a request for epoch ${epoch}`,
           { partition },
         )
       }

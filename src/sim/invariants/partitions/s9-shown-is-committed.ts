@@ -24,7 +24,7 @@ export function shownIsCommitted(): PartitionInvariant {
     onEvent(judged, { log, node, ghost }, event) {
       if (event.type !== 'HighWatermarkMoved' || ghost.role === 'leader' || event.highWatermark <= log.endOffset) return
       judged.broken(
-        `${judged.nameOf(node)}, which follows in ${log.name}, takes what lies below ${event.highWatermark} for committed; no leader had more than ${log.endOffset}`,
+        `${judged.nameOf(node)}, a follower of ${log.name}, has the high watermark ${event.highWatermark}, but no leader has committed more than ${log.endOffset}`,
         { partition: log.name, offset: event.highWatermark },
       )
     },
@@ -42,7 +42,7 @@ function checkFetched(judged: PartitionJudged, { request, body }: SeenResponse):
       const log = judged.logAt(request.server, `${topic || topicNames.get(topicId)}-${partitionIndex}`)
       if (log === undefined) continue
       if (highWatermark > log.endOffset)
-        tell(judged, log, request.server, `named ${highWatermark} as its high watermark`)
+        tell(judged, log, request.server, `reported ${highWatermark} as its high watermark`)
       else if (records !== null && records.length > 0) checkRecords(judged, log, request.server, records)
     }
   }
@@ -58,7 +58,7 @@ function checkRecords(judged: PartitionJudged, log: ReplicatedLog, node: number,
     if (committed === undefined || committed === appended) continue
     if (sameBatch(committed.bytes, records.subarray(at, at + batchBytes(records, at)))) continue
     return judged.broken(
-      `${judged.nameOf(node)} showed a consumer a record at offset ${baseOffset} of ${log.name}; committed there is another one, of epoch ${committed.header.leaderEpoch}`,
+      `${judged.nameOf(node)} showed a consumer a record at offset ${baseOffset} of ${log.name}, but a different record is committed there, of epoch ${committed.header.leaderEpoch}`,
       { partition: log.name, offset: baseOffset },
     )
   }
@@ -73,14 +73,17 @@ function checkListed(judged: PartitionJudged, { request, body }: SeenResponse): 
         .find((topic) => topic.name === name)
         ?.partitions.some((one) => one.partitionIndex === partitionIndex && one.timestamp === LATEST)
       if (code !== errorCode.NONE || log === undefined || isLatest !== true || offset <= log.endOffset) continue
-      tell(judged, log, request.server, `named ${offset} as its end`)
+      tell(judged, log, request.server, `reported ${offset} as its latest offset`)
     }
   }
 }
 
 function tell(judged: PartitionJudged, log: ReplicatedLog, node: number, what: string): void {
-  judged.broken(`${judged.nameOf(node)} ${what} in ${log.name}; committed is what lies below ${log.endOffset}`, {
-    partition: log.name,
-    offset: log.endOffset,
-  })
+  judged.broken(
+    `${judged.nameOf(node)} ${what} in ${log.name}, but only offsets below ${log.endOffset} are committed`,
+    {
+      partition: log.name,
+      offset: log.endOffset,
+    },
+  )
 }

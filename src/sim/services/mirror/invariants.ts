@@ -40,7 +40,7 @@ export function orderProblem({ original, copy }: Logs): string | undefined {
   for (const { offset, value, rest } of copy) {
     if (value.startsWith(FOREIGN) || seen.has(value)) continue
     const due = original[seen.size]
-    if (due?.value !== value) return `offset ${offset} has ${value}, where ${due?.value ?? 'nothing'} is due`
+    if (due?.value !== value) return `offset ${offset} has ${value}; expected ${due?.value ?? 'nothing'}`
     if (due.rest !== rest) return `offset ${offset} has ${value} with "${rest}" in place of "${due.rest}"`
     seen.add(value)
   }

@@ -138,17 +138,17 @@ export class MirrorJudge {
       [source, name, skippedBackward],
     ] as const) {
       const skips = (offset: number, why: string, value: string): void => {
-        const message = `group ${GROUP} goes on at offset ${offset} of ${partition} ${why}, and never reads ${value}`
+        const message = `group ${GROUP} resumes at offset ${offset} of ${partition} ${why}, and never reads ${value}`
         this.#stage.broken(NEVER_SKIPS, message, { partition, offset })
       }
       for (const { upstream, downstream } of cluster.checkpoints.filter((each) => partitionName(each) === partition)) {
         const skipped = skippedBy(pair, upstream, downstream)
         if (skipped !== undefined)
-          return skips(downstream, `by the checkpoint of its offset ${upstream}`, skipped.value)
+          return skips(downstream, `from the checkpoint of its offset ${upstream}`, skipped.value)
       }
       const position = cluster.positions.get(partition) ?? 0
       const missed = skippedBy(unprocessed, 0, position)
-      if (missed !== undefined) return skips(position, 'by its committed offset', missed.value)
+      if (missed !== undefined) return skips(position, 'from its committed offset', missed.value)
     }
   }
 }

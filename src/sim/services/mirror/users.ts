@@ -53,7 +53,7 @@ export class Users {
     if (this.#groupIsAt !== home) {
       this.#groupIsAt = home
       this.#stage.covered(home === 0 ? 'a group failed back' : 'a group failed over')
-      user.say(`takes group ${GROUP} to the ${ALIASES[home]}`)
+      user.say(`moves group ${GROUP} to the ${ALIASES[home]}`)
     }
     const from = committed.value.find((at) => at.topic === topic && at.partition === partition)?.offset ?? 0
     const consumer = client.consumer({ maxPollRecords: count })

@@ -35,7 +35,7 @@ export function checkTables(
     for (const key of new Set([...expected.keys(), ...table.keys()])) {
       const [actual, wanted] = [table, expected].map((rows) => JSON.stringify(rows.get(key)) ?? 'no row')
       if (actual === wanted) continue
-      const message = `at offset ${offset} of ${INPUT}-${partition}, ${node} has ${actual} for ${key}, but the log gives ${wanted}`
+      const message = `at offset ${offset} of ${INPUT}-${partition}, ${node} has ${actual} for ${key}, but replaying the log gives ${wanted}`
       stage.broken(TABLE_IS_FOLD, message, { partition: `${INPUT}-${partition}`, offset })
       return
     }
@@ -54,7 +54,7 @@ export function checkOutput(stage: Stage, { model }: Application, evidence: Part
   const sources = new Set(output.map(sourceOf))
   const pairs = new Set(output.map((record) => `${sourceOf(record)} ${textOf(record.value!)}`))
   if (extra !== undefined) {
-    stage.broken(OUTPUT_FOLLOWS, `the output has "${extra}", which ${where.partition} does not give`, where)
+    stage.broken(OUTPUT_FOLLOWS, `the output has "${extra}", which does not follow from ${where.partition}`, where)
   } else if (missing !== undefined) {
     stage.broken(
       OUTPUT_AT_LEAST_ONCE,

@@ -72,7 +72,7 @@ async function judge(machine: Machine, stage: Stage, invariants: RegistryInvaria
       const user = userOf(node)
       const listing = (await change(user)) ? await user.list() : undefined
       if (listing === undefined) {
-        stage.late(REGISTRY_ANSWERS, `${node} accepts no change although all faults are over`)
+        stage.late(REGISTRY_ANSWERS, `${node} accepts no change although all faults are healed`)
         return false
       }
       invariants.onCompleteListing(node, listing)

@@ -40,9 +40,13 @@ describe('S19: a compacted log', () => {
 
   test.each([
     ['the last record of each key stays', [2, 3, 4], []],
-    ['the last record of a key is gone', [2, 4], ['offset 3 is gone, the last record of its key']],
-    ['what was replaced is back', [0, 3, 4], ['offset 2 is gone, and with it what its key had last']],
-    ['a tombstone is gone at once', [2, 3], ['the tombstone at 4 is gone before 1001000, at 1000000']],
+    ['the last record of a key is gone', [2, 4], ['offset 3 was removed, although it is the last record of its key']],
+    ['what was replaced is back', [0, 3, 4], ['offset 2 was removed, and with it the latest value of its key']],
+    [
+      'a tombstone is gone at once',
+      [2, 3],
+      ['the tombstone at 4 was removed at 1000000, before its delete horizon 1001000'],
+    ],
   ])('where %s', (_what, left, expected) => {
     expect(clean(written(table), of(table, left), 5)).toEqual(expected.map((message) => `${S19}: ${message}`))
   })
@@ -56,7 +60,7 @@ describe('S19: a compacted log', () => {
 
   test('lacks nothing above the point up to which it was cleaned', () => {
     expect(clean(written(table), of(table, [0, 1, 3, 4]), 2)).toEqual([
-      `${S19}: offset 2 is gone, and the log was cleaned up to 2`,
+      `${S19}: offset 2 was removed, but the log is compacted only up to 2`,
     ])
   })
 
@@ -64,7 +68,7 @@ describe('S19: a compacted log', () => {
     const judge = new Judge()
     judge.append(table[0]!)
     judge.event({ type: 'CleaningBegun', partition: orders, endOffset: 1 })
-    expect(judge.broken).toEqual([`${S19} is cleaned up to 1, and the high watermark is 0`])
+    expect(judge.broken).toEqual([`${S19} is compacted up to 1, but the high watermark is 0`])
   })
 })
 
@@ -85,23 +89,23 @@ describe('S19: transactions in a compacted log', () => {
   test('say what counts: nothing of one that was aborted', () => {
     expect(clean(written(two), of(two, [0, 2, 3, 4]), 5)).toEqual([])
     expect(clean(written(two), of(two, [1, 2, 3, 4]), 5)).toEqual([
-      `${S19}: offset 0 is gone, the last record of its key`,
+      `${S19}: offset 0 was removed, although it is the last record of its key`,
     ])
   })
 
   test('keep their markers as long as their records, and then as long as a tombstone', () => {
     expect(clean(written(two), of(two, [0, 1, 3, 4]), 5)).toEqual([
-      `${S19}: the marker at 2 is gone, and its transaction has a batch at 1`,
+      `${S19}: the marker at 2 was removed, but its transaction still has a batch at 1`,
     ])
     expect(clean(written(two), of(two, [0, 3, 4]), 5)).toEqual([
-      `${S19}: the marker at 2 is gone before 1001000, at 1000000`,
+      `${S19}: the marker at 2 was removed at 1000000, before its delete horizon 1001000`,
     ])
   })
 
   test('are not cleaned while they are open', () => {
     const judge = written(two.slice(0, 2))
     judge.event({ type: 'CleaningBegun', partition: orders, endOffset: 2 })
-    expect(judge.broken).toEqual([`${S19} is cleaned up to 2, and a transaction is open from 1`])
+    expect(judge.broken).toEqual([`${S19} is compacted up to 2, but a transaction is open from 1`])
   })
 
   test('leave the last batch of their producer, if need be without records', () => {
@@ -110,9 +114,7 @@ describe('S19: transactions in a compacted log', () => {
     const judge = written(batches)
     expect(clean(judge, [emptied, ...of(batches, [1, 2])], 3)).toEqual([])
     judge.nowMs += RETENTION_MS
-    expect(clean(judge, of(batches, [2]), 3)).toEqual([
-      `${S19}: nothing at 0 tells any more what producer 7 wrote last`,
-    ])
+    expect(clean(judge, of(batches, [2]), 3)).toEqual([`${S19}: the last batch of producer 7, at 0, was removed`])
   })
 })
 

@@ -73,7 +73,7 @@ describe('rot', () => {
     judge.restart('process-kill')
     load(judge, orders, 1, 0)
     expect(judge.broken).toEqual([
-      'S1 loss is noticed: orders-0 had [0, 3) for good and was loaded with [0, 1), and nothing says that bytes were cut off',
+      'S1 loss is noticed: orders-0 had durably stored [0, 3) but was loaded with [0, 1), and no truncation was reported',
     ])
   })
 

@@ -42,12 +42,12 @@ describe('S1: a deletion of records', () => {
   test('is not answered with another start than the log has, nor with less than was asked for', () => {
     deleted(3, 2, 3)
     expect(judge.broken).toEqual([
-      `${LAST}: a deletion of records of orders-0 was answered with its start at 3, and it begins at 2`,
+      `${LAST}: DeleteRecords for orders-0 returned the log start offset 3, but the log starts at 2`,
     ])
     judge.broken.length = 0
     deleted(5, 4, 4)
     expect(judge.broken).toEqual([
-      `${LAST}: a deletion of records of orders-0 was answered with its start at 4, and was asked for up to 5`,
+      `${LAST}: DeleteRecords for orders-0 returned the log start offset 4, but the request was for offset 5`,
     ])
   })
 
@@ -60,7 +60,7 @@ describe('S1: a deletion of records', () => {
     judge.restart('power-loss')
     judge.loaded(6, { startOffset: 2 })
     expect(judge.broken).toContain(
-      `${LAST}: orders-0 was loaded with its start at 2, though its records below 3 were answered to be deleted`,
+      `${LAST}: orders-0 was loaded with log start offset 2, although the deletion of records below 3 was acknowledged`,
     )
   })
 

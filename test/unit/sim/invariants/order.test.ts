@@ -34,10 +34,16 @@ describe('S5: what a consumer is shown', () => {
     const torn = second.slice()
     torn[torn.length - 1]! ^= 1
     expect(shown(torn).broken).toEqual([
-      expect.stringMatching(/^S5 consistent read: orders-0 served a batch that is not/),
+      expect.stringMatching(
+        /^S5 consistent read: orders-0 served a corrupt batch: the checksum of the record batch is 308256082 but its header says 3761512017/,
+      ),
     ])
-    expect(shown(second.subarray(0, second.length - 1)).broken[0]).toMatch(/^S5 .* not whole/)
-    expect(shown(second.subarray(0, 30)).broken[0]).toMatch(/^S5 .* it is cut short/)
+    expect(shown(second.subarray(0, second.length - 1)).broken[0]).toMatch(
+      /^S5 consistent read: orders-0 served a corrupt batch: a record batch of 69 bytes is truncated to 68/,
+    )
+    expect(shown(second.subarray(0, 30)).broken[0]).toMatch(
+      /^S5 consistent read: orders-0 served a corrupt batch: it is truncated/,
+    )
   })
 })
 
@@ -47,7 +53,7 @@ describe('S8: epochs', () => {
     for (const [at, leaderEpoch] of [0, 0, 4].entries()) judge.append(batch({ at, leaderEpoch }))
     expect(judge.broken).toEqual([])
     judge.append(batch({ at: 3, leaderEpoch: 3 }))
-    expect(judge.broken).toEqual(['S8 monotone epochs: orders-0 got leader epoch 3 behind 4'])
+    expect(judge.broken).toEqual(['S8 monotone epochs: orders-0 got leader epoch 3 after 4'])
   })
 
   test('of the metadata log rise with every life that writes to it', () => {
@@ -62,7 +68,7 @@ describe('S8: epochs', () => {
     judge.loaded(2, { partition: METADATA })
     judge.append(batch({ at: 2, leaderEpoch: 2, value: 'again' }), METADATA)
     expect(judge.broken).toContain(
-      'S8 monotone epochs: a new life leads the metadata log at epoch 2, and 2 was used before',
+      'S8 monotone epochs: after a restart the node leads the metadata log in epoch 2, although 2 was used before',
     )
   })
 
@@ -72,7 +78,7 @@ describe('S8: epochs', () => {
     judge.append(batch({ at: 0, producer: 4, producerEpoch: 1 }), 'clicks-0')
     expect(judge.broken).toEqual([])
     judge.append(batch({ at: 1, producer: 4, producerEpoch: 1 }))
-    expect(judge.broken).toEqual(['S8 monotone epochs: orders-0 took epoch 1 of producer 4 after 2'])
+    expect(judge.broken).toEqual(['S8 monotone epochs: orders-0 accepted epoch 1 of producer 4 after 2'])
   })
 
   test('of a producer may fall where all that it had sent lay below the start of a log that was loaded', () => {
@@ -102,7 +108,9 @@ describe('S9: the high watermark', () => {
     for (const highWatermark of [0, 2, 2, 3]) moved(judge, highWatermark)
     expect(judge.broken).toEqual([])
     moved(judge, 4)
-    expect(judge.broken).toEqual(['S9 watermarks: the high watermark of orders-0 moved from 3 to 4, above its end 3'])
+    expect(judge.broken).toEqual([
+      'S9 watermarks: the high watermark of orders-0 moved from 3 to 4, above its log end offset 3',
+    ])
   })
 
   test('never falls within a life; a new life may begin lower', () => {
@@ -143,8 +151,8 @@ describe('S9: the high watermark', () => {
     listed(2)
     expect(judge.broken).toEqual([
       'S9 watermarks: a consumer of safe-0 was shown records up to 2, above 1',
-      'S9 watermarks: a consumer of safe-0 was told of a high watermark of 2, above 1',
-      'S9 watermarks: a consumer of safe-0 was told of offset 2, above 1',
+      'S9 watermarks: a consumer of safe-0 was given a high watermark of 2, above 1',
+      'S9 watermarks: a consumer of safe-0 was given offset 2, above 1',
     ])
   })
 })
@@ -169,7 +177,7 @@ describe('S10: the sequence numbers of a producer', () => {
     const judge = new Judge()
     judge.append(batch({ at: 0, count: 2, producer: 4, sequence: 0 }))
     judge.append(batch({ at: 2, count: 2, producer: 4, sequence }))
-    expect(judge.broken).toEqual([`S10 idempotence: orders-0 took sequence ${sequence} of producer 4 where 2 was next`])
+    expect(judge.broken).toEqual([`S10 idempotence: orders-0 accepted sequence ${sequence} of producer 4; expected 2`])
   })
 })
 
@@ -187,7 +195,7 @@ describe('S10: a retry', () => {
 
   test('of one of the last five batches is never refused as out of order, nor as a duplicate', () => {
     expect(refused(written(6), 1)).toEqual([
-      'S10 idempotence: a retry of the batch at offset 1 of orders-0 was answered OUT_OF_ORDER_SEQUENCE_NUMBER instead of that offset',
+      'S10 idempotence: a retry of the batch at offset 1 of orders-0 failed with OUT_OF_ORDER_SEQUENCE_NUMBER instead of returning that offset',
     ])
     expect(refused(written(6), 5, errorCode.DUPLICATE_SEQUENCE_NUMBER)).toHaveLength(1)
   })
@@ -224,7 +232,7 @@ describe('S11: requests of one connection', () => {
     expect(judge.broken).toEqual([])
     acknowledged(judge, 1)
     expect(judge.broken).toEqual([
-      'S11 per-producer order: a later request of one connection was appended to orders-0 at 1, an earlier one at 2',
+      'S11 per-producer order: two requests on one connection were appended to orders-0 out of order: the later at 1, the earlier at 2',
     ])
   })
 

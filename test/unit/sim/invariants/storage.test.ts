@@ -37,23 +37,23 @@ describe('S20: the segments on the disk', () => {
 
   test('have no bytes behind their batches that are no batch', () => {
     expect(foundWith(firstLog, (log) => concatenated(log, new Uint8Array(9)))).toEqual([
-      `${S20}: orders-0: 9 bytes behind offset 3 are no whole batch`,
+      `${S20}: orders-0: 9 bytes at offset 3 are not a valid batch`,
     ])
   })
 
   test('miss nothing: no batch at the end, none in the middle, no segment', () => {
     expect(foundWith(lastLog, (log) => log.subarray(0, positionsOf(log)[1]))).toEqual([
-      `${S20}: orders-0: the log ends at 4 on the disk, and 5 was appended`,
+      `${S20}: orders-0: the log on disk ends at 4, but records were appended up to 5`,
     ])
     expect(foundWith(firstLog, (log) => log.subarray(secondAt))).toEqual([`${S20}: orders-0: offset 0 is missing`])
     expect(foundWith(firstLog, (log) => log.subarray(0, secondAt))).toEqual([
-      `${S20}: orders-0: a segment begins at 3 and the one before ends at 2`,
+      `${S20}: orders-0: a segment starts at 3, but the previous one ends at 2`,
     ])
     expect(foundWith(firstLog, () => undefined)).toEqual([
-      `${S20}: orders-0: the log begins at 3 on the disk, and has records from 0 on`,
+      `${S20}: orders-0: the log on disk starts at 3, but should have records from 0 on`,
     ])
     expect(foundWith(lastLog, () => undefined)).toEqual([
-      `${S20}: orders-0: the log ends at 3 on the disk, and 5 was appended`,
+      `${S20}: orders-0: the log on disk ends at 3, but records were appended up to 5`,
     ])
   })
 
@@ -77,7 +77,7 @@ describe('S20: the segments on the disk', () => {
     ])
     const other = batch({ at: 2, producer: 5, sequence: 0, value: 'x' })
     expect(foundWith(firstLog, (log) => concatenated(log.subarray(0, secondAt), other))).toEqual([
-      `${S20}: orders-0: offset 2 is not as it was appended`,
+      `${S20}: orders-0: offset 2 differs from what was appended`,
     ])
   })
 
@@ -127,7 +127,7 @@ describe('S20: the indexes', () => {
       ],
     ]) {
       expect(offsetIndex(...(wrong as [number, number][]))).toEqual([
-        expect.stringMatching(/^S20 .*: orders-0: the offset index of segment 0 says that offset \d ends the batch at/),
+        expect.stringMatching(/^S20 storage refinement: orders-0: the offset index of segment 0 maps offset \d to position/),
       ])
     }
   })
@@ -144,7 +144,7 @@ describe('S20: the indexes', () => {
       ],
     ]) {
       expect(timeIndex(...(wrong as [number, number][]))).toEqual([
-        expect.stringMatching(/^S20 .*: orders-0: the time index of segment 0 says that \d+ is first reached at \d/),
+        expect.stringMatching(/^S20 storage refinement: orders-0: the time index of segment 0 maps timestamp \d+ to offset \d/),
       ])
     }
   })
@@ -189,14 +189,16 @@ describe('S20: a producer snapshot', () => {
   })
 
   test('misses none, and says nothing else of any', () => {
-    expect(found(snapshot(four))).toEqual([`${S20}: orders-0: the producer snapshot at 3 has nothing of producer 5`])
+    expect(found(snapshot(four))).toEqual([`${S20}: orders-0: the producer snapshot at 3 lacks producer 5`])
     for (const wrong of [
       [4, 1, 1, 1],
       [4, 0, 2, 1],
       [4, 0, 1, 3],
       [6, 0, 0, 0],
     ] as const) {
-      expect(found(snapshot(wrong, five))[0]).toMatch(/the producer snapshot at 3 says epoch \d, sequence \d at \d/)
+      expect(found(snapshot(wrong, five))[0]).toMatch(
+        /S20 storage refinement: orders-0: the producer snapshot at 3 has epoch \d, sequence \d at \d/,
+      )
     }
   })
 
@@ -204,10 +206,10 @@ describe('S20: a producer snapshot', () => {
     const torn = snapshot(four, five)
     torn[20]! ^= 1
     for (const bad of [torn, new Uint8Array(0), new Uint8Array(9)]) {
-      expect(found(bad)).toEqual([`${S20}: orders-0: the producer snapshot at 3 is not whole`])
+      expect(found(bad)).toEqual([`${S20}: orders-0: the producer snapshot at 3 is corrupt`])
     }
     expect(found(snapshot(four, five), 6)).toEqual([
-      `${S20}: orders-0: the producer snapshot at 6 lies above the end 5`,
+      `${S20}: orders-0: the producer snapshot at 6 is beyond the log end offset 5`,
     ])
   })
 })
@@ -225,9 +227,9 @@ describe('S20: the leader-epoch checkpoint', () => {
   test('names no epoch that never was, none before it began, and none past the end', () => {
     for (const wrong of ['1 2', '2 2', '2 6']) {
       const [epoch, offset] = wrong.split(' ')
-      const truth = epoch === '1' ? 'no record is of that epoch' : 'its first record is at 3'
+      const truth = epoch === '1' ? 'no record has that epoch' : 'its first record is at 3'
       expect(found(wrong)).toEqual([
-        `${S20}: orders-0: the leader-epoch checkpoint says that epoch ${epoch} begins at ${offset}, and ${truth}`,
+        `${S20}: orders-0: the leader-epoch checkpoint says that epoch ${epoch} starts at ${offset}, but ${truth}`,
       ])
     }
   })
@@ -247,7 +249,7 @@ describe('S20: the leader-epoch checkpoint of a log that is being cut', () => {
   test('may name what was cut off, until something is appended there', () => {
     expect(found()).toEqual([])
     expect(found('appended')).toEqual([
-      `${S20}: orders-0: the leader-epoch checkpoint says that epoch 2 begins at 3, and no record is of that epoch`,
+      `${S20}: orders-0: the leader-epoch checkpoint says that epoch 2 starts at 3, but no record has that epoch`,
     ])
   })
 })
@@ -300,13 +302,13 @@ describe('S20: the leader-epoch checkpoint of a log whose start moved', () => {
       judge.ready()
     }
     expect([foundAfter(0, flushes(1)), foundAfter(2, flushes(2)), foundAfter(2, load)]).toEqual([[], [], []])
-    const stale = `${S20}: orders-0: the leader-epoch checkpoint has epoch 0 from 0 on, and the log has begun at 2 for a whole flush`
+    const stale = `${S20}: orders-0: the leader-epoch checkpoint has epoch 0 starting at 0, although the log start offset was 2 before the last flush`
     expect([foundAfter(0, flushes(2)), foundAfter(0, load)]).toEqual([[stale], [stale]])
   })
 
   test('names no offset above the start for an epoch that began before it', () => {
     expect(found(3)).toEqual([
-      `${S20}: orders-0: the leader-epoch checkpoint says that epoch 0 begins at 3, and its first record is at 0`,
+      `${S20}: orders-0: the leader-epoch checkpoint says that epoch 0 starts at 3, but its first record is at 0`,
     ])
   })
 })
@@ -326,7 +328,7 @@ describe('S20: a start that takes the last stop for a clean one', () => {
     judge.ghost.lifeEnded('process-kill', 1)
     judge.event({ type: 'BrokerStarting', clean: true })
     expect(judge.broken).toEqual([
-      `${S20}: a start takes the last stop for a clean one, and records were appended since`,
+      `${S20}: the broker assumes a clean shutdown, although records were appended after the last one`,
     ])
   })
 })

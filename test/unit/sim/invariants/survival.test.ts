@@ -31,7 +31,7 @@ describe('S1: a log that is loaded again', () => {
   test('is whole after a process kill and after a clean stop', () => {
     expect([loadedAfter('process-kill', 6), loadedAfter('clean', 6)]).toEqual([[], []])
     expect(loadedAfter('process-kill', 3)).toEqual([
-      `${S1}: orders-0 ended at 6 and was loaded with its end at 3, though the broker was only killed`,
+      `${S1}: the log end offset of orders-0 fell from 6 to 3 in a restart, although the broker was only killed`,
     ])
     expect(loadedAfter('clean', 3)[0]).toContain('though the broker was stopped cleanly')
   })
@@ -39,7 +39,7 @@ describe('S1: a log that is loaded again', () => {
   test('holds after a power loss, or a sync that failed, at least what was flushed', () => {
     expect([loadedAfter('power-loss', 2), loadedAfter('failed-sync', 2)]).toEqual([[], []])
     expect(loadedAfter('power-loss', 0)).toEqual([
-      `${S1}: orders-0 ended at 6 and was loaded with its end at 0, though it was flushed to 2`,
+      `${S1}: the log end offset of orders-0 fell from 6 to 0 in a restart, although it was flushed up to 2`,
     ])
     expect(loadedAfter('failed-sync', 0)).toHaveLength(1)
   })
@@ -47,7 +47,7 @@ describe('S1: a log that is loaded again', () => {
   test('holds after a power loss what was answered, where only flushed records are answered', () => {
     expect(loadedAfter('power-loss', 3, safe)).toEqual([])
     expect(loadedAfter('power-loss', 2, safe)).toEqual([
-      `${S1}: safe-0 ended at 6 and was loaded with its end at 2, though records up to 3 were answered, flushed as was promised`,
+      `${S1}: the log end offset of safe-0 fell from 6 to 2 in a restart, although records up to 3 were acknowledged on a topic that must flush first`,
     ])
   })
 
@@ -67,9 +67,11 @@ describe('S1: a log that is loaded again', () => {
     expect(anew('power-loss').broken).toEqual([])
     expect(anew('power-loss').ghost.losses).toEqual([{ partition: orders, fromOffset: 0, endOffset: 2, atUs: 77 }])
     expect(anew('process-kill').broken).toEqual([
-      `${S1}: orders-0 ended at 2 and was loaded with its end at 0, though the broker was only killed`,
+      `${S1}: the log end offset of orders-0 fell from 2 to 0 in a restart, although the broker was only killed`,
     ])
-    const answered = expect.stringMatching(/^S1 .* though records up to 2 were answered, flushed as was promised$/)
+    const answered = expect.stringMatching(
+      /^S1 .* although records up to 2 were acknowledged on a topic that must flush first$/,
+    )
     expect(anew('power-loss', safe).broken).toContainEqual(answered)
   })
 
@@ -77,7 +79,7 @@ describe('S1: a log that is loaded again', () => {
     const judge = written()
     judge.restart('power-loss')
     judge.loaded(6, { startOffset: 2 })
-    expect(judge.broken).toEqual([`${S1}: orders-0 was loaded with its start at 2, and had it at 0`])
+    expect(judge.broken).toEqual([`${S1}: orders-0 had log start offset 0 before the restart and 2 after it`])
   })
 
   test('of metadata may end before, or begin later than, it did where a snapshot stands for what is gone', () => {
@@ -93,12 +95,18 @@ describe('S1: a log that is loaded again', () => {
     expect(judge.ghost.partition(METADATA)).toMatchObject({ startOffset: 6, endOffset: 6 })
     judge.append(batch({ at: 6, leaderEpoch: 1 }), METADATA)
     judge.flushed(7, METADATA)
-    expect(reload(6, 6)[0]).toContain('ended at 7 and was loaded with its end at 6, though it was flushed to 7')
+    expect(reload(6, 6)[0]).toContain(
+      'S1 acknowledged records survive: the log end offset of __cluster_metadata-0 fell from 7 to 6 in a restart, although it was flushed up to 7',
+    )
     judge.files.clear()
-    expect(reload(0, 0)[0]).toContain('ended at 6 and was loaded with its end at 0')
+    expect(reload(0, 0)[0]).toContain(
+      'S1 acknowledged records survive: the log end offset of __cluster_metadata-0 fell from 6 to 0 in a restart, although it was flushed up to 6',
+    )
     judge.append(batch({ at: 0, count: 3, leaderEpoch: 2 }), METADATA)
     judge.flushed(3, METADATA)
-    expect(reload(3, 3)[0]).toContain('was loaded with its start at 3, and had it at 0')
+    expect(reload(3, 3)[0]).toContain(
+      'S1 acknowledged records survive: __cluster_metadata-0 had log start offset 0 before the restart and 3 after it',
+    )
   })
 
   test('of metadata is trimmed to a snapshot without a record of where it begins', () => {
@@ -122,7 +130,9 @@ describe('S1: a log that is loaded again', () => {
     flushed.files.clear()
     flushed.restart('power-loss')
     flushed.ready()
-    expect(flushed.broken[0]).toContain('orders-0 ended at 6 and was loaded with its end at 0')
+    expect(flushed.broken[0]).toContain(
+      'S1 acknowledged records survive: the log end offset of orders-0 fell from 6 to 0 in a restart, although it was flushed up to 2',
+    )
   })
 
   test('may be gone when its topic was deleted, or is another broker’s now', () => {
@@ -169,9 +179,9 @@ describe('S1: an acknowledgement', () => {
 
   test('of an offset at which no batch begins, or other records lie, is a lie', () => {
     for (const [baseOffset, problem] of [
-      [9, 'where no batch begins'],
-      [1, 'where no batch begins'],
-      [0, 'where others lie'],
+      [9, 'but no batch starts there'],
+      [1, 'but no batch starts there'],
+      [0, 'but other records are stored there'],
     ] as const) {
       const judge = written()
       judge.produced(sent, { baseOffset })
@@ -221,7 +231,7 @@ describe('S1: what was answered of the metadata', () => {
     const lost = metadata()
     createTopics(lost, 0)
     lost.recomputeAll()
-    expect(lost.broken).toEqual([`${S1}: the creation of topic orders was answered and is not in the metadata log`])
+    expect(lost.broken).toEqual([`${S1}: the creation of topic orders was acknowledged but is not in the metadata log`])
   })
 
   test('a topic is created once, but for a creation that was given up', () => {
@@ -255,7 +265,7 @@ describe('S1: what was answered of the metadata', () => {
     expect(judge.broken).toEqual([])
     initProducerId(judge, 1000)
     judge.recomputeAll()
-    expect(judge.broken).toEqual([`${S1}: producer id 1000 was given out of a block that is not in the metadata log`])
+    expect(judge.broken).toEqual([`${S1}: producer id 1000 was assigned from a block that is not in the metadata log`])
   })
 
   test('a producer id is given once, whatever crashes lie between', () => {
@@ -266,7 +276,7 @@ describe('S1: what was answered of the metadata', () => {
     judge.ready()
     expect(judge.broken).toEqual([])
     initProducerId(judge, 7)
-    expect(judge.broken).toEqual([`${S1}: producer id 7 was given twice`])
+    expect(judge.broken).toEqual([`${S1}: producer id 7 was assigned twice`])
   })
 })
 
@@ -318,7 +328,7 @@ describe('S1: retention', () => {
     judge.retention = { retentionMs: 0, retentionBytes: -1 }
     judge.event({ type: 'LogStartMoved', partition: orders, startOffset: 3 })
     expect(judge.broken).toEqual([
-      'S1 retention deletes what it may: orders-0 deleted up to 3, above the high watermark',
+      'S1 retention deletes what it may: orders-0 deleted records up to 3, above the high watermark',
     ])
     expect(moved(written(), 3)).toHaveLength(1)
   })
@@ -343,7 +353,7 @@ describe('S1: retention', () => {
     }
     expect(restarted('process-kill')).toEqual([])
     expect(restarted('clean')).toEqual([
-      'S1 retention deletes what it may: orders-0 was loaded with its start at 0 after a clean stop, and had it at 3',
+      'S1 retention deletes what it may: orders-0 had log start offset 3 before a clean shutdown and 0 after it',
     ])
   })
 
@@ -359,7 +369,7 @@ describe('S1: retention', () => {
     }
     expect(reloaded(3)).toEqual([])
     expect(reloaded(0)).toEqual([
-      'S1 retention deletes what it may: orders-0 was loaded with its start at 0, though segment 0 was removed',
+      'S1 retention deletes what it may: orders-0 was loaded with log start offset 0, although segment 0 was removed',
     ])
   })
 })

@@ -26,7 +26,7 @@ describe('S5: whose time a record has', () => {
     expect(judge.broken).toEqual([])
     judge.produced(batch({ at: 0 }), { baseOffset: 0, connection: 2 })
     expect(judge.broken).toEqual([
-      'S5 timestamps: the producer of the batch at 0 of orders-0 was told the append time -1, and it has LogAppendTime 1000000',
+      'S5 timestamps: the producer of the batch at 0 of orders-0 received the append time -1, but the batch has LogAppendTime 1000000',
     ])
   })
 
@@ -36,8 +36,8 @@ describe('S5: whose time a record has', () => {
     judge.append(batch({ at: 0 }))
     judge.append(stamped({ at: 1 }, judge.nowMs - 5))
     expect(judge.broken).toEqual([
-      'S5 timestamps: orders-0 has LogAppendTime, and a batch with CreateTime was appended at 0',
-      'S5 timestamps: orders-0 gave the batch at 1 the append time 999995 at 1000000',
+      'S5 timestamps: orders-0 uses LogAppendTime, but a batch with CreateTime was appended at 0',
+      'S5 timestamps: orders-0 gave the batch at 1 the append time 999995 when its clock showed 1000000',
     ])
   })
 
@@ -46,7 +46,7 @@ describe('S5: whose time a record has', () => {
     judge.append(batch({ at: 0 }))
     judge.append(stamped({ at: 1 }, judge.nowMs))
     expect(judge.broken).toEqual([
-      'S5 timestamps: orders-0 has CreateTime, and a batch with LogAppendTime was appended at 1',
+      'S5 timestamps: orders-0 uses CreateTime, but a batch with LogAppendTime was appended at 1',
     ])
     judge.timestampType = undefined
     judge.append(batch({ at: 2 }))
@@ -60,7 +60,9 @@ describe('S5: whose time a record has', () => {
     judge.produced(batch({ at: 0, timestamp: 500 }), { baseOffset: 0, logAppendTimeMs: 500 })
     expect(judge.broken).toEqual([])
     judge.produced(batch({ at: 0, timestamp: 500 }), { baseOffset: 0, logAppendTimeMs: 501 })
-    expect(judge.broken[0]).toMatch(/^S5 timestamps: the producer of the batch at 0 .* told the append time 501/)
+    expect(judge.broken[0]).toMatch(
+      /^S5 timestamps: the producer of the batch at 0 of orders-0 received the append time 501, but the batch has CreateTime 500/,
+    )
   })
 })
 
@@ -108,7 +110,9 @@ describe('S5: the offset for a time', () => {
   })
 
   test("is no record's where none is as late", () => {
-    expect(told(6000, 3, 5000)[0]).toMatch(/no record is of that time/)
+    expect(told(6000, 3, 5000)[0]).toMatch(
+      /S5 offsets for times: a lookup of timestamp 6000 in orders-0 returned offset 3 with timestamp 5000 and epoch -1; no record has such a timestamp, and the epoch there is 6/,
+    )
   })
 })
 

@@ -76,6 +76,10 @@ test.each<[string, object]>([
   ['actor has 301 characters', { operations: [{ ...send, actor: 'a'.repeat(301) }] }],
   ['a name that the simulator does not use itself', { operations: [{ ...send, actor: 'broker' }] }],
   ['member is missing', { operations: [{ ...send, kind: 'work' }] }],
+  [
+    '1 or more for a transaction',
+    { workload: 'changing-tables', operations: [{ ...send, kind: 'transact', count: 0 }] },
+  ],
   ['segmentBytesMax must be a whole number, from 1', { network: { segmentBytesMax: 0 } }],
   ['syncMeanUs must be a whole number of microseconds', { disk: { syncMeanUs: 2 ** 40 } }],
   ['must be disk for disk-error', { faults: [{ ...fault, strike: { kind: 'disk-error' } }] }],
@@ -83,6 +87,19 @@ test.each<[string, object]>([
   ['seed must be a whole number, 0 or more, not a nested list', { seed: nested }],
 ])('a plan that cannot be run is refused: %s', (words, change) => {
   expect(problemOf({ ...plan, ...change })).toContain(words)
+})
+
+test('the largest count is no reason to report a lack of progress', async () => {
+  const operations = [{ ...send, kind: 'tail', count: planLimits.count }]
+  const { violations } = await realSimulator().run({ ...plan, workload: 'messaging', operations, faults: [] })
+  expect(violations).toEqual([])
+})
+
+test('topics that cannot be created are blamed on the plan, not on the simulator', async () => {
+  const { violations } = await realSimulator().run({ ...plan, settings: { 'default.replication.factor': '3' } })
+  expect(violations).toMatchObject([
+    { kind: 'liveness', message: expect.stringMatching(/eplication factor.*check the settings/) },
+  ])
 })
 
 function reversed(value: unknown): unknown {

@@ -91,9 +91,9 @@ describe('a cluster of three controllers', () => {
         /^says: .*(cannot be applied|could not be applied|would decide)/.test(what),
       )
       expect(failedAt).toBeGreaterThanOrEqual(0)
-      expect(of2.slice(failedAt)).toContainEqual(expect.stringMatching(/^starts, and must recover/))
+      expect(of2.slice(failedAt)).toContainEqual(expect.stringMatching(/^starts after an unclean shutdown/))
       // It is struck once: its next life applies what this one could not.
-      expect(of2.filter((what) => what.startsWith('starts, and must recover'))).toHaveLength(1)
+      expect(of2.filter((what) => what.startsWith('starts after an unclean shutdown'))).toHaveLength(1)
     },
   )
 

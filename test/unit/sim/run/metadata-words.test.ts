@@ -10,11 +10,11 @@ test('committed metadata is told as who leads, who is in sync, and who else may 
     const about = { topicId: judge.topicId, partitionId: 0 }
     return metadataWords(judge.state, [{ type: 'PartitionChangeRecord', version: 2, ...about } as never])
   }
-  expect(told({ isr: [1] })).toEqual(['node 1 leads orders-0 in epoch 0; in sync are 1'])
+  expect(told({ isr: [1] })).toEqual(['node 1 leads orders-0 in epoch 0; ISR: 1'])
   expect(told({ leader: 3, isr: [3], eligibleLeaderReplicas: [1] })).toEqual([
-    'node 3 leads orders-0 in epoch 1; in sync are 3; 1 may lead too',
+    'node 3 leads orders-0 in epoch 1; ISR: 3; eligible leaders: 1',
   ])
   expect(told({ leader: -1, isr: [], eligibleLeaderReplicas: [] })).toEqual([
-    'nobody leads orders-0 in epoch 2; nobody is in sync',
+    'no node leads orders-0 in epoch 2; the ISR is empty',
   ])
 })

@@ -125,7 +125,7 @@ describe('a breach of the protocol', () => {
     const { tap, told } = newTap()
     tap.onSend(toBroker, [metadataRequest(1), produceRequest(2, 1)])
     tap.onSend(toClient, produceResponse(2))
-    expect(told.slice(2)).toEqual(['! response 2 came where Metadata 1 waits for its answer'])
+    expect(told.slice(2)).toEqual(['! response 2 arrived before the response to Metadata 1'])
   })
 
   test('is a response that nobody waits for: one too many, or one to acks=0', () => {
@@ -133,12 +133,12 @@ describe('a breach of the protocol', () => {
     tap.onSend(toBroker, [produceRequest(1, 0), metadataRequest(2)])
     tap.onSend(toClient, metadataResponse(2))
     tap.onSend(toClient, metadataResponse(2))
-    expect(told.slice(2)).toEqual(['< Metadata', '! response 2 answers no request that waits for an answer'])
+    expect(told.slice(2)).toEqual(['< Metadata', '! response 2 matches no pending request'])
 
     const silent = newTap()
     silent.tap.onSend(toBroker, [produceRequest(1, 0)])
     silent.tap.onSend(toClient, produceResponse(1))
-    expect(silent.told.slice(1)).toEqual(['! response 1 answers no request that waits for an answer'])
+    expect(silent.told.slice(1)).toEqual(['! response 1 matches no pending request'])
   })
 
   test('is a request or a response that does not parse, or has bytes to spare', () => {
@@ -152,7 +152,7 @@ describe('a breach of the protocol', () => {
     expect(told).toEqual([
       expect.stringMatching(/^! a request does not parse: .+/),
       expect.stringMatching(/^! a request does not parse: .+/),
-      '! a request of the unknown API key 999',
+      '! a request has the unknown API key 999',
       '> Metadata 12 of 10',
       expect.stringMatching(/^! a response does not parse: .+/),
     ])

@@ -14,7 +14,7 @@ test('a copy may repeat records and hold foreign ones', () => {
 })
 
 test.each(['a c b', 'a c', 'b c', 'a b c d'])('the copy "%s" of "a b c" is wrong', (copy) => {
-  expect(orderProblem(logs(copy))).toMatch(/is due/)
+  expect(orderProblem(logs(copy))).toMatch(/; expected /)
 })
 
 test('a copy with another key, time or header is wrong', () => {

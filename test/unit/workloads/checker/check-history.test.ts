@@ -295,7 +295,7 @@ describe('lost-write', () => {
     )
     story.poll(2, 'x-0', [[1, 'b']])
     expect(story.check()[0]?.message).toBe(
-      'Value a, acknowledged (acks=1) at offset 0 of x-0, was read by nobody, although offset 1 was read.',
+      'Value a, acknowledged (acks=1) at offset 0 of x-0, was never read, although offset 1 was read.',
     )
   })
 
@@ -326,7 +326,7 @@ describe('unseen', () => {
       {
         anomaly: 'unseen',
         key: 'x-0',
-        message: '2 acknowledged records of x-0 had been read by nobody when the history ended, the first at offset 1.',
+        message: '2 acknowledged records of x-0 had not been read when the history ended, the first at offset 1.',
         operations: [1],
         values: ['b', 'c'],
         offsets: [1, 2],

@@ -31,9 +31,7 @@ describe('poll-skip', () => {
       [[3], ['c']],
       [[6], ['F']],
     ])
-    expect(story.only('poll-skip')[0]?.message).toBe(
-      'Process 0 went from offset 2 to 4 of x-0, passing over offsets 3.',
-    )
+    expect(story.only('poll-skip')[0]?.message).toBe('Process 0 went from offset 2 to 4 of x-0, skipping offsets 3.')
   })
 
   it.each([

@@ -42,10 +42,10 @@ describe('S7: what is answered as done', () => {
     expect(created(judgeOf(topic('orders'), setting('17'), partition(0), partition(1)), wanted(2, '17'))).toEqual([])
     expect(created(judgeOf(topic('orders'), partition(0)), wanted(-1))).toEqual([])
     expect(created(judgeOf(topic('orders'), partition(0)), wanted(2))).toEqual([
-      'S7: node 1 answered CreateTopics, and topic orders was created with 1 partitions, not 2',
+      'S7: node 1 acknowledged CreateTopics, but topic orders was created with 1 partitions, not 2',
     ])
     expect(created(judgeOf(topic('orders'), partition(0)), wanted(1, '17'))).toEqual([
-      'S7: node 1 answered CreateTopics, and topic orders was created with no settings, not retention.ms=17',
+      'S7: node 1 acknowledged CreateTopics, but topic orders was created with no settings, not retention.ms=17',
     ])
     expect(created(judgeOf(topic('orders'), setting('5'), partition(0)), wanted(1))[0]).toMatch(
       /with retention.ms=5, not no/,
@@ -60,7 +60,7 @@ describe('S7: what is answered as done', () => {
 
   test('a topic of a transaction that has not ended is not created', () => {
     expect(created(judgeOf(begin, topic('orders'), partition(0)), wanted(1))).toEqual([
-      'S7: node 1 answered CreateTopics with topic orders, whose creation is not committed',
+      'S7: node 1 responded to CreateTopics with topic orders, whose creation is not committed',
     ])
   })
 
@@ -70,7 +70,7 @@ describe('S7: what is answered as done', () => {
     judge.answered(1, apis.deleteTopics, {}, { responses: [{ ...deleted.responses[0], errorCode: 7 }] })
     expect(judge.broken).toEqual([])
     judge.answered(1, apis.deleteTopics, {}, deleted)
-    expect(judge.broken).toEqual(['S7: node 1 answered DeleteTopics, and topic orders is there'])
+    expect(judge.broken).toEqual(['S7: node 1 acknowledged DeleteTopics, but topic orders exists'])
     const other = judgeOf(topic('orders'), { type: 'RemoveTopicRecord', version: 0, topicId: orders })
     other.answered(1, apis.deleteTopics, {}, deleted)
     expect(other.broken).toEqual([])
@@ -90,7 +90,7 @@ describe('S7: what is answered as done', () => {
     expect(judge.broken).toEqual([])
     judge.answered(1, apis.incrementalAlterConfigs, asked('19'), done)
     expect(judge.broken).toEqual([
-      'S7: node 1 answered IncrementalAlterConfigs, and retention.ms of topic orders was never set to 19',
+      'S7: node 1 acknowledged IncrementalAlterConfigs, but retention.ms of topic orders was never set to 19',
     ])
   })
 
@@ -101,7 +101,9 @@ describe('S7: what is answered as done', () => {
     judge.answered(1, apis.allocateProducerIds, { brokerId: 1, brokerEpoch: 0 }, { ...block(1000), errorCode: 41 })
     expect(judge.broken).toEqual([])
     judge.answered(1, apis.allocateProducerIds, { brokerId: 1, brokerEpoch: 0 }, block(1000))
-    expect(judge.broken[0]).toMatch(/gives away producer ids below 1000, not the 1000 from 1000 on/)
+    expect(judge.broken[0]).toMatch(
+      /S7: node 1 acknowledged AllocateProducerIds, but the log allocates producer ids below 1000, not the 1000 from 1000 on/,
+    )
   })
 })
 
@@ -126,12 +128,18 @@ describe('S7: what a node shows that knows all that is committed', () => {
   test('is every topic, and no other, as it is', () => {
     const all = { topics: null }
     expect(asked('metadata', all, { topics: [shown()] })).toEqual([])
-    expect(asked('metadata', all, { topics: [] })).toEqual(['no topic orders'])
-    expect(asked('metadata', all, { topics: [shown('orders', orders, [])] })).toEqual(['0 partitions of topic orders'])
+    expect(asked('metadata', all, { topics: [] })).toEqual([
+      'S7: node 2 has all committed metadata, but reports no topic orders',
+    ])
+    expect(asked('metadata', all, { topics: [shown('orders', orders, [])] })).toEqual([
+      'S7: node 2 has all committed metadata, but reports 0 partitions of topic orders',
+    ])
     const away = { ...shownPartition(0), leaderId: -1 }
     expect(asked('metadata', all, { topics: [shown('orders', orders, [away])] })).toEqual([])
     const odd = { ...shownPartition(0), isrNodes: [4, 5] }
-    expect(asked('metadata', all, { topics: [shown('orders', orders, [odd])] })[0]).toMatch(/^partition orders-0 as \{/)
+    expect(asked('metadata', all, { topics: [shown('orders', orders, [odd])] })[0]).toMatch(
+      /^S7: node 2 has all committed metadata, but reports partition orders-0 as {"partitionIndex":0,"leaderId":4,"leaderEpoch":3,"replicaNodes":\[4\],"isrNodes":\[4,5\]}/,
+    )
   })
 
   test('is judged only where it was so before the request', () => {
@@ -157,8 +165,12 @@ describe('S7: what a node shows that knows all that is committed', () => {
     expect(of(null, '17')).toEqual([])
     expect(of(['segment.ms'])).toEqual([])
     expect(of(null, '17.0')).toEqual([])
-    expect(of(null, '18')).toEqual(['retention.ms of topic orders as 18, not 17'])
-    expect(of(['retention.ms'])).toEqual(['0 settings of topic orders, not retention.ms'])
+    expect(of(null, '18')).toEqual([
+      'S7: node 2 has all committed metadata, but reports retention.ms of topic orders as 18, not 17',
+    ])
+    expect(of(['retention.ms'])).toEqual([
+      'S7: node 2 has all committed metadata, but reports 0 settings of topic orders, not retention.ms',
+    ])
   })
 
   test('a topic under the id of another is found out', () => {

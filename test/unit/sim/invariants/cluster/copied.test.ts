@@ -31,7 +31,7 @@ describe('S2: a follower', () => {
     judge.role(3, 'follower', 2, 2)
     judge.append(3, { at: 0, epoch: 1 })
     expect(judge.strayed).toEqual([
-      'node 3, which follows node 2 in epoch 2, appends offset 0 to its metadata log, and was sent it by another leader',
+      'node 3, which follows node 2 in epoch 2, appends offset 0 to its metadata log, but received it from a different leader',
     ])
   })
 

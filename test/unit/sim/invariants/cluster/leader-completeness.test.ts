@@ -47,7 +47,7 @@ describe('S3: whoever leads has all that was told committed', () => {
     const judge = established()
     judge.role(3, 'leader', 2)
     expect(judge.broken).toEqual([
-      'S3: node 3 leads in epoch 2 without metadata offset 0 of epoch 1, which was told committed',
+      'S3: node 3 leads in epoch 2 without metadata offset 0 of epoch 1, which was reported as committed',
     ])
   })
 
@@ -79,7 +79,7 @@ describe('S3: what a leader tells committed', () => {
     judge.role(1, 'leader', 4)
     judge.commit(1, 2)
     expect(found(judge)[0]).toMatch(
-      /^S3: node 1 tells metadata offset 1 of epoch 1 .* only 1 of 3 voters hold a record/,
+      /^S3: node 1 reports metadata offset 1 of epoch 1 as committed, but only 1 of 3 voters have flushed a record of its own epoch 4, so a node without that offset can still be elected/,
     )
   })
 
@@ -93,7 +93,9 @@ describe('S3: what a leader tells committed', () => {
     }
     judge.commit(1, 2)
     expect(found(judge)).toEqual([
-      expect.stringMatching(/^S3: node 1 tells metadata offset 1 .* node 3, which does not have it, can be elected by/),
+      expect.stringMatching(
+        /^S3: node 1 reports metadata offset 1 of epoch 1 as committed, but node 3, which does not have it, can be elected by nodes 1, 2, 3/,
+      ),
     ])
   })
 })

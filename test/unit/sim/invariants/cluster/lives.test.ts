@@ -111,7 +111,7 @@ describe('S21: a follower joins an ISR', () => {
 
   test('where its leader asked for that', () => {
     expect(found((cluster) => cluster.ask(0, 2))).toEqual([])
-    expect(found(() => undefined)).toEqual(['no leader asked for that'])
+    expect(found(() => undefined)).toEqual(['no leader requested that'])
   })
 
   test('only in the state of the partition that its leader knew', () => {
@@ -120,7 +120,7 @@ describe('S21: a follower joins an ISR', () => {
         cluster.ask(0, 2)
         cluster.change({ replicas: [1, 3, 2] })
       }),
-    ).toEqual(['its leader asked for that in partition epoch 0, and the partition has changed since'])
+    ).toEqual(['the leader requested that in partition epoch 0, but the partition has changed since'])
   })
 
   test('only in the life in which it caught up', () => {
@@ -129,7 +129,7 @@ describe('S21: a follower joins an ISR', () => {
         cluster.ask(0, 2)
         cluster.register(3)
       }),
-    ).toEqual(['its leader asked for its life with broker epoch 2, and it has registered again with 7'])
+    ).toEqual(["the leader's request had its broker epoch 2, but it has registered again with 7"])
   })
 
   test('unasked where it is elected', () => {
@@ -162,7 +162,7 @@ describe('S23: a broker that registers again', () => {
     const cluster = eligible()
     cluster.register(2)
     expect(cluster.broken).toEqual([
-      'S23: node 2 has registered again after an unclean stop, and is still eligible to lead in orders-0',
+      'S23: node 2 has registered again after an unclean shutdown, but is still eligible to lead in orders-0',
     ])
   })
 

@@ -68,7 +68,9 @@ describe('S21: registrations', () => {
   })
 
   test('a leader or an ISR from outside is a broken promise', () => {
-    expect(foundIn([topic('orders'), partition({ isr: [7] })])[0]).toMatch(/^S21: .* 7 is in sync and no replica/)
+    expect(foundIn([topic('orders'), partition({ isr: [7] })])[0]).toMatch(
+      /^S21: partition orders-0 with leader 7, ISR 7 and replicas 4, 5: 7 is in the ISR but is not a replica/,
+    )
     expect(foundIn([topic('orders'), partition({ isr: [5], leader: 4 })])[0]).toMatch(/^S21: .* leader is not in sync/)
   })
 
@@ -103,8 +105,8 @@ describe('S7: what is shown', () => {
     judge.answered(1, apis.createTopics, asked, shown('orders'))
     judge.answered(1, apis.metadata, {}, shown('orders'))
     expect(judge.broken).toEqual([
-      'S7: node 1 answered CreateTopics with topic orders, whose creation is not committed',
-      'S7: node 1 answered Metadata with topic orders, whose creation is not committed',
+      'S7: node 1 responded to CreateTopics with topic orders, whose creation is not committed',
+      'S7: node 1 responded to Metadata with topic orders, whose creation is not committed',
     ])
   })
 
@@ -134,6 +136,8 @@ describe('S7: what is shown', () => {
     applied(2, 3, 'a')
     expect(judge.broken).toEqual([])
     applied(3, 4, 'c')
-    expect(judge.broken).toEqual(['S7: after the same metadata, to offset 4, node 3 has another image than node 2 has'])
+    expect(judge.broken).toEqual([
+      'S7: after applying the same metadata up to offset 4, node 3 has a different image than node 2 has',
+    ])
   })
 })

@@ -33,7 +33,7 @@ describe('S7: a metadata transaction', () => {
     ['begins another in', begin],
   ])('is a broken promise where the next controller %s it', (_what, record) => {
     expect(foundIn([1, begin, noOp], [2, record])).toEqual([
-      `S7: a transaction of epoch 1 is open, and the controller of epoch 2 goes on with a ${record.type}`,
+      `S7: a transaction of epoch 1 is still open, but the controller of epoch 2 appends a ${record.type}`,
     ])
   })
 })

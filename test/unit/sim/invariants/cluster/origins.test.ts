@@ -44,7 +44,7 @@ describe('S2: records of an epoch', () => {
     const judge = led()
     judge.load(2, { at: 1, epoch: 1 })
     expect(judge.strangers).toEqual([
-      'node 2, which never led epoch 1, begins with offset 1 of it in its metadata log, and has it from nobody',
+      'node 2, which never led epoch 1, starts with offset 1 of that epoch in its metadata log, but no leader sent it',
     ])
   })
 
@@ -52,7 +52,7 @@ describe('S2: records of an epoch', () => {
     const judge = led()
     judge.append(2, { at: 1, epoch: 1 })
     expect(judge.strangers).toEqual([
-      'node 2, which is follower in epoch 1, appends offset 1 of epoch 1 to the metadata log, and has it from nobody',
+      'node 2, which is follower in epoch 1, appends offset 1 of epoch 1 to the metadata log, but no leader sent it',
     ])
   })
 
@@ -70,6 +70,10 @@ describe('S2: records of an epoch', () => {
   test('are a broken promise where a node makes one that has not told its part yet', () => {
     const judge = led()
     judge.append(3, { at: 0, epoch: 4 })
-    expect(judge.strangers).toEqual([expect.stringMatching(/^node 3, which has no part yet, appends offset 0/)])
+    expect(judge.strangers).toEqual([
+      expect.stringMatching(
+        /^node 3, which has no quorum role yet, appends offset 0 of epoch 4 to the metadata log, but no leader sent it/,
+      ),
+    ])
   })
 })

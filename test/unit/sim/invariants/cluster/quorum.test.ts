@@ -39,7 +39,11 @@ describe('S1: what is told committed', () => {
     judge.flush(1, 2)
     prepare(judge)
     judge.commit(1, 2)
-    expect(found(judge)).toEqual([expect.stringMatching(/^S1: node 1 tells .* only 1 of 3 voters hold flushed \(1\)/)])
+    expect(found(judge)).toEqual([
+      expect.stringMatching(
+        /^S1: node 1 reports metadata offsets 1 to 1 of epoch 1 as committed, but only 1 of 3 voters have flushed them \(1\)/,
+      ),
+    ])
   })
 
   test('was flushed, and is not any more after a truncation', () => {
@@ -50,7 +54,11 @@ describe('S1: what is told committed', () => {
     }
     judge.truncate(2, 1)
     judge.commit(1, 2)
-    expect(found(judge)).toEqual([expect.stringMatching(/^S1: node 1 tells/)])
+    expect(found(judge)).toEqual([
+      expect.stringMatching(
+        /^S1: node 1 reports metadata offsets 1 to 1 of epoch 1 as committed, but only 1 of 3 voters have flushed them \(1\)/,
+      ),
+    ])
   })
 })
 
@@ -97,7 +105,11 @@ describe('S2: logs match', () => {
     const judge = established()
     judge.replicate(both, { at: 1, epoch: 1 })
     judge.begin(1, 1)
-    expect(judge.broken).toEqual([expect.stringMatching(/^S2: node 1 cut its metadata log at 1, and had told 2/)])
+    expect(judge.broken).toEqual([
+      expect.stringMatching(
+        /^S2: node 1 truncated its metadata log to 1, although it had reported offsets below 2 as committed/,
+      ),
+    ])
   })
 
   test('not where a node cuts off what a snapshot that it has loaded holds', () => {
@@ -105,7 +117,11 @@ describe('S2: logs match', () => {
     judge.replicate(both, { at: 1, epoch: 1 })
     judge.event(3, { type: 'SnapshotLoaded', endOffset: 2, epoch: 1 })
     judge.truncate(3, 1)
-    expect(judge.broken).toEqual([expect.stringMatching(/^S2: node 3 cut its metadata log at 1, and had told 2/)])
+    expect(judge.broken).toEqual([
+      expect.stringMatching(
+        /^S2: node 3 truncated its metadata log to 1, although it had reported offsets below 2 as committed/,
+      ),
+    ])
   })
 
   test('not where a node commits another record than was committed', () => {
@@ -113,14 +129,22 @@ describe('S2: logs match', () => {
     judge.replicate(both, { at: 1, epoch: 1 })
     judge.append(3, { at: 1, epoch: 2 })
     judge.commit(3, 2)
-    expect(judge.broken).toEqual([expect.stringMatching(/^S2: node 3 tells metadata offset 1 of epoch 2 committed/)])
+    expect(judge.broken).toEqual([
+      expect.stringMatching(
+        /^S2: node 3 reports metadata offset 1 of epoch 2 as committed, but a different record, of epoch 1, was committed there/,
+      ),
+    ])
   })
 
   test('not where a node cuts off what it had told committed', () => {
     const judge = established()
     judge.replicate(both, { at: 1, epoch: 1 })
     judge.truncate(1, 1)
-    expect(judge.broken).toEqual([expect.stringMatching(/^S2: node 1 cut its metadata log at 1, and had told 2/)])
+    expect(judge.broken).toEqual([
+      expect.stringMatching(
+        /^S2: node 1 truncated its metadata log to 1, although it had reported offsets below 2 as committed/,
+      ),
+    ])
   })
 })
 
@@ -159,7 +183,9 @@ describe('S6: elections are safe', () => {
     const judge = established()
     judge.role(2, 'follower', 2, 1)
     judge.role(3, 'follower', 2, 2)
-    expect(judge.broken).toEqual([expect.stringMatching(/^S6: node 3 takes node 2 for the leader of epoch 2/)])
+    expect(judge.broken).toEqual([
+      expect.stringMatching(/^S6: node 3 treats node 2 as the leader of epoch 2, but for node 2 it was node 1/),
+    ])
   })
 
   test('not where a voter gives two votes in one epoch, a restart between', () => {
@@ -173,7 +199,9 @@ describe('S6: elections are safe', () => {
   test('not where a vote is given that is not on record', () => {
     const judge = established()
     judge.event(2, { type: 'VoteAnswered', epoch: 2, candidateId: 3, isPreVote: false, isGranted: true })
-    expect(judge.broken).toEqual([expect.stringMatching(/^S6: node 2 gave node 3 .* no such vote on record/)])
+    expect(judge.broken).toEqual([
+      expect.stringMatching(/^S6: node 2 voted for node 3 in epoch 2 without persisting the vote/),
+    ])
   })
 
   test('not where two controllers are active in one epoch', () => {
@@ -231,9 +259,9 @@ describe('S22: snapshots', () => {
   test.each<[string, (judge: ClusterJudge) => void]>([
     ['node 1 .* no snapshot', (judge) => judge.event(1, started(1))],
     ['node 3 .* no snapshot', (judge) => judge.event(3, { type: 'LogBegunAnew', partition: METADATA, offset: 1 })],
-    ['begins anew at 7, and 1 is committed', (judge) => judge.begin(3, 7)],
-    ['1 is committed there', (judge) => judge.event(1, { type: 'SnapshotWritten', endOffset: 2, epoch: 1 })],
-    ['is of epoch 1', (judge) => judge.event(1, { type: 'SnapshotWritten', endOffset: 1, epoch: 3 })],
+    ['restarts at 7, but metadata is committed up to 1', (judge) => judge.begin(3, 7)],
+    ['its high watermark is 1', (judge) => judge.event(1, { type: 'SnapshotWritten', endOffset: 2, epoch: 1 })],
+    ['has epoch 1', (judge) => judge.event(1, { type: 'SnapshotWritten', endOffset: 1, epoch: 3 })],
     ['while it leads', (judge) => judge.event(1, { type: 'SnapshotLoaded', endOffset: 1, epoch: 1 })],
   ])('are a broken promise: %s', (message, misbehave) => {
     const judge = established()
@@ -248,11 +276,11 @@ describe('a healed core', () => {
     expect(judge.watch.leaderProblem([1, 2])).toBe('none of the nodes 1, 2 leads the quorum')
     judge.role(1, 'leader', 4)
     judge.role(2, 'follower', 3, 1)
-    expect(judge.watch.leaderProblem([1, 2])).toBe('node 1 leads in epoch 4, and nodes 2 do not follow it')
+    expect(judge.watch.leaderProblem([1, 2])).toBe('node 1 leads in epoch 4, but nodes 2 do not follow it')
     judge.role(2, 'observer', 4, 1)
     expect([judge.watch.leaderProblem([1, 2]), judge.watch.epochOf([1, 2])]).toEqual([undefined, 4])
     judge.role(2, 'leader', 5)
-    expect(judge.watch.leaderProblem([1, 2])).toBe('nodes 1 and 2 both take themselves for the leader')
+    expect(judge.watch.leaderProblem([1, 2])).toBe('nodes 1 and 2 both act as the leader')
     expect(judge.watch.leaderOutside([3])).toBeUndefined()
     expect(judge.watch.leaderOutside([3, 2])).toBe(2)
     judge.restart(2)
@@ -264,9 +292,9 @@ describe('a healed core', () => {
     const judge = established()
     const problem = (gone: readonly number[] = []) =>
       judge.watch.convergenceProblem({ core: [1, 2], brokers: [2], gone, endOffset: 1 })
-    expect(problem()).toBe('node 2 knows metadata committed to 0, and 1 is')
+    expect(problem()).toBe('node 2 has the metadata high watermark 0, but metadata is committed up to 1')
     judge.commit(2, 1)
-    expect(problem()).toBe('node 1 knows metadata committed to 1, and its image ends at 0')
+    expect(problem()).toBe('node 1 has the metadata high watermark 1, but its image ends at 0')
     for (const node of both) judge.event(node, { type: 'ImageApplied', endOffset: 1, hash: 'a' })
     expect(problem()).toBe('broker 2 is not registered')
     const registered = { brokerId: 2, incarnationId: id, brokerEpoch: 1, endPoints: [], features: [], rack: null }
@@ -276,6 +304,6 @@ describe('a healed core', () => {
     const change = { type: 'BrokerRegistrationChangeRecord', version: 2, ...unfenced } as const
     judge.replicate(both, { at: 2, epoch: 1, records: [change] })
     expect(problem()).toBeUndefined()
-    expect([problem([3]), problem([2])]).toEqual([undefined, 'broker 2 cannot be heard and is not fenced'])
+    expect([problem([3]), problem([2])]).toEqual([undefined, 'broker 2 is unreachable but not fenced'])
   })
 })

@@ -63,7 +63,7 @@ describe('S21: what a broker is told of its registration', () => {
     judge.register(registration(0))
     judge.told(7)
     expect(judge.broken).toEqual([
-      'S21: broker 3 is told that it is registered with epoch 7, and no such registration is committed',
+      'S21: broker 3 receives a registration response with epoch 7, but no such registration is committed',
     ])
   })
 
@@ -74,7 +74,7 @@ describe('S21: what a broker is told of its registration', () => {
     judge.register(registration(1))
     judge.told(1)
     expect(judge.broken).toContain(
-      'S21: broker 3 is told that it is registered with epoch 1, and was told 0 in the same life, which nobody took from it',
+      'S21: broker 3 receives a registration response with epoch 1, but the same incarnation already has epoch 0, which is still valid',
     )
   })
 })

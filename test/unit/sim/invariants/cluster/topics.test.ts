@@ -30,20 +30,22 @@ describe('S21: topics', () => {
   })
 
   test('of one name at a time are a broken promise, be they made by two controllers', () => {
-    expect(foundIn([topic('orders')], [topic('orders', second)])[0]).toMatch(/^S21: topic orders is there twice/)
+    expect(foundIn([topic('orders')], [topic('orders', second)])[0]).toMatch(
+      /^S21: topic orders exists twice, with the ids \S+ and \S+/,
+    )
   })
 
   test('that get the id of one that is gone are a broken promise', () => {
     expect(foundIn([topic('orders')], [removal()], [topic('clicks')])[0]).toMatch(
-      /^S21: topic clicks has the id .* deleted$/,
+      /^S21: topic clicks has the id \S+, which belonged to a deleted topic/,
     )
   })
 
   test('with a gap in their partitions, or partitions without a topic, are a broken promise', () => {
     expect(foundIn([topic('orders'), partition(0), partition(2)])[0]).toBe(
-      'S21: topic orders has 2 partitions, and the last is number 2',
+      'S21: topic orders has 2 partitions, but the last is number 2',
     )
-    expect(foundIn([partition(0)])[0]).toMatch(/^S21: partitions are there of .*, and no such topic$/)
+    expect(foundIn([partition(0)])[0]).toMatch(/^S21: there are partitions with the topic id \S+, but no such topic/)
   })
 
   test('count once the transaction that makes them has ended', () => {

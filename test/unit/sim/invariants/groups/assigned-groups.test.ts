@@ -27,7 +27,7 @@ describe('S16: a partition', () => {
   test('belongs to nobody else while it is to be given back', () => {
     step(inEpoch(2), joined('a'), holding('a', { epoch: 1, has: [0], revoking: [1] }))
     expect(step(joined('b'), holding('b', { epoch: 2, has: [1] }))).toEqual([
-      'S16: in the group billing both a and b have orders-1',
+      'S16: in the group billing both a and b own orders-1',
     ])
   })
 
@@ -37,7 +37,7 @@ describe('S16: a partition', () => {
     judge.beat('a', 1)
     judge.beat('a', 1, [0, 1])
     expect(step(inEpoch(2), holding('a', { epoch: 2, previousEpoch: 1, has: [0] }))).toEqual([
-      'S16: in the group billing orders-1 was taken from a, which has not said that it has given it up',
+      'S16: in the group billing orders-1 was taken from a, which has not confirmed its revocation',
     ])
   })
 
@@ -54,7 +54,7 @@ test('S16: a name is taken over from who has left, and from nobody else', () => 
   step(holding('a', { epoch: -2, has: [0] }))
   expect(step(gone('a'), joined('b', { instanceId: 'desk' }), holding('b', { epoch: 1, has: [0] }))).toEqual([])
   expect(step(gone('b'), joined('c', { instanceId: 'desk' }), holding('c', { epoch: 1, has: [0] }))).toEqual([
-    'S16: in the group billing c has taken the name desk from b, which has not left',
+    'S16: in the group billing c has taken the instance id desk from b, which has not left',
   ])
 })
 
@@ -64,7 +64,7 @@ describe('S16: a member', () => {
     step(inEpoch(1), joined('a'), holding('a', { epoch: 1, has: [0, 1] }))
     expect([answer(1, [1, 0]), judge.beat('a', 1)(1)]).toEqual([[], []])
     expect(judge.beat('a', 1)(1, [0])).toEqual([
-      'S16: node 1 told a what it has in epoch 1 of the group billing, and that is not on record',
+      'S16: node 1 sent a an assignment for epoch 1 of the group billing that is not persisted',
     ])
   })
 
@@ -72,7 +72,7 @@ describe('S16: a member', () => {
     step(inEpoch(3), joined('a'), holding('a', { epoch: 3, previousEpoch: 2 }))
     expect(judge.beat('a', 2)(3)).toEqual([])
     expect(judge.beat('a', 1)(3)).toEqual([
-      'S16: node 1 answered a as a member of the group billing in epoch 1, which is over',
+      'S16: node 1 accepted a as a member of the group billing in the stale epoch 1',
     ])
   })
 })
@@ -84,12 +84,12 @@ test('S17: a commit counts in the epoch of its member', () => {
   judge.position(5)
   expect(early()).toEqual([])
   expect(other()).toEqual([
-    'S17: node 1 took a commit of b for the group billing, and that asked in epoch 1, and it is not on record',
+    'S17: node 1 accepted a commit from b for the group billing, but it sent epoch 1 and it is not a persisted member',
   ])
   const late = judge.commitOffset(5, 1, 'a')
   judge.position(5)
   expect(late().at(-1)).toBe(
-    'S17: node 1 took a commit of a for the group billing, and that asked in epoch 1, and epoch 2 is on record',
+    'S17: node 1 accepted a commit from a for the group billing, but it sent epoch 1 and its persisted epoch is 2',
   )
 })
 
@@ -111,7 +111,9 @@ describe('L6: a partition', () => {
     pass(0)
     // Three times a second for others, and one of slack.
     expect(pass(3900)).toEqual([])
-    expect(pass(200)).toEqual(['L6: nobody of the group billing has had orders-1 for 4100 ms, and members ask for it'])
+    expect(pass(200)).toEqual([
+      'L6: no member of the group billing has owned orders-1 for 4100 ms, although members subscribe to it',
+    ])
   })
 
   test('waits anew when its group has changed', () => {

@@ -13,7 +13,7 @@ describe('S17: a commit that was acknowledged', () => {
     const acknowledge = judge.commitOffset(5)
     judge.position(5, false)
     expect(acknowledge()).toEqual([
-      'S17: node 1 answered that the group billing has committed 5 in orders-0, and that is not committed in __consumer_offsets-0',
+      'S17: node 1 acknowledged the commit of offset 5 of orders-0 for the group billing, but its record is not committed in __consumer_offsets-0',
     ])
     judge = new GroupsJudge()
     const acknowledgeLater = judge.commitOffset(5)
@@ -32,7 +32,7 @@ describe('S17: a commit that was acknowledged', () => {
     judge.position(7)
     expect([answer(5), judge.fetchOffset()(7)]).toEqual([[], []])
     expect(judge.fetchOffset()(5)).toEqual([
-      'S17: node 1 answered that the group billing stands at 5 in orders-0; committed is 7',
+      'S17: node 1 returned 5 as the position of the group billing in orders-0, but the group committed 7',
     ])
   })
 
@@ -43,7 +43,7 @@ describe('S17: a commit that was acknowledged', () => {
     judge.lose(1)
     expect(judge.fetchOffset()(5)).toEqual([])
     expect(judge.fetchOffset()(-1)).toEqual([
-      'S17: node 1 answered that the group billing stands at nothing in orders-0; committed is 5',
+      'S17: node 1 returned nothing as the position of the group billing in orders-0, but the group committed 5',
     ])
   })
 
@@ -69,7 +69,7 @@ describe('S17: a commit', () => {
     const taken = judge.commitOffset(5, 3, 'a')
     judge.position(5)
     expect(taken()).toEqual([
-      'S17: node 1 took a commit of a for the group billing, and that asked in generation 3, with 4 on record',
+      'S17: node 1 accepted a commit from a for the group billing, but it sent generation 3 and the persisted generation is 4',
     ])
   })
 
@@ -89,7 +89,7 @@ describe('S16: a member', () => {
     judge.join()
     expect([judge.heartbeat('a', 3)(), judge.heartbeat('b', 4)(), judge.heartbeat('b', 3)(25)]).toEqual([[], [], []])
     expect(judge.heartbeat('b', 3)()).toEqual([
-      'S16: node 1 answered b as a member of the group billing, and generation 3 is on record without it',
+      'S16: node 1 accepted b as a member of the group billing, but it is not in the persisted generation 3',
     ])
   })
 
@@ -97,7 +97,7 @@ describe('S16: a member', () => {
     judge.group(3, [{ id: 'a' }])
     judge.join()
     expect(judge.heartbeat('a', 2)()).toEqual([
-      'S16: node 1 answered a as a member of the group billing, and that asked in generation 2, with 3 on record',
+      'S16: node 1 accepted a as a member of the group billing, but it sent generation 2 and the persisted generation is 3',
     ])
   })
 
@@ -105,7 +105,7 @@ describe('S16: a member', () => {
     judge.group(3, [{ id: 'a', has: [0] }])
     expect(judge.sync('a', 3)([0])).toEqual([])
     expect(judge.sync('a', 3)([1])).toEqual([
-      'S16: node 1 told a what it has in generation 3 of the group billing, and that is not on record',
+      'S16: node 1 sent a an assignment for generation 3 of the group billing that is not persisted',
     ])
     judge = new GroupsJudge()
     const answer = judge.sync('a', 1)

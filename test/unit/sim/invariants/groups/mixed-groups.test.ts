@@ -26,7 +26,7 @@ test('S16: members keep what their leader gave them when the group changes its p
   judge = new GroupsJudge()
   judge.group(3, [{ id: 'b', has: [1] }])
   expect(upgrade([])).toEqual([
-    'S16: in the group billing orders-1 was taken from b, which has not said that it has given it up',
+    'S16: in the group billing orders-1 was taken from b, which has not confirmed its revocation',
   ])
 })
 
@@ -44,7 +44,7 @@ test('S16: a member of the classic protocol says that it has given something up 
   expect(judge.step(holding('b', { epoch: 4, previousEpoch: 3 }), holding('c', { epoch: 4, has: [1] }))).toEqual([])
   judge.joinAgain('a', 3, [0])
   expect(judge.step(holding('a', { epoch: 4, previousEpoch: 3 }))).toEqual([
-    'S16: in the group billing orders-0 was taken from a, which has not said that it has given it up',
+    'S16: in the group billing orders-0 was taken from a, which has not confirmed its revocation',
   ])
 })
 
@@ -52,7 +52,7 @@ test('S16: a member of the classic protocol is told what is on record for it in 
   upgrade([1])
   expect([judge.sync('a', 3)([0]), judge.sync('b', 3)([1])]).toEqual([[], []])
   expect(judge.sync('b', 3)([0, 1])).toEqual([
-    'S16: node 1 told b what it has in generation 3 of the group billing, and that is not on record',
+    'S16: node 1 sent b an assignment for generation 3 of the group billing that is not persisted',
   ])
 })
 

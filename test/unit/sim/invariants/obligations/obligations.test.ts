@@ -33,15 +33,19 @@ describe('L2: a fetch that waits', () => {
     const records = { records: batch({ at: 0 }) }
     expect(answeredAfter(300, records, 0)).toEqual([])
     expect(answeredAfter(500, records, 200)).toEqual([
-      'L2 answers come when they can: a fetch for which there were records enough was answered after 500 ms, and nothing about orders-0 had changed for 200 ms: it could have been answered then',
+      'L2 answers come when they can: a fetch with enough records available completed after 500 ms, but could have completed 200 ms earlier, at the last change to orders-0',
     ])
   })
 
   test('is answered at once where the logs part, or there is an error to tell', () => {
     const diverging = { divergingEpoch: { epoch: 1, endOffset: 4 } }
     expect([answeredAfter(0, diverging), answeredAfter(0, { errorCode: 1 })]).toEqual([[], []])
-    expect(answeredAfter(500, diverging)[0]).toContain('a fetch from where the logs part was answered after 500 ms')
-    expect(answeredAfter(500, { errorCode: 1 })[0]).toContain('a fetch with an error to tell')
+    expect(answeredAfter(500, diverging)[0]).toContain(
+      'L2 answers come when they can: a fetch with a diverging epoch completed after 500 ms, but could have completed 500 ms earlier, at the last change to orders-0',
+    )
+    expect(answeredAfter(500, { errorCode: 1 })[0]).toContain(
+      'L2 answers come when they can: a fetch that returns an error completed after 500 ms, but could have completed 500 ms earlier, at the last change to orders-0',
+    )
   })
 
   test('may be answered late by a broker that was held up', () => {
@@ -66,7 +70,9 @@ describe('L2: a produce', () => {
       return broker.broken
     }
     expect(produced(0)).toEqual([])
-    expect(produced(900)[0]).toContain('a produce whose records are acknowledged was answered after 900 ms')
+    expect(produced(900)[0]).toContain(
+      'L2 answers come when they can: a produce whose records are acknowledged completed after 900 ms, but could have completed 900 ms earlier, at the last change to orders-0',
+    )
   })
 })
 
@@ -79,7 +85,7 @@ describe('L7: on a full disk', () => {
     expect(broker.broken).toEqual([])
     broker.pass(1000)
     expect(broker.broken[0]).toMatch(
-      /^L7 room is noticed: records are refused still, and there has been room for 1\d00 ms/,
+      /^L7 room is noticed: records are still rejected, although the disk has had free space for 1100 ms/,
     )
   })
 
@@ -112,7 +118,7 @@ describe('L6: a group', () => {
     broker.asked(apis.syncGroup, {})
     broker.pass(3000)
     expect(broker.broken[0]).toMatch(
-      /^L6 groups get stable: reader has waited for the answer to its SyncGroup for 2\d00 ms, and members may take 1000 ms/,
+      /^L6 groups get stable: reader has waited 2800 ms for its SyncGroup response, but the rebalance timeout is 1000 ms/,
     )
   })
 
@@ -134,7 +140,9 @@ describe('L6: a group', () => {
     broker.pass(6000)
     expect(broker.broken).toEqual([])
     broker.pass(4000)
-    expect(broker.broken[0]).toContain('members may take 6000 ms')
+    expect(broker.broken[0]).toContain(
+      'L6 groups get stable: reader has waited 7600 ms for its JoinGroup response, but the rebalance timeout is 6000 ms',
+    )
   })
 
   test.each([
@@ -160,7 +168,7 @@ describe('L6: a group', () => {
     expect(broker.broken).toEqual([])
     begin(71, 'a', 'b')
     expect(broker.broken).toEqual([
-      'L6 groups get stable: the group billing has begun 21 generations in a row with the same members: a, b',
+      'L6 groups get stable: the group billing has started 21 generations in a row with the same members: a, b',
     ])
   })
 })
@@ -175,7 +183,9 @@ describe('L7: unflushed records', () => {
     expect(broker.broken).toEqual([])
     broker.append({ at: 1 })
     broker.pass(2000)
-    expect(broker.broken[0]).toBe('L7 records are flushed: orders-0 is flushed to 1 and ends at 2, and flush.ms is 300')
+    expect(broker.broken[0]).toBe(
+      'L7 records are flushed: orders-0 is flushed only up to 1 and ends at 2, although flush.ms is 300',
+    )
   })
 
   test('are no more than flush.messages, and may be any without limits', () => {
@@ -185,7 +195,9 @@ describe('L7: unflushed records', () => {
     expect(broker.broken).toEqual([])
     broker.append({ at: 2 })
     broker.pass(2000)
-    expect(broker.broken[0]).toContain('orders-0 is flushed to 0 and ends at 3, and flush.messages is 3')
+    expect(broker.broken[0]).toContain(
+      'L7 records are flushed: orders-0 is flushed only up to 0 and ends at 3, although flush.messages is 3',
+    )
   })
 
   test('may take as long as logs are being synced', () => {
@@ -219,7 +231,7 @@ describe('L7: what a topic does not keep', () => {
     expect(broker.broken).toEqual([])
     broker.pass(2000)
     expect(broker.broken[0]).toBe(
-      'L7 expired records go: orders-0 begins at 0 still; its records below 1 are more, or older, than it keeps',
+      'L7 expired records go: orders-0 still starts at 0, although its records below 1 exceed the retention limits',
     )
   })
 
@@ -230,7 +242,7 @@ describe('L7: what a topic does not keep', () => {
     broker.pass(1000)
     expect(broker.broken).toEqual([])
     broker.pass(1000)
-    expect(broker.broken[0]).toBe('L7 expired records go: orders-0 begins at 1, and its segment 0 is on the disk still')
+    expect(broker.broken[0]).toBe('L7 expired records go: orders-0 starts at 1, but its segment 0 is still on disk')
   })
 
   test('may be there at every check, where it goes at the next one', () => {
@@ -268,7 +280,7 @@ describe('L7: a compacted log', () => {
     broker.event({ type: 'LogFlushed', partition: orders, endOffset: 2 })
     return broker
   }
-  const expected = 'L7 logs are compacted: orders-0 is cleaned up to 0 still, and could be up to 1'
+  const expected = 'L7 logs are compacted: orders-0 is compacted only up to 0, but could be compacted up to 1'
 
   test('is cleaned within a few pauses of the cleaner', () => {
     const broker = written()
@@ -302,7 +314,7 @@ describe('L7: a directory that waits to be deleted', () => {
     expect(broker.broken).toEqual([])
     broker.pass(1000)
     expect(broker.broken[0]).toBe(
-      'L7 leftovers go: clicks-0.abc-delete is on the disk still, and was to go after 2000 ms',
+      'L7 leftovers go: clicks-0.abc-delete is still on disk, but should have been deleted after 2000 ms',
     )
   })
 })

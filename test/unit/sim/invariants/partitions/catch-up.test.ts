@@ -5,22 +5,22 @@ test('L1: a partition is at rest once its replicas are led, alike, in sync and c
   const judge = replicated()
   const problem = (...brokers: readonly number[]) => judge.watch.catchUpProblem(brokers)
   expect(problem(1, 2, 3)).toEqual({
-    message: 'orders-0 is committed to 2, and ends at 3',
+    message: 'orders-0 is committed only up to 2, but ends at 3',
     partition: 'orders-0',
     offset: 2,
   })
   judge.high([1], 3)
   expect(problem(1, 2, 3)).toBeUndefined()
   judge.append([1, 2], { at: 3 })
-  expect(problem(1, 2, 3)?.message).toBe('node 3 has orders-0 up to 3, and its leader up to 4')
+  expect(problem(1, 2, 3)?.message).toBe('node 3 has orders-0 up to 3, but its leader has it up to 4')
   judge.append([3], { at: 3 })
   judge.high([1], 4)
   judge.change({ isr: [1, 2] })
-  expect(problem(1, 2, 3)?.message).toBe('node 3 has all of orders-0 and is not in its ISR 1, 2')
+  expect(problem(1, 2, 3)?.message).toBe('node 3 has all of orders-0 but is not in its ISR 1, 2')
   // Who is cut off need not follow, and must not lead; where nobody is left who may lead, nobody does.
   expect(problem(1, 2)).toBeUndefined()
-  expect(problem(2, 3)?.message).toBe('node 1, which is cut off, leads orders-0, and nodes 2 may')
+  expect(problem(2, 3)?.message).toBe('node 1, which is cut off, leads orders-0, although nodes 2 are eligible')
   expect(problem(3)).toBeUndefined()
   judge.change({ leader: -1 })
-  expect(problem(1, 2, 3)?.message).toBe('nobody leads orders-0, and nodes 1, 2 may')
+  expect(problem(1, 2, 3)?.message).toBe('no node leads orders-0, although nodes 1, 2 are eligible')
 })

@@ -13,7 +13,7 @@ describe('S2: what is committed in a partition', () => {
     judge.append([2], { at: 2, value: 'another', leaderEpoch: 1 })
     judge.high([2], 3)
     expect(judge.found('S2')).toEqual([
-      'S2: node 2 has offset 2 of orders-0 below its high watermark 3 with a record of epoch 1; committed there is another one, of epoch 0',
+      'S2: node 2 has a record of epoch 1 at offset 2 of orders-0, below its high watermark 3, but a different record is committed there, of epoch 0',
     ])
   })
 
@@ -23,7 +23,7 @@ describe('S2: what is committed in a partition', () => {
     expect(judge.broken).toEqual([])
     judge.truncate(3, 1)
     expect(judge.found('S2')).toEqual([
-      'S2: node 3 cut orders-0 at 1, and with it the record of epoch 0 at 1; committed is everything below 2',
+      'S2: node 3 truncated orders-0 to 1 and removed the record of epoch 0 at 1, but offsets below 2 are committed',
     ])
   })
 
@@ -68,7 +68,7 @@ describe('S1: who leads a partition', () => {
     expect(judge.found('S1')).toEqual([])
     judge.leads(2, 2, 2)
     expect(judge.found('S1')).toEqual([
-      'S1: node 2 leads orders-0 in epoch 2 with a log that ends at 2; everything below 3 was committed before',
+      'S1: node 2 leads orders-0 in epoch 2 with a log that ends at 2, but offsets below 3 are committed',
     ])
   })
 
@@ -104,7 +104,7 @@ describe('a power loss', () => {
     expect([judge.found('S1'), judge.watch.lost]).toEqual([[], []])
     judge.leads(2, 2)
     expect(judge.found('S1')).toEqual([
-      'S1: node 2 leads orders-0 in epoch 2 with a log that ends at 0; everything below 2 was committed before',
+      'S1: node 2 leads orders-0 in epoch 2 with a log that ends at 0, but offsets below 2 are committed',
     ])
   })
 })

@@ -8,7 +8,7 @@ import { orders } from '../judge.ts'
 import { ReplicasJudge } from './replicas-judge.ts'
 
 const keeps = (what: string) =>
-  `S19: node 2 keeps offset 0 of orders-0 for ever: the ${what} at 1 was removed before it had copied it`
+  `S19: node 2 keeps offset 0 of orders-0 forever: the ${what} at 1 was removed before this replica fetched it`
 
 /** Node 2 copies the first batch and falls out of sync. Node 1 commits all and cleans; node 2 then gets the last one. */
 function copiedLate(batches: readonly Uint8Array[], cleanerKnowsOfLag = true): ReplicasJudge {

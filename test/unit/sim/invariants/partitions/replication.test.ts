@@ -31,8 +31,8 @@ describe('S2: the records of a leader epoch', () => {
     judge.append([2], { at: 4, leaderEpoch: 1, value: 'another' })
     judge.append([2], { at: 5, leaderEpoch: 1 })
     expect(judge.broken).toEqual([
-      'S2: node 2 appended offset 4 of epoch 1 to orders-0, where the leader of that epoch has another record',
-      'S2: node 2 appended offset 5 of epoch 1 to orders-0, which no leader ever had: it follows in epoch 1',
+      'S2: node 2 appended offset 4 of epoch 1 to orders-0, but the leader of that epoch has a different record there',
+      'S2: node 2 appended offset 5 of epoch 1 to orders-0, but no leader ever had that record; this node follows in epoch 1',
     ])
   })
 
@@ -69,7 +69,7 @@ describe('S8: a request that names a leader epoch', () => {
     ask(judge, errorCode.FENCED_LEADER_EPOCH)
     expect(judge.broken).toEqual([])
     ask(judge, errorCode.NONE)
-    expect(judge.broken).toEqual(['S8: node 1, in leader epoch 1 of orders-0, answered a request that named epoch 0'])
+    expect(judge.broken).toEqual(['S8: node 1, in leader epoch 1 of orders-0, served a request for epoch 0'])
   })
 })
 
@@ -115,7 +115,7 @@ describe('S4: what is acknowledged for all replicas in sync', () => {
     expect(judge.broken).toEqual([])
     acknowledge(judge, 2)
     expect(judge.broken).toEqual([
-      'S4: node 1 acknowledged offset 2 of orders-0 for all replicas in sync; only what lies below 2 is committed',
+      'S4: node 1 acknowledged offset 2 of orders-0 with acks=all, but only offsets below 2 are committed',
     ])
   })
 
@@ -130,7 +130,7 @@ describe('S4: what is acknowledged for all replicas in sync', () => {
     judge.minInSync = 2
     acknowledge(judge, 3)
     expect(judge.broken).toEqual([
-      'S4: node 1 acknowledged offset 3 of orders-0 for all replicas in sync; min.insync.replicas asks for 2 that have it, and 1 do (1)',
+      'S4: node 1 acknowledged offset 3 of orders-0 with acks=all; min.insync.replicas requires 2 replicas, but only 1 have it (1)',
     ])
   })
 })
@@ -166,8 +166,8 @@ describe('S9: a consumer', () => {
     show(judge, 3, 3)
     show(judge, 3, 2, batch({ at: 2 }))
     expect(judge.broken).toEqual([
-      'S9: node 3 named 3 as its high watermark in orders-0; committed is what lies below 2',
-      'S9: node 3 showed a consumer the record at 2 in orders-0; committed is what lies below 2',
+      'S9: node 3 reported 3 as its high watermark in orders-0, but only offsets below 2 are committed',
+      'S9: node 3 showed a consumer the record at 2 in orders-0, but only offsets below 2 are committed',
     ])
   })
 
@@ -181,14 +181,16 @@ describe('S9: a consumer', () => {
     list(-1, 2)
     expect(judge.broken).toEqual([])
     list(-1, 3)
-    expect(judge.broken).toEqual(['S9: node 1 named 3 as its end in orders-0; committed is what lies below 2'])
+    expect(judge.broken).toEqual([
+      'S9: node 1 reported 3 as its latest offset in orders-0, but only offsets below 2 are committed',
+    ])
   })
 
   test('reads from a follower what its leader committed', () => {
     const judge = replicated()
     judge.high([3], 3)
     expect(judge.broken).toEqual([
-      'S9: node 3, which follows in orders-0, takes what lies below 3 for committed; no leader had more than 2',
+      'S9: node 3, a follower of orders-0, has the high watermark 3, but no leader has committed more than 2',
     ])
   })
 })
