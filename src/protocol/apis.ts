@@ -24,6 +24,9 @@ import { deleteTopicsRequest, deleteTopicsResponse } from './messages/20-delete-
 import { deleteRecordsRequest, deleteRecordsResponse } from './messages/21-delete-records.ts'
 import { initProducerIdRequest, initProducerIdResponse } from './messages/22-init-producer-id.ts'
 import { offsetForLeaderEpochRequest, offsetForLeaderEpochResponse } from './messages/23-offset-for-leader-epoch.ts'
+import { describeAclsRequest, describeAclsResponse } from './messages/29-describe-acls.ts'
+import { createAclsRequest, createAclsResponse } from './messages/30-create-acls.ts'
+import { deleteAclsRequest, deleteAclsResponse } from './messages/31-delete-acls.ts'
 import { describeConfigsRequest, describeConfigsResponse } from './messages/32-describe-configs.ts'
 import { alterConfigsRequest, alterConfigsResponse } from './messages/33-alter-configs.ts'
 import { alterReplicaLogDirsRequest, alterReplicaLogDirsResponse } from './messages/34-alter-replica-log-dirs.ts'
@@ -118,6 +121,9 @@ export const apis = {
   deleteRecords: api(21, 'DeleteRecords', deleteRecordsRequest, deleteRecordsResponse),
   initProducerId: api(22, 'InitProducerId', initProducerIdRequest, initProducerIdResponse),
   offsetForLeaderEpoch: api(23, 'OffsetForLeaderEpoch', offsetForLeaderEpochRequest, offsetForLeaderEpochResponse),
+  describeAcls: api(29, 'DescribeAcls', describeAclsRequest, describeAclsResponse),
+  createAcls: api(30, 'CreateAcls', createAclsRequest, createAclsResponse),
+  deleteAcls: api(31, 'DeleteAcls', deleteAclsRequest, deleteAclsResponse),
   describeConfigs: api(32, 'DescribeConfigs', describeConfigsRequest, describeConfigsResponse),
   alterConfigs: api(33, 'AlterConfigs', alterConfigsRequest, alterConfigsResponse),
   alterReplicaLogDirs: api(34, 'AlterReplicaLogDirs', alterReplicaLogDirsRequest, alterReplicaLogDirsResponse),

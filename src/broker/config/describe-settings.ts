@@ -8,6 +8,7 @@ import { DYNAMIC_CLEANER_SETTINGS } from './cleaner-settings.ts'
 import { groupResourceSettings, groupResourceValue } from './group-resource-settings.ts'
 import { parseSetting, type Setting, type SettingType, settingText } from './setting.ts'
 import { topicSettings } from './topic-settings.ts'
+import { topicSettingsWithoutEffect } from './topic-settings-without-effect.ts'
 
 /** Dynamic: 1 topic, 2 this broker, 3 all brokers, 8 group. Otherwise: 4 static, 5 default. */
 export type SettingSource = 1 | 2 | 3 | 4 | 5 | 8
@@ -43,17 +44,27 @@ const TYPE_NUMBERS: Readonly<Record<SettingType, number>> = {
 
 /** Describes every setting of a topic. `own` holds the topic's overrides. */
 export function describeTopic(broker: BrokerSettings, own: ReadonlyMap<string, string>): readonly DescribedSetting[] {
-  const told = topicSettings().filter(({ name, isToldOnlyWhereSet }) => isToldOnlyWhereSet !== true || own.has(name))
-  return told.map((setting) => {
-    const { name, synonym } = setting
+  const describe = (setting: Setting, inherited: readonly SettingSynonym[]): DescribedSetting => {
+    const { name } = setting
     const text = own.get(name)
-    const inherited = synonym === undefined ? [] : synonymsOf(broker, synonym)
     const synonyms =
       text === undefined ? inherited : [{ name, value: asParsed(setting, text), source: 1 as const }, ...inherited]
     // A setting without a broker synonym falls back to its own default.
-    const counting = synonyms[0] ?? { value: settingText(setting, setting.default), source: 5 as const }
-    return described(setting, counting, synonyms, false)
-  })
+    return described(setting, synonyms[0] ?? defaultOf(setting), synonyms, false)
+  }
+  const told = topicSettings().filter(({ name, isToldOnlyWhereSet }) => isToldOnlyWhereSet !== true || own.has(name))
+  return [
+    ...told.map((setting) =>
+      describe(setting, setting.synonym === undefined ? [] : synonymsOf(broker, setting.synonym)),
+    ),
+    ...topicSettingsWithoutEffect.map(({ defaultFrom: name, ...setting }) =>
+      describe(setting, name === undefined ? [] : [{ name, ...defaultOf(setting) }]),
+    ),
+  ]
+}
+
+function defaultOf(setting: Setting): Omit<SettingSynonym, 'name'> {
+  return { value: settingText(setting, setting.default), source: 5 }
 }
 
 /** Describes every setting of a group. `own` holds the group's overrides. */

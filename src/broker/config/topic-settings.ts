@@ -7,6 +7,7 @@ import type { Compression } from '../../protocol/record-batch.ts'
 import type { CompressionCodec } from '../../world/codecs.ts'
 import type { BrokerSettingName, BrokerSettings } from './broker-settings.ts'
 import { parseAsked, parseSetting, type Setting, type SettingValue } from './setting.ts'
+import { topicSettingsWithoutEffect } from './topic-settings-without-effect.ts'
 
 const forever = Number.MAX_SAFE_INTEGER
 
@@ -310,7 +311,9 @@ const table: readonly TopicSetting[] = [
   },
 ]
 
-const byName = new Map(table.map((setting) => [setting.name, setting]))
+const byName: ReadonlyMap<string, TopicSetting> = new Map(
+  [...table, ...topicSettingsWithoutEffect].map((setting) => [setting.name, setting]),
+)
 
 /** Returns what is wrong with a topic setting, or undefined if it is valid. A null value is invalid, as in Kafka. */
 export function topicSettingProblem(name: string, value: string | null): string | undefined {
@@ -318,7 +321,9 @@ export function topicSettingProblem(name: string, value: string | null): string 
   if (setting === undefined) return `Unknown topic config name: ${name}`
   if (value === null) return `Null value not supported for topic configs: ${name}`
   const parsed = parseAsked(setting, value)
-  return parsed.ok ? undefined : parsed.problem
+  if (!parsed.ok) return parsed.problem
+  const enablesTiers = name === 'remote.storage.enable' && parsed.value === true
+  return enablesTiers ? 'remote.storage.enable must be false, because tiered storage is not supported' : undefined
 }
 
 /** Applies a topic's overrides to the broker's settings. Invalid overrides are ignored. */
@@ -377,7 +382,7 @@ export function compressionOf(config: LogConfig): { readonly codec: Compression;
   }
 }
 
-/** Every setting of a topic. */
+/** Every topic setting that has an effect. */
 export function topicSettings(): readonly TopicSetting[] {
   return table
 }

@@ -3,7 +3,6 @@
 const purposes: Readonly<Record<string, readonly number[]>> = {
   SASL: [17, 36],
   transactions: [24, 25, 26, 27, 28, 65, 66],
-  'access rules (ACLs)': [29, 30, 31],
   'delegation tokens': [38, 39, 40, 41],
   'client quotas': [48, 49],
   'SCRAM credentials': [50, 51],

@@ -20,6 +20,8 @@ import { handler, type RequestContext, type Services } from './services.ts'
 const READ_COMMITTED = 1
 /** The first version in which a consumer says where it is, and any replica may answer it. */
 const ANY_REPLICA_SINCE = 11
+/** The first version that can report a diverging epoch. */
+const DIVERGENCE_SINCE = 12
 /** The first version whose answer tells who leads. */
 const HINTS_SINCE = 16
 
@@ -52,8 +54,11 @@ export const handleFetch = handler(apis.fetch, (services, context, request, answ
     rack:
       services.settings.value('replica.selector.class') === RACK_AWARE_SELECTOR && !isFollower ? request.rackId : '',
   }
-  const refused = isFollower ? noteFollower(services, replica, plan.targets, usesTopicIds) : new Map()
-  const operation = new FetchOperation(services, plan.targets, limits, refused, (fetched) =>
+  // A session may hold epochs from a request of a later version, but this response could not report a divergence.
+  const hasForeignEpochs = apiVersion < DIVERGENCE_SINCE && plan.kind === 'incremental'
+  const targets = hasForeignEpochs ? plan.targets.map((target) => ({ ...target, lastFetchedEpoch: -1 })) : plan.targets
+  const refused = isFollower ? noteFollower(services, replica, targets, usesTopicIds) : new Map()
+  const operation = new FetchOperation(services, targets, limits, refused, (fetched) =>
     answer(respond(services, context, request, plan, fetched)),
   )
   whenGone?.(() => operation.abandon())

@@ -24,6 +24,7 @@ import { handleDeleteTopics } from './20-delete-topics.ts'
 import { handleDeleteRecords } from './21-delete-records.ts'
 import { handleInitProducerId } from './22-init-producer-id.ts'
 import { handleOffsetForLeaderEpoch } from './23-offset-for-leader-epoch.ts'
+import { aclHandlers } from './29-acls.ts'
 import { handleDescribeConfigs } from './32-describe-configs.ts'
 import { handleAlterConfigs } from './33-alter-configs.ts'
 import { handleAlterReplicaLogDirs } from './34-alter-replica-log-dirs.ts'
@@ -97,6 +98,7 @@ const brokerHandlers: HandlerTable = tableOf([
   handleDeleteRecords,
   handleInitProducerId,
   handleOffsetForLeaderEpoch,
+  ...aclHandlers,
   handleDescribeConfigs,
   handleAlterReplicaLogDirs,
   handleDescribeLogDirs,
@@ -112,6 +114,7 @@ const brokerHandlers: HandlerTable = tableOf([
 export const controllerHandlers: HandlerTable = tableOf([
   handleFetchMetadataLog,
   apiVersionsHandler(() => apisOf(controllerHandlers)),
+  ...aclHandlers,
   handleDescribeConfigs,
   describeClusterHandler(2),
   handleControllerRegistration,

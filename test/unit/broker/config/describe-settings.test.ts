@@ -6,6 +6,7 @@ import {
   describeBroker,
   describeTopic,
 } from '../../../../src/broker/config/describe-settings.ts'
+import { topicSettingProblem } from '../../../../src/broker/config/topic-settings.ts'
 
 const named = (settings: readonly DescribedSetting[], name: string) => settings.find((each) => each.name === name)
 
@@ -86,4 +87,18 @@ it('of all brokers only what is set for them is told', () => {
   expect(describeAllBrokers(set)).toMatchObject([
     { name: 'log.retention.ms', value: '9223372036854775807', source: 3, isReadOnly: false },
   ])
+})
+
+describe('topic settings without effect', () => {
+  it('are described with the defaults of Kafka, or with what was set', () => {
+    const all = describeTopic(new BrokerSettings(), new Map([['segment.jitter.ms', '50']]))
+    const names = ['preallocate', 'segment.jitter.ms', 'local.retention.ms', 'remote.storage.enable']
+    expect(names.map((name) => named(all, name)?.value)).toEqual(['false', '50', '-2', 'false'])
+  })
+
+  it('are accepted, except for enabling tiered storage', () => {
+    expect(topicSettingProblem('preallocate', 'true')).toBeUndefined()
+    expect(topicSettingProblem('remote.storage.enable', 'false')).toBeUndefined()
+    expect(topicSettingProblem('remote.storage.enable', 'true')).toMatch(/tiered storage is not supported/)
+  })
 })

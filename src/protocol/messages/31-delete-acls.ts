@@ -1,0 +1,66 @@
+/**
+ * DeleteAcls (key 31): deletes the ACLs that match each filter.
+ *
+ * Versions 1 to 3; flexible from 2.
+ * - 1: prefixed resource patterns (KIP-290).
+ * - 3: the resource type for users (KIP-373).
+ */
+
+import { array, type Decoded, type Encodable, int8, int16, int32, message, string } from '../schema.ts'
+
+/** The request's schema. */
+export const deleteAclsRequest = message(
+  { name: 'DeleteAclsRequest', apiKey: 31, versions: '1-3', flexible: '2+' },
+  {
+    filters: array(
+      {
+        resourceTypeFilter: int8({ versions: '0+' }),
+        resourceNameFilter: string({ versions: '0+', nullable: '0+' }),
+        patternTypeFilter: int8({ versions: '1+', default: 3 }),
+        principalFilter: string({ versions: '0+', nullable: '0+' }),
+        hostFilter: string({ versions: '0+', nullable: '0+' }),
+        operation: int8({ versions: '0+' }),
+        permissionType: int8({ versions: '0+' }),
+      },
+      { versions: '0+' },
+    ),
+  },
+)
+
+/** The response's schema. */
+export const deleteAclsResponse = message(
+  { name: 'DeleteAclsResponse', apiKey: 31, versions: '1-3', flexible: '2+' },
+  {
+    throttleTimeMs: int32({ versions: '0+', default: 0 }),
+    filterResults: array(
+      {
+        errorCode: int16({ versions: '0+' }),
+        errorMessage: string({ versions: '0+', nullable: '0+' }),
+        matchingAcls: array(
+          {
+            errorCode: int16({ versions: '0+' }),
+            errorMessage: string({ versions: '0+', nullable: '0+' }),
+            resourceType: int8({ versions: '0+' }),
+            resourceName: string({ versions: '0+' }),
+            patternType: int8({ versions: '1+', default: 3 }),
+            principal: string({ versions: '0+' }),
+            host: string({ versions: '0+' }),
+            operation: int8({ versions: '0+' }),
+            permissionType: int8({ versions: '0+' }),
+          },
+          { versions: '0+' },
+        ),
+      },
+      { versions: '0+' },
+    ),
+  },
+)
+
+/** A DeleteAcls request as decoded. */
+export type DeleteAclsRequest = Decoded<typeof deleteAclsRequest>
+/** A DeleteAcls response as decoded. */
+export type DeleteAclsResponse = Decoded<typeof deleteAclsResponse>
+/** A DeleteAcls request to encode. */
+export type DeleteAclsRequestInput = Encodable<typeof deleteAclsRequest>
+/** A DeleteAcls response to encode. */
+export type DeleteAclsResponseInput = Encodable<typeof deleteAclsResponse>
