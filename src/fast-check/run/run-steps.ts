@@ -6,10 +6,10 @@ import type { RequestCounts } from '../../cluster/client-requests.ts'
 import type { Cluster } from '../../cluster/cluster.ts'
 import { ClusterError } from '../../cluster/cluster-error.ts'
 import { type ClusterOptions, startCluster } from '../../cluster/start-cluster.ts'
-import { nativeClearTimeout, nativeMonotonicMs, nativeSetTimeout } from '../../real/native-timers.ts'
+import { nativeMonotonicMs } from '../../real/native-timers.ts'
 import type { ClusterFault } from '../faults/cluster-faults.ts'
 import { Trouble } from '../faults/trouble.ts'
-import { timeLeftInTest } from '../test-timeout.ts'
+import { callInTime } from './call-timeout.ts'
 import { type ActionFailure, awaitRecovery } from './recovery.ts'
 import { isSizeOpen, runCluster } from './run-cluster.ts'
 import { isFault, type RunStep } from './steps.ts'
@@ -43,10 +43,19 @@ export interface Application<App, Act> {
   readonly recoverWithinMs?: number
 }
 
+export interface RunOptions<Act> {
+  /** Supplies the actions of a recovery step. */
+  readonly moreActs: (() => Act) | undefined
+  /** When the run must end, in monotonic time. Undefined if it has as long as it needs. */
+  readonly abandonAtMs: number | undefined
+}
+
 /** What happened in a run. */
 export interface RunResult<Act> {
   /** What `check` threw, or what kept the run from reaching it. Undefined if the run passed. */
   readonly failure: { readonly cause: unknown } | undefined
+  /** Whether the run ended at `abandonAtMs`, without a verdict. */
+  readonly isAbandoned: boolean
   /** The steps that had an effect: without faults that never fired, steps that were not reached, and a needless recovery. */
   readonly effective: ReadonlySet<RunStep<Act>>
   readonly injected: readonly ClusterFault[]
@@ -59,49 +68,54 @@ export interface RunResult<Act> {
 
 const EACH_WITHIN_MS = 30_000
 const RECOVER_WITHIN_MS = 5000
-/** A call that hangs is given up this many ms before the test times out, but only if it has had `HANGING_MS_MIN`. */
-const REPORTING_MS = 3000
-const HANGING_MS_MIN = 5000
 
 /** A function of the test did not finish in time. */
 class Unfinished extends ClusterError {}
+/** The search has no time left for this run. That says nothing about the application. */
+class Abandoned extends Unfinished {}
 
 /**
- * Resolves when everything is closed again. `moreActs` supplies the actions of a recovery step. No step may occur twice as the
+ * Resolves when everything is closed again. No step may occur twice as the
  * same object. @throws {ClusterError} if the cluster cannot be started
  */
 export async function runSteps<App, Act>(
   application: Application<App, Act>,
   steps: readonly RunStep<Act>[],
-  moreActs: (() => Act) | undefined,
+  options: RunOptions<Act>,
 ): Promise<RunResult<Act>> {
   const startMs = nativeMonotonicMs()
   const cluster = await startCluster(runCluster(application.cluster, steps.filter(isFault)))
-  const run = new Run(application, cluster, moreActs)
+  const run = new Run(application, cluster, options)
   const failure = await failureOf(run.perform(steps))
   await cluster.close()
-  return { ...run.result, failure, tookMs: nativeMonotonicMs() - startMs }
+  const isAbandoned = failure?.cause instanceof Abandoned
+  return {
+    ...run.result,
+    failure: isAbandoned ? undefined : failure,
+    isAbandoned,
+    tookMs: nativeMonotonicMs() - startMs,
+  }
 }
 
 class Run<App, Act> {
   readonly #application: Application<App, Act>
   readonly #cluster: Cluster
-  readonly #moreActs: (() => Act) | undefined
+  readonly #options: RunOptions<Act>
   readonly #trouble: Trouble
   readonly #acts = { done: [] as Act[], failed: [] as Act[] }
   readonly #taken: RunStep<Act>[] = []
   readonly #requests: RequestCounts[] = []
   #actingMs = 0
 
-  constructor(application: Application<App, Act>, cluster: Cluster, moreActs: (() => Act) | undefined) {
+  constructor(application: Application<App, Act>, cluster: Cluster, options: RunOptions<Act>) {
     this.#application = application
     this.#cluster = cluster
-    this.#moreActs = moreActs
+    this.#options = options
     // A test that was written for one broker may give its application only the first address.
     this.#trouble = new Trouble(cluster, isSizeOpen(application.cluster) ? { seedBroker: 1 } : {})
   }
 
-  get result(): Omit<RunResult<Act>, 'failure' | 'tookMs'> {
+  get result(): Omit<RunResult<Act>, 'failure' | 'isAbandoned' | 'tookMs'> {
     const { injected } = this.#trouble
     const effective = new Set([...this.#taken, ...injected])
     return { effective, injected, acts: this.#acts, requests: this.#requests, actingMs: this.#actingMs }
@@ -157,7 +171,7 @@ class Run<App, Act> {
   }
 
   async #expectRecovery(app: App): Promise<void> {
-    const moreActs = this.#moreActs
+    const { moreActs } = this.#options
     if (moreActs === undefined) throw new ClusterError('a recovery step needs further actions; give the option acts')
     await this.#trouble.settle()
     const { recoverWithinMs = RECOVER_WITHIN_MS } = this.#application
@@ -172,25 +186,14 @@ class Run<App, Act> {
     throw new ClusterError([...lines, ...status].join('\n'), { cause: lastError })
   }
 
-  /** @throws {Unfinished} after `eachWithinMs`, or shortly before the test times out */
-  async #inTime<T>(name: string, call: () => T | Promise<T>): Promise<T> {
+  /** Only an action is abandoned, because the application must still be stopped. @throws {Unfinished} if the call takes too long */
+  async #inTime<T>(name: 'start' | 'act' | 'check' | 'stop', call: () => T | Promise<T>): Promise<T> {
     const { eachWithinMs = EACH_WITHIN_MS } = this.#application
-    // The framework's own timeout would not say which steps make the application hang.
-    const leftMs = Math.round((timeLeftInTest() ?? Infinity) - REPORTING_MS)
-    const withinMs = leftMs < HANGING_MS_MIN ? eachWithinMs : Math.min(eachWithinMs, leftMs)
-    let timer: NodeJS.Timeout | undefined
-    const late = new Promise<undefined>((resolve) => {
-      timer = nativeSetTimeout(() => resolve(undefined), withinMs)
-    })
-    try {
-      const finished = await Promise.race([(async () => ({ value: await call() }))(), late])
-      if (finished !== undefined) return finished.value
-    } finally {
-      if (timer !== undefined) nativeClearTimeout(timer)
-    }
-    const advice = withinMs < eachWithinMs ? 'the test was about to time out' : 'eachWithinMs gives it more time'
-    const problem = `${name} had not ended after ${withinMs} ms; ${advice}`
-    throw new Unfinished([problem, ...(await this.#cluster.status())].join('\n'))
+    const abandonAtMs = name === 'act' ? this.#options.abandonAtMs : undefined
+    const outcome = await callInTime(call, { eachWithinMs, abandonAtMs })
+    if (outcome.kind === 'returned') return outcome.value
+    if (outcome.kind === 'abandoned') throw new Abandoned()
+    throw new Unfinished([`${name} ${outcome.problem}`, ...(await this.#cluster.status())].join('\n'))
   }
 }
 

@@ -23,14 +23,15 @@ export class Runner<App, Act> {
     this.#actions = new Actions(test.acts)
   }
 
-  run(items: Items<Act>): Promise<GeneratedRun<Act>> {
-    return this.runSteps(this.#actions.stepsOf(items))
+  run(items: Items<Act>, abandonAtMs?: number): Promise<GeneratedRun<Act>> {
+    return this.runSteps(this.#actions.stepsOf(items), abandonAtMs)
   }
 
-  async runSteps(given: readonly RunStep<Act>[]): Promise<GeneratedRun<Act>> {
+  async runSteps(given: readonly RunStep<Act>[], abandonAtMs?: number): Promise<GeneratedRun<Act>> {
     // A run tells its steps apart by identity, and a list may hold the same object twice.
     const steps = given.map((step) => ({ ...step }))
-    return { ...(await runSteps(this.#test, steps, this.#actions.after(steps, randomOf(this.#seed + 2)))), steps }
+    const moreActs = this.#actions.after(steps, randomOf(this.#seed + 2))
+    return { ...(await runSteps(this.#test, steps, { moreActs, abandonAtMs })), steps }
   }
 
   /** Runs the items, and also returns the topics that have records afterwards. */

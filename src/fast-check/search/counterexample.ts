@@ -28,7 +28,7 @@ export async function minimize<App, Act>(
   let smallest = failed
   const hasTimeFor = (runs: number): boolean => nativeMonotonicMs() + runs * smallest.tookMs < deadlineMs
   const attempt = async (candidate: Items<Act>): Promise<Items<Act> | undefined> => {
-    const run = await runner.run(candidate)
+    const run = await runner.run(candidate, deadlineMs)
     if (run.failure === undefined) return undefined
     smallest = run
     return effectiveOf(candidate, run)
@@ -37,7 +37,9 @@ export async function minimize<App, Act>(
   const steps = effectiveOf(smallest.steps, smallest)
   let [repeats, failures] = [0, 0]
   for (; repeats < REPEATS && hasTimeFor(1); repeats++) {
-    if ((await runner.runSteps(steps)).failure !== undefined) failures++
+    const { isAbandoned, failure } = await runner.runSteps(steps, deadlineMs)
+    if (isAbandoned) break
+    if (failure !== undefined) failures++
   }
   return { steps, cause: smallest.failure?.cause, repeats, failures }
 }

@@ -20,7 +20,9 @@ import { RANDOM_RUNS, SearchPlan } from './search-plan.ts'
 
 /** By default no optional run begins that would end after this share of the test's timeout. */
 const TIMEOUT_SHARE = 0.75
-/** The same limit in ms if the timeout is unknown. */
+/** An optional run that is slower than expected is abandoned at this share of the timeout. The rest is for stopping. */
+const ABANDON_SHARE = 0.85
+/** The limit in ms if the timeout is unknown. */
 const LIMIT_MS = 25_000
 /** Shrinking and repeating get this many ms even if the search has used up its time. */
 const GRACE_MS = 4000
@@ -61,6 +63,7 @@ export class Search<App, Act> {
   readonly #limitMs: number
   /** Set if the test does not name a number of brokers, and turns out to work with only one. */
   #whyOneBroker: string | undefined
+  #isOutOfTime = false
 
   constructor(test: FaultTest<App, Act>) {
     this.#test = test
@@ -90,7 +93,8 @@ export class Search<App, Act> {
 
   /** Yields the phase of each run. */
   *#schedule({ requests, brokers, random }: Phases<Act>): Generator<Phase<Act>> {
-    const fits = (phase: Phase<Act>, limitMs: number): boolean => this.#elapsedMs + phase.expectedMs < limitMs
+    const fits = (phase: Phase<Act>, limitMs: number): boolean =>
+      !this.#isOutOfTime && this.#elapsedMs + phase.expectedMs < limitMs
     const hasMore = (phase: Phase<Act>, limitMs: number): boolean => phase.runs < phase.planned && fits(phase, limitMs)
     // Single faults give the shortest counterexamples, so they go first while that leaves time for the other minimums.
     while (requests.runs < requests.minimum || hasMore(requests, this.#limitMs * 0.2)) yield requests
@@ -105,12 +109,18 @@ export class Search<App, Act> {
   }
 
   async #runNext(phase: Phase<Act>): Promise<Counterexample<Act> | undefined> {
+    const isOptional = phase.runs >= phase.minimum && this.#timeoutMs !== undefined
     const items = phase.itemsAt(phase.runs++)
     const faults = items.map(({ value }) => value).filter(isFault)
     const isEnlarged = isSizeOpen(this.#test.cluster) && brokersFor(this.#test.cluster, faults) > 1
     if (isEnlarged && this.#whyOneBroker !== undefined) return undefined
-    const result = await this.#runner.run(items)
+    const result = await this.#runner.run(items, isOptional ? this.#abandonAtMs : undefined)
     phase.spentMs += result.tookMs
+    if (result.isAbandoned) {
+      phase.runs--
+      this.#isOutOfTime = true
+      return undefined
+    }
     if (result.failure === undefined) return void this.#tally.add(result)
     if (isEnlarged && (await this.#needsOneBroker(items))) return undefined
     return minimize(this.#runner, items, result, this.#deadlineMs)
@@ -175,6 +185,10 @@ export class Search<App, Act> {
   /** When a failure must have been reported, in monotonic time. */
   get #deadlineMs(): number {
     const wantedMs = Math.max(this.#test.withinMs ?? 0, LIMIT_MS, this.#elapsedMs + GRACE_MS)
-    return this.#startMs + Math.min(wantedMs, (this.#timeoutMs ?? Infinity) * 0.9)
+    return Math.min(this.#startMs + wantedMs, this.#abandonAtMs)
+  }
+
+  get #abandonAtMs(): number {
+    return this.#startMs + (this.#timeoutMs ?? Infinity) * ABANDON_SHARE
   }
 }

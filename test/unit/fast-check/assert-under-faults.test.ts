@@ -150,6 +150,23 @@ describe('a search that passes', () => {
     ])
   })
 
+  test('abandons a slow optional run before the test times out', { timeout: 10_000 }, async () => {
+    const held = shop(true)
+    let runs = 0
+    const report = await reportOf({
+      ...held,
+      faults: { kinds: ['lost-request'], apis: ['Produce'] },
+      stepsMax: 1,
+      start: (cluster) => {
+        runs++
+        return held.start(cluster)
+      },
+      // The sixth run is the first after the minimums.
+      act: (app, act) => (runs === 6 ? new Promise(() => undefined) : held.act(app, act)),
+    })
+    expect(report).toMatchObject({ isComplete: false, runs: 5, phases: { random: { runs: 3, planned: 10 } } })
+  })
+
   test('warns if the application sends no requests', async () => {
     const { warnings } = await reportOf({ ...shop(true), act: () => 0, faults: { kinds: ['time-passes'] }, numRuns: 0 })
     expect(warnings).toEqual([expect.stringContaining('the application sent no request')])
