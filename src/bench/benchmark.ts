@@ -1,11 +1,11 @@
-/** What a micro-benchmark is: a piece of work of known size, done again and again. */
+/** A micro-benchmark: a piece of work of known size that is repeated many times. */
 
 export interface Benchmark {
   readonly name: string
   /** What is counted: `bytes`, `records`, `events`, `messages`. */
   readonly unit: string
-  /** How many of them one run does. */
+  /** How many units one run processes. */
   readonly unitsPerRun: number
-  /** One run. What it computes must be kept from being optimised away, by giving it to `keep`. */
+  /** One run. It must pass its result to `keep`, so that the compiler cannot optimize the work away. */
   run(keep: (value: unknown) => void): void | Promise<void>
 }

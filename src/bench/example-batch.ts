@@ -1,9 +1,9 @@
-/** The data that the benchmarks work on: always the same, for two runs are to be compared. */
+/** The data of the micro-benchmarks. It never changes, so that runs can be compared. */
 
 import type { Crc32c } from '../protocol/crc32c.ts'
 import { encodeBatch } from '../protocol/record-batch-encode.ts'
 
-/** A batch of records of 100 bytes with keys of 10, about as producers send them; contents are a fixed pattern. */
+/** A typical batch of records with values of 100 bytes and keys of 10. Their content is a fixed pattern. */
 export function exampleBatch(recordCount: number, crc32c: Crc32c): Uint8Array {
   const records = Array.from({ length: recordCount }, (_, index) => ({
     timestamp: 1_700_000_000_000 + index,
@@ -13,7 +13,7 @@ export function exampleBatch(recordCount: number, crc32c: Crc32c): Uint8Array {
   return encodeBatch({ baseOffset: 0, producerId: 7, producerEpoch: 0, baseSequence: 0, records }, crc32c)
 }
 
-/** `length` bytes that look like nothing in particular and are the same every time. */
+/** Returns `length` pseudo-random bytes that depend only on the seed. */
 export function pattern(length: number, seed: number): Uint8Array {
   const bytes = new Uint8Array(length)
   let state = (seed + 1) * 0x9e37_79b1

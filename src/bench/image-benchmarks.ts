@@ -1,10 +1,10 @@
 /**
- * What a metadata image costs by the number of its partitions: to decode and fold the records that create them, to
- * freeze, to write a snapshot and load it, to remove them; the longest the event loop was held while doing it; and the
- * memory of each partition. Topics of ten partitions, three replicas each.
+ * Measures the cost of a metadata image by its number of partitions: decoding and applying the records that create
+ * them, freezing the image, writing and loading a snapshot, and removing them. It also measures the longest block of
+ * the event loop and the memory per partition. Topics have ten partitions with three replicas each.
  *
- * The disk is in memory: what is measured is the program. Single steps are measured in processor time, which neighbours on
- * a shared machine do not change; snapshots by the wall, with a clock whose timers take a millisecond or more.
+ * The disk is in memory, so only the program is measured. Single steps are measured in CPU time, which other processes
+ * do not affect. Snapshots are measured in wall time, with timers that take at least a millisecond.
  */
 
 import { setFlagsFromString } from 'node:v8'
@@ -28,7 +28,7 @@ const BROKERS = 6
 /** Topics of one batch. */
 const TOPICS_PER_BATCH = 20
 
-/** What an image of so many partitions costs; times in milliseconds, medians of several runs. */
+/** The cost of an image of one size. Times are in milliseconds, and are medians of several runs. */
 export interface ImageCost {
   readonly partitions: number
   readonly bytesPerPartition: number
@@ -38,7 +38,7 @@ export interface ImageCost {
   readonly snapshotBytes: number
   readonly loadMs: number
   readonly removeMs: number
-  /** The longest that any one step of all this held the event loop. */
+  /** The longest time for which any single step blocked the event loop. */
   readonly longestTurnMs: number
 }
 
@@ -47,7 +47,7 @@ export async function measureImages(sizes: readonly number[], runs: number): Pro
   const costs: ImageCost[] = []
   for (const partitions of sizes) {
     const measured: ImageCost[] = []
-    // One run more than counts: the first compiles.
+    // The first run only warms up the JIT compiler, and is not counted.
     for (let run = 0; run <= runs; run++) measured.push(await measureImage(partitions))
     const median = (of: (cost: ImageCost) => number): number =>
       measured
@@ -126,7 +126,7 @@ async function measureImage(partitions: number): Promise<ImageCost> {
   }
 }
 
-/** How long single steps hold the event loop, in processor time (the collector's threads included). */
+/** Measures how long single steps block the event loop, in CPU time including the garbage collector's threads. */
 class Turns {
   longestMs = 0
 

@@ -1,6 +1,6 @@
 /**
- * What every produced record pays: decoding a Produce request and encoding its response, the checksum, the codec where it
- * is compressed, and the walk that validates a batch in place.
+ * The work that every produced record costs: decoding the Produce request and encoding its response, the checksum, the
+ * codec if the batch is compressed, and validating the batch in place.
  */
 
 import { apis } from '../protocol/apis.ts'
@@ -18,7 +18,7 @@ const PARTITIONS = 10
 const RECORDS = 100
 const BATCH_BYTES = 65_536
 
-/** The benchmarks, in the order of a record's walk. */
+/** The benchmarks, in the order in which a record meets them. */
 export function protocolBenchmarks(): readonly Benchmark[] {
   return [...produceBenchmarks(), ...checksumBenchmarks(), ...codecBenchmarks(), validationBenchmark()]
 }
@@ -61,7 +61,7 @@ function checksumBenchmarks(): readonly Benchmark[] {
   )
 }
 
-/** Per byte before compression, of the batches that `samsa bench` sends: JSON events. */
+/** Measured per uncompressed byte, on the JSON events that `samsa bench` sends. */
 function codecBenchmarks(): readonly Benchmark[] {
   const [batch] = batchPool({ codec: 'none', recordBytes: 1_000, batchBytes: BATCH_BYTES }, 0)
   const plain = batch!.bytes.subarray(BATCH_HEADER_BYTES)

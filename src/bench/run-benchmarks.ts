@@ -1,8 +1,8 @@
 /**
- * Runs benchmarks one after the other and tells their medians, with the machine they were measured on.
+ * Runs micro-benchmarks one after another, and reports their medians and the machine.
  *
- * Medians, because on a shared machine the mean is made by the neighbours. Not here: comparing two states of the code
- * (run both, interleaved, and compare the tables).
+ * It uses medians because other processes distort the mean on a shared machine. To compare two versions of the code,
+ * run both in turns and compare the tables.
  */
 
 import { cpus, totalmem } from 'node:os'
@@ -16,7 +16,7 @@ export interface BenchmarkResult {
   readonly medianMs: number
   /** Units per second, of the median run. */
   readonly unitsPerSecond: number
-  /** How far a run typically lies from the median, in percent of it. */
+  /** The typical deviation of a run from the median, in percent of the median. */
   readonly deviationPercent: number
   readonly runs: number
 }

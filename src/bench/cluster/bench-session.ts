@@ -1,6 +1,7 @@
 /**
- * What all measurements of a benchmark share: the targets, the load generator, the topics, and what is said to whoever
- * waits. A measurement has a topic of its own; a run whose records do not come back as they were acknowledged fails.
+ * The state that all measurements of a benchmark share: the targets, the load generator, the topics and the progress
+ * display. Each measurement has its own topic. A run fails if the records that it reads back differ from the
+ * acknowledged ones.
  */
 
 import type { World } from '../../world/world.ts'
@@ -13,23 +14,23 @@ import { BenchTopics } from '../targets/topics.ts'
 import type { BenchSettings } from './cluster-benchmark.ts'
 import type { SweepPoint } from './sweep-points.ts'
 
-/** Who waits for a benchmark. */
+/** Observes a running benchmark. */
 export interface BenchWatcher {
-  /** `done` of `total` steps are done; `label` says what is under way. */
+  /** Reports that `done` of `total` steps are finished. `label` names the current step. */
   progress(done: number, total: number, label: string): void
-  /** True ends the benchmark after the run that is under way. */
+  /** If this returns true, the benchmark ends after the current run. */
   isInterrupted(): boolean
 }
 
-/** A run of one job: what came out, and what the target used for it. */
+/** The outcome of one job, and the resources that the target used for it. */
 export interface Run<Outcome> {
   readonly outcome: Outcome
-  /** Undefined where it cannot be seen. */
+  /** Undefined if the target's processes are not visible. */
   readonly cpuMs: number | undefined
   readonly residentBytes: number | undefined
 }
 
-/** See the head of this file. */
+/** Runs the jobs of one benchmark, and collects their failures. */
 export class BenchSession {
   readonly settings: BenchSettings
   readonly targets: readonly Target[]
@@ -59,17 +60,17 @@ export class BenchSession {
     this.#prefix = `samsa-bench-${world.clock.wallMs().toString(36)}`
   }
 
-  /** So many more steps will be done. */
+  /** Adds steps to the expected total. */
   expect(steps: number): void {
     this.#total += steps
   }
 
-  /** A step begins. */
+  /** Reports the start of a step. */
   step(label: string): void {
     this.watcher.progress(this.#done++, this.#total, label)
   }
 
-  /** Does `measure` with a topic that is there for it alone; undefined, and a failure noted, where anything fails. */
+  /** Calls `measure` with a topic of its own. If anything fails, records the failure and returns undefined. */
   async withTopic<T>(
     target: Target,
     { partitions, acks }: SweepPoint,
@@ -93,7 +94,7 @@ export class BenchSession {
     }
   }
 
-  /** Has a job done. Rejects where it failed. */
+  /** Runs a job in the load generator. Rejects if the job fails. */
   async run<Outcome extends LoadOutcome>(target: Target, job: LoadJob): Promise<Run<Outcome>> {
     const before = target.usage()
     const outcome = await this.#generator.run(job)
@@ -108,7 +109,7 @@ export class BenchSession {
   }
 }
 
-/** @throws {Error} where what was read is not what was acknowledged. */
+/** @throws {Error} if the records that were read differ from the acknowledged ones */
 export function mustAgree(acknowledged: Tally, read: Tally): void {
   const problem = tallyProblem(acknowledged, read)
   if (problem !== undefined) throw new Error(problem)

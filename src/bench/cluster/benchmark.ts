@@ -1,6 +1,7 @@
 /**
- * A benchmark from a program: the same as the command line's, as plain values. It starts a broker of samsa unless it is
- * told of one, measures for minutes, and leaves nothing running. Not here: the page (`writeBenchReport` of the package).
+ * Runs the command line's benchmark from a program, and returns its result as plain values. It starts a samsa broker
+ * unless it is given an address, measures for several minutes, and leaves nothing running. `writeBenchReport` writes
+ * the page.
  */
 
 import { checkedOptions } from '../../world/checked-options.ts'
@@ -12,17 +13,17 @@ import { usualSettings } from './settings.ts'
 
 /** What is measured, and how. */
 export interface BenchmarkOptions {
-  /** A broker that runs already, of any make. Default: one of samsa is started for the measurement. */
+  /** A running broker of any implementation. Default: a samsa broker is started for the measurement. */
   readonly bootstrap?: Address
-  /** Another one, measured in turns with the first. */
+  /** A second broker, which is measured in turns with the first. */
   readonly against?: Address
-  /** What the other one is called. Default: its address. */
+  /** The second broker's name. Default: its address. */
   readonly againstName?: string
-  /** What differs from the usual settings. */
+  /** Overrides of the default settings. */
   readonly settings?: Partial<BenchSettings>
-  /** Told before each run: so many of so many are done, and what comes next. */
+  /** Called before each run, with the progress so far and the name of the next run. */
   readonly onProgress?: (done: number, total: number, label: string) => void
-  /** An `AbortSignal`: ends it after the run that is under way, with what there is. */
+  /** An `AbortSignal`. It ends the benchmark after the current run, with the results so far. */
   readonly signal?: { readonly aborted: boolean }
 }
 
@@ -55,7 +56,7 @@ const settingFields: FieldKinds<BenchSettings> = {
   floor: 'true or false',
 }
 
-/** See the head of this file. Rejects where a target cannot be started or reached, and with a `TypeError` options that there are not. */
+/** Runs a benchmark. Rejects if a target cannot be started or reached, and with a `TypeError` if an option is invalid. */
 export async function benchmark(options: BenchmarkOptions = {}): Promise<ClusterBenchmark> {
   const checked = checkedOptions(options, 'the argument of benchmark', fields)
   const { bootstrap, against, againstName, onProgress = () => undefined, signal } = checked

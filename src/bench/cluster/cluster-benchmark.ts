@@ -1,6 +1,6 @@
 /**
- * A benchmark of brokers as plain values: what was asked for, where it was run, every run's figure. It is what the JSON
- * file holds and what the page is drawn from. Rates are per second; bytes are those of batches as they travel.
+ * The result of a broker benchmark as plain values: its settings, its machine, and the figures of every run. The JSON
+ * file holds it, and the page is rendered from it. Rates are per second, and bytes are those of batches on the wire.
  */
 
 import type { Percentile } from '../figures/histogram.ts'
@@ -8,49 +8,52 @@ import type { Difference, Interval, Summary } from '../figures/statistics.ts'
 import type { BatchShape, LoadCodec } from '../load/load-jobs.ts'
 import type { SweepPoint } from './sweep-points.ts'
 
-/** What is swept over and how long; every default is in `settings.ts`, how lists combine in `sweep-points.ts`. */
+/** The dimensions and durations of the sweep. `settings.ts` has the defaults, and `sweep-points.ts` combines the lists. */
 export interface BenchSettings {
-  /** Bytes of batches before they are compressed; 0 stands for a batch of one record. */
+  /** Batch sizes in bytes before compression. 0 means a batch of one record. */
   readonly batchBytes: readonly number[]
-  /** Batch sizes at which readers at the tail are measured; with those of `batchBytes` they make no other point. */
+  /** The batch sizes at which tailing readers are measured. They add no points to the throughput sweep. */
   readonly tailBatchBytes: readonly number[]
   readonly acks: readonly ('1' | 'all')[]
   readonly codecs: readonly LoadCodec[]
   /** Bytes of a record's value. */
   readonly recordBytes: readonly number[]
   readonly partitions: readonly number[]
-  /** Connections that produce; of a cluster one for each leader at least. */
+  /** The number of producing connections. A cluster gets at least one for each leader. */
   readonly producers: readonly number[]
-  /** Of each partition. With more than one, so many brokers of samsa are started, and the minimal path is left out. */
+  /**
+   * Replicas of each partition. If it is above 1, that many samsa brokers are started, and the minimal path is not
+   * measured.
+   */
   readonly replicas: number
-  /** Requests in flight on each of them. */
+  /** Requests in flight on each connection. */
   readonly inFlight: number
   readonly repeats: number
-  /** Whether everything is done once before it counts: the first runs of a process compile. */
+  /** Whether everything runs once before it is measured, so that the JIT compiler has warmed up. */
   readonly rehearses: boolean
   readonly warmUpMs: number
   readonly measureMs: number
-  /** A run ends sooner once so many bytes are sent. */
+  /** A run ends early when it has sent this many bytes. */
   readonly bytesMax: number
-  /** Loads that are offered, in percent of the highest rate any target took; none leaves latency out. */
+  /** The offered loads, in percent of the highest rate that any target reached. An empty list skips the latency sweep. */
   readonly loadPercents: readonly number[]
   readonly loadMs: number
-  /** Whether the minimal path runs beside. */
+  /** Whether the minimal path is measured too. */
   readonly floor: boolean
 }
 
-/** The machine, as far as it bears on the figures. */
+/** The properties of the machine that affect the figures. */
 export interface MachineCard {
   readonly machine: string
   readonly memoryBytes: number
   readonly node: string
-  /** Of one minute, before the first run and after the last. */
+  /** The one-minute load average before the first run and after the last. */
   readonly loadBefore: number
   readonly loadAfter: number
   readonly disk: DiskProbe
 }
 
-/** What a sync costs after an append of 4 KiB. Microseconds of this much say that the disk has a cache that answers. */
+/** The duration of an fsync after an append of 4 KiB. A few microseconds mean that a cache acknowledges it. */
 export interface DiskProbe {
   readonly syncs: number
   readonly medianUs: number
@@ -61,30 +64,30 @@ export interface DiskProbe {
 export interface ThroughputResult extends SweepPoint {
   readonly target: string
   readonly recordsPerBatch: number
-  /** Bytes of batches before they were compressed, by bytes as they travel: 1 where they were not. */
+  /** Uncompressed bytes divided by bytes on the wire. It is 1 without compression. */
   readonly compressionRatio: number
   readonly produceRecords: Summary
   readonly produceBytes: Summary
-  /** Catch-up read; undefined at the minimal path, which cannot be read. */
+  /** The catch-up read. Undefined for the minimal path, which cannot be read. */
   readonly consumeRecords: Summary | undefined
   readonly consumeBytes: Summary | undefined
-  /** The target's processor time while producing, by bytes of records; undefined where it cannot be seen. */
+  /** The target's CPU time while producing, per gigabyte of records. Undefined if its processes are not visible. */
   readonly cpuSecondsPerGigabyte: Summary | undefined
   readonly cpuMicrosecondsPerBatch: Summary | undefined
   readonly consumeCpuSecondsPerGigabyte: Summary | undefined
-  /** The most that was resident after a run. */
+  /** The largest resident memory after a run. */
   readonly residentBytes: number | undefined
 }
 
-/** Reading at the tail, while a closed loop produces as fast as it can; all repeats. */
+/** Tailing reads while a closed loop produces as fast as it can, over all repeats. */
 export interface TailResult extends SweepPoint {
   readonly target: string
-  /** What arrived at the readers. */
+  /** The rate at which records reached the readers. */
   readonly records: Summary
   readonly bytes: Summary
 }
 
-/** Latency at one offered load, all repeats together. */
+/** The latency at one offered load, over all repeats. */
 export interface LatencyResult {
   readonly target: string
   readonly shape: BatchShape
@@ -92,7 +95,7 @@ export interface LatencyResult {
   readonly percent: number
   readonly offeredPerSecond: number
   readonly answeredPerSecond: Summary
-  /** False where answers did not keep up with the load: latencies then grow with the length of the run. */
+  /** False if the responses did not keep up with the load. Latencies then grow with the length of the run. */
   readonly keptUp: boolean
   readonly publish: LatencyFigures
   readonly endToEnd: LatencyFigures
@@ -100,7 +103,7 @@ export interface LatencyResult {
   readonly delay: LatencyFigures
 }
 
-/** A distribution; percentiles that the samples cannot carry are left out. */
+/** A distribution, without the percentiles for which there are too few samples. */
 export interface LatencyFigures {
   readonly samples: number
   readonly meanUs: number
@@ -108,14 +111,14 @@ export interface LatencyFigures {
   readonly percentiles: readonly Percentile[]
 }
 
-/** The first target's rate by the second's, run by run. */
+/** The first target's rate divided by the second's, run by run. */
 export interface RatioResult extends SweepPoint {
   readonly what: 'produce' | 'consume'
   readonly ratio: Interval
   readonly difference: Difference
 }
 
-/** See the head of this file. */
+/** The whole result of a benchmark. */
 export interface ClusterBenchmark {
   readonly version: 1
   readonly command: string
@@ -125,12 +128,12 @@ export interface ClusterBenchmark {
   readonly wasInterrupted: boolean
   readonly machine: MachineCard
   readonly settings: BenchSettings
-  /** The first is what the finding is about. */
+  /** The report's conclusion is about the first target. */
   readonly targets: readonly string[]
   readonly throughput: readonly ThroughputResult[]
   readonly tail: readonly TailResult[]
   readonly latency: readonly LatencyResult[]
   readonly ratios: readonly RatioResult[]
-  /** Runs that have no figure, and why. */
+  /** The runs that produced no figure, with the reasons. */
   readonly failures: readonly string[]
 }

@@ -1,11 +1,11 @@
-/** The first target against the second: the ratio of their rates in each repeat, and what these ratios say together. */
+/** Compares the first target with the second: the ratio of their rates in each repeat, and the verdict over all repeats. */
 
 import { differenceOf, medianInterval } from '../figures/statistics.ts'
 import type { RatioResult } from './cluster-benchmark.ts'
 import type { SweepPoint } from './sweep-points.ts'
 import type { RunRates } from './throughput-sweep.ts'
 
-/** Ratios of every point that both targets have figures of. */
+/** Returns the ratios of every point for which both targets have figures. */
 export function compareTargets(rates: readonly RunRates[], first: string, second: string): readonly RatioResult[] {
   const points = [...new Set(rates.map(({ point }) => point))]
   return points.flatMap((point) =>

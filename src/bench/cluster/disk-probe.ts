@@ -1,4 +1,4 @@
-/** What a sync costs on the disk that a benchmark writes to. */
+/** Measures the duration of an fsync on the disk that a benchmark writes to. */
 
 import { closeSync, fdatasyncSync, openSync, rmSync, writeSync } from 'node:fs'
 import { join } from 'node:path'
@@ -10,7 +10,7 @@ const US_PER_MS = 1_000
 const MEDIAN = 5_000
 const P95 = 9_500
 
-/** Appends and syncs so many times in `directory`, for a second at most, and takes the file away again. */
+/** Appends and syncs a file in `directory` up to `syncsMax` times, for at most a second, and then deletes it. */
 export function probeDisk(directory: string, syncsMax = 50): DiskProbe {
   const path = join(directory, 'sync-probe')
   const file = openSync(path, 'w')

@@ -1,6 +1,7 @@
 /**
- * Latency at offered load: one record to a batch, acks=all, at shares of the highest rate that any target took in a closed
- * loop, so that all targets get the same load and the knee of each can be seen.
+ * Measures latency at several offered loads, with one record per batch and acks=all. The loads are fractions of the
+ * highest rate that any target reached in a closed loop, so all targets get the same load and the knee of each curve
+ * shows.
  */
 
 import { Histogram, type HistogramData } from '../figures/histogram.ts'
@@ -11,7 +12,10 @@ import { type BenchSession, mustAgree } from './bench-session.ts'
 import type { LatencyFigures, LatencyResult } from './cluster-benchmark.ts'
 import { basePoint, type SweepPoint } from './sweep-points.ts'
 
-/** Answers keep up where the last one comes so soon after the last batch was due, in half of the repeats or more. */
+/**
+ * A target keeps up if, in at least half of the repeats, its last response comes this soon after the last batch was
+ * due.
+ */
 const DRAIN_US_MAX = 100_000
 
 interface LoadRun {
@@ -21,7 +25,7 @@ interface LoadRun {
   readonly outcome: OfferedLoadOutcome
 }
 
-/** Measures every load that the settings name. */
+/** Measures every load in the settings. */
 export async function sweepLatency(session: BenchSession): Promise<readonly LatencyResult[]> {
   const { loadPercents, repeats } = session.settings
   if (loadPercents.length === 0) return []
@@ -44,7 +48,7 @@ export async function sweepLatency(session: BenchSession): Promise<readonly Late
   return session.targets.flatMap((target) => loadPercents.flatMap((percent) => resultOf(runs, target, percent, point)))
 }
 
-/** Batches per second in a closed loop, of the target that took most. */
+/** The closed-loop rate of the fastest target, in batches per second. */
 async function highestRate(session: BenchSession, point: SweepPoint): Promise<number> {
   const { inFlight, warmUpMs, measureMs, bytesMax } = session.settings
   let highest = 0

@@ -1,14 +1,14 @@
-/** The machine that figures were measured on, as far as it bears on them. */
+/** Describes the machine that a benchmark ran on, as far as that affects the figures. */
 
 import { availableParallelism, cpus, loadavg, platform, release, totalmem } from 'node:os'
 import type { DiskProbe, MachineCard } from './cluster-benchmark.ts'
 
-/** Of one minute, now. */
+/** The current one-minute load average. */
 export function loadAverage(): number {
   return loadavg()[0] ?? 0
 }
 
-/** The card, once the last run is over; `loadBefore` is from before the first. */
+/** Call this after the last run. `loadBefore` is the load average before the first run. */
 export function machineCard(loadBefore: number, disk: DiskProbe): MachineCard {
   const model = cpus()[0]?.model.trim() ?? 'unknown processor'
   return {

@@ -1,6 +1,6 @@
 /**
- * A whole benchmark: starts what is to be measured, sweeps, compares, and takes everything away again, also when it is
- * interrupted or fails. Start here. Not here: the page and the file (`src/reporters`), the options (`src/cli`).
+ * Runs a whole benchmark: it starts the targets, sweeps, compares, and cleans up, also after an interrupt or a failure.
+ * Start here. `src/reporters` writes the page and the file, and `src/cli` parses the options.
  */
 
 import { join } from 'node:path'
@@ -14,7 +14,7 @@ import { sweepLatency } from './latency-sweep.ts'
 import { sweepTail } from './tail-sweep.ts'
 import { sweepThroughput } from './throughput-sweep.ts'
 
-/** What a benchmark is of. */
+/** The targets and settings of a benchmark. */
 export interface ClusterBenchmarkOptions extends TargetChoice {
   readonly settings: BenchSettings
   /** Shown in the report. */
@@ -22,7 +22,7 @@ export interface ClusterBenchmarkOptions extends TargetChoice {
   readonly watcher: BenchWatcher
 }
 
-/** Runs it. Rejects where a target cannot be started. */
+/** Runs the benchmark. Rejects if a target cannot be started. */
 export function runClusterBenchmark(options: ClusterBenchmarkOptions): Promise<ClusterBenchmark> {
   const startedMs = Date.now()
   return withTargets(options, options.settings.replicas, (open) => measure(options, open, startedMs))

@@ -1,10 +1,10 @@
-/** What a benchmark does where nothing else is asked for, and the short form for tests. */
+/** The default settings of a benchmark, and short ones for tests. */
 
 import type { BenchSettings } from './cluster-benchmark.ts'
 
 const KIB = 1_024
 
-/** About ten minutes a target. */
+/** These take about ten minutes for each target. */
 export const usualSettings: BenchSettings = {
   batchBytes: [0, KIB, 4 * KIB, 16 * KIB, 64 * KIB, 256 * KIB, KIB * KIB],
   tailBatchBytes: [0, 16 * KIB, 256 * KIB],
@@ -25,7 +25,7 @@ export const usualSettings: BenchSettings = {
   floor: true,
 }
 
-/** A few seconds: shows that everything works; its figures say little. */
+/** These take a few seconds. They show that everything works, but their figures mean little. */
 export const quickSettings: BenchSettings = {
   ...usualSettings,
   batchBytes: [0, 16 * KIB],

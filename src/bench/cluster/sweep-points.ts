@@ -1,7 +1,7 @@
 /**
- * The points of the throughput sweep. Not every combination: that would take hours and say little. Batch sizes are crossed
- * with who acknowledges, and with the codecs; record sizes, partitions and producers are varied one at a time around a
- * base point, which has the first of each list.
+ * The points of the throughput sweep. Measuring every combination would take hours and add little. Batch sizes are
+ * crossed with acks and with the codecs. Record sizes, partitions and producers are varied one at a time around a base
+ * point, which has the first value of each list.
  */
 
 import { recordsPerBatch } from '../load/batch-pool.ts'
@@ -13,14 +13,14 @@ export interface SweepPoint {
   readonly shape: BatchShape
   readonly acks: '1' | 'all'
   readonly partitions: number
-  /** Connections that produce. */
+  /** The number of producing connections. */
   readonly producers: number
 }
 
-/** Where record sizes, partitions and producers are varied, among the batch sizes that are asked for. */
+/** Record sizes, partitions and producers are varied at the requested batch size that is nearest to this one. */
 const BASE_BATCH_BYTES = 16_384
 
-/** Every point that is asked for. Points whose batches would be the same are left out. */
+/** Returns all requested points, except those whose batches would equal another point's. */
 export function sweepPoints(settings: BenchSettings): readonly SweepPoint[] {
   const { batchBytes, acks, codecs, recordBytes, partitions, producers } = settings
   const base = basePoint(settings)
@@ -40,7 +40,7 @@ export function sweepPoints(settings: BenchSettings): readonly SweepPoint[] {
   return points.filter((_, index) => keys.indexOf(keys[index]!) === index)
 }
 
-/** The point around which everything is varied: uncompressed where that is the first codec, acknowledged by the last. */
+/** The point around which everything is varied. It has the first codec and the last value of acks. */
 export function basePoint({ batchBytes, acks, codecs, recordBytes, partitions, producers }: BenchSettings): SweepPoint {
   const base = batchBytes.includes(BASE_BATCH_BYTES) ? BASE_BATCH_BYTES : batchBytes.at(-1)!
   return {
@@ -51,7 +51,7 @@ export function basePoint({ batchBytes, acks, codecs, recordBytes, partitions, p
   }
 }
 
-/** What is varied at a point beside batch size, codec and acknowledgement, in words; undefined where nothing is. */
+/** Describes how a point differs from the base apart from batch size, codec and acks. Returns undefined if it does not. */
 export function variationOf(settings: BenchSettings, { shape, partitions, producers }: SweepPoint): string | undefined {
   const base = basePoint(settings)
   if (shape.recordBytes !== base.shape.recordBytes) return `records of ${shape.recordBytes} B`
@@ -59,7 +59,7 @@ export function variationOf(settings: BenchSettings, { shape, partitions, produc
   return producers === base.producers ? undefined : `producers: ${producers}`
 }
 
-/** The point in words, for whoever waits and for failures. */
+/** The name of a point in progress and failure messages. */
 export function pointLabel(settings: BenchSettings, point: SweepPoint): string {
   const { shape, acks } = point
   const size = shape.batchBytes === 0 ? 'one record' : `${shape.batchBytes / 1_024} KiB`
@@ -68,7 +68,7 @@ export function pointLabel(settings: BenchSettings, point: SweepPoint): string {
   return `${size}, acks=${acks}, ${codec}${variation === undefined ? '' : `, ${variation}`}`
 }
 
-/** What of a shape makes a difference beside the number of records. */
+/** The parts of a batch shape that matter besides the number of records. */
 function keyOf({ shape: { codec, recordBytes } }: SweepPoint): string {
   return `${codec} ${recordBytes}`
 }

@@ -1,6 +1,7 @@
 /**
- * Reading at the tail: a closed loop produces as fast as answers come, and a reader of each partition follows. What arrives
- * at the readers counts; it is compared with what was acknowledged. At the base point, over some batch sizes.
+ * Measures tailing reads: a closed loop produces as fast as responses arrive, and one reader follows each partition.
+ * The figure is the rate at the readers, and what they read is compared with what was acknowledged. It runs at the base
+ * point, with several batch sizes.
  */
 
 import { summaryOf } from '../figures/statistics.ts'
@@ -16,7 +17,7 @@ interface TailRun {
   readonly measured: MeasuredPart
 }
 
-/** Measures every batch size that the settings name, repeats interleaved. */
+/** Measures every batch size in the settings, with the repeats interleaved. */
 export async function sweepTail(session: BenchSession): Promise<readonly TailResult[]> {
   const { settings, targets } = session
   const base = basePoint(settings)

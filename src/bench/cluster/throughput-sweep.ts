@@ -1,6 +1,7 @@
 /**
- * Throughput over the sweep: produce as fast as answers come, then read everything back. Every repeat goes through all
- * points and all targets in turn, the targets in changing order, so that what the machine does meanwhile strikes all alike.
+ * Measures throughput at every point of the sweep: it produces as fast as responses arrive, and then reads everything
+ * back. Each repeat visits all points and targets, and the order of the targets alternates, so that noise on the
+ * machine affects all of them equally.
  */
 
 import { summaryOf } from '../figures/statistics.ts'
@@ -29,8 +30,8 @@ export interface RunRates {
 }
 
 /**
- * Measures every point; `floor` is measured beside the session's targets, without reading, where nothing is compressed and
- * nothing but batch size and acknowledgement varied: what it leaves out is not the same elsewhere.
+ * Measures every point. `floor` is measured too, without reading, but only at uncompressed points that vary nothing
+ * except batch size and acks. At other points it would skip different work, and would not be comparable.
  */
 export async function sweepThroughput(
   session: BenchSession,
@@ -144,7 +145,7 @@ function summaryOrNone(values: readonly number[]): ReturnType<typeof summaryOf> 
   return values.length === 0 ? undefined : summaryOf(values)
 }
 
-/** Seconds. */
+/** Returns seconds per gigabyte. */
 function perGigabyte(cpuMs: number, bytes: number): number {
   return (cpuMs * GIGABYTE) / 1_000 / bytes
 }

@@ -1,7 +1,6 @@
 /**
- * A histogram of durations in whole microseconds, in the manner of HdrHistogram: buckets whose width doubles with every
- * power of two, each cut into 128, so that a value is known to better than one percent whatever its size, in a fixed
- * amount of memory. Not here: deciding which percentiles the samples can carry (`percentilesOf` cuts them).
+ * A histogram of durations in whole microseconds, like HdrHistogram. Each power of two is divided into 128 buckets, so
+ * any value is known to better than one percent, in a fixed amount of memory.
  */
 
 import { assert } from '../../world/assert.ts'
@@ -9,14 +8,14 @@ import { assert } from '../../world/assert.ts'
 /** Buckets per power of two. */
 const SUB_BUCKETS = 128
 const SUB_BUCKET_BITS = 7
-/** Values up to 2^36 µs, nineteen hours; what is longer counts as that long. */
+/** Values go up to 2^36 µs, which is nineteen hours. Longer ones are clamped. */
 const VALUE_BITS_MAX = 36
 const VALUE_MAX = 2 ** VALUE_BITS_MAX - 1
 const BUCKETS = (VALUE_BITS_MAX - SUB_BUCKET_BITS + 1) * SUB_BUCKETS
-/** A percentile is told where at least so many samples lie beyond it. */
+/** A percentile is reported only if at least this many samples lie above it. */
 const SAMPLES_BEYOND_MIN = 10
 
-/** A histogram as it travels between processes: `[bucket, count]` of those that are not empty. */
+/** A histogram as it is sent between processes: `[bucket, count]` for each bucket that is not empty. */
 export interface HistogramData {
   readonly count: number
   readonly sumUs: number
@@ -24,17 +23,17 @@ export interface HistogramData {
   readonly buckets: readonly (readonly [bucket: number, count: number])[]
 }
 
-/** The percentiles that are asked for, as shares in parts of ten thousand. */
+/** The reported percentiles, in parts per ten thousand. */
 const SHARES = [5_000, 7_500, 9_500, 9_900, 9_990, 9_999] as const
 const NAMES = ['p50', 'p75', 'p95', 'p99', 'p99.9', 'p99.99'] as const
 
-/** A percentile that the samples can carry, in µs. */
+/** A percentile for which there are enough samples, in µs. */
 export interface Percentile {
   readonly name: (typeof NAMES)[number]
   readonly us: number
 }
 
-/** See the head of this file. */
+/** Counts durations in buckets. */
 export class Histogram {
   readonly #counts = new Float64Array(BUCKETS)
   #count = 0
@@ -49,12 +48,12 @@ export class Histogram {
     return this.#maxUs
   }
 
-  /** The mean of the values as they were recorded, in µs; 0 where there are none. */
+  /** The exact mean of the recorded values in µs, or 0 if there are none. */
   get meanUs(): number {
     return this.#count === 0 ? 0 : this.#sumUs / this.#count
   }
 
-  /** Adds a duration, an integer of microseconds; a negative one is a bug. */
+  /** Adds a duration in whole microseconds. A negative one is a bug. */
   record(us: number): void {
     assert(us >= 0, 'a duration is not negative')
     const value = Math.min(us, VALUE_MAX)
@@ -64,7 +63,7 @@ export class Histogram {
     if (value > this.#maxUs) this.#maxUs = value
   }
 
-  /** Adds all that another one recorded. */
+  /** Adds the samples of another histogram. */
   add(data: HistogramData): void {
     for (const [bucket, count] of data.buckets) this.#counts[bucket]! += count
     this.#count += data.count
@@ -72,7 +71,7 @@ export class Histogram {
     if (data.maxUs > this.#maxUs) this.#maxUs = data.maxUs
   }
 
-  /** The value that `share` ten-thousandths of the samples do not exceed, in µs; 0 where there are none. */
+  /** The value in µs that `share` ten-thousandths of the samples do not exceed, or 0 if there are no samples. */
   valueAt(share: number): number {
     const rank = Math.max(1, Math.ceil((this.#count * share) / 10_000))
     let seen = 0
@@ -83,7 +82,7 @@ export class Histogram {
     return 0
   }
 
-  /** The usual percentiles, as far as ten samples at least lie beyond each: the rest would be chance. */
+  /** The usual percentiles that have at least ten samples above them. The others would be noise. */
   percentiles(): readonly Percentile[] {
     return SHARES.flatMap((share, index) =>
       this.#count * (10_000 - share) >= SAMPLES_BEYOND_MIN * 10_000
@@ -92,14 +91,14 @@ export class Histogram {
     )
   }
 
-  /** What another process needs to `add` this one. */
+  /** The data that another process passes to `add`. */
   data(): HistogramData {
     const buckets = Array.from(this.#counts.entries()).filter(([, count]) => count > 0)
     return { count: this.#count, sumUs: this.#sumUs, maxUs: this.#maxUs, buckets }
   }
 }
 
-/** Values below 256 have a bucket each; from there the seven bits below the highest decide. */
+/** Each value below 256 has its own bucket. Above that, the seven bits after the highest one select the bucket. */
 function bucketOf(value: number): number {
   if (value < 2 * SUB_BUCKETS) return value
   const highestBit = Math.floor(Math.log2(value))

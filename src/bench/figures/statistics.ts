@@ -1,7 +1,7 @@
 /**
- * Medians and how sure they are. The interval of a median comes from the order of the samples alone (the sign test), so
- * that nothing is supposed of how they are distributed: on a shared machine they are distributed like nothing in
- * particular. Source: any text on non-parametric statistics; e.g. Conover, "Practical Nonparametric Statistics", 3.2.
+ * Medians and their confidence intervals. An interval depends only on the order of the samples (the sign test). It
+ * assumes no distribution, because timings on a shared machine follow none. Source: Conover, "Practical Nonparametric
+ * Statistics", 3.2.
  */
 
 import { assert } from '../../world/assert.ts'
@@ -15,27 +15,27 @@ export interface Summary {
   readonly runs: readonly number[]
 }
 
-/** Where the true median lies, with a probability of `confidence`. */
+/** An interval that contains the true median with the probability `confidence`. */
 export interface Interval {
   readonly median: number
   readonly low: number
   readonly high: number
-  /** In [0, 1); what the number of samples allows, about 0.9 where it can be had. */
+  /** In [0, 1). It is about 0.9 if there are enough samples. */
   readonly confidence: number
 }
 
-/** What comparing two targets says. */
+/** The verdict of comparing two targets. */
 export type Difference = 'faster' | 'slower' | 'no difference' | 'too few runs'
 
 const CONFIDENCE_MIN = 0.9
 
-/** Median and spread of one run or more. */
+/** The median and the range of at least one run. */
 export function summaryOf(runs: readonly number[]): Summary {
   const sorted = ascending(runs)
   return { median: medianOf(sorted), low: sorted[0]!, high: sorted.at(-1)!, runs }
 }
 
-/** The median of one value or more; between the two in the middle where their count is even. */
+/** The median of at least one value. For an even count it is the mean of the middle two. */
 export function medianOf(values: readonly number[]): number {
   assert(values.length > 0, 'there is no median of nothing')
   const sorted = ascending(values)
@@ -44,8 +44,8 @@ export function medianOf(values: readonly number[]): number {
 }
 
 /**
- * The narrowest interval between two samples, as many from the bottom as from the top, that holds the true median with
- * a probability of 0.9 or more; else from the smallest to the largest, with the probability that this has.
+ * Returns the narrowest symmetric interval between two samples that contains the true median with a probability of at
+ * least 0.9. If there is none, returns the whole range with its probability.
  */
 export function medianInterval(values: readonly number[]): Interval {
   const sorted = ascending(values)
@@ -60,14 +60,14 @@ export function medianInterval(values: readonly number[]): Interval {
   }
 }
 
-/** What an interval of ratios (this one's rate by the other's) says. */
+/** The verdict for an interval of ratios, each being this target's rate divided by the other's. */
 export function differenceOf(ratio: Interval): Difference {
   if (ratio.confidence < CONFIDENCE_MIN) return 'too few runs'
   if (ratio.low > 1) return 'faster'
   return ratio.high < 1 ? 'slower' : 'no difference'
 }
 
-/** The probability that the median lies between the samples that remain where `cut` are left out at either end. */
+/** The probability that the median lies between the samples that remain after `cut` are dropped at each end. */
 function coverage(count: number, cut: number): number {
   let outside = 0
   let ways = 1

@@ -1,26 +1,29 @@
-/** What the process that runs the measured node is asked, and what it answers: plain values, one question at a time. */
+/**
+ * The requests to the process of the measured node, and its responses. They are plain values, and one request runs at a
+ * time.
+ */
 
-/** What a node is started with. */
+/** The options of the measured node. */
 export interface NodeOptions {
   /** Null for a disk in memory. */
   readonly directory: string | null
-  /** Of the controller listener. */
+  /** The port of the controller listener. */
   readonly port: number
   readonly roles: 'controller' | 'broker,controller'
 }
 
 export type ControllerJob =
-  /** Starts the node, or starts it again on what its disk holds, as after a kill; answered when it is active. */
+  /** Starts the node, or restarts it from its disk as after a kill. It responds when the controller is active. */
   | { readonly kind: 'start'; readonly node: NodeOptions }
   /** Watches the event loop from now on. */
   | { readonly kind: 'watch' }
-  /** Waits until the loop has nothing to do any more, and tells how long it was held since `watch`. */
+  /** Waits until the event loop is idle, and reports how long it was blocked since `watch`. */
   | { readonly kind: 'unwatch' }
-  /** Collects garbage, and tells what is left. */
+  /** Collects garbage, and reports the size of the heap. */
   | { readonly kind: 'measure-heap' }
-  /** Writes a snapshot of the node's image, as it does itself when it is time for one. */
+  /** Writes a snapshot of the node's image, in the same way as the node's periodic snapshots. */
   | { readonly kind: 'snapshot' }
-  /** Loads the newest snapshot into an image of its own, and tells what that takes. */
+  /** Loads the newest snapshot into a separate image, and reports the cost of that. */
   | { readonly kind: 'measure-image' }
 
 export type ControllerAnswer =
@@ -32,10 +35,10 @@ export type ControllerAnswer =
   | { readonly kind: 'image'; readonly bytes: number }
   | { readonly kind: 'failed'; readonly reason: string }
 
-/** How long an event loop was held at a stretch. */
+/** The longest time for which an event loop was blocked. */
 export interface Holds {
-  /** The longest by the wall, in ms: neighbours on the machine count. */
+  /** In ms of wall time, which includes delays from other processes. */
   readonly longestMs: number
-  /** The most processor time of the loop's own thread at a stretch, in ms; undefined where the system does not tell. */
+  /** In ms of CPU time of the loop's own thread. Undefined if the system does not report it. */
   readonly longestCpuMs: number | undefined
 }

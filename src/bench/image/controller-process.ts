@@ -1,6 +1,6 @@
 /**
- * The measured node: a process that runs one node that leads its quorum, and answers what it is asked of itself. It ends
- * when whoever started it goes, and leaves Ctrl-C to that one.
+ * The process of the measured node. It runs one node that leads its quorum, and responds to requests about itself. It
+ * exits with its parent, and leaves Ctrl-C to the parent.
  */
 
 import { setFlagsFromString } from 'node:v8'
@@ -24,7 +24,7 @@ const storage = new MemoryStorage()
 let running: { readonly world: RealWorld; readonly broker: Broker } | undefined
 let latest: SnapshotId | undefined
 let watch: LoopWatch | undefined
-/** An image is kept until it is measured. */
+/** Keeps an image alive until it has been measured. */
 const kept: { image: MetadataImage | undefined } = { image: undefined }
 
 setFlagsFromString('--expose-gc')

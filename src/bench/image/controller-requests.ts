@@ -1,4 +1,7 @@
-/** What is asked of a controller from outside: brokers that are only registered, and topics that come and go. */
+/**
+ * The requests that the benchmark sends to a controller: it registers brokers that do not exist, and creates and
+ * deletes topics.
+ */
 
 import { REGISTERED_FEATURES } from '../../broker/metadata/features.ts'
 import { Peers } from '../../broker/peers/peers.ts'
@@ -9,11 +12,11 @@ import { type Uuid, uuidFromBytes, ZERO_UUID } from '../../protocol/uuid.ts'
 import type { Address } from '../../world/network.ts'
 import type { World } from '../../world/world.ts'
 
-/** The cluster of every node that is measured. */
+/** The cluster id of every measured node. */
 export const CLUSTER_ID = 'MkU3OEVBNTcwNTJENDM2Qg'
 const TIMEOUT_MS = 60_000
 
-/** See the head of this file. Each rejects where the controller refuses. */
+/** A client of the controller. Each method rejects if the controller refuses the request. */
 export class ControllerRequests {
   readonly #peers: Peers
   readonly #address: Address
@@ -23,7 +26,7 @@ export class ControllerRequests {
     this.#address = address
   }
 
-  /** Creates topics of so many partitions each. */
+  /** Creates topics with `numPartitions` partitions each. */
   async create(names: readonly string[], numPartitions: number, replicationFactor: number): Promise<void> {
     const topics = names.map((name) => ({
       name,
@@ -36,7 +39,7 @@ export class ControllerRequests {
     for (const topic of answer.topics) check(topic.errorCode, `${topic.name} was created`)
   }
 
-  /** Gives a topic more partitions: `count` in all. */
+  /** Raises a topic's number of partitions to `count`. */
   async extend(name: string, count: number): Promise<void> {
     const topics = [{ name, count, assignments: null }]
     const { results } = await this.#ask(apis.createPartitions, { topics, timeoutMs: TIMEOUT_MS, validateOnly: false })
@@ -49,7 +52,7 @@ export class ControllerRequests {
     for (const topic of answer.responses) check(topic.errorCode, `${topic.name} was deleted`)
   }
 
-  /** Registers a broker, which is nowhere, and has it unfenced. */
+  /** Registers and unfences a broker that does not exist. */
   async register(brokerId: number): Promise<void> {
     const registered = await this.#ask(apis.brokerRegistration, {
       brokerId,

@@ -1,19 +1,19 @@
 /**
- * A benchmark of one metadata image by the number of its partitions, as plain values: it is what the JSON file holds and
- * what the page is drawn from. Times in ms, memory in bytes.
+ * The result of a metadata image benchmark, by number of partitions, as plain values. The JSON file holds it, and the
+ * page is rendered from it. Times are in ms, and memory is in bytes.
  */
 
 import type { MachineCard } from '../cluster/cluster-benchmark.ts'
 import type { Summary } from '../figures/statistics.ts'
 
-/** What is swept over; every default is in `image-settings.ts`. */
+/** The dimensions of the sweep. `image-settings.ts` has the defaults. */
 export interface ImageSettings {
   /** Partitions in the image, ascending. */
   readonly sizes: readonly number[]
   readonly repeats: number
 }
 
-/** What is done with the partitions, in this order. */
+/** The measured steps, in their order. */
 export const imageSteps = ['create', 'snapshot', 'load', 'delete'] as const
 export type ImageStep = (typeof imageSteps)[number]
 
@@ -21,24 +21,24 @@ export type ImageStep = (typeof imageSteps)[number]
 export interface ImageSetup {
   readonly name: string
   readonly roles: 'controller' | 'broker,controller'
-  /** Partitions of each topic; undefined for a single topic that has all. */
+  /** The partitions of each topic. Undefined if a single topic has all of them. */
   readonly partitionsPerTopic: number | undefined
 }
 
 /** One step at one size. */
 export interface StepFigures {
   readonly ms: Summary
-  /** The longest that the event loop of the node was held at a stretch, by the wall. */
+  /** The longest time for which the node's event loop was blocked, in wall time. */
   readonly longestMs: Summary
-  /** The same in processor time of its thread; undefined where the system does not tell. */
+  /** The same in CPU time of its thread. Undefined if the system does not report it. */
   readonly longestCpuMs: Summary | undefined
 }
 
 /** Live bytes for each partition. */
 export interface MemoryFigures {
-  /** Of one image. */
+  /** The size of one image. */
   readonly image: Summary
-  /** By which the whole controller grew: image, its own state, what waits to be committed. */
+  /** The growth of the whole controller: the image, its own state, and uncommitted records. */
   readonly node: Summary
 }
 
@@ -47,12 +47,12 @@ export interface ImageResult {
   readonly setup: string
   readonly partitions: number
   readonly steps: Readonly<Record<ImageStep, StepFigures>>
-  /** Undefined for a node with a broker: what its logs come and go with would be counted. */
+  /** Undefined for a node with a broker, because the memory of its logs would be counted too. */
   readonly memory: MemoryFigures | undefined
   readonly snapshotBytesEach: Summary
 }
 
-/** How something grows with the number of partitions n, as n to the power of this; 1 is linear, more is worse. */
+/** How a cost grows with the number of partitions n, as an exponent of n. 1 is linear, and more is worse. */
 export interface Growth {
   readonly setup: string
   readonly what: ImageStep | 'memory'
@@ -60,7 +60,7 @@ export interface Growth {
   readonly exponent: Summary
 }
 
-/** See the head of this file. */
+/** The whole result of an image benchmark. */
 export interface ImageBenchmark {
   readonly version: 1
   readonly command: string
@@ -73,6 +73,6 @@ export interface ImageBenchmark {
   readonly setups: readonly ImageSetup[]
   readonly results: readonly ImageResult[]
   readonly growth: readonly Growth[]
-  /** Runs that have no figure, and why. */
+  /** The runs that produced no figure, with the reasons. */
   readonly failures: readonly string[]
 }

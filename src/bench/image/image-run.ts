@@ -1,7 +1,7 @@
 /**
- * One run: a node is started in a process of its own, and so many partitions are created, written to a snapshot, loaded
- * from it by the node that starts again, and deleted, by requests from this process. Before that the same is done with a
- * thousand partitions, so that what is measured is compiled; the heap is measured from there.
+ * One run. It starts a node in its own process, creates partitions, writes a snapshot, restarts the node from it, and
+ * deletes the partitions. The same steps first run with a thousand partitions to warm up the JIT compiler, and the heap
+ * after that is the baseline.
  */
 
 import { createServer } from 'node:net'
@@ -13,11 +13,11 @@ import { MeasuredNode } from './measured-node.ts'
 
 const HOST = '127.0.0.1'
 const REHEARSAL_PARTITIONS = 1_000
-/** Brokers of a controller alone: they are only registered. */
+/** The brokers of a node that is only a controller. They are registered, but do not run. */
 const BROKERS = [11, 12, 13, 14, 15, 16]
-/** Partitions of one request, in small topics. */
+/** How many partitions one request creates if the topics are small. */
 const PARTITIONS_PER_REQUEST = 1_000
-/** The most that one request may create in one topic: each is a record, and so is the topic. */
+/** The most partitions that one request may create in one topic. Each of them takes a record, and so does the topic. */
 const PARTITIONS_OF_A_REQUEST_MAX = 9_999
 
 /** A step of one run. */
@@ -25,7 +25,7 @@ export interface StepRun extends Holds {
   readonly ms: number
 }
 
-/** What one run found. */
+/** The figures of one run. */
 export interface ImageRun {
   readonly steps: Readonly<Record<ImageStep, StepRun>>
   readonly imageBytes: number
@@ -33,7 +33,10 @@ export interface ImageRun {
   readonly snapshotBytes: number
 }
 
-/** Runs it on a disk in `directory`, which is empty; a node with a broker on one in memory, for it opens many files. */
+/**
+ * Runs in `directory`, which must be empty. A node with a broker uses a disk in memory instead, because it opens many
+ * files.
+ */
 export async function runImage(
   world: World,
   setup: ImageSetup,
@@ -72,7 +75,7 @@ class ImageSteps {
     this.#setup = setup
   }
 
-  /** Every step, with so many partitions. */
+  /** Takes every step with this number of partitions. */
   async take(partitions: number): Promise<ImageRun> {
     const topics = this.#topics(partitions)
     const before = await this.#heapBytes()
@@ -93,7 +96,7 @@ class ImageSteps {
     return { steps, nodeBytes, imageBytes, snapshotBytes }
   }
 
-  /** Names of topics, by request. */
+  /** The topic names, grouped by request. */
   #topics(partitions: number): readonly (readonly string[])[] {
     const prefix = `topic-${this.#takes++}`
     const { partitionsPerTopic } = this.#setup
@@ -121,7 +124,7 @@ class ImageSteps {
     for (const names of topics) await this.#requests.remove(names)
   }
 
-  /** What `act` took, as it says; and how long it held the node's loop. */
+  /** Returns the duration that `act` reports, and how long the node's event loop was blocked. */
   async #timed(act: () => Promise<number>): Promise<StepRun> {
     await this.#heapBytes()
     await this.#node.ask({ kind: 'watch' }, 'watching')
@@ -135,7 +138,7 @@ class ImageSteps {
   }
 }
 
-/** The ms until it is over, as seen from here. */
+/** The duration of the work in ms, as this process sees it. */
 async function lasting(acted: Promise<void>): Promise<number> {
   const from = performance.now()
   await acted

@@ -1,14 +1,14 @@
-/** What a benchmark of images does where nothing else is asked for, and the short form for tests. */
+/** The default settings of an image benchmark, and short ones for tests. */
 
 import type { ImageSettings, ImageSetup } from './image-benchmark.ts'
 
-/** About four minutes. */
+/** These take about four minutes. */
 export const usualImageSettings: ImageSettings = { sizes: [1_000, 3_000, 10_000], repeats: 5 }
 
-/** A few seconds: shows that everything works; its figures say little. */
+/** These take a few seconds. They show that everything works, but their figures mean little. */
 export const quickImageSettings: ImageSettings = { sizes: [100, 300], repeats: 1 }
 
-/** The first is what the finding is about. */
+/** The report's conclusion is about the first setup. */
 export const imageSetups: readonly ImageSetup[] = [
   { name: 'topics of 10', roles: 'controller', partitionsPerTopic: 10 },
   { name: 'one topic', roles: 'controller', partitionsPerTopic: undefined },

@@ -1,10 +1,10 @@
 /**
- * Watches how long the event loop of this process is held at a stretch: by the wall with `monitorEventLoopDelay`, and in
- * processor time of the loop's own thread from one tick of a timer to the next. A tick is due each millisecond, so that
- * both figures are at most about a millisecond too high; the wall's has that taken off.
+ * Measures the longest time for which this process's event loop is blocked. Wall time comes from
+ * `monitorEventLoopDelay`. CPU time is that of the loop's own thread between two ticks of a timer. The timer ticks
+ * every millisecond, so both figures can be up to about 1 ms too high; that is subtracted from the wall time.
  *
- * The threads of the collector and the compiler do not count as long as the loop does not wait for them. The thread's time
- * is read from /proc: Linux only.
+ * The threads of the garbage collector and the compiler count only while the loop waits for them. The thread's CPU time
+ * is read from /proc, so it exists only on Linux.
  */
 
 import { closeSync, openSync, readSync } from 'node:fs'
@@ -12,11 +12,11 @@ import { type IntervalHistogram, monitorEventLoopDelay } from 'node:perf_hooks'
 import type { Holds } from './controller-jobs.ts'
 
 const RESOLUTION_MS = 1
-/** The loop counts as idle after so long with next to nothing to do. */
+/** The loop counts as idle after this long with almost no work. */
 const IDLE_MS = 100
 const IDLE_CPU_MS = 10
 
-/** From its making to `end`. */
+/** Measures from its construction until `end`. */
 export class LoopWatch {
   readonly #delays: IntervalHistogram = monitorEventLoopDelay({ resolution: RESOLUTION_MS })
   readonly #clock = ThreadClock.open()
@@ -30,7 +30,7 @@ export class LoopWatch {
     this.#delays.enable()
   }
 
-  /** Waits until the loop is idle, then tells how long it was held. */
+  /** Waits until the loop is idle, and returns how long it was blocked. */
   async end(): Promise<Holds> {
     await idle()
     clearInterval(this.#timer)
@@ -56,7 +56,7 @@ async function idle(): Promise<void> {
   }
 }
 
-/** Processor time of the main thread, to the nanosecond, as Linux's scheduler has it. */
+/** The CPU time of the main thread in nanoseconds, from Linux's scheduler. */
 class ThreadClock {
   readonly #handle: number
   readonly #text = Buffer.alloc(100)
@@ -65,7 +65,7 @@ class ThreadClock {
     this.#handle = handle
   }
 
-  /** Undefined where the system has no such thing. */
+  /** Returns undefined if the system does not provide it. */
   static open(): ThreadClock | undefined {
     try {
       return new ThreadClock(openSync(`/proc/self/task/${process.pid}/schedstat`, 'r'))

@@ -1,4 +1,4 @@
-/** The handle on the node that is measured, which runs in a process of its own. One question at a time. */
+/** The handle of the measured node, which runs in its own process. */
 
 import { type ChildProcess, fork } from 'node:child_process'
 import { once } from 'node:events'
@@ -11,7 +11,7 @@ const program = fileURLToPath(
 
 type AnswerOf<Kind extends ControllerAnswer['kind']> = Extract<ControllerAnswer, { readonly kind: Kind }>
 
-/** See the head of this file. */
+/** Sends one request at a time to the node's process. */
 export class MeasuredNode {
   readonly #child: ChildProcess = fork(program, [], { stdio: ['ignore', 'inherit', 'inherit', 'ipc'] })
   readonly #kill = (): void => void this.#child.kill('SIGKILL')
@@ -20,7 +20,7 @@ export class MeasuredNode {
     process.on('exit', this.#kill)
   }
 
-  /** Asks; rejects where it fails, or the process dies of it. */
+  /** Sends a request. Rejects if it fails, or if the process dies. */
   async ask<Kind extends ControllerAnswer['kind']>(job: ControllerJob, kind: Kind): Promise<AnswerOf<Kind>> {
     const ended = new AbortController()
     const { signal } = ended

@@ -1,6 +1,6 @@
 /**
- * A whole benchmark of images: every setup and size in turn, so many times over, and what comes of it. Start here. Not
- * here: the page and the file (`src/reporters`), the options (`src/cli`).
+ * Runs a whole image benchmark: every setup and size in turn, repeated several times. Start here. `src/reporters`
+ * writes the page and the file, and `src/cli` parses the options.
  */
 
 import { mkdtempSync, rmSync } from 'node:fs'
@@ -25,10 +25,10 @@ import {
 import { type ImageRun, runImage } from './image-run.ts'
 import { imageSetups } from './image-settings.ts'
 
-/** What a benchmark is of. */
+/** The options of an image benchmark. */
 export interface ImageBenchmarkOptions {
   readonly settings: ImageSettings
-  /** Told in the report. */
+  /** Shown in the report. */
   readonly command: string
   readonly watcher: BenchWatcher
 }
@@ -40,7 +40,7 @@ interface Point {
   readonly runs: ImageRun[]
 }
 
-/** Runs it. A run that fails has no figure, and is told of. */
+/** Runs the benchmark. A run that fails produces no figure, and is listed among the failures. */
 export async function runImageBenchmark(options: ImageBenchmarkOptions): Promise<ImageBenchmark> {
   const folder = mkdtempSync(join(tmpdir(), 'samsa-bench-'))
   const remove = (): void => rmSync(folder, { recursive: true, force: true, maxRetries: 3 })
@@ -123,7 +123,7 @@ function figuresOf(runs: readonly ImageRun[], step: ImageStep): StepFigures {
   }
 }
 
-/** From the smallest size to the largest, between runs of the same round. */
+/** The growth from the smallest size to the largest, between runs of the same round. */
 function growthOf(points: readonly Point[]): readonly Growth[] {
   const [first, last] = [points[0], points.at(-1)]
   if (first === undefined || last === undefined || first === last) return []
@@ -141,7 +141,7 @@ function growthOf(points: readonly Point[]): readonly Growth[] {
   ]
 }
 
-/** The power of n with which a cost grows between two sizes; each is a size and a cost, both above 0. */
+/** The exponent of n with which a cost grows between two points. Each point is a size and a cost, both above 0. */
 export function growthExponent(
   [smaller, low]: readonly [number, number],
   [larger, high]: readonly [number, number],

@@ -1,7 +1,7 @@
 /**
- * Batches that are made before the measurement begins: JSON events that differ from one another and compress about as
- * such data does, the same in every run but for their timestamps. A generator that encoded while it sends would measure
- * itself.
+ * Batches that are encoded before the measurement, because a generator that encoded while sending would measure itself.
+ * They hold distinct JSON events that compress like real ones. They are the same in every run, except for their
+ * timestamps.
  */
 
 import { BATCH_HEADER_BYTES, batchCrc } from '../../protocol/record-batch.ts'
@@ -10,22 +10,22 @@ import { encodeBatch } from '../../protocol/record-batch-encode.ts'
 import { nativeCodecs } from '../../real/codecs.ts'
 import type { BatchShape } from './load-jobs.ts'
 
-/** A batch that can be sent as often as one likes. */
+/** A batch that can be sent any number of times. */
 export interface LoadBatch {
   readonly bytes: Uint8Array
-  /** Before they were compressed. */
+  /** Its size before compression. */
   readonly plainBytes: number
   readonly records: number
   readonly crc: number
 }
 
-/** A pool has so many batches, or as many as fit in so many bytes. */
+/** A pool is limited by the number of its batches and by their bytes. */
 const BATCHES_MAX = 64
 const POOL_BYTES_MAX = 8 * 1024 * 1024
-/** What a record takes beside its value, at most: length, attributes, two deltas, key, value's length, headers. */
+/** The most bytes of a record besides its value: length, attributes, two deltas, key, value length and headers. */
 const RECORD_OVERHEAD_MAX = 20
 
-/** Makes the batches of a shape; their timestamps are `nowMs`. */
+/** Encodes the batches of a shape, with the timestamp `nowMs`. */
 export function batchPool(shape: BatchShape, nowMs: number): readonly LoadBatch[] {
   const records = recordsPerBatch(shape)
   const count = Math.max(1, Math.min(BATCHES_MAX, Math.floor(POOL_BYTES_MAX / shape.batchBytes)))
@@ -49,7 +49,7 @@ const ACTIONS = ['viewed', 'added to basket', 'ordered', 'paid', 'returned', 'ra
 const PLACES = ['Seoul', 'Busan', 'Prague', 'Lisbon', 'Nairobi', 'Toronto', 'Lima', 'Oslo'] as const
 const encoder = new TextEncoder()
 
-/** Events of a shop as lines of JSON, each of exactly the length that is asked for. */
+/** Generates a shop's events as lines of JSON, each of exactly the requested length. */
 export class ExampleEvents {
   #state = 0x2545_f491
   #number = 0

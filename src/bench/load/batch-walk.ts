@@ -1,4 +1,4 @@
-/** The whole batches of what a Fetch brought, each checked against its checksum. */
+/** Iterates over the complete batches of a Fetch response, and verifies their checksums. */
 
 import {
   BATCH_HEADER_BYTES,
@@ -11,10 +11,10 @@ import { nativeCodecs } from '../../real/codecs.ts'
 
 const CRC_FROM = 21
 
-/** Told of a batch. */
+/** Called for each batch. */
 export type OnBatch = (baseOffset: number, crc: number, records: number, bytes: number) => void
 
-/** Calls `onBatch` for each whole batch; gives back why it stopped where a checksum does not fit. */
+/** Calls `onBatch` for each complete batch. If a batch is damaged, it stops and returns the reason. */
 export function walkBatches(bytes: Uint8Array, onBatch: OnBatch): string | undefined {
   for (let at = 0; at + BATCH_HEADER_BYTES <= bytes.length; ) {
     const size = batchBytes(bytes, at)

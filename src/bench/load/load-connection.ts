@@ -1,6 +1,6 @@
 /**
- * A generator's connection to a leader: Produce and Fetch of one partition, by the topic's name, at the newest versions
- * that still name topics, so that every broker gets the same bytes.
+ * A load generator's connection to a leader, for Produce and Fetch. It uses the newest versions that still carry topic
+ * names, so that every broker receives the same bytes.
  */
 
 import { apis } from '../../protocol/apis.ts'
@@ -10,21 +10,21 @@ import type { Address } from '../../world/network.ts'
 import type { World } from '../../world/world.ts'
 import type { LoadPlace } from './load-jobs.ts'
 
-/** From 13 on, both APIs carry topic ids in place of names. */
+/** From version 13, both APIs carry topic ids instead of names. */
 const VERSION_MAX = 12
-/** Longer than any broker should take for anything here. */
+/** This is longer than any broker should need for these requests. */
 const REQUEST_TIMEOUT_MS = 30_000
 const FETCH_BYTES_MAX = 1024 * 1024
 
-/** Bounds of a connection. */
+/** The limits of a connection. */
 export interface LoadConnectionOptions {
   readonly inFlight: number
   readonly queued: number
 }
 
-/** See the head of this file. A failure of any kind ends the job: it is told to `onFailure`, once or more. */
+/** One connection. Any failure ends the job, and is reported to `onFailure` at least once. */
 export class LoadConnection {
-  /** What it sends to, in turn; it reads the first. All are led by one broker. */
+  /** The partitions that it produces to in turn. It reads the first. All have the same leader. */
   readonly partitions: readonly number[]
   #next = 0
   readonly #place: LoadPlace
@@ -47,7 +47,7 @@ export class LoadConnection {
     this.#fetchVersion = Math.min(VERSION_MAX, connection.versionFor(apis.fetch) ?? -1)
   }
 
-  /** Connects and agrees on versions. Rejects where that cannot be done. */
+  /** Connects and negotiates versions. Rejects if that fails. */
   static open(
     world: World,
     place: LoadPlace,
@@ -76,12 +76,12 @@ export class LoadConnection {
     })
   }
 
-  /** Requests that are made and not answered. */
+  /** The number of requests in flight. */
   get pending(): number {
     return this.#connection.pendingRequests
   }
 
-  /** The partition it reads, and the only one it sends to unless it was given several. */
+  /** The partition that it reads. It also produces only to this one, unless it was given several. */
   get partition(): number {
     return this.partitions[0]!
   }
@@ -105,7 +105,7 @@ export class LoadConnection {
     )
   }
 
-  /** Reads from an offset on; `done` gets whole batches, and perhaps a part of one behind them. */
+  /** Reads from an offset. `done` gets complete batches, possibly followed by a partial one. */
   fetch(offset: number, maxWaitMs: number, done: (bytes: Uint8Array) => void): void {
     const partitions = [{ partition: this.partition, fetchOffset: offset, partitionMaxBytes: FETCH_BYTES_MAX }]
     const body = { maxWaitMs, minBytes: 1, topics: [{ topic: this.#place.topic, partitions }] }
@@ -127,7 +127,7 @@ export class LoadConnection {
   }
 }
 
-/** Which partitions each of so many connections sends to: dealt out evenly, each to those of one leader. */
+/** Distributes the partitions evenly over the connections. Each connection gets partitions of one leader. */
 export function dealtPartitions(leaders: readonly Address[], producers: number): readonly (readonly number[])[] {
   const byLeader = new Map<string, number[]>()
   for (const [partition, { host, port }] of leaders.entries()) {
@@ -144,7 +144,7 @@ export function dealtPartitions(leaders: readonly Address[], producers: number):
   })
 }
 
-/** So many connections, each to the leader of its partitions; else as `openConnections`. */
+/** Opens the producing connections, each to the leader of its partitions. It fails in the same way as `openConnections`. */
 export async function openProducers(
   world: World,
   place: LoadPlace,
@@ -156,7 +156,7 @@ export async function openProducers(
   return await Promise.all(dealt.map((own) => LoadConnection.open(world, place, own, options, onFailure)))
 }
 
-/** A connection for each partition; all closed again where one cannot be opened. */
+/** Opens a connection for each partition. If one cannot be opened, all are closed again. */
 export async function openConnections(
   world: World,
   place: LoadPlace,

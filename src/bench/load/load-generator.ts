@@ -1,4 +1,4 @@
-/** The handle on a load generator, a process of its own. */
+/** The handle of a load generator, which runs in its own process. */
 
 import { type ChildProcess, fork } from 'node:child_process'
 import { once } from 'node:events'
@@ -9,11 +9,11 @@ const program = fileURLToPath(
   new URL(import.meta.url.endsWith('.ts') ? 'load-process.ts' : 'load-process.js', import.meta.url),
 )
 
-/** See the head of this file. One job at a time. */
+/** Sends one job at a time to the generator's process. */
 export class LoadGenerator {
   readonly #child: ChildProcess = fork(program, [], { stdio: ['ignore', 'inherit', 'inherit', 'ipc'] })
 
-  /** Does a job; a process that dies of it is a failed outcome. */
+  /** Runs a job. If the process dies, the outcome is a failure. */
   async run(job: LoadJob): Promise<LoadOutcome> {
     if (!this.#child.connected) return { kind: 'failed', reason: 'the load generator is gone' }
     const ended = new AbortController()

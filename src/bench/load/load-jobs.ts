@@ -1,8 +1,8 @@
 /**
- * What a load generator is asked to do and what it answers: plain values, since it is a process of its own.
+ * The jobs of a load generator and their outcomes. They are plain values, because the generator is a separate process.
  *
- * A job is done against one topic that is empty when it begins and that nobody else uses. One connection reads one
- * partition. Not here: doing it (`produce-in-turn.ts`, `offered-load.ts`, `read-everything.ts`).
+ * A job uses one topic, which starts empty and has no other users. Each reading connection reads one partition. The
+ * jobs are implemented in `produce-in-turn.ts`, `offered-load.ts` and `read-everything.ts`.
  */
 
 import type { Compression } from '../../protocol/record-batch.ts'
@@ -17,60 +17,66 @@ export interface BatchShape {
   readonly codec: LoadCodec
   /** Bytes of each record's value. */
   readonly recordBytes: number
-  /** A batch has as many records as fit in so many bytes before they are compressed, and one at least. */
+  /** A batch has as many records as fit in this many bytes before compression, and at least one. */
   readonly batchBytes: number
 }
 
-/** Where it is sent, and how it is acknowledged. */
+/** Where the load is sent, and how it is acknowledged. */
 export interface LoadPlace {
-  /** The leader of each partition, by its number. */
+  /** The leader of each partition, by partition index. */
   readonly leaders: readonly Address[]
   readonly topic: string
   /** 1, or -1 for all in-sync replicas. */
   readonly acks: 1 | -1
 }
 
-/** Sends as fast as answers come, with so many requests of one batch each in flight on every connection. */
+/**
+ * Produces as fast as responses arrive. Every connection keeps a fixed number of requests in flight, with one batch
+ * each.
+ */
 export interface ProduceJob extends LoadPlace {
   readonly kind: 'produce'
   readonly shape: BatchShape
-  /** Connections; with fewer than partitions each sends to several in turn, with more several send to one. */
+  /**
+   * The number of connections. If there are fewer than partitions, each serves several in turn. If there are more,
+   * several share one.
+   */
   readonly producers: number
-  /** Whether a reader for each partition reads at the tail meanwhile. */
+  /** Whether a reader tails each partition meanwhile. */
   readonly tails: boolean
   readonly inFlight: number
   readonly warmUpMs: number
   readonly measureMs: number
-  /** Ends sooner once so many bytes are sent. */
+  /** The job ends early when it has sent this many bytes. */
   readonly bytesMax: number
 }
 
-/** Sends at a rate that does not ask whether answers come, and reads at the tail meanwhile. */
+/** Produces at a fixed rate, whether responses arrive or not, while readers tail the partitions. */
 export interface OfferedLoadJob extends LoadPlace {
   readonly kind: 'offered load'
   readonly shape: BatchShape
-  /** Over all partitions; an integer. */
+  /** The total over all partitions. It is an integer. */
   readonly batchesPerSecond: number
   readonly warmUpMs: number
   readonly measureMs: number
 }
 
-/** Reads everything there is from the beginning. */
+/** Reads every partition from its beginning. */
 export interface ReadJob extends LoadPlace {
   readonly kind: 'read'
-  /** Where each partition must end, by its number. */
+  /** The expected end offset of each partition, by partition index. */
   readonly endOffsets: readonly number[]
 }
 
 export type LoadJob = ProduceJob | OfferedLoadJob | ReadJob
 
-/** What was acknowledged, or what was read: equal where nothing was lost, changed, doubled or put elsewhere. */
+/** A summary of what was acknowledged or read. The two are equal if no batch was lost, changed, duplicated or misplaced. */
 export interface Tally {
   readonly batches: number
   readonly records: number
-  /** Of batches as they travel. */
+  /** The bytes of the batches on the wire. */
   readonly bytes: number
-  /** The sum over all batches of a mix of partition, base offset and checksum, in 32 bits. */
+  /** The 32-bit sum, over all batches, of a hash of partition, base offset and checksum. */
   readonly mix: number
   /** By partition. */
   readonly endOffsets: readonly number[]
@@ -78,13 +84,13 @@ export interface Tally {
 
 export interface ProduceOutcome {
   readonly kind: 'produced'
-  /** All that was acknowledged. */
+  /** Everything that was acknowledged. */
   readonly tally: Tally
   /** The part of it that was acknowledged in the measured time. */
   readonly measured: MeasuredPart
-  /** Bytes of the batches before they were compressed, by bytes as they travel: 1 where they were not. */
+  /** Uncompressed bytes divided by bytes on the wire. It is 1 without compression. */
   readonly compressionRatio: number
-  /** All that was read at the tail, and the part of it that was read in the measured time. */
+  /** Everything that the tailing readers read, and the part that they read in the measured time. */
   readonly tail: { readonly tally: Tally; readonly measured: MeasuredPart } | undefined
 }
 
@@ -106,11 +112,17 @@ export interface OfferedLoadOutcome {
   readonly endToEnd: HistogramData
   /** From the intended send time to the sending: what the generator itself adds. */
   readonly delay: HistogramData
-  /** Batches that were due in the whole run, those not sent because too many were unanswered, and per second answered. */
+  /**
+   * The batches that were due in the whole run, those skipped because too many were in flight, and the responses per
+   * second.
+   */
   readonly due: number
   readonly unsent: number
   readonly answeredPerSecond: number
-  /** From when the last batch was due to the last answer: it grows with the run where answers do not keep up. */
+  /**
+   * The time from when the last batch was due until the last response. It grows with the run if the broker does not
+   * keep up.
+   */
   readonly drainUs: number
 }
 
@@ -120,7 +132,7 @@ export interface ReadOutcome {
   readonly us: number
 }
 
-/** There is no figure, for this reason. */
+/** The job produced no figure, for this reason. */
 export interface FailedOutcome {
   readonly kind: 'failed'
   readonly reason: string

@@ -1,6 +1,6 @@
 /**
- * A load generator: a process that gets jobs from the one that started it, does them one at a time and answers. It ends
- * when that one goes, and leaves Ctrl-C to it.
+ * The process of a load generator. It runs its parent's jobs one at a time and responds with their outcomes. It exits
+ * with its parent, and leaves Ctrl-C to the parent.
  */
 
 import { createRealWorld } from '../../real/world.ts'
@@ -17,7 +17,7 @@ const world = createRealWorld({
   },
 })
 
-/** By shape; a run has a few. */
+/** The pools by batch shape. A benchmark has only a few shapes. */
 const pools = new Map<string, readonly LoadBatch[]>()
 
 process.on('SIGINT', () => undefined)

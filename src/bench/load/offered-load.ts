@@ -1,10 +1,10 @@
 /**
- * The open loop: batches are due at even intervals, whether earlier ones were answered or not, and every latency counts
- * from the time at which its batch was due, so that a stall is seen by all whom it made wait (what is called coordinated
- * omission is left out by construction). Readers at the tail measure the way to a consumer.
+ * The open loop. Batches are due at even intervals, whether earlier ones were acknowledged or not. Latency counts from
+ * the time when a batch was due, so a stall shows in every batch that it delays, and there is no coordinated omission.
+ * Tailing readers measure the end-to-end latency.
  *
- * Between batches that are due soon the loop of events is kept turning instead of a timer of whole milliseconds. What the
- * generator itself is late is recorded beside.
+ * If the next batch is due soon, the generator spins the event loop instead of using a millisecond timer. Its own
+ * lateness is recorded separately.
  */
 
 import type { World } from '../../world/world.ts'
@@ -15,13 +15,13 @@ import { type LoadConnection, openConnections } from './load-connection.ts'
 import type { OfferedLoadJob, OfferedLoadOutcome } from './load-jobs.ts'
 import { TallyKeeper } from './tally-keeper.ts'
 
-/** Unanswered batches per connection; what is due beyond it counts as not sent. */
+/** The most batches in flight on one connection. Batches that are due beyond that count as not sent. */
 const UNANSWERED_MAX = 2_000
-/** Nearer than that, timers are too coarse. */
+/** Timers are too coarse for waits shorter than this. */
 const SPIN_US = 2_500
 const TAIL_WAIT_MS = 100
 
-/** Does the job; rejects where anything fails. */
+/** Runs the job. Rejects if anything fails. */
 export async function offerLoad(
   world: World,
   job: OfferedLoadJob,

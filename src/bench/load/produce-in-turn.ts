@@ -1,8 +1,9 @@
 /**
- * The closed loop: each connection keeps so many requests of one batch in flight and sends the next when one is answered.
- * It measures what a broker can take, not how long a record waits: a slow answer makes the next one late and goes
- * unseen. For that there is the open loop of `offered-load.ts`. Readers at the tail may go along: then both share what the
- * broker has.
+ * The closed loop. Each connection keeps a fixed number of single-batch requests in flight, and sends the next when a
+ * response arrives.
+ *
+ * This measures a broker's capacity, not latency: a slow response delays the next request, so the wait is never seen.
+ * `offered-load.ts` measures latency. Tailing readers may run at the same time, and then share the broker's capacity.
  */
 
 import type { World } from '../../world/world.ts'
@@ -14,7 +15,7 @@ import { TallyKeeper } from './tally-keeper.ts'
 
 const TAIL_WAIT_MS = 100
 
-/** Does the job; rejects where anything fails. */
+/** Runs the job. Rejects if anything fails. */
 export async function produceInTurn(
   world: World,
   job: ProduceJob,
@@ -24,7 +25,7 @@ export async function produceInTurn(
   const failed = new Promise<never>((_, reject) => {
     fail = (reason) => reject(new Error(reason))
   })
-  // Connections that are closed at the end report it too; by then nobody waits for this.
+  // Closing the connections at the end also reports a failure, which nothing waits for by then.
   failed.catch(() => undefined)
   const onFailure = (reason: string): void => fail(reason)
   const options = { inFlight: job.inFlight, queued: job.inFlight }
@@ -89,9 +90,9 @@ class Loop {
     this.#produced.tally.count(partition, baseOffset, crc, records, bytes.length)
     const nowUs = this.#world.clock.monotonicUs()
     const isFull = this.#sentBytes >= this.#job.bytesMax
-    // Once nothing is sent any more the rest only drains: that is no throughput.
+    // After the last request is sent, the pipeline only drains. That does not count as throughput.
     this.#mark(this.#produced, nowUs, isFull)
-    // On a machine that is very busy hardly anything may come in the measured time: two answers are waited for.
+    // On a very busy machine almost nothing may complete in the measured time, so it waits for two responses.
     if ((nowUs < this.#endUs || !this.#produced.hasMeasured) && !isFull) this.#send(connection)
     else this.#finishIfDone()
   }
@@ -134,7 +135,7 @@ class Loop {
   }
 }
 
-/** What was counted, when the measured time began and when the last of it came. */
+/** The counts at the start of the measured time and at its last response. */
 class Counted {
   readonly tally: TallyKeeper
   #first: MeasuredPart | undefined

@@ -1,4 +1,7 @@
-/** The catch-up read: every partition from its beginning to its known end, one Fetch at a time on each connection. */
+/**
+ * The catch-up read. It reads every partition from its beginning to its known end, with one Fetch at a time on each
+ * connection.
+ */
 
 import type { World } from '../../world/world.ts'
 import { walkBatches } from './batch-walk.ts'
@@ -7,10 +10,10 @@ import type { ReadJob, ReadOutcome } from './load-jobs.ts'
 import { TallyKeeper } from './tally-keeper.ts'
 
 const MAX_WAIT_MS = 500
-/** So many fetches in a row without a batch mean that what was acknowledged is not there. */
+/** After this many empty fetches in a row, acknowledged records count as missing. */
 const EMPTY_MAX = 20
 
-/** Does the job; rejects where anything fails. */
+/** Runs the job. Rejects if anything fails. */
 export async function readEverything(world: World, job: ReadJob): Promise<ReadOutcome> {
   const tally = new TallyKeeper(job.leaders.length)
   let fail: (reason: string) => void = () => undefined

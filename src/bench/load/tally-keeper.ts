@@ -1,11 +1,11 @@
 /**
- * Keeps a tally of batches, whatever their order, so that what was acknowledged can be compared with what is read back
- * without keeping either. Two tallies that differ differ in their mixes but for one chance in four thousand million.
+ * Summarizes batches independently of their order, so that the acknowledged batches can be compared with those read
+ * back without storing either. Two different sets have the same hash with a probability of 2^-32.
  */
 
 import type { Tally } from './load-jobs.ts'
 
-/** See the head of this file. */
+/** Accumulates a `Tally`. */
 export class TallyKeeper {
   #batches = 0
   #records = 0
@@ -29,7 +29,7 @@ export class TallyKeeper {
     return this.#bytes
   }
 
-  /** Counts a batch at its place. */
+  /** Counts a batch with its partition and offset. */
   count(partition: number, baseOffset: number, crc: number, records: number, bytes: number): void {
     this.#batches++
     this.#records += records
@@ -49,7 +49,7 @@ export class TallyKeeper {
   }
 }
 
-/** Why what was read is not what was acknowledged; undefined where it is. */
+/** Describes how the batches that were read differ from the acknowledged ones. Returns undefined if they are equal. */
 export function tallyProblem(acknowledged: Tally, read: Tally): string | undefined {
   if (read.records !== acknowledged.records) {
     return `${acknowledged.records} records were acknowledged and ${read.records} were read`

@@ -1,7 +1,7 @@
 /**
- * Targets that are started for the measurement, each a process of its own in a group of its own, so that Ctrl-C reaches
- * them through the one that started them: samsa's broker as `samsa up` starts it, and the minimal path. They end with
- * the process that started them, however that ends short of SIGKILL.
+ * The targets that a benchmark starts: samsa's broker, as `samsa up` starts it, and the minimal path. Each runs in its
+ * own process group, so that Ctrl-C reaches it only through its parent. It ends with its parent, unless the parent gets
+ * SIGKILL.
  */
 
 import { type ChildProcess, spawn } from 'node:child_process'
@@ -15,13 +15,13 @@ const isSource = import.meta.url.endsWith('.ts')
 const floor = fileURLToPath(new URL(isSource ? 'minimal-path.ts' : 'minimal-path.js', import.meta.url))
 const READY = /^ready 127\.0\.0\.1:(\d+)(,\S+)?$/m
 
-/** So many brokers of samsa with their data in `directory`; rejects with what they said where they do not start. */
+/** Starts samsa brokers with their data in `directory`. If they do not start, it rejects with their output. */
 export function startSamsa(directory: string, brokers: number): Promise<Target> {
   const cluster = brokers === 1 ? [] : ['--brokers', String(brokers)]
   return startTarget('samsa', [command, 'up', '--dir', directory, '--port', '0', ...cluster])
 }
 
-/** The minimal path, writing to a file of that name. */
+/** Starts the minimal path, which writes to `file`. */
 export function startMinimalPath(file: string): Promise<Target> {
   return startTarget('minimal path', [floor, file])
 }
@@ -29,10 +29,10 @@ export function startMinimalPath(file: string): Promise<Target> {
 async function startTarget(name: string, args: readonly string[]): Promise<Target> {
   const child = spawn(process.execPath, args, { detached: true, stdio: ['ignore', 'pipe', 'pipe'] })
   const kill = (): void => void child.kill('SIGKILL')
-  // Before anybody removes what it writes to.
+  // The child must be killed before its directory is removed.
   process.prependListener('exit', kill)
   const port = await portSaid(name, child)
-  // What it says later is not needed, and must not fill the pipe.
+  // Its later output is not needed, and must not fill the pipe.
   child.stdout?.resume()
   child.stderr?.resume()
   return {

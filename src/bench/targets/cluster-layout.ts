@@ -1,11 +1,14 @@
-/** Who is in a cluster and who leads the partitions of a topic, as one broker tells it: where load goes, and what is measured. */
+/**
+ * Asks one broker for the brokers of its cluster and the leaders of a topic. They decide where the load goes and what
+ * is measured.
+ */
 
 import { apis } from '../../protocol/apis.ts'
 import { ClientConnection } from '../../wire/client-connection.ts'
 import type { Address } from '../../world/network.ts'
 import type { World } from '../../world/world.ts'
 
-/** Brokers by id; and the leaders of the partitions of a topic, in their order, where one was asked for. */
+/** The brokers by id, and the leaders of a topic's partitions in order, if a topic was given. */
 export interface ClusterLayout {
   readonly brokers: readonly Address[]
   readonly leaders: readonly Address[]
@@ -13,7 +16,7 @@ export interface ClusterLayout {
 
 const TIMEOUT_MS = 10_000
 
-/** Asks the broker at that address. Rejects where it does not answer, or where a partition has no leader. */
+/** Asks the broker at this address. Rejects if it does not respond, or if a partition has no leader. */
 export function clusterLayout(world: World, address: Address, topic?: string): Promise<ClusterLayout> {
   return new Promise((resolve, reject) => {
     const handler = {

@@ -1,8 +1,10 @@
 /**
- * The floor that a broker is compared with: a process that takes Produce requests as the load generators send them and
- * does for each only what no broker can leave out: cut the frame, check the checksum, set the base offset, append to one
- * file, answer. No topics, no limits, no versions but one, nothing that could be read again. It uses the same sockets, buffers
- * and checksum as samsa, so that the difference is the broker. The program's argument is the file; it prints
+ * The baseline that a broker is compared with. This process accepts the load generator's Produce requests and does only
+ * what no broker can skip: it splits frames, verifies the checksum, sets the base offset, appends to one file, and
+ * responds.
+ *
+ * It has no topics and no limits, supports one version, and cannot be read. It uses the same sockets, buffers and
+ * checksum as samsa, so the difference is the cost of the broker. Its argument is the file, and it prints
  * `ready HOST:PORT`.
  */
 
@@ -17,22 +19,22 @@ import { FRAME_BYTES_MAX, FrameReceiver } from '../../wire/frame-receiver.ts'
 import { BufferPool } from '../../world/buffer-pool.ts'
 import type { Connection, ConnectionOwner } from '../../world/network.ts'
 
-/** The one version of Produce that is taken; the generators ask for the newest there is. */
+/** The only supported version of Produce. The generators use the newest one that is offered. */
 const VERSION = 9
 const PRODUCE_KEY = 0
 const VERSIONS_VERSION = apis.apiVersions.versions.max
-/** The file starts again at this size, so that it does not fill the disk. */
+/** The file is overwritten from its start at this size, so that it does not fill the disk. */
 const FILE_BYTES_MAX = 512 * 1024 * 1024
 /** In a request header: `[api key i16][version i16][correlation id i32][client id: length i16, bytes][tagged fields u8]`. */
 const CORRELATION_AT = 4
 const CLIENT_LENGTH_AT = 8
-/** In a response frame, behind its length. */
+/** In a response frame, after its length. */
 const ANSWER_CORRELATION_AT = 4
 
 class MinimalPath {
   readonly #file: number
   #fileBytes = 0
-  /** The next offset, by topic and partition as they lie in the request. */
+  /** The next offset, keyed by the topic and partition bytes of the request. */
   readonly #offsets = new Map<string, number>()
 
   constructor(path: string) {
@@ -66,7 +68,7 @@ class MinimalPath {
 }
 
 /**
- * Where the batch is, in a body `[transactional id u8 = 0][acks i16][timeout i32][topics u8 = 2][name: length + 1 u8,
+ * Locates the batch in a body `[transactional id u8 = 0][acks i16][timeout i32][topics u8 = 2][name: length + 1 u8,
  * bytes][partitions u8 = 2][index i32][records: length + 1 varint, bytes]`.
  */
 function placeOf(frame: Uint8Array, body: number, view: DataView): { batch: number; partition: number; key: string } {
@@ -114,7 +116,7 @@ function versionsAnswer(correlationId: number): readonly Uint8Array[] {
 
 const buffers = new BufferPool({ idleBytesMax: 32 * 1024 * 1024 })
 
-/** One connection: frames are answered as they come, those of one delivery together. */
+/** Serves one connection. The responses to frames that arrived together are sent together. */
 function minimalConnection(connection: Connection, path: MinimalPath): ConnectionOwner {
   let answers: Uint8Array[] = []
   const receive = (frame: Uint8Array): void => {

@@ -1,28 +1,28 @@
 /**
- * What a process has used, from /proc: Linux only; elsewhere there are no figures. Processor time comes in ticks of 10 ms
- * and covers all threads (a collector's too).
+ * Reads the resource usage of a process from /proc, so there are figures only on Linux. CPU time has ticks of 10 ms and
+ * covers all threads, including the garbage collector's.
  */
 
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs'
 
-/** What a process used up to now. */
+/** What a process has used so far. */
 export interface ProcessUsage {
-  /** User and system, in ms. */
+  /** User and system time, in ms. */
   readonly cpuMs: number
-  /** Resident now, in bytes. */
+  /** The current resident memory, in bytes. */
   readonly residentBytes: number
 }
 
-/** Of a tick; fixed in Linux's interface to programs. */
+/** The length of a tick, which is fixed in Linux's user-space interface. */
 const TICK_MS = 10
 const PAGE_BYTES = 4_096
-/** Fields of `stat` behind the name of the program, which may hold anything. */
+/** Field indexes in `stat`, counted after the program's name, which may contain any character. */
 const USER_FIELD = 11
 const SYSTEM_FIELD = 12
 const RESIDENT_FIELD = 21
 const LISTENING = '0A'
 
-/** What the process has used; undefined where that cannot be read. */
+/** Returns undefined if the usage cannot be read. */
 export function processUsage(pid: number): ProcessUsage | undefined {
   const text = textOf(`/proc/${pid}/stat`)
   if (text === undefined) return undefined
@@ -31,7 +31,7 @@ export function processUsage(pid: number): ProcessUsage | undefined {
   return { cpuMs, residentBytes: Number(fields[RESIDENT_FIELD]) * PAGE_BYTES }
 }
 
-/** What several processes have used together; undefined where one of them is not known, or cannot be read. */
+/** The total usage of several processes. Returns undefined if one of them is unknown or cannot be read. */
 export function usageOfAll(pids: readonly (number | undefined)[]): ProcessUsage | undefined {
   const sum = { cpuMs: 0, residentBytes: 0 }
   for (const pid of pids) {
@@ -43,13 +43,13 @@ export function usageOfAll(pids: readonly (number | undefined)[]): ProcessUsage 
   return sum
 }
 
-/** Processes that this one has started, and theirs. */
+/** The children of a process, and all their descendants. */
 export function descendantsOf(pid: number): readonly number[] {
   const children = (textOf(`/proc/${pid}/task/${pid}/children`) ?? '').split(' ').filter((id) => id.trim() !== '')
   return children.map(Number).flatMap((child) => [child, ...descendantsOf(child)])
 }
 
-/** The process of this machine that listens on a TCP port; undefined where none can be seen. */
+/** The local process that listens on a TCP port. Returns undefined if none is visible. */
 export function listenerOf(port: number): number | undefined {
   const sockets = new Set(['/proc/net/tcp', '/proc/net/tcp6'].flatMap((table) => listeningSockets(table, port)))
   if (sockets.size === 0) return undefined
@@ -68,7 +68,7 @@ function handlesOf(pid: number): readonly string[] {
   try {
     return readdirSync(folder).map((name) => linkOf(`${folder}/${name}`))
   } catch {
-    // Another user's process, or one that has just ended.
+    // The process belongs to another user, or has just exited.
     return []
   }
 }
@@ -77,7 +77,7 @@ function linkOf(path: string): string {
   try {
     return readlinkSync(path)
   } catch {
-    // A handle that was closed since it was listed.
+    // The descriptor was closed after it was listed.
     return ''
   }
 }
@@ -86,7 +86,7 @@ function textOf(path: string): string | undefined {
   try {
     return readFileSync(path, 'utf8')
   } catch {
-    // No such process any more, or no /proc on this system.
+    // The process has exited, or this system has no /proc.
     return undefined
   }
 }

@@ -1,4 +1,7 @@
-/** A broker or a cluster that runs already, of any make; it is used and left alone. */
+/**
+ * A target that is already running: a broker or cluster of any implementation. The benchmark uses it, but does not stop
+ * it.
+ */
 
 import type { Address } from '../../world/network.ts'
 import type { World } from '../../world/world.ts'
@@ -9,8 +12,8 @@ import type { Target } from './target.ts'
 const THIS_MACHINE: ReadonlySet<string> = new Set(['127.0.0.1', 'localhost', '::1'])
 
 /**
- * The broker at that address, called so, with the others of its cluster; their processes are found where they are on this
- * machine and may be looked at. Rejects where nobody there answers.
+ * Returns the target for the broker at this address and the rest of its cluster. Their processes are found if they are
+ * local and visible. Rejects if the broker does not respond.
  */
 export async function runningBroker(
   world: World,

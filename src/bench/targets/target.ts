@@ -4,11 +4,11 @@ import type { Address } from '../../world/network.ts'
 import type { ProcessUsage } from './process-usage.ts'
 
 export interface Target {
-  /** As it is called in the report: `samsa`, or the address. */
+  /** Its name in the report: `samsa`, or the address. */
   readonly name: string
   readonly address: Address
-  /** Processor time and memory of all its processes now; undefined where they cannot be seen. */
+  /** The current CPU time and memory of all its processes. Returns undefined if they are not visible. */
   usage(): ProcessUsage | undefined
-  /** Ends what was started for the measurement, and only that. */
+  /** Stops only what the benchmark has started. */
   close(): Promise<void>
 }

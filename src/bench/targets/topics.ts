@@ -1,20 +1,20 @@
-/** A topic for one measurement: made before it, deleted behind it, so that no measurement sees what another left. */
+/** Creates a topic before each measurement and deletes it afterwards, so that no measurement sees the data of another. */
 
 import { Client } from '../../client/client.ts'
 import type { Consumer } from '../../client/consumer.ts'
 import type { Address } from '../../world/network.ts'
 import type { World } from '../../world/world.ts'
 
-/** Deleted topics leave the disk after so long: a run writes more than most disks would hold. */
+/** Deleted topics must leave the disk quickly, because a benchmark writes more than most disks hold. */
 const CONFIGS = { 'file.delete.delay.ms': '1000', 'retention.ms': '-1' }
 
-/** Makes and deletes topics at a broker. */
+/** Creates and deletes topics on a broker. */
 export class BenchTopics {
   readonly #client: Client
   readonly #consumer: Consumer
   readonly #replicas: number
 
-  /** The topics have so many replicas; with three and more, two at least must be in sync. */
+  /** `replicas` is the replication factor. With three or more, at least two replicas must be in sync. */
   constructor(world: World, bootstrap: Address, replicas: number) {
     this.#replicas = replicas
     this.#client = new Client(world, { bootstrap: [bootstrap], clientId: 'samsa-bench', defaultApiTimeoutMs: 10_000 })
@@ -22,8 +22,8 @@ export class BenchTopics {
   }
 
   /**
-   * Makes a topic and waits until the leader of each partition serves it: that it is named in the
-   * metadata does not mean that it knows of it yet. Rejects where that fails.
+   * Creates a topic, and waits until every leader serves its partition. The metadata may name a leader before that
+   * broker knows the partition. Rejects if this fails.
    */
   async create(name: string, partitions: number, more: Readonly<Record<string, string>> = {}): Promise<void> {
     const replicationFactor = this.#replicas
@@ -36,7 +36,7 @@ export class BenchTopics {
     if (ends.kind === 'failed') throw new Error(`the topic has no leaders: ${ends.message}`)
   }
 
-  /** Deletes a topic; that it cannot is no reason to stop measuring. */
+  /** Deletes a topic. A failure is ignored, because it is no reason to stop measuring. */
   async delete(name: string): Promise<void> {
     await this.#client.deleteTopics([name])
   }

@@ -32,7 +32,7 @@ export interface WorkloadRun extends TrafficFigures {
   readonly workload: string
   readonly target: string
   readonly offeredPerSecond: number
-  /** Of one core, warm-up included; undefined if the target's processes are not visible. */
+  /** In percent of one core, including the warm-up. Undefined if the target's processes are not visible. */
   readonly brokerCpuPercent: number | undefined
 }
 

@@ -17,17 +17,17 @@ import { Receipts } from './receipts.ts'
 export interface TrafficJob {
   readonly profile: TrafficProfile
   readonly input: string
-  /** The topic of the readers; `input` unless a processor is between. */
+  /** The topic of the readers. It equals `input` unless there is a processor in between. */
   readonly output: string
   readonly partitions: number
   readonly warmUpMs: number
   readonly measureMs: number
 }
 
-/** Of the records after the warm-up. */
+/** The figures of the records after the warm-up. */
 export interface TrafficFigures {
   readonly records: number
-  /** Of keys and values, before compression. */
+  /** The bytes of keys and values, before compression. */
   readonly bytes: number
   /** Until the last reader had the last record, and at least `measureMs`. */
   readonly tookMs: number
@@ -53,7 +53,7 @@ export function countInto(topic: string): Process<number> {
   }
 }
 
-/** See the head of this file. */
+/** One measurement of one traffic profile. */
 export class TrafficRun {
   readonly #world: World
   readonly #client: Client
