@@ -17,7 +17,7 @@ export interface SweepPoint {
   readonly producers: number
 }
 
-/** Record sizes, partitions and producers are varied at the requested batch size that is nearest to this one. */
+/** Record sizes, partitions and producers are varied at this batch size if it is requested, else at the last one. */
 const BASE_BATCH_BYTES = 16_384
 
 /** Returns all requested points, except those whose batches would equal another point's. */

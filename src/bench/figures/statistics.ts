@@ -37,7 +37,7 @@ export function summaryOf(runs: readonly number[]): Summary {
 
 /** The median of at least one value. For an even count it is the mean of the middle two. */
 export function medianOf(values: readonly number[]): number {
-  assert(values.length > 0, 'there is no median of nothing')
+  assert(values.length > 0, 'a median needs at least one value')
   const sorted = ascending(values)
   const middle = sorted.length >> 1
   return sorted.length % 2 === 1 ? sorted[middle]! : (sorted[middle - 1]! + sorted[middle]!) / 2

@@ -36,7 +36,7 @@ export class ControllerRequests {
       configs: [],
     }))
     const answer = await this.#ask(apis.createTopics, { topics, timeoutMs: TIMEOUT_MS })
-    for (const topic of answer.topics) check(topic.errorCode, `${topic.name} was created`)
+    for (const topic of answer.topics) check(topic.errorCode, `creating ${topic.name}`)
   }
 
   /** Raises a topic's number of partitions to `count`. */
@@ -49,7 +49,7 @@ export class ControllerRequests {
   async remove(names: readonly string[]): Promise<void> {
     const topics = names.map((name) => ({ name, topicId: ZERO_UUID }))
     const answer = await this.#ask(apis.deleteTopics, { topics, topicNames: names, timeoutMs: TIMEOUT_MS })
-    for (const topic of answer.responses) check(topic.errorCode, `${topic.name} was deleted`)
+    for (const topic of answer.responses) check(topic.errorCode, `deleting ${topic.name}`)
   }
 
   /** Registers and unfences a broker that does not exist. */
@@ -63,7 +63,7 @@ export class ControllerRequests {
       features: REGISTERED_FEATURES,
       logDirs: [uuidOf(100 + brokerId)],
     })
-    check(registered.errorCode, `broker ${brokerId} was registered`)
+    check(registered.errorCode, `registering broker ${brokerId}`)
     const { brokerEpoch } = registered
     const beaten = await this.#ask(apis.brokerHeartbeat, {
       brokerId,
@@ -73,7 +73,7 @@ export class ControllerRequests {
       wantShutDown: false,
       offlineLogDirs: [],
     })
-    check(beaten.isFenced ? errorCode.UNKNOWN_SERVER_ERROR : beaten.errorCode, `broker ${brokerId} was unfenced`)
+    check(beaten.isFenced ? errorCode.UNKNOWN_SERVER_ERROR : beaten.errorCode, `unfencing broker ${brokerId}`)
   }
 
   close(): void {
@@ -97,7 +97,7 @@ export class ControllerRequests {
 }
 
 function check(code: number, what: string): void {
-  if (code !== errorCode.NONE) throw new Error(`not so, error ${code}: ${what}`)
+  if (code !== errorCode.NONE) throw new Error(`${what} failed with error ${code}`)
 }
 
 function uuidOf(number: number): Uuid {

@@ -33,7 +33,7 @@ export class MeasuredNode {
     try {
       const answer = await Promise.race([answered, died])
       if (answer.kind === 'failed') throw new Error(answer.reason)
-      if (answer.kind !== kind) throw new Error(`asked to ${job.kind}, the measured node answered: ${answer.kind}`)
+      if (answer.kind !== kind) throw new Error(`the measured node responded to ${job.kind} with ${answer.kind}`)
       return answer as AnswerOf<Kind>
     } finally {
       ended.abort()

@@ -99,7 +99,7 @@ export class LoadConnection {
       (error, response) => {
         const answer = response?.responses[0]?.partitionResponses[0]
         if (answer?.errorCode === 0) done(answer.baseOffset, partition)
-        else this.#onFailure(error?.message ?? `Produce was answered with error ${answer?.errorCode}`)
+        else this.#onFailure(error?.message ?? `Produce failed with error ${answer?.errorCode}`)
       },
       { timeoutMs: REQUEST_TIMEOUT_MS },
     )
@@ -116,7 +116,7 @@ export class LoadConnection {
       (error, response) => {
         const answer = response?.responses[0]?.partitions[0]
         if (answer?.errorCode === 0) done(answer.records ?? new Uint8Array(0))
-        else this.#onFailure(error?.message ?? `Fetch was answered with error ${answer?.errorCode}`)
+        else this.#onFailure(error?.message ?? `Fetch failed with error ${answer?.errorCode}`)
       },
       { timeoutMs: REQUEST_TIMEOUT_MS },
     )

@@ -15,7 +15,7 @@ export class LoadGenerator {
 
   /** Runs a job. If the process dies, the outcome is a failure. */
   async run(job: LoadJob): Promise<LoadOutcome> {
-    if (!this.#child.connected) return { kind: 'failed', reason: 'the load generator is gone' }
+    if (!this.#child.connected) return { kind: 'failed', reason: 'the load generator has exited' }
     const ended = new AbortController()
     const { signal } = ended
     const died = once(this.#child, 'exit', { signal }).then(

@@ -55,7 +55,7 @@ export function tallyProblem(acknowledged: Tally, read: Tally): string | undefin
     return `${acknowledged.records} records were acknowledged and ${read.records} were read`
   }
   const isSame = read.mix === acknowledged.mix && read.bytes === acknowledged.bytes
-  return isSame ? undefined : 'what was read differs from what was acknowledged, in content or in place'
+  return isSame ? undefined : 'the batches that were read differ from the acknowledged ones in content or offset'
 }
 
 function mixed(partition: number, offset: number, crc: number): number {

@@ -49,7 +49,7 @@ class MinimalPath {
     const { batch, partition, key } = placeOf(frame, body, view)
     const size = batchBytes(frame, batch)
     const crc = nativeCodecs.crc32c(frame, batch + BATCH_FIELD.attributes, batch + size)
-    if (crc !== batchCrc(frame, batch)) throw new Error('a batch came damaged')
+    if (crc !== batchCrc(frame, batch)) throw new Error('a batch has a wrong checksum')
     const offset = this.#offsets.get(key) ?? 0
     this.#offsets.set(key, offset + batchRecordCount(frame, batch))
     writeInt64(frame, batch + BATCH_FIELD.baseOffset, offset)

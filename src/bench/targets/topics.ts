@@ -30,7 +30,7 @@ export class BenchTopics {
     const configs = replicationFactor < 3 ? CONFIGS : { ...CONFIGS, 'min.insync.replicas': '2' }
     const topic = { name, numPartitions: partitions, replicationFactor, configs: { ...configs, ...more } }
     const [outcome] = await this.#client.createTopics([topic])
-    if (outcome?.kind !== 'created') throw new Error(`the topic could not be made: ${outcome?.message}`)
+    if (outcome?.kind !== 'created') throw new Error(`the topic could not be created: ${outcome?.message}`)
     const all = Array.from({ length: partitions }, (_, partition) => ({ topic: name, partition }))
     const ends = await this.#consumer.endOffsets(all)
     if (ends.kind === 'failed') throw new Error(`the topic has no leaders: ${ends.message}`)

@@ -30,7 +30,7 @@ export class Receipts {
     const expected = (this.#countByKey.get(key) ?? 0) + 1
     if (number < expected && allowsDuplicates) return false
     if (number !== expected)
-      throw new Error(`record ${number} of the key ${key} arrived in place of record ${expected}`)
+      throw new Error(`record ${number} of the key ${key} arrived instead of record ${expected}`)
     this.add(key, value)
     return true
   }
@@ -38,6 +38,6 @@ export class Receipts {
   /** @throws {Error} if the records differ from those sent */
   mustEqual(sent: Receipts): void {
     if (this.#count !== sent.#count) throw new Error(`a reader received ${this.#count} of ${sent.#count} records`)
-    if (this.#checksum !== sent.#checksum) throw new Error('a reader received other values than were sent')
+    if (this.#checksum !== sent.#checksum) throw new Error('a reader received values that differ from those sent')
   }
 }
