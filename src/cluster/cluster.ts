@@ -202,7 +202,7 @@ export class Cluster {
     expected: readonly ExpectedRecord[],
     options: { readonly withinMs?: number } = {},
   ): Promise<void> {
-    checkFields(options, 'the last argument of waitForRecords', { withinMs: 'a number' })
+    checkFields(options, 'the options object of waitForRecords', { withinMs: 'a number' })
     const { withinMs = WAIT_MS } = options
     const problem = await this.#waitUntil(withinMs, async () => {
       const { isAsExpected, sight, actual } = await compareTopic(this, topic, expected, equalsDeeply)
@@ -218,7 +218,7 @@ export class Cluster {
    * them. `withinMs` defaults to 10 000. @throws {ClusterError} on a timeout, with the group's lag, state and members
    */
   async waitForGroup(group: string, topic: string, options: { readonly withinMs?: number } = {}): Promise<void> {
-    checkFields(options, 'the last argument of waitForGroup', { withinMs: 'a number' })
+    checkFields(options, 'the options object of waitForGroup', { withinMs: 'a number' })
     const { withinMs = WAIT_MS } = options
     const { requests } = this.#parts
     const joinsBefore = requests.joinsOf(group)

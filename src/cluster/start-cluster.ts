@@ -135,7 +135,7 @@ export async function startCluster(options: ClusterOptions = {}): Promise<Cluste
 }
 
 function checkOptions(options: ClusterOptions): void {
-  checkFields(options, 'the argument of startCluster', fields)
+  checkFields(options, 'the options object of startCluster', fields)
   const { brokers = 1, port = 0, settings = {} } = options
   checkTexts(settings, 'the settings')
   if (!Number.isInteger(brokers) || brokers < 1 || brokers > BROKERS_MAX) {

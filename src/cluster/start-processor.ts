@@ -21,7 +21,7 @@ export function startProcessor<Value = unknown>(
   given: StartProcessorOptions<Value>,
 ): Processor<Value> & AsyncDisposable {
   const fields = { bootstrap: 'a list', ...processorFields } as const
-  const { bootstrap = [], ...options } = checkedOptions(given, 'the argument of startProcessor', fields)
+  const { bootstrap = [], ...options } = checkedOptions(given, 'the options object of startProcessor', fields)
   if (bootstrap.length === 0) throw new TypeError("startProcessor needs bootstrap, such as ['127.0.0.1:9092']")
   const clientOptions = { bootstrap: bootstrap.map(addressOf), clientId: options.applicationId }
   const world = createRealWorld({ directory: 'memory', onHalt: () => undefined })

@@ -55,7 +55,7 @@ const fields: FieldKinds<FaultTest<never, never>> = {
 
 /** @throws {ClusterError} if an option is unknown, missing or invalid */
 export function checkTest<App, Act>(test: FaultTest<App, Act>): void {
-  checkFields(test as unknown as FaultTest<never, never>, 'the argument of assertUnderFaults', fields)
+  checkFields(test as unknown as FaultTest<never, never>, 'the options object of assertUnderFaults', fields)
   for (const name of ['start', 'act', 'check'] as const) {
     if (test[name] === undefined) throw new ClusterError(`assertUnderFaults needs the function ${name}`)
   }

@@ -41,7 +41,7 @@ const fields: FieldKinds<PlanOptions> = {
 
 /** @throws {ClusterError} on invalid options */
 export function plans(options: PlanOptions = {}): fc.Arbitrary<Plan> {
-  checkFields(options, 'the argument of plans', fields)
+  checkFields(options, 'the options object of plans', fields)
   const { brokers, controllers, mutant, profile = 'default' } = options
   checkCount('brokers', brokers, 0, BROKERS_MAX)
   checkCount('controllers', controllers, 1, CONTROLLERS_MAX)

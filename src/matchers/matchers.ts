@@ -173,7 +173,7 @@ async function poll(
   { matcher, received, options, fields, subject }: Wait,
   check: (cluster: Cluster) => Promise<Verdict>,
 ): Promise<Verdict> {
-  checkFields<Patience>(options, 'the last argument of the matcher', { withinMs: 'a number', ...fields })
+  checkFields<Patience>(options, 'the options object of the matcher', { withinMs: 'a number', ...fields })
   const cluster = clusterOf(received, matcher)
   const untilMs = nativeMonotonicMs() + (options.withinMs ?? 0)
   for (;;) {

@@ -84,7 +84,7 @@ const calls: readonly (readonly [string, () => unknown, string])[] = [
     'the options object of simulate has no field recrod',
   ],
   ['shrink', () => shrink(plan, any({})), 'shrink needs the function fails'],
-  ['benchmark', () => benchmark(any({ repeats: 1 })), 'the argument of benchmark has no field repeats'],
+  ['benchmark', () => benchmark(any({ repeats: 1 })), 'the options object of benchmark has no field repeats'],
   [
     'benchmark',
     () => benchmark({ settings: any({ repeat: 1 }) }),

@@ -58,7 +58,7 @@ const settingFields: FieldKinds<BenchSettings> = {
 
 /** Runs a benchmark. Rejects if a target cannot be started or reached, and with a `TypeError` if an option is invalid. */
 export async function benchmark(options: BenchmarkOptions = {}): Promise<ClusterBenchmark> {
-  const checked = checkedOptions(options, 'the argument of benchmark', fields)
+  const checked = checkedOptions(options, 'the options object of benchmark', fields)
   const { bootstrap, against, againstName, onProgress = () => undefined, signal } = checked
   const settings = checkedOptions(checked.settings ?? {}, 'the settings object of benchmark', settingFields)
   return runClusterBenchmark({

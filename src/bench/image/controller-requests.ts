@@ -43,7 +43,7 @@ export class ControllerRequests {
   async extend(name: string, count: number): Promise<void> {
     const topics = [{ name, count, assignments: null }]
     const { results } = await this.#ask(apis.createPartitions, { topics, timeoutMs: TIMEOUT_MS, validateOnly: false })
-    for (const result of results) check(result.errorCode, `${name} has ${count} partitions`)
+    for (const result of results) check(result.errorCode, `adding partitions to ${name}`)
   }
 
   async remove(names: readonly string[]): Promise<void> {

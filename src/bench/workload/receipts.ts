@@ -29,8 +29,7 @@ export class Receipts {
   receive(key: string, value: Uint8Array | null, number: number, allowsDuplicates: boolean): boolean {
     const expected = (this.#countByKey.get(key) ?? 0) + 1
     if (number < expected && allowsDuplicates) return false
-    if (number !== expected)
-      throw new Error(`record ${number} of the key ${key} arrived instead of record ${expected}`)
+    if (number !== expected) throw new Error(`record ${number} of the key ${key} arrived instead of record ${expected}`)
     this.add(key, value)
     return true
   }

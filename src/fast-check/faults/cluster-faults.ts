@@ -121,7 +121,7 @@ export function checkFault(fault: ClusterFault): void {
 
 /** @throws {ClusterError} on an unknown option, kind, API or error */
 export function checkFaultOptions(options: FaultOptions): void {
-  checkFields(options, 'the argument of faults', fields)
+  checkFields(options, 'the options object of faults', fields)
   for (const kind of options.kinds ?? []) checkKind(kind)
   for (const api of options.apis ?? []) checkScript(api, { closeConnection: true })
   for (const [api, errors] of Object.entries(options.errors ?? {})) {

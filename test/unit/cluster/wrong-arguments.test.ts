@@ -13,8 +13,11 @@ const any = (value: unknown): never => value as never
 
 describe('what a caller gets wrong is refused by name', () => {
   test.each([
-    [{ topic: ['a'] }, 'the argument of startCluster has no field topic; it may have: brokers, directory, topics'],
-    [{ brokers: '3' }, "brokers in the argument of startCluster must be a number, not '3'"],
+    [
+      { topic: ['a'] },
+      'the options object of startCluster has no field topic; it may have: brokers, directory, topics',
+    ],
+    [{ brokers: '3' }, "brokers in the options object of startCluster must be a number, not '3'"],
     [{ advertise: 'a:b' }, 'advertise is HOST or HOST:PORT, such as host.docker.internal, not a:b'],
     [{ advertise: 'a', settings: { listeners: 'PLAINTEXT://:0' } }, 'advertise and listeners cannot be combined'],
     [{ brokers: 3, settings: { listeners: 'PLAINTEXT://:0' } }, 'listeners can only be set for a single broker'],

@@ -220,9 +220,9 @@ describe('acts', () => {
 test.each([
   [
     { chek: () => true },
-    'the argument of assertUnderFaults has no field chek; it may have: cluster, start, act, check',
+    'the options object of assertUnderFaults has no field chek; it may have: cluster, start, act, check',
   ],
-  [{ act: 'place' }, "act in the argument of assertUnderFaults must be a function, not 'place'"],
+  [{ act: 'place' }, "act in the options object of assertUnderFaults must be a function, not 'place'"],
   [{ check: undefined }, 'assertUnderFaults needs the function check'],
   [{ cluster: { directory: 'data' } }, 'each run has a cluster of its own, in memory; leave out cluster.directory'],
   [{ faults: { kinds: ['lost'] } }, 'no fault is called lost; there are: lost-answer, lost-request, error'],

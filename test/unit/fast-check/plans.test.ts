@@ -47,7 +47,10 @@ test('a drawn plan can be simulated, and one that somebody kept is shrunk too', 
 })
 
 test.each([
-  [{ broker: 3 }, 'the argument of plans has no field broker; it may have: brokers, controllers, mutant, profile'],
+  [
+    { broker: 3 },
+    'the options object of plans has no field broker; it may have: brokers, controllers, mutant, profile',
+  ],
   [{ brokers: 9 }, 'the option brokers of plans must be a whole number from 0 to 5, not 9'],
   [{ mutant: 'none' }, 'no mutant is named none'],
   [{ profile: 'rough' }, 'the option profile of plans must be default or beyond-the-promise, not rough'],
