@@ -1,0 +1,21 @@
+/** `docs/plans.md` describes the plans that samsa reads. */
+
+import { readFileSync } from 'node:fs'
+import { expect, test } from 'vitest'
+import { realSimulator } from '../../../../src/campaign/real-simulator.ts'
+import { strikeWords } from '../../../../src/reporters/words.ts'
+import { defaultDiskProfile } from '../../../../src/sim/devices/sim-disk/disk-profile.ts'
+import { defaultNetworkProfile } from '../../../../src/sim/devices/sim-network/network-profile.ts'
+import { workloads } from '../../../../src/workloads/table.ts'
+
+const page = readFileSync(new URL('../../../../docs/plans.md', import.meta.url), 'utf8')
+
+test('the example runs, and its fault fires', async () => {
+  const { violations, struck } = await realSimulator().run(JSON.parse(/```json\n(.*?)```/s.exec(page)![1]!))
+  expect([violations, [...struck]]).toEqual([[], [['power-loss', 1]]])
+})
+
+test('every fault, workload and device field is documented', () => {
+  const fields = Object.keys({ ...strikeWords, ...defaultDiskProfile, ...defaultNetworkProfile })
+  expect([...fields, ...workloads.map(({ name }) => name)].filter((name) => !page.includes(`\`${name}\``))).toEqual([])
+})
