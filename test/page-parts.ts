@@ -1,6 +1,6 @@
 /**
  * Parts of pages in `docs/` that are made from what the code knows, between `<!-- NAME -->` and `<!-- end -->`. Tests compare
- * them; with `vitest run -u` they write them anew.
+ * them; with `vitest run -u` they rewrite them.
  */
 
 import { readFileSync } from 'node:fs'

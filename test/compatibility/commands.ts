@@ -4,7 +4,7 @@ import { type ChildProcess, spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
 
 export interface CommandOutcome {
-  /** Null where it was killed. */
+  /** Null if it was killed. */
   readonly code: number | null
   readonly stdout: string
   readonly stderr: string
@@ -14,11 +14,11 @@ export interface CommandOptions {
   /** For standard input. */
   readonly input?: string
   readonly env?: Readonly<Record<string, string>>
-  /** After which it is killed; without one it may take as long as it likes. */
+  /** The command is killed after this time. There is no limit by default. */
   readonly timeoutMs?: number
 }
 
-/** The script that runs Apache Kafka's broker and tools; undefined where none is named. */
+/** The script that runs Apache Kafka's broker and tools, or undefined if none is configured. */
 export const apacheKafka = process.env['SAMSA_APACHE_KAFKA']
 
 /** Whether a command can be found. */
@@ -36,21 +36,21 @@ export async function run(
   const child = spawn(command, args, { env: { ...process.env, ...env }, stdio: 'pipe', ...limit })
   const stdout = collected(child.stdout)
   const stderr = collected(child.stderr)
-  // A command that ends without having read its input says how by its exit code.
+  // If the command exits without reading its input, its exit code reports the failure.
   child.stdin.on('error', () => undefined)
   child.stdin.end(input)
   const [code] = await once(child, 'close')
   return { code: code as number | null, stdout: stdout(), stderr: stderr() }
 }
 
-/** Runs a command that must succeed; what it says on standard output. @throws with what it said otherwise. */
+/** Runs a command and returns its standard output. @throws with its output if it fails. */
 export async function output(command: string, args: readonly string[], options: CommandOptions = {}): Promise<string> {
   const { code, stdout, stderr } = await run(command, args, options)
   if (code !== 0) throw new Error(`${command} ${args.join(' ')} ended with ${code}:\n${stdout}\n${stderr}`)
   return stdout
 }
 
-/** Starts a command that goes on by itself, once it has said something that matches. @throws if it ends before. */
+/** Starts a long-running command and waits until its output matches. @throws if it exits first. */
 export async function started(command: string, args: readonly string[], says: RegExp): Promise<ChildProcess> {
   const child = spawn(command, args, { stdio: ['ignore', 'pipe', 'pipe'] })
   const stdout = collected(child.stdout)
@@ -63,7 +63,7 @@ export async function started(command: string, args: readonly string[], says: Re
   return child
 }
 
-/** Sends a signal, and waits for the end that follows. */
+/** Sends a signal and waits until the process has exited. */
 export async function ended(child: ChildProcess, signal: NodeJS.Signals): Promise<void> {
   if (child.exitCode !== null || child.signalCode !== null) return
   const closed = once(child, 'close')

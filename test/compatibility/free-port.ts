@@ -1,6 +1,6 @@
 /**
- * A port that nobody listens at, at this moment. It lies below those that the system gives to connections, which could take it
- * before a slow program listens. Apache Kafka's controller takes the port 1 000 above, so that one is free too.
+ * Finds a port that is currently free. It is below the ephemeral range, because an outgoing connection could take such a port
+ * before a slow program listens. The port 1 000 higher is free too, because Apache Kafka's controller uses it.
  */
 
 import { randomInt } from 'node:crypto'

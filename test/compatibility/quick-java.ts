@@ -15,7 +15,7 @@ const program = fileURLToPath(new URL('programs/Rehearsal.java', import.meta.url
 const cache = fileURLToPath(new URL('../../node_modules/.cache/apache-kafka', import.meta.url))
 const archive = join(cache, 'classes.jsa')
 
-/** What Java says of the archive must not come among what a program prints. */
+/** Keeps Java's messages about the archive out of the programs' output. */
 const QUICK = '-XX:TieredStopAtLevel=1 -Xlog:disable -Xlog:all=error:stderr'
 const CLUSTER_ID = 'MkU3OEVBNTcwNTJENDM2Qg'
 
@@ -26,10 +26,12 @@ export async function setup(): Promise<void> {
     try {
       await makeArchive()
     } catch (error) {
-      process.stderr.write(`Apache Kafka's programs start slowly, for want of an archive of their classes: ${error}\n`)
+      process.stderr.write(
+        `Apache Kafka's programs will start slowly, because their classes could not be archived: ${error}\n`,
+      )
     }
   }
-  // Java reads it after its command line, and so whatever the script says there.
+  // Java reads this variable after its command line, so it overrides the script's options.
   process.env['_JAVA_OPTIONS'] = `${QUICK} -XX:SharedArchiveFile=${archive}`
 }
 

@@ -22,7 +22,7 @@ const env = {
   NODE_EXTRA_CA_CERTS: process.env['SAMSA_EXTRA_CA_CERTS'] ?? process.env['NODE_EXTRA_CA_CERTS'],
 }
 
-/** What says that no registry was to be had, which is nobody's fault. */
+/** The npm errors which mean that the registry is unreachable, not that the package is broken. */
 const NO_REGISTRY = /ENOTFOUND|ENOTCACHED|ETIMEDOUT|ECONNREFUSED|ECONNRESET|EAI_AGAIN|ENETUNREACH|E40[13]|E50\d|network/
 
 /** A new folder, and how to remove it. */
@@ -31,7 +31,7 @@ export function newFolder(): { readonly folder: string; remove(): void } {
   return { folder, remove: () => rmSync(folder, { recursive: true, force: true }) }
 }
 
-/** Packs the build as it is into the folder; the file and what is in it. */
+/** Packs the current build into the folder, and returns the file and its contents. */
 export async function pack(folder: string): Promise<{ readonly file: string; readonly paths: readonly string[] }> {
   const args = ['pack', '--ignore-scripts', '--json', '--pack-destination', folder]
   const { stdout } = await run('npm', args, { cwd: root, env, maxBuffer: 2 ** 24 })
@@ -48,7 +48,7 @@ export async function unpack(file: string, project: string): Promise<void> {
   await run('tar', ['-xzf', file, '-C', place, '--strip-components=1'])
 }
 
-/** Installs packages into an empty project; why not, where no registry can be reached. */
+/** Installs packages into an empty project. Returns the reason if no registry can be reached. */
 export async function install(packages: readonly string[], project: string): Promise<string | undefined> {
   mkdirSync(project, { recursive: true })
   writeFileSync(join(project, 'package.json'), '{ "name": "empty", "private": true, "type": "module" }\n')
@@ -96,7 +96,7 @@ export function bytesBelow(folder: string): number {
     .reduce((sum, entry) => sum + statSync(join(entry.parentPath, entry.name)).size, 0)
 }
 
-/** Runs a program to its end; what it printed. @throws if it fails. */
+/** Runs a program and returns its standard output. @throws if it fails. */
 export async function printed(program: string, args: readonly string[], cwd: string): Promise<string> {
   const { stdout } = await run(program, args, { cwd, env })
   return stdout

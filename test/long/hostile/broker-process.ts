@@ -68,7 +68,7 @@ export class BrokerProcess {
     return this.#errorBytes
   }
 
-  /** Resident memory now; undefined where the system does not tell. */
+  /** The current resident memory, or undefined if the system does not report it. */
   get residentBytes(): number | undefined {
     return processUsage(this.#child.pid!)?.residentBytes
   }

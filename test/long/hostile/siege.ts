@@ -47,7 +47,7 @@ export interface SiegeReport {
 const SETTINGS = {
   'node.id': '70003',
   'auto.create.topics.enable': 'false',
-  // Who is idle must stay: half an hour is more than the default allows.
+  // Idle connections must stay open for half an hour, which is longer than the default allows.
   'connections.max.idle.ms': '36000000',
   'log.segment.bytes': '4000000',
   'log.retention.bytes': '8000000',
@@ -87,7 +87,7 @@ async function besiegeBroker(broker: BrokerProcess, options: SiegeOptions): Prom
   try {
     await attack({ port, frames: new HostileFrames(options.seed), ...range, goesOn }, tally)
   } catch (error) {
-    wrong.push(`no connection could be had any more: ${error instanceof Error ? error.message : String(error)}`)
+    wrong.push(`the broker no longer accepts connections: ${error instanceof Error ? error.message : String(error)}`)
   }
   clearInterval(timer)
   const seconds = (performance.now() - startMs) / 1000

@@ -10,9 +10,9 @@ import { count, print, program, seed, skip } from './program.ts'
 
 const SHOWN_MAX = 10
 
-const { pairs, seed: drawnFrom } = program('avro', 'Compares the judgement of Avro schemas with Apache Avro’s.')
-  .option('--pairs <n>', 'how many pairs are drawn', count, 10_000)
-  .option('--seed <n>', 'another draws others', seed, 1)
+const { pairs, seed: drawnFrom } = program('avro', 'Compares verdicts on Avro schemas with Apache Avro’s.')
+  .option('--pairs <n>', 'number of random pairs', count, 10_000)
+  .option('--seed <n>', 'seed of the random pairs', seed, 1)
   .parse()
   .opts<{ readonly pairs: number; readonly seed: number }>()
 

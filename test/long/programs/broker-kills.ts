@@ -32,14 +32,14 @@ interface Options {
   readonly pause?: boolean
 }
 
-const command = program('broker-kills', 'Kills a broker again and again while clients produce to it.')
-  .option('--kills <n>', 'how often (default: 100, of a cluster 20)', count)
-  .addOption(new Option('--client <name...>', 'which clients (default: all that are here)').choices(loadNames))
-  .option('--partitions <n>', 'how many (default: 100, of a cluster 12)', count)
+const command = program('broker-kills', 'Kills a broker repeatedly while clients produce to it.')
+  .option('--kills <n>', 'number of kills (default: 100, or 20 in a cluster)', count)
+  .addOption(new Option('--client <name...>', 'which clients (default: all that are installed)').choices(loadNames))
+  .option('--partitions <n>', 'number of partitions (default: 100, or 12 in a cluster)', count)
   .option('--within <ms>', 'how long a start may take', count, 1000)
-  .option('--brokers <n>', 'a cluster of so many, one struck at a time (1 to 9)', integerIn(1, 9), 1)
-  .option('--every <s>', 'of a cluster: strike every so many seconds, whatever state it is in', count)
-  .option('--pause', 'of a cluster: stop processes and let them go on, instead of killing them')
+  .option('--brokers <n>', 'number of brokers, killed one at a time (1 to 9)', integerIn(1, 9), 1)
+  .option('--every <s>', 'in a cluster: kill at this interval, without waiting for recovery', count)
+  .option('--pause', 'in a cluster: pause and resume processes instead of killing them')
   .parse()
 const options = command.opts<Options>()
 const { brokers } = options
@@ -51,14 +51,15 @@ if (brokers === 1 && (options.every !== undefined || options.pause === true)) {
 }
 
 endWhenInterrupted()
-for (const name of loadNames) if (!loadsHere.includes(name)) print(`${name} is not here (${INSTALL}, or Debian's kcat)`)
+for (const name of loadNames)
+  if (!loadsHere.includes(name)) print(`${name} is not installed (${INSTALL}, or Debian's kcat)`)
 if (loadsHere.includes('kcat') && !clients.includes('kcat'))
   print('kcat is left out: its librdkafka ends a producer when requests time out')
 const folder = mkdtempSync(join(tmpdir(), 'samsa-kills-'))
 try {
   const wrong = brokers === 1 ? await killOne() : await strikeSeveral()
   for (const line of wrong.slice(0, 50)) print(line)
-  if (wrong.length > 50) print(`and ${wrong.length - 50} more of the kind`)
+  if (wrong.length > 50) print(`and ${wrong.length - 50} more`)
   process.exitCode = wrong.length === 0 ? 0 : 1
 } finally {
   rmSync(folder, { recursive: true, force: true })

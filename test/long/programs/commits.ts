@@ -25,8 +25,8 @@ const { groups, seconds, rounds, minutes } = program(
 )
   .option('--groups <n>', 'how many groups there are when the broker is killed', count, 10_000)
   .option('--seconds <n>', 'how long members commit in each round', count, 3)
-  .option('--rounds <n>', 'how often each broker is measured, the first time for warming up', count, 5)
-  .option('--minutes <n>', 'end after so many minutes, whatever is done by then', count, 15)
+  .option('--rounds <n>', 'measurements of each broker; the first is a warm-up', count, 5)
+  .option('--minutes <n>', 'time limit', count, 15)
   .parse()
   .opts<{ readonly groups: number; readonly seconds: number; readonly rounds: number; readonly minutes: number }>()
 

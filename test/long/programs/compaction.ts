@@ -24,7 +24,7 @@ const options = program('compaction', 'Measures the compaction of a log.')
   .option('--megabytes <n>', 'how large the log is', count, 1000)
   .option('--record-bytes <n>', 'how large each value is', count, 1000)
   .option('--versions <n>', 'how many values each key has', count, 4)
-  .option('--minutes <n>', 'end after so many minutes, whatever is done by then', count, 15)
+  .option('--minutes <n>', 'time limit', count, 15)
   .parse()
   .opts<{
     readonly megabytes: number

@@ -22,7 +22,7 @@ const RECORD_BYTES = 1000
 const IN_FLIGHT = 10_000
 const LARGE_PARTITION_BYTES = 4 * 1024 * 1024
 
-const options = program('consume', 'Has other people’s consumers read from samsa and from Apache Kafka, in turns.')
+const options = program('consume', 'Compares consuming from samsa and from Apache Kafka.')
   .option('--megabytes <n>', 'how much is read each time', count, 400)
   .option(
     '--rounds <n>',
@@ -30,8 +30,8 @@ const options = program('consume', 'Has other people’s consumers read from sam
     integerIn(2, 1000),
     6,
   )
-  .option('--batch-bytes <n>', 'how large the batches are that are read', count, 1_000_000)
-  .option('--minutes <n>', 'end after so many minutes, whatever is done by then', count, 10)
+  .option('--batch-bytes <n>', 'size of the stored batches', count, 1_000_000)
+  .option('--minutes <n>', 'time limit', count, 10)
   .parse()
   .opts<{
     readonly megabytes: number

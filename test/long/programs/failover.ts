@@ -40,8 +40,8 @@ interface Cluster {
 // kcat does not say when a record is acknowledged.
 const clients = loadsHere.filter((name) => name !== 'kcat')
 const { rounds, client } = program('failover', 'Measures the gap in acknowledgements after a leader has died.')
-  .option('--rounds <n>', 'how often', count, 3)
-  .addOption(new Option('--client <name>', 'who produces').choices(clients).default('samsa'))
+  .option('--rounds <n>', 'number of rounds', count, 3)
+  .addOption(new Option('--client <name>', 'the client that produces').choices(clients).default('samsa'))
   .parse()
   .opts<{ readonly rounds: number; readonly client: LoadName }>()
 

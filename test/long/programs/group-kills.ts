@@ -22,9 +22,9 @@ interface Options {
 }
 
 const { minutes, client, partitions } = program('group-kills', 'Kills members of consumer groups, and brokers.')
-  .option('--minutes <n>', 'how long', count, 5)
+  .option('--minutes <n>', 'duration', count, 5)
   .addOption(new Option('--client <name...>', 'which clients (default: all)').choices(memberNames))
-  .option('--partitions <n>', 'how many', count, 12)
+  .option('--partitions <n>', 'number of partitions', count, 12)
   .parse()
   .opts<Options>()
 
@@ -39,7 +39,7 @@ try {
   const blows = Math.round((minutes * 60_000) / EVERY_MS)
   const report = await killGroups({ folder, members, partitions, blows, everyMs: EVERY_MS, tell: print })
   print(
-    `${blows} blows, ${report.acknowledged} records acknowledged, ${report.assignments} assignments on record; processed:`,
+    `${blows} faults, ${report.acknowledged} records acknowledged, ${report.assignments} assignments persisted; processed:`,
   )
   for (const [name, { printed, failures }] of report.processed) {
     print(`  ${name.padEnd(16)} ${printed}${failures === 0 ? '' : `, ${failures} times a member ended by itself`}`)

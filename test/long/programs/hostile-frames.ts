@@ -23,10 +23,10 @@ interface Options {
 }
 
 const options = program('hostile-frames', 'Sends mutated frames to a broker that serves a healthy client meanwhile.')
-  .option('--frames <n>', 'how many', count, 10_000_000)
-  .option('--seed <seed>', 'what they are drawn from', seed, 1)
-  .option('--minutes <m>', 'end after so many minutes, whatever was sent', count, 30)
-  .option('--idle <n>', 'idle connections beside', count, 5000)
+  .option('--frames <n>', 'number of frames', count, 10_000_000)
+  .option('--seed <seed>', 'seed of the random generator', seed, 1)
+  .option('--minutes <m>', 'stop after this time, even if frames are left', count, 30)
+  .option('--idle <n>', 'number of idle connections', count, 5000)
   .parse()
   .opts<Options>()
 const { frames } = options
@@ -72,9 +72,9 @@ function tell({
   print(
     `healthy client: ${latencyMs.count} acknowledgements, median ${latencyMs.p50} ms, p99 ${latencyMs.p99} ms, longest ${latencyMs.longest} ms; without a record to read for ${silentMs} ms at most`,
   )
-  print(`${besiegersLeft} of the idle, half-open and slow connections are left; the broker said ${mb(logBytes)}`)
+  print(`${besiegersLeft} of the idle, half-open and slow connections are left; the broker logged ${mb(logBytes)}`)
   for (const line of wrong) print(`WRONG: ${line}`)
-  print(wrong.length === 0 ? 'held' : 'did not hold')
+  print(wrong.length === 0 ? 'passed' : 'failed')
 }
 
 function counts({ answers, connections, ended, held }: AttackTally): string {

@@ -14,8 +14,8 @@ import { count, endWhenInterrupted, median, print, program } from './program.ts'
 
 const MEDIAN_MS = 3000
 const LONGEST_MS = 5000
-const { kills } = program('leader-kills', 'Kills, and stops, the leader of three controllers again and again.')
-  .option('--kills <n>', 'how often in each of the two ways', count, 50)
+const { kills } = program('leader-kills', 'Kills and pauses the leader of three controllers repeatedly.')
+  .option('--kills <n>', 'number of kills, and of pauses', count, 50)
   .parse()
   .opts<{ readonly kills: number }>()
 

@@ -17,7 +17,7 @@ import { startSideBySide } from './side-by-side.ts'
 
 const { megabytes, recordBytes, rounds } = program('mirror', 'Measures a mirror beside a plain consumer and producer.')
   .option('--megabytes <n>', 'how much is copied each time', count, 400)
-  .option('--record-bytes <n>', 'of one record', count, 1000)
+  .option('--record-bytes <n>', 'size of one record', count, 1000)
   .option('--rounds <n>', 'how often each copies it', count, 5)
   .parse()
   .opts<{ megabytes: number; recordBytes: number; rounds: number }>()
@@ -53,7 +53,7 @@ for (let round = 0; round < rounds; round++) {
 }
 for (const [name, all] of Object.entries(rates))
   print(`${name}: ${median(all).toFixed(0)} MB/s (${all.map(Math.round).join(', ')})`)
-print(`mirror by plain: ${(median(rates.mirror) / median(rates.plain)).toFixed(2)}`)
+print(`throughput, mirror / plain: ${(median(rates.mirror) / median(rates.plain)).toFixed(2)}`)
 process.exit(0)
 
 async function startBroker(): Promise<number> {

@@ -26,7 +26,7 @@ const DELIMITER = '|'
 const { megabytes, rounds, minutes } = program('produce', 'Compares producing to samsa and to Apache Kafka.')
   .option('--megabytes <n>', 'how much is written each time', integerIn(1, 500), 80)
   .option('--rounds <n>', 'how often each client writes it to each broker; the first warms up', integerIn(2, 1000), 6)
-  .option('--minutes <n>', 'end after so many minutes, whatever is done by then', count, 10)
+  .option('--minutes <n>', 'time limit', count, 10)
   .parse()
   .opts<{ readonly megabytes: number; readonly rounds: number; readonly minutes: number }>()
 

@@ -2,7 +2,6 @@
 
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { basename } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { Command } from 'commander'
 import { integerIn } from '../../../src/cli/option-values.ts'
@@ -14,9 +13,9 @@ export const count = integerIn(1, 1_000_000_000)
 /** Parses the seed of a random generator. */
 export const seed = integerIn(0, Number.MAX_SAFE_INTEGER)
 
-/** The command line of the running program; `described` is the first line of its `--help`. */
-export function program(_name: string, described: string): Command {
-  return new Command(`npm run test:long ${basename(process.argv[1]!, '.ts')} --`).description(described)
+/** The command line of the program with this name; `described` is the first line of its `--help`. */
+export function program(name: string, described: string): Command {
+  return new Command(`npm run test:long ${name} --`).description(described)
 }
 
 /** Exits at once on SIGINT and SIGTERM, so that the exit handlers of the program run. */

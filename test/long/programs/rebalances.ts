@@ -47,7 +47,7 @@ const {
   .option('--members <list>', 'how many members a group has', (text) => text.split(',').map(count), [4, 100])
   .option('--modes <list>', 'eager, cooperative, new protocol', (text) => text.split(',') as Mode[], modeNames)
   .option('--restarts <n>', 'how many members are restarted', count, 8)
-  .option('--minutes <n>', 'end after so many minutes, whatever is done by then', count, 45)
+  .option('--minutes <n>', 'time limit', count, 45)
   .parse()
   .opts<{
     readonly members: readonly number[]
@@ -56,7 +56,7 @@ const {
     readonly minutes: number
   }>()
 
-/** Who reads which partition, and for how long partitions had no reader, in partition-seconds. */
+/** The consumer of each partition, and how long partitions had none, in partition-seconds. */
 class Readers {
   readonly #partitions: number
   readonly #readers = new Map<number, GroupConsumer>()

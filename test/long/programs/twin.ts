@@ -35,16 +35,13 @@ interface Options {
   readonly only?: readonly ApiName[]
 }
 
-const asked = program(
-  'twin',
-  'Sends drawn sequences of requests to samsa and to Apache Kafka and compares the answers.',
-)
-  .option('--sequences <n>', 'how many', count, 20_000)
-  .option('--seed <seed>', 'what they are drawn from', seed, 1)
-  .option('--lanes <n>', 'how many at a time', integerIn(1, 64), 6)
+const asked = program('twin', 'Sends random request sequences to samsa and Apache Kafka and compares the responses.')
+  .option('--sequences <n>', 'number of sequences', count, 20_000)
+  .option('--seed <seed>', 'seed of the random generator', seed, 1)
+  .option('--lanes <n>', 'number of concurrent sequences', integerIn(1, 64), 6)
   // Their topics are not deleted, and each partition holds files open.
-  .option('--members <n>', 'how many sequences of members of a group, of each of three kinds', integerIn(0, 500), 0)
-  .addOption(new Option('--only <api...>', 'draw these APIs alone').choices(Object.keys(apis)))
+  .option('--members <n>', 'number of group membership sequences, for each of three kinds', integerIn(0, 500), 0)
+  .addOption(new Option('--only <api...>', 'send only these APIs').choices(Object.keys(apis)))
   .parse()
   .opts<Options>()
 const LINE_EVERY_MS = 10_000
@@ -122,7 +119,7 @@ function lines(sequences: number) {
 function tell(report: CampaignReport, elapsedMs: number): void {
   const { sequences, requests, findings } = report
   print(`\nWhat Apache Kafka answered, by API\n${coverageTable(report)}`)
-  print(`\nAccepted differences, and how often they were met\n${acceptedTable(report)}`)
+  print(`\nAccepted differences, and how often they occurred\n${acceptedTable(report)}`)
   const perSecond = ((sequences * 1000) / elapsedMs).toFixed(1)
   print(
     `\n${grouped(sequences)} sequences with ${grouped(requests)} requests in ${duration(elapsedMs)}, ${perSecond}/s; seed ${asked.seed}`,
