@@ -15,7 +15,13 @@ export const seed = integerIn(0, Number.MAX_SAFE_INTEGER)
 
 /** The command line of the program with this name; `described` is the first line of its `--help`. */
 export function program(name: string, described: string): Command {
-  return new Command(`npm run test:long ${name} --`).description(described)
+  return new Command(`npm run test:long ${name} --`).description(described).action(refuseOptionsTakenByNpm)
+}
+
+/** npm keeps the options that come before `--` for itself, and the program would silently run with its defaults. */
+function refuseOptionsTakenByNpm(this: Command): void {
+  const taken = this.options.find((option) => `npm_config_${option.name().replaceAll('-', '_')}` in process.env)
+  if (taken !== undefined) this.error(`npm took ${taken.long} for itself. Write: ${this.name()} ${taken.long}`)
 }
 
 /** Exits at once on SIGINT and SIGTERM, so that the exit handlers of the program run. */

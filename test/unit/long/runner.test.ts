@@ -2,8 +2,9 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { afterAll, expect, test } from 'vitest'
+import { afterAll, expect, onTestFinished, test, vi } from 'vitest'
 import { longTestsIn } from '../../long/catalog.ts'
+import { program } from '../../long/programs/program.ts'
 import { runLongTests } from '../../long/runner.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'samsa-long-'))
@@ -59,4 +60,14 @@ test('every long test of the project has a summary', () => {
   const tests = longTestsIn(fileURLToPath(new URL('../../long/programs', import.meta.url)))
   expect(tests.map(({ name }) => name)).toEqual(expect.arrayContaining(['mutants', 'thorough', 'twin']))
   expect(tests.filter(({ summary }) => summary === '')).toEqual([])
+})
+
+test('an option that npm took for itself is refused, so that the test does not run with its defaults', () => {
+  vi.stubEnv('npm_config_sample', 'true')
+  onTestFinished(() => void vi.unstubAllEnvs())
+  const command = program('mutants', '')
+    .option('--sample')
+    .exitOverride()
+    .configureOutput({ writeErr: () => undefined })
+  expect(() => command.parse([], { from: 'user' })).toThrow('Write: npm run test:long mutants -- --sample')
 })
