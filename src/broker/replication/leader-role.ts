@@ -2,7 +2,7 @@
  * What a broker keeps of a partition while it leads it: since when, the in-sync replicas, and how far each follower is.
  *
  * Transitions: `beginEpoch`, when the image names this broker again, in a newer epoch; `learn`, when it has another state in
- * the same epoch; `ask`, when a change of the ISR is asked for, and `isrCommitted` or `askedInVain` with the answer. Not here: the log,
+ * the same epoch; `ask`, when a change of the ISR is asked for, and `isrCommitted` or `isrChangeRefused` with the answer. Not here: the log,
  * the high watermark, who is told (`partition.ts`). Source: Kafka's `Partition`, KIP-497, KIP-841, KIP-966.
  */
 
@@ -94,7 +94,7 @@ export class LeaderRole {
   }
 
   /** The controller has refused it, and said that nothing has changed. */
-  askedInVain(): void {
+  isrChangeRefused(): void {
     this.#isr = committedIsr(this.#isr.committed)
   }
 

@@ -18,8 +18,8 @@ import { assert } from '../../world/assert.ts'
 import { DiskError } from '../../world/disk.ts'
 import type { AppendResult, PartitionLog } from '../log/partition-log.ts'
 import type { FollowerFetch, FollowerProgress } from './follower-progress.ts'
-import { growing, type Isr, maximal, shrinking } from './isr.ts'
-import type { IsrAnswer, IsrChange } from './isr-changes.ts'
+import { maximal } from './isr.ts'
+import { IsrProposals } from './isr-proposals.ts'
 import { type Assignment, LeaderRole } from './leader-role.ts'
 import type { PartitionSurroundings } from './partition-surroundings.ts'
 import type { EpochEnd, FetchPosition } from './rules.ts'
@@ -74,6 +74,7 @@ export class Partition {
   readonly index: number
   readonly log: PartitionLog
   readonly #around: PartitionSurroundings
+  readonly #proposals: IsrProposals
   #role: LeaderRole | FollowerRole = { kind: 'follower', leaderId: -1, epoch: -1 }
   #partitionEpoch = -1
   #highWatermark: number
@@ -90,6 +91,16 @@ export class Partition {
     this.index = index
     this.log = log
     this.#around = options
+    this.#proposals = new IsrProposals(options, {
+      partition: this,
+      partitionEpoch: () => this.#partitionEpoch,
+      leadsIn: (role) => this.#role === role && !this.#isRemoved,
+      isrSettled: (partitionEpoch) => {
+        this.#partitionEpoch = partitionEpoch
+        this.#advance()
+        options.changed(this)
+      },
+    })
     this.#highWatermark = Math.min(Math.max(highWatermark, log.startOffset), options.rules.vouchedEnd(log))
     this.follow(assignment)
   }
@@ -278,7 +289,7 @@ export class Partition {
     if (isOld) return errorCode.NOT_LEADER_OR_FOLLOWER
     const before = { endOffset: progress.endOffset, logStartOffset: progress.logStartOffset }
     progress.fetched(fetch, this.log.endOffset, this.#around.clock.monotonicUs())
-    this.#growIsr(role, follower, progress)
+    this.#proposals.grow(role, follower, progress)
     if (progress.endOffset !== before.endOffset) this.#advance()
     if (progress.logStartOffset > before.logStartOffset) this.#around.changed(this)
     return undefined
@@ -287,14 +298,7 @@ export class Partition {
   /** Has followers leave the ISR that have lagged for too long. */
   shrinkIsr(): void {
     const role = this.#role
-    if (role.kind !== 'leader' || role.isr.state !== 'committed' || this.#isRemoved) return
-    const { nodeId, clock, lagMaxUs } = this.#around
-    const nowUs = clock.monotonicUs()
-    const lagging = role.isr.committed.filter((id) => {
-      const progress = role.followers.get(id)
-      return id !== nodeId && progress?.isCaughtUp(this.log.endOffset, nowUs, lagMaxUs()) !== true
-    })
-    if (lagging.length > 0 && role.isr.committed.includes(nodeId)) this.#askForIsr(role, shrinking(role.isr, lagging))
+    if (role.kind === 'leader' && !this.#isRemoved) this.#proposals.shrink(role)
   }
 
   /** What to ask the leader for next; undefined while there is none, or the log is not ready to go on. */
@@ -436,7 +440,8 @@ export class Partition {
     if (role.kind !== 'leader' || !this.#hasEnoughInSync) return
     const { clock, lagMaxUs, rules } = this.#around
     const mayJoin = (id: number, progress: FollowerProgress): boolean =>
-      progress.isCaughtUp(this.log.endOffset, clock.monotonicUs(), lagMaxUs()) && this.#isEligible(id, progress)
+      progress.isCaughtUp(this.log.endOffset, clock.monotonicUs(), lagMaxUs()) &&
+      this.#proposals.isEligible(id, progress)
     this.#raise(role.replicatedEnd(rules.vouchedEnd(this.log), mayJoin))
   }
 
@@ -448,50 +453,5 @@ export class Partition {
     const { observer, changed } = this.#around
     if (observer.watching) observer.tell({ type: 'HighWatermarkMoved', partition: this.log.directory, highWatermark })
     changed(this)
-  }
-
-  #growIsr(role: LeaderRole, follower: number, progress: FollowerProgress): void {
-    if (role.isr.state !== 'committed' || role.isr.committed.includes(follower)) return
-    if (!this.#isEligible(follower, progress)) return
-    if (!this.#around.rules.mayJoinIsr(progress.endOffset, this.#highWatermark, role.epochStart)) return
-    this.#askForIsr(role, growing(role.isr, follower))
-  }
-
-  /** Whether a follower's broker may be in an ISR: it serves, and its fetches are of its registered life. */
-  #isEligible(follower: number, { brokerEpoch }: FollowerProgress): boolean {
-    const registered = this.#around.broker(follower)
-    if (registered === undefined || registered.fenced || registered.inControlledShutdown) return false
-    if (brokerEpoch === undefined) return false
-    return brokerEpoch === -1 || this.#around.rules.isBrokerEpochCurrent(brokerEpoch, registered.brokerEpoch)
-  }
-
-  #askForIsr(role: LeaderRole, isr: Isr): void {
-    role.ask(isr)
-    const { nodeId, brokerEpoch, askForIsr, observer } = this.#around
-    const change: IsrChange = {
-      topicId: this.topicId,
-      index: this.index,
-      leaderEpoch: role.epoch,
-      partitionEpoch: this.#partitionEpoch,
-      isr: isr.asked.map((id) => ({
-        brokerId: id,
-        brokerEpoch: id === nodeId ? brokerEpoch() : (role.followers.get(id)?.brokerEpoch ?? -1),
-      })),
-    }
-    if (observer.watching) observer.tell({ type: 'IsrChangeAsked', partition: this.log.directory, ...change })
-    askForIsr(change, (answer) => this.#isrAnswered(role, change, answer))
-  }
-
-  /** The controller has answered; where the image has told more since, that counts. */
-  #isrAnswered(role: LeaderRole, change: IsrChange, answer: IsrAnswer): void {
-    if (this.#role !== role || this.#isRemoved || this.#partitionEpoch !== change.partitionEpoch) return
-    if (answer.kind === 'refused') return role.askedInVain()
-    // Nothing is known of the partition until the image tells: until then whoever may be in the ISR counts.
-    if (answer.kind === 'unknown' || answer.leaderEpoch !== role.epoch || answer.partitionEpoch < change.partitionEpoch)
-      return
-    this.#partitionEpoch = answer.partitionEpoch
-    role.isrCommitted(answer.isr)
-    this.#advance()
-    this.#around.changed(this)
   }
 }

@@ -1,0 +1,95 @@
+/**
+ * Decides when the leader of a partition proposes another ISR, and applies the controller's response (KIP-497, KIP-841).
+ *
+ * A follower is proposed when it has caught up and its broker is eligible. It is proposed for removal when it has lagged for
+ * `replica.lag.time.max.ms`. One proposal is pending at a time. `isr-changes.ts` sends the requests.
+ */
+
+import type { FollowerProgress } from './follower-progress.ts'
+import { growing, type Isr, shrinking } from './isr.ts'
+import type { IsrAnswer, IsrChange } from './isr-changes.ts'
+import type { LeaderRole } from './leader-role.ts'
+import type { Partition } from './partition.ts'
+import type { PartitionSurroundings } from './partition-surroundings.ts'
+
+/** The partition whose ISR is maintained. */
+export interface IsrOwner {
+  readonly partition: Pick<Partition, 'topicId' | 'index' | 'log' | 'highWatermark'>
+  readonly partitionEpoch: () => number
+  /** Whether the broker still leads the partition in this role. */
+  readonly leadsIn: (role: LeaderRole) => boolean
+  /** A proposal has ended, and the role has the ISR of this partition epoch. */
+  readonly isrSettled: (partitionEpoch: number) => void
+}
+
+export class IsrProposals {
+  readonly #around: PartitionSurroundings
+  readonly #owner: IsrOwner
+
+  constructor(around: PartitionSurroundings, owner: IsrOwner) {
+    this.#around = around
+    this.#owner = owner
+  }
+
+  /** Proposes to add a follower that has just fetched, if it may join. */
+  grow(role: LeaderRole, follower: number, progress: FollowerProgress): void {
+    if (role.isr.state !== 'committed' || role.isr.committed.includes(follower)) return
+    if (!this.isEligible(follower, progress)) return
+    const { highWatermark } = this.#owner.partition
+    if (!this.#around.rules.mayJoinIsr(progress.endOffset, highWatermark, role.epochStart)) return
+    this.#propose(role, growing(role.isr, follower))
+  }
+
+  /** Proposes to remove the followers that have lagged for too long. */
+  shrink(role: LeaderRole): void {
+    if (role.isr.state !== 'committed') return
+    const { nodeId, clock, lagMaxUs } = this.#around
+    const { endOffset } = this.#owner.partition.log
+    const nowUs = clock.monotonicUs()
+    const lagging = role.isr.committed.filter(
+      (id) => id !== nodeId && role.followers.get(id)?.isCaughtUp(endOffset, nowUs, lagMaxUs()) !== true,
+    )
+    if (lagging.length > 0 && role.isr.committed.includes(nodeId)) this.#propose(role, shrinking(role.isr, lagging))
+  }
+
+  /** Whether a follower's broker may be in an ISR: it is active, and its fetches come from its registered incarnation. */
+  isEligible(follower: number, { brokerEpoch }: FollowerProgress): boolean {
+    const registered = this.#around.broker(follower)
+    if (registered === undefined || registered.fenced || registered.inControlledShutdown) return false
+    if (brokerEpoch === undefined) return false
+    return brokerEpoch === -1 || this.#around.rules.isBrokerEpochCurrent(brokerEpoch, registered.brokerEpoch)
+  }
+
+  #propose(role: LeaderRole, isr: Isr): void {
+    role.ask(isr)
+    const { nodeId, brokerEpoch, askForIsr, observer } = this.#around
+    const { topicId, index, log } = this.#owner.partition
+    const change: IsrChange = {
+      topicId,
+      index,
+      leaderEpoch: role.epoch,
+      partitionEpoch: this.#owner.partitionEpoch(),
+      isr: isr.asked.map((id) => ({
+        brokerId: id,
+        brokerEpoch: id === nodeId ? brokerEpoch() : (role.followers.get(id)?.brokerEpoch ?? -1),
+      })),
+    }
+    if (observer.watching) observer.tell({ type: 'IsrChangeAsked', partition: log.directory, ...change })
+    askForIsr(change, (answer) => this.#onResponse(role, change, answer))
+  }
+
+  #onResponse(role: LeaderRole, change: IsrChange, answer: IsrAnswer): void {
+    if (!this.#isPending(role, change)) return
+    if (answer.kind === 'refused') return role.isrChangeRefused()
+    // The outcome is unknown until the metadata arrives. Until then, every replica that may be in the ISR counts.
+    if (answer.kind === 'unknown' || answer.leaderEpoch !== role.epoch || answer.partitionEpoch < change.partitionEpoch)
+      return
+    role.isrCommitted(answer.isr)
+    this.#owner.isrSettled(answer.partitionEpoch)
+  }
+
+  /** A proposal ends when newer metadata arrives, whatever the controller responds. */
+  #isPending(role: LeaderRole, { partitionEpoch }: IsrChange): boolean {
+    return this.#owner.leadsIn(role) && this.#owner.partitionEpoch() === partitionEpoch
+  }
+}
