@@ -8,6 +8,7 @@
  * A run on which the simulator itself fails catches nothing; it stays among the failures of the totals.
  */
 
+import { mutantNamed } from '../sim/mutants/table.ts'
 import type { Topology } from '../sim/plan/topology-draw.ts'
 import type { PlanSize } from '../sim/shrink/plan-size.ts'
 import { CampaignFold, type CampaignTotals } from './campaign-fold.ts'
@@ -71,13 +72,13 @@ export async function hunt(task: HuntTask, simulator: Simulator): Promise<HuntOu
     const plan = simulator.plan(seed, mutant, topology)
     const investigation = await investigate(plan, promise, simulator, shrinks ? {} : { runsMax: 0 })
     if (caught === undefined || sizeOf({ investigation }) < sizeOf(caught)) caught = { seed, investigation }
-    if (!shrinks || isTellable(caught.investigation.after) || ++catches === CATCHES_MAX) break
+    if (!shrinks || isTellable(caught.investigation.after, mutant) || ++catches === CATCHES_MAX) break
   }
   return { mutant, totals: fold.totals(), caught, effort: effort ?? effortSoFar() }
 }
 
-function isTellable({ faults, operations }: PlanSize): boolean {
-  return faults <= FAULTS_TOLD && operations <= OPERATIONS_TOLD
+function isTellable({ faults, operations }: PlanSize, mutant: string): boolean {
+  return faults <= (mutantNamed(mutant)?.faultCount ?? FAULTS_TOLD) && operations <= OPERATIONS_TOLD
 }
 
 /** Fewer faults first, then fewer operations. */

@@ -87,6 +87,7 @@ export const eventWords: Readonly<Record<BrokerEvent['type'], string>> = {
   SnapshotWritten: 'a snapshot was written',
   SnapshotLoaded: 'a snapshot was loaded',
   ControllerRegistered: 'a controller was registered',
+  BrokerRegistering: 'a broker began to register',
   BrokerRegistered: 'a broker was registered',
   BrokerFencingChanged: 'a broker was fenced or unfenced',
   TopicPublished: 'a topic was published',

@@ -69,7 +69,7 @@ describe.each(hunted)('the mutant $name', (mutant) => {
     expect(violation.kind).not.toBe('simulator')
     expect(mutant.invariants).toContain(violation.invariant)
     expect(isMinimal).toBe(true)
-    expect(after.faults).toBeLessThanOrEqual(3)
+    expect(after.faults).toBeLessThanOrEqual(mutant.faultCount ?? 3)
     expect(after.operations).toBeLessThanOrEqual(10)
     expect(reproduced).toBe(2)
 

@@ -25,3 +25,17 @@ describe('a plan that once broke a promise', () => {
     expect(strikes).toBe(parsed.plan.faults.length + (parsed.plan.leftBroken?.length ?? 0))
   })
 })
+
+/** Plans whose bug is also a mutant. They show that the plan still reaches the bug. */
+test.each([
+  ['deleted-row-back-on-a-late-follower.json', 'kip-534-a-replica-misses-the-tombstone'],
+  ['retry-after-a-restart.json', 'kip-98-snapshot-keeps-one-batch'],
+  ['skipped-leader-epoch.json', 'kip-101-progress-of-a-skipped-epoch'],
+  ['alter-partition-overtaken-by-its-retry.json', 'kip-497-refusal-overtakes-its-request'],
+])('%s fails again with the mutant %s', async (name, mutant) => {
+  const json = JSON.parse(readFileSync(new URL(name, folder), 'utf8'))
+  const parsed = parsePlan({ ...json, mutant })
+  if ('problem' in parsed) throw new Error(`${name}: ${parsed.problem}`)
+  const { violations } = await realSimulator().run(parsed.plan)
+  expect(violations[0]?.invariant).toBe(json.broke)
+})

@@ -14,6 +14,13 @@ export const internalSettings = {
     isToldOnlyWhereSet: true,
     doc: 'Metadata records in one batch; a decision of more is a transaction of several (KIP-868), an event each, so that nothing else waits long.',
   },
+  'internal.metadata.slice.partitions': {
+    type: 'int',
+    default: 40,
+    min: 1,
+    isToldOnlyWhereSet: true,
+    doc: 'How many partitions a broker updates at a time after a metadata change. Other work runs between the slices.',
+  },
   'internal.fetch.piece.bytes': {
     type: 'int',
     default: 1_048_576,

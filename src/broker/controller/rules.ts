@@ -29,6 +29,11 @@ export interface ControllerRules {
    */
   isPartitionEpochCurrent(known: number, asking: number): boolean
   /**
+   * Whether refusing an ISR for an ineligible replica raises the partition epoch. The leader commits records without that
+   * replica afterwards, so a delayed copy of the request must not be accepted when the replica is eligible again. KIP-841.
+   */
+  readonly refusalRaisesPartitionEpoch: boolean
+  /**
    * Whether a replica that is to join an ISR fetched in the registered life of its broker. One of an earlier life may have
    * lost what it had then; −1 says that its leader does not know. KIP-903.
    */
@@ -61,6 +66,7 @@ export const controllerRules: ControllerRules = {
   isBrokerEpochCurrent: (registered, asking) => registered === asking,
   openTransaction: () => 'abort',
   isPartitionEpochCurrent: (known, asking) => asking === known,
+  refusalRaisesPartitionEpoch: true,
   isReplicaEpochCurrent: (registered, fetched) => fetched === -1 || fetched === registered,
   mayBeInSync: ({ fenced, inControlledShutdown }) => !fenced && !inControlledShutdown,
   mayEmptyIsr: (tracksEligible) => tracksEligible,

@@ -60,18 +60,20 @@ export class ControllerChannel {
     api: Api<Request, Response>,
     body: Encodable<Request>,
     timeoutMs: number,
-    done: (response: Decoded<Response> | undefined) => void,
+    done: (response: Decoded<Response> | undefined, attempts: number) => void,
   ): void {
     const { clock } = this.#options.world
     const untilUs = clock.monotonicUs() + timeoutMs * 1000
+    let attempts = 0
     this.#pending++
     const finish = (response: Decoded<Response> | undefined): void => {
       this.#pending--
-      done(response)
+      done(response, attempts)
     }
     const attempt = (): void => {
       const leftUs = untilUs - clock.monotonicUs()
       if (leftUs <= 0 || this.#isClosed) return finish(undefined)
+      attempts++
       this.#try(api, body, Math.min(TRY_MS, Math.ceil(leftUs / 1000)), (response) => {
         if (response !== undefined && !isNotController(response)) finish(response)
         else clock.setTimer(RETRY_US, attempt)

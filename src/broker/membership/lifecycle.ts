@@ -83,6 +83,8 @@ export class BrokerLifecycle {
 
   /** Registers and then sends heartbeats. */
   start(): void {
+    const { observer } = this.#options
+    if (observer.watching) observer.tell({ type: 'BrokerRegistering', incarnationId: this.#incarnationId })
     this.#register()
   }
 
@@ -196,11 +198,7 @@ export class BrokerLifecycle {
       if (this.#isShuttingDown && this.#whenGone === undefined) return
       // If the broker became ready or caught up during this heartbeat, send the next one at once to be unfenced.
       const isNews = this.#isFenced && this.#isKnown && (sentAt <= this.#epoch || this.#isReady !== wasReady)
-      const pauseMs = isNews
-        ? 0
-        : this.#isShuttingDown
-          ? SHUTDOWN_HEARTBEAT_MS
-          : settings.value('broker.heartbeat.interval.ms')
+      const pauseMs = isNews ? 0 : this.#isShuttingDown ? SHUTDOWN_HEARTBEAT_MS : heartbeatIntervalMs(settings)
       this.#schedule(pauseMs * 1000, () => this.#heartbeat())
     })
   }
@@ -242,11 +240,20 @@ export class BrokerLifecycle {
 /** The heartbeat interval during a controlled shutdown. */
 const SHUTDOWN_HEARTBEAT_MS = 50
 
+/** The configured interval, unless no session could last that long: then half of the session. */
+function heartbeatIntervalMs(settings: BrokerSettings): number {
+  const intervalMs = settings.value('broker.heartbeat.interval.ms')
+  const sessionMs = settings.value('broker.session.timeout.ms')
+  return intervalMs < sessionMs ? intervalMs : Math.max(1, Math.floor(sessionMs / 2))
+}
+
 /** Logs an error if heartbeats are so rare that a single late one would fence the broker. */
 export function checkHeartbeats(settings: BrokerSettings, observer: Observer): void {
   const intervalMs = settings.value('broker.heartbeat.interval.ms')
   const sessionMs = settings.value('broker.session.timeout.ms')
   if (intervalMs * 2 <= sessionMs) return
   const what = `broker.heartbeat.interval.ms=${intervalMs} is more than half of broker.session.timeout.ms=${sessionMs}`
-  observer.error(`${what}: one late heartbeat fences the broker; set it to ${Math.floor(sessionMs / 2)} or less`)
+  const usedMs = heartbeatIntervalMs(settings)
+  const effect = usedMs === intervalMs ? 'one late heartbeat fences the broker' : `the broker uses ${usedMs} instead`
+  observer.error(`${what}: ${effect}; set it to ${Math.floor(sessionMs / 2)} or less`)
 }

@@ -109,6 +109,8 @@ export type BrokerEvent =
   | { readonly type: 'BrokerRegistered'; readonly brokerId: number; readonly brokerEpoch: number }
   /** An answered heartbeat of the broker of this node said so for the first time since it said otherwise. */
   | { readonly type: 'BrokerFencingChanged'; readonly brokerId: number; readonly isFenced: boolean }
+  /** The broker of this node is about to send its first registration request. */
+  | { readonly type: 'BrokerRegistering'; readonly incarnationId: Uuid }
   | { readonly type: 'TopicPublished'; readonly topic: string; readonly partitions: number }
   | ({ readonly type: 'RequestStarted' } & ToldRequest)
   | ({ readonly type: 'RequestAnswered' } & ToldRequest)

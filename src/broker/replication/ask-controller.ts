@@ -3,10 +3,13 @@
 import type { Api } from '../../protocol/apis.ts'
 import type { Decoded, Encodable, Message } from '../../protocol/schema.ts'
 
-/** Asks the active controller, wherever it is; `done` once, without a response when `timeoutMs` are over. */
+/**
+ * Sends a request to the active controller. `done` is called once, with the number of times the request was sent, and without a
+ * response after `timeoutMs`.
+ */
 export type AskController = <Request extends Message, Response extends Message>(
   api: Api<Request, Response>,
   body: Encodable<Request>,
   timeoutMs: number,
-  done: (response: Decoded<Response> | undefined) => void,
+  done: (response: Decoded<Response> | undefined, attempts: number) => void,
 ) => void

@@ -56,6 +56,12 @@ export class FollowerProgress {
     this.#leaderEndThen = leaderEnd
   }
 
+  /** Forgets where the follower's log begins and ends, until its next fetch. */
+  forgetLog(): void {
+    this.#endOffset = UNKNOWN
+    this.#logStartOffset = UNKNOWN
+  }
+
   fetched({ offset, logStartOffset, brokerEpoch }: FollowerFetch, leaderEnd: number, nowUs: number): void {
     if (offset >= leaderEnd) this.#caughtUpUs = nowUs
     else if (offset >= this.#leaderEndThen) this.#caughtUpUs = Math.max(this.#caughtUpUs, this.#fetchedUs)

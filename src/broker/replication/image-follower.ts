@@ -11,12 +11,11 @@ import type { MetadataDelta } from '../metadata/delta.ts'
 
 export interface ImageFollowerOptions {
   readonly clock: Pick<Clock, 'setTimer'>
+  /** How many partitions are updated in one event; at least 1. */
+  readonly slicePartitions: number
   /** Does what a delta asks for, a partition a step; the image may have gone on since. */
   readonly follow: (delta: MetadataDelta) => Generator<void, void>
 }
-
-/** Partitions of one event. */
-const EVENT_PARTITIONS = 40
 
 export class ImageFollower {
   readonly #options: ImageFollowerOptions
@@ -48,7 +47,8 @@ export class ImageFollower {
   #followAll(): void {
     this.#state = 'following'
     const goesOn = (): boolean => this.#state !== 'over'
-    inSlices({ clock: this.#options.clock, stepsMax: EVENT_PARTITIONS, goesOn }, this.#steps(), () => {
+    const { clock, slicePartitions } = this.#options
+    inSlices({ clock, stepsMax: slicePartitions, goesOn }, this.#steps(), () => {
       this.#state = 'idle'
     })
   }

@@ -31,8 +31,8 @@ export type IsrAnswer =
       readonly partitionEpoch: number
       readonly isr: readonly number[]
     }
-  /** Nothing was changed, by this request or an earlier copy of it. */
-  | { readonly kind: 'refused' }
+  /** The ISR is unchanged. If the request `wasRetried`, an earlier copy of it may still reach the controller. */
+  | { readonly kind: 'refused'; readonly wasRetried: boolean }
   /** What the partition is now is for the image to tell. */
   | { readonly kind: 'unknown' }
 
@@ -46,6 +46,8 @@ export interface IsrChangesOptions {
 interface Waiting {
   readonly change: IsrChange
   readonly done: (answer: IsrAnswer) => void
+  /** How often the change was sent. */
+  attempts: number
 }
 
 /** The pause after a request that was not answered, or refused as a whole, in microseconds. */
@@ -76,7 +78,7 @@ export class IsrChanges {
 
   /** `done` is called once, never within this call; not at all after `stop`, or where the partition asks anew. */
   ask(change: IsrChange, done: (answer: IsrAnswer) => void): void {
-    this.#waiting.set(keyOf(change.topicId, change.index), { change, done })
+    this.#waiting.set(keyOf(change.topicId, change.index), { change, done, attempts: 0 })
     this.#askSoon(0)
   }
 
@@ -99,8 +101,9 @@ export class IsrChanges {
     this.#state = 'asking'
     const asked = new Map(this.#waiting)
     const body = { brokerId: nodeId, brokerEpoch: brokerEpoch(), topics: byTopic([...asked.values()]) }
-    askController(apis.alterPartition, body, ASK_MS, (response) => {
+    askController(apis.alterPartition, body, ASK_MS, (response, attempts) => {
       if (this.#state === 'over') return
+      for (const waiting of asked.values()) waiting.attempts += attempts
       this.#state = 'idle'
       const isAnswered = response?.errorCode === errorCode.NONE
       const isDone = isAnswered && this.#answer(asked, response)
@@ -117,7 +120,7 @@ export class IsrChanges {
       ),
     )
     for (const [key, waiting] of asked) {
-      const answer = answerOf(answers.get(key))
+      const answer = answerOf(answers.get(key), waiting.attempts > 1)
       if (this.#waiting.get(key) !== waiting) continue
       if (answer === undefined) {
         isDone = false
@@ -133,11 +136,11 @@ export class IsrChanges {
 type Answered = AlterPartitionResponse['topics'][number]['partitions'][number]
 
 /** Undefined where the partition must be asked for again. */
-function answerOf(answered: Answered | undefined): IsrAnswer | undefined {
+function answerOf(answered: Answered | undefined, wasRetried: boolean): IsrAnswer | undefined {
   if (answered === undefined) return undefined
   const { errorCode: code, leaderEpoch, partitionEpoch, isr } = answered
   if (code === errorCode.NONE) return { kind: 'committed', leaderEpoch, partitionEpoch, isr }
-  if (NOTHING_CHANGED.includes(code)) return { kind: 'refused' }
+  if (NOTHING_CHANGED.includes(code)) return { kind: 'refused', wasRetried }
   return SUPERSEDED.includes(code) ? { kind: 'unknown' } : undefined
 }
 

@@ -3,6 +3,11 @@
  *
  * A follower is proposed when it has caught up and its broker is eligible. It is proposed for removal when it has lagged for
  * `replica.lag.time.max.ms`. One proposal is pending at a time. `isr-changes.ts` sends the requests.
+ *
+ * A proposed follower counts towards the high watermark for as long as the controller could add it. That outlasts a refusal if
+ * the request was retried, because an earlier copy may still be in the network. Such a copy is void once the partition epoch has
+ * moved. samsa's controller moves it with the refusal. Apache's does not, so the leader proposes the committed ISR in another
+ * order, which Apache's controller records as a change. See `docs/decisions/0024-refused-isr-changes.md`.
  */
 
 import type { FollowerProgress } from './follower-progress.ts'
@@ -35,8 +40,11 @@ export class IsrProposals {
   grow(role: LeaderRole, follower: number, progress: FollowerProgress): void {
     if (role.isr.state !== 'committed' || role.isr.committed.includes(follower)) return
     if (!this.isEligible(follower, progress)) return
-    const { highWatermark } = this.#owner.partition
-    if (!this.#around.rules.mayJoinIsr(progress.endOffset, highWatermark, role.epochStart)) return
+    const { highWatermark, log } = this.#owner.partition
+    const { mayJoinIsr, isComparable } = this.#around.rules
+    const { logStartOffset: startOffset, endOffset } = progress
+    if (!mayJoinIsr(endOffset, highWatermark, role.epochStart)) return
+    if (!isComparable({ startOffset, endOffset }, log.startOffset)) return
     this.#propose(role, growing(role.isr, follower))
   }
 
@@ -80,12 +88,37 @@ export class IsrProposals {
 
   #onResponse(role: LeaderRole, change: IsrChange, answer: IsrAnswer): void {
     if (!this.#isPending(role, change)) return
-    if (answer.kind === 'refused') return role.isrChangeRefused()
-    // The outcome is unknown until the metadata arrives. Until then, every replica that may be in the ISR counts.
-    if (answer.kind === 'unknown' || answer.leaderEpoch !== role.epoch || answer.partitionEpoch < change.partitionEpoch)
-      return
+    if (answer.kind !== 'refused') return this.#adopt(role, answer)
+    const isFinal = role.isr.state !== 'growing' || this.#around.rules.isRefusalFinal(answer.wasRetried)
+    if (isFinal) this.#withdraw(role, change)
+    else this.#voidEarlierCopies(role, change)
+  }
+
+  /** If the outcome is unknown, every replica that may be in the ISR counts until the metadata arrives. */
+  #adopt(role: LeaderRole, answer: Exclude<IsrAnswer, { kind: 'refused' }>): void {
+    if (answer.kind === 'unknown' || answer.leaderEpoch !== role.epoch) return
+    if (answer.partitionEpoch < this.#owner.partitionEpoch()) return
     role.isrCommitted(answer.isr)
     this.#owner.isrSettled(answer.partitionEpoch)
+  }
+
+  #withdraw(role: LeaderRole, change: IsrChange): void {
+    role.isrChangeRefused()
+    this.#owner.isrSettled(change.partitionEpoch)
+  }
+
+  /** Asks the controller to move the partition epoch. The role keeps the larger ISR meanwhile. */
+  #voidEarlierCopies(role: LeaderRole, change: IsrChange): void {
+    const { askForIsr, clock, lagMaxUs } = this.#around
+    const isr = change.isr.filter(({ brokerId }) => role.isr.committed.includes(brokerId)).reverse()
+    askForIsr({ ...change, isr }, (answer) => {
+      if (!this.#isPending(role, change) || answer.kind === 'unknown') return
+      if (answer.kind === 'committed' && answer.partitionEpoch > change.partitionEpoch) return this.#adopt(role, answer)
+      // An ISR of one has no other order. The follower is waited for as long as one that is in sync would be.
+      clock.setTimer(lagMaxUs(), () => {
+        if (this.#isPending(role, change)) this.#withdraw(role, change)
+      })
+    })
   }
 
   /** A proposal ends when newer metadata arrives, whatever the controller responds. */

@@ -377,13 +377,14 @@ export class Partition {
 
   #lead(assignment: Assignment): void {
     const role = this.#role
-    const { nodeId, clock } = this.#around
+    const { nodeId, clock, rules } = this.#around
     const term = () => ({ nodeId, epochStart: this.log.endOffset, nowUs: clock.monotonicUs() })
     if (role.kind === 'leader') {
       if (assignment.leaderEpoch === role.epoch) role.learn(assignment)
       else {
         this.log.beginEpoch(assignment.leaderEpoch)
         role.beginEpoch(assignment, term())
+        if (rules.forgetsFollowersInNewEpoch) for (const progress of role.followers.values()) progress.forgetLog()
         this.#tellRole()
       }
     } else {

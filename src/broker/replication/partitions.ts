@@ -144,7 +144,11 @@ export class Partitions {
       partitions: () => this.all(),
       brokers: () => image.brokers(),
     })
-    this.#follower = new ImageFollower({ clock: options.world.clock, follow: (delta) => this.#follow(delta) })
+    this.#follower = new ImageFollower({
+      clock: world.clock,
+      slicePartitions: settings.value('internal.metadata.slice.partitions'),
+      follow: (delta) => this.#follow(delta),
+    })
   }
 
   /** The partition, where its log is made; never that of a topic that is gone and whose name another has now. */

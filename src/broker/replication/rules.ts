@@ -71,6 +71,21 @@ export interface ReplicationRules {
    */
   mayJoinIsr(followerEnd: number, highWatermark: number, epochStart: number): boolean
   /**
+   * Whether the leader has been able to compare a follower's log with its own. It cannot compare records that it has deleted,
+   * and they may never have been committed. A follower that has only such records must drop them before it joins the ISR.
+   */
+  isComparable(follower: LogRange, leaderStart: number): boolean
+  /**
+   * Whether a leader forgets its followers' positions in each new leader epoch, even if it led the last epoch that it knows
+   * of. Metadata changes can be skipped: another broker may have led in between, and followers may have truncated. KIP-101.
+   */
+  readonly forgetsFollowersInNewEpoch: boolean
+  /**
+   * Whether a leader stops counting a proposed follower when the controller refuses the proposal. If the request was a retry,
+   * an earlier copy may still arrive and be accepted, as long as the partition epoch is unchanged. KIP-497.
+   */
+  isRefusalFinal(wasRetried: boolean): boolean
+  /**
    * Whether a fetch comes from the registered life of its broker: one of an earlier life tells of a log that a restart may
    * have shortened since. KIP-903.
    */
@@ -120,6 +135,10 @@ export const replicationRules: ReplicationRules = {
   deletionSteps: ['flush', 'move-start', 'checkpoint-start'],
   hasEnoughInSync: (inSync, minInSync) => inSync >= minInSync,
   mayJoinIsr: (followerEnd, highWatermark, epochStart) => followerEnd >= highWatermark && followerEnd >= epochStart,
+  isComparable: ({ startOffset, endOffset }, leaderStart) =>
+    endOffset > leaderStart || Math.max(startOffset, 0) >= endOffset,
+  forgetsFollowersInNewEpoch: true,
+  isRefusalFinal: (wasRetried) => !wasRetried,
   isBrokerEpochCurrent: (fetched, registered) => fetched === registered,
   haveParted: (follower, leader) => leader.epoch < follower.epoch || leader.endOffset < follower.endOffset,
   isNewLeader: (known, told) => told.epoch !== known.epoch,

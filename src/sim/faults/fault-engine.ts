@@ -8,7 +8,7 @@
 
 import type { BrokerEvent } from '../../broker/observe/events.ts'
 import type { DiskOperation, DiskVerdict } from '../devices/sim-disk/disk-judge.ts'
-import type { ConnectVerdict } from '../devices/sim-network/network-judge.ts'
+import type { ConnectVerdict, Delay } from '../devices/sim-network/network-judge.ts'
 import type { Taker } from '../invariants/partitions/loss-windows.ts'
 import { EventKind } from '../loop/event-kinds.ts'
 import { NO_NODE, nobody } from '../loop/event-queue.ts'
@@ -101,16 +101,17 @@ export class FaultEngine {
     return given
   }
 
-  /** A message is sent. Returns how much later it is to arrive, in microseconds. */
-  onMessage(message: SentMessage): number {
-    let lateUs = 0
+  /** A message is sent. Returns the delay of its `send`, which includes `earlier`, that of messages before it in the same one. */
+  onMessage(message: SentMessage, earlier?: Delay): Delay | undefined {
+    let delay = earlier
     for (const fault of this.#triggers.onMessage(message)) {
       if (fault.strike.kind === 'late-message') {
-        lateUs += fault.strike.byMs * 1000
+        const resetsSender = delay?.resetsSender === true || fault.strike.resetsSender === true
+        delay = { kind: 'delay', us: (delay?.us ?? 0) + fault.strike.byMs * 1000, resetsSender }
         this.#struck(fault, false, message.node)
       } else this.#due.push({ fault, metAt: message.node })
     }
-    return lateUs
+    return delay
   }
 
   /** Somebody connects to a broker. */

@@ -11,6 +11,8 @@ export interface Mutant {
   readonly source: string
   /** The least that must strike for it to show. */
   readonly fault: string
+  /** How many faults its smallest plans have, if that is more than three. */
+  readonly faultCount?: number
   /** The clusters it is hunted in; a single node where it is absent. */
   readonly topology?: Topology
   /** Invariants or anomalies of which one must break. */

@@ -41,6 +41,7 @@ import { snapshotKeepsOneBatch } from './kip-98-snapshot-keeps-one-batch.ts'
 import { cutToTheHighWatermark } from './kip-101-cut-to-the-high-watermark.ts'
 import { epochsOutliveTheirRecords } from './kip-101-epochs-outlive-their-records.ts'
 import { oneOffsetTwoRecords } from './kip-101-one-offset-two-records.ts'
+import { progressOfASkippedEpoch } from './kip-101-progress-of-a-skipped-epoch.ts'
 import { deletionAnsweredBeforeItIsOnRecord } from './kip-107-deletion-answered-before-it-is-on-record.ts'
 import { anEndWithoutItsEpoch } from './kip-279-an-end-without-its-epoch.ts'
 import { anybodyMayAskADeposedLeader } from './kip-320-anybody-may-ask-a-deposed-leader.ts'
@@ -48,6 +49,7 @@ import { numbersUsedTwice } from './kip-360-numbers-used-twice.ts'
 import { resumedByCounting } from './kip-382-resumed-by-counting.ts'
 import { translatedOneTooFar } from './kip-382-translated-one-too-far.ts'
 import { aChangeOfAnOlderState } from './kip-497-a-change-of-an-older-state.ts'
+import { refusalOvertakesItsRequest } from './kip-497-refusal-overtakes-its-request.ts'
 import { aReplicaMissesTheTombstone } from './kip-534-a-replica-misses-the-tombstone.ts'
 import { tombstonesGoneAtOnce } from './kip-534-tombstones-gone-at-once.ts'
 import { aCommitOfAnEpochThatIsOver } from './kip-848-a-commit-of-an-epoch-that-is-over.ts'
@@ -119,6 +121,8 @@ export const mutants: readonly Mutant[] = [
   aRequestOfAnEarlierLife,
   theLastReplicaStanding,
   inSyncByAnEarlierLife,
+  progressOfASkippedEpoch,
+  refusalOvertakesItsRequest,
   aChangeOfAnOlderState,
   joinsAtALaggingWatermark,
   anEndWithoutItsEpoch,

@@ -115,6 +115,8 @@ export const anyText = must('a string', (value) => typeof value === 'string')
 export const text: Check = (value, at) =>
   anyText(value, at) ?? overLimit((value as string).length, planLimits.textLength, 'characters', at)
 
+export const trueOrFalse = must('true or false', (value) => typeof value === 'boolean')
+
 export function oneOf(...allowed: readonly string[]): Check {
   const expected = `one of ${allowed.join(', ')}`
   return (value, at) =>

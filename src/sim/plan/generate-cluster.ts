@@ -29,6 +29,7 @@ import { groupChains, manyAbsences } from './generate-group-chains.ts'
 import { apisAskedFor, generateGroupSettings, isForGroups, topicsToStrike } from './generate-groups.ts'
 import { hasEligibleLeaders, maintenance } from './generate-maintenance.ts'
 import { drawReplication, replicaTimesOf } from './generate-replication.ts'
+import { withRoundTrip } from './generate-round-trips.ts'
 import { generateServicePlan } from './generate-service-plan.ts'
 import { type LeftBroken, PLAN_VERSION, type Plan, type PlannedNode } from './plan.ts'
 import { fetchTimeoutMs, nodesIn } from './topology.ts'
@@ -56,6 +57,7 @@ export function generateClusterPlan(seed: number, topology: Topology, options: G
   const quorumSettings = generateQuorumSettings(draw)
   const ofGroups = generateGroupSettings(draw, operations, { ...quorumSettings, ...replication })
   const lastMs = hasBrokers ? Math.max(0, ...operations.map(({ atMs }) => atMs)) : QUIET_MS
+  const scope = { nodes, topics: topicsToStrike(topics, ofGroups), factor, lastMs }
   return {
     version: PLAN_VERSION,
     profile,
@@ -69,10 +71,10 @@ export function generateClusterPlan(seed: number, topology: Topology, options: G
     workload: workload.name,
     topics,
     operations,
-    faults: [
+    faults: withRoundTrip(draw, scope, [
       ...generateClusterFaults(draw, {
         profile,
-        topics: topicsToStrike(topics, ofGroups),
+        topics: scope.topics,
         lastMs,
         nodes: nodes.map(({ id }) => id),
         brokers,
@@ -84,14 +86,14 @@ export function generateClusterPlan(seed: number, topology: Topology, options: G
       ...groupChains(draw, operations, lastMs),
       ...(topology.workloads === undefined
         ? []
-        : [...manyAbsences(draw, operations), ...failedReads(draw, topicsToStrike(topics, ofGroups))]),
+        : [...manyAbsences(draw, operations), ...failedReads(draw, scope.topics)]),
       ...fullDisks(
         draw,
         nodes.map(({ id }) => id),
         lastMs,
       ),
-      ...maintenance(draw, { nodes, topics: topicsToStrike(topics, ofGroups), factor, lastMs }),
-    ],
+      ...maintenance(draw, scope),
+    ]),
     ...(hasEligibleLeaders(draw, factor) ? {} : { eligibleLeaders: false }),
     leftBroken: drawLeftBroken(draw, nodes),
   }

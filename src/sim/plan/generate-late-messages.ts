@@ -46,7 +46,11 @@ export function lateMessages(
         id: id + 1,
         after: id,
         trigger: drawMessage(draw, round, [...usual, ...new Set(asked)]),
-        strike: { kind: 'late-message', byMs },
+        strike: {
+          kind: 'late-message',
+          byMs,
+          ...(draw('late-message.reset', round, 2) === 0 ? { resetsSender: true } : {}),
+        },
       },
       {
         id: id + 2,

@@ -31,6 +31,8 @@ export function drawReplication(draw: PlanDraw, nodes: readonly PlannedNode[]): 
     'replica.fetch.backoff.ms': pick('backoff', [20, 200, 1000]),
     'replica.socket.timeout.ms': pick('timeout', [500, 3000]),
     'replica.fetch.max.bytes': pick('bytes', [1, 700, 1_048_576]),
+    // With small slices a broker skips states of its partitions, as it does with thousands of them.
+    'internal.metadata.slice.partitions': pick('slice', [1, 1, 3, 40]),
     // Where nothing is answered before it is flushed, the power may fail anywhere.
     ...(draw('replicas.flushed', 0, 2) === 0 ? { 'log.flush.interval.messages': '1' } : {}),
     // A session that ends between two heartbeats moves leaderships about for ever.

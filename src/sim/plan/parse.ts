@@ -22,6 +22,7 @@ import {
   shown,
   similar,
   text,
+  trueOrFalse,
   wrong,
 } from './checks.ts'
 import { noteChecks } from './notes.ts'
@@ -74,7 +75,7 @@ const plan = object({
   network,
   disk,
   clock,
-  eligibleLeaders: optional(must('true or false', (value) => typeof value === 'boolean')),
+  eligibleLeaders: optional(trueOrFalse),
   secondCluster: optional(object({ nodes: listOf(secondNode, NODE_ID_MAX), settings: must('an object', isObject) })),
   leftBroken: optional(listOf(object({ node: nodeId, how: oneOf('down', 'deaf', 'mute', 'cut-off') }), NODE_ID_MAX)),
   topics: checkedElsewhere,

@@ -198,9 +198,10 @@ export type Strike =
   | { readonly kind: 'slow-operation'; readonly byMs: number }
   /**
    * The message that triggers arrives so much later, and so does what follows it on its connection. Other connections overtake
-   * it, and it may outlive its sender. Only for triggers on requests and responses.
+   * it, and it may outlive its sender. With `resetsSender` the sender's connection is reset at once, so that its retry
+   * overtakes the message. Only for triggers on requests and responses.
    */
-  | { readonly kind: 'late-message'; readonly byMs: number }
+  | { readonly kind: 'late-message'; readonly byMs: number; readonly resetsSender?: boolean }
   /** Somebody sets the broker's wall clock. */
   | { readonly kind: 'clock-jump'; readonly byMs: number }
   /**

@@ -48,7 +48,7 @@ function strikeWords(strike: Strike, victim: string, whose: string): string {
     case 'slow-operation':
       return `a disk operation${whose} takes ${strike.byMs} ms longer`
     case 'late-message':
-      return `a message on a connection${whose} arrives ${strike.byMs} ms late`
+      return `a message on a connection${whose} arrives ${strike.byMs} ms late${strike.resetsSender === true ? ', and its sender sees a reset' : ''}`
     case 'clock-jump':
       return `the wall clock${whose} is set by ${strike.byMs} ms`
     case 'failed-apply':

@@ -8,6 +8,7 @@
 import type { BrokerEvent } from '../../broker/observe/events.ts'
 import { AssertionFailed } from '../../world/assert.ts'
 import type { TraceEvent } from '../../world/trace.ts'
+import type { Delay } from '../devices/sim-network/network-judge.ts'
 import { createSimulatedMachines, type SimulatedMachines } from '../devices/simulated-machines.ts'
 import { FaultEngine } from '../faults/fault-engine.ts'
 import { PROTOCOL } from '../invariants/s24-protocol.ts'
@@ -50,7 +51,7 @@ export class Run implements RunContext {
   readonly #arrivals: Arrivals | undefined
   readonly #byNode = new Map<number, { readonly site: Site; readonly server: Server }>()
   /** By how much faults delay the messages that are being sent. */
-  #lateUs = 0
+  #delay: Delay | undefined
 
   constructor(plan: Plan, rules: Rules, record: boolean, onlooker?: Onlooker) {
     this.plan = plan
@@ -100,10 +101,10 @@ export class Run implements RunContext {
       onSend: (flow, parts) => {
         // Services have protocols of their own.
         if (!this.#byNode.has(flow.byOpener ? flow.to : flow.from)) return undefined
-        this.#lateUs = 0
+        this.#delay = undefined
         tap.onSend(flow, parts)
         this.#arrivals?.onSend(flow, parts)
-        return this.#lateUs === 0 ? undefined : { kind: 'delay', us: this.#lateUs }
+        return this.#delay
       },
       onDelivered: (flow) => this.#arrivals?.onDelivered(flow),
     }
@@ -176,14 +177,14 @@ export class Run implements RunContext {
     this.#arrivals?.announce(request)
     this.#byNode.get(request.server)!.site.onRequest(request)
     const node = this.#byNode.has(request.client) ? request.client : request.server
-    this.#lateUs += this.faults.onMessage({ kind: 'request', api: request.api.key, node })
+    this.#delay = this.faults.onMessage({ kind: 'request', api: request.api.key, node }, this.#delay)
   }
 
   #answered(response: SeenResponse): void {
     this.#arrivals?.announce(response)
     const { api, server } = response.request
     this.#byNode.get(server)!.site.onResponse(response)
-    this.#lateUs += this.faults.onMessage({ kind: 'response', api: api.key, node: server })
+    this.#delay = this.faults.onMessage({ kind: 'response', api: api.key, node: server }, this.#delay)
   }
 
   #traced(node: number, event: TraceEvent): void {

@@ -126,6 +126,7 @@ export class Site {
       // Clients that miss a topic try whether it could be created, without its settings.
       if (!validateOnly) this.#configOf.learn(topics)
     }
+    this.partitions.onRequest(request)
     // What nodes ask one another is judged by what comes of it.
     if (this.#byNode.has(request.client)) return
     this.#byNode.get(request.server)?.onRequest(request)
@@ -141,6 +142,7 @@ export class Site {
     if (request.api === apis.createTopics) this.#learn((body as CreateTopicsResponse).topics)
     if (request.api === apis.metadata) this.#learn((body as MetadataResponse).topics)
     this.cluster.onResponse(response)
+    this.partitions.onAnswered(request)
     const server = this.#byNode.get(request.server)
     server?.obligations.onResponse(response)
     if (server === undefined || this.#byNode.has(request.client)) return

@@ -3,7 +3,8 @@
  * still as its leader knows it, and if every replica that is to be in sync is served by a broker that may be.
  *
  * The checks, their order and their codes are Kafka's (`ReplicationControlManager.alterPartition`); what follows from the ISR is
- * decided in `partition-change.ts`.
+ * decided in `partition-change.ts`. Unlike in Kafka, INELIGIBLE_REPLICA raises the partition epoch, which voids delayed copies of
+ * the request.
  */
 
 import { type ErrorCode, errorCode } from '../../../protocol/errors.ts'
@@ -16,6 +17,7 @@ import type { Uuid } from '../../../protocol/uuid.ts'
 import { changedPartition, type PartitionImage } from '../../metadata/partition-image.ts'
 import { staleEpoch } from '../brokers.ts'
 import type { Controller } from '../controller.ts'
+import { partitionChange } from '../records.ts'
 import { notController } from '../refusal.ts'
 import { RECOVERED, RECOVERING } from './partition-change.ts'
 import { changesOfTopic } from './surroundings.ts'
@@ -59,6 +61,9 @@ function alter(
   if (topic === undefined) return refused(partitionIndex, errorCode.UNKNOWN_TOPIC_ID)
   if (partition === undefined) return refused(partitionIndex, errorCode.UNKNOWN_TOPIC_OR_PARTITION)
   const problem = problemOf(controller, brokerId, partition, asked)
+  if (problem === errorCode.INELIGIBLE_REPLICA && controller.options.rules.refusalRaisesPartitionEpoch) {
+    records.push(partitionChange(partition, {}))
+  }
   if (problem !== undefined) return refused(partitionIndex, problem)
   const isr = newIsrWithEpochs.map((replica) => replica.brokerId)
   const goal = {

@@ -36,9 +36,18 @@ export type ConnectVerdict =
   /** Never answered: the attempt times out. */
   | { readonly kind: 'blackhole' }
 
+/**
+ * These bytes, and all behind them, arrive that much later. With `resetsSender` the sender sees a reset at once, as from a
+ * proxy that still forwards what it has read; the receiver sees it after these bytes.
+ */
+export interface Delay {
+  readonly kind: 'delay'
+  readonly us: number
+  readonly resetsSender?: boolean
+}
+
 export type SegmentVerdict =
-  /** These bytes, and all behind them, arrive that much later. */
-  | { readonly kind: 'delay'; readonly us: number }
+  | Delay
   /** Nothing of this direction arrives before `untilUs`; `NEVER` for ever. */
   | { readonly kind: 'stall'; readonly untilUs: number }
   /** These bytes are lost and both sides see a reset. */

@@ -286,6 +286,10 @@ export class Pipe implements Flow {
     if (verdict.kind === 'delay') {
       counters.delays++
       this.#delayUs += verdict.us
+      if (verdict.resetsSender === true) {
+        this.opposite.breakOff(this.#wire.loop.nowUs)
+        this.#resetAfterBytes = Math.min(this.#resetAfterBytes, endByte)
+      }
     } else if (verdict.kind === 'stall') {
       counters.stalls++
       this.hold(verdict.untilUs)

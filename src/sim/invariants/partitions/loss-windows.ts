@@ -16,6 +16,7 @@
  * metadata and the ghost state; what brokers believe of their ISR counts for nothing. Source: the durability contract.
  */
 
+import type { Uuid } from '../../../protocol/uuid.ts'
 import type { ClusterState, CommittedPartition } from '../cluster/cluster-state.ts'
 
 /**
@@ -27,6 +28,8 @@ export type Taker = 'power' | 'disk' | 'process'
 interface Struck {
   /** Of its broker's registration then. */
   readonly epoch: number
+  /** Of the node's processes until then. A registration of one of them may be committed later, and says nothing of the loss. */
+  readonly incarnationIds: readonly Uuid[]
   readonly mayLack: boolean
 }
 
@@ -46,6 +49,7 @@ export class LossWindows {
   readonly #options: LossWindowsOptions
   /** Who was struck and is not back, by topic id and index: `id/0`. */
   readonly #struck = new Map<string, Map<number, Struck>>()
+  readonly #incarnationIds = new Map<number, readonly Uuid[]>()
 
   constructor(options: LossWindowsOptions) {
     this.#options = options
@@ -65,6 +69,11 @@ export class LossWindows {
     return true
   }
 
+  /** A process of the node begins to register. */
+  registering(node: number, incarnationId: Uuid): void {
+    this.#incarnationIds.set(node, [...(this.#incarnationIds.get(node) ?? []), incarnationId])
+  }
+
   /** The node has lost that. */
   struck(node: number, taker: Taker): void {
     this.close()
@@ -72,7 +81,8 @@ export class LossWindows {
       if (!isHere(partition, node) || !this.#concerns(partition)) continue
       const struck = this.#struck.get(key) ?? new Map<number, Struck>()
       const mayLack = this.#takes(taker, partition) || struck.get(node)?.mayLack === true
-      this.#struck.set(key, struck.set(node, { epoch: this.#epochOf(node), mayLack }))
+      const incarnationIds = this.#incarnationIds.get(node) ?? []
+      this.#struck.set(key, struck.set(node, { epoch: this.#epochOf(node), incarnationIds, mayLack }))
     }
   }
 
@@ -109,7 +119,10 @@ export class LossWindows {
   }
 
   #isRegisteredAgain(key: string, node: number): boolean {
-    return this.#struck.get(key)?.get(node)?.epoch !== this.#epochOf(node)
+    const struck = this.#struck.get(key)?.get(node)
+    const registered = this.#options.state.brokers.get(node)
+    if (registered !== undefined && struck?.incarnationIds.includes(registered.incarnationId) === true) return false
+    return struck?.epoch !== this.#epochOf(node)
   }
 
   #concerns(partition: CommittedPartition): boolean {

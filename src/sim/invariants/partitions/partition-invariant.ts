@@ -49,6 +49,8 @@ export interface PartitionJudged {
   isExcused(log: ReplicatedLog, node: number): boolean
   /** How many replicas may lack it in all, whether the controller knows or not. */
   victims(log: ReplicatedLog): number
+  /** The replicas that a request in flight would add to the ISR if it reached the controller while their brokers are active. */
+  proposedFor(log: ReplicatedLog): readonly number[]
   /** Says that the promise is broken. The first ends the run. */
   broken(message: string, where?: { readonly partition?: string; readonly offset?: number }): void
 }

@@ -12,7 +12,7 @@ import type { Uuid } from '../../../protocol/uuid.ts'
 import type { RestoredPrefix } from '../../../workloads/checker/deleted-prefix.ts'
 import type { ForsakenRecord } from '../../../workloads/checker/forsaken-records.ts'
 import type { LostSuffix } from '../../../workloads/checker/lost-suffix.ts'
-import type { SeenResponse } from '../../run/wire-tap.ts'
+import type { SeenRequest, SeenResponse } from '../../run/wire-tap.ts'
 import type { CommittedPartition } from '../cluster/cluster-state.ts'
 import type { GhostPartition, Loss } from '../ghost.ts'
 import { indexOfPartition } from '../topic-names.ts'
@@ -20,6 +20,7 @@ import { AcknowledgedAlone } from './acknowledged-alone.ts'
 import { catchUpProblem, type PartitionLag } from './l1-replicas-catch-up.ts'
 import { factorOf, LossWindows, type Taker } from './loss-windows.ts'
 import type { PartitionInvariant, PartitionJudged, Replica, ReplicaEvent } from './partition-invariant.ts'
+import { ProposalsInFlight } from './proposals-in-flight.ts'
 import { ReplicatedLog } from './replicated-log.ts'
 import { newPartitionInvariants } from './table.ts'
 
@@ -51,8 +52,9 @@ export class PartitionWatch {
    * longer and does not know it.
    */
   readonly restored: RestoredPrefix[] = []
+  readonly #proposals = new ProposalsInFlight()
   readonly #acknowledged = new AcknowledgedAlone()
-  readonly #shared: Pick<PartitionJudged, 'logAt' | 'isExcused' | 'victims'>
+  readonly #shared: Pick<PartitionJudged, 'logAt' | 'isExcused' | 'victims' | 'proposedFor'>
 
   constructor(options: PartitionWatchOptions) {
     this.#options = options
@@ -65,6 +67,7 @@ export class PartitionWatch {
       logAt: (node: number, partition: string) => this.#knownReplica(node, partition)?.log,
       isExcused: ({ key }: ReplicatedLog, node: number) => this.#windows.isUnknown(key, node),
       victims: ({ key }: ReplicatedLog) => this.#windows.count(key),
+      proposedFor: ({ key }: ReplicatedLog) => this.#proposals.acceptable(key, options.state),
     }
     this.#watched = newPartitionInvariants().map((invariant) => ({
       invariant,
@@ -126,6 +129,15 @@ export class PartitionWatch {
     this.#unsettled.clear()
   }
 
+  onRequest(request: SeenRequest): void {
+    if (request.api === apis.alterPartition) this.#proposals.sent(request)
+  }
+
+  /** Any request was answered, of a node or of a client. */
+  onAnswered(request: SeenRequest): void {
+    if (request.api === apis.alterPartition) this.#proposals.answered(request)
+  }
+
   /** A client was answered. */
   onResponse(response: SeenResponse): void {
     const { api } = response.request
@@ -159,6 +171,8 @@ export class PartitionWatch {
       case 'ReplicaRoleChanged':
         if (event.role === 'none') return
         return this.#onReplica(node, event)
+      case 'BrokerRegistering':
+        return this.#windows.registering(node, event.incarnationId)
       case 'BatchAppended':
       case 'HighWatermarkMoved':
       case 'LogTruncated':

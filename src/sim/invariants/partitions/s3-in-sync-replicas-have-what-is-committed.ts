@@ -2,6 +2,7 @@
  * S3 and S23: who may lead has everything that is committed: every replica in the committed ISR, and every eligible leader
  * replica. That is to say of an election to come what the judge of leaders would say once it was held. The same holds for a follower
  * from the moment at which its leader asks for it to join: the controller may agree and elect it before it fetches again.
+ * That lasts as long as a copy of the request is in flight that the controller could accept.
  *
  * Excused is who lost it with its power, within the loss budget, until the controller registers its next life: from then on
  * it must be out, whatever it says of itself. Sources: KAFKA-7128 (an ISR joined at a high watermark that lags), KIP-903 (a
@@ -31,6 +32,7 @@ export function inSyncReplicasHaveWhatIsCommitted(): PartitionInvariant {
       if (replicas.length === 1 || log.endOffset === 0) return
       for (const node of isr) checkMember(judged, log, node, 'in sync')
       for (const node of elr) checkMember(judged, log, node, 'eligible to lead')
+      for (const node of judged.proposedFor(log)) checkMember(judged, log, node, 'still proposed for the ISR')
     },
   }
 }

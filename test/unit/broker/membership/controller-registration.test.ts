@@ -26,7 +26,7 @@ function registering() {
   const listeners = [{ name: 'CONTROLLER', listen: address, advertised: address }]
   const registration = new ControllerRegistration({
     ...{ world, observer: new Observer(world.trace), nodeId: 2, listeners, image },
-    channel: { request: (api, body, _timeoutMs, done) => ask(api, body, done) },
+    channel: { request: (api, body, _timeoutMs, done) => ask(api, body, (response) => done(response, 1)) },
   })
   const commit = (incarnationId: Uuid): void => {
     const record = decoded({

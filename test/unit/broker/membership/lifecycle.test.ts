@@ -14,6 +14,12 @@ it.each([
       'error: broker.heartbeat.interval.ms=4501 is more than half of broker.session.timeout.ms=9000: one late heartbeat fences the broker; set it to 4500 or less',
     ],
   ],
+  [
+    9_000,
+    [
+      'error: broker.heartbeat.interval.ms=9000 is more than half of broker.session.timeout.ms=9000: the broker uses 4500 instead; set it to 4500 or less',
+    ],
+  ],
 ])('a broker with a heartbeat every %i ms says what is wrong with that: %j', (intervalMs, said) => {
   const lines: string[] = []
   const { trace } = new SimulatedMachine().world

@@ -10,7 +10,7 @@ import { SimulatedMachine } from '../simulated-machine.ts'
 
 interface Request {
   readonly body: AlterPartitionRequest
-  readonly done: (response: unknown) => void
+  readonly done: (response: unknown, attempts?: number) => void
 }
 
 let machine: SimulatedMachine
@@ -21,7 +21,7 @@ beforeEach(() => {
   machine = new SimulatedMachine()
   requests = []
   const askController = ((_api: unknown, body: unknown, _timeoutMs: number, done: Request['done']) => {
-    requests.push({ body: body as AlterPartitionRequest, done })
+    requests.push({ body: body as AlterPartitionRequest, done: (response, attempts = 1) => done(response, attempts) })
   }) as unknown as AskController
   changes = new IsrChanges({ clock: machine.world.clock, nodeId: 1, brokerEpoch: () => 10, askController })
 })
@@ -66,6 +66,22 @@ describe('changes of ISRs', () => {
     await machine.runAll()
     await answer(requests[0]!, code)
     expect([answers, requests.length]).toEqual([[expected], 1])
+  })
+
+  it.each([
+    ['once', [1], false],
+    ['twice by the channel', [2], true],
+    ['again after a time-out', [1, 1], true],
+  ])('report a refusal with whether the change was retried: sent %s', async (_, attempts, wasRetried) => {
+    const answers: IsrAnswer[] = []
+    changes.ask(change(0), (one) => answers.push(one))
+    const partitions = [{ partitionIndex: 0, errorCode: errorCode.INELIGIBLE_REPLICA }]
+    const refusal = { errorCode: errorCode.NONE, topics: [{ topicId: topicIdOf(1), partitions }] }
+    for (const [index, count] of attempts.entries()) {
+      await machine.runAll()
+      requests[index]!.done(index === attempts.length - 1 ? refusal : undefined, count)
+    }
+    expect(answers).toEqual([{ kind: 'refused', wasRetried }])
   })
 
   it('are asked for again until they are answered', async () => {

@@ -116,7 +116,7 @@ describe('the high watermark', () => {
     append(1)
     fetch(2, 3)
     expect(partition.highWatermark).toBe(1)
-    asked.at(-1)!.done({ kind: 'refused' })
+    asked.at(-1)!.done({ kind: 'refused', wasRetried: false })
     append(1)
     fetch(2, 4)
     expect(partition.highWatermark).toBe(4)
@@ -148,6 +148,60 @@ describe('the high watermark', () => {
     expect(partition.highWatermark).toBe(0)
     fetch(3, 2)
     expect(partition.highWatermark).toBe(2)
+  })
+})
+
+describe('a leader that skips an epoch', () => {
+  it('does not count what a follower had before, because it may have truncated for another leader', () => {
+    start()
+    append(1)
+    fetch(2, 1)
+    change({ leaderEpoch: 2, isr: [1, 2] })
+    expect(partition.acknowledgement(0, 1, ACKS_ALL)).toBe('unreplicated')
+    fetch(2, 1)
+    expect(partition.acknowledgement(0, 1, ACKS_ALL)).toBe(errorCode.NONE)
+  })
+})
+
+describe('a follower whose proposal for the ISR is refused', () => {
+  /** Follower 3 is proposed and then fenced. One record later, the controller refuses. */
+  function refuse(isr: readonly number[], wasRetried: boolean): void {
+    start({}, { isr })
+    fetch(3, 0)
+    fenced = [3]
+    append(1)
+    if (isr.includes(2)) fetch(2, 1)
+    asked.at(-1)!.done({ kind: 'refused', wasRetried })
+  }
+
+  it('stops counting at once if the request was sent only once', () => {
+    refuse([1, 2], false)
+    expect([partition.highWatermark, asked.length]).toEqual([1, 1])
+  })
+
+  it('counts after a retry until the metadata has a new partition epoch', async () => {
+    refuse([1, 2], true)
+    asked.at(-1)!.done({ kind: 'unknown' })
+    await pass(10 * LAG_MS)
+    expect(partition.highWatermark).toBe(0)
+    change({})
+    expect(partition.highWatermark).toBe(1)
+  })
+
+  it('counts after a retry until the ISR is committed in another order, which moves the epoch in Apache Kafka', () => {
+    refuse([1, 2], true)
+    expect([partition.highWatermark, isrAsked()]).toEqual([0, [2, 1]])
+    commitIsr([2, 1])
+    expect(partition.highWatermark).toBe(1)
+  })
+
+  it('counts after a retry as long as a follower may lag, if the epoch cannot be moved', async () => {
+    refuse([1], true)
+    asked.at(-1)!.done({ kind: 'committed', leaderEpoch: 0, partitionEpoch: 0, isr: [1] })
+    await pass(LAG_MS - 1)
+    expect(partition.highWatermark).toBe(0)
+    await pass(2)
+    expect(partition.highWatermark).toBe(1)
   })
 })
 
@@ -247,6 +301,14 @@ describe('a follower joins the ISR', () => {
     fetch(3, 2)
     expect(asked).toEqual([])
     fetch(3, 3)
+    expect(isrAsked()).toEqual([1, 2, 3])
+  })
+
+  it('not while it has only records that the leader has deleted and cannot compare', () => {
+    partition.log.moveStart(2)
+    fetch(3, 2)
+    expect(asked).toEqual([])
+    partition.noteFetch(3, { offset: 2, logStartOffset: 2, brokerEpoch: 30 })
     expect(isrAsked()).toEqual([1, 2, 3])
   })
 

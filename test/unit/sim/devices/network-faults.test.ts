@@ -216,6 +216,17 @@ describe('verdicts', () => {
     }
   })
 
+  test('can reset a sender at once and deliver its bytes later', () => {
+    const { machines, client, server } = judged({
+      onSend: () => ({ kind: 'delay', us: 7 * SECOND, resetsSender: true }),
+    })
+    client.say('request')
+    run(machines, 6 * SECOND)
+    expect([client.heard.at(-1), server.text]).toEqual(['closed RESET', ''])
+    run(machines)
+    expect([server.text, server.heard.at(-1)]).toEqual(['request', 'closed RESET'])
+  })
+
   test('can delay and stall, and what comes behind is late as well', () => {
     for (const verdict of [
       { kind: 'delay', us: 7 * SECOND },

@@ -70,7 +70,7 @@ describe('when faults strike', () => {
     engine.arm()
     const request = { kind: 'request', api: 56, node: 1 } as const
     const sent = [request, { ...request, api: 1 }, { ...request, kind: 'response' } as const, request, request]
-    expect(sent.map((message) => engine.onMessage(message))).toEqual([0, 0, 0, 30_000, 0])
+    expect(sent.map((message) => engine.onMessage(message)?.us ?? 0)).toEqual([0, 0, 0, 30_000, 0])
     expect(struck).toEqual(['4 at 0'])
   })
 
@@ -78,7 +78,7 @@ describe('when faults strike', () => {
     const trigger: Trigger = { on: 'response', api: 0, nth: 1, node: 2 }
     const { engine, asked } = newEngine([{ id: 4, trigger, strike: kill }])
     engine.arm()
-    for (const node of [1, 2]) expect(engine.onMessage({ kind: 'response', api: 0, node })).toBe(0)
+    for (const node of [1, 2]) expect(engine.onMessage({ kind: 'response', api: 0, node })).toBeUndefined()
     expect(asked).toEqual([])
     engine.afterEvent()
     expect(asked).toEqual([['2: crash', 'process-kill', 70, 4]])

@@ -43,11 +43,16 @@ describe('mutants', () => {
     expect(new Set(mutants.map(({ name }) => name)).size).toBe(mutants.length)
   })
 
-  test.each(mutants)('$name replaces one rule of the book and leaves the book itself alone', (mutant) => {
+  /** Bugs that either of two rules prevents. */
+  const guardedTwice = ['kip-497-refusal-overtakes-its-request']
+
+  test.each(mutants)('$name replaces only its own rule and leaves the correct rules alone', (mutant) => {
     const before = rulesIn(allRules)
     const replaced = rulesIn(mutant.replace(allRules))
     expect([...replaced.keys()]).toEqual([...before.keys()])
-    expect([...before].filter(([path, rule]) => replaced.get(path) !== rule)).toHaveLength(1)
+    expect([...before].filter(([path, rule]) => replaced.get(path) !== rule)).toHaveLength(
+      guardedTwice.includes(mutant.name) ? 2 : 1,
+    )
     expect(rulesIn(allRules)).toEqual(before)
   })
 

@@ -73,6 +73,17 @@ describe('an ISR', () => {
     expect(cluster.partition('orders').isr).toEqual([1])
   })
 
+  it('is not changed by a delayed copy of a request whose retry was refused', async () => {
+    await ask({})
+    const copy = { newIsrWithEpochs: withEpochs(1, 2), partitionEpoch: cluster.partition('orders').partitionEpoch }
+    await cluster.heartbeat(2, { wantFence: true })
+    expect(await ask(copy)).toBe('INELIGIBLE_REPLICA')
+    await cluster.heartbeat(2, { wantFence: false })
+    expect(cluster.controller.state.broker(2)).toMatchObject({ fenced: false })
+    expect(await ask(copy)).toBe('INVALID_UPDATE_VERSION')
+    expect(cluster.partition('orders').isr).toEqual([1])
+  })
+
   it('takes in no broker that is about to stop', async () => {
     await ask({})
     await cluster.create(assigned('led', [2, 1]))
