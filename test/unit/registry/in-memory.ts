@@ -9,6 +9,8 @@ import { registryRules } from '../../../src/registry/rules.ts'
 import { parseRecord, type RecordText, recordText } from '../../../src/registry/topic/topic-records.ts'
 
 const formats = await loadFormats()
+/** Longer than the real limit, so that a busy machine fails no test. */
+const timeLimit = <T>(work: () => T): T => withTimeLimit(work, 60_000)
 const identity = { kafkaClusterId: 'cluster', version: '1.2.3' }
 
 export class InMemoryRegistry {
@@ -24,7 +26,7 @@ export class InMemoryRegistry {
     const decided = dispatch(
       this.state,
       { method, path, query: searchParams, body },
-      { formats, rules: registryRules, timeLimit: withTimeLimit, identity, group: 'schema-registry' },
+      { formats, rules: registryRules, timeLimit, identity, group: 'schema-registry' },
     )
     if ('status' in decided) return decided
     for (const record of decided.records) this.write(recordText(record))

@@ -1,4 +1,4 @@
-/** Large schemas. If the work on them were quadratic, the registry's time limit would refuse those that must be accepted here. */
+/** Large schemas: they take linear time, or are refused. */
 
 import { expect, test } from 'vitest'
 import { InMemoryRegistry } from './in-memory.ts'
@@ -15,12 +15,14 @@ const chain = (length: number) =>
   }))
 
 test.each([
-  ['an Avro enum', 50_000, (count: number) => avro({ type: 'enum', name: 'E', symbols: many(count, String) })],
+  ['an Avro enum', 80_000, (count: number) => avro({ type: 'enum', name: 'E', symbols: many(count, String) })],
   ['an Avro union', 3000, (count: number) => avro(many(count, (name) => ({ type: 'fixed', name, size: 1 })))],
   ['a JSON enum', 15_000, (count: number) => json({ enum: many(count, (name) => [name]) })],
-])('%s with %i entries is registered and extended', (_, count, schemaOf) => {
+])('%s with %i entries is registered and extended in little processor time', (_, count, schemaOf) => {
   const registry = new InMemoryRegistry()
+  const before = process.cpuUsage()
   for (const id of [1, 2]) expect(registry.ok('POST /subjects/a/versions', schemaOf(count + id))).toEqual({ id })
+  expect(process.cpuUsage(before).user).toBeLessThan(4_000_000)
 })
 
 test.each([
