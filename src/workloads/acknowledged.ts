@@ -1,29 +1,30 @@
 /**
- * What the oracles of the workloads ask of a history: which records were acknowledged, what the reading of everything at
- * the end returned, and which of the former are missing from the latter without an excuse.
+ * Questions that the workloads' oracles ask of a history: which records were acknowledged, what the final read
+ * returned, and which acknowledged records it lacks without an excuse.
  *
- * Beyond the checker: a record that somebody had read before it went missing, and the acknowledged records of a send that
- * ended in `info` for the sake of others. Our sends tell an offset for acknowledged records only.
+ * This goes beyond the checker in two cases: a record that was read before it went missing, and the acknowledged
+ * records of a send that ended in `info` because of its other records. Our sends record an offset only for acknowledged
+ * records.
  */
 
 import type { Attempt, Copy, KeyEvidence } from './checker/evidence.ts'
 import { mayBeGone } from './checker/lost-suffix.ts'
 import type { Key, Operation, PolledRecord, Value } from './history/operation.ts'
 
-/** What one process read, from the beginning of everything to its end, when all else was over. */
+/** What one process read from the start to the end of every partition, after all other operations. */
 export interface FinalReading {
   readonly process: number
-  /** Index of the assignment that began it; what was acknowledged before must be in it. */
+  /** The index of the assignment that began it. It must contain every record that was acknowledged before. */
   readonly beganIndex: number
   /** Indexes of its polls, ascending. */
   readonly polls: readonly number[]
-  /** The offsets at which each value was. */
+  /** The offsets at which each value was found. */
   readonly offsetsOf: ReadonlyMap<Key, ReadonlyMap<Value, readonly number[]>>
 }
 
 /**
- * The final reading, recognised by its shape: one process assigns from the beginning, polls, and then lists the topics,
- * as the last to do so. Undefined where the run did not get that far.
+ * Finds the final read by its shape: the last process that assigns from the beginning, polls, and then lists the
+ * topics. Returns undefined if the run did not get that far.
  */
 export function finalReadingOf(operations: readonly Operation[]): FinalReading | undefined {
   const listing = operations.findLast((operation) => operation.f === 'list-topics' && operation.type === 'ok')
@@ -61,7 +62,7 @@ export function finalLogsOf(operations: readonly Operation[]): ReadonlyMap<Key, 
   return logs
 }
 
-/** Where the record was acknowledged to lie; undefined where it was not. */
+/** The record at its acknowledged offset, or undefined if it was not acknowledged. */
 export function acknowledgedCopy(evidence: KeyEvidence, attempt: Attempt): Copy | undefined {
   const { offset, value, outcome, completion, invocation } = attempt
   if (outcome === 'fail' || offset === undefined || completion === undefined) return undefined
@@ -71,7 +72,7 @@ export function acknowledgedCopy(evidence: KeyEvidence, attempt: Attempt): Copy 
   return { offset, value, attempt, presentFromUs, seenByUs, operations: [completion.index] }
 }
 
-/** Acknowledged records of the partition that the final reading did not find, and that no loss may have taken. */
+/** The acknowledged records of the partition that the final read lacks, and that no allowed loss explains. */
 export function missingAtTheEnd(evidence: KeyEvidence, final: FinalReading): readonly Copy[] {
   const found = final.offsetsOf.get(evidence.key)
   const missing: Copy[] = []

@@ -1,11 +1,11 @@
 /**
- * The oracle of *activity tracking*: counts what each user did, as an application would that reads everything.
+ * The oracle of *activity tracking*. It counts the events of each user, as an application that reads everything would.
  *
  *   tracker: send 4.0, 4.1, 4.2, of which 4.1 is user-7's → ok at offsets 0, 1, 2
- *   the reading at the end → 4.0 at offset 0, 4.2 at offset 2      user-7 is counted once too few
+ *   final read → 4.0 at offset 0, 4.2 at offset 2      user-7's count is one too low
  *
- * Each acknowledged event is counted exactly once where its producer was idempotent, at least once otherwise. Excused:
- * what a power loss may have taken. A second copy has no excuse, for both were there at the same time.
+ * Each acknowledged event counts exactly once if its producer was idempotent, and at least once otherwise. A record
+ * that a power loss may have removed is excused. A duplicate is not, because both copies existed at the same time.
  */
 
 import { acknowledgedCopy, type FinalReading, finalReadingOf, missingAtTheEnd } from './acknowledged.ts'
@@ -19,12 +19,12 @@ import { mix, partsOf } from './record-content.ts'
 /** Users whose events are counted. */
 const users = 12
 
-/** Whose event a record is. */
+/** The user that an event belongs to. */
 export function userOf(operationId: number, index: number): string {
   return `user-${mix(operationId * 64 + index) % users}`
 }
 
-/** At most one finding for each user and partition; nothing where the history ends without the reading of everything. */
+/** Returns at most one finding for each user and partition, and none if the history has no final read. */
 export function miscounted(operations: readonly Operation[], excuses: readonly LostSuffix[]): readonly OracleFinding[] {
   const final = finalReadingOf(operations)
   if (final === undefined) return []
@@ -84,7 +84,7 @@ function findingOf({ key }: KeyEvidence, final: FinalReading, user: string, tall
     {
       anomaly: 'miscounted',
       key,
-      message: `Of ${user}, ${counted} events were counted in ${key} and ${acknowledged} had been acknowledged: ${what.join('; ')}.`,
+      message: `For ${user}, ${counted} events were counted in ${key} and ${acknowledged} had been acknowledged: ${what.join('; ')}.`,
       operations: ascending([...operations, final.beganIndex]),
       values: [...missing, ...doubled],
       offsets: ascending(offsets),

@@ -1,9 +1,9 @@
 /**
- * Draws the plan of the workload *activity tracking*: who reports what, when, and who counts it.
+ * Generates the plan of the workload *activity tracking*.
  *
- * Actors: `tracker-0` … (3–6 producers, each in one style of acknowledgement), `reader` (a consumer that comes in the
- * middle and reads everything once more at the end), `admin` (creates topics that trackers then use, lists topics),
- * `keeper` (changes whose clock timestamps are from).
+ * Actors: `tracker-0` … (3–6 producers, each with one acknowledgement style), `reader` (a consumer that starts half-way
+ * and reads everything again at the end), `admin` (creates topics that the trackers then use, and lists topics),
+ * `keeper` (changes the timestamp type of topics).
  */
 
 import type { Compression } from '../protocol/record-batch.ts'
@@ -15,13 +15,13 @@ import { chooseTimestampChanges, timestampTypeSetting } from './timestamp-choice
 import { choosePartition, chooseTopics, topicKinds } from './topic-choices.ts'
 import type { Choose, PlannedOperation, PlannedTopic } from './workload.ts'
 
-/** How a producer wants its records acknowledged. */
+/** A producer's acks and idempotence settings. */
 export interface Style {
   readonly acks: Acks
   readonly idempotent: boolean
 }
 
-/** Operations that send, each with its style; a tracker keeps to one. */
+/** The send operations and their styles. Each tracker uses one. */
 export const sendStyles: ReadonlyMap<string, Style> = new Map([
   ['send-idempotent', { acks: 'all', idempotent: true }],
   ['send-all', { acks: 'all', idempotent: false }],
@@ -29,12 +29,12 @@ export const sendStyles: ReadonlyMap<string, Style> = new Map([
   ['send-none', { acks: 0, idempotent: false }],
 ])
 
-/** The most records of one operation. */
+/** The most records in one operation. */
 const burstMax = 20
-/** Polls of one operation of the reader. */
+/** The most polls in one operation of the reader. */
 const pollsMax = 6
 
-/** See the head of this file. */
+/** Generates the topics and about `size` operations. */
 export function planActivity(
   choose: Choose,
   size: number,
@@ -71,7 +71,7 @@ interface Tracker {
   readonly compression?: Compression
 }
 
-/** The first is idempotent, so that exact counts are judged in every run. */
+/** The first tracker is idempotent, so that every run checks exact counts. */
 function chooseTrackers(choose: Choose): readonly Tracker[] {
   const kinds = [...sendStyles.keys()]
   return Array.from({ length: 3 + choose('trackers', 0, 4) }, (_, ordinal) => ({
@@ -81,7 +81,7 @@ function chooseTrackers(choose: Choose): readonly Tracker[] {
   }))
 }
 
-/** The reader's first operation is half-way, its last at the end; those between read on. */
+/** The reader's first operation is half-way and its last is at the end. Those in between continue reading. */
 function reading(choose: Choose, ordinal: number, readings: number, spanMs: number): Draft {
   const middleMs = spanMs >> 1
   const [isFirst, isLast] = [ordinal === 0, ordinal === readings - 1]
@@ -95,7 +95,7 @@ function reading(choose: Choose, ordinal: number, readings: number, spanMs: numb
   }
 }
 
-/** A topic in the first half of the run, and what is sent to it in the rest. */
+/** Creates a topic in the first half of the run, and sends to it afterwards. */
 function creation(choose: Choose, ordinal: number, spanMs: number, trackers: readonly Tracker[]): readonly Draft[] {
   const atMs = choose('creation-when', ordinal, spanMs >> 1)
   const topic = `campaign-${ordinal}-kind-${choose('creation-kind', ordinal, 2 * topicKinds.length)}`
@@ -103,7 +103,7 @@ function creation(choose: Choose, ordinal: number, spanMs: number, trackers: rea
   const drafts: Draft[] = [{ ...admin, atMs, kind: 'create-topic', topic, count }]
   const uses = 1 + choose('uses', ordinal, 3)
   for (let use = 0; use < uses; use++) {
-    // Beyond the ordinals of the other bursts.
+    // Above the ordinals of the other bursts.
     const drawn = 1_000_000 + ordinal * 10 + use
     const when = atMs + 1 + choose('when', drawn, spanMs - atMs)
     const tracker = trackers[choose('who', drawn, trackers.length)]!
@@ -122,8 +122,8 @@ function burst(
 }
 
 /**
- * The settings of a topic that is created during the run: the number of their kind ends its name. The same kinds follow
- * again with the broker's time.
+ * The settings of a topic that is created during the run. Its name ends with the number of their kind. Higher numbers
+ * repeat the kinds with LogAppendTime.
  */
 export function settingsOfCreated(topic: string): Readonly<Record<string, string>> {
   const kind = Number(/-(\d+)$/.exec(topic)?.[1] ?? 0)

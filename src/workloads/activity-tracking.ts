@@ -1,10 +1,11 @@
 /**
- * The workload *activity tracking*: many producers report what users do, in bursts and with every kind of
- * acknowledgement; a reader that comes late counts it; topics are added while all this goes on.
+ * The workload *activity tracking*. Many producers report user events in bursts, with every acks setting. A reader
+ * starts late and counts them. Topics are added in the meantime.
  *
- * Operations: `send-…` (`count` records at once to one partition; the style is in the name), `replay` and `read-on` (the
- * reader assigns everything planned from the beginning, or goes on, and polls `count` times), `create-topic` (with `count`
- * partitions), `list-topics`, and those of `timestamp-choices.ts`. Oracle: `activity-count.ts`, `positions-lost.ts`.
+ * Operations: `send-…` (`count` records at once to one partition; the style is in the name), `replay` (the reader
+ * assigns all planned partitions from the beginning and polls `count` times), `read-on` (it continues), `create-topic`
+ * (with `count` partitions), `list-topics`, and those of `timestamp-choices.ts`. Oracles: `activity-count.ts`,
+ * `positions-lost.ts`.
  */
 
 import type { Consumer } from '../client/consumer.ts'
@@ -37,7 +38,7 @@ export const activityTracking: Workload = {
   judge: (operations, excuses) => [...miscounted(operations, excuses), ...positionsLost(operations, excuses)],
 }
 
-/** One actor at work. Its producer of each style and its consumer live until it has done everything. */
+/** One actor. It keeps its producers and its consumer until its last operation. */
 class Tracking {
   readonly #session: ActorSession
   readonly #actor: Actor

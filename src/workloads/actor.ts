@@ -1,9 +1,9 @@
 /**
- * What the actors of all workloads can do, each thing recorded in the history: send, assign, poll, look up earliest
- * offsets, delete records, create, delete, configure and list topics.
+ * The actions that all workloads share, each recorded in the history: send, assign, poll, look up earliest offsets,
+ * delete records, and create, delete, configure and list topics.
  *
- * An actor does one thing at a time. After an outcome that nobody knows it goes on as another process of the history.
- * Not here: when and why; see the workloads.
+ * An actor does one thing at a time. After an unknown outcome it continues as a new process of the history. The
+ * workloads decide when and why it acts.
  */
 
 import type { Consumer, PollOutcome, TopicPartition } from '../client/consumer.ts'
@@ -33,13 +33,13 @@ import type { ActorSession, PlannedTransaction, TransactionWriter } from './work
 
 /** How long a poll waits for records, in milliseconds. */
 const pollWaitMs = 500
-/** Between two looks at whether an offset was found, in milliseconds. */
+/** The pause between two checks for a looked-up offset, in milliseconds. */
 const lookUpPauseMs = 20
 
-/** What a consumer reads: which partitions, and from where. */
+/** The partitions that a consumer reads, and where it starts. */
 export interface Reading {
   readonly partitions: readonly TopicPartition[]
-  /** `found`: from a position that this process has not read up to, which the history does not tell. */
+  /** `found` is a position that this process has not read up to. The history does not record it. */
   readonly from: 'beginning' | { readonly found: number | { readonly timestampMs: number } }
 }
 
@@ -55,7 +55,7 @@ export interface Transaction extends Omit<PlannedTransaction, 'batch'> {
   readonly records: readonly RecordContent[]
 }
 
-/** See the head of this file. */
+/** Performs actions with one client and records them. */
 export class Actor {
   readonly #session: ActorSession
   #process: number
@@ -65,19 +65,19 @@ export class Actor {
     this.#process = session.process
   }
 
-  /** Resolves at that time of the workload; at once where it has passed. */
+  /** Resolves at this time of the workload, or at once if it has passed. */
   async until(atMs: number): Promise<void> {
     const { world, startUs } = this.#session
     const delayUs = startUs + atMs * 1000 - world.clock.monotonicUs()
     if (delayUs > 0) await this.#waitUs(delayUs)
   }
 
-  /** Resolves after so many milliseconds. */
+  /** Resolves after the given number of milliseconds. */
   pause(ms: number): Promise<void> {
     return this.#waitUs(ms * 1000)
   }
 
-  /** Now, by the wall clock. */
+  /** The current wall-clock time. */
   nowMs(): number {
     return this.#session.world.clock.wallMs()
   }
@@ -103,7 +103,7 @@ export class Actor {
     return outcomes
   }
 
-  /** Writes the records in a transaction. They may be read, or not: nobody is told of an outcome. */
+  /** Writes the records in a transaction. The history gets no outcome, so they may or may not be read. */
   async transact(transactions: TransactionWriter, { records, ...about }: Transaction): Promise<void> {
     const { history, world } = this.#session
     const value = records.map((record) => ({ key: keyOf(about), value: record.value }))
@@ -123,7 +123,7 @@ export class Actor {
     this.#process = history.nextProcess(this.#process)
   }
 
-  /** Has the consumer read these partitions and no others. */
+  /** Assigns exactly these partitions to the consumer. */
   assign(consumer: Consumer, { partitions, from }: Reading): void {
     const { history } = this.#session
     const value = partitions.map(keyOf)
@@ -135,8 +135,8 @@ export class Actor {
   }
 
   /**
-   * The next records, if any come in time; where they cannot be had, why. A failed poll moves no position, but for that
-   * of a consumer whose position is lost: it is to be assigned anew.
+   * Returns the next records, if any arrive in time, or the failure. A failed poll moves no position. If the position
+   * is lost, the caller must assign the consumer again.
    */
   async poll(consumer: Consumer): Promise<PollOutcome> {
     const { history } = this.#session
@@ -157,7 +157,7 @@ export class Actor {
     history.ok(history.invoke(this.#process, 'process', { value, group }))
   }
 
-  /** Polls so many times; begins anew, as `reading` says, where the position is lost. All records that came. */
+  /** Polls `polls` times and returns all records. If the position is lost, it starts again as `reading` says. */
   async pollOn(consumer: Consumer, reading: Reading, polls: number): Promise<readonly ConsumedRecord[]> {
     const records: ConsumedRecord[] = []
     for (let count = 0; count < polls; count++) {
@@ -169,8 +169,8 @@ export class Actor {
   }
 
   /**
-   * Where the partitions begin now, each asked for on its own; undefined where one of them could not be told. Takes the
-   * consumer's assignment away: it is to be assigned anew.
+   * Looks up the log start offset of each partition separately. Returns undefined if a look-up fails. This clears the
+   * consumer's assignment, so the caller must assign it again.
    */
   async earliestOffsets(
     consumer: Consumer,
@@ -191,7 +191,7 @@ export class Actor {
     return earliest
   }
 
-  /** Deletes what the partition has below `below`; everything that is shown where it is undefined. */
+  /** Deletes the partition's records below `below`, or up to the high watermark if that is undefined. */
   async deleteRecords({ topic, partition }: TopicPartition, below: number | undefined): Promise<void> {
     const { history, client } = this.#session
     const asked = below === undefined ? {} : { below }
@@ -231,12 +231,12 @@ export class Actor {
     this.#changed(token, await client.setTopicConfigs(value.topic, { [value.setting]: value.text }))
   }
 
-  /** From then on the topic has timestamps from that clock; where the outcome is unknown, from either. */
+  /** Sets the topic's timestamp type. If the outcome is unknown, the topic may have either type. */
   keepTimestamps(topic: string, type: TimestampType): Promise<void> {
     return this.setConfig({ topic, setting: timestampTypeSetting, text: type })
   }
 
-  /** These configurations of the topics; undefined where they could not be told. */
+  /** Returns these configurations of the topics, or undefined if the call fails. */
   async describeConfigs(
     topics: readonly string[],
     settings: readonly string[],
@@ -255,7 +255,7 @@ export class Actor {
     return shown
   }
 
-  /** All topics but internal ones; undefined where the cluster could not be asked. */
+  /** Returns all topics except internal ones, or undefined if the call fails. */
   async listTopics(): Promise<readonly TopicShape[] | undefined> {
     const { history, client } = this.#session
     const token = history.invoke(this.#process, 'list-topics', { value: [] })
@@ -281,7 +281,7 @@ export class Actor {
     }
   }
 
-  /** Only what all records share is an outcome of the whole; offsets are told of acknowledged records alone. */
+  /** The send is `ok` or `fail` only if all its records are. Offsets are recorded only for acknowledged records. */
   #sent(token: Token<'send'>, outcomes: readonly SendOutcome[], records: readonly RecordContent[]): void {
     const { history } = this.#session
     const failures = outcomes.filter((outcome) => outcome.kind === 'failed')
@@ -295,20 +295,20 @@ export class Actor {
       history.ok(token, value)
       return
     }
-    // Without a failure and without an offset the broker knows only that it has the batch already.
+    // No failure and no offset means that the broker recognised the batch as a duplicate.
     const unknown = token.acks === 0 ? neverAcknowledged : 'offset unknown'
     history.info(token, failure?.error ?? unknown, value)
     this.#process = history.nextProcess(this.#process)
   }
 
-  /** The offset, or why there is none. Nothing is fetched: a poll that does not wait begins the look-up alone. */
+  /** Returns the offset or the failure. It fetches nothing, because a poll that does not wait only starts the look-up. */
   async #earliestOffset(consumer: Consumer, { topic, partition }: TopicPartition): Promise<number | string> {
     consumer.assign([{ topic, partition, from: 'earliest' }])
     for (;;) {
       const polled = await consumer.poll(0)
       if (polled.kind === 'failed') return polled.error
       const position = consumer.position(topic, partition)
-      // Should records have come all the same, the position lies behind them.
+      // If records arrived anyway, the position is already past them.
       if (position !== undefined) return polled.records[0]?.offset ?? position
       await this.pause(lookUpPauseMs)
     }

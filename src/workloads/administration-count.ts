@@ -1,15 +1,16 @@
 /**
- * The oracle of *topic administration*: counts what was answered against the last listing and the settings shown there.
+ * The oracle of *topic administration*. It compares the acknowledged changes with the last listing and its settings.
  *
- *   admin-0: create topic-3 → ok        admin-1: create topic-3 → ok, and nobody deleted it: made twice
- *   admin-0: delete topic-5 → ok        the last listing → topic-5, and nobody created it since: a deletion undone
- *   admin-1: set retention.ms of topic-3 to 17 → ok, the last that was answered; shown at the end → 12: a setting lost
+ *   admin-0: create topic-3 → ok        admin-1: create topic-3 → ok, and nobody deleted it: created twice
+ *   admin-0: delete topic-5 → ok        the last listing → topic-5, and nobody created it since: a deletion was undone
+ *   admin-1: set retention.ms of topic-3 to 17 → ok, acknowledged last; shown at the end → 12: a setting was lost
  *
- * What has no known outcome may have happened at any time after it was asked for. Two things come of requests that travel
- * in several copies (`request-copies.ts`). What was answered may happen once more: only by a copy that was still on its
- * way then. What was refused because it is so already may be so by this very request: only if more than one copy of it
- * could be carried out. Where nobody watched the wire, both are taken for possible; the first not of what was answered so
- * soon that nobody can have given up a try. That no answered creation is missing is the checker's (`lost-topic`).
+ * A change with an unknown outcome may take effect at any time after its invocation. A request may also be sent several
+ * times (`request-copies.ts`), which has two consequences. An acknowledged change may happen again, but only if a copy
+ * was still in flight. A change that was refused as already done may have been done by this very request, but only if
+ * more than one copy could be applied. If the wire was not observed, both count as possible, except that a response
+ * which came before any retry timeout rules out the first. The checker reports acknowledged creations that are missing
+ * (`lost-topic`).
  */
 
 import { assert } from '../world/assert.ts'
@@ -17,20 +18,23 @@ import type { Operation, OperationOf, TopicSetting } from './history/operation.t
 import type { OracleFinding } from './oracle-anomalies.ts'
 import { type AskedDuring, type Change, type ChangeSubject, RequestCopies } from './request-copies.ts'
 
-/** An attempt that may have had an effect, from when it was asked for to when it was answered, if it was. */
+/** An attempt that may have had an effect, from its invocation to its response, if it got one. */
 interface Attempt<out F extends Change> {
   readonly began: OperationOf<F>
   readonly isAnswered: boolean
-  /** Index of the answer; without end where its outcome is unknown. */
+  /** The index of the response; infinite if the outcome is unknown. */
   readonly endIndex: number
-  /** How long it took; without end where its outcome is unknown. */
+  /** Its duration; infinite if the outcome is unknown. */
   readonly tookUs: number
 }
 
-/** Where nobody watched the wire: whoever is answered sooner than this was sent once, for tries are given up after seconds. */
+/**
+ * If the wire was not observed, a request with a faster response counts as sent once, because retries come only after
+ * seconds.
+ */
 const ONE_TRY_US = 1_000_000
 
-/** Findings over a history that ends with a reading of everything. */
+/** Checks a history that ends with a final read. */
 export function miscountedTopics(
   operations: readonly Operation[],
   copies: RequestCopies = new RequestCopies(undefined),
@@ -78,7 +82,7 @@ function duringOf({ began, tookUs }: Attempt<Change>): AskedDuring {
   return { fromUs: began.timeUs, toUs: began.timeUs + tookUs }
 }
 
-/** Whether the attempt may happen, or happen once more, when `other` was asked for, or later. */
+/** Whether the attempt may take effect, or take effect again, at or after the invocation of `other`. */
 function mayFollow(attempt: Attempt<Change>, other: Operation, copies: RequestCopies): boolean {
   if (attempt.endIndex > other.index) return true
   return copies.areKnown
@@ -86,7 +90,7 @@ function mayFollow(attempt: Attempt<Change>, other: Operation, copies: RequestCo
     : attempt.tookUs >= ONE_TRY_US
 }
 
-/** Whether the refusal says that what was asked for is so already. */
+/** Whether the error says that the requested change is already done. */
 function isSoAlready(error: string | undefined): boolean {
   return error === 'TOPIC_ALREADY_EXISTS' || error === 'UNKNOWN_TOPIC_OR_PARTITION'
 }
@@ -102,7 +106,7 @@ function* listedTwice(operations: readonly Operation[]): Generator<OracleFinding
   }
 }
 
-/** Two answered creations of one name, one after the other, and no deletion that could lie between them. */
+/** Finds two successive acknowledged creations of one name with no deletion that could lie between them. */
 function* madeTwice(
   creations: readonly Attempt<'create-topic'>[],
   deletions: readonly Attempt<'delete-topic'>[],
@@ -115,8 +119,8 @@ function* madeTwice(
     if (second === undefined) continue
     const latest = Math.max(first.endIndex, second.endIndex)
     const earliest = first.began.index < second.began.index ? first.began : second.began
-    // Answers may come late and out of order: any deletion may lie between that was asked for before the later answer,
-    // and was not over when the first was asked for.
+    // Responses may arrive late and out of order. A deletion may lie between if it was invoked before the later
+    // response, and had not ended when the first creation was invoked.
     const liesBetween = (deletion: Attempt<'delete-topic'>): boolean =>
       deletion.began.index < latest && mayFollow(deletion, earliest, copies)
     if (deletions.some((deletion) => deletion.began.value === name && liesBetween(deletion))) continue
@@ -125,7 +129,7 @@ function* madeTwice(
   }
 }
 
-/** Shown by the last listing, though deleted before it and not created again. */
+/** Finds topics in the last listing that were deleted before it and not created again. */
 function* undoneDeletions(
   operations: readonly Operation[],
   creations: readonly Attempt<'create-topic'>[],
@@ -138,7 +142,7 @@ function* undoneDeletions(
   for (const { began, isAnswered, endIndex } of deletions) {
     const name = began.value
     if (!isAnswered || endIndex > listing.askedIndex || !shown.has(name)) continue
-    // A creation that was answered before the deletion was asked for is what the deletion deleted.
+    // If a creation was acknowledged before the deletion was invoked, the deletion removed that topic.
     const isAgain = (creation: Attempt<'create-topic'>) =>
       creation.began.value.topic === name && mayFollow(creation, began, copies)
     if (creations.some(isAgain)) continue
@@ -147,7 +151,7 @@ function* undoneDeletions(
   }
 }
 
-/** Topics that somebody tried to delete are left out: created anew they have their defaults. */
+/** Skips topics that somebody tried to delete, because a recreated topic has default settings. */
 function* lostSettings(
   operations: readonly Operation[],
   settings: readonly Attempt<'set-config'>[],
@@ -170,7 +174,7 @@ function* lostSettings(
   }
 }
 
-/** What an operation asks for. */
+/** The change that an operation requests. */
 function subjectOf(operation: Operation): ChangeSubject {
   if (operation.f === 'create-topic') return { change: operation.f, topic: operation.value.topic }
   if (operation.f === 'delete-topic') return { change: operation.f, topic: operation.value }
@@ -182,7 +186,7 @@ function isSame(one: TopicSetting, other: TopicSetting): boolean {
   return one.topic === other.topic && one.setting === other.setting
 }
 
-/** The last of its kind that ended `ok`, and the index at which it was asked for. */
+/** The last operation of this kind that ended `ok`, and the index of its invocation. */
 function lastOf<F extends 'list-topics' | 'describe-configs'>(
   operations: readonly Operation[],
   f: F,

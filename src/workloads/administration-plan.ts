@@ -1,20 +1,20 @@
 /**
- * Draws the plan of the workload *topic administration*: who creates, deletes and configures which topics, when.
+ * Generates the plan of the workload *topic administration*.
  *
- * Actors: `admin-0` … (2–4). All of them work on the same few names, so that two of them want the same thing at once, and
- * a name that was deleted is created again.
+ * Actors: `admin-0` … (2–4). They all use the same few names, so that two of them make the same change at once, and
+ * deleted topics are created again.
  */
 
 import { type Draft, numbered } from './operation-order.ts'
 import type { Choose, PlannedOperation, PlannedTopic } from './workload.ts'
 
-/** What brokers serve by now; operations of other kinds are not drawn. */
+/** The operations that brokers support. No others are generated. */
 const served = { deletes: true, configs: true }
 
-/** Settings that are changed, by the number that an operation names as its partition. */
+/** The settings that are changed. An operation's `partition` is the index into this list. */
 export const changedSettings = ['retention.ms', 'retention.bytes', 'max.message.bytes'] as const
 
-/** Settings with which topics are created, by the number that an operation names as its partition. */
+/** The settings of new topics. An operation's `partition` is the index into this list. */
 export const settingsAtFirst: readonly Readonly<Record<string, string>>[] = [
   {},
   { 'retention.ms': '86400000' },
@@ -23,7 +23,7 @@ export const settingsAtFirst: readonly Readonly<Record<string, string>>[] = [
 
 const partitionsMax = 4
 
-/** See the head of this file. */
+/** Generates about `size` operations. */
 export function planAdministration(
   choose: Choose,
   size: number,
@@ -31,7 +31,7 @@ export function planAdministration(
   const spanMs = 2000 + choose('span', 0, 18_001)
   const admins = 2 + choose('admins', 0, 3)
   const kinds = kindsOf(choose)
-  // Few names where many are deleted or wanted twice, many where most are created once.
+  // With few names, many topics are deleted or created twice. With many names, most are created once.
   const names = [4, size >> 1, size][choose('names', 0, 3)]!
   const topics = Array.from({ length: choose('topics', 0, 3) }, (_, ordinal) => ({
     name: nameOf(ordinal),
@@ -52,7 +52,7 @@ export function planAdministration(
   return { topics, operations: numbered(drafts) }
 }
 
-/** Which settings an operation is about, where it is about any. */
+/** Chooses the settings of an operation that has any. */
 function drawSettings(choose: Choose, ordinal: number, kind: string): number {
   if (kind === 'set-config') return choose('setting', ordinal, changedSettings.length)
   return kind === 'create-topic' ? choose('settings-at-first', ordinal, settingsAtFirst.length) : 0
@@ -62,7 +62,7 @@ function nameOf(number: number): string {
   return `topic-${number}`
 }
 
-/** Creations are the most; each plan has its own mixture of the rest. */
+/** Most operations are creations. Each plan has its own mix of the others. */
 function kindsOf(choose: Choose): readonly string[] {
   const kinds = ['create-topic', 'create-topic', 'create-topic', 'list-topics']
   if (served.deletes && choose('deletes', 0, 3) > 0) kinds.push('delete-topic')

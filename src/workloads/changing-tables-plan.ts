@@ -1,9 +1,9 @@
 /**
- * Draws the plan of the workload *changing tables*: compacted topics, who changes their rows, and who reads them.
+ * Generates the plan of the workload *changing tables*.
  *
- * Actors: `writer-0` … (each partition has one writer, which keeps to it), `tailer-0` … (each follows one topic from its
- * beginning while it is written), `loader` (reads a partition from its beginning, again and again), `transactor` (changes rows
- * in transactions). Whoever edits a plan must leave each partition its one writer.
+ * Actors: `writer-0` … (one writer for each partition), `tailer-0` … (each follows one topic from its beginning while
+ * it is written), `loader` (repeatedly reads a partition from its beginning), `transactor` (changes rows in
+ * transactions). An edited plan must still have only one writer for each partition.
  */
 
 import { chooseCompression, chooseTopicCompression } from './compression-choices.ts'
@@ -12,12 +12,12 @@ import { rushOf } from './rushes.ts'
 import { choosePartition, partitionsOf } from './topic-choices.ts'
 import type { Choose, PlannedOperation, PlannedTopic } from './workload.ts'
 
-/** The most changes of one operation. */
+/** The most changes in one operation. */
 const burstMax = 8
-/** Polls of one operation of a reader. */
+/** The most polls in one operation of a reader. */
 const pollsMax = 5
 
-/** See the head of this file. */
+/** Generates the topics and about `size` operations. */
 export function planChangingTables(
   choose: Choose,
   size: number,
@@ -64,7 +64,7 @@ export function planChangingTables(
   return { topics, operations: numbered(drafts) }
 }
 
-/** Few partitions and small segments, cleaned soon, and often again. */
+/** Topics with few partitions and small segments, which are cleaned early and often. */
 function chooseCompactedTopics(choose: Choose): readonly PlannedTopic[] {
   const names = ['accounts', 'profiles'].slice(0, 1 + choose('topics', 0, 2))
   return names.map((name, ordinal) => {
@@ -79,7 +79,7 @@ function chooseCompactedTopics(choose: Choose): readonly PlannedTopic[] {
       settings: {
         'cleanup.policy': 'compact',
         ...chooseTopicCompression(choose, ordinal),
-        // The largest record fits into the smallest.
+        // The largest record fits into the smallest segment.
         'internal.segment.bytes': pick('segment-bytes', ['2200', '2500', '4000', '9000']),
         'min.cleanable.dirty.ratio': pick('dirty-ratio', ['0', '0.1', '0.5']),
         'delete.retention.ms': pick('delete-retention', ['0', '150', '1000', '5000']),

@@ -1,11 +1,12 @@
 /**
- * The workload *changing tables*: compacted topics as tables (change-data capture). Writers change rows and delete them, readers
- * rebuild the tables; whoever reads from the beginning must find what was written last, and nothing that was deleted.
+ * The workload *changing tables* uses compacted topics as tables (change data capture). Writers change and delete rows,
+ * and readers rebuild the tables. A reader that starts at the beginning must find the latest value of each row, and no
+ * deleted row.
  *
- * Operations: `send` (`count` changes of rows of one partition), `tail` (`count` polls of all of a topic, from its beginning on),
- * `load` (reads a partition from its beginning, `count` polls), `transact` (`count` changes in a transaction, which is committed or
- * aborted; only where the session can). Oracle: `table-contents.ts`. Not here: where nobody else writes to a row, what a reader
- * finds before all is over.
+ * Operations: `send` (`count` row changes to one partition), `tail` (`count` polls of a whole topic, starting at its
+ * beginning), `load` (reads a partition from its beginning with `count` polls), `transact` (`count` changes in a
+ * transaction that is committed or aborted; only if the session supports transactions). Oracle: `table-contents.ts`. It
+ * does not check what readers see before the final read.
  */
 
 import type { Consumer } from '../client/consumer.ts'
@@ -22,15 +23,15 @@ import { UnknownOperationKind } from './workload-errors.ts'
 
 const name = 'changing-tables'
 
-/** How often a change is sent, at most, and the first pause between two times, in milliseconds; it doubles. */
+/** The most attempts to send a change, and the first backoff in milliseconds, which then doubles. */
 const attemptsMax = 5
 const firstPauseMs = 200
-/** A transaction stays open for so long, at most, in milliseconds. */
+/** The longest time that a transaction stays open, in milliseconds. */
 const openMsMax = 700
 
 export const changingTables: Workload = {
   name,
-  summary: 'Tables as compacted topics: whoever rebuilds one finds every row as it was last written.',
+  summary: 'Compacted topics serve as tables; a reader that rebuilds one must find the latest value of every row.',
   keepsEverything: true,
   writesRecords: true,
   rowChangeOf,
@@ -44,13 +45,13 @@ export const changingTables: Workload = {
   judge: tableContents,
 }
 
-/** One actor at work. Its producer and its consumer live until it has done everything. */
+/** One actor. It keeps its producer and its consumer until its last operation. */
 class Changes {
   readonly #session: ActorSession
   readonly #actor: Actor
   #producer: Producer | undefined
   #consumer: Consumer | undefined
-  /** Whether the consumer goes on where it was. */
+  /** Whether the consumer continues from its position. */
   #isFollowing = false
 
   constructor(session: ActorSession) {
@@ -79,7 +80,7 @@ class Changes {
     this.#consumer?.close()
   }
 
-  /** As long as anything is in doubt nothing is sent again: it would come behind what was sent since. */
+  /** Nothing is sent again while an outcome is unknown, because the retry would land after later changes. */
   async #send({ id, topic, partition, count, compression = 'none' }: PlannedOperation): Promise<void> {
     const bounds = { batchBytes, deliveryTimeoutMs: 30_000, maxBlockMs: 10_000 }
     this.#producer ??= this.#session.client.producer({ ...bounds, ...this.#session.producerOptions, compression })

@@ -1,11 +1,12 @@
 /**
- * `commit-lost`: a member of a group was given a partition, and records that the group had committed before.
+ * `commit-lost`: a group member was assigned a partition and received records that the group had already committed.
  *
  *   process 1: commit orders-0 at 7, generation 3 → ok
  *   process 2: poll → orders-0 is assigned, generation 4; poll → offset 5
  *
- * Excused: an older commit that may have been carried out behind the newer one (`group-commits.ts`); a loss of power that may have
- * taken the commit, or records below it, for a position that is not in the log goes back to its start.
+ * It is excused if an older commit may have been applied after the newer one (`group-commits.ts`). It is also excused
+ * if a power loss may have removed the commit or records below it, because an out-of-range position is reset to the log
+ * start.
  */
 
 import { ascending } from './checker/anomalies.ts'
@@ -15,7 +16,7 @@ import type { CommittedPosition, Key, Operation, OperationOf, PolledRecord } fro
 import type { OracleFinding } from './oracle-anomalies.ts'
 import { RequestCopies } from './request-copies.ts'
 
-/** Where groups keep what they have committed. */
+/** The topic that stores committed offsets. */
 const offsetsTopic = '__consumer_offsets'
 
 export function commitsLost(
@@ -54,20 +55,23 @@ export function commitsLost(
 }
 
 interface Member {
-  /** Index of the operation in which it became one. */
+  /** The index of the operation in which it became a member. */
   readonly sinceIndex: number
-  /** Where the group stood in what it was assigned, until the first record of that comes. */
+  /** The group's committed position in each assigned partition, until the first record of that partition arrives. */
   readonly assigned: Map<Key, Standing>
 }
 
-/** Whether a loss of power before `later` may have taken a commit. */
+/** Whether a power loss before `later` may have removed a commit. */
 export function mayBeForgotten({ invocation }: Commit, excuses: readonly LostSuffix[], later: Operation): boolean {
   return excuses.some(
     ({ key, atTimeUs }) => key.startsWith(offsetsTopic) && invocation.timeUs <= atTimeUs && atTimeUs <= later.timeUs,
   )
 }
 
-/** Whether the log may have ended before the offset at some time before `later`: who stood there begins anew. */
+/**
+ * Whether the log may have ended before the offset at some time before `later`. A consumer at that offset is then
+ * reset.
+ */
 export function mayHaveEndedBefore(
   { key, offset }: CommittedPosition,
   excuses: readonly LostSuffix[],

@@ -1,5 +1,5 @@
 /**
- * The oracle of *expiring events*: holds what is read against the offsets at which logs were said to begin.
+ * The oracle of *expiring events*. It compares the records that were read with the reported log start offsets.
  *
  *   final reader: poll → offsets 7, 9; earliest offset → 7        `missing-above-start`, if 8 was acknowledged
  *   surveyor: earliest offset → 5; assign, from the beginning; poll → offset 3      `read-below-start`
@@ -7,11 +7,12 @@
  *   cleaner: delete below 5 → 5; surveyor: earliest offset → 2                      `start-went-back`
  *   cleaner: delete below 5 → 3                                                     `deletion-fell-short`
  *
- * Beyond the checker: it is content if anybody has read a record; here the last reading must have, wherever the look-up
- * behind it says that the record was never deleted. A consumer may hand out what it fetched earlier, so that only
- * positions sought after a look-up had ended are held to it.
+ * The checker is satisfied if anybody has read a record. Here the final read must return it, if the look-up after that
+ * read shows that it was never deleted. A consumer may return records that it fetched earlier, so a look-up applies
+ * only to seeks made after it ended.
  *
- * Excused: what a loss may have taken, and starts that went back in a crash (`checker/deleted-prefix.ts`).
+ * Excused are records that a power loss may have removed, and log starts that moved back in a crash
+ * (`checker/deleted-prefix.ts`).
  */
 
 import { finalReadingOf, missingAtTheEnd } from './acknowledged.ts'
@@ -79,14 +80,14 @@ function missingAboveStarts(operations: readonly Operation[], excuses: readonly 
   })
 }
 
-/** One partition's answer in one look-up; that to a deletion is as good. */
+/** The log start offset of one partition, from a look-up or from the response to a deletion. */
 interface LookUp {
   readonly offset: number
   readonly invokedIndex: number
   readonly completion: OperationOf<'earliest-offsets' | 'delete-records'>
 }
 
-/** The look-ups and deletions that were answered, by partition, in the order of their answers. */
+/** The successful look-ups and deletions of each partition, in the order of their responses. */
 class LookUps {
   readonly #byKey = new Map<Key, LookUp[]>()
   readonly #restored: readonly RestoredPrefix[]
@@ -108,7 +109,7 @@ class LookUps {
     }
   }
 
-  /** A look-up among those that meet `isEarlier` which put the start above `offset`, unless a crash explains that. */
+  /** Finds a look-up that satisfies `isEarlier` and reported a start above `offset`, unless a crash explains it. */
   contradicting(key: Key, offset: number, isEarlier: (lookUp: LookUp) => boolean): LookUp | undefined {
     const isRestored = this.#restored.some(
       (prefix) => prefix.key === key && prefix.fromOffset <= offset && offset < prefix.endOffset,

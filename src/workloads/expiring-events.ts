@@ -1,13 +1,12 @@
 /**
- * The workload *expiring events*: topics whose retention deletes within seconds what many producers write, consumers that
- * keep up, and consumers that come back to find their position deleted.
+ * The workload *expiring events*. Many producers write to topics with a retention of seconds. Some consumers keep up,
+ * and others find that their position was deleted.
  *
  * Operations: `send-…` (`count` records at once to one partition; the style is in the name), `tail` and `lag` (`count`
- * polls of all of a topic, from its beginning on; a laggard gets few records at a time), `survey` (looks up where the
- * partitions of a topic begin, then reads them from there, `count` polls), `go-back` (seeks to a time in the last
- * seconds in one partition, `count` polls), `delete` (looks up where a partition begins and deletes `count` records from
- * there on), `delete-all` (deletes whatever consumers of a partition are shown), and those of
- * `timestamp-choices.ts`. Oracle: `earliest-offsets.ts`.
+ * polls of a whole topic, starting at its beginning; a laggard gets few records at a time), `survey` (looks up the log
+ * starts of a topic and reads from there with `count` polls), `go-back` (seeks to a time in the last seconds of one
+ * partition, then `count` polls), `delete` (deletes `count` records from the start of a partition), `delete-all`
+ * (deletes up to the high watermark), and those of `timestamp-choices.ts`. Oracle: `earliest-offsets.ts`.
  */
 
 import type { Consumer } from '../client/consumer.ts'
@@ -26,12 +25,12 @@ import { UnknownOperationKind } from './workload-errors.ts'
 
 const name = 'expiring-events'
 
-/** The longest way back in time, in milliseconds. */
+/** How far `go-back` goes at most, in milliseconds. */
 const goBackMsMax = 4000
 
 export const expiringEvents: Workload = {
   name,
-  summary: 'Topics that forget within seconds; what is above their earliest offsets must be whole.',
+  summary: 'Retention deletes records within seconds; no record above the log start may be missing.',
   keepsEverything: false,
   writesRecords: true,
   generate: planExpiring,
@@ -44,8 +43,8 @@ export const expiringEvents: Workload = {
   judge: wrongEarliestOffsets,
 }
 
-/** What consumers of each trade ask for. Whoever lags has little in hand, so that deletion overtakes it. */
-const trades: ReadonlyMap<string, ConsumerOptions> = new Map([
+/** The consumer options for each operation. A laggard fetches little at a time, so that deletion overtakes it. */
+const consumerOptionsOf: ReadonlyMap<string, ConsumerOptions> = new Map([
   ['tail', { maxPollRecords: 100, autoOffsetReset: 'earliest' }],
   ['lag', { maxPollRecords: 2, maxPartitionFetchBytes: 100, fetchMaxBytes: 100, autoOffsetReset: 'earliest' }],
   ['survey', { maxPollRecords: 20, autoOffsetReset: 'earliest' }],
@@ -54,13 +53,13 @@ const trades: ReadonlyMap<string, ConsumerOptions> = new Map([
   ['delete-all', {}],
 ])
 
-/** One actor at work. Its producer and its consumers live until it has done everything. */
+/** One actor. It keeps its producer and its consumers until its last operation. */
 class Expiring {
   readonly #session: ActorSession
   readonly #actor: Actor
   #producer: Producer | undefined
   #consumer: Consumer | undefined
-  /** What the consumer reads, if it goes on with that. */
+  /** What the consumer is reading, if it continues from its position. */
   #followed: string | undefined
 
   constructor(session: ActorSession) {
@@ -71,7 +70,7 @@ class Expiring {
   async perform(operation: PlannedOperation): Promise<void> {
     const { kind, atMs } = operation
     const style = sendStyles.get(kind)
-    const options = trades.get(kind)
+    const options = consumerOptionsOf.get(kind)
     const timestamps = timestampChanges.get(kind)
     if (style === undefined && options === undefined && timestamps === undefined)
       throw new UnknownOperationKind(name, kind)
@@ -122,13 +121,13 @@ class Expiring {
   async #goBack(consumer: Consumer, { id, topic, partition, count }: PlannedOperation): Promise<void> {
     const timestampMs = this.#actor.nowMs() - (mix(id) % goBackMsMax)
     const reading: Reading = { partitions: [{ topic, partition }], from: { found: { timestampMs } } }
-    // What was read before is let go of, so that the place that is found counts as a new one.
+    // The assignment is cleared first, so that the offset found counts as a new position.
     this.#actor.assign(consumer, { ...reading, partitions: [] })
     this.#actor.assign(consumer, reading)
     await this.#actor.pollOn(consumer, reading, count)
   }
 
-  /** Where fewer records are there it is refused. */
+  /** The broker refuses the deletion if the partition has fewer records. */
   async #delete(consumer: Consumer, operation: PlannedOperation): Promise<void> {
     const earliest = await this.#actor.earliestOffsets(consumer, [operation])
     if (earliest !== undefined) await this.#actor.deleteRecords(operation, earliest[0]!.offset + operation.count)

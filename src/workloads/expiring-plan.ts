@@ -1,10 +1,10 @@
 /**
- * Draws the plan of the workload *expiring events*: topics that forget soon, who fills them, and who reads in time or not.
+ * Generates the plan of the workload *expiring events*.
  *
- * Actors: `producer-0` … (3–5, each in one style of acknowledgement), `tailer-0` … (each follows one topic as fast as it
- * can), `laggard-0` … (each reads one topic a few records at a time, and seldom, so that its position is deleted under
- * it), `surveyor` (looks up where partitions begin and reads on from there, or goes back to a time), `cleaner` (deletes
- * records by hand), `keeper` (changes whose clock timestamps are from).
+ * Actors: `producer-0` … (3–5, each with one acknowledgement style), `tailer-0` … (each follows one topic as fast as it
+ * can), `laggard-0` … (each rarely reads a few records of one topic, so that its position gets deleted), `surveyor`
+ * (looks up log starts and reads from there, or seeks back to a time), `cleaner` (calls DeleteRecords), `keeper`
+ * (changes the timestamp type of topics).
  */
 
 import { sendStyles } from './activity-plan.ts'
@@ -15,12 +15,12 @@ import { chooseTimestampChanges, chooseTimestampType } from './timestamp-choices
 import { choosePartition } from './topic-choices.ts'
 import type { Choose, PlannedOperation, PlannedTopic } from './workload.ts'
 
-/** The most records of one operation. */
+/** The most records in one operation. */
 const burstMax = 16
-/** Polls of one operation of a consumer. */
+/** The most polls in one operation of a consumer. */
 const pollsMax = 4
 
-/** See the head of this file. */
+/** Generates the topics and about `size` operations. */
 export function planExpiring(
   choose: Choose,
   size: number,
@@ -48,12 +48,12 @@ export function planExpiring(
   return { topics, operations: numbered(drafts) }
 }
 
-/** Few partitions, small segments, little that is kept: by size, by time, or by both. */
+/** Topics with few partitions, small segments, and a short retention by size, by time or by both. */
 function chooseExpiringTopics(choose: Choose): readonly PlannedTopic[] {
   const names = ['readings', 'alerts'].slice(0, 1 + choose('topics', 0, 2))
   return names.map((name, ordinal) => {
     const pick = <T>(purpose: string, values: readonly T[]): T => values[choose(purpose, ordinal, values.length)]!
-    // Where there is no limit only the cleaner deletes.
+    // Without a limit, only the cleaner deletes records.
     const limit = pick('limit', ['size', 'size', 'time', 'both', 'none'])
     return {
       name,
@@ -61,7 +61,7 @@ function chooseExpiringTopics(choose: Choose): readonly PlannedTopic[] {
       settings: {
         ...chooseTopicCompression(choose, ordinal),
         ...chooseTimestampType(choose, ordinal),
-        // The largest record fits into the smallest.
+        // The largest record fits into the smallest segment.
         'internal.segment.bytes': pick('segment-bytes', ['2200', '2500', '3000', '4000']),
         'retention.bytes':
           limit === 'time' || limit === 'none' ? '-1' : pick('retention-bytes', ['0', '700', '2000', '4000']),
@@ -89,11 +89,11 @@ function isUnlimited({ settings }: PlannedTopic): boolean {
 interface Surroundings {
   readonly topics: readonly PlannedTopic[]
   readonly spanMs: number
-  /** How often the consumer comes. */
+  /** The number of the consumer's operations. */
   readonly times: number
 }
 
-/** A consumer of one topic: at the start, at the end, and in between. */
+/** The operations of a consumer of one topic: at the start, at the end, and in between. */
 function following(
   choose: Choose,
   trade: 'tail' | 'lag',
@@ -134,7 +134,7 @@ function cleaning(choose: Choose, ordinal: number, topics: readonly PlannedTopic
   }
 }
 
-/** The first producer is idempotent, so that duplicates are judged in every run. */
+/** The first producer is idempotent, so that every run checks for duplicates. */
 function burst(
   choose: Choose,
   ordinal: number,

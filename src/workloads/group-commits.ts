@@ -1,30 +1,32 @@
 /**
- * What the members of groups committed, by partition, and where a group stands at least when one of them is given it.
+ * The commits of group members by partition, and the lowest position at which a member may start when it is assigned a
+ * partition.
  *
- * Of the commits of one generation the one counts that is carried out last. That need not be the one that was asked for last: a
- * client that hears nothing sends a request again, and the first copy may arrive behind later commits. A later generation begins
- * behind all of them, for commits of an earlier one are refused from then on. But an empty group that changes its protocol counts its
- * generations from the start again: once it has had members of both, a successor must know only what was committed before it subscribed.
+ * Within one generation, the commit that is applied last counts. That need not be the last one invoked: a client
+ * without a response sends its request again, and the first copy may arrive after later commits. A later generation
+ * comes after all of them, because commits of an earlier one are then refused. But an empty group that changes its
+ * protocol restarts its generations. Once a group has had members of both protocols, a successor need only see what was
+ * committed before it subscribed.
  */
 
 import type { CommittedPosition, Key, Operation, OperationOf } from './history/operation.ts'
 import { commitSubject, type RequestCopies } from './request-copies.ts'
 
-/** A commit of one partition's position, and how it ended; without a completion nobody knows. */
+/** A commit of one partition's position. Without a completion its outcome is unknown. */
 export interface Commit extends CommittedPosition {
   readonly invocation: OperationOf<'commit'>
   readonly completion: OperationOf<'commit'> | undefined
 }
 
-/** Before whom a commit must have been carried out: who was given the partition in a generation, by a client made then. */
+/** A member that must see earlier commits: it was assigned the partition in this generation. */
 export interface Successor {
   readonly generation: number
-  /** Index of the operation in which it became a member, and of that in which it was given the partition. */
+  /** The indexes of the operations in which it became a member and in which it was assigned the partition. */
   readonly sinceIndex: number
   readonly givenIndex: number
 }
 
-/** Where a group stands in a partition. */
+/** A group's committed position in a partition. */
 export interface Standing {
   readonly commit: Commit
   readonly floor: number
@@ -34,7 +36,7 @@ export class GroupCommits {
   readonly #copies: RequestCopies
   /** By group and partition, in the order of their invocations. */
   readonly #commits = new Map<string, Commit[]>()
-  /** By group: the index of the first subscription with another protocol than its first one had. */
+  /** For each group, the index of the first subscription with a different protocol than the group started with. */
   readonly #mixedSince: ReadonlyMap<string, number>
 
   constructor(operations: readonly Operation[], copies: RequestCopies) {
@@ -51,7 +53,7 @@ export class GroupCommits {
     for (const operation of operations) {
       if (operation.f !== 'commit' || operation.type !== 'invoke') continue
       const completion = completions.get(operation)
-      // What certainly was not carried out counts for nothing.
+      // A commit that certainly failed does not count.
       if (completion?.type === 'fail') continue
       for (const position of operation.value) {
         this.#of(operation.group, position.key).push({ ...position, invocation: operation, completion })
@@ -60,8 +62,8 @@ export class GroupCommits {
   }
 
   /**
-   * The last acknowledged commit that a successor must know of, and the lowest position that may count instead of it; undefined where
-   * there is none.
+   * The last acknowledged commit that a successor must see, and the lowest position that may count in its place.
+   * Returns undefined if there is no such commit.
    */
   before(group: string, key: Key, successor: Successor): Standing | undefined {
     const isMixed = (this.#mixedSince.get(group) ?? Infinity) < successor.givenIndex
@@ -87,7 +89,10 @@ export class GroupCommits {
     return last !== undefined && last.offset > offset && last.completion?.type === 'ok' ? last : undefined
   }
 
-  /** Whether a record at the offset may be given out again in view of another commit, though the first one covers it. */
+  /**
+   * Whether the second commit may cause the record at the offset to be delivered again, although the first one covers
+   * it.
+   */
   mayRepeat(first: Commit, second: Commit, offset: number): boolean {
     return this.#of(first.invocation.group, first.key).some(
       (other) =>
@@ -98,7 +103,7 @@ export class GroupCommits {
     )
   }
 
-  /** Whether one commit may have been carried out behind another. */
+  /** Whether `other` may have been applied after `commit`. */
   #mayCountAfter(other: Commit, commit: Commit): boolean {
     const { invocation, completion } = other
     if (other === commit || invocation.generation < commit.invocation.generation) return false

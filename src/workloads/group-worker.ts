@@ -1,12 +1,12 @@
 /**
- * One member of a group at work, each thing that it does recorded in the history: it polls, processes what it was given, and
- * commits where it stands, before or afterwards.
+ * One member of a consumer group. It polls, processes the records, and commits its position before or after processing.
+ * Each step is recorded in the history.
  *
- * Who commits afterwards repeats what it had processed when it fell: each record is processed at least once. Who commits before
- * processes only what its commit was acknowledged for: at most once. A worker does one thing at a time; after an outcome
- * that nobody knows it goes on as another process of the history.
+ * A member that commits afterwards repeats its work after a crash, so each record is processed at least once. A member
+ * that commits first processes only what its acknowledged commit covers, so each record is processed at most once. A
+ * worker does one thing at a time. After an unknown outcome it continues as a new process of the history.
  *
- * A worker is one life of a member: whoever works on after it has left or fallen is another one.
+ * A worker is one incarnation of a member. After it has left or crashed, a new worker takes its place.
  */
 
 import type { EndOffset, TopicPartition } from '../client/consumer.ts'
@@ -24,36 +24,36 @@ import type { ActorSession } from './workload.ts'
 
 /** How long a poll waits for records, in milliseconds. */
 const pollWaitMs = 500
-/** After a poll that failed, in milliseconds. */
+/** The pause after a failed poll, in milliseconds. */
 const pauseMs = 200
-/** How long it takes to process what one poll gave where the profile does not say, in milliseconds. */
+/** The default time to process the records of one poll, in milliseconds. */
 const workMsUsual = 5
-/** Heartbeats in the time of a session, and how seldom they are at most, in milliseconds. */
+/** The number of heartbeats per session timeout, and their longest interval in milliseconds. */
 const heartbeatsOfSession = 4
 const heartbeatMsMax = 1000
 
-/** How often a member makes itself heard, in milliseconds. Where its coordinator assigns, the brokers' settings say so. */
+/** A member's heartbeat interval in milliseconds. With the consumer protocol, the brokers' settings decide instead. */
 export function heartbeatMsOf({ sessionMs }: Pick<MemberProfile, 'sessionMs'>): number {
   return Math.min(heartbeatMsMax, Math.floor(sessionMs / heartbeatsOfSession))
 }
 
-/** See the head of this file. */
+/** A group consumer that records what it does. */
 export class GroupWorker {
   readonly #session: ActorSession
   readonly #profile: MemberProfile
   readonly #partitions: readonly TopicPartition[]
-  /** Settled when the worker is gone. */
+  /** Resolves when the worker has left or crashed. */
   readonly #gone: Promise<void>
   #settleGone: (() => void) | undefined
   #process: number
   #consumer: GroupConsumer | undefined
-  /** Tells the history that what it is in the middle of has no known end; undefined while it does nothing. */
+  /** Records an unknown outcome for the operation in progress. Undefined while the worker is idle. */
   #breakOff: (() => void) | undefined
   #isGone = false
-  /** Where it stands behind what it has processed, as far as no commit of that was acknowledged. */
+  /** Its positions after the records that it has processed, unless a commit of them was acknowledged. */
   #owed: readonly CommittedOffset[] = []
 
-  /** `process` is its process of the history to begin with. */
+  /** `process` is its first process in the history. */
   constructor(
     session: ActorSession,
     profile: MemberProfile,
@@ -69,30 +69,30 @@ export class GroupWorker {
     })
   }
 
-  /** As which the worker, or the one after it, goes on in the history. */
+  /** The process with which this worker, or its successor, continues in the history. */
   get process(): number {
     return this.#process
   }
 
-  /** It has left, or fallen. */
+  /** Whether it has left or crashed. */
   get isGone(): boolean {
     return this.#isGone
   }
 
-  /** Whether it speaks the protocol of that profile. */
+  /** Whether it uses the protocol of that profile. */
   speaksAs({ protocol }: MemberProfile): boolean {
     return this.#profile.protocol === protocol
   }
 
   /**
-   * Polls so often, and does what there is to do; joins the group first where it is in none. With `lingerMs` processing takes so
-   * much longer each time. Ends at once when the worker falls, whatever its client was waiting for.
+   * Polls `polls` times and handles the results. It joins the group first if it is not a member. `lingerMs` is added to
+   * each processing time. It ends at once if the worker crashes, whatever its client was waiting for.
    */
   work(polls: number, lingerMs = 0): Promise<void> {
     return Promise.race([this.#gone, this.#work(polls, lingerMs)])
   }
 
-  /** Whether the worker has all partitions, and stands at these offsets in them, or behind. */
+  /** Whether the worker owns all these partitions and has reached these offsets. */
   hasReached(ends: readonly EndOffset[]): boolean {
     return ends.every(({ topic, partition, offset }) => {
       const position = this.#consumer?.position(topic, partition)
@@ -110,7 +110,7 @@ export class GroupWorker {
     return Promise.race([this.#gone, this.#leave()])
   }
 
-  /** Is gone without a word, in the middle of whatever it does. Who is in no group has nothing to leave behind. */
+  /** Stops abruptly, without leaving the group. It has no effect on a worker that has not joined. */
   crash(): void {
     const consumer = this.#consumer
     if (this.#isGone || consumer === undefined) return
@@ -140,7 +140,7 @@ export class GroupWorker {
     for (let count = 0; count < polls && !this.#isGone; count++) await this.#workOnce(lingerMs)
   }
 
-  /** One poll, and what follows from it. */
+  /** Polls once and handles the result. */
   async #workOnce(lingerMs: number): Promise<void> {
     const outcome = await this.#poll()
     if (this.#isGone) return
@@ -159,13 +159,19 @@ export class GroupWorker {
     return token
   }
 
-  /** What it was doing has come to an end. True where the worker was gone before: the history has been told, and nothing follows. */
+  /**
+   * Marks the operation in progress as ended. Returns true if the worker is already gone; the history then has its
+   * outcome, and nothing may follow.
+   */
   #hasEnded(): boolean {
     if (!this.#isGone) this.#breakOff = undefined
     return this.#isGone
   }
 
-  /** Whoever gets them next begins behind what was processed here, if that can be committed now; later it is not for this one. */
+  /**
+   * Commits revoked partitions, so that the next owner starts after the processed records. If that fails, it is too
+   * late to retry.
+   */
   async #giveUp(partitions: readonly TopicPartition[]): Promise<void> {
     await this.#commit(this.#owed)
     this.#owed = without(this.#owed, partitions)
@@ -182,7 +188,7 @@ export class GroupWorker {
     if (await this.#commit(this.#owed)) this.#owed = []
   }
 
-  /** Whether the commit was acknowledged while there was somebody to hear it. */
+  /** Returns whether the commit was acknowledged before the worker was gone. */
   async #commit(offsets: readonly CommittedOffset[]): Promise<boolean> {
     if (this.#isGone) return false
     if (offsets.length === 0) return true
@@ -245,7 +251,7 @@ export class GroupWorker {
     if (!this.#hasEnded()) this.#session.history.ok(token)
   }
 
-  /** Where another has its name, who comes back has to be a new one. */
+  /** If another member has taken its instance id, it must rejoin with a new consumer. */
   #failed(error: string): Promise<void> {
     if (error === 'FENCED_INSTANCE_ID') this.crash()
     return this.#pause(pauseMs)
@@ -278,7 +284,7 @@ function asPolled(record: ConsumedRecord): PolledRecord {
   return polledRecord(keyOf(record), record)
 }
 
-/** Behind the last record of each partition. */
+/** The offset after the last record of each partition. */
 function positionsBehind(records: readonly ConsumedRecord[]): readonly CommittedOffset[] {
   const last = new Map(records.map((record) => [keyOf(record), record]))
   return [...last.values()].map(({ topic, partition, offset }) => ({ topic, partition, offset: offset + 1 }))

@@ -1,4 +1,4 @@
-/** Everything that is wrong with the history of a workload: by the checker, then by the workload's own oracle. */
+/** Checks the history of a workload, first with the checker and then with the workload's own oracle. */
 
 import type { Finding } from './checker/anomalies.ts'
 import { checkHistory } from './checker/check-history.ts'
@@ -10,21 +10,27 @@ import type { OracleFinding } from './oracle-anomalies.ts'
 import { RequestCopies, type RequestCopy } from './request-copies.ts'
 import type { Workload } from './workload.ts'
 
-/** What is known from outside of the run, and excuses. */
+/** Facts from outside the history that excuse anomalies. */
 export interface Excuses {
-  /** What power losses took where that is allowed. Default: nothing. */
+  /** The records that power losses were allowed to remove. Default: none. */
   readonly lost?: readonly LostSuffix[]
-  /** What crashes brought back of what retention had deleted. Default: nothing. */
+  /** Records that retention had deleted and a crash brought back. Default: none. */
   readonly restored?: readonly RestoredPrefix[]
-  /** What leaders acknowledged alone, and partitions went on without. Default: nothing. */
+  /** Records with acks=1 that were lost in a failover. Default: none. */
   readonly forsaken?: readonly ForsakenRecord[]
-  /** Copies of requests for a change, of all that were sent. Default: nobody watched, and any may have been sent again. */
+  /**
+   * Every copy of an administrative request that was sent. Default: the wire was not observed, so any may have been
+   * retried.
+   */
   readonly copies?: readonly RequestCopy[]
-  /** Compacted partitions of which a replica never got a tombstone, where that is allowed: rows may come back. Default: none. */
+  /**
+   * Compacted partitions in which a replica was allowed to miss a tombstone, so that deleted rows may reappear.
+   * Default: none.
+   */
   readonly missedDeletions?: readonly Key[]
 }
 
-/** The findings about a history that ends with the workload's reading of everything; none where all is well. */
+/** Returns the findings for a history that ends with the workload's final read. */
 export function judgeHistory(
   workload: Workload,
   recorded: readonly Operation[],

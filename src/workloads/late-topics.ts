@@ -1,6 +1,6 @@
 /**
- * Topics that come while members of groups read by pattern: somebody opens them, and orders are placed there too. Who reads by pattern is to
- * process these like all others.
+ * Topics that are created while group members subscribe by pattern. Orders are placed there too, and the members must
+ * process them like all others.
  */
 
 import { settingsOfCreated } from './activity-plan.ts'
@@ -13,16 +13,16 @@ import type { Choose, PlannedOperation, PlannedTopic } from './workload.ts'
 /** Matches all topics of the workload, and no others. */
 export const ordersPattern = '(orders|returns)(-late-.*)?'
 
-/** The most orders of one operation. */
+/** The most orders in one operation. */
 const burstMax = 10
 
-/** One or two topics in the first half of the run, and what is ordered there in the rest. */
+/** Creates one or two topics in the first half of the run, and places orders there afterwards. */
 export function chooseLateTopics(choose: Choose, spanMs: number): readonly Draft[] {
   return Array.from({ length: 1 + choose('late', 0, 2) }, (_, ordinal) => {
     const atMs = choose('late-when', ordinal, spanMs >> 1)
     const topic = `orders-late-${ordinal}-${choose('late-kind', ordinal, topicKinds.length)}`
     const partitions = 1 + choose('late-partitions', ordinal, 3)
-    // Who has opened it orders there, and so never before it is open.
+    // The topic's creator places the orders, so none is placed before the topic exists.
     const owner = { actor: `owner-${ordinal}`, topic }
     const orders = Array.from({ length: 1 + choose('late-orders', ordinal, 3) }, (_, order): Draft => {
       const drawn = ordinal * 10 + order
@@ -38,7 +38,7 @@ export function openTopic(actor: Actor, { topic, count }: PlannedOperation): Pro
   return actor.createTopic({ topic, partitions: count }, settingsOfCreated(topic))
 }
 
-/** The topics that were created for certain. */
+/** The topics that were certainly created. */
 export function openedTopics(operations: readonly Operation[]): readonly Pick<PlannedTopic, 'name' | 'partitions'>[] {
   return operations.flatMap((operation) => {
     if (operation.f !== 'create-topic' || operation.type !== 'ok') return []

@@ -1,16 +1,16 @@
 /**
- * `wrong-look-up`: the offset for a time is that of the first record of this time or later (Kafka protocol guide,
- * ListOffsets; KIP-79).
+ * `wrong-look-up`: the offset for a time must be that of the first record with this time or a later one (Kafka protocol
+ * guide, ListOffsets; KIP-79).
  *
- * A look-up shows in a history as a process that reads a partition from its beginning, lets go of everything (`assign`
- * without partitions), and reads the partition again from a position found elsewhere: by the time of the last record that it
- * had been given. Values of *messaging* carry their timestamps; a record to which the broker gave its own has that one.
+ * In a history, a look-up is a process that reads a partition from its beginning, clears its assignment, and reads the
+ * partition again from a position found elsewhere. That position was looked up by the time of the last record it had
+ * received. Values of *messaging* contain their timestamps; if a record has an append time, that counts instead.
  *
  *   auditor: assign, from the beginning; poll → 4.0@1000 at offset 0, 5.0@2000 at offset 1, 6.0@3000 at offset 2
- *   auditor: assign nothing; assign; poll → 5.0@2000 at offset 1     offset 2 was due, for the time was 3000
+ *   auditor: assign nothing; assign; poll → 5.0@2000 at offset 1     offset 2 was due, because the time was 3000
  *
- * What comes first must not be of an earlier time, and must not lie behind any record of that time or later that the
- * process itself had been given. Excused by any loss in the partition meanwhile.
+ * The first record must not have an earlier time. It also must not come after any record with that time or a later one
+ * that the process had received. Any loss in the partition in the meantime excuses it.
  */
 
 import { ascending } from './checker/anomalies.ts'
@@ -37,7 +37,7 @@ export function wrongLookUps(
   return findings
 }
 
-/** The partition and what was read of it before the look-up. */
+/** The partition, and the records read from it before the look-up. */
 interface Reference {
   readonly key: Key
   readonly beganUs: number
@@ -46,7 +46,7 @@ interface Reference {
   readonly records: PolledRecord[]
 }
 
-/** Follows one process: reading from the beginning → let go → looking up → (first record) → nothing. */
+/** Tracks one process: reading from the beginning → `let go` → `looking up` → (first record) → nothing. */
 class Auditor {
   readonly #excuses: readonly LostSuffix[]
   #invokedUs = 0

@@ -1,16 +1,17 @@
 /**
- * The oracle of *messaging*: every consumer is given each stream in the order in which it was sent, without a gap.
+ * The oracle of *messaging*: every consumer receives each stream in the order in which it was sent, without a gap.
  *
  *   writer: send 4.0 → ok at offset 0; send 5.0 → ok at offset 1; send 6.0 → ok at offset 2
- *   tailer: poll → 4.0, 6.0           `message-gap`: 5.0 was passed over
+ *   tailer: poll → 4.0, 6.0           `message-gap`: 5.0 was skipped
  *   tailer: poll → 5.0, 4.0           `message-order`
  *
- * Judged are acknowledged messages: one of unknown outcome may land late, or not at all. The earlier was acknowledged
- * before the later was sent, or both were in one send of an idempotent producer. Beyond the checker: it compares offsets
- * and is content if anybody has read a record; here each consumer that began at the beginning must have.
+ * Only acknowledged messages are checked, because one with an unknown outcome may land late or never. Two messages are
+ * ordered if the first was acknowledged before the second was sent, or if both were in one send of an idempotent
+ * producer. The checker compares offsets and is satisfied if anybody has read a record. Here every consumer that
+ * started at the beginning must have read it.
  *
- * Excused: what a loss may have taken; and a consumer that stood behind a cut begins anew, for its position may be
- * anywhere after that.
+ * Messages that a power loss may have removed are excused. A consumer that was beyond a truncation is tracked from
+ * scratch, because its position may be anywhere afterwards.
  */
 
 import { acknowledgedCopy, type FinalReading, finalReadingOf, missingAtTheEnd } from './acknowledged.ts'
@@ -31,13 +32,13 @@ export function messageOrder(
   })
 }
 
-/** The messages of one partition, and how far each consumer is in them. */
+/** The messages of one partition, and each consumer's progress through them. */
 class Stream {
   readonly #evidence: KeyEvidence
   /** Acknowledged messages, in the order in which they were sent. */
   readonly #messages: readonly Copy[]
   readonly #ranks: ReadonlyMap<Copy, number>
-  /** After each reading, the rank of the last acknowledged message that its consumer was given; -1 before the first. */
+  /** After each read, the rank of the last acknowledged message that its consumer had received; -1 before the first. */
   readonly #reached = new Map<Reading, number | undefined>()
 
   constructor(evidence: KeyEvidence) {
@@ -60,7 +61,7 @@ class Stream {
     })
   }
 
-  /** How far the reading's consumer was; undefined where nothing follows from that. */
+  /** The progress of the consumer before this read; undefined if it is unknown. */
   #before({ previous, startsAt, operation }: Reading): number | undefined {
     if (previous === undefined) return startsAt === 'beginning' ? -1 : undefined
     if (takenBefore(this.#evidence.losses, previous.copy, operation.timeUs)) return undefined
@@ -100,7 +101,10 @@ class Stream {
   }
 }
 
-/** Whether their order was promised: the same message, acknowledged before the other was sent, or sent in one order. */
+/**
+ * Whether their order is guaranteed: they are the same message, the first was acknowledged before the second was sent,
+ * or one idempotent send has both.
+ */
 function precedes(earlier: Copy, later: Copy): boolean {
   const [first, second] = [earlier.attempt, later.attempt]
   if (first === undefined || second === undefined) return false
@@ -109,7 +113,7 @@ function precedes(earlier: Copy, later: Copy): boolean {
   return first.completion !== undefined && first.completion.index < second.invocation.index
 }
 
-/** What even the last reading of everything did not return. */
+/** Finds the messages that even the final read did not return. */
 function neverGiven(evidence: KeyEvidence, final: FinalReading): readonly OracleFinding[] {
   const { key } = evidence
   const missing = missingAtTheEnd(evidence, final)

@@ -1,9 +1,9 @@
 /**
- * Draws the plan of the workload *messaging*: streams of messages in order, and who follows them.
+ * Generates the plan of the workload *messaging*.
  *
- * Actors: `writer-0` … (each partition has one writer, which keeps to it), `tailer-0` … (each follows one topic from its
- * beginning while it is written), `auditor` (looks up times), `keeper` (changes whose clock timestamps are from). Whoever edits a plan must leave each partition its one
- * writer: the order of two writers is not promised.
+ * Actors: `writer-0` … (one writer for each partition), `tailer-0` … (each follows one topic from its beginning while
+ * it is written), `auditor` (looks up offsets by time), `keeper` (changes the timestamp type of topics). An edited plan
+ * must still have only one writer for each partition, because Kafka guarantees no order between two writers.
  */
 
 import { chooseCompression } from './compression-choices.ts'
@@ -13,14 +13,14 @@ import { chooseTimestampChanges } from './timestamp-choices.ts'
 import { choosePartition, chooseTopics, partitionsOf } from './topic-choices.ts'
 import type { Choose, PlannedOperation, PlannedTopic } from './workload.ts'
 
-/** The most messages of one operation. */
+/** The most messages in one operation. */
 const burstMax = 8
-/** Polls of one operation of a tailer. */
+/** The most polls in one operation of a tailer. */
 const pollsMax = 5
-/** Polls before a look-up. */
+/** The most polls before a look-up. */
 const lookUpPollsMax = 3
 
-/** See the head of this file. */
+/** Generates the topics and about `size` operations. */
 export function planMessaging(
   choose: Choose,
   size: number,

@@ -1,11 +1,10 @@
 /**
- * The workload *messaging*: streams of messages whose order matters, one writer for each partition, and consumers that
- * follow them while they are written. What certainly failed is sent again by the application, as a new record.
+ * The workload *messaging*. Each partition has one writer of ordered messages, and consumers follow them while they are
+ * written. If a send certainly failed, the application sends the message again as a new record.
  *
- * Operations: `send` (`count` messages to one partition), `tail` (`count` polls of all of a topic, from its beginning on),
- * `look-up` (reads a partition from its beginning, `count` polls, then finds the last record's place again by its time),
- * and those of `timestamp-choices.ts`.
- * Oracle: `message-order.ts`, `look-ups.ts`, `positions-lost.ts`.
+ * Operations: `send` (`count` messages to one partition), `tail` (`count` polls of a whole topic, starting at its
+ * beginning), `look-up` (reads a partition from its beginning with `count` polls, then looks up the last record by its
+ * time), and those of `timestamp-choices.ts`. Oracles: `message-order.ts`, `look-ups.ts`, `positions-lost.ts`.
  */
 
 import type { Consumer } from '../client/consumer.ts'
@@ -24,15 +23,15 @@ import { UnknownOperationKind } from './workload-errors.ts'
 
 const name = 'messaging'
 
-/** How often a message is sent, at most, and the first pause between two times, in milliseconds; it doubles. */
+/** The most attempts to send a message, and the first backoff in milliseconds, which then doubles. */
 const attemptsMax = 5
 const firstPauseMs = 200
-/** Polls in which the place that was looked up must show itself. */
+/** The most polls to wait for the record that was looked up. */
 const lookUpPolls = 3
 
 export const messaging: Workload = {
   name,
-  summary: 'Streams of messages in order, followed while they are written; nobody may see a gap or a swap.',
+  summary: 'Consumers follow ordered streams of messages; none may see a gap or a reordering.',
   keepsEverything: true,
   writesRecords: true,
   generate: planMessaging,
@@ -49,7 +48,7 @@ export const messaging: Workload = {
   ],
 }
 
-/** One actor at work. Its producer and its consumer live until it has done everything. */
+/** One actor. It keeps its producer and its consumer until its last operation. */
 class Messenger {
   readonly #session: ActorSession
   readonly #actor: Actor
@@ -80,7 +79,10 @@ class Messenger {
     this.#consumer?.close()
   }
 
-  /** As long as anything is in doubt nothing is sent again: a second copy would be no retry but another message. */
+  /**
+   * Nothing is sent again while an outcome is unknown, because a second copy would be another message rather than a
+   * retry.
+   */
   async #send({ id, actor, topic, partition, count, compression = 'none' }: PlannedOperation): Promise<void> {
     const bounds = { batchBytes, deliveryTimeoutMs: 30_000, maxBlockMs: 10_000 }
     this.#producer ??= this.#session.client.producer({ ...bounds, ...this.#session.producerOptions, compression })

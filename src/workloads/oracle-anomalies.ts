@@ -1,6 +1,6 @@
 /**
- * The table of anomalies that the oracles of the workloads can find, beside those of the checker
- * (`checker/anomalies.ts`). They need what the checker does not know: what the records mean and who had to read them.
+ * The anomalies that the workloads' oracles can find, in addition to those of the checker (`checker/anomalies.ts`).
+ * They depend on facts that the checker lacks: what the records mean, and who had to read them.
  */
 
 import type { Finding } from './checker/anomalies.ts'
@@ -92,7 +92,7 @@ export const oracleAnomalies = {
 
 export type OracleAnomaly = keyof typeof oracleAnomalies
 
-/** One anomaly, found once; the other fields mean what they mean to the checker. */
+/** One occurrence of an anomaly. The other fields have the same meaning as in the checker's findings. */
 export interface OracleFinding extends Omit<Finding, 'anomaly'> {
   readonly anomaly: OracleAnomaly
 }

@@ -1,13 +1,12 @@
 /**
- * The workload *order processing*: shops place orders, and the members of consumer groups work them off between them, while
- * some of them dawdle, leave, fall, and come back.
+ * The workload *order processing*. Shops place orders, and the members of consumer groups share the work. Some members
+ * are slow, leave, crash, and come back.
  *
- * Operations: `send` (`count` orders to one partition); of members, which read all planned topics: `work` (`count` polls, with
- * what follows from them; joins first where it is in no group), `linger` (the same, but processing takes longer than the group
- * waits), `leave`, and `crash` (is gone without a word at just that time, in the middle of whatever it does); `create-topic`, where
- * members read by pattern. Who is to do something with another protocol than before leaves first, and joins again. At the end one more
- * member of each group works off what is left.
- * Oracle: `processed-orders.ts`, `commits-kept.ts`.
+ * Operations: `send` (`count` orders to one partition), and `create-topic` if members subscribe by pattern. Members
+ * read all planned topics and have these operations: `work` (joins the group if necessary, then `count` polls with
+ * their processing), `linger` (the same, but processing takes longer than the group waits), `leave`, and `crash` (stops
+ * abruptly at exactly that time). A member whose next operation uses the other protocol leaves and joins again. At the
+ * end, one more member of each group processes what is left. Oracles: `processed-orders.ts`, `commits-kept.ts`.
  */
 
 import type { Producer } from '../client/producer.ts'
@@ -31,7 +30,7 @@ const idleMsMax = 60_000
 
 export const orderProcessing: Workload = {
   name,
-  summary: 'Members of consumer groups share orders out among them; none may be forgotten, whoever falls.',
+  summary: 'Consumer groups process orders while their members crash; no order may be skipped.',
   keepsEverything: true,
   writesRecords: true,
   generate: planProcessing,
@@ -53,16 +52,16 @@ export const orderProcessing: Workload = {
   ],
 }
 
-/** One actor at work. Its producer, or its member of a group, lives until it has done everything. */
+/** One actor. It keeps its producer or its group member until its last operation. */
 class Processing {
   readonly #session: ActorSession
   readonly #actor: Actor
-  /** Settled when its member has fallen, by the operation that says so. */
+  /** For each `crash` operation, a promise that resolves when the member has crashed. */
   readonly #crashes: ReadonlyMap<PlannedOperation, Promise<void>>
   #producer: Producer | undefined
   #worker: GroupWorker | undefined
-  /** Its member forgot then whatever else it was to do. */
-  #fellAtMs = -1
+  /** The time of the last crash. The member drops the operations that were due before it. */
+  #crashedAtMs = -1
 
   constructor(session: ActorSession, operations: readonly PlannedOperation[]) {
     this.#session = session
@@ -78,7 +77,7 @@ class Processing {
     if (kind === 'create-topic') return openTopic(this.#actor, operation)
     if (kind === 'crash') return this.#crashes.get(operation)
     if (member === undefined) throw new UnknownOperationKind(name, kind)
-    if (atMs < this.#fellAtMs) return
+    if (atMs < this.#crashedAtMs) return
     if (kind === 'leave') return this.#worker?.leave()
     if (this.#worker?.speaksAs(member) === false) await this.#worker.leave()
     const worker = this.#workerAs(member)
@@ -87,7 +86,10 @@ class Processing {
     else throw new UnknownOperationKind(name, kind)
   }
 
-  /** The one there is, or a new one where that is gone, or has not joined yet and speaks the other protocol. */
+  /**
+   * Returns the current worker. It creates a new one if that is gone, or has not joined yet and uses the other
+   * protocol.
+   */
   #workerAs(member: MemberProfile): GroupWorker {
     if (this.#worker === undefined || this.#worker.isGone || !this.#worker.speaksAs(member)) {
       this.#worker = new GroupWorker(
@@ -102,11 +104,11 @@ class Processing {
 
   async #crashAt(atMs: number): Promise<void> {
     await this.#actor.until(atMs)
-    this.#fellAtMs = atMs
+    this.#crashedAtMs = atMs
     this.#worker?.crash()
   }
 
-  /** A member that was not told to leave is gone without a word. */
+  /** A member without a `leave` operation stops without leaving its group. */
   close(): void {
     this.#producer?.close()
     this.#worker?.crash()
@@ -125,7 +127,7 @@ class Processing {
   }
 }
 
-/** One member of each group there was, without a name of its own, and as quick as it can be. */
+/** One profile for each group: a dynamic member that works as fast as possible. */
 function profilesIn(operations: readonly Operation[]): readonly MemberProfile[] {
   const profiles = new Map<string, MemberProfile>()
   for (const operation of operations) {
@@ -136,7 +138,7 @@ function profilesIn(operations: readonly Operation[]): readonly MemberProfile[] 
   return [...profiles.values()]
 }
 
-/** With nobody else left, one member processes everything up to where the partitions end now; gives its process. */
+/** Runs the only remaining member until it has reached the current log ends. Returns its process. */
 async function workOff(session: ActorSession, profile: MemberProfile): Promise<number> {
   const { clock } = session.world
   let deadlineUs = clock.monotonicUs() + idleMsMax * 1000
@@ -149,10 +151,10 @@ async function workOff(session: ActorSession, profile: MemberProfile): Promise<n
   while (ends.kind === 'failed' || !worker.hasReached(ends.value)) {
     if (ends.kind === 'failed') ends = await reader.endOffsets(partitions)
     if (clock.monotonicUs() > deadlineUs) {
-      throw new WorkloadStuck(`The group ${profile.group} has records left, and processed none in ${idleMsMax} ms.`)
+      throw new WorkloadStuck(`The group ${profile.group} has records left, but processed none in ${idleMsMax} ms.`)
     }
     await worker.work(1)
-    // A record at a time, with a commit each, takes minutes on slow disks.
+    // Processing one record per commit takes minutes on slow disks.
     if (worker.progress(partitions) <= progress) continue
     progress = worker.progress(partitions)
     deadlineUs = clock.monotonicUs() + idleMsMax * 1000
@@ -162,12 +164,12 @@ async function workOff(session: ActorSession, profile: MemberProfile): Promise<n
   return worker.process
 }
 
-/** Longer than the member's group waits for it. */
+/** Longer than the group waits for the member. */
 function lingerMs({ sessionMs, pollMs }: MemberProfile): number {
   return sessionMs + pollMs
 }
 
-/** The most time that one member lingers in these operations. No broker can shorten it. */
+/** The longest time that one member lingers in these operations. No broker can shorten it. */
 export function longestLingeringMs(operations: readonly PlannedOperation[]): number {
   const sums = new Map<string, number>()
   for (const { actor, kind, count, member } of operations) {

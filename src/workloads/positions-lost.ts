@@ -1,11 +1,11 @@
 /**
- * `position-lost`: a consumer that had read in order was told that its position is not in the log, or that records it had
- * read were cut off, although no power loss had taken anything of what it reads.
+ * `position-lost`: a consumer that had read in order got an error that its position is out of range or that the log was
+ * truncated, although no power loss affected its partitions.
  *
  *   process 1: assign, from the beginning → ok; poll → 17 at offset 5; poll → fail (OFFSET_OUT_OF_RANGE)
  *
- * Positions of our consumers come from the log itself, and nothing is deleted by age or size. The history does not say of
- * which partition it was told, so that a loss of any that the consumer reads excuses it.
+ * The positions of our consumers come from the log itself, and retention deletes nothing. The history does not say
+ * which partition the error was about, so a loss in any of the consumer's partitions excuses it.
  */
 
 import type { LostSuffix } from './checker/lost-suffix.ts'

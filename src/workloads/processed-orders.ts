@@ -1,15 +1,16 @@
 /**
- * The oracle of *order processing*: counts how often each group has processed each record.
+ * The oracle of *order processing*. It counts how often each group has processed each record.
  *
- * `order-forgotten`: members commit after they have processed, and at the end an acknowledged record is processed by none.
+ * `order-forgotten`: members commit after processing, and at the end no member has processed an acknowledged record.
  *
  *   shop: send 4.0, 4.1 → ok at offsets 0, 1
- *   billing: process 4.1; and nobody of billing ever processes 4.0
+ *   billing: process 4.1; and no member of billing ever processes 4.0
  *
- * `order-processed-twice`: members process what their commit was acknowledged for, and two have processed the same record.
+ * `order-processed-twice`: members commit before processing, and two of them have processed the same record.
  *
- * Excused: what a power loss may have taken; what was written again where it had taken something, for whoever stood behind the
- * cut goes on there; and repetitions after commits that may be forgotten, or overtaken by an older one (`commits-kept.ts`).
+ * Records that a power loss may have removed are excused. So are records written at lost offsets, because a consumer
+ * beyond the truncation continues from its old position. Repetitions are excused after commits that may have been lost,
+ * or overwritten by an older one (`commits-kept.ts`).
  */
 
 import { acknowledgedCopy, finalReadingOf } from './acknowledged.ts'
@@ -48,7 +49,7 @@ interface Group extends Pick<MemberProfile, 'commits'> {
   readonly keys: Set<Key>
 }
 
-/** Nothing where the history ends before everything was worked off: the reading of everything follows that. */
+/** Finds nothing if the history has no final read, because the groups finish their work just before it. */
 function forgotten(
   operations: readonly Operation[],
   { name, keys }: Group,
@@ -71,7 +72,7 @@ function forgotten(
   })
 }
 
-/** It may be gone, or lie where something else was when somebody stood behind it. */
+/** Whether the record may be gone, or may have an offset that a consumer had already passed before a loss. */
 function mayBePassedOver(evidence: KeyEvidence, copy: Copy): boolean {
   const isRewritten = evidence.losses.some(
     ({ fromOffset, endOffset }) => fromOffset <= copy.offset && copy.offset < endOffset,
@@ -91,7 +92,7 @@ function forgottenFinding(group: string, key: Key, missing: readonly Copy[]): Or
   }
 }
 
-/** At most one finding for what a member was given at once. */
+/** At most one finding for the records of one poll. */
 function processedTwice(
   operations: readonly Operation[],
   { name }: Group,
@@ -117,7 +118,7 @@ function processedTwice(
   return findings
 }
 
-/** Somebody processes what was committed before. */
+/** A member processes records after it has committed them. */
 interface Processing {
   readonly operation: OperationOf<'process'>
   readonly commit: Commit | undefined
@@ -130,14 +131,14 @@ function mayRepeat(
   excuses: readonly LostSuffix[],
 ): boolean {
   if (before.commit === undefined || again.commit === undefined) return false
-  // Who was overtaken may get round to its work after whoever came next.
+  // A replaced member may do its processing later than its successor.
   const isInOrder = before.commit.invocation.generation <= again.commit.invocation.generation
   const [first, second] = isInOrder ? [before.commit, again.commit] : [again.commit, before.commit]
-  // Whoever had read on from there may have been beyond the end.
+  // A member that had read on from there may have been beyond the log end.
   const beyond = { key, offset: Number.MAX_SAFE_INTEGER }
   return (
     commits.mayRepeat(first, second, offset) ||
-    // Where the group was forgotten with its commits, generations are counted anew.
+    // If the group was lost along with its commits, its generations start again.
     [first, second].some((commit) => mayBeForgotten(commit, excuses, again.operation)) ||
     mayHaveEndedBefore(beyond, excuses, again.operation)
   )

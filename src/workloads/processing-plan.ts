@@ -1,10 +1,10 @@
 /**
- * Draws the plan of the workload *order processing*: who places orders, and who works them off.
+ * Generates the plan of the workload *order processing*.
  *
- * Actors: `shop-0` … (producers), `NAME-0` … (the members of the group NAME, which read all topics). Members of a group commit at
- * the same moment and share partitions out in the same way; some have names of their own, and now and then two have the same. They speak
- * the same protocol, but while their group moves to the other one (`protocol-moves.ts`). In one plan of three groups read by a pattern,
- * while topics come (`late-topics.ts`).
+ * Actors: `shop-0` … (producers) and `NAME-0` … (the members of the group NAME, which read all topics). The members of
+ * a group all commit before or all after processing, and use the same assignor. Some are static members, and
+ * occasionally two have the same instance id. They use the same protocol, except while their group migrates
+ * (`protocol-moves.ts`). In one plan of three, groups subscribe by pattern while topics are created (`late-topics.ts`).
  */
 
 import { chooseCompression } from './compression-choices.ts'
@@ -16,20 +16,20 @@ import { rushOf } from './rushes.ts'
 import { choosePartition, chooseTopics } from './topic-choices.ts'
 import type { Choose, PlannedOperation, PlannedTopic } from './workload.ts'
 
-/** The most orders of one operation. */
+/** The most orders in one operation. */
 const burstMax = 10
-/** Polls of one operation of a member. */
+/** The most polls in one operation of a member. */
 const pollsMax = 6
 
-/** What members do: most of the time they work; `linger` and `crash` are for the others to deal with. */
+/** The operations of members. Most are `work`; `linger` and `crash` force the others to take over. */
 const turns = ['work', 'work', 'work', 'work', 'linger', 'leave', 'crash', 'crash'] as const
 
 const sessionsMs = [600, 1500, 6000, 15_000] as const
 const pollIntervalsMs = [1000, 2500, 6000] as const
-/** Those who take longer are more often struck between what they process and its commit. */
+/** Slower members are more often hit by a fault between processing and committing. */
 const worksMs = [5, 50, 300] as const
 
-/** See the head of this file. */
+/** Generates the topics and about `size` operations. */
 export function planProcessing(
   choose: Choose,
   size: number,
@@ -53,7 +53,7 @@ export function planProcessing(
     const count = kind === 'work' ? 1 + choose('shift-polls', ordinal, pollsMax) : 1
     drafts.push({ ...ofMember(member, choose('shift-when', ordinal, spanMs)), kind, count })
   }
-  // Whoever is started again goes on at once.
+  // A restarted member continues at once.
   const restarts = members.flatMap((member) => member.movesMs.map((atMs) => ofMember(member, atMs)))
   const shops = 1 + choose('shops', 0, 2)
   const bursts = Math.max(1, size - drafts.length)
@@ -75,13 +75,13 @@ export function planProcessing(
 
 interface PlannedMember {
   readonly actor: string
-  /** As what it begins. */
+  /** Its initial profile. */
   readonly member: MemberProfile
-  /** When it is started again with the other protocol, in ascending order. */
+  /** The times at which it is restarted with the other protocol, in ascending order. */
   readonly movesMs: readonly number[]
 }
 
-/** What the member does then, but for that itself. */
+/** The fields of a member's operation at that time, except for its kind. */
 function ofMember(
   { actor, member, movesMs }: PlannedMember,
   atMs: number,
@@ -104,14 +104,14 @@ function chooseMembers(
     ...(isAssigned
       ? { protocol: 'consumer' as const, assignor: (['range', 'uniform'] as const)[assignorAt]! }
       : { assignor: (['range', 'cooperative-sticky'] as const)[assignorAt]! }),
-    // Brokers have one for all groups that they assign to.
+    // With the consumer protocol, the brokers set one session timeout for all groups.
     sessionMs: sessionsMs[choose('session', isAssigned || moves.length > 0 ? 0 : ordinal, sessionsMs.length)]!,
     pollMs: pollIntervalsMs[choose('poll-interval', ordinal, pollIntervalsMs.length)]!,
     workMs: worksMs[choose('work-time', ordinal, worksMs.length)]!,
   }
   const isStatic = choose('static', ordinal, 2) === 0
   const count = 2 + choose('members', ordinal, 2)
-  // Somebody has started a second process with the settings of the first.
+  // A second process was started with the settings of the first.
   const isDoubled = choose('doubled', ordinal, 3) === 0
   return Array.from({ length: count }, (_, index) => {
     const instance = `desk-${isDoubled && index === count - 1 ? 0 : index}`

@@ -1,15 +1,18 @@
 /**
- * Groups that move from one protocol to the other while they work, and back: each member is stopped and started again with the other one,
- * one after the other, as services are when somebody changes their settings (KIP-848, "Upgrade / Downgrade").
+ * Groups that migrate to the other protocol while they work, and back. The members are restarted one after another, as
+ * in a rolling configuration change (KIP-848, "Upgrade / Downgrade").
  */
 
 import type { MemberProfile } from './history/operation.ts'
 import type { Choose } from './workload.ts'
 
-/** How long a group may take for a move, in milliseconds: some are in a hurry, others watch what becomes of the first member. */
+/** The possible durations of a migration, in milliseconds. */
 const rollsMs = [50, 1000, 5000] as const
 
-/** When the group of that ordinal begins to move, in ascending order: never, in three of four; else once, or there and back. */
+/**
+ * The start times of the migrations of the group with this ordinal, in ascending order. Three groups in four have none;
+ * the others migrate once, or there and back.
+ */
 export function chooseMoves(choose: Choose, ordinal: number, spanMs: number): readonly number[] {
   if (choose('moves', ordinal, 4) !== 0) return []
   const count = 1 + choose('moves-count', ordinal, 3)
@@ -18,7 +21,7 @@ export function chooseMoves(choose: Choose, ordinal: number, spanMs: number): re
   )
 }
 
-/** When one member of the group is started again for each of the moves, in ascending order. */
+/** The times at which one member is restarted, one for each migration, in ascending order. */
 export function movesOfMember(
   choose: Choose,
   ordinal: number,
@@ -31,7 +34,7 @@ export function movesOfMember(
     .sort((one, other) => one - other)
 }
 
-/** The member with the other protocol; it shares partitions out as much as before as that allows. */
+/** The same member with the other protocol and the most similar assignor. */
 export function inOtherProtocol({ protocol, assignor, ...profile }: MemberProfile): MemberProfile {
   const isSticky = assignor !== 'range'
   if (protocol === 'consumer') return { ...profile, assignor: isSticky ? 'cooperative-sticky' : 'range' }

@@ -1,10 +1,10 @@
 /**
- * The reading of everything, with which every workload ends: all topics are listed, its own partitions are read from their
- * beginning to the end that they had when the reading began, and the topics are listed once more. Where retention may
- * delete while this goes on, earliest offsets are looked up behind it: what lies above them was there all the time.
+ * The final read, with which every workload ends. It lists all topics, reads the workload's partitions from their start
+ * to the end that they had when it began, and lists the topics again. If retention may delete records in the meantime,
+ * it then looks up the log starts: the records above them existed throughout.
  *
- * The oracles recognise it by that shape (`acknowledged.ts`). Nothing is in its way, so it must end: attempts are
- * repeated until `readAllMsMax` have passed, and then it is stuck.
+ * The oracles recognise the final read by this shape (`acknowledged.ts`). No faults are active, so it must finish. It
+ * retries for `readAllMsMax` and is then reported as stuck.
  */
 
 import type { Consumer, EndOffset, TopicPartition } from '../client/consumer.ts'
@@ -15,18 +15,18 @@ import { partitionsOf } from './topic-choices.ts'
 import type { ActorSession } from './workload.ts'
 import { WorkloadStuck } from './workload-errors.ts'
 
-/** How long the reading of everything may take, in milliseconds of the session's clock. */
+/** The time limit of the final read, in milliseconds of the session's clock. */
 const readAllMsMax = 120_000
 
-/** Between two attempts, in milliseconds. */
+/** The pause between two attempts, in milliseconds. */
 const pauseMs = 200
 
-/** See `Workload.readAll`, where nothing is ever deleted. */
+/** Implements `Workload.readAll` for workloads that never delete records. */
 export function readAll(session: ActorSession): Promise<void> {
   return readThroughout(session, 'all')
 }
 
-/** See `Workload.readAll`, where retention deletes even while this goes on. */
+/** Implements `Workload.readAll` for workloads in which retention deletes records even during the read. */
 export function readWhatIsLeft(session: ActorSession): Promise<void> {
   return readThroughout(session, 'what is left')
 }

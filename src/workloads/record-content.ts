@@ -1,13 +1,13 @@
 /**
- * What the workloads write into their records, so that whatever comes back can be held against what was sent.
+ * The content of the workloads' records, which lets a reader verify every record against what was sent.
  *
- * A record's bytes are a function of its value (the id by which the history calls it), its timestamp and its key:
+ * A record's bytes are a function of its value (its id in the history), its timestamp and its key:
  *
  *   content := value ' ' timestamp ' ' key ' ' filler      value := operation '.' index ['r' attempt] ['@' timestamp]
  *
- * The filler is letters that follow from the value; it brings the record to a size that follows from the operation, between 20 bytes
- * and 2 KiB (more only where what stands before it is longer). All text is ASCII. A record that deletes has no value: what it says
- * stands in its header `says`, without the filler.
+ * The filler consists of letters derived from the value. It pads the record to a size derived from the operation,
+ * between 20 bytes and 2 KiB, unless the text before it is already longer. All text is ASCII. A tombstone has no value,
+ * so its content is in the header `says`, without the filler.
  */
 
 import type { TimestampType } from '../protocol/record-batch.ts'
@@ -16,13 +16,13 @@ import { decodeUtf8, writeUtf8 } from '../protocol/utf8.ts'
 import { assert } from '../world/assert.ts'
 import type { Value } from './history/operation.ts'
 
-/** What a value says of its record. */
+/** The parts that a value encodes. */
 export interface ValueParts {
   /** The planned operation that wrote it. */
   readonly operationId: number
   /** Its place among the records of that operation, from 0. */
   readonly index: number
-  /** How often the application had failed to send the same message before. */
+  /** The number of earlier failed attempts to send the same message. */
   readonly attempt: number
   /** The record's timestamp in milliseconds, in values that carry it. */
   readonly timestampMs: number | undefined
@@ -35,24 +35,24 @@ export interface RecordContent {
   readonly timestampMs: number
   /** ASCII without spaces. */
   readonly key: string
-  /** Whether the record deletes what its key had. Default: no. */
+  /** Whether the record is a tombstone. Default false. */
   readonly isDeletion?: boolean
 }
 
-/** A record as a consumer gives it. */
+/** A record as a consumer returns it. */
 export interface ReceivedContent {
   readonly timestampMs: number
-  /** Under LogAppendTime the timestamp is the broker's, and says nothing of the content. Default: CreateTime. */
+  /** With LogAppendTime the timestamp is the broker's, so it is not verified. Default: CreateTime. */
   readonly timestampType?: TimestampType
   readonly key: Uint8Array | null
   readonly value: Uint8Array | null
   readonly headers?: readonly RecordHeader[]
 }
 
-/** The name of the header that says what a record without a value is. */
+/** The name of the header that holds the content of a tombstone. */
 const saying = 'says'
 
-/** The value of a record. Give the timestamp only where the history is to know it. */
+/** Builds the value of a record. Pass the timestamp only if the history needs it. */
 export function recordValue(
   operationId: number,
   index: number,
@@ -65,7 +65,7 @@ export function recordValue(
 
 const valuePattern = /^(\d+)\.(\d+)(?:r(\d+))?(?:@(-?\d+))?$/
 
-/** Takes a value apart; undefined where it is not one of ours (a record that could not be understood). */
+/** Parses a value. Returns undefined if it is not one of ours, as for a corrupt record. */
 export function partsOf(value: Value): ValueParts | undefined {
   const match = valuePattern.exec(String(value))
   if (match === null) return undefined
@@ -107,8 +107,8 @@ export function encodeKey(key: string): Uint8Array {
 }
 
 /**
- * The value of a record that came back; where its bytes, its key or its own timestamp are not what was sent under that
- * value, a text that no record has as its value.
+ * Returns the value of a record that was read. If its bytes, key or create time differ from what was sent with that
+ * value, it returns a text that is no record's value.
  */
 export function decodeContent(received: ReceivedContent): Value {
   const { key, headers } = received
@@ -137,7 +137,7 @@ export function mix(word: number): number {
   return (x ^ (x >>> 16)) >>> 0
 }
 
-/** Most records are small, one operation in four writes larger ones. */
+/** Most records are small. One operation in four writes larger ones. */
 function sizeOf(operationId: number): number {
   const drawn = mix(operationId + 0x51ed)
   return drawn % 4 === 0 ? 256 + ((drawn >>> 2) % 1793) : 20 + ((drawn >>> 2) % 236)
@@ -147,7 +147,10 @@ function headOf({ value, timestampMs, key }: RecordContent): string {
   return `${value} ${timestampMs} ${key} `
 }
 
-/** Whether the bytes are what `encodeContent` makes; compared in place, for this is done to every record that is read. */
+/**
+ * Whether the bytes equal the result of `encodeContent`. They are compared in place, because this runs for every record
+ * that is read.
+ */
 function isContent(bytes: Uint8Array, expected: RecordContent): boolean {
   const parts = partsOf(expected.value)
   if (parts === undefined) return false
@@ -177,7 +180,7 @@ function fillerLetter(state: number): number {
   return 0x61 + ((state >>> 0) % 26)
 }
 
-/** Exclusive, without the third space; the length where there are fewer. */
+/** The index of the third space, or the length if there are fewer spaces. */
 function endOfHead(bytes: Uint8Array): number {
   let spaces = 0
   for (let index = 0; index < bytes.length; index++) {

@@ -1,6 +1,6 @@
 /**
- * Records as a history has them, with the time that a broker gave them where it did (`message.timestamp.type`, KIP-32): told
- * by the acknowledgement, and carried by what is read.
+ * Converts sent and polled records to history entries. An entry includes the broker's append time if the record has one
+ * (`message.timestamp.type`, KIP-32).
  */
 
 import type { ConsumedRecord } from '../client/fetched-records.ts'
@@ -8,7 +8,7 @@ import type { SendOutcome } from '../client/producer-batch.ts'
 import type { Key, PolledRecord, Send } from './history/operation.ts'
 import { decodeContent, type RecordContent } from './record-content.ts'
 
-/** A record that was sent, with what its acknowledgement told of it. */
+/** A record that was sent, with the offset and append time of its acknowledgement. */
 export function sentRecord(send: Send, outcome: SendOutcome | undefined, record: RecordContent | undefined): Send {
   if (outcome?.kind !== 'acknowledged' || outcome.offset === undefined) return send
   const { offset, timestampMs } = outcome

@@ -1,20 +1,20 @@
 /**
- * Copies of requests for a change: what was really sent on behalf of administrators and members of groups, and until when each
- * copy might still be carried out. Whoever watches the wire can tell; a history alone cannot.
+ * The copies of change requests that were really sent on behalf of administrators and group members, and how long each
+ * could still be applied. Only an observer of the wire knows this; a history does not.
  *
- * An administrator's one operation may travel as several requests. A client that hears nothing asks another broker; a
- * broker that hears nothing of the active controller sends the request to it, or to the next one, again (KIP-590; Kafka's
- * `NodeToControllerChannelManager` does the same after a disconnect). So what was answered by one copy can happen once
- * more by another, but by nothing else: each copy is carried out once at most, after it was sent and before it is
- * answered. A decision that a deposed controller appended, and that its successor commits, is no exception: it lies in
- * the log before everything that was decided later.
+ * One administrative operation may cause several requests. A client without a response asks another broker. A broker
+ * without a response from the active controller sends the request again, to the same controller or the next (KIP-590;
+ * Kafka's `NodeToControllerChannelManager` does so after a disconnect). A change that one copy acknowledged can
+ * therefore happen again through another copy, but in no other way: each copy is applied at most once, after it was
+ * sent and before its response. This also holds for a record that a deposed controller appended and its successor
+ * commits, because it precedes all later decisions in the log.
  */
 
 import type { ActionName, CommittedPosition } from './history/operation.ts'
 
 export type Change = Extract<ActionName, 'create-topic' | 'delete-topic' | 'set-config' | 'commit'>
 
-/** What a change is about: `text` and `setting` of `set-config` and, see `commitSubject`, of `commit` only. */
+/** The subject of a change. Only `set-config` and `commit` (see `commitSubject`) have `text` and `setting`. */
 export interface ChangeSubject {
   readonly change: Change
   readonly topic: string
@@ -22,29 +22,32 @@ export interface ChangeSubject {
   readonly text?: string
 }
 
-/** A commit of a position of a group: its partition stands for the topic, the group for the setting, the offset for its text. */
+/**
+ * The subject of an offset commit. The partition takes the place of the topic, the group that of the setting, and the
+ * offset that of the text.
+ */
 export function commitSubject(group: string, { key, offset }: CommittedPosition): ChangeSubject {
   return { change: 'commit', topic: key, setting: group, text: String(offset) }
 }
 
 export interface RequestCopy extends ChangeSubject {
   readonly sentUs: number
-  /** When it was answered, or who had it was gone; without end while neither is so. Times as in the history. */
+  /** The time of its response, or at which its receiver stopped, on the history's clock. Infinite until then. */
   readonly doneUs: number
   /**
-   * How often it may be carried out: not by a broker that passes it on, once by a controller that was passed it, and
-   * again and again by a node that is both, which asks itself without anybody seeing it.
+   * How often it may be applied: never by a broker that forwards it, once by a controller that receives it, and
+   * repeatedly by a combined node, whose internal retries cannot be observed.
    */
   readonly decides: 'never' | 'once' | 'often'
 }
 
-/** From when an operation was asked for to its end, both inclusive; times as in the history. */
+/** The time from an operation's invocation to its completion, both inclusive, on the history's clock. */
 export interface AskedDuring {
   readonly fromUs: number
   readonly toUs: number
 }
 
-/** Copies to look things up in; without any, what nobody watched may have happened. */
+/** An index of copies. If the wire was not observed, every retry counts as possible. */
 export class RequestCopies {
   readonly #copies: readonly RequestCopy[] | undefined
 
@@ -52,20 +55,20 @@ export class RequestCopies {
     this.#copies = copies
   }
 
-  /** Whether anybody watched. */
+  /** Whether the wire was observed. */
   get areKnown(): boolean {
     return this.#copies !== undefined
   }
 
   /**
-   * Whether a copy that was sent while somebody asked was on its way, or being carried out, at `atUs` or later. What a
-   * broker passes on after that time it does for a client whose copy it has not answered.
+   * Whether a copy that was sent during the operation was in flight or being applied at `atUs` or later. If a broker
+   * forwards a copy after that time, the client's own copy has had no response yet.
    */
   mayActAfter(subject: ChangeSubject, asked: AskedDuring, atUs: number): boolean {
     return this.#sentDuring(subject, asked)?.some(({ doneUs }) => doneUs > atUs) ?? true
   }
 
-  /** Whether it may have been carried out more than once while somebody asked. */
+  /** Whether the change may have been applied more than once during the operation. */
   mayActTwice(subject: ChangeSubject, asked: AskedDuring): boolean {
     const within = this.#sentDuring(subject, asked)?.filter(({ decides }) => decides !== 'never')
     if (within === undefined) return true

@@ -1,22 +1,23 @@
 /**
- * Sends that come in rushes: what somebody sends to a partition is followed, often, by more from the same to the same, sooner
- * than the first can have been answered. Whoever gives up goes on at once then, and what was given up may arrive behind it.
+ * Sends that come in quick succession. A send is often followed by more from the same producer to the same partition,
+ * before the first can be acknowledged. A producer that gives up then continues at once, and the abandoned request may
+ * arrive after the later ones.
  */
 
 import type { Choose } from './workload.ts'
 
-/** How soon the next one follows, at most, in milliseconds. */
+/** The longest gap between two sends of a rush, in milliseconds. */
 const soonMs = 400
 
-/** Where a send stands in its rush. */
+/** The position of a send in its rush. */
 export interface Rush {
-  /** The ordinal of the first send of the rush, which says who sends where. */
+  /** The ordinal of the rush's first send, which determines the producer and the partition. */
   readonly lead: number
-  /** How long after the first it is, in milliseconds. */
+  /** The delay after the first send, in milliseconds. */
   readonly afterMs: number
 }
 
-/** The rush of the send of that ordinal: in every other case one of its own. */
+/** The rush of the send with this ordinal. Half of all sends start a new one. */
 export function rushOf(choose: Choose, ordinal: number): Rush {
   let [lead, afterMs] = [ordinal, 0]
   while (lead > 0 && choose('rush', lead, 2) === 0) {

@@ -1,12 +1,12 @@
 /**
- * The oracle of *changing tables*: whoever reads everything at the end finds each row as it was last written.
+ * The oracle of *changing tables*: the final read finds the latest value of each row.
  *
  *   writer: send row-3 = 17 → ok; send row-3 = 18 → ok
- *   reader: row-3 = 17               `row-went-back`: what was replaced, or deleted, is back
+ *   reader: row-3 = 17               `row-went-back`: a replaced or deleted value is back
  *   reader: no row-3                 `row-missing`: nobody had deleted it
  *
- * Each partition has one writer, whose changes lie in their order. One of unknown outcome may count or not, and so may each of a
- * transaction; and what a loss may have taken.
+ * Each partition has one writer, whose changes are stored in order. A change may or may not count if its outcome is
+ * unknown, if it is in a transaction, or if a power loss may have removed it.
  */
 
 import { acknowledgedCopy, finalReadingOf } from './acknowledged.ts'
@@ -31,7 +31,7 @@ export function tableContents(
   })
 }
 
-/** What the reading of a partition leaves of each row, a deletion included. */
+/** The last record of each row that the read of a partition found, including tombstones. */
 function lastOfRows(offsetsOf: ReadonlyMap<Value, readonly number[]>): ReadonlyMap<string, Value> {
   const last = new Map<string, { readonly value: Value; readonly offset: number }>()
   for (const [value, offsets] of offsetsOf) {
@@ -42,7 +42,7 @@ function lastOfRows(offsetsOf: ReadonlyMap<Value, readonly number[]>): ReadonlyM
   return new Map([...last].map(([row, { value }]) => [row, value]))
 }
 
-/** The changes of each row that may have come to count, in the order in which they were sent. */
+/** The changes of each row that may have taken effect, in the order in which they were sent. */
 function changesOfRows({ attempts }: KeyEvidence): ReadonlyMap<string, readonly Attempt[]> {
   const changes = new Map<string, Attempt[]>()
   for (const attempt of attempts.values()) {
@@ -57,7 +57,7 @@ function changesOfRows({ attempts }: KeyEvidence): ReadonlyMap<string, readonly 
 
 interface FoundRow {
   readonly row: string
-  /** Undefined where nothing of the row is there, not even that it was deleted. */
+  /** Undefined if the row has no record at all, not even a tombstone. */
   readonly value: Value | undefined
   readonly polls: readonly number[]
 }
@@ -66,7 +66,7 @@ function rowProblem(evidence: KeyEvidence, attempts: readonly Attempt[], found: 
   const certainAt = attempts.findLastIndex((attempt) => isCertain(evidence, attempt))
   const certain = attempts[certainAt]
   if (certain === undefined) return []
-  // What is in doubt may have been written late.
+  // A change with an unknown outcome may have been written late.
   const possible = attempts.filter((attempt, index) => index >= certainAt || !isAcknowledged(evidence, attempt))
   const { row, value } = found
   const isRight =
@@ -92,7 +92,7 @@ function isAcknowledged(evidence: KeyEvidence, attempt: Attempt): boolean {
   return acknowledgedCopy(evidence, attempt) !== undefined
 }
 
-/** Whether it was acknowledged, and no loss can have taken it. */
+/** Whether it was acknowledged and no loss can have removed it. */
 function isCertain(evidence: KeyEvidence, attempt: Attempt): boolean {
   const copy = acknowledgedCopy(evidence, attempt)
   return copy !== undefined && !mayBeGone(evidence, copy)

@@ -1,16 +1,16 @@
 /**
- * The rows that the workload *changing tables* writes, and what a compacted log may forget of them: a record, once a later one of
- * its row was sent; a deletion, at some time after that.
+ * The rows that the workload *changing tables* writes. Compaction may remove a record once a later record of its row
+ * was sent, and a tombstone some time after that.
  *
- * Which row a record is of, and whether it deletes it, follows from the record's value alone, so that a history says it too.
+ * A record's value alone determines its row and whether it is a tombstone, so a history contains both facts.
  */
 
 import type { Value } from './history/operation.ts'
 import { mix, partsOf } from './record-content.ts'
 
-/** Rows of one partition; few, so that each is written often. */
+/** The number of rows in a partition. It is small, so that each row is written often. */
 const rows = 6
-/** One record in so many deletes its row. */
+/** One in this many records deletes its row. */
 const deletionsOneIn = 4
 
 export interface RowChange {
@@ -18,11 +18,11 @@ export interface RowChange {
   readonly isDeletion: boolean
 }
 
-/** What a record does; undefined for a value that is none of ours. */
+/** The change that a record makes. Returns undefined for a value that is not one of ours. */
 export function rowChangeOf(value: Value): RowChange | undefined {
   const parts = partsOf(value)
   if (parts === undefined) return undefined
-  // Whoever sends a record again means the same change.
+  // A retry of a record makes the same change.
   const drawn = mix(mix(parts.operationId + 0x7ab1e) ^ parts.index)
   return { row: `row-${drawn % rows}`, isDeletion: (drawn >>> 8) % deletionsOneIn === 0 }
 }

@@ -10,7 +10,7 @@ import { streamProcessing } from './stream-processing/stream-processing.ts'
 import { topicAdministration } from './topic-administration.ts'
 import type { Workload } from './workload.ts'
 
-/** The workloads that seeds draw by default. Adding one changes the plans of existing seeds. */
+/** The workloads that seeds choose from by default. Adding one changes the plans of existing seeds. */
 export const defaultWorkloads: readonly Workload[] = [
   ...[activityTracking, messaging, orderProcessing],
   ...[expiringEvents, topicAdministration, changingTables],
@@ -19,7 +19,7 @@ export const defaultWorkloads: readonly Workload[] = [
 /** All that `--workload` and plan files can name. */
 export const workloads: readonly Workload[] = [...defaultWorkloads, metricsAndLogs, streamProcessing]
 
-/** The workload of that name; undefined where there is none. */
+/** Returns undefined if no workload has this name. */
 export function workloadNamed(name: string): Workload | undefined {
   return workloads.find((workload) => workload.name === name)
 }

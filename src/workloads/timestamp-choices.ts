@@ -1,7 +1,7 @@
 /**
- * Whose clock the timestamps of a plan's topics are from (`message.timestamp.type`, KIP-32): that of the producer, which is
- * the default, or that of the broker, which overwrites what it is sent. Some topics change from one to the other while they
- * are written, back and forth, so that batches of both kinds lie beside each other.
+ * Chooses the timestamp type of a plan's topics (`message.timestamp.type`, KIP-32): the producer's time, which is the
+ * default, or the broker's append time. Some topics switch back and forth while they are written, so that one log has
+ * batches of both kinds.
  */
 
 import type { TimestampType } from '../protocol/record-batch.ts'
@@ -20,12 +20,12 @@ export const timestampChanges: ReadonlyMap<string, TimestampType> = new Map([
 /** The most changes of a plan's topics. */
 const changesMax = 3
 
-/** The setting of a topic, by its place among its plan's; in two of three nothing, and records keep their own time. */
+/** The setting of the topic with this ordinal. It is empty for two topics in three, whose records keep their own time. */
 export function chooseTimestampType(choose: Choose, ordinal: number): Readonly<Record<string, string>> {
   return choose('timestamp-type', ordinal, 3) === 0 ? { [timestampTypeSetting]: 'LogAppendTime' } : {}
 }
 
-/** In one plan of three somebody changes the type of topics while they are used. */
+/** In one plan of three, an actor changes the type of topics while they are in use. */
 export function chooseTimestampChanges(
   choose: Choose,
   topics: readonly PlannedTopic[],

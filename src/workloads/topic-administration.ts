@@ -1,10 +1,10 @@
 /**
- * The workload *topic administration*: several administrators create, delete and configure topics through any node, and
- * list what there is. Nobody writes records: what counts is the cluster's own state.
+ * The workload *topic administration*. Several administrators create, delete, configure and list topics through any
+ * node. No records are written, because the workload checks the cluster's metadata.
  *
- * Operations: `create-topic` (with `count` partitions, and the settings whose number `partition` is), `delete-topic`,
- * `set-config` (the setting whose number `partition` is, to a value that no other operation sets), `list-topics`. Oracle:
- * `administration-count.ts`, and `lost-topic` of the checker.
+ * Operations: `create-topic` (with `count` partitions, and the settings at index `partition`), `delete-topic`,
+ * `set-config` (sets the setting at index `partition` to a value that no other operation uses), `list-topics`. Oracles:
+ * `administration-count.ts`, and the checker's `lost-topic`.
  */
 
 import { Actor } from './actor.ts'
@@ -14,15 +14,15 @@ import type { ActorSession, PlannedOperation, Workload } from './workload.ts'
 import { UnknownOperationKind, WorkloadStuck } from './workload-errors.ts'
 
 const name = 'topic-administration'
-/** How long the reading of everything may take, and the pause between two attempts, in milliseconds. */
+/** The time limit of the final read, and the pause between two attempts, in milliseconds. */
 const readAllMsMax = 120_000
 const pauseMs = 200
-/** Values of settings begin here: above every least value that is allowed. */
+/** The first value of a setting. It is above the minimum of every setting. */
 const firstValue = 1_000_000
 
 export const topicAdministration: Workload = {
   name,
-  summary: 'Administrators create, delete and configure topics through any node; what was answered stays.',
+  summary: 'Administrators create, delete and configure topics through any node; every acknowledged change must last.',
   keepsEverything: true,
   writesRecords: false,
   generate: planAdministration,
@@ -46,7 +46,7 @@ async function perform(actor: Actor, { id, atMs, kind, topic, partition, count }
   else throw new UnknownOperationKind(name, kind)
 }
 
-/** Lists all topics; shows the settings of those that somebody configured; lists all topics once more. */
+/** Lists all topics, describes the settings of those that were configured, and lists all topics again. */
 async function readTopics(session: ActorSession): Promise<void> {
   const actor = new Actor(session)
   const deadlineUs = session.world.clock.monotonicUs() + readAllMsMax * 1000

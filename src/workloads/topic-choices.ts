@@ -1,7 +1,8 @@
 /**
- * The topics that workloads use: names are theirs, settings come from one short list of kinds that matter to a log.
+ * Chooses the topics of a workload. The workload supplies the names, and the settings come from a short list of kinds
+ * that matter to a log.
  *
- * Nothing is ever deleted by age or size, for the checker takes every record that was acknowledged to be there still.
+ * Retention never deletes anything, because the checker expects every acknowledged record to remain.
  */
 
 import { chooseTopicCompression } from './compression-choices.ts'
@@ -9,14 +10,17 @@ import { chooseTimestampType } from './timestamp-choices.ts'
 import type { Choose, PlannedTopic } from './workload.ts'
 
 /**
- * Batches of several records stay below this (a setting of the workloads' producers), so that the records of one operation
- * make several batches, in flight at the same time, and segments can be small.
+ * The batch size of the workloads' producers. It is small, so that one operation has several batches in flight at once,
+ * and so that segments can be small.
  */
 export const batchBytes = 512
 
 const kept = { 'retention.ms': '-1', 'retention.bytes': '-1' }
 
-/** Settings of topics, by kind: as the broker has them, vouching for flushed records only, rolling often, and mixtures. */
+/**
+ * The kinds of topic settings: the broker's defaults, a flush before every acknowledgement, frequent segment rolls, and
+ * combinations.
+ */
 export const topicKinds: readonly Readonly<Record<string, string>>[] = [
   kept,
   { ...kept, 'flush.messages': '1' },
@@ -26,7 +30,7 @@ export const topicKinds: readonly Readonly<Record<string, string>>[] = [
   { ...kept, 'flush.ms': '300', 'segment.ms': '1500', 'index.interval.bytes': '0' },
 ]
 
-/** A topic for each name, with 1…`partitionsMax` partitions, of a kind of its own. */
+/** One topic for each name, with 1…`partitionsMax` partitions and a random kind. */
 export function chooseTopics(choose: Choose, names: readonly string[], partitionsMax: number): readonly PlannedTopic[] {
   return names.map((name, ordinal) => ({
     name,
@@ -39,7 +43,7 @@ export function chooseTopics(choose: Choose, names: readonly string[], partition
   }))
 }
 
-/** A partition out of all partitions of the topics, each as likely. */
+/** Chooses uniformly among all partitions of the topics. */
 export function choosePartition(
   topics: readonly PlannedTopic[],
   choose: (below: number) => number,

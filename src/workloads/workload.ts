@@ -1,8 +1,8 @@
 /**
- * What a workload is: it uses a cluster through the client façade, writes a history, and has an oracle of its own.
+ * The interface of a workload. It uses a cluster through the client, records a history, and has its own oracle.
  *
- * The operations are data, so that a plan can hold them and leave any of them out. A workload knows nothing of the world
- * it runs in: the same one runs in the simulation and against a real broker.
+ * Operations are data, so that a plan can hold them and leave any of them out. A workload does not know which world it
+ * runs in: the same code runs in the simulation and against a real broker.
  */
 
 import type { Client } from '../client/client.ts'
@@ -25,40 +25,43 @@ export interface PlannedTopic {
   readonly settings: Readonly<Record<string, string>>
 }
 
-/** One operation. What `kind` and the rest mean is the workload's; everything in it is JSON. */
+/** One operation, as JSON. The workload defines the meaning of `kind` and the other fields. */
 export interface PlannedOperation {
   /** Unique in its plan, and part of every value the operation writes. */
   readonly id: number
-  /** When its actor begins it, in milliseconds since the start; later where the actor is still busy. */
+  /** Its start time in milliseconds since the start of the workload. It starts later if its actor is still busy. */
   readonly atMs: number
-  /** Who does it; actors are independent clients. */
+  /** The actor that performs it. Actors are independent clients. */
   readonly actor: string
   readonly kind: string
   readonly topic: string
   readonly partition: number
-  /** How many records, or polls. */
+  /** The number of records or polls. */
   readonly count: number
-  /** How its actor's producer compresses; one actor has one way. Absent: not at all. */
+  /** The codec of its actor's producer, which is the same in all of the actor's operations. Absent: no compression. */
   readonly compression?: Compression
-  /** As what its actor is a member of a group; one actor has one way, in either protocol. Absent: it is in none. */
+  /**
+   * Its actor's group membership, which may differ between operations only in the protocol. Absent: the actor is in no
+   * group.
+   */
   readonly member?: MemberProfile
 }
 
-/** Draws for a workload: uniform integers in `[0, below)`, a function of purpose and ordinal. */
+/** The randomness of a workload: a uniform integer in `[0, below)` that is a function of purpose and ordinal. */
 export type Choose = (purpose: string, ordinal: number, below: number) => number
 
 /** A transaction on one partition, from its records to its marker. */
 export interface PlannedTransaction {
   readonly topic: string
   readonly partition: number
-  /** As they are to lie in the log, in one batch without offsets. */
+  /** The records as one batch without offsets. */
   readonly batch: (producerId: number) => Uint8Array
   readonly type: 'ABORT' | 'COMMIT'
   /** How long it stays open, in milliseconds. */
   readonly openMs: number
 }
 
-/** Who writes transactions in the place of a coordinator; resolves once the marker is written, or nothing was. */
+/** Writes a transaction in place of a coordinator. Resolves once the marker is written, or if nothing was written. */
 export type TransactionWriter = (transaction: PlannedTransaction) => Promise<void>
 
 /** What an actor works with. */
@@ -69,12 +72,12 @@ export interface ActorSession {
   /** Opens another client on the actor's machine. The caller closes it. */
   readonly connect: () => Client
   readonly history: History
-  /** The history's process as which the actor begins. No other actor, and no earlier life of this one, has been it. */
+  /** The actor's first process in the history. No other actor, and no earlier incarnation of this one, has used it. */
   readonly process: number
   readonly topics: readonly PlannedTopic[]
-  /** What every producer of the actor is given besides, and in place of, what it asks for. */
+  /** Options that are added to, or override, those of every producer of the actor. */
   readonly producerOptions?: Pick<ProducerOptions, 'firstSequence' | 'deliveryTimeoutMs' | 'batchBytes'>
-  /** Absent where nobody can write transactions. */
+  /** Absent if the session cannot write transactions. */
   readonly transactions?: TransactionWriter
   /** Monotonic time at which the workload began, by this world's clock. */
   readonly startUs: number
@@ -82,23 +85,23 @@ export interface ActorSession {
 
 export interface Workload {
   readonly name: string
-  /** One sentence for people. */
+  /** A one-sentence description for users. */
   readonly summary: string
   /**
-   * Whether everything that was acknowledged must be there still at the end. Where not, retention deletes, and the history
-   * ends with a look-up of the earliest offset of every partition (see `judgeHistory`).
+   * Whether every acknowledged record must still exist at the end. If not, retention deletes records, and the history
+   * ends with a look-up of every partition's log start (see `judgeHistory`).
    */
   readonly keepsEverything: boolean
   /**
-   * Whether its topics are compacted, and what the record of a value does then: compaction may take one of which a later one
-   * changes the same row, and deletions. Absent where nothing is compacted.
+   * Present if its topics are compacted. It returns the row change of a value. Compaction may remove tombstones, and
+   * records that a later change of their row follows.
    */
   readonly rowChangeOf?: (value: Value) => RowChange | undefined
-  /** Whether it counts on records in partitions, so that a partition's only replica may not be lost. */
+  /** Whether it relies on records in partitions, so that a partition's only replica must not be lost. */
   readonly writesRecords: boolean
   /** Whether its oracle holds only if the cluster keeps everything that it acknowledged with acks=all. Default false. */
   readonly needsDurableCluster?: boolean
-  /** Topics and about `size` operations. */
+  /** Generates the topics and about `size` operations. */
   generate(
     choose: Choose,
     size: number,
@@ -106,17 +109,18 @@ export interface Workload {
     readonly topics: readonly PlannedTopic[]
     readonly operations: readonly PlannedOperation[]
   }
-  /** Does the operations of one actor, in order; resolves when all have ended one way or the other. */
+  /** Performs the operations of one actor in order. Resolves when all have ended, whatever their outcome. */
   act(session: ActorSession, operations: readonly PlannedOperation[]): Promise<void>
   /**
-   * At the end, with nothing in the way: reads every partition of every topic from its start to its end, looks up where
-   * it begins then if anything may have been deleted, and lists the topics. @throws {WorkloadStuck} where that takes longer than `readAllMsMax`.
+   * The final read, after all faults have ended. It reads every partition from start to end, looks up the log starts if
+   * anything may have been deleted, and lists the topics. @throws {WorkloadStuck} if that takes longer than
+   * `readAllMsMax`.
    */
   readAll(session: ActorSession): Promise<void>
   /**
-   * What only this workload can know to be wrong in its history (order, keys, counts). `excuses` is what power losses
-   * took where that is allowed, `restored` what crashes brought back of what was deleted, `copies` what was sent on behalf
-   * of administrators, as for the checker.
+   * Finds the anomalies that only this workload can recognise (order, keys, counts). As for the checker, `excuses` are
+   * the allowed power losses, `restored` the deleted records that crashes brought back, and `copies` the requests sent
+   * on behalf of administrators.
    */
   judge(
     operations: readonly Operation[],

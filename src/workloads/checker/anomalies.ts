@@ -1,16 +1,16 @@
 /**
- * The table of anomalies: what the checker can find in a history, what each means, and where the name comes from.
+ * The anomalies that the checker can find in a history, with their meanings and the sources of their names.
  *
- * The names and meanings are those of Jepsen's Kafka workload (`jepsen.tests.kafka`), as far as they concern one
- * partition at a time without transactions; a few of our own are added. Where we differ from Jepsen:
+ * The names and meanings are those of Jepsen's Kafka workload (`jepsen.tests.kafka`), as far as they concern a single
+ * partition without transactions. A few are our own. The differences from Jepsen:
  *
- *   - positions in a partition are compared by offset, not by looking a value's position up again, so that a duplicated
- *     or overwritten value cannot hide or feign a skip;
- *   - a send of several records is not atomic here (it is no transaction), so that one of its records being read proves
- *     nothing of the others; `duplicate` and `int-nonmonotonic-send` are judged for idempotent producers only, for a
- *     retry of any other may duplicate or reorder;
- *   - a value reported as `lost-write` is not reported as `unseen` again; partitions sought anew start a new position;
- *   - what a power loss may take is excused exactly (`lost-suffix.ts`).
+ *   - Positions in a partition are compared by offset, not by looking up the position of a value. A duplicated or
+ *     overwritten value therefore cannot hide or fake a skip.
+ *   - A send of several records is not a transaction, so reading one of its records proves nothing about the others.
+ *   - `duplicate` and `int-nonmonotonic-send` apply only to idempotent producers, because the retries of others may
+ *     duplicate or reorder records.
+ *   - A value that is reported as `lost-write` is not also reported as `unseen`. A seek starts a new position.
+ *   - Exactly the records that a power loss may remove are excused (`lost-suffix.ts`).
  */
 
 import type { Key, Value } from '../history/operation.ts'
@@ -74,7 +74,7 @@ export const anomalies = {
 
 export type Anomaly = keyof typeof anomalies
 
-/** One anomaly, found once. */
+/** One occurrence of an anomaly. */
 export interface Finding {
   readonly anomaly: Anomaly
   /** The partition it concerns; for `lost-topic` the topic. */
@@ -87,7 +87,7 @@ export interface Finding {
   readonly offsets: readonly number[]
 }
 
-/** Ascending, each once. */
+/** Sorts the numbers and removes duplicates. */
 export function ascending(numbers: Iterable<number>): readonly number[] {
   return [...new Set(numbers)].sort((left, right) => left - right)
 }

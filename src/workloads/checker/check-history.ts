@@ -1,13 +1,13 @@
 /**
- * The checker: judges what clients saw, from the history alone, and so the same for simulated and real clusters.
+ * The checker. It judges what clients saw from the history alone, so it works the same for simulated and real clusters.
  *
- * What it can find is listed in `anomalies.ts`. It never looks inside a broker; the only things it is told from outside are
- * what power losses took (`lost-suffix.ts`), how far retention may have deleted (`deleted-prefix.ts`), what compaction may have
- * taken, and which requests for a change were under way (`../request-copies.ts`). It promises no false alarm: where the history
- * allows an innocent reading, nothing is found. Time: n log n in the number of records sent and polled, times the losses of a
- * partition (few).
+ * `anomalies.ts` lists what it can find. It never looks inside a broker. From outside it learns only what power losses
+ * removed (`lost-suffix.ts`), how far retention may have deleted (`deleted-prefix.ts`), what compaction may have
+ * removed, and which administrative requests were in flight (`../request-copies.ts`). It raises no false alarms: if a
+ * correct cluster could have produced the history, it finds nothing. Its time is n log n in the number of records sent
+ * and polled, times the few losses of a partition.
  *
- * Not here: staleness of reads, transactions, group ownership, liveness.
+ * It does not check stale reads, transactions, group ownership or liveness.
  */
 
 import type { Key, Operation, Value } from '../history/operation.ts'
@@ -26,27 +26,30 @@ import { wrongReads } from './wrong-reads.ts'
 import { wrongTimes } from './wrong-times.ts'
 
 export interface CheckOptions {
-  /** What power losses took where that is allowed. Default: nothing. */
+  /** The records that power losses were allowed to remove. Default: none. */
   readonly excuses?: readonly LostSuffix[]
   /**
-   * The offset of each partition below which retention may have deleted, at any time. What lies below need not be read
-   * (`lost-write`, `unseen`, skips); all the rest is judged as ever. Default: nothing was deleted.
+   * For each partition, the offset below which retention may have deleted records at any time. These records need not
+   * be read (`lost-write`, `unseen`, skips); all other checks still apply. Default: nothing was deleted.
    */
   readonly deletedBelow?: ReadonlyMap<Key, number>
-  /** What the records of compacted topics do: compaction may take those that were replaced. Default: nothing is compacted. */
+  /**
+   * The row change of each record in a compacted topic. Compaction may remove replaced records. Default: nothing is
+   * compacted.
+   */
   readonly rowChangeOf?: (value: Value) => RowChange | undefined
   /**
-   * Whether after the last send every partition was read from its beginning to its end. Default: true. Without it,
-   * `unseen` is not judged, and `lost-write` only by consumers that began at the beginning.
+   * Whether every partition was read from start to end after the last send. Default: true. If not, `unseen` is not
+   * checked, and `lost-write` only for consumers that started at the beginning.
    */
   readonly readToTheEnd?: boolean
-  /** What was sent on behalf of administrators. Default: nobody watched. */
+  /** The requests that were sent on behalf of administrators. Default: the wire was not observed. */
   readonly copies?: RequestCopies
 }
 
 /**
- * Everything wrong with a well-formed history (as `History` records and `parseHistory` admits it); an empty list if
- * nothing is. Ordered by partition, in the order of first mention, within a partition by the order of the anomalies.
+ * Returns every anomaly in a well-formed history, as `History` records it or `parseHistory` accepts it. Findings are
+ * ordered by the first mention of their partition, and then by the order of the anomalies.
  */
 export function checkHistory(operations: readonly Operation[], options: CheckOptions = {}): readonly Finding[] {
   const { excuses = [], deletedBelow, rowChangeOf, readToTheEnd = true, copies } = options

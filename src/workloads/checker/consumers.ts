@@ -1,31 +1,32 @@
 /**
- * Follows the positions of consumers through a history, and says of each polled record which record its consumer had
- * been given just before.
+ * Tracks the positions of consumers through a history. For each polled record, it finds the record that the same
+ * consumer received just before.
  *
- * A process consumes as one consumer. Its position in a partition moves only with polls that end `ok`: after any other
- * the same records are due again. `assign` drops the positions of partitions that it does not list, or seeks anew.
- * Between the polls of a subscribed process, and where a rebalance touched the partition, nothing follows: the group may
- * have handed it to somebody else in the meantime. A member that is told what its group does (`news`) has a position from when a
- * partition is assigned to when it is taken back. Source: `jepsen.tests.kafka`, poll-skip.
+ * Each process is one consumer. Its position in a partition moves only with polls that end `ok`; after any other, the
+ * same records are due again. `assign` drops the positions of partitions that it does not list, and of those that it
+ * seeks. Nothing is known between the polls of a subscribed process, or after a rebalance touched the partition,
+ * because the group may have given it to another member in the meantime. A member that records its group's events
+ * (`news`) has a position from the assignment of a partition until its revocation. Source: `jepsen.tests.kafka`,
+ * poll-skip.
  */
 
 import type { Key, Operation, OperationOf, PolledRecord } from '../history/operation.ts'
 
-/** A polled record in its place in the life of its consumer; `R` is what the receiver makes of a step. */
+/** A polled record and what preceded it in its consumer. `R` is the caller's own representation of a step. */
 export interface Step<R> {
   readonly record: PolledRecord
   readonly operation: OperationOf<'poll'>
   readonly previous: R | undefined
-  /** The record was fetched at this time or later, for a consumer forgets what it had fetched when it seeks. */
+  /** The record was fetched at this time or later, because a seek discards what was fetched before. */
   readonly sinceUs: number
-  /** Where the consumer had sought to, if this is the first record since. */
+  /** The target of the consumer's last seek, if this is the first record since. */
   readonly startsAt: Start
 }
 
-/** Where a position comes from: sought, or from before the assignment, a group's commit, a former process. */
+/** The origin of a position: a seek to either end, or something else, such as a group's commit or an earlier process. */
 export type Start = 'beginning' | 'end' | 'unknown'
 
-/** Hands every polled record to `take`, in the order of the polls' completions. */
+/** Passes every polled record to `take`, in the order in which the polls completed. */
 export function followConsumers<R>(operations: readonly Operation[], take: (step: Step<R>) => R): void {
   const consumers = new Map<number, Consumer<R>>()
   for (const operation of operations) {

@@ -1,13 +1,13 @@
 /**
- * What retention deletes, and what that excuses.
+ * What retention deletes, and which anomalies that excuses.
  *
- * A log's start moves up, and everything below is gone: no history can tell when. But the start never moves down, so that
- * what the last look-up of a history calls the earliest offset bounds all that was ever deleted: below it nothing need be
- * read, and consumers may have been moved past it; at and above it everything must be there.
+ * When the log start offset advances, everything below it is gone, and a history cannot show when. But the log start
+ * never moves back, so the earliest offset in the last look-up bounds everything that was ever deleted. Records below
+ * it need not be read, and consumers may have skipped them. Records at or above it must exist.
  *
- * With one exception: a start that had moved up may not be on record yet when the broker crashes. Then the log begins
- * where it began before, though consumers may have been told of the later start and have gone there. Whoever crashed the
- * broker knows (the simulator's ghost state), and hands it in.
+ * There is one exception: a new log start may not be persisted yet when the broker crashes. The log then starts where
+ * it did before, although consumers may have seen the later start and moved there. The simulator's ghost state knows
+ * these cases and passes them in.
  */
 
 import type { Key, Operation } from '../history/operation.ts'
@@ -15,13 +15,13 @@ import type { Key, Operation } from '../history/operation.ts'
 /** The records `[fromOffset, endOffset)` of a partition had been deleted, and a crash undid it. */
 export interface RestoredPrefix {
   readonly key: Key
-  /** Where the log began after the crash. */
+  /** The log start offset after the crash. */
   readonly fromOffset: number
-  /** Where it had begun before, exclusive. */
+  /** The log start offset before the crash. */
   readonly endOffset: number
 }
 
-/** What each partition begins with by the last look-up of the history. */
+/** The log start offset of each partition, according to the last look-up in the history. */
 export function lastEarliestOffsets(operations: readonly Operation[]): ReadonlyMap<Key, number> {
   const earliest = new Map<Key, number>()
   for (const operation of operations) {
@@ -31,7 +31,7 @@ export function lastEarliestOffsets(operations: readonly Operation[]): ReadonlyM
   return earliest
 }
 
-/** Below which offset of each partition retention may have deleted at any time, for `CheckOptions.deletedBelow`. */
+/** For each partition, the offset below which retention may have deleted records. This is `CheckOptions.deletedBelow`. */
 export function deletedBelow(
   operations: readonly Operation[],
   restored: readonly RestoredPrefix[],

@@ -1,12 +1,12 @@
 /**
- * `duplicate`: one value sent by an idempotent producer lies at two offsets of its partition.
+ * `duplicate`: one value sent by an idempotent producer is stored at two offsets of its partition.
  *
  *   process 0: send 17 (idempotent) → ok at offset 5
  *   process 1: poll → 17 at offset 5, 17 at offset 6     a retry was appended a second time
  *
- * Reading one offset twice is no duplicate (see `poll-order.ts`). A producer that is not idempotent may duplicate when it
- * retries, and is not judged. Excused only where the copies can have been there one after the other, each but the last
- * taken by a loss before the next was written: the retry of a lost batch leaves one copy.
+ * Reading one offset twice is not a duplicate (see `poll-order.ts`). A producer that is not idempotent may duplicate
+ * records when it retries, so it is not checked. The copies are excused only if each but the last may have been lost
+ * before the next was written, because the retry of a lost batch leaves one copy.
  */
 
 import { ascending, type Finding } from './anomalies.ts'
@@ -32,7 +32,10 @@ export function duplicates(evidence: KeyEvidence): readonly Finding[] {
   return findings
 }
 
-/** Whether in some order each copy but the last can have been taken before the next was seen. Copies are few. */
+/**
+ * Whether there is an order in which each copy but the last may have been lost before the next was seen. There are few
+ * copies.
+ */
 function canFollowOneAnother(losses: readonly LostSuffix[], copies: readonly Copy[]): boolean {
   if (copies.length <= 1) return true
   if (copies.length > losses.length + 1) return false

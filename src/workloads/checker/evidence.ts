@@ -1,12 +1,13 @@
 /**
- * What a history proves about each partition: who tried to send what, which values lay at which offsets and when, and
- * what each consumer was given one record after the other.
+ * Collects what a history proves about each partition: who tried to send what, which values were at which offsets and
+ * when, and the sequence of records that each consumer received.
  *
- * Proof that a value lay at an offset is an acknowledgement, any poll that returned it (also one that ended in `fail` or
- * `info`: a consumer is never handed what may vanish), or the offset of a send of unknown outcome whose value some `ok`
- * poll returned. A failed send proves nothing. Time and space: linear in the records of the history, apart from sorting.
+ * Three things prove that a value was at an offset: an acknowledgement; any poll that returned it, even one that ended
+ * in `fail` or `info`, because a consumer never receives uncommitted records; and the offset of a send with an unknown
+ * outcome, if an `ok` poll returned its value. A failed send proves nothing. Time and space are linear in the number of
+ * records, apart from sorting.
  *
- * Not here: any judgement.
+ * This file reports no anomalies.
  */
 
 import {
@@ -21,16 +22,16 @@ import type { RowChange } from '../table-rows.ts'
 import { followConsumers, type Start, type Step } from './consumers.ts'
 import type { LostSuffix } from './lost-suffix.ts'
 
-/** A value that somebody tried to send, and how that ended; without a completion the run ended first. */
+/** An attempt to send a value, and its outcome. It has no completion if the run ended first. */
 export interface Attempt {
   readonly value: Value
   readonly invocation: OperationOf<'send'>
   readonly completion: OperationOf<'send'> | undefined
-  /** `info` also where there is no completion. */
+  /** Also `info` if there is no completion. */
   readonly outcome: 'ok' | 'fail' | 'info'
-  /** Where the completion says it lies, whether or not that is believed. */
+  /** The offset in the completion, whether or not it counts as proof. */
   readonly offset: number | undefined
-  /** The time that the completion says the broker gave it; undefined where it kept its own. */
+  /** The broker's append time in the completion; undefined if the record kept its own timestamp. */
   readonly appendTimeMs: number | undefined
 }
 
@@ -38,7 +39,7 @@ export interface Attempt {
 export interface Copy {
   readonly offset: number
   readonly value: Value
-  /** The attempt that sent the value; absent where nobody did. */
+  /** The attempt that sent the value; undefined if nobody sent it. */
   readonly attempt: Attempt | undefined
   /** It was there at this time or later. Never before its send was invoked. */
   readonly presentFromUs: number
@@ -52,11 +53,11 @@ export interface Copy {
 export interface Reading {
   readonly copy: Copy
   readonly operation: OperationOf<'poll'>
-  /** The time that the broker gave it, as the poll returned it; undefined where it kept its own. */
+  /** The broker's append time as the poll returned it; undefined if the record kept its own timestamp. */
   readonly appendTimeMs: number | undefined
-  /** The record of this partition that its consumer had been given just before, if its position had to follow from it. */
+  /** The previous record that the consumer received from this partition, if its position must continue from there. */
   readonly previous: Reading | undefined
-  /** Where the consumer had sought to, if this is the first record since. */
+  /** The target of the consumer's last seek, if this is the first record since. */
   readonly startsAt: Start
 }
 
@@ -72,17 +73,20 @@ export interface KeyEvidence {
   readonly copiesOf: ReadonlyMap<Value, readonly Copy[]>
   /** Offsets known to have held a record, ascending. */
   readonly offsets: readonly number[]
-  /** By time. */
+  /** In order of time. */
   readonly losses: readonly LostSuffix[]
-  /** Retention may have deleted what lies below this offset, at any time. */
+  /** Retention may have deleted the records below this offset at any time. */
   readonly deletedBelow: number
-  /** Values that compaction may have taken: something of their row may lie behind them, they delete it, or were aborted. */
+  /**
+   * Values that compaction may have removed: tombstones, aborted records, and records that a later one of their row may
+   * follow.
+   */
   readonly replaced: ReadonlySet<Value>
 }
 
 /**
- * Gathers the evidence about each partition, in the order in which the history first mentions them. Without an entry in
- * `deletedBelow` nothing of a partition was deleted.
+ * Collects the evidence for each partition, in the order in which the history first mentions them. Nothing was deleted
+ * from a partition without an entry in `deletedBelow`.
  */
 export function gatherEvidence(
   operations: readonly Operation[],
@@ -133,7 +137,7 @@ function replacedOf(
   return replaced
 }
 
-/** Whether it had begun and not ended at that operation: it may land behind what is sent then. */
+/** Whether the attempt was in flight at that operation, so that it may land after the operation's records. */
 function isUnderWay({ invocation, completion }: Attempt, { index }: Operation): boolean {
   return invocation.index < index && index < (completion?.index ?? Infinity)
 }
@@ -156,7 +160,7 @@ interface GrowingCopy extends Copy {
   readonly operations: number[]
 }
 
-/** Owns the evidence about one partition while it grows: first all attempts, then all polls, then `finish`. */
+/** Builds the evidence for one partition: first from all attempts, then from all polls, then `finish`. */
 class Gatherer implements Omit<KeyEvidence, 'offsets' | 'replaced'> {
   readonly key: Key
   readonly losses: readonly LostSuffix[]
@@ -207,7 +211,7 @@ class Gatherer implements Omit<KeyEvidence, 'offsets' | 'replaced'> {
     return { key, losses, deletedBelow, attempts, readings, readValues, copiesAt, copiesOf, offsets, replaced }
   }
 
-  /** The completion proves that the value lay at the offset at some time from `fromUs` until then. */
+  /** The completion proves that the value was at the offset at some time between `fromUs` and the completion. */
   #witness(offset: number, value: Value, completion: Operation, fromUs: number): Copy {
     const attempt = this.attempts.get(value)
     const presentFromUs = Math.max(fromUs, attempt?.invocation.timeUs ?? 0)
@@ -229,7 +233,7 @@ class Gatherer implements Omit<KeyEvidence, 'offsets' | 'replaced'> {
     return copy
   }
 
-  /** An acknowledgement this late was given after each loss whose earlier answers had all arrived. */
+  /** An acknowledgement that arrives at this time was sent after every loss whose earlier responses had all arrived. */
   #answeredFromUs(timeUs: number): number {
     let fromUs = 0
     for (const { answeredUntilUs, atTimeUs } of this.losses) {

@@ -1,25 +1,24 @@
 /**
- * What becomes of records that a leader acknowledged alone.
+ * Records that only the leader acknowledged, and that were lost in a failover.
  *
- * With acks=1 a producer is told where its record lies in the leader's log. If another replica leads before it has copied
- * the record, the next leader's log goes on without it, and what lay behind the copied part is cut off. That is Kafka's
- * promise for acks=1, no loss. Which records it happened to is known to whoever compared the logs (the simulator's ghost
- * state), and is handed in.
+ * With acks=1, a producer learns the offset of its record in the leader's log. If another replica becomes the leader
+ * before it has copied the record, the log continues without it. Kafka allows this for acks=1, so it does not count as
+ * a loss. The simulator's ghost state compares the logs and passes in the affected records.
  *
- * Such an acknowledgement proves nothing: neither that the record is there, nor that nothing else lies at its offset. So the
- * history is judged as if the producer had not been told where the record went.
+ * Such an acknowledgement proves neither that the record exists, nor that no other record has its offset. The history
+ * is therefore checked as if the outcome of the send were unknown.
  */
 
 import type { Key, Operation, OperationOf, Value } from '../history/operation.ts'
 
 export interface ForsakenRecord {
   readonly key: Key
-  /** Where the leader said that it lies. */
+  /** The offset that the leader acknowledged. */
   readonly offset: number
   readonly value: Value
 }
 
-/** The history without what the leaders of these records had told of them. */
+/** Returns the history without the acknowledgements of these records. */
 export function withoutForsaken(
   operations: readonly Operation[],
   forsaken: readonly ForsakenRecord[],

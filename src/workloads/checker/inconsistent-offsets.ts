@@ -4,8 +4,9 @@
  *   process 0: send 17 → ok at offset 5
  *   process 1: send 18 → ok at offset 5          the first was overwritten, or the second never written
  *
- * This is what a reused offset looks like, whether two acknowledgements, an acknowledgement and a poll, or two polls
- * disagree. Excused only where a loss that covers the offset can lie between the two values (`canTakeTurns`).
+ * This is how a reused offset shows, whether two acknowledgements, two polls, or an acknowledgement and a poll
+ * disagree. It is excused only if a loss that covers the offset may have happened between the two values
+ * (`canTakeTurns`).
  */
 
 import { ascending, type Finding } from './anomalies.ts'

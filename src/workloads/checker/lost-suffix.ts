@@ -1,24 +1,24 @@
 /**
- * What a power loss takes from one replica, and what that excuses.
+ * What a power loss removes from a single replica, and which anomalies that excuses.
  *
- * With one replica a power loss may take the unflushed suffix of a partition, acknowledged or not. Which suffix it took
- * is known to whoever pulled the plug (the simulator's ghost state), not to the history, and is handed in. A *copy* (one
- * value at one offset) may have been taken by a loss iff
+ * With one replica, a power loss may remove the unflushed suffix of a partition, even if it was acknowledged. The
+ * history does not show which suffix; the simulator's ghost state passes it in. A *copy* (one value at one offset) may
+ * have been *taken* by a loss if and only if
  *
- *   1. its offset lies in the lost suffix `[fromOffset, endOffset)`,
+ *   1. its offset is in the lost suffix `[fromOffset, endOffset)`,
  *   2. its send was invoked no later than the loss, and
- *   3. no evidence says that it was there after the loss, unless its send was still under way and so may have written it
- *      anew at the same offset.
+ *   3. nothing proves that it existed after the loss, unless its send was still in flight and may have written it again
+ *      at the same offset.
  *
- * It may be *gone* iff no evidence at all says that it was there after the loss.
+ * It may be *gone* if and only if nothing at all proves that it existed after the loss.
  *
- * Nothing else is excused: not what lay below the cut (it was flushed, or survived), not what was sent after the loss.
- * A send under way during the loss gets the benefit of the doubt, since its acknowledgement may have left before the
- * loss and arrived after it; `answeredUntilUs` removes the doubt for acknowledgements that arrived later than that.
- * Equal times count as either order, for a run may do several things in one microsecond.
+ * Nothing else is excused: neither records below the suffix, which were flushed or survived, nor records sent after the
+ * loss. A send that was in flight during the loss gets the benefit of the doubt, because its acknowledgement may have
+ * left before the loss and arrived after it. `answeredUntilUs` removes that doubt for acknowledgements that arrived
+ * later. Equal times count as either order, because a run may do several things in one microsecond.
  *
- * Producer state needs no excuse of its own: a broker restores it from the log, so a retry of a batch whose records were
- * lost is written anew, and one copy remains; a retry of a batch that survived is still recognised.
+ * Producer state needs no excuse of its own, because a broker restores it from the log. The retry of a lost batch is
+ * written again and leaves one copy. The retry of a batch that survived is still recognised.
  */
 
 import type { Key } from '../history/operation.ts'
@@ -27,17 +27,17 @@ import type { Copy, KeyEvidence } from './evidence.ts'
 /** The records `[fromOffset, endOffset)` of a partition were in its log before the power loss and not after it. */
 export interface LostSuffix {
   readonly key: Key
-  /** Where the log ends after the loss: the first offset lost, never below what was flushed. */
+  /** The log end offset after the loss, which is the first lost offset. It is never below the flushed offset. */
   readonly fromOffset: number
-  /** Where the log ended before the loss, exclusive. */
+  /** The log end offset before the loss. */
   readonly endOffset: number
   /** When the power was lost, on the clock of the history. */
   readonly atTimeUs: number
-  /** When the last answer that the replica had given before the loss can have reached a client. Default: unknown. */
+  /** The latest time at which a response from before the loss can have reached a client. Default: unknown. */
   readonly answeredUntilUs?: number
 }
 
-/** Whether a loss at or before `timeUs` may have taken this copy, be it that a retry wrote it anew to the same offset. */
+/** Whether a loss at or before `timeUs` may have removed this copy, even if a retry wrote it again at the same offset. */
 export function takenBefore(losses: readonly LostSuffix[], copy: Copy, timeUs: number): boolean {
   return losses.some(
     (loss) =>
@@ -47,12 +47,12 @@ export function takenBefore(losses: readonly LostSuffix[], copy: Copy, timeUs: n
   )
 }
 
-/** Whether a loss at or before `timeUs` may have taken this copy for good. */
+/** Whether a loss at or before `timeUs` may have removed this copy permanently. */
 export function goneBefore(losses: readonly LostSuffix[], copy: Copy, timeUs: number): boolean {
   return losses.some((loss) => loss.atTimeUs <= timeUs && mayHaveRemoved(loss, copy))
 }
 
-/** Whether the copy may be gone when the history ends, also in view of what else was at its offset. */
+/** Whether the copy may be gone at the end of the history, given the other values at its offset. */
 export function mayBeGone(evidence: KeyEvidence, copy: Copy): boolean {
   const { losses, copiesAt } = evidence
   if (!losses.some((loss) => mayHaveRemoved(loss, copy))) return false
@@ -62,11 +62,11 @@ export function mayBeGone(evidence: KeyEvidence, copy: Copy): boolean {
 }
 
 /**
- * Whether the copies at one offset can have been there one after the other, a loss that covers the offset between any
- * two. With `notLast`, moreover, that copy before the last such loss.
+ * Whether the copies at one offset can have existed one after another, with a loss that covers the offset between any
+ * two. With `notLast`, that copy must also come before the last such loss.
  *
- * The losses cut time into turns 0…n. Each copy needs a turn of its own out of a range; taking the copies by the end of
- * their range and giving each the first free turn finds an arrangement if there is one.
+ * The losses divide time into turns 0…n. Each copy needs its own turn within a range. Sorting the copies by the end of
+ * their range and giving each the first free turn finds an arrangement if one exists.
  */
 export function canTakeTurns(evidence: KeyEvidence, offset: number, notLast?: Copy): boolean {
   const copies = evidence.copiesAt.get(offset) ?? []
@@ -93,7 +93,7 @@ function turnsOf(losses: readonly LostSuffix[], copy: Copy, lastTurn: number): r
   const present = turnAfter(copy.presentFromUs)
   const seen = Math.min(losses.filter((loss) => loss.atTimeUs <= copy.seenByUs).length, lastTurn)
   if (present <= seen) return [{ first: present, last: seen }]
-  // Seen before a loss and again after it: a retry wrote it anew at the same offset, so it takes two turns.
+  // A copy that was seen before and after a loss was written again by a retry, so it needs two turns.
   const sent = copy.attempt === undefined ? 0 : turnAfter(copy.attempt.invocation.timeUs)
   return [
     { first: sent, last: seen },
@@ -105,7 +105,7 @@ function mayHaveRemoved(loss: LostSuffix, copy: Copy): boolean {
   return covers(loss, copy.offset) && copy.presentFromUs <= loss.atTimeUs
 }
 
-/** Its send had begun before the loss, and had not been acknowledged by then: a retry may have followed. */
+/** Whether its send began before the loss and was not yet acknowledged, so that a retry may have followed. */
 function mayBeRewrittenAfter(loss: LostSuffix, { attempt }: Copy): boolean {
   if (attempt === undefined || attempt.invocation.timeUs > loss.atTimeUs) return false
   return attempt.outcome !== 'ok' || (attempt.completion?.timeUs ?? loss.atTimeUs) >= loss.atTimeUs

@@ -1,14 +1,15 @@
 /**
- * `lost-topic`: a topic whose creation was acknowledged is missing from the last listing of the history, or is shown
- * there with fewer partitions.
+ * `lost-topic`: a topic whose creation was acknowledged is missing from the last listing of the history, or has fewer
+ * partitions there.
  *
  *   process 0: create topic orders with 3 partitions → ok
  *   process 1: list topics → ok, none
  *
- * A topic that somebody may have deleted is no loss. A deletion that was over before the creation was asked for may have
- * done it only by a copy of its request that was still on its way (`request-copies.ts`), and one that found nothing only if
- * more than one copy of it could be carried out; where nobody watched the wire both are taken for possible. Only the last listing that ended `ok` is judged, for earlier ones may lag behind; and only
- * creations acknowledged before it was asked for. No loss excuses this: metadata is acknowledged once it is flushed.
+ * A topic that somebody may have deleted is not lost. A deletion that ended before the creation was invoked counts only
+ * if a copy of its request was still in flight (`request-copies.ts`). A deletion that found no topic counts only if
+ * more than one copy could be applied. If the wire was not observed, both count as possible. Only the last listing that
+ * ended `ok` is checked, because earlier ones may lag, and only against creations that were acknowledged before its
+ * invocation. No power loss excuses this anomaly, because metadata is acknowledged only after it is flushed.
  */
 
 import type { Operation, OperationOf } from '../history/operation.ts'
@@ -53,7 +54,7 @@ function mayBeDeleted(
     const during = { fromUs: deletion.timeUs, toUs: end.timeUs }
     if (end.index < asked.index && !copies.mayActAfter(subject, during, asked.timeUs)) return false
     if (end.type !== 'fail') return true
-    // A deletion that finds nothing may have been carried out by an earlier try of its own.
+    // A deletion that finds no topic may have deleted it in an earlier attempt.
     return end.error === 'UNKNOWN_TOPIC_OR_PARTITION' && copies.mayActTwice(subject, during)
   })
 }

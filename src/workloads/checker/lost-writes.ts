@@ -1,20 +1,20 @@
 /**
- * Acknowledged records that nobody ever read.
+ * Acknowledged records that were never read.
  *
- * `lost-write`: although somebody read a higher offset of the partition.
+ * `lost-write`: a higher offset of the partition was read.
  *
  *   process 0: send 17 → ok at offset 5; send 18 → ok at offset 6
  *   process 1: poll → 18 at offset 6              and no poll ever returns 17
  *
- * `unseen`: and neither did anybody read a higher offset. It cannot tell loss from delay, so it is judged only where
- * every partition was read to its end after the last send, from its beginning.
+ * `unseen`: no higher offset was read either. This cannot tell a loss from a delay, so it is checked only if every
+ * partition was read from start to end after the last send.
  *
  *   process 0: send 17 → ok at offset 5
  *   process 1: assign, from the beginning; poll → nothing, to the very end
  *
- * Excused where a loss may have taken the record (`mayBeGone`), or retention (`deletedBelow`), or compaction (`replaced`). A
- * consumer that had read beyond a cut goes on anywhere, so its later readings prove nothing of the offsets before them; and what a
- * loss took proves nothing of what was written later at lower offsets.
+ * A record is excused if a power loss (`mayBeGone`), retention (`deletedBelow`) or compaction (`replaced`) may have
+ * removed it. A consumer that had read beyond a truncation may continue anywhere, so its later reads prove nothing
+ * about earlier offsets. Likewise, a lost record proves nothing about records that were written later at lower offsets.
  */
 
 import { ascending, type Finding } from './anomalies.ts'
@@ -43,14 +43,14 @@ function acknowledgedCopy(evidence: KeyEvidence, attempt: Attempt): Copy | undef
   return evidence.copiesAt.get(attempt.offset)?.find((copy) => copy.value === attempt.value)
 }
 
-/** Readings by consumers that must have passed every offset from `floor` on. */
+/** Reads by consumers that must have passed every offset from `floor` on. */
 interface Pass {
   readonly floor: number
-  /** The reading of the highest offset that none of the first n losses may have taken, for n = 0 … all. */
+  /** For n = 0 … all, the read with the highest offset that none of the first n losses may have removed. */
   readonly furthest: (Reading | undefined)[]
 }
 
-/** The passes of all consumers, those of one floor in one. */
+/** The passes of all consumers. Passes with the same floor are merged. */
 function furthestPasses(evidence: KeyEvidence, readToTheEnd: boolean): readonly Pass[] {
   const { losses } = evidence
   const floors = new Map<Reading, number>()
@@ -75,9 +75,9 @@ function furthestPasses(evidence: KeyEvidence, readToTheEnd: boolean): readonly 
 }
 
 /**
- * From which offset on the reading's consumer must have passed everything. Of one that goes on from a position found
- * elsewhere (a group's commit, a former process) it is believed that somebody has passed what lies before, as Jepsen
- * does, but only where the history ends with a reading of everything.
+ * The offset from which the consumer must have passed every record. If it continues from a position found elsewhere (a
+ * group's commit, an earlier process), the checker assumes, as Jepsen does, that somebody has passed the earlier
+ * records. It does so only if the history ends with a final read.
  */
 function floorOf(
   { copy, previous, startsAt, operation }: Reading,
@@ -91,7 +91,7 @@ function floorOf(
   return startsAt === 'beginning' || (startsAt === 'unknown' && readToTheEnd) ? 0 : copy.offset
 }
 
-/** A reading that passed over the copy's offset while the copy should have been there. */
+/** A read that skipped the copy's offset while the copy should have existed. */
 function readingPast(
   passes: readonly Pass[],
   evidence: KeyEvidence,

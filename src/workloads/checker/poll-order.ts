@@ -1,23 +1,24 @@
 /**
- * Consumers whose position jumps, with nobody having moved it.
+ * Consumers whose position jumps without a seek.
  *
- * `poll-skip`: between the last record of one poll and the first of the next lies an offset known to hold a record.
+ * `poll-skip`: an offset that is known to hold a record lies between the last record of one poll and the first of the
+ * next.
  *
  *   process 0: send 17, 18, 19 → ok at offsets 5, 6, 7
- *   process 1: poll → 17 at 5; poll → 19 at 7      18 was passed over
+ *   process 1: poll → 17 at 5; poll → 19 at 7      18 was skipped
  *
  * `nonmonotonic-poll`: the next poll begins at or before the offset where the previous one ended.
  *
  *   process 1: poll → 17 at 5, 18 at 6; poll → 18 at 6
  *
- * `int-poll-skip`, `int-nonmonotonic-poll`: the same between two records of one poll. Gaps in the offsets are legal
- * where nobody knows of a record in them (transaction markers). Which polls follow one another: `consumers.ts`.
+ * `int-poll-skip`, `int-nonmonotonic-poll`: the same between two records of one poll. A gap in the offsets is legal if
+ * no record in it is known, as with transaction markers. `consumers.ts` decides which polls follow one another.
  *
- * Excused: the first step after a loss that may have taken the record read last, for such a consumer's position may lie
- * beyond the end of the log, and is reset in either direction. A consumer that had not read beyond the cut is held to
- * its position, and passing over an offset is no skip where all that is known to have lain there may be gone. Nor is passing over
- * what compaction may have taken (`replaced`), or retention (`deletedBelow`): such a consumer goes on at the start of the log. It
- * never goes back for that.
+ * The first step after a loss that may have removed the last record read is excused, because the position may be beyond
+ * the log end and be reset in either direction. A consumer that had not read beyond the truncation must keep its
+ * position. It may skip an offset if every record known there may be gone. It may also skip what compaction
+ * (`replaced`) or retention (`deletedBelow`) may have removed, in which case it continues at the log start. Neither
+ * excuses going back.
  */
 
 import { ascending, type Finding } from './anomalies.ts'
@@ -28,7 +29,7 @@ export function pollOrder(evidence: KeyEvidence): readonly Finding[] {
   const findings: Finding[] = []
   for (const reading of evidence.readings) {
     const { previous, copy, operation } = reading
-    // The next offset is where nearly every step leads.
+    // Nearly every step leads to the next offset.
     if (previous === undefined || copy.offset === previous.copy.offset + 1) continue
     if (takenBefore(evidence.losses, previous.copy, operation.timeUs)) continue
     if (copy.offset <= previous.copy.offset) findings.push(wentBack(evidence, previous, reading))
@@ -60,7 +61,7 @@ function offsetsSkipped(evidence: KeyEvidence, after: number, reading: Reading):
   return skipped
 }
 
-/** Position of the first of the ascending offsets that is greater than `bound`; their count if none is. */
+/** The index of the first of the ascending offsets that is greater than `bound`, or their count if there is none. */
 function firstAbove(offsets: readonly number[], bound: number): number {
   let low = 0
   let high = offsets.length

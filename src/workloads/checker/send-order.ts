@@ -1,19 +1,19 @@
 /**
- * Sends whose records lie in another order than they were sent.
+ * Records that are stored in a different order than they were sent.
  *
- * `nonmonotonic-send`: a later send of one process landed at or before the offset of its earlier one. The earlier had
- * been acknowledged, so this holds for every producer.
+ * `nonmonotonic-send`: a later send of one process landed at or before the offset of its earlier one. The earlier send
+ * had been acknowledged, so this applies to every producer.
  *
  *   process 0: send 17 → ok at offset 5
  *   process 0: send 18 → ok at offset 3
  *
- * `int-nonmonotonic-send`: the same for two successive records of one send. Only an idempotent producer promises this:
- * others may reorder when they retry with several requests in flight.
+ * `int-nonmonotonic-send`: the same for two successive records of one send. Only an idempotent producer guarantees this
+ * order. Others may reorder records when they retry with several requests in flight.
  *
  *   process 0: send 17, 18 (idempotent) → ok at offsets 6, 5
  *
- * The offset of a send of unknown outcome is that at which its value was polled; any, if at several. Excused where a loss
- * may have taken the earlier record before the later one was written.
+ * A send with an unknown outcome has the offset at which its value was polled, or any of them if there are several. The
+ * anomaly is excused if the earlier record may have been lost before the later one was written.
  */
 
 import type { Operation, OperationOf } from '../history/operation.ts'
@@ -23,7 +23,7 @@ import { goneBefore } from './lost-suffix.ts'
 
 interface Sent {
   readonly operation: OperationOf<'send'>
-  /** Where the record may lie; one or more. */
+  /** The possible offsets of the record; at least one. */
   readonly copies: readonly Copy[]
 }
 

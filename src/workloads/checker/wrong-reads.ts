@@ -1,18 +1,18 @@
 /**
- * Polls that returned what they must not.
+ * Polls that returned a record that must not exist.
  *
- * `G1a` (aborted read): the value's send had certainly failed.
+ * `G1a` (aborted read): the send of the value had certainly failed.
  *
  *   process 0: send 17 → fail (INVALID_REQUIRED_ACKS)
- *   process 1: poll → ok, 17 at offset 5         what was refused had been written
+ *   process 1: poll → ok, 17 at offset 5         a refused record was written
  *
- * `unwritten-read`: nobody had sent the value to that partition: a corrupt record, one that belongs to another
- * partition, or one that was polled before it was sent.
+ * `unwritten-read`: nobody had sent the value to that partition. The record is corrupt, belongs to another partition,
+ * or was polled before it was sent.
  *
  *   process 0: send 17 → ok at offset 5
  *   process 1: poll → 99 at offset 5
  *
- * No loss excuses either: a record may vanish with the power, never change or appear.
+ * A power loss excuses neither: it may remove a record, but never change or create one.
  */
 
 import { type Anomaly, ascending, type Finding } from './anomalies.ts'

@@ -1,12 +1,12 @@
 /**
- * `wrong-time`: a record of which a broker told when it appended it was read with another time; or one record was read
- * with two times.
+ * `wrong-time`: a record was read with a different time than the append time in its acknowledgement, or with two
+ * different times.
  *
  *   process 0: send 17 → ok at offset 5, appended at 1000
- *   process 1: poll → 17 at offset 5, with its own time       the broker told a time and did not give it to the record
+ *   process 1: poll → 17 at offset 5, with its own time       the broker acknowledged a time that it did not store
  *
- * Compared is what lies at one offset. Not judged where a power loss took anything of the partition: a batch that is
- * sent again is appended at another time.
+ * Records are compared by offset. A partition that lost records in a power loss is not checked, because a retried batch
+ * is appended at another time.
  */
 
 import { ascending, type Finding } from './anomalies.ts'

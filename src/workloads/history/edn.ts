@@ -1,5 +1,5 @@
 /**
- * A history as Jepsen's Kafka checker reads it: EDN, one operation map per line.
+ * Writes a history in the format of Jepsen's Kafka checker: EDN, with one operation map per line.
  *
  * Grammar of a line:
  *   {:index n, :time ns, :type :invoke|:ok|:fail|:info, :process n, :f name, :value value[, :seek-to-beginning? true]
@@ -7,9 +7,11 @@
  *   send: [[:send k v] …], once offsets are known [[:send k [offset v]] …]; poll: [[:poll]] or [[:poll {k [[offset v] …]}]]
  *   assign, subscribe: [k …]; crash: nil
  *
- * Partitions become integers (`numberKeys`). Operations that Jepsen does not know (topics, configurations, earliest
- * offsets, deletions of records, what members of groups do but read) are left out and the rest is numbered anew. What only our checker weighs (acks,
- * idempotence, the broker's time) has no place in that shape and is lost.
+ * Partitions become integers (`numberKeys`). Operations that Jepsen does not know are left out, and the rest are
+ * renumbered. These are operations on topics and configurations, earliest offsets, record deletions, and everything
+ * that group members do besides reading. The format has no place for acks, idempotence or append times, so they are
+ * lost.
+ *
  * Source: `jepsen.tests.kafka`, docstring and `op-reads`/`op-writes`.
  */
 
@@ -28,7 +30,7 @@ export function toEdn(operations: readonly Operation[]): string {
   return text
 }
 
-/** The integer by which the EDN form calls each partition: 0, 1, … in the order of first mention. */
+/** The integer that stands for each partition in EDN: 0, 1, … in the order of first mention. */
 export function numberKeys(operations: readonly Operation[]): ReadonlyMap<Key, number> {
   const numbers = new Map<Key, number>()
   const mention = (key: Key) => {
@@ -64,7 +66,7 @@ function isOurs(operation: Operation): operation is Ours {
 
 function ednLine(operation: Exported, index: number, numbers: ReadonlyMap<Key, number>): string {
   const { timeUs, type, process, f, error } = operation
-  // Nanoseconds of a wall clock exceed 2^53, so the digits are put together instead of multiplied.
+  // Wall-clock nanoseconds exceed 2^53, so the digits are concatenated instead of multiplied.
   const time = timeUs === 0 ? '0' : `${timeUs}000`
   const parts = [`:index ${index}`, `:time ${time}`, `:type :${type}`, `:process ${process}`, `:f :${f}`]
   parts.push(`:value ${ednValueOf(operation, numbers)}`)

@@ -1,21 +1,21 @@
 /**
- * Records what the client processes of one run did, in the order in which it was seen.
+ * Records what the client processes of one run did, in the order in which it was observed.
  *
- * A workload calls `invoke` before it does something and one of `ok`, `fail`, `info` with the token afterwards. Breaking
- * a rule of `well-formed.ts` (a retired process goes on, a value is sent twice) is a bug of the workload: an assertion.
+ * A workload calls `invoke` before it does something, and then `ok`, `fail` or `info` with the token. Violating a rule
+ * of `well-formed.ts`, for example by sending a value twice, is a bug in the workload and fails an assertion.
  */
 
 import { assert } from '../../world/assert.ts'
 import type { ActionName, Fields, Operation, OperationOf, OperationType } from './operation.ts'
 import { WellFormedness } from './well-formed.ts'
 
-/** What the history is to be told about next: the invocation itself. */
+/** Identifies the operation that a completion belongs to. It is the invocation itself. */
 export type Token<F extends ActionName> = OperationOf<F>
 
 export interface HistoryOptions {
   /** Number of client processes that run at a time; they start as 0 … `concurrency` - 1. */
   readonly concurrency: number
-  /** The run's one clock in integer microseconds, the same for all processes, whatever a node's own clock says. */
+  /** The run's single clock in integer microseconds. It is the same for all processes, whatever a node's own clock says. */
   readonly nowUs: () => number
 }
 
@@ -29,7 +29,7 @@ export class History {
     this.#options = options
   }
 
-  /** All lines so far, in order. Grows while the run goes on. */
+  /** All entries so far, in order. The list grows during the run. */
   get operations(): readonly Operation[] {
     return this.#operations
   }
@@ -54,14 +54,14 @@ export class History {
   }
 
   /**
-   * It may have happened, or may still. The process is retired: go on as `nextProcess`. A send with acks=0 ends here
-   * with the error `neverAcknowledged`.
+   * It may have happened, or may still happen. The process is retired, and the client continues as `nextProcess`. A
+   * send with acks=0 ends here, with the error `neverAcknowledged`.
    */
   info<F extends ActionName>(token: Token<F>, error: string, value: Fields[F]['value'] = token.value): void {
     this.#complete(token, 'info', { value }, error)
   }
 
-  /** The process as which the same client goes on: itself, unless it is retired; then `process` + concurrency. */
+  /** The process with which the same client continues: `process` itself, or `process` + concurrency if it is retired. */
   nextProcess(process: number): number {
     return this.#rules.isRetired(process) ? process + this.#options.concurrency : process
   }
@@ -84,7 +84,7 @@ export class History {
     error: string | undefined,
   ): OperationOf<F> {
     const occurrence = { index: this.#operations.length, process, type, timeUs: this.#options.nowUs(), f, ...fields }
-    // The compiler cannot follow that `f` and `fields` belong together; the callers' types see to it.
+    // The compiler cannot see that `f` and `fields` match; the callers' types ensure it.
     const operation = (error === undefined ? occurrence : { ...occurrence, error }) as unknown as Operation
     const broken = this.#rules.admit(operation)
     assert(broken === undefined, broken ?? 'the history is well formed')

@@ -1,8 +1,8 @@
 /**
- * A history as JSON: one array, one operation per line, so that both programs and people can read it.
+ * A history as JSON: one array with one operation per line, so that both programs and people can read it.
  *
- * Reading believes nothing: what is not a well-formed history is answered with a `HistoryFormatError` that names the
- * first offending operation.
+ * The parser validates everything. If the text is not a well-formed history, it throws a `HistoryFormatError` that
+ * names the first invalid operation.
  */
 
 import type { ActionName, Occurrence, Operation } from './operation.ts'
@@ -18,7 +18,7 @@ export function toJson(operations: readonly Operation[]): string {
   return `[\n${operations.map((operation) => JSON.stringify(operation)).join(',\n')}\n]\n`
 }
 
-/** Reads what `toJson` wrote, or says why it cannot be a history. Fields it does not know are kept, not weighed. */
+/** Parses the output of `toJson`. Unknown fields are kept and ignored. @throws {HistoryFormatError} */
 export function parseHistory(text: string): readonly Operation[] | HistoryFormatError {
   let parsed: unknown
   try {
@@ -40,7 +40,7 @@ export function parseHistory(text: string): readonly Operation[] | HistoryFormat
   return operations
 }
 
-/** An object of which nothing is known yet. */
+/** An object that is not validated yet. */
 type Candidate = Partial<Readonly<Record<keyof Occurrence | CarriedName, unknown>>>
 
 /** The names of all fields that some kind of operation, a send, a record or a topic carries. */
@@ -70,7 +70,7 @@ type CarriedName =
 
 const types: readonly unknown[] = ['invoke', 'ok', 'fail', 'info']
 
-/** What is wrong with the fields of each kind of operation, if anything. */
+/** Validates the fields of each kind of operation, and returns the first problem. */
 const fieldProblems: { readonly [F in ActionName]: (operation: Candidate) => string | undefined } = {
   send: ({ value, acks, idempotent }) => {
     if (acks !== 0 && acks !== 1 && acks !== 'all') return "acks is 0, 1 or 'all'"
@@ -83,7 +83,7 @@ const fieldProblems: { readonly [F in ActionName]: (operation: Candidate) => str
   },
   poll: ({ value, rebalancedKeys, news }) => {
     if (rebalancedKeys !== undefined && !isListOf(rebalancedKeys, isText)) return 'rebalancedKeys is a list of keys'
-    if (news !== undefined && !isNews(news)) return 'news is what a group tells of keys'
+    if (news !== undefined && !isNews(news)) return 'news is a group event with its keys'
     return isListOf(value, isRecord) ? undefined : 'value is a list of records'
   },
   assign: ({ value, seekTo }) => {
@@ -91,7 +91,7 @@ const fieldProblems: { readonly [F in ActionName]: (operation: Candidate) => str
     return isListOf(value, isText) ? undefined : 'value is a list of keys'
   },
   subscribe: ({ value, member }) => {
-    if (member !== undefined && !isProfile(member)) return 'member says which group it is of, and when it commits'
+    if (member !== undefined && !isProfile(member)) return 'member names its group and says when it commits'
     return isListOf(value, isText) ? undefined : 'value is a list of keys'
   },
   process: ({ value, group }) => {

@@ -1,12 +1,12 @@
 /**
- * What a client process did, as the client itself saw it: the lines of a history.
+ * The entries of a history: what a client process did, as the client itself saw it.
  *
- * An operation is an invocation and, unless the run ended first, one completion of the same process: `ok` (it happened),
- * `fail` (it certainly did not and never will), `info` (nobody knows: it may have happened, or happen later). A process
- * does one thing at a time; concurrency is several processes. The shape is that of Jepsen's Kafka workload
- * (`jepsen.tests.kafka`), with topics added and without its transactions.
+ * An operation is an invocation and, unless the run ended first, one completion by the same process: `ok` (it
+ * happened), `fail` (it certainly did not and never will), or `info` (unknown: it may have happened, or may happen
+ * later). A process does one thing at a time, so concurrency needs several processes. The format is that of Jepsen's
+ * Kafka workload (`jepsen.tests.kafka`), with topics added and without transactions.
  *
- * Not here: what went on inside a broker.
+ * A history says nothing about what happened inside a broker.
  */
 
 /** A partition, named as Kafka names its log directory: `orders-0`. */
@@ -18,12 +18,12 @@ export type Key = string
  */
 export type Value = number | string
 
-/** A record to be appended to a partition, and the offset at which it was, where a broker told. */
+/** A record to append to a partition, with its offset if a broker acknowledged it. */
 export interface Send {
   readonly key: Key
   readonly value: Value
   readonly offset?: number
-  /** The time that the broker told it gave the record, in milliseconds; absent where the record kept its own. */
+  /** The append time in the acknowledgement, in milliseconds. Absent if the record kept its own timestamp. */
   readonly appendTimeMs?: number
 }
 
@@ -32,46 +32,46 @@ export interface PolledRecord {
   readonly key: Key
   readonly offset: number
   readonly value: Value
-  /** The record's time, in milliseconds, where it has that of the broker that appended it (KIP-32). */
+  /** The record's timestamp in milliseconds, if it is the broker's append time (KIP-32). */
   readonly appendTimeMs?: number
 }
 
-/** As what a client takes part in a group. */
+/** How a client takes part in a group. */
 export interface MemberProfile {
   readonly group: string
-  /** Whether it commits before it processes what it was given, or afterwards. */
+  /** Whether it commits before or after it processes records. */
   readonly commits: 'before' | 'after'
-  /** `consumer`: the group's coordinator assigns (KIP-848). Absent: its members agree among themselves. */
+  /** `consumer`: the coordinator assigns partitions (KIP-848). Absent: the classic protocol. */
   readonly protocol?: 'consumer'
-  /** How partitions are shared out; all members have the same way. Members know the first two, coordinators the last two. */
+  /** The assignor, which is the same for all members. The first two run in clients, the last two in coordinators. */
   readonly assignor: 'cooperative-sticky' | 'range' | 'uniform'
-  /** It reads all topics whose names match, also those that come later. Absent: the topics of the plan. */
+  /** It reads all topics whose names match, including later ones. Absent: the topics of the plan. */
   readonly pattern?: string
-  /** Its `group.instance.id`, where it keeps its partitions while it restarts (KIP-345). */
+  /** Its `group.instance.id`, if it is a static member that keeps its partitions across restarts (KIP-345). */
   readonly instance?: string
-  /** A member is thrown out that is silent for so long, or does not poll for so long, in milliseconds. */
+  /** A member is removed if it sends no heartbeat, or does not poll, for this many milliseconds. */
   readonly sessionMs: number
   readonly pollMs: number
-  /** How long it takes to process what one poll gave, in milliseconds. Absent: 5. */
+  /** The time to process the records of one poll, in milliseconds. Default 5. */
   readonly workMs?: number
 }
 
-/** What a group tells a member, instead of records: partitions are its own, are to be given up, or are gone. */
+/** A group event that a poll returns instead of records: partitions were assigned, are being revoked, or were lost. */
 export interface GroupNews {
   readonly what: 'assigned' | 'revoking' | 'lost'
   readonly keys: readonly Key[]
   readonly group: string
-  /** The generation of the group that the member is in; −1 where it is in none any more. */
+  /** The member's generation, or −1 if it is no longer in the group. */
   readonly generation: number
 }
 
-/** The offset of the first record of a partition that a group has not dealt with. */
+/** The offset of the first record of a partition that a group has not consumed. */
 export interface CommittedPosition {
   readonly key: Key
   readonly offset: number
 }
 
-/** The first offset that a partition still has, as a broker told it; its end where it holds nothing. */
+/** The log start offset that a broker reported. It equals the log end if the partition is empty. */
 export interface EarliestOffset {
   readonly key: Key
   readonly offset: number
@@ -80,9 +80,9 @@ export interface EarliestOffset {
 /** A deletion of a partition's records. */
 export interface RecordDeletion {
   readonly key: Key
-  /** The first offset that was to stay; absent where everything was to go that consumers are shown. */
+  /** The first offset to keep. Absent if everything below the high watermark was to be deleted. */
   readonly below?: number
-  /** Where the partition began then, as its leader told; where it completed `ok`. */
+  /** The new log start offset in the leader's response, if the deletion completed `ok`. */
   readonly lowWatermark?: number
 }
 
@@ -114,19 +114,19 @@ export interface Fields {
   /** Takes the next records of the assigned partitions. Invoked with none. */
   readonly poll: {
     readonly value: readonly PolledRecord[]
-    /** Partitions that a rebalance took or gave while the poll ran: their positions may have moved. */
+    /** Partitions that a rebalance revoked or assigned during the poll. Their positions may have moved. */
     readonly rebalancedKeys?: readonly Key[]
-    /** Of a member of a group, which is told between which polls it has a partition. */
+    /** The group event, for a member that is notified between polls when it gains or loses a partition. */
     readonly news?: GroupNews
   }
-  /** Reads these partitions from now on and no others; those that were read before keep their position unless sought. */
+  /** Assigns exactly these partitions. Those that were already assigned keep their positions, unless there is a seek. */
   readonly assign: {
     readonly value: readonly Key[]
     readonly seekTo?: 'beginning' | 'end'
   }
-  /** Reads, as a member of a group, those of these partitions that the group hands out. */
+  /** Joins a group and reads those of these partitions that the group assigns. */
   readonly subscribe: { readonly value: readonly Key[]; readonly member?: MemberProfile }
-  /** Does what is to be done about records. Completed `ok` it is done; without a completion some of it may be. */
+  /** Processes records. If it completes `ok`, all are processed; without a completion, some may be. */
   readonly process: { readonly value: readonly PolledRecord[]; readonly group: string }
   /** Commits positions of a group, as a member of that generation. */
   readonly commit: {
@@ -134,9 +134,9 @@ export interface Fields {
     readonly group: string
     readonly generation: number
   }
-  /** Leaves its group, which need not wait for it then. */
+  /** Leaves the group, so that the group need not wait for the session to expire. */
   readonly leave: { readonly value: null }
-  /** Asks where partitions begin. Completed `ok` it carries every partition asked for; invoked with none. */
+  /** Looks up log start offsets. The invocation has none; an `ok` completion has every requested partition. */
   readonly 'earliest-offsets': { readonly value: readonly EarliestOffset[] }
   /** Deletes records of a partition. */
   readonly 'delete-records': { readonly value: RecordDeletion }
@@ -145,9 +145,12 @@ export interface Fields {
   readonly 'delete-topic': { readonly value: string }
   /** Sets one configuration of a topic. */
   readonly 'set-config': { readonly value: TopicSetting }
-  /** Asks for configurations of topics. Completed `ok` it carries what was shown of those asked for; invoked with none. */
+  /**
+   * Describes topic configurations. The invocation has none; an `ok` completion has the requested ones that were
+   * returned.
+   */
   readonly 'describe-configs': { readonly value: readonly TopicSetting[] }
-  /** Asks the cluster's metadata. Completed `ok` it carries every topic that was shown; invoked with none. */
+  /** Lists topics. The invocation has none; an `ok` completion has every topic in the response. */
   readonly 'list-topics': { readonly value: readonly TopicShape[] }
   /** The client dies and is replaced; completed as `info`, so that the process ends. */
   readonly crash: { readonly value: null }
@@ -155,12 +158,15 @@ export interface Fields {
 
 export type ActionName = keyof Fields
 
-/** Which of an operation's two ends this is, and how it ended. */
+/** Whether the entry is an invocation, or which kind of completion. */
 export type OperationType = 'invoke' | 'ok' | 'fail' | 'info'
 
-/** What all lines of a history have. */
+/** The fields of every entry of a history. */
 export interface Occurrence {
-  /** Position in the history, from 0, without gaps: the order in which things were seen to begin and end. */
+  /**
+   * The position in the history, from 0 and without gaps. It gives the order in which operations were seen to begin and
+   * end.
+   */
   readonly index: number
   readonly process: number
   readonly type: OperationType
@@ -176,8 +182,11 @@ export type OperationOf<F extends ActionName> = {
 
 export type Operation = OperationOf<ActionName>
 
-/** The error of a send with acks=0, which ends in `info` once it was handed over: no answer will ever come. */
+/** The error of a send with acks=0, which ends in `info` once it is sent, because no response will come. */
 export const neverAcknowledged = 'acks=0'
 
-/** The error of a send in a transaction, which ends in `info`: whether its records count is decided by others. */
+/**
+ * The error of a send in a transaction, which ends in `info` because the transaction's outcome decides whether its
+ * records count.
+ */
 export const inTransaction = 'in a transaction'

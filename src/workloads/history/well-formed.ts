@@ -1,15 +1,15 @@
 /**
- * The rules of a history, kept in one place for the recorder, which must never break them, and for the reader of files,
- * which must not believe them.
+ * The rules of a history. The recorder asserts them, and the parser checks files against them.
  *
- * Per process: idle → (`invoke`) → busy → (`ok`, `fail`) → idle, or busy → (`info`) → retired, for ever: an operation
- * of unknown outcome may still take effect at any later time, and so is concurrent with all that follows (Jepsen).
- * Over all: indexes without gaps, time that never goes back, no value sent twice to one partition.
+ * For each process: idle → (`invoke`) → busy → (`ok`, `fail`) → idle, or busy → (`info`) → retired permanently. An
+ * operation with an unknown outcome may still take effect at any later time, so it is concurrent with everything that
+ * follows (Jepsen). For the whole history: indexes have no gaps, time never goes back, and no value is sent twice to
+ * one partition.
  */
 
 import type { Key, Operation, OperationOf, Value } from './operation.ts'
 
-/** Follows a history line by line. */
+/** Checks a history entry by entry. */
 export class WellFormedness {
   #count = 0
   #timeUs = 0
@@ -22,7 +22,7 @@ export class WellFormedness {
     return this.#retired.has(process)
   }
 
-  /** Takes the next line of the history; or says which rule forbids it, in which case this object is of no more use. */
+  /** Accepts the next entry, or returns the rule that it violates. After a violation this object must not be used. */
   admit(operation: Operation): string | undefined {
     if (operation.index !== this.#count) return `the operation at position ${this.#count} has that index`
     if (operation.timeUs < this.#timeUs) return 'time never goes back along a history'

@@ -1,6 +1,6 @@
 /**
- * The oracle of *metrics and logs*: the archive of a partition, joined over all runs, is a prefix of its final log.
- * Where a power loss may have taken records, only the part below the loss is compared.
+ * The oracle of *metrics and logs*: the archive of a partition, joined over all runs, is a prefix of its final log. If
+ * a power loss may have removed records, only the part below the loss is compared.
  */
 
 import { finalLogsOf } from '../acknowledged.ts'

@@ -1,4 +1,7 @@
-/** Draws the plan of *metrics and logs*. Actors: `host-0` …, which each write to one partition per topic, `dashboard` and `archiver`. */
+/**
+ * Generates the plan of *metrics and logs*. Actors: `host-0` …, which each write to one partition per topic,
+ * `dashboard` and `archiver`.
+ */
 
 import { chooseCompression } from '../compression-choices.ts'
 import { type Draft, numbered } from '../operation-order.ts'
@@ -7,7 +10,7 @@ import type { PlannedTopic, Workload } from '../workload.ts'
 
 const INCIDENT_MS = 300
 
-/** See the head of this file. */
+/** Generates the topics and about `size` operations. */
 export const planMetricsAndLogs: Workload['generate'] = (choose, size) => {
   const topics = chooseTopics(choose, ['metrics', 'logs'], 2)
   const [metrics, logs] = [topics[0]!, topics[1]!]

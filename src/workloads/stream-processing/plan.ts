@@ -1,4 +1,7 @@
-/** Draws the plan of *stream processing*. Actors: `source-0` …, which send events, and `counter-0` …, which run a processor. */
+/**
+ * Generates the plan of *stream processing*. Actors: `source-0` …, which send events, and `counter-0` …, which run a
+ * processor.
+ */
 
 import type { MemberProfile } from '../history/operation.ts'
 import { type Draft, numbered } from '../operation-order.ts'
@@ -9,7 +12,7 @@ export const INPUT = 'ad-clicks'
 export const OUTPUT = 'click-windows'
 export const GROUP = 'click-counter'
 
-/** See the head of this file. */
+/** Generates the topics and about `size` operations. */
 export const planStreamProcessing: Workload['generate'] = (choose, size) => {
   const partitions = 1 + choose('partitions', 0, 3)
   const spanMs = 3000 + choose('span', 0, 7001)

@@ -1,4 +1,4 @@
-/** The distributions from which traffic is drawn. The same seed gives the same values. */
+/** The random distributions of generated traffic. The same seed gives the same values. */
 
 import { mix } from '../record-content.ts'
 
