@@ -31,7 +31,7 @@ const SHORTER: readonly (readonly [RegExp, string, readonly number[]])[] = [
   [/^npx samsa bench --image$/, '200 --repeats 1', [0]],
   [/^npx samsa bench --workload\b/, '--quick --rate 100', [0]],
   [/^npx samsa bench$/, '--quick --no-latency --no-floor', [0]],
-  [/^npx samsa (replay|format|info|random-uuid|lab|grade)\b/, '', [0]],
+  [/^npx samsa (replay|format|info|random-uuid|lab|grade|mutants --list)\b/, '', [0]],
 ]
 
 let folder = ''
