@@ -23,10 +23,10 @@ const ONLY_DYNAMIC = /^(leader|follower)\.replication\.throttled\.rate$/
 /** `NAME TYPE DEFAULT`, as the program prints it. */
 function lineOf(
   name: string,
-  setting: Omit<Setting, 'name'> | (UnservedSetting & { defaultIsUntold?: boolean }),
+  setting: Omit<Setting, 'name'> | (UnservedSetting & { isDefaultHidden?: boolean }),
 ): string {
   const { type, default: value } = setting
-  const text = value === null || setting.defaultIsUntold === true ? 'null' : settingText({ type }, value)
+  const text = value === null || setting.isDefaultHidden === true ? 'null' : settingText({ type }, value)
   return [name, type, text].join(' ')
 }
 

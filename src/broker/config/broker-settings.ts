@@ -76,7 +76,7 @@ export const brokerSettings = define({
   'broker.rack': {
     type: 'string',
     default: '',
-    defaultIsUntold: true,
+    isDefaultHidden: true,
     doc: 'The rack this broker is in; replicas are spread over racks.',
   },
   ...membershipSettings,
@@ -125,14 +125,14 @@ export const brokerSettings = define({
   'delete.topic.enable': { type: 'boolean', default: true, doc: 'Whether topics may be deleted.' },
   'min.insync.replicas': { type: 'int', default: 1, min: 1, doc: 'Replicas that must be in sync for acks=all.' },
   'log.segment.bytes': { type: 'int', default: 2 ** 30, min: 14, minAsked: 2 ** 20, doc: 'Default of segment.bytes.' },
-  'log.roll.ms': { type: 'long', default: week, min: 1, defaultIsUntold: true, doc: 'Default of segment.ms.' },
+  'log.roll.ms': { type: 'long', default: week, min: 1, isDefaultHidden: true, doc: 'Default of segment.ms.' },
   'log.index.size.max.bytes': { type: 'int', default: 10485760, min: 4, doc: 'Default of segment.index.bytes.' },
   'log.index.interval.bytes': { type: 'int', default: 4096, min: 0, doc: 'Default of index.interval.bytes.' },
   'log.retention.ms': {
     type: 'long',
     default: week,
     except: [0],
-    defaultIsUntold: true,
+    isDefaultHidden: true,
     doc: 'Default of retention.ms.',
   },
   'log.retention.bytes': { type: 'long', default: -1, doc: 'Default of retention.bytes.' },
@@ -160,7 +160,7 @@ export const brokerSettings = define({
     type: 'long',
     default: forever,
     min: 0,
-    defaultIsUntold: true,
+    isDefaultHidden: true,
     doc: 'Default of flush.ms.',
   },
   'log.flush.offset.checkpoint.interval.ms': {
@@ -244,7 +244,7 @@ export function brokerSetting(name: string): Setting | undefined {
 }
 
 /** Whether a name is in none of the tables, and does not look like a misspelling of one that is. */
-export function isUnheardOf(name: string): boolean {
+export function isUnknownName(name: string): boolean {
   return (
     brokerSetting(name) === undefined && !isKnownUnserved(name) && nearestSetting(name, settingNames()) === undefined
   )
@@ -348,8 +348,8 @@ export class BrokerSettings {
       const value = set.get(name)
       return value === undefined ? [] : [{ source: (2 + index) as 2 | 3 | 4, value }]
     })
-    const { defaultIsUntold, default: value } = brokerSetting(name)!
-    return defaultIsUntold === true ? layers : [...layers, { source: 5, value }]
+    const { isDefaultHidden, default: value } = brokerSetting(name)!
+    return isDefaultHidden === true ? layers : [...layers, { source: 5, value }]
   }
 }
 

@@ -52,9 +52,9 @@ export function describeTopic(broker: BrokerSettings, own: ReadonlyMap<string, s
     // A setting without a broker synonym falls back to its own default.
     return described(setting, synonyms[0] ?? defaultOf(setting), synonyms, false)
   }
-  const told = topicSettings().filter(({ name, isToldOnlyWhereSet }) => isToldOnlyWhereSet !== true || own.has(name))
+  const listed = topicSettings().filter(({ name, isHiddenUnlessSet }) => isHiddenUnlessSet !== true || own.has(name))
   return [
-    ...told.map((setting) =>
+    ...listed.map((setting) =>
       describe(setting, setting.synonym === undefined ? [] : synonymsOf(broker, setting.synonym)),
     ),
     ...topicSettingsWithoutEffect.map(({ defaultFrom: name, ...setting }) =>
@@ -82,11 +82,11 @@ export function describeGroupResource(
 
 /** Describes every setting of a broker. */
 export function describeBroker(broker: BrokerSettings): readonly DescribedSetting[] {
-  const told = settingNames().filter((name) => brokerSetting(name)?.isToldOnlyWhereSet !== true || broker.isSet(name))
-  return told.map((name) => {
+  const listed = settingNames().filter((name) => brokerSetting(name)?.isHiddenUnlessSet !== true || broker.isSet(name))
+  return listed.map((name) => {
     const synonyms = synonymsOf(broker, name)
     const counting = synonyms[0] ?? { value: null, source: 5 as const }
-    return described(brokerSetting(name)!, counting, synonyms, isToldReadOnly(name))
+    return described(brokerSetting(name)!, counting, synonyms, isReportedReadOnly(name))
   })
 }
 
@@ -96,7 +96,7 @@ export function describeAllBrokers(ofCluster: ReadonlyMap<string, string>): read
     const setting = brokerSetting(name)
     if (setting === undefined) return []
     const own = { name, value: asParsed(setting, text), source: 3 as const }
-    return [described(setting, own, [own], isToldReadOnly(name))]
+    return [described(setting, own, [own], isReportedReadOnly(name))]
   })
 }
 
@@ -122,7 +122,7 @@ export function isDynamic(name: string): boolean {
 }
 
 /** Kafka reports quotas as read-only, although they can be changed at any time. */
-function isToldReadOnly(name: string): boolean {
+function isReportedReadOnly(name: string): boolean {
   return QUOTAS.includes(name) || !isDynamic(name)
 }
 

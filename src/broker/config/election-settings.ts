@@ -13,7 +13,7 @@ export const electionSettings = {
     type: 'long',
     default: 300_000,
     min: 1,
-    isToldOnlyWhereSet: true,
+    isHiddenUnlessSet: true,
     doc: 'How often the controller tries to elect leaders for partitions that have none.',
   },
   'auto.leader.rebalance.enable': {

@@ -16,13 +16,13 @@ export const listenerSettings = {
   listeners: {
     type: 'list',
     default: 'PLAINTEXT://:9092',
-    defaultIsUntold: true,
+    isDefaultHidden: true,
     doc: 'The addresses to listen on, as NAME://HOST:PORT,… An empty host means all interfaces. If not set, there is one PLAINTEXT listener at --host and --port.',
   },
   'advertised.listeners': {
     type: 'list',
     default: '',
-    defaultIsUntold: true,
+    isDefaultHidden: true,
     doc: 'The advertised address of each listener, as NAME://HOST:PORT,… If not set, the addresses of listeners are advertised.',
   },
   'listener.security.protocol.map': {
@@ -33,13 +33,13 @@ export const listenerSettings = {
   'controller.listener.names': {
     type: 'list',
     default: '',
-    defaultIsUntold: true,
+    isDefaultHidden: true,
     doc: 'The names of the controller listeners. If not set, CONTROLLER.',
   },
   'inter.broker.listener.name': {
     type: 'string',
     default: '',
-    defaultIsUntold: true,
+    isDefaultHidden: true,
     doc: 'The listener that brokers use to connect to each other. If not set, the one named by security.inter.broker.protocol.',
   },
   'security.inter.broker.protocol': {

@@ -7,22 +7,22 @@ export function nearestName(name: string, names: Iterable<string>): string | und
   let nearest: string | undefined
   for (const candidate of names) {
     if (Math.abs(candidate.length - name.length) >= least) continue
-    const slips = slipsBetween(name, candidate)
-    if (slips < least) [least, nearest] = [slips, candidate]
+    const edits = editDistance(name, candidate)
+    if (edits < least) [least, nearest] = [edits, candidate]
   }
   return nearest
 }
 
 /** The optimal string alignment distance: insertions, deletions, substitutions, and swaps of adjacent letters. */
-function slipsBetween(a: string, b: string): number {
+function editDistance(a: string, b: string): number {
   let [before, row] = [[] as number[], Array.from({ length: b.length + 1 }, (_, index) => index)]
   for (let i = 1; i <= a.length; i++) {
     const next = [i]
     for (let j = 1; j <= b.length; j++) {
       const isSame = a[i - 1] === b[j - 1]
       const isSwapped = i > 1 && j > 1 && a[i - 1] === b[j - 2] && a[i - 2] === b[j - 1]
-      const slips = Math.min(row[j - 1]! + (isSame ? 0 : 1), row[j]! + 1, next[j - 1]! + 1)
-      next.push(isSwapped ? Math.min(slips, before[j - 2]! + 1) : slips)
+      const edits = Math.min(row[j - 1]! + (isSame ? 0 : 1), row[j]! + 1, next[j - 1]! + 1)
+      next.push(isSwapped ? Math.min(edits, before[j - 2]! + 1) : edits)
     }
     ;[before, row] = [row, next]
   }

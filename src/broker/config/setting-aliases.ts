@@ -23,7 +23,7 @@ export const settingAliases: readonly SettingAlias[] = [
     factor: minute,
     type: 'int',
     default: 10_080,
-    defaultIsUntold: true,
+    isDefaultHidden: true,
     except: [0],
     doc: 'log.retention.ms, in minutes.',
   },

@@ -13,9 +13,9 @@ export interface Setting {
   readonly default: SettingValue
   readonly doc: string
   /** DescribeConfigs reports no default, because Kafka has none or keeps it under another name (`log.retention.hours`). */
-  readonly defaultIsUntold?: boolean
+  readonly isDefaultHidden?: boolean
   /** DescribeConfigs lists the setting only if it is set, because in Kafka it is internal or a quota. */
-  readonly isToldOnlyWhereSet?: boolean
+  readonly isHiddenUnlessSet?: boolean
   /** Inclusive bounds of numbers. */
   readonly min?: number
   readonly max?: number
@@ -54,8 +54,8 @@ export function parseSetting(setting: Setting, text: string): Parsed {
       const written = setting.ignoresCase === true ? text.toLowerCase() : text
       const words = (setting.type === 'list' ? written.split(',') : [written]).map((word) => word.trim())
       const allowed = words.length > 1 ? setting.oneOf?.filter((word) => word !== '') : setting.oneOf
-      const stranger = allowed && words.find((word) => !allowed.includes(word))
-      if (stranger !== undefined) return refuse(setting, text, `it takes ${setting.oneOf?.join(', ')}`)
+      const unknown = allowed && words.find((word) => !allowed.includes(word))
+      if (unknown !== undefined) return refuse(setting, text, `it takes ${setting.oneOf?.join(', ')}`)
       const odd = words.find((word) => setting.each?.test(word) === false)
       if (odd !== undefined) return refuse(setting, text, `${odd} does not have the documented form`)
       return { ok: true, value: (setting.oneOf === undefined ? words : [...new Set(words)]).join(',') }

@@ -78,7 +78,7 @@ const table: readonly TopicSetting[] = [
   {
     name: 'internal.segment.bytes',
     field: 'segmentBytes',
-    isToldOnlyWhereSet: true,
+    isHiddenUnlessSet: true,
     type: 'int',
     default: 1073741824,
     min: 14,
@@ -331,7 +331,7 @@ export function logConfigOf(broker: BrokerSettings, overrides: ReadonlyMap<strin
   const config: Record<string, SettingValue> = {}
   for (const setting of table) {
     const own = overrides.get(setting.name)
-    if (setting.field === undefined || (setting.isToldOnlyWhereSet === true && own === undefined)) continue
+    if (setting.field === undefined || (setting.isHiddenUnlessSet === true && own === undefined)) continue
     const parsed = own === undefined ? undefined : parseSetting(setting, own)
     config[setting.field] = parsed?.ok
       ? parsed.value

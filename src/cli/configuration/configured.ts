@@ -3,7 +3,7 @@
  * (`--env`), a properties file (`--config`), and defaults. Start here.
  */
 
-import { BrokerSettings, isUnheardOf } from '../../broker/config/broker-settings.ts'
+import { BrokerSettings, isUnknownName } from '../../broker/config/broker-settings.ts'
 import { causesFirst, problemList, type SettingProblem } from '../../broker/config/setting.ts'
 import { overlaid } from '../../broker/config/setting-aliases.ts'
 import { PLACE_SETTINGS, settingProblems } from '../../broker/config/setting-problems.ts'
@@ -82,7 +82,7 @@ function readConfiguration(path: string): GivenSettings {
     throw wrongUsage(`${path} has more than ${FILE_SETTINGS_MAX} settings; pass a server.properties file`)
   }
   if (names.length === 0) say(`${path} contains no settings`)
-  else if (names.every(isUnheardOf)) {
+  else if (names.every(isUnknownName)) {
     const isEnvFile = names.every((name) => /^([A-Z][A-Z\d_]*|export)$/.test(name))
     const advice = isEnvFile ? 'export its variables and pass --env instead' : 'pass a server.properties file'
     throw wrongUsage(printable(`${path} has no broker settings (${names.slice(0, 3).join(', ')}); ${advice}`))
@@ -104,7 +104,7 @@ function typedSettings({ nodeId, role, controllers, set }: Omit<UpFlags, 'dir'>)
 
 /** Files may contain settings for other programs. Kafka ignores them too. */
 function withoutUnknown(given: GivenSettings): GivenSettings {
-  const unknown = Object.keys(given).filter(isUnheardOf)
+  const unknown = Object.keys(given).filter(isUnknownName)
   const places = unknown.map((name) => `${name} (${given[name]!.at})`)
   if (places.length > 0) say(`ignoring unknown settings: ${places.join(', ')}`)
   return without(given, unknown)

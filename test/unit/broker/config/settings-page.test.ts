@@ -21,7 +21,7 @@ function defaultOf(name: string, setting: Omit<Setting, 'name'>): string {
 function served(): string {
   const all: Readonly<Record<string, Omit<Setting, 'name'>>> = brokerSettings
   const rows = Object.entries(all)
-    .filter(([, { isToldOnlyWhereSet }]) => isToldOnlyWhereSet !== true)
+    .filter(([, { isHiddenUnlessSet }]) => isHiddenUnlessSet !== true)
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .map(([name, setting]) => [code(name), code(defaultOf(name, setting)), setting.doc])
   return markdownTable(['setting', 'default', 'meaning'], rows)
