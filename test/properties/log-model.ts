@@ -194,16 +194,18 @@ export class LogModel {
   }
 }
 
-/** A producer is remembered with its last batches, all five or (after a restart) fewer. */
+/** A producer is remembered with its last batches, at most five. */
 function verifyProducer(entry: ProducerEntry, batches: readonly BatchHeader[], written: readonly BatchHeader[]): void {
   const expected = batches.slice(-entry.batches.length).map((header, index) => ({
     firstSequence: header.baseSequence,
     lastSequence: nextSequence(header.baseSequence, header.lastOffset - header.baseOffset),
     lastOffset: header.lastOffset,
     offsetDelta: header.lastOffset - header.baseOffset,
-    // A snapshot has one timestamp for both, a batch and a marker behind it.
+    // A snapshot has one timestamp for a batch and a marker after it, and none that is later than the producer's last.
     timestamp: written.some(
-      ({ isControl, maxTimestamp }) => isControl && maxTimestamp === entry.batches[index]!.timestamp,
+      ({ isControl, maxTimestamp, baseOffset }) =>
+        maxTimestamp === entry.batches[index]!.timestamp &&
+        (isControl || (baseOffset > header.baseOffset && maxTimestamp < header.maxTimestamp)),
     )
       ? entry.batches[index]!.timestamp
       : header.maxTimestamp,
