@@ -1,8 +1,9 @@
 /**
- * Which transactions were aborted with records in a range of a log: what a consumer of committed records leaves out.
+ * Finds the aborted transactions with records in a range of a log, which a `read_committed` consumer skips.
  *
- * A transaction is indexed in the segment of its marker, which may lie far behind its records; the search goes on until
- * an index says that whatever was open there began behind the range. Source: Kafka's `LocalLog.collectAbortedTransactions`.
+ * A transaction is indexed in the segment of its marker, which may come long after its records. The search continues
+ * until an index entry shows that all transactions open at that point began after the range. Source: Kafka's
+ * `LocalLog.collectAbortedTransactions`.
  */
 
 import type { DiskError } from '../../world/disk.ts'
@@ -12,19 +13,19 @@ import type { TransactionEntry } from './transaction-index.ts'
 export type AbortedDone = (error: DiskError | undefined, aborted: readonly TransactionEntry[]) => void
 
 export interface AbortedSearch {
-  /** Of the log, ascending, as they are when somebody looks: some may come and go during a search. */
+  /** The log's live segment list, ascending. It may change during a search. */
   readonly segments: readonly Segment[]
   readonly fromOffset: number
   /** Exclusive. */
   readonly endOffset: number
 }
 
-/** Finds them in the order of their markers. `done` may be called at once, where nothing has to be read. */
+/** Finds them in marker order. `done` is called synchronously if nothing has to be read. */
 export function findAborted(search: AbortedSearch, done: AbortedDone): void {
   findFrom(search, { baseOffset: 0, block: 0 }, [], done)
 }
 
-/** A block of the transaction index of the segment at `baseOffset`, or of the first one behind that. */
+/** A block of the transaction index of the first segment at or after `baseOffset`. */
 interface Place {
   readonly baseOffset: number
   readonly block: number

@@ -1,13 +1,10 @@
-/**
- * How many bytes of batches lie between two offsets of a log, by the indexes alone, so that whoever waits for many bytes need
- * not read them to find out.
- */
+/** Estimates the bytes between two offsets of a log from its indexes, so that a delayed fetch need not read them. */
 
 import type { Segment } from './segment.ts'
 
 /**
- * Bytes in `[fromOffset, endOffset)`, or `many` where they lie in more than one segment: then a reader need not wait, for
- * one read does not go beyond a segment. Up to the distance of two index entries too many, never too few.
+ * The bytes in `[fromOffset, endOffset)`, overestimated by at most the distance of two index entries. Returns `many` if
+ * the range spans segments: one read covers only one segment, so waiting would not help.
  */
 export function availableBytes(segments: readonly Segment[], fromOffset: number, endOffset: number): number | 'many' {
   if (fromOffset >= endOffset) return 0

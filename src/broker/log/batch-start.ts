@@ -1,25 +1,25 @@
 /**
- * Where in a segment a reader begins: the offset index knows a place near it, and the way from there is looked at in small
- * reads, of which each passes over as many batches as it shows the beginnings of.
+ * Finds the position of a batch in a segment. It starts at the nearest offset index entry, and skips batch headers in
+ * small reads.
  */
 
 import { BATCH_HEADER_BYTES, batchBytes, batchLastOffset } from '../../protocol/record-batch.ts'
 import type { BufferPool } from '../../world/buffer-pool.ts'
 import type { Segment } from './segment.ts'
 
-/** As much as lies between two entries of the index, where batches are not large. */
+/** The size of one such read. It covers the distance between index entries unless batches are large. */
 export const LOOK_BYTES = 16_384
 
 export interface StartSearch {
   readonly segment: Segment
   readonly offset: number
-  /** For the looks. */
+  /** Provides the read buffers. */
   readonly buffers: BufferPool
 }
 
 /**
- * Finds the position of the first batch that ends at or after the offset; undefined where there is none, or a look fails.
- * `from` is where a batch starts, at or before it. `done` is an event of its own.
+ * Finds the position of the first batch that ends at or after the offset, starting at the batch boundary `from`. `done`
+ * is called asynchronously, with undefined if there is no such batch or a read fails.
  */
 export function findBatchStart(
   search: StartSearch,
@@ -36,18 +36,18 @@ export function findBatchStart(
     const position = from + passed
     if (isSeen) done(position)
     else if (passed === 0 || position >= segment.bytes) done(undefined)
-    // The batch at an entry of the index that is behind the offset ends behind it too.
+    // The next index entry is past the offset, so its batch is too.
     else if (position === segment.positionOf(offset).until) done(position)
     else findBatchStart(search, done, position)
   })
 }
 
-/** Bytes of the batches that end before the offset; the last of them may reach beyond what was read. */
+/** The total size of the batches that end before the offset. The last one may extend past the buffer. */
 function passOver(buffer: Uint8Array, count: number, offset: number): number {
   let at = 0
   while (at + BATCH_HEADER_BYTES <= count && batchLastOffset(buffer, at) < offset) {
     const size = batchBytes(buffer, at)
-    // Not a batch: the disk has changed what was written.
+    // The size is invalid, so the data on disk is corrupt.
     if (size < BATCH_HEADER_BYTES) return 0
     at += size
   }

@@ -8,7 +8,7 @@
  * orders 1 4712          3 120
  * ```
  *
- * A file that does not read to its announced end is as good as none: the parser answers undefined and the caller falls
+ * An incomplete or malformed file counts as missing: the parser returns undefined, and the caller falls
  * back to what can be derived from the log.
  */
 
@@ -70,21 +70,24 @@ function parseEntries(bytes: Uint8Array, fields: number): string[][] | undefined
   return entries.every((entry) => entry.length === fields) ? entries : undefined
 }
 
-/** Text as the bytes of a small file. */
+/** Encodes the text of a small file. */
 export function textBytes(text: string): Uint8Array {
   const bytes = new Uint8Array(utf8Length(text))
   writeUtf8(text, bytes, 0)
   return bytes
 }
 
-/** The text of a small file, or undefined where it is not text. */
+/** Decodes a small text file. Returns undefined if it is not text. */
 export function decodeText(bytes: Uint8Array): string | undefined {
-  // Whatever these files hold is ASCII; anything else is a torn or rotten page.
+  // These files are ASCII, so any other byte means a torn or corrupt page.
   for (const byte of bytes) if (byte >= 0x80 || byte === 0) return undefined
   return decodeUtf8(bytes, 0, bytes.length)
 }
 
-/** The number that a word of digits says; undefined for any other word. A log that was often led anew has many of them. */
+/**
+ * Parses a non-negative integer, or returns undefined. It is hand-written for speed, because a log can have many
+ * epochs.
+ */
 function countOf(word: string | undefined): number | undefined {
   if (word === undefined || word.length === 0 || word.length > 16) return undefined
   let count = 0

@@ -1,7 +1,8 @@
 /**
- * `.kafka_cleanshutdown`: written last by a clean stop, it tells the next start that nothing needs recovery.
- * JSON, `{"version":0,"brokerEpoch":N}`. Its presence is what counts for recovery; the epoch, -1 where there was none,
- * tells the controller that the broker lost nothing since that registration (KIP-966).
+ * `.kafka_cleanshutdown`, the last file that a clean shutdown writes. It lets the next start skip recovery.
+ *
+ * It contains `{"version":0,"brokerEpoch":N}`. Recovery depends only on its presence. The epoch, or -1, shows the
+ * controller that the broker has lost nothing since that registration (KIP-966).
  */
 
 import { DiskError } from '../../world/disk.ts'
@@ -11,7 +12,7 @@ import { readWhole, replaceFile } from './files.ts'
 
 const FILE = '.kafka_cleanshutdown'
 
-/** The broker epoch of the life that left the marker, -1 where it does not say; undefined without a marker. */
+/** The broker epoch in the marker, or -1 if it has none. Undefined if there is no marker. */
 export async function readMarker(world: World): Promise<number | undefined> {
   const bytes = await readWhole(world, FILE)
   if (bytes === undefined) return undefined
@@ -28,7 +29,7 @@ export function removeMarker(world: World): void {
   }
 }
 
-/** Leaves the marker, durably; `brokerEpoch` is that of the registration that ends, -1 where there was none. */
+/** Writes the marker durably. `brokerEpoch` is the current one, or -1. */
 export function writeMarker(world: World, brokerEpoch: number, done: (error: DiskError | undefined) => void): void {
   replaceFile(world.disk, '', FILE, textBytes(`{"version":0,"brokerEpoch":${brokerEpoch}}`), done)
 }

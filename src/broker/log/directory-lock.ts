@@ -1,18 +1,18 @@
-/** Taking a log directory for one process: whoever else uses it is refused. */
+/** Locks a log directory, so that only one process can use it. */
 
 import type { DiskError, DiskLock } from '../../world/disk.ts'
 import { promised } from '../../world/promises.ts'
 import type { World } from '../../world/world.ts'
 import { DirectoryError } from './meta-properties.ts'
 
-/** Takes the directory until the lock is released or this life ends. @throws {DirectoryError} where it cannot be had. */
+/** Locks the directory until the lock is released or the node stops. @throws {DirectoryError} if it cannot be locked. */
 export function takeDirectory(world: World): Promise<DiskLock | undefined> {
   return promised<DiskLock | undefined>(world.promises, (done) =>
     world.disk.lock('', (error, lock) => done(error && new DirectoryError(explained(error), { cause: error }), lock)),
   )
 }
 
-/** Why the lock cannot be had, and what to do about it. */
+/** Explains why locking failed and what to do. */
 function explained({ code, message }: DiskError): string {
   switch (code) {
     case 'LOCKED':

@@ -1,4 +1,4 @@
-/** `leader-epoch-checkpoint`: the leader epochs of one log, as a file that is replaced whole and durably. */
+/** `leader-epoch-checkpoint`: the leader epochs of one log. The file is replaced atomically. */
 
 import type { Disk, DiskError } from '../../world/disk.ts'
 import { promised } from '../../world/promises.ts'
@@ -9,13 +9,16 @@ import type { LeaderEpochs } from './leader-epochs.ts'
 
 const FILE = 'leader-epoch-checkpoint'
 
-/** The entries; undefined where there is no readable checkpoint. @throws {DiskError} on a read error. */
+/**
+ * Reads the entries, or returns undefined if the checkpoint is missing or malformed. @throws {DiskError} on a read
+ * error.
+ */
 export async function readEpochs(world: World, directory: string): Promise<EpochEntry[] | undefined> {
   const bytes = await readWhole(world, joinPath(directory, FILE))
   return bytes === undefined ? undefined : parseEpochCheckpoint(bytes)
 }
 
-/** Puts the entries on record; `done` once they are durable. */
+/** Writes the entries, and calls `done` once they are durable. */
 export function checkpointEpochs(
   disk: Disk,
   directory: string,
@@ -25,14 +28,14 @@ export function checkpointEpochs(
   replaceFile(disk, directory, FILE, encodeEpochCheckpoint(epochs.entries), done)
 }
 
-/** The same, as a promise. @throws {DiskError} */
+/** Like `checkpointEpochs`, as a promise. @throws {DiskError} */
 export function writeEpochs(world: World, directory: string, epochs: LeaderEpochs): Promise<void> {
   return promised<void>(world.promises, (done) =>
     checkpointEpochs(world.disk, directory, epochs, (error) => done(error, undefined)),
   )
 }
 
-/** As `writeEpochs`, but for the directory's entry, which is for the caller to sync. @throws {DiskError} */
+/** Like `writeEpochs`, but the caller must sync the directory. @throws {DiskError} */
 export function putEpochs(world: World, directory: string, epochs: LeaderEpochs): Promise<void> {
   return promised<void>(world.promises, (done) =>
     putInPlace(world.disk, directory, FILE, encodeEpochCheckpoint(epochs.entries), (error) => done(error, undefined)),

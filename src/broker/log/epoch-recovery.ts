@@ -1,9 +1,10 @@
 /**
- * Derives the leader epochs of a log at a load: from its checkpoint, and from the batches that recovery has looked at; from
- * all batches where the checkpoint is missing, or cannot be right.
+ * Rebuilds a log's leader epochs at load time, from its checkpoint and the recovered batches. If the checkpoint is
+ * missing or contradicts the batches, all batches are read.
  *
- * In a compacted log an epoch may have lost its first batches, or all of them. Where it began is known from the checkpoint alone
- * then, and has to stay so: a replica that went another way in the epoch before is told to cut its log there (KIP-101).
+ * Compaction may have removed the first batches of an epoch, or all of them. Then only the checkpoint knows where the
+ * epoch began. That entry must be kept, because a replica that diverged in the previous epoch has to truncate there
+ * (KIP-101).
  */
 
 import type { World } from '../../world/world.ts'
@@ -14,9 +15,9 @@ import { walkSegment } from './log-walk.ts'
 import type { LogRules } from './rules.ts'
 import type { Segment } from './segment.ts'
 
-/** An epoch, and where its first batch lies among those that were recovered. */
+/** An epoch and the offset of its first recovered batch. */
 export interface FoundEpoch extends EpochEntry {
-  /** Behind the batch before that one: the epoch, and others without batches, may have begun from here on. */
+  /** The end of the previous batch. This epoch, and epochs without batches, may have begun anywhere from here on. */
   readonly gapFrom: number
 }
 
@@ -24,30 +25,33 @@ export interface EpochRecovery {
   readonly world: World
   readonly rules: LogRules
   readonly directory: string
-  /** Of the log, ascending, at least one. */
+  /** The log's segments, ascending; at least one. */
   readonly segments: readonly Segment[]
   readonly startOffset: number
   readonly endOffset: number
-  /** What the checkpoint says; undefined where it cannot be read. */
+  /** The checkpoint's entries. Undefined if it is unreadable. */
   readonly checkpointed: readonly EpochEntry[] | undefined
-  /** Where epochs begin among the batches from `recoveredFrom` on, which were recovered. */
+  /** The epochs found in the recovered batches, from `recoveredFrom` on. */
   readonly found: readonly FoundEpoch[]
   readonly recoveredFrom: number
 }
 
 export interface RecoveredEpochs {
   readonly epochs: LeaderEpochs
-  /** Whether the checkpoint was replaced, which the next sync of the directory makes durable. */
+  /** Whether the checkpoint was replaced. The next directory sync makes that durable. */
   readonly isWritten: boolean
-  /** Whether the checkpoint has an epoch at the log's end that is none: it must go before records lie there. */
+  /**
+   * Whether the checkpoint has an obsolete epoch at the log end, which must be removed before records are durable
+   * there.
+   */
   readonly isStale: boolean
 }
 
-/** @throws {DiskError} where a file cannot be read or written. */
+/** @throws {DiskError} if a file cannot be read or written. */
 export async function recoverEpochs(recovery: EpochRecovery): Promise<RecoveredEpochs> {
   const { world, directory, checkpointed, endOffset } = recovery
   const epochs = await deriveEpochs(recovery)
-  // A leader that wrote nothing leaves its epoch at the end of the log: a load drops it, and leaves the file to whoever appends.
+  // A leader that wrote nothing leaves its epoch at the log end. Drop it in memory; the next append updates the file.
   const onRecord = checkpointed?.filter(({ startOffset }) => startOffset < endOffset)
   if (isSame(epochs.entries, onRecord)) {
     return { epochs, isWritten: false, isStale: onRecord?.length !== checkpointed?.length }
@@ -60,10 +64,10 @@ async function deriveEpochs(recovery: EpochRecovery): Promise<LeaderEpochs> {
   const { startOffset, endOffset, checkpointed, found, recoveredFrom } = recovery
   const trusted = new LeaderEpochs(checkpointed)
   trusted.truncateFromEnd(recoveredFrom)
-  // A checkpoint that the batches contradict is as good as none.
+  // Ignore a checkpoint that the batches contradict.
   const isContradicted = (found[0]?.epoch ?? Number.MAX_SAFE_INTEGER) < (trusted.latest ?? -1)
   const isUsable = checkpointed !== undefined && !isContradicted
-  // It may have been written for a start that moved, and that a crash kept from going on record.
+  // The checkpoint may reflect a later start offset that a crash prevented from being persisted.
   const firstKnown = Math.min(checkpointed?.[0]?.startOffset ?? startOffset, recoveredFrom)
   const epochs = await epochsBelow(recovery, isUsable ? firstKnown : endOffset)
   if (isUsable) {

@@ -1,8 +1,8 @@
 /**
- * Names of the files of a log directory, whole small files read, written and replaced, and what makes them durable.
+ * File names in a log directory, and reading, writing and replacing small files.
  *
- * A small file is replaced in four durable steps, so that after any crash it is the old one or the new one, whole:
- * write `<name>.tmp`, sync it, rename it over, sync the directory.
+ * A small file is replaced in four steps, so that a crash leaves either the complete old file or the complete new one:
+ * write `<name>.tmp`, sync it, rename it, and sync the directory.
  */
 
 import { type Disk, DiskError, type DiskFile } from '../../world/disk.ts'
@@ -16,7 +16,7 @@ export function offsetFileName(offset: number, kind: SegmentFileKind): string {
   return `${String(offset).padStart(20, '0')}.${kind}`
 }
 
-/** The offset and kind a file name stands for; undefined for other files. */
+/** Parses the offset and kind in a file name. Returns undefined for other files. */
 export function parseOffsetFileName(
   name: string,
 ): { readonly offset: number; readonly kind: SegmentFileKind } | undefined {
@@ -26,12 +26,12 @@ export function parseOffsetFileName(
   return Number.isSafeInteger(offset) ? { offset, kind: match[2] as SegmentFileKind } : undefined
 }
 
-/** Whether a file is left over from a step that a crash cut short, and means nothing. */
+/** Whether a file is a leftover of an operation that a crash interrupted. */
 export function isLeftover(name: string): boolean {
   return /\.(tmp|deleted|cleaned|swap)$/.test(name)
 }
 
-/** The bytes of a small file; undefined where there is none. @throws {DiskError} on a read error. */
+/** Reads a small file, or returns undefined if it does not exist. @throws {DiskError} on a read error. */
 export async function readWhole(world: World, path: string): Promise<Uint8Array | undefined> {
   let file: ReturnType<Disk['open']>
   try {
@@ -56,8 +56,8 @@ export async function readFile(world: World, file: DiskFile): Promise<Uint8Array
 }
 
 /**
- * Gives a small file this content, in the page cache; the open file is for the caller to sync and close.
- * @throws {DiskError} with no handle left open; the file may be there then, and empty.
+ * Writes a small file to the page cache and returns it open. The caller syncs and closes it.
+ * @throws {DiskError} without leaving a handle open. An empty file may remain.
  */
 export function writeFile(disk: Disk, path: string, bytes: Uint8Array): DiskFile {
   const file = disk.open(path, { create: true })
@@ -71,7 +71,7 @@ export function writeFile(disk: Disk, path: string, bytes: Uint8Array): DiskFile
   }
 }
 
-/** Replaces a small file durably; `done` once the new one is there for good. Nothing else may replace it meanwhile. */
+/** Replaces a small file, and calls `done` once that is durable. Only one replacement of a file may run at a time. */
 export function replaceFile(
   disk: Disk,
   directory: string,
@@ -85,7 +85,7 @@ export function replaceFile(
   })
 }
 
-/** As `replaceFile`, for a caller who syncs the directory himself: until then either file may be there after a crash. */
+/** Like `replaceFile`, but the caller syncs the directory. Until then, a crash may leave either file. */
 export function putInPlace(
   disk: Disk,
   directory: string,
@@ -113,7 +113,7 @@ export function putInPlace(
   })
 }
 
-/** Makes a file durable that is not open. @throws {DiskError} */
+/** Syncs a file by its path. @throws {DiskError} */
 export async function syncNamed(world: World, path: string): Promise<void> {
   const file = world.disk.open(path, { create: false })
   try {
@@ -140,7 +140,7 @@ export function joinPath(directory: string, name: string): string {
   return directory === '' ? name : `${directory}/${name}`
 }
 
-/** Passes a disk's failure on as a value; anything else is a bug and stays an exception. */
+/** Returns a `DiskError` as a value. Any other error is a bug and is rethrown. */
 export function asDiskError(error: unknown): DiskError {
   if (error instanceof DiskError) return error
   throw error

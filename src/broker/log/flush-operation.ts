@@ -1,8 +1,8 @@
 /**
- * One flush: makes the records below a target durable by the ordered steps of the rules, then reports.
+ * One flush, which makes the records below a target durable by running the rules' flush steps in order.
  *
- * A small named operation with its own states: it does one step after another, never two at a time, and what is
- * appended meanwhile belongs to the next flush. The first failing step ends it: a failed sync is never retried.
+ * Steps never overlap, and records appended in the meantime belong to the next flush. The first failure ends the flush,
+ * because a failed sync is never retried.
  */
 
 import type { DiskError, DiskFile } from '../../world/disk.ts'
@@ -10,7 +10,7 @@ import type { FlushStep } from './rules.ts'
 
 type StepDone = (error: DiskError | undefined) => void
 
-/** What a flush does of each kind of step; an absent one has nothing to do. */
+/** The action for each kind of step. A step without an action is skipped. */
 export type FlushWork = { readonly [step in FlushStep]?: (done: StepDone) => void }
 
 export function runFlush(steps: readonly FlushStep[], work: FlushWork, done: StepDone): void {
@@ -24,7 +24,7 @@ export function runFlush(steps: readonly FlushStep[], work: FlushWork, done: Ste
   next(0)
 }
 
-/** Syncs files one after the other. One that retention has closed and removed meanwhile has nothing left to keep. */
+/** Syncs files one by one, skipping those that retention has closed and removed in the meantime. */
 export function syncFiles(files: readonly DiskFile[], done: StepDone): void {
   const next = (index: number): void => {
     const file = files[index]

@@ -1,9 +1,9 @@
 /**
- * Which leader epoch began at which offset of a log: the basis of truncation and of fencing (KIP-101, KIP-279).
+ * The start offset of each leader epoch in a log, which truncation and fencing rely on (KIP-101, KIP-279).
  *
- * Entries ascend strictly in epoch and in start offset. The last one may have no records yet: a leader notes its epoch
- * before it serves. The cache is in memory and authoritative; `leader-epoch-checkpoint` holds what a flush found
- * (`partition-log.ts`), and recovery completes it from the batches. Source: Kafka's `LeaderEpochFileCache`.
+ * Both epochs and start offsets strictly increase. The last epoch may have no records yet, because a leader adds its
+ * epoch before it serves requests. This in-memory cache is authoritative. Flushes write it to
+ * `leader-epoch-checkpoint`, and recovery completes it from the batches. Source: Kafka's `LeaderEpochFileCache`.
  */
 
 import type { EpochEntry } from './checkpoint-text.ts'
@@ -24,9 +24,9 @@ export class LeaderEpochs {
   }
 
   /**
-   * Notes that `epoch` begins at `offset`, or has a batch there; true when that changed something. Entries that
-   * contradict it go: those at or above `offset` began without records, and `epoch` or a higher one was of a log that
-   * this replica does not follow any more.
+   * Records that `epoch` begins at `offset` or has a batch there, and returns whether anything changed. Conflicting
+   * entries are removed: those at or above `offset` had no records, and those of this or a higher epoch belong to a log
+   * that this replica no longer follows.
    */
   assign(epoch: number, offset: number): boolean {
     const latest = this.#entries.at(-1)
@@ -37,7 +37,7 @@ export class LeaderEpochs {
     return true
   }
 
-  /** The epoch that wrote the record at `offset`; −1 where it is not known. */
+  /** The epoch of the record at `offset`, or −1 if it is unknown. */
   epochAt(offset: number): number {
     for (let index = this.#entries.length - 1; index >= 0; index--) {
       if (this.#entries[index]!.startOffset <= offset) return this.#entries[index]!.epoch
@@ -46,8 +46,8 @@ export class LeaderEpochs {
   }
 
   /**
-   * Where `epoch` ended, for a reader that has records of it: the largest epoch not above it that is known here, and
-   * the offset after that epoch's last record. Undefined where every epoch known here is above it, or none is as high.
+   * Returns the largest known epoch that is not above `epoch`, and its end offset. Returns undefined if `epoch` is
+   * above all known epochs.
    */
   endOf(epoch: number, logEndOffset: number): { readonly epoch: number; readonly endOffset: number } | undefined {
     const latest = this.latest
@@ -58,14 +58,17 @@ export class LeaderEpochs {
     return { epoch: floor?.epoch ?? epoch, endOffset: this.#entries[higher]!.startOffset }
   }
 
-  /** Drops what lies at or above `endOffset`; true when something did. */
+  /** Removes the epochs that start at or above `endOffset`, and returns whether there were any. */
   truncateFromEnd(endOffset: number): boolean {
     const before = this.#entries.length
     this.#entries = this.#entries.filter((entry) => entry.startOffset < endOffset)
     return this.#entries.length !== before
   }
 
-  /** Drops epochs that ended before `startOffset`; the one that covers it begins there now. True when something changed. */
+  /**
+   * Removes the epochs that ended before `startOffset`, and moves the first one's start there. Returns whether anything
+   * changed.
+   */
   truncateFromStart(startOffset: number): boolean {
     const covering = this.#entries.findLastIndex((entry) => entry.startOffset <= startOffset)
     if (covering < 0 || (covering === 0 && this.#entries[0]!.startOffset === startOffset)) return false

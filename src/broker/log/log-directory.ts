@@ -1,10 +1,10 @@
 /**
- * The log directory of a broker: its lock and identity, the logs in it, its checkpoints, and how it is started and
- * stopped so that the next life knows what to trust.
+ * A broker's log directory: its lock, identity, logs and checkpoints, and the startup and shutdown sequences that tell
+ * the next start what it can trust.
  *
- * Start: lock, `meta.properties`, then the ordered steps of the rules. Stop: flush every log, put on record what a next
- * life needs, write the checkpoints, and last the clean-shutdown marker. After an operating failure of the disk that
- * leaves it unknown what is durable, the life ends (`onFailed`); nothing goes on with half a log.
+ * Startup takes the lock, reads `meta.properties`, and runs the rules' start steps. Shutdown flushes every log, writes
+ * the checkpoints, and writes the clean-shutdown marker last. After a disk failure that leaves durability unknown, the
+ * broker stops (`fail`).
  */
 
 import type { Uuid } from '../../protocol/uuid.ts'
@@ -36,24 +36,24 @@ export interface LogDirectoryOptions extends Belonging {
   readonly world: World
   readonly observer: Observer
   readonly rules: LogRules
-  /** Whether there is room on the disk. Default: nobody looks; a full disk is met by each write on its own. */
+  /** Tracks whether the disk is full. By default, each write discovers that on its own. */
   readonly room?: Room
 }
 
-/** How long a stop waits for room on a full disk, all logs together. */
+/** The total time that a shutdown waits for space on a full disk. */
 const STOP_WAIT_US = 2_000_000
 
-/** The directory of the metadata log; it keeps its own account of what is durable and is always recovered. */
+/** The directory of the metadata log, which has no checkpoint entries and is always recovered. */
 export const METADATA_DIRECTORY = '__cluster_metadata-0'
 
-/** Small files that are read at the same time at a start. */
+/** The number of small files that are read concurrently at startup. */
 const READS_AT_ONCE = 16
 /** Logs whose expired segments are deleted in one event. */
 const REMOVALS_PER_EVENT = 10
 
 export class LogDirectory {
   readonly meta: MetaProperties
-  /** The broker epoch that a clean stop left on record; -1 where the life before left none. */
+  /** The broker epoch in the clean-shutdown marker, or -1. */
   readonly previousBrokerEpoch: number
   readonly #options: LogDirectoryOptions
   readonly #logs = new Map<string, PartitionLog>()
@@ -62,12 +62,12 @@ export class LogDirectory {
   readonly #startOffsets: OffsetCheckpoint
   readonly #cleanedOffsets: OffsetCheckpoint
   readonly #removal: LogRemoval
-  /** Whether recovery points are on record at all: else the logs here came without their checkpoints. */
+  /** False if the directory has logs but no recovery point checkpoint, as when only the partitions were copied. */
   #hasRecord = true
-  /** Whether something is on record of a log that is gone. */
+  /** Whether the checkpoints have entries for logs that no longer exist. */
   #isOutdated = false
   #isStopping = false
-  /** What the life before put on record of logs that are not loaded yet. */
+  /** The checkpoint entries of logs that are not loaded yet. */
   #knownRecoveryPoints = new Map<string, number>()
   #knownStartOffsets = new Map<string, number>()
   #knownCleaned = new Map<string, number>()
@@ -99,7 +99,7 @@ export class LogDirectory {
     })
   }
 
-  /** Takes the directory. @throws {DirectoryError | DiskError} with what to do about it. */
+  /** Locks and opens the directory. @throws {DirectoryError | DiskError} with advice. */
   static async open(options: LogDirectoryOptions): Promise<LogDirectory> {
     const { world } = options
     await takeDirectory(world)
@@ -107,17 +107,17 @@ export class LogDirectory {
     return new LogDirectory(options, meta, await readMarker(world))
   }
 
-  /** Whether the disk is full, and records have to wait. */
+  /** Whether the disk is full, so that records are rejected. */
   get isFull(): boolean {
     return this.#options.room?.isShort === true
   }
 
-  /** Whether the life before ended cleanly. */
+  /** Whether the last shutdown was clean. */
   get isClean(): boolean {
     return this.#isClean
   }
 
-  /** Goes through the steps of a start; `loadLogs` is expected to load every log there is. */
+  /** Runs the startup steps. `loadLogs` must load every log. */
   async start(loadLogs: () => Promise<void>): Promise<void> {
     const { world, observer, rules, room } = this.#options
     observer.tell({ type: 'BrokerStarting', clean: this.#isClean })
@@ -133,21 +133,21 @@ export class LogDirectory {
       else if (step === 'sync-log-directory') await syncDirectory(world, '')
       else await loadLogs()
     }
-    // What is on record of a log that is gone must not be believed of a new one in a directory of the same name.
+    // Drop the entries of missing logs, so that they are not applied to a new log with the same name.
     for (const known of this.#known) for (const directory of [...known.keys()]) this.#forget(directory)
     if (!this.#hasRecord || this.#isOutdated) {
       await promised<void>(world.promises, (done) => this.checkpoint((error) => done(error, undefined)))
     }
-    // Entries of partition directories made by a life that was killed may not be durable yet.
+    // Partition directories created before a kill may not be durable yet.
     if (!this.#isClean) await syncDirectory(world, '')
   }
 
-  /** Directories of partitions that lie here, with the topic they say they belong to. */
+  /** Lists the partition directories with their topic ids. */
   async partitionDirectories(): Promise<{ readonly directory: string; readonly topicId: Uuid | undefined }[]> {
     const { world } = this.#options
     const names = this.#partitionNames()
     const found: { directory: string; topicId: Uuid | undefined }[] = []
-    // One after the other they would mostly wait for the disk.
+    // Read several at once, because sequential reads would mostly wait for the disk.
     for (let from = 0; from < names.length; from += READS_AT_ONCE) {
       const some = names.slice(from, from + READS_AT_ONCE).map(async (directory) => {
         return { directory, topicId: await readTopicId(world, directory) }
@@ -157,7 +157,7 @@ export class LogDirectory {
     return found
   }
 
-  /** Loads the log in a directory that exists. That of the metadata begins at `metadataStart`, its first snapshot. */
+  /** Loads the log in an existing directory. `metadataStart` is the start offset of the metadata log. */
   async load(directory: string, config: LogConfig, metadataStart = 0): Promise<PartitionLog> {
     const { world, observer, rules } = this.#options
     const isMetadata = directory === METADATA_DIRECTORY
@@ -177,14 +177,15 @@ export class LogDirectory {
     })
     for (const known of this.#known) known.delete(directory)
     this.#hold(log)
-    // A log that was cut in a gap ends before it now, and grows again: what is written there must not count as flushed.
+    // A log that was truncated inside a gap now ends below its recovery point. New records there must not count as
+    // flushed.
     if ((recoveryPoint ?? 0) > log.endOffset) {
       await promised<void>(world.promises, (done) => this.checkpoint((error) => done(error, undefined)))
     }
     return log
   }
 
-  /** Makes the directory and the empty log of a partition. @throws {DiskError} */
+  /** Creates the directory and the empty log of a partition. @throws {DiskError} */
   create(directory: string, topicId: Uuid, config: LogConfig): PartitionLog {
     const { world, observer, rules, room } = this.#options
     assert(!this.isTaken(directory), 'a partition has one log')
@@ -211,7 +212,7 @@ export class LogDirectory {
     return this.#hold(log)
   }
 
-  /** What compacts logs of this directory; it has not begun yet. */
+  /** Creates the cleaner for this directory, without starting it. */
   newCleaner(settings: BrokerSettings, logs: CleanerOptions['logs']): Cleaner {
     const { world, observer, rules } = this.#options
     const tolerate = (error: DiskError): void => this.tolerate(error)
@@ -219,24 +220,24 @@ export class LogDirectory {
     return new Cleaner({ world, observer, rules, settings, logs, tolerate, checkpoint })
   }
 
-  /** Whether there is a log of that directory, or one on its way out, so that another cannot be created yet. */
+  /** Whether a log with this directory exists or is still being removed. */
   isTaken(directory: string): boolean {
     return this.#logs.has(directory) || this.#removal.isLeaving(directory)
   }
 
-  /** Takes away the log of a partition that is gone; its files go `delayMs` later. `done` when its name is free. */
+  /** Removes a log, and deletes its files after `delayMs`. Calls `done` when its name can be reused. */
   remove(log: PartitionLog, delayMs: number, done: () => void): void {
     assert(this.#logs.get(log.directory) === log, 'a log is removed once')
     this.#logs.delete(log.directory)
     this.#removal.remove(log, delayMs, done)
   }
 
-  /** Sees to directories of logs that an earlier life took away and did not get to delete. */
+  /** Deletes the directories that an earlier incarnation had renamed for removal. */
   removeLeftovers(delayMs: number): void {
     this.#removal.removeLeftovers(delayMs)
   }
 
-  /** Puts a directory aside that belongs to no known partition: `<name>.<n>-stray`. Nothing is deleted. */
+  /** Renames a directory that belongs to no known partition to `<name>.<n>-stray`. Nothing is deleted. */
   setAside(directory: string): void {
     const { world, observer } = this.#options
     const taken = new Set(world.disk.list('').map(({ name }) => name))
@@ -246,9 +247,9 @@ export class LogDirectory {
     observer.warn(`${directory} belongs to no known partition; renamed to ${directory}.${count}-stray`)
   }
 
-  /** Puts the recovery points and log start offsets on record, for good. */
+  /** Writes the start offset, recovery point and cleaner checkpoints durably. */
   checkpoint(done: (error: DiskError | undefined) => void): void {
-    // The start goes first: a recovery point never lies below it.
+    // Start offsets come first, so that a recovery point is never below one.
     const steps = [this.#startOffsets, this.#recoveryPoints, this.#cleanedOffsets]
     const next = (error: DiskError | undefined): void => {
       const step = error === undefined ? steps.shift() : undefined
@@ -274,17 +275,17 @@ export class LogDirectory {
     else this.checkpoint(done)
   }
 
-  /** Puts the log start offsets on record, for good. */
+  /** Writes the log start offsets durably. */
   checkpointStarts(done: (error: DiskError | undefined) => void): void {
     this.#startOffsets.write(done)
   }
 
-  /** The log's start that is on record for good; 0 where none is yet. */
+  /** The log's persisted start offset, or 0 if it has none. */
   startOnRecord({ directory }: PartitionLog): number {
     return this.#startOffsets.onRecord(directory) ?? 0
   }
 
-  /** Removes segments below the logs' starts, once the starts are on record for good. */
+  /** Persists the start offsets, and then removes the segments below them. */
   removeDeleted(): void {
     this.#startOffsets.write((error) => {
       if (error !== undefined) return this.tolerate(error)
@@ -309,8 +310,8 @@ export class LogDirectory {
   }
 
   /**
-   * Flushes and closes every log and leaves the clean-shutdown marker, with the epoch of the broker that stops (default:
-   * -1, none). Nothing may be appended any more.
+   * Flushes and closes every log, and writes the clean-shutdown marker with the broker epoch (default: -1, none).
+   * Nothing may be appended afterwards.
    */
   async stop(brokerEpoch = -1): Promise<void> {
     const { world, observer, room } = this.#options
@@ -322,14 +323,14 @@ export class LogDirectory {
       await log.prepareClose()
       isFlushed = (await this.#flushed(log, waitsUntilUs)) && isFlushed
     }
-    // Without the marker nothing is trusted that is not on record.
+    // Without the marker, the next start trusts only the checkpoints.
     if (!isFlushed || !(await this.#leaveInOrder(brokerEpoch))) {
       observer.warn('the disk has no room for the marker of a clean stop: the next start looks through the logs')
     }
     room?.close()
   }
 
-  /** Writes what the next start trusts, and the marker last; false where the disk is full. */
+  /** Writes the checkpoints and then the marker. Returns false if the disk is full. */
   async #leaveInOrder(brokerEpoch: number): Promise<boolean> {
     const { world } = this.#options
     try {
@@ -343,7 +344,7 @@ export class LogDirectory {
     }
   }
 
-  /** Flushes a log before it is closed; false where the disk is full, and nobody has made room until then. */
+  /** Flushes a log before it is closed. Returns false if the disk is still full at `untilUs`. */
   #flushed(log: PartitionLog, untilUs: number): Promise<boolean> {
     const { clock, promises } = this.#options.world
     return promised<boolean>(promises, (done) => {
@@ -362,15 +363,15 @@ export class LogDirectory {
     })
   }
 
-  /** A full disk is lived with (the next try comes); after any other failure this life ends. */
+  /** Stops the broker after any disk error except a full disk, after which the caller retries. */
   tolerate(error: DiskError): void {
     const { room, observer } = this.#options
     if (error.code !== 'FULL') this.fail(error)
-    // That the disk is full has been said.
+    // `Room` has already logged a shortage that it knows about.
     else if (room?.isShort !== true) observer.warn(`${error.path}: ${error.message}`)
   }
 
-  /** Ends this life: it is unknown what the disk holds. */
+  /** Stops the broker, because the contents of the disk are unknown. */
   fail(error: DiskError): void {
     const { observer, world } = this.#options
     if (observer.watching) observer.tell({ type: 'DiskFailed', path: error.path, code: error.code })
@@ -378,12 +379,12 @@ export class LogDirectory {
     world.halt(error)
   }
 
-  /** The log that something is on record of is gone. */
+  /** Drops the checkpoint entries of a log that no longer exists. */
   #forget(directory: string): void {
     for (const known of this.#known) if (known.delete(directory)) this.#isOutdated = true
   }
 
-  /** What is on record of logs that are not loaded yet, by checkpoint. */
+  /** The entries of logs that are not loaded yet, one map per checkpoint. */
   get #known(): readonly Map<string, number>[] {
     return [this.#knownRecoveryPoints, this.#knownStartOffsets, this.#knownCleaned]
   }
@@ -400,10 +401,7 @@ export class LogDirectory {
     return log
   }
 
-  /**
-   * Of every log for which there is something to say; `known`: of those that are not loaded yet, for a crash may come before
-   * they are.
-   */
+  /** The entries for one checkpoint. `known` has those of logs that are not loaded yet, which must survive a crash too. */
   #offsets(
     of: (log: PartitionLog) => number,
     known: ReadonlyMap<string, number>,

@@ -1,10 +1,10 @@
 /**
- * Keeps account of what of a log is not durable yet, and makes it so.
+ * Tracks which parts of a log are not durable yet, and flushes them.
  *
- * One flush is under way at a time; requests that come meanwhile are served by one next flush (a group commit). A flush
- * covers: the `.log` files with unflushed records, the indexes of segments that were closed, producer snapshots, the
- * leader-epoch checkpoint, and the directory entries of all of these. After a failed flush it is unknown what is
- * durable: the log directory fails, nothing is retried. A truncation holds flushes back while it cuts.
+ * One flush runs at a time, and all requests that arrive during it share the next one (group commit). A flush covers
+ * the `.log` files with unflushed records, the indexes of finished segments, producer snapshots, the leader epoch
+ * checkpoint, and their directory entries. A failed flush is not retried, and fails the log directory. Flushes are held
+ * during a truncation.
  */
 
 import { assert } from '../../world/assert.ts'
@@ -14,7 +14,7 @@ import { type FlushWork, runFlush, syncFiles } from './flush-operation.ts'
 import type { LogParts } from './log-parts.ts'
 import type { Segment } from './segment.ts'
 
-/** Between two tries of a step for which the disk was full. */
+/** The retry interval for a step that found the disk full. */
 const RETRY_US = 1_000_000
 
 interface FlushRequest {
@@ -31,9 +31,12 @@ export class LogFlusher {
   #recoveryPointMax = Number.MAX_SAFE_INTEGER
   #timerSet = false
   #listener: () => void = () => undefined
-  /** Small files written and not synced (producer snapshots, `partition.metadata`); closed once they are. */
+  /**
+   * Small files that are written but not synced (producer snapshots, `partition.metadata`). They are closed after the
+   * sync.
+   */
   #smallFiles: DiskFile[]
-  /** Segments that take no more batches and whose indexes are not durable yet, ascending. */
+  /** Finished segments whose indexes are not durable yet, ascending. */
   #finished: Segment[] = []
   #epochsDirty: boolean
   #entriesDirty: boolean
@@ -73,12 +76,12 @@ export class LogFlusher {
     this.#finished.push(segment)
   }
 
-  /** A finished segment below it is trusted with its indexes by the next life. */
+  /** The next start trusts finished segments below this offset, including their indexes. */
   get recoveryPoint(): number {
     return Math.min(this.#flushedEnd, this.#finished[0]?.baseOffset ?? this.#flushedEnd, this.#recoveryPointMax)
   }
 
-  /** Flushes what there is, then holds flushes back; `done` when everything is durable and nothing is under way. */
+  /** Flushes everything and then holds further flushes. Calls `done` when the log is durable and no flush is running. */
   hold(done: () => void): void {
     this.flushTo(this.#endOffset, () => {
       this.#held = true
@@ -86,12 +89,12 @@ export class LogFlusher {
     })
   }
 
-  /** While flushes are held: the recovery point lies at or below `offset`, until `release`. */
+  /** Caps the recovery point at `offset` until `release`. Flushes must be held. */
   limitRecoveryPoint(offset: number): void {
     this.#recoveryPointMax = offset
   }
 
-  /** Flushes go on, with the log as it was cut, all of it durable. */
+  /** Resumes flushes after a truncation, which has made the whole log durable. */
   release(): void {
     assert(this.#held, 'flushes go on that were held')
     this.#flushedEnd = this.#endOffset
@@ -110,9 +113,9 @@ export class LogFlusher {
     if (!this.#underWay && !this.#held) this.#start()
   }
 
-  /** Flushes at the latest after so many milliseconds. */
+  /** Schedules a flush within `delayMs`. */
   flushWithin(delayMs: number): void {
-    // A limit of a year and more is how "never" is said.
+    // A year or more means "never".
     if (this.#timerSet || delayMs >= 31_536_000_000) return
     this.#timerSet = true
     this.#parts.world.clock.setTimer(delayMs * 1000, () => {
@@ -126,7 +129,7 @@ export class LogFlusher {
     this.#waiting = []
     this.#underWay = true
     const asked = requests.reduce((max, request) => Math.max(max, request.target), this.#flushedEnd)
-    // A truncation may have taken what was asked for.
+    // A truncation may have removed the requested offsets.
     const target = Math.min(asked, this.#endOffset)
     const smallFiles = this.#smallFiles
     this.#smallFiles = []
@@ -181,7 +184,7 @@ export class LogFlusher {
     return work
   }
 
-  /** Where the disk is full it waits for room: without the epochs a next life could not trust what is flushed. */
+  /** Retries on a full disk, because the next start cannot trust flushed records without their epochs. */
   #checkpointEpochs(done: (error: DiskError | undefined) => void): void {
     const { world, directory, epochs } = this.#parts
     this.#epochsDirty = false

@@ -1,22 +1,21 @@
 /**
- * Loads the log of a partition at the start of a life, and recovers it where the life before did not end cleanly.
+ * Loads a partition's log at startup, and recovers it after an unclean shutdown.
  *
- * After a clean stop everything is trusted. Otherwise every segment that reaches past the recovery point (below which
- * everything was flushed) is recovered; at the first batch that is not whole, or behind a gap that is a loss, the log ends:
- * the rest is cut off and removed, and that is made durable before anything is appended, lest a later crash bring it back.
- * What a loaded log holds is durable to its end.
+ * After a clean shutdown, everything is trusted. Otherwise every segment that reaches past the recovery point is
+ * recovered. The log ends at the first invalid batch, or at a gap that indicates lost data. The rest is removed,
+ * durably and before any append, so that a later crash cannot bring it back. A loaded log is durable to its end.
  *
- * A gap between two offsets may be what compaction left, or a loss:
+ * A gap in the offsets may come from compaction or from data loss:
+ * - A power loss leaves no gap within a segment, but a flipped bit in an offset looks like one. Such a gap is accepted
+ *   if the topic is or was compacted.
+ * - Between segments, a power loss may have removed a segment or its end. samsa never leaves a gap there (`roll.ts`),
+ *   so one is accepted only below the recovery point or the cleaner's checkpoint, or if there are no checkpoints
+ *   because only the partitions were copied.
  *
- * - Within a segment a power loss leaves none, but a wrong bit in an offset looks like one: gaps are true where the topic is
- *   compacted, or was.
- * - Between segments a power loss may have taken one, or the end of one. This program never leaves a gap there (`roll.ts`), so
- *   one is true only below the recovery point, where an earlier life had it, or below what a cleaner put on record; or where
- *   nothing at all is on record, for somebody copied the partitions without their checkpoints.
- *
- * Producer state: the newest whole snapshot, then the batches behind it (`producer-recovery.ts`); a new snapshot where the
- * active segment has lost its own, so that retention may delete from the first moment on. Older ones that no segment
- * begins at go. Leader epochs: `epoch-recovery.ts`. Source: Kafka's `LogLoader`, `ProducerStateManager`.
+ * Producer state comes from the newest valid snapshot and the batches after it (`producer-recovery.ts`). If the active
+ * segment has lost its snapshot, a new one is written so that retention can delete at once. Older snapshots that are
+ * not at a segment's base are removed. For leader epochs, see `epoch-recovery.ts`. Source: Kafka's `LogLoader`,
+ * `ProducerStateManager`.
  */
 
 import type { EndTxnMarker } from '../../protocol/control-records.ts'
@@ -38,17 +37,17 @@ import { indexAborted } from './transaction-recovery.ts'
 
 export interface LoadOptions
   extends Pick<LogParts, 'world' | 'observer' | 'rules' | 'directory' | 'config' | 'onFailed' | 'checkpoint'> {
-  /** Records below were flushed, as far as checkpoints know; undefined where they know nothing of any log. */
+  /** The checkpointed offset below which records were flushed. Undefined if the directory has no such checkpoint. */
   readonly recoveryPoint: number | undefined
-  /** The start offset by the last checkpoint; 0 where there is none. */
+  /** The checkpointed start offset, or 0. */
   readonly startOffset: number
-  /** Up to where a cleaner has compacted the log, by its checkpoint; 0 where it never did. */
+  /** The checkpointed offset up to which the log is compacted, or 0. */
   readonly cleanedTo: number
-  /** Whether the life before ended cleanly. */
+  /** Whether the last shutdown was clean. */
   readonly isClean: boolean
 }
 
-/** @throws {DiskError} where a file cannot be read or synced. */
+/** @throws {DiskError} if a file cannot be read or synced. */
 export async function loadLog(options: LoadOptions): Promise<PartitionLog> {
   return new LogLoader(options).load()
 }
@@ -56,16 +55,16 @@ export async function loadLog(options: LoadOptions): Promise<PartitionLog> {
 class LogLoader {
   readonly #options: LoadOptions
   readonly #segments: Segment[] = []
-  /** Segments of which something may not be durable. */
+  /** Segments with changes that may not be durable. */
   readonly #changed = new Set<Segment>()
   readonly #foundEpochs: FoundEpoch[] = []
-  /** Segments whose aborted transactions have to be indexed anew. */
+  /** Segments whose transaction index must be rebuilt. */
   readonly #unindexed = new Set<Segment>()
-  /** Of the batches that were recovered. */
+  /** The producer state derived from the recovered batches. */
   #foundProducers: ProducerState
-  /** Offsets of the producer snapshots that lie in the directory, ascending, as it was found. */
+  /** The offsets of the producer snapshots that were found, ascending. */
   #snapshots: readonly number[] = []
-  /** Names of the files that segments may be opened with. */
+  /** The names of the files in the directory. */
   #files = new Set<string>()
   #cleanedTo: number
   #recoveredFrom = Number.MAX_SAFE_INTEGER
@@ -138,7 +137,7 @@ class LogLoader {
     })
   }
 
-  /** Base offsets of the segments there are, ascending, after leftovers and what is no part of the log are removed. */
+  /** Removes leftovers and files that are not part of the log, and returns the base offsets of the segments, ascending. */
   async #segmentBases(firstEpochStart = 0): Promise<number[]> {
     const { world, directory, startOffset } = this.#options
     const bases = new Set<number>()
@@ -158,7 +157,7 @@ class LogLoader {
     this.#snapshots = snapshots
     this.#files = new Set(entries.map(({ name }) => name))
     const sorted = [...bases].sort((a, b) => a - b)
-    // Without a segment that reaches the start, the log begins anew there: what was between was never durable.
+    // If no segment reaches the start offset, the log restarts there, because the missing records were never durable.
     const isOrphaned = this.#hasLostItsBeginning(sorted[0] ?? 0, firstEpochStart)
     const kept = isOrphaned
       ? []
@@ -173,7 +172,7 @@ class LogLoader {
     return kept
   }
 
-  /** Nothing tells what a power loss left over from what somebody copied here without its checkpoints. */
+  /** Keeps a segment as `.stray`: the remains of a power loss look the same as files copied without their checkpoints. */
   #setAside(name: string): void {
     const { world, observer, directory } = this.#options
     const path = joinPath(directory, name)
@@ -184,9 +183,9 @@ class LogLoader {
   }
 
   /**
-   * Whether segments before the first one there is were lost with the power, before they were ever durable: what was
-   * appended behind them may have come through, but is no prefix of the log. A log whose beginning was deleted has its
-   * start on record before that; one that another broker kept, at least a flush or a leader epoch that begins there.
+   * Whether a power loss removed the first segments before they were durable. Later segments may have survived, but
+   * they are not a prefix of the log. If the beginning was deleted on purpose, the start offset was checkpointed first.
+   * A log from another broker has at least a recovery point or a leader epoch at its first offset.
    */
   #hasLostItsBeginning(firstBase: number, firstEpochStart: number): boolean {
     const { isClean, startOffset } = this.#options
@@ -198,7 +197,7 @@ class LogLoader {
     for (const [index, base] of bases.entries()) {
       const before = this.#segments.at(-1)
       const next = bases[index + 1]
-      // A segment that ends just at the recovery point may have been the active one then, its indexes not flushed.
+      // A segment that ends exactly at the recovery point may have been active then, with unflushed indexes.
       const isTrusted = isClean || (next !== undefined && next < this.#recoveryPoint)
       if (this.#truncatedBytes > 0 || (before !== undefined && !this.#follows(before, base))) {
         this.#removeSegment(base)
@@ -211,7 +210,7 @@ class LogLoader {
     }
     const last = this.#segments.at(-1)
     if (last === undefined || last.endOffset < startOffset) this.#beginAt(startOffset)
-    // What a roll puts on record, and recovery of a segment that is not the last has to.
+    // Add the final time index entry, as a roll does, to every recovered segment but the last.
     for (const segment of this.#segments.slice(0, -1)) if (this.#changed.has(segment)) segment.finish()
   }
 
@@ -224,7 +223,7 @@ class LogLoader {
     return isCompacted(this.#options.config) || this.#cleanedTo > 0
   }
 
-  /** Whether the log goes on with the segment at `base`, and nothing between was lost. */
+  /** Whether the segment at `base` continues the log without lost records in between. */
   #follows(before: Segment, base: number): boolean {
     const { isClean, recoveryPoint } = this.#options
     if (before.endOffset >= base) return before.endOffset === base
@@ -232,7 +231,7 @@ class LogLoader {
     return recoveryPoint === undefined && this.#isCompacted
   }
 
-  /** What is left ends below the start: nothing of it may be shown again. */
+  /** Replaces all segments, which end below the start offset, with an empty one at that offset. */
   #beginAt(startOffset: number): void {
     for (const segment of this.#segments.splice(0)) {
       segment.remove(this.#options.world.disk)
@@ -244,13 +243,14 @@ class LogLoader {
     this.#changed.add(segment)
   }
 
-  /** `next`: where the segment behind it begins; undefined for the last one. */
+  /** `next` is the base offset of the next segment, if there is one. */
   async #trust(segment: Segment, next: number | undefined): Promise<void> {
     const { world, rules } = this.#options
     const { surplus, isReindexed } = await trustSegment({ world, rules, segment, onBatch: () => undefined })
     this.#truncatedBytes += surplus
     if (surplus > 0 || isReindexed) this.#changed.add(segment)
-    // Without aborted transactions there is no index of them; but who removes one index to have it made anew removes all.
+    // A missing transaction index is normal. But if the offset index was deleted to force a rebuild, assume that this
+    // one was too.
     const isIndexed = this.#files.has(offsetFileName(segment.baseOffset, 'index'))
     const isSensible = await segment.transactions.load(world, segment.baseOffset, next ?? segment.endOffset)
     if (!isIndexed || !isSensible) this.#unindexed.add(segment)
@@ -276,7 +276,7 @@ class LogLoader {
 
   async #indexTransactions(): Promise<void> {
     const { world, rules, directory } = this.#options
-    // The log may have been cut since, or begun anew.
+    // Some of these segments may have been removed in the meantime.
     const unindexed = this.#segments.filter((segment) => this.#unindexed.has(segment))
     if (unindexed.length === 0) return
     await indexAborted({ world, rules, directory, segments: this.#segments, snapshots: this.#snapshots, unindexed })
@@ -290,7 +290,10 @@ class LogLoader {
     return segment
   }
 
-  /** Removes a segment that is no part of the log any more; of a compacted one nobody can be sure, so it is put aside. */
+  /**
+   * Removes a segment that is no longer part of the log. In a compacted log that is uncertain, so it is set aside
+   * instead.
+   */
   #removeSegment(base: number): void {
     const segment = this.#open(base)
     this.#truncatedBytes += segment.bytes
@@ -302,14 +305,17 @@ class LogLoader {
   }
 
   /**
-   * Whether retention might delete batches that no snapshot remembers: of segments before the active one, whose own was lost.
+   * Whether retention could delete batches that no snapshot covers, because the active segment's snapshot is lost.
    * Otherwise no snapshot is taken, because it would slow down the start.
    */
   #mayForget(snapshotOffset = -1): boolean {
     return this.#segments.length > 1 && snapshotOffset < this.#segments.at(-1)!.baseOffset
   }
 
-  /** Remembers producers whose batches retention may delete before the next roll does; false where the disk is full. */
+  /**
+   * Takes a snapshot, since retention may delete producers' batches before the next roll. Returns false if the disk is
+   * full.
+   */
   #takeSnapshot(endOffset: number, producers: ProducerState): boolean {
     const { directory, observer } = this.#options
     const written = tryWriteSnapshot(this.#options, endOffset, producers.entries())
@@ -318,7 +324,7 @@ class LogLoader {
     return written !== undefined
   }
 
-  /** Each stop leaves one more, which no segment begins at. */
+  /** Each shutdown leaves a snapshot that is not at a segment's base offset. */
   #removeStraySnapshots(newest: number | undefined): void {
     if (newest === undefined) return
     const { world, directory } = this.#options
@@ -331,12 +337,12 @@ class LogLoader {
     const active = this.#segments.at(-1)!
     for (const segment of this.#changed) {
       await syncFile(world, segment.file)
-      // Nobody trusts the indexes of the active segment before a roll or a clean stop has made them durable.
+      // The active segment's indexes are not trusted until a roll or a clean shutdown syncs them.
       if (segment !== active) for (const file of segment.indexFiles) await syncFile(world, file)
     }
-    // A life that was killed may have left the file in the page cache only.
+    // After a kill, the file may exist only in the page cache.
     await syncTopicId(world, directory)
-    // So may it have left producer snapshots; those below the recovery point were flushed with what lies there.
+    // So may producer snapshots, except those below the recovery point, which were flushed with their segments.
     const unsyncedFrom = Math.min(this.#recoveryPoint, this.#segments.at(-1)!.endOffset)
     for (const offset of hasSnapshots ? listSnapshots(world.disk, directory) : []) {
       if (offset >= unsyncedFrom) await syncSnapshot(world, directory, offset)

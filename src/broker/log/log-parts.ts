@@ -1,4 +1,4 @@
-/** What a partition's log is composed of, whether it was created or loaded. */
+/** The components of a partition's log, whether it was created or loaded. */
 
 import type { DiskError, DiskFile } from '../../world/disk.ts'
 import type { World } from '../../world/world.ts'
@@ -9,7 +9,7 @@ import type { ProducerState } from './producer-state.ts'
 import type { LogRules } from './rules.ts'
 import type { Segment } from './segment.ts'
 
-/** What a log is made of when it has been loaded or created. */
+/** The constructor arguments of a `PartitionLog`. */
 export interface LogParts {
   readonly world: World
   readonly observer: Observer
@@ -20,17 +20,17 @@ export interface LogParts {
   /** Ascending, at least one; the last is active. */
   readonly segments: Segment[]
   readonly startOffset: number
-  /** Up to where a cleaner has compacted the log; 0 where it never did. */
+  /** The offset up to which the log is compacted, or 0. */
   readonly cleanedTo: number
   readonly producers: ProducerState
   readonly epochs: LeaderEpochs
-  /** False where the directory itself may not have its entry for good yet. */
+  /** False if the partition directory's own entry may not be durable yet. */
   readonly isDurable: boolean
-  /** Whether the checkpoint of epochs has one at the log's end that is not among `epochs`. Default: no. */
+  /** Whether the epoch checkpoint has an entry at the log end that is not in `epochs`. Default: false. */
   readonly areEpochsStale?: boolean
   /** Files written and not synced yet, for the first flush to sync and close. */
   readonly unsynced?: readonly DiskFile[]
-  /** Told of operating failures after which the log directory must not be used any more. */
+  /** Called after a disk failure that makes the log directory unusable. */
   readonly onFailed: (error: DiskError) => void
   /**
    * Persists the log's recovery point and start offset, if the log directory keeps them. The write covers all logs, so it is

@@ -1,9 +1,9 @@
 /**
- * Reading a log: whole batches from an offset on, and offsets by time.
+ * Reads whole batches from a log by offset, and looks up offsets by time.
  *
- * A read is one positional read from the place the index knows, cut at batch boundaries; two where batches are large, or
- * the first alone is larger than the limit and must be returned all the same (KIP-74). A compacted log may have nothing
- * left at the end of a segment: then the read goes on in the next one.
+ * A read is one positional read from an index entry, cut at batch boundaries. A second read is needed if batches are
+ * large, or if the first batch exceeds the limit and must still be returned (KIP-74). If compaction has emptied the end
+ * of a segment, the read continues in the next one.
  */
 
 import {
@@ -31,7 +31,7 @@ export interface LogRead {
   /** No batch that reaches past this offset (exclusive) is returned. */
   readonly upTo: number
   readonly maxBytes: number
-  /** Return the first batch even where it is larger than `maxBytes`. */
+  /** Return the first batch even if it is larger than `maxBytes`. */
   readonly atLeastOne: boolean
   /**
    * If a read finds only batches that compaction has emptied, continue to the next batch that has records. The empty batches
@@ -39,16 +39,13 @@ export interface LogRead {
    * would repeat the same fetch forever. Followers must copy every batch. Default: false.
    */
   readonly skipsEmptyBatches?: boolean
-  /** Where the buffer comes from in which batches are returned; the reader may give it back. Default: a fresh one. */
+  /** The pool for the result's buffer, which the caller may return. Default: a fresh buffer. */
   readonly buffers?: BufferPool
 }
 
 export type ReadDone = (error: DiskError | undefined, batches: Uint8Array) => void
 
-/**
- * Reads from the first segment that has a batch which ends at or after the offset; the batches returned lie in it one behind
- * the other.
- */
+/** Reads consecutive batches from the first segment that has a batch ending at or after the offset. */
 export function readLog(rules: LogRules, segments: readonly Segment[], read: LogRead, done: ReadDone): void {
   const readOn = (offset: number, skipped: Uint8Array): void =>
     readFrom({ rules, segments, segment: segmentOf(segments, offset) }, { ...read, offset }, (error, batches) => {
@@ -73,7 +70,7 @@ function offsetAfterEmptyBatches(batches: Uint8Array): number | undefined {
 
 interface Place {
   readonly rules: LogRules
-  /** As they are when somebody looks: some may come and go during a read. */
+  /** The log's live segment list. It may change during a read. */
   readonly segments: readonly Segment[]
   readonly segment: Segment
 }
@@ -84,7 +81,7 @@ function readFrom(place: Place, read: LogRead, done: ReadDone): void {
   const slack = until - from + BATCH_HEADER_BYTES
   const readNear = (): void => readAt(place, from, Math.min(read.maxBytes + slack, segment.bytes - from), read, done)
   if (slack <= LOOK_BYTES || read.buffers === undefined) return readNear()
-  // What lies before the batch wanted is as large as that: a look costs less than reading it too.
+  // Much data may precede the wanted batch, so locating it first is cheaper than reading all of that.
   findBatchStart({ segment, offset: read.offset, buffers: read.buffers }, (start) => {
     if (start === undefined) return readNear()
     const bytes = Math.max(read.maxBytes, BATCH_HEADER_BYTES)
@@ -115,24 +112,25 @@ function readAt(place: Place, from: number, bytes: number, asked: LogRead, done:
   })
 }
 
-/** The next segment, where it may hold something below `upTo`. */
+/** The next segment, if it may have records below `upTo`. */
 function segmentAfter({ segments, segment: { baseOffset: before } }: Place, upTo: number): Segment | undefined {
   return segments.find(({ baseOffset }) => baseOffset > before && baseOffset < upTo)
 }
 
-/** Where the first batch that ends at or after `offset` starts; behind the last one where there is none. */
+/** The position of the first batch that ends at or after `offset`, or the end of the last batch if there is none. */
 function skipTo(buffer: Uint8Array, count: number, offset: number): number {
   let at = 0
   while (at + BATCH_HEADER_BYTES <= count && batchLastOffset(buffer, at) < offset) {
     const size = batchBytes(buffer, at)
-    // Not a batch: the disk has changed what was written, in the index or here. Nobody may read on as if it were the end.
+    // The size is invalid, so the index or the segment is corrupt. Stop here, so that it is not mistaken for the
+    // segment's end.
     if (size < BATCH_HEADER_BYTES) return at
     at += size
   }
   return at
 }
 
-/** Where the last batch ends that is whole, below `upTo` and within the limit. */
+/** The end of the last complete batch that is below `upTo` and within the size limit. */
 function cutAt(buffer: Uint8Array, start: number, count: number, read: LogRead): number {
   let at = start
   while (at + BATCH_HEADER_BYTES <= count && batchLastOffset(buffer, at) < read.upTo) {
@@ -152,7 +150,7 @@ export interface TimestampedOffset {
 
 export type FindDone = (error: DiskError | undefined, found: TimestampedOffset | undefined) => void
 
-/** What is looked for by time: the first record from an offset on with at least this timestamp. */
+/** A search for the first record from `fromOffset` on with at least this timestamp. */
 export interface TimeSearch {
   readonly fromOffset: number
   /** Milliseconds since the Unix epoch. */
@@ -161,8 +159,8 @@ export interface TimeSearch {
 }
 
 /**
- * The first record at or after `fromOffset`, in the order of the segments, whose timestamp is at least `timestamp`;
- * undefined where there is none. Segments that end at or below `fromOffset`, or are too old as a whole, are not read.
+ * Finds the first record at or after `fromOffset` whose timestamp is at least `timestamp`, if there is one. Segments
+ * that end at or below `fromOffset`, or have only older records, are not read.
  */
 export function findByTime(segments: readonly Segment[], search: TimeSearch, done: FindDone): void {
   const { fromOffset, timestamp } = search
@@ -171,7 +169,7 @@ export function findByTime(segments: readonly Segment[], search: TimeSearch, don
   )
   if (segment === undefined) return done(undefined, undefined)
   findInSegment(segment, search, (error, found) => {
-    // Its newest record may lie below `fromOffset`.
+    // The segment's newest record may be below `fromOffset`.
     if (error === undefined && found === undefined) findByTime(later, search, done)
     else done(error, found)
   })
@@ -195,14 +193,14 @@ function findInSegment(segment: Segment, search: TimeSearch, done: FindDone): vo
   )
 }
 
-/** Where records cannot be read (they are damaged), the answer is as early as the batch allows. */
+/** If the records are damaged, returns the earliest possible offset in the batch. */
 function findInBatch(
   bytes: Uint8Array,
   at: number,
   { fromOffset, timestamp, codecs }: TimeSearch,
 ): TimestampedOffset | undefined {
   const plain = decompressBatch(bytes, at, codecs)
-  // A cursor over a batch that is still compressed stops at once and says so.
+  // If decompression failed, a cursor over the compressed batch stops at once and reports a problem.
   const cursor = plain instanceof Uint8Array ? new RecordCursor(plain, 0) : new RecordCursor(bytes, at)
   while (cursor.next()) {
     if (cursor.timestamp >= timestamp && cursor.offset >= fromOffset) {
@@ -214,8 +212,8 @@ function findInBatch(
 }
 
 /**
- * The first record with the largest timestamp of what lies at or above `startOffset`; undefined where there is none. What a
- * segment knows of its largest timestamp may speak of records below a start in its middle: such a one is read through.
+ * Finds the first record with the largest timestamp at or above `startOffset`, if there is one. If the start is inside
+ * a segment, that segment is scanned, because its cached maximum may belong to a deleted record.
  */
 export function findMaxTimestamp(
   segments: readonly Segment[],
@@ -236,7 +234,7 @@ export function findMaxTimestamp(
   })
 }
 
-/** As `findMaxTimestamp`, in segments that lie wholly above the start. */
+/** Like `findMaxTimestamp`, for segments that are entirely above the start. */
 function findLargest(segments: readonly Segment[], fromOffset: number, codecs: Decompressor, done: FindDone): void {
   const timestamp = segments.reduce((max, { maxTimestamp }) => Math.max(max, maxTimestamp), -1)
   if (timestamp < 0) return done(undefined, undefined)
@@ -261,7 +259,7 @@ function findMaxInSegment(segment: Segment, fromOffset: number, codecs: Decompre
   )
 }
 
-/** Records that cannot be read (they are damaged) are passed over. */
+/** Damaged records are skipped. */
 function maxInBatch(
   bytes: Uint8Array,
   at: number,

@@ -1,10 +1,10 @@
 /**
- * Logs whose partition is gone: how their directories leave the disk.
+ * Removes the logs of deleted partitions from the disk.
  *
- * A log that goes is flushed a last time, so that nothing of it is under way, and closed; its directory is renamed to
- * `<partition>.<id>-delete`, as Kafka does; then the checkpoints are written without it, which makes the renaming
- * durable too: once for all that were renamed while they were written the last time. Only then may a log of the same name begin: what is on record of the old one must never be believed of
- * the new one. The files go after a delay. What a crash leaves renamed goes in the next life.
+ * The log is flushed, so that no I/O is in progress, and closed. Its directory is renamed to `<partition>.<id>-delete`,
+ * as in Kafka. Then the rename is synced and the checkpoints are written without the log; one write covers all logs
+ * that were renamed during the previous write. Only then can the name be reused, because the old checkpoint entries
+ * must never apply to a new log. The files are deleted after a delay, or at the next start after a crash.
  */
 
 import { uuidToBytes } from '../../protocol/uuid.ts'
@@ -17,11 +17,11 @@ import { newUuid } from './uuids.ts'
 
 export interface LogRemovalOptions {
   readonly world: World
-  /** Puts the offsets of the logs that are left on record, durably. */
+  /** Writes the checkpoints of the remaining logs durably. */
   readonly checkpoint: (done: (error: DiskError | undefined) => void) => void
-  /** Told of failures; a full disk is lived with, and after any other this life ends. */
+  /** Handles a disk error. Any error except a full disk stops the broker. */
   readonly tolerate: (error: DiskError) => void
-  /** While the disk is full files go at once. */
+  /** While the disk is full, files are deleted without the delay. */
   readonly isFull: () => boolean
 }
 
@@ -29,7 +29,7 @@ const SUFFIX = '-delete'
 /** Kafka's limit on the name of a directory, in characters. */
 const NAME_LENGTH_MAX = 255
 
-/** Between two tries of a step for which the disk was full. */
+/** The retry interval for a step that found the disk full. */
 const RETRY_US = 1_000_000
 
 /** Names that become free in one event. */
@@ -44,7 +44,7 @@ interface Leaving {
 export class LogRemoval {
   readonly #options: LogRemovalOptions
   readonly #leaving = new Set<string>()
-  /** Renamed, and yet to be forgotten by the checkpoints. */
+  /** Logs that are renamed but still in the checkpoints. */
   #renamed: Leaving[] = []
   #isForgetting = false
 
@@ -52,19 +52,19 @@ export class LogRemoval {
     this.#options = options
   }
 
-  /** Whether a log of that directory is on its way out, so that another cannot be made yet. */
+  /** Whether a log with this directory is being removed, so that a new one cannot be created yet. */
   isLeaving(directory: string): boolean {
     return this.#leaving.has(directory)
   }
 
-  /** Takes a log away; `done` when its directory's name is free. Its files go `delayMs` later. */
+  /** Removes a log, and deletes its files after `delayMs`. Calls `done` when its name can be reused. */
   remove(log: PartitionLog, delayMs: number, done: () => void): void {
     const { directory } = log
     this.#leaving.add(directory)
     log.discard(() => this.#rename({ directory, delayMs, done }))
   }
 
-  /** Sees to directories that an earlier life renamed. */
+  /** Deletes the directories that an earlier incarnation renamed. */
   removeLeftovers(delayMs: number): void {
     for (const { name, kind } of this.#options.world.disk.list('')) {
       if (kind === 'directory' && name.endsWith(SUFFIX)) this.#removeLater(name, delayMs)
@@ -85,7 +85,7 @@ export class LogRemoval {
     this.#forgetRenamed()
   }
 
-  /** Makes the renamings durable, then writes the checkpoints without the logs; before that no name may be used again. */
+  /** Syncs the renames, and then writes the checkpoints without those logs. Their names cannot be reused before that. */
   #forgetRenamed(): void {
     if (this.#isForgetting || this.#renamed.length === 0) return
     this.#isForgetting = true
@@ -110,7 +110,7 @@ export class LogRemoval {
     })
   }
 
-  /** Lets the names be used again: a log may begin at once under each. */
+  /** Releases the names for new logs. */
   *#free(group: readonly Leaving[]): Generator<void, void> {
     for (const { directory, done } of group) {
       this.#leaving.delete(directory)

@@ -1,6 +1,4 @@
-/**
- * Walks the batches of a log's segments, to derive anew what is kept of them in memory: producers, leader epochs.
- */
+/** Scans the batches of a log to rebuild in-memory state, such as producers and leader epochs. */
 
 import { type EndTxnMarker, readEndTxnMarker } from '../../protocol/control-records.ts'
 import { type BatchHeader, readBatchHeader } from '../../protocol/record-batch.ts'
@@ -9,7 +7,7 @@ import type { World } from '../../world/world.ts'
 import { scanBatches } from './scan.ts'
 import type { Segment } from './segment.ts'
 
-/** A batch on such a walk; `marker`: what it says of a transaction that ends. */
+/** Visits one batch. `marker` is set if the batch ends a transaction. */
 export type BatchVisit<Result> = (header: BatchHeader, marker: EndTxnMarker | undefined) => Result
 
 /** Visits every batch that holds or follows `offset`, in order. @throws {DiskError} on a read error. */
@@ -29,8 +27,8 @@ export async function walkBatches(
 }
 
 /**
- * Visits the batches of a segment from the one that its index knows at or before `offset` on, until `visit` says false;
- * the position of the first batch that was not visited, or that it refused. @throws {DiskError} on a read error.
+ * Visits a segment's batches, starting at the index entry at or before `offset`, until `visit` returns false. Returns
+ * the position of the first batch that was rejected or not visited. @throws {DiskError} on a read error.
  */
 export function walkSegment(
   world: World,
@@ -54,7 +52,7 @@ export function walkSegment(
   )
 }
 
-/** What the batch says of a transaction that ends; undefined where it is no marker of a producer's coordinator. */
+/** The transaction marker in the batch, or undefined if it has none. */
 export function markerIn(bytes: Uint8Array, at: number, header: BatchHeader): EndTxnMarker | undefined {
   return header.isControl && header.producerId >= 0 ? readEndTxnMarker(bytes, at) : undefined
 }

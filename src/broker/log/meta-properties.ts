@@ -1,6 +1,6 @@
 /**
- * `meta.properties`: whose directory this is. A Java properties file with `version`, `cluster.id`, `node.id` and
- * `directory.id`; written once when the directory is formatted, and checked at every start ever after.
+ * `meta.properties`, which identifies a directory's cluster and node. It is a Java properties file with `version`,
+ * `cluster.id`, `node.id` and `directory.id`. Formatting writes it, and every start checks it.
  */
 
 import { parseUuid, type Uuid, ZERO_UUID } from '../../protocol/uuid.ts'
@@ -13,23 +13,23 @@ import { newUuid } from './uuids.ts'
 export interface MetaProperties {
   readonly clusterId: string
   readonly nodeId: number
-  /** The zero id where the directory has none. */
+  /** The zero id if the directory has none. */
   readonly directoryId: Uuid
 }
 
-/** A directory that is not what it should be; the message says what to do. */
+/** The directory cannot be used. The message says what to do. */
 export class DirectoryError extends Error {
   override readonly name = 'DirectoryError'
 }
 
 const FILE = 'meta.properties'
 
-/** Which node of which cluster a directory must belong to. */
+/** The node and cluster to which a directory must belong. */
 export interface Belonging {
   readonly nodeId: number
-  /** Absent: whichever the directory says. */
+  /** If absent, any cluster id is accepted. */
   readonly clusterId?: string
-  /** Whether an empty directory may begin a new cluster, where none is named. Default: yes. */
+  /** Whether an empty directory may start a new cluster if no cluster id is given. Default: true. */
   readonly mayFound?: boolean
 }
 
@@ -52,7 +52,10 @@ export async function openMetaProperties(world: World, belonging: Belonging): Pr
   return properties
 }
 
-/** The properties; undefined where the directory is not formatted. @throws {DirectoryError} where they make no sense. */
+/**
+ * Reads the properties, or returns undefined if the directory is not formatted. @throws {DirectoryError} if they are
+ * invalid.
+ */
 export async function readMetaProperties(world: World): Promise<MetaProperties | undefined> {
   const bytes = await readWhole(world, FILE)
   if (bytes === undefined) return undefined
@@ -61,7 +64,7 @@ export async function readMetaProperties(world: World): Promise<MetaProperties |
   return properties
 }
 
-/** @throws {DirectoryError} where the directory is another node's, or of another cluster. */
+/** @throws {DirectoryError} if the directory belongs to another node or cluster. */
 export function checkBelonging(properties: MetaProperties, { nodeId, clusterId }: Belonging): void {
   if (properties.nodeId !== nodeId) {
     throw new DirectoryError(
@@ -75,7 +78,7 @@ export function checkBelonging(properties: MetaProperties, { nodeId, clusterId }
   }
 }
 
-/** The properties, or what is wrong with the text. */
+/** Parses the properties, or returns a description of the problem. */
 export function parseMetaProperties(bytes: Uint8Array): MetaProperties | string {
   const text = decodeText(bytes)
   if (text === undefined) return 'is not text'
@@ -103,7 +106,7 @@ export async function writeMetaProperties(world: World, properties: MetaProperti
   )
 }
 
-/** @throws {DirectoryError} where the directory has other files than those of a formatting that was cut short. */
+/** @throws {DirectoryError} if the directory has files other than those of an interrupted formatting. */
 export function refuseForeignFiles(world: World, known: readonly string[] = []): void {
   const expected = ['.lock', `${FILE}.tmp`, ...known]
   const strangers = world.disk.list('').filter(({ name }) => !expected.includes(name))

@@ -1,9 +1,8 @@
 /**
- * One of the log directory's offset checkpoints, written again whenever its content has changed.
+ * One offset checkpoint file of the log directory. It is rewritten only if its contents have changed.
  *
- * A write is durable before `done`. One write is under way at a time; a request that comes meanwhile is served by one
- * next write of what is true then. A full disk only postpones: checkpoints save time, or keep order (the log start), and
- * whoever needs the order waits for `done`.
+ * A write is durable before `done` is called. One write runs at a time, and all requests that arrive during it share
+ * the next one. A full disk only postpones a checkpoint; callers that depend on it wait for `done`.
  */
 
 import type { DiskError } from '../../world/disk.ts'
@@ -30,16 +29,16 @@ export class OffsetCheckpoint {
     this.#current = current
   }
 
-  /** The offsets of the life before; undefined where there is no readable checkpoint. */
+  /** Reads the stored offsets. Returns undefined if the checkpoint is missing or malformed. */
   async read(): Promise<Map<string, number> | undefined> {
     const bytes = await readWhole(this.#world, this.#name)
     const offsets = bytes === undefined ? undefined : parseOffsetCheckpoint(bytes)
-    // What is on record of logs that are all gone has to be written over too.
+    // Remember the file's contents, so that it is rewritten even if all its logs are gone.
     this.#written = contentOf(offsets ?? new Map())
     return offsets
   }
 
-  /** Leaves a checkpoint of no offset, durably, which says that there was none. @throws {DiskError} */
+  /** Durably writes an empty checkpoint, which shows that there were no logs. @throws {DiskError} */
   begin(): Promise<void> {
     const { disk, promises } = this.#world
     const empty = encodeOffsetCheckpoint(new Map())
@@ -48,7 +47,7 @@ export class OffsetCheckpoint {
     )
   }
 
-  /** What the last completed write knew to be on record for good, of a partition directory; it may have moved on since. */
+  /** The durable offset of a partition directory, as of the last completed write. */
   onRecord(directory: string): number | undefined {
     return this.#onRecord.get(directory)
   }
@@ -64,7 +63,7 @@ export class OffsetCheckpoint {
     const offsets = this.#current()
     const content = contentOf(offsets)
     if (content === this.#written) {
-      // The life before may have written it.
+      // An earlier incarnation may have written these offsets.
       this.#onRecord = offsets
       for (const done of waiting) done(undefined)
       return
@@ -82,7 +81,7 @@ export class OffsetCheckpoint {
   }
 }
 
-/** Tells whether two checkpoints are the same. */
+/** A string for comparing two checkpoints. */
 function contentOf(offsets: ReadonlyMap<string, number>): string {
   return [...offsets].join(';')
 }

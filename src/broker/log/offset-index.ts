@@ -6,8 +6,8 @@
  * .timeindex  [timestamp i64][relativeOffset i32]    timestamps strictly increasing here, offsets not decreasing
  * ```
  *
- * Entries live in memory and are appended to their file; look-ups never touch the disk. An index is derived data: one
- * that does not read well is rebuilt from its segment. An entry that could not be written (disk full) is left out of
+ * Entries are kept in memory and appended to their file, so lookups never read the disk. An index is derived data, and
+ * an invalid one is rebuilt from its segment. An entry that could not be written (disk full) is left out of
  * both, which only makes the index sparser.
  */
 
@@ -24,7 +24,7 @@ export class SparseIndex {
   readonly #encode: (key: number, value: number) => Uint8Array
   #keys: number[] = []
   #values: number[] = []
-  /** While the entries are derived anew: those of the file, as long as the same have come. */
+  /** During a rebuild: the entries in the file, for as long as the rebuilt ones match them. */
   #inFile: IndexColumns | undefined
 
   constructor(file: DiskFile, entryBytes: number, encode: (key: number, value: number) => Uint8Array) {
@@ -41,7 +41,7 @@ export class SparseIndex {
     return this.#keys.length
   }
 
-  /** The same file, opened anew under another name. */
+  /** Switches to the reopened file after a rename. */
   renamed(file: DiskFile): void {
     this.#file = file
   }
@@ -65,9 +65,9 @@ export class SparseIndex {
   }
 
   /**
-   * Forgets the entries, before they are derived anew by `append`, up to `derived`. `inFile`: what the file reads as,
-   * undefined where that makes no sense. What is there already is not written again: after most crashes that is all, and to cut
-   * a file and fill it again takes the system longer than anything else in the recovery of a small log.
+   * Starts a rebuild, which continues with `append` and ends with `finishRebuild`. `inFile` has the file's entries, if
+   * they are valid. Matching entries are not rewritten: after most crashes all of them match, and truncating and
+   * refilling the file would dominate the recovery of a small log.
    */
   deriveAnew(inFile?: IndexColumns): void {
     this.#keys = []
@@ -76,13 +76,13 @@ export class SparseIndex {
     if (inFile === undefined) this.#cutFile()
   }
 
-  /** All entries have been derived: what the file has behind them goes. */
+  /** Ends a rebuild and drops any further entries from the file. */
   derived(): void {
     this.#inFile = undefined
     this.#cutFile()
   }
 
-  /** False where the disk is full: the entry is left out. @throws {DiskError} of other failures. */
+  /** Returns false and omits the entry if the disk is full. @throws {DiskError} for other failures. */
   append(key: number, value: number): boolean {
     if (this.#inFile !== undefined) {
       const at = this.#keys.length
@@ -104,12 +104,12 @@ export class SparseIndex {
     return true
   }
 
-  /** The index of the last entry whose key is at most `key`; −1 where there is none. */
+  /** The index of the last entry whose key is at most `key`, or −1. */
   floor(key: number): number {
     return floorIn(this.#keys, key)
   }
 
-  /** As `floor`, by the values. */
+  /** Like `floor`, but by value. */
   floorOfValue(value: number): number {
     return floorIn(this.#values, value)
   }
@@ -129,7 +129,7 @@ export class SparseIndex {
     this.#cutFile()
   }
 
-  /** Cuts off what the file has behind the entries. */
+  /** Truncates the file to the entries in memory. */
   #cutFile(): void {
     const bytes = this.#keys.length * this.#entryBytes
     if (bytes < this.#file.size) this.#file.truncate(bytes)
@@ -172,7 +172,7 @@ export interface IndexColumns {
   readonly values: number[]
 }
 
-/** Entries of an offset index; undefined where they cannot be right for a segment of `logBytes` bytes. */
+/** Parses an offset index. Returns undefined if it is invalid for a segment of `logBytes` bytes. */
 export function parseOffsetIndex(bytes: Uint8Array, baseOffset: number, logBytes: number): IndexColumns | undefined {
   if (bytes.length % OFFSET_ENTRY_BYTES !== 0) return undefined
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength)
@@ -189,7 +189,7 @@ export function parseOffsetIndex(bytes: Uint8Array, baseOffset: number, logBytes
   return { keys, values }
 }
 
-/** Entries of a time index; undefined where they cannot be right for offsets below `endOffset`. */
+/** Parses a time index. Returns undefined if it is invalid for offsets below `endOffset`. */
 export function parseTimeIndex(bytes: Uint8Array, baseOffset: number, endOffset: number): IndexColumns | undefined {
   if (bytes.length % TIME_ENTRY_BYTES !== 0) return undefined
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength)

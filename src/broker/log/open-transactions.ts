@@ -1,19 +1,19 @@
 /**
- * The transactions of a log whose records are not stable: not decided yet, or decided by a marker that not every in-sync
- * replica is known to have.
+ * The transactions of a log whose records are not stable yet: open ones, and those whose marker is not below the high
+ * watermark.
  *
- * Transitions: `begin`, with a transaction's first record; `end`, with its marker; `restore`, when the log was cut or loaded.
- * Decided ones are forgotten once the high watermark has passed their markers, which is noticed when somebody asks. Source:
- * Kafka's `ProducerStateManager.firstUnstableOffset`.
+ * Transitions: `begin` at a transaction's first record, `end` at its marker, and `restore` after a truncation or a
+ * load. Decided transactions are dropped lazily, once the high watermark has passed their markers. Source: Kafka's
+ * `ProducerStateManager.firstUnstableOffset`.
  */
 
 import { assert } from '../../world/assert.ts'
 
-/** Decided transactions that are told apart; of more, the oldest count as one, until the marker of the last of them. */
+/** The maximum number of decided transactions tracked. Beyond it, the two oldest are merged. */
 const DECIDED_MAX = 1000
 
 interface Decided {
-  /** Of the records that are not stable before the high watermark has passed the marker. */
+  /** Records from here on are unstable until the high watermark passes the marker. */
   readonly firstOffset: number
   readonly markerOffset: number
 }
@@ -21,10 +21,10 @@ interface Decided {
 export class OpenTransactions {
   /** First offsets by producer, ascending. */
   #open = new Map<number, number>()
-  /** Both offsets ascend: one that began no earlier than a later decided one says nothing besides it. */
+  /** Both offsets ascend. An entry is dropped if a later decided transaction began no later than it did. */
   #decided: Decided[] = []
 
-  /** Where the producer's open transaction began; undefined where it has none. */
+  /** The first offset of the producer's open transaction, if it has one. */
   firstOffsetOf(producerId: number): number | undefined {
     return this.#open.get(producerId)
   }
@@ -45,13 +45,13 @@ export class OpenTransactions {
     this.#decided.splice(0, 2, { ...next!, firstOffset: oldest!.firstOffset })
   }
 
-  /** The first offset of the oldest open transaction of any other producer; undefined where there is none. */
+  /** The first offset of the oldest open transaction of any other producer, if there is one. */
   firstExcept(producerId: number): number | undefined {
     for (const [other, firstOffset] of this.#open) if (other !== producerId) return firstOffset
     return undefined
   }
 
-  /** The first record that is not stable; undefined where all are. The high watermark never falls. */
+  /** The first unstable offset, or undefined if all records are stable. `highWatermark` must never decrease. */
   firstUnstable(highWatermark: number): number | undefined {
     const above = this.#decided.findIndex(({ markerOffset }) => markerOffset >= highWatermark)
     this.#decided.splice(0, above < 0 ? this.#decided.length : above)
@@ -60,7 +60,7 @@ export class OpenTransactions {
     return open === undefined || decided === undefined ? (open ?? decided) : Math.min(open, decided)
   }
 
-  /** These are open, of a log that ends at `endOffset`; what was decided below stays so. */
+  /** Replaces the open transactions for a log that ends at `endOffset`. Decided transactions below that are kept. */
   restore(open: Iterable<readonly [producerId: number, firstOffset: number]>, endOffset: number): void {
     this.#open = new Map([...open].sort(([, a], [, b]) => a - b))
     this.#decided = this.#decided.filter(({ markerOffset }) => markerOffset < endOffset)

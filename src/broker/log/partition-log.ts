@@ -1,14 +1,14 @@
 /**
- * The log of one partition: appends, reads, rolls, flushes, forgets.
+ * The log of one partition: appends, reads, rolls, flushes, truncation and retention.
  *
- * Offsets: `startOffset` ≤ `flushedEnd` ≤ `endOffset`; batches ascend in `[startOffset, endOffset)`, with gaps where the
- * log was compacted. An append is in the page cache when it returns; `flushedEnd` moves when a flush has completed. What
- * may be acknowledged is for the caller to decide. Appends, rolls and removals are synchronous; reads and flushes complete
- * by callback.
+ * `startOffset` ≤ `flushedEnd` ≤ `endOffset`. Batches ascend in `[startOffset, endOffset)`, with gaps if the log was
+ * compacted. An append is in the page cache when it returns, and `flushedEnd` advances when a flush completes. The
+ * caller decides what may be acknowledged. Appends, rolls and removals are synchronous; reads and flushes use
+ * callbacks.
  *
- * Transitions of the end: `append` (up), `truncate` (down). Of the start: `moveStart` (up). Of the flushed end: a
- * completed flush (up), `truncate` (down). Of what is compacted: a cleaner (up), `truncate` (down). Loading and recovery are
- * in `log-loader.ts`. Source: Kafka's `UnifiedLog`.
+ * `append` raises the end offset, `moveStart` the start offset, a flush the flushed end, and the cleaner `cleanedTo`.
+ * `truncate` lowers all of these except the start. Loading and recovery are in `log-loader.ts`. Source: Kafka's
+ * `UnifiedLog`.
  */
 
 import type { EndTxnMarker } from '../../protocol/control-records.ts'
@@ -49,14 +49,14 @@ export class PartitionLog {
   readonly #segments: SegmentList
   #startOffset: number
   #cleanedTo: number
-  /** Set while a lost write may lie behind the end of a file: nothing may be appended any more. */
+  /** Set after a disk failure that leaves a file's end unknown. Nothing may be appended afterwards. */
   #failure: DiskError | undefined
-  /** Set while nothing may be appended: until a truncation is over, or for good. */
+  /** Set while appends are forbidden: during a truncation, or permanently after a removal. */
   #closedFor: 'truncation' | 'removal' | undefined
   #config: LogConfig
-  /** While a cleaner has files of its own beside the log's: what waits until it has not. */
+  /** Set while the cleaner has temporary files in the directory. It holds the actions that wait for the cleaner. */
   #whenCleaned: (() => void)[] | undefined
-  /** While they take the place of others. */
+  /** True while a cleaned segment is replacing others. */
   #isSwapping = false
   #cuts = 0
   #areEpochsStale: boolean
@@ -92,22 +92,22 @@ export class PartitionLog {
     return this.#flusher.flushedEnd
   }
 
-  /** Where a recovery would have to begin: everything below is durable, indexes included. */
+  /** The offset at which recovery would start. Everything below it is durable, including indexes. */
   get recoveryPoint(): number {
     return this.#flusher.recoveryPoint
   }
 
-  /** Of each key there is at most one record below this offset; 0 where no cleaner has been here. */
+  /** Below this offset, each key has at most one record. It is 0 if the log was never cleaned. */
   get cleanedTo(): number {
     return this.#cleanedTo
   }
 
-  /** How often somebody began to cut it, or to close it: a cleaner gives up then what it was about. */
+  /** Counts the truncations and closes that have started. The cleaner aborts its work when this changes. */
   get cuts(): number {
     return this.#cuts
   }
 
-  /** Whether it is neither being cut, nor removed or about to be. */
+  /** Whether the log is neither being truncated nor removed. */
   get isOpen(): boolean {
     return this.#closedFor === undefined
   }
@@ -117,8 +117,8 @@ export class PartitionLog {
   }
 
   /**
-   * Appends one batch as the leader: gives it the next offsets and the leader's epoch, in place, after its producer's
-   * sequence was checked. The batch must have been validated.
+   * Appends one validated batch as the leader. Checks the producer's sequence, and then assigns offsets and the leader
+   * epoch in place.
    */
   append(batch: Uint8Array, leaderEpoch: number): AppendResult {
     if (this.#failure !== undefined) return { kind: 'failed', error: this.#failure }
@@ -136,44 +136,47 @@ export class PartitionLog {
     return this.#append(batch, nowMs, this.config.timestampType === 'LogAppendTime' ? nowMs : -1)
   }
 
-  /** Notes that this replica leads in `epoch`, from the end of the log on, before it serves; durable with the next flush. */
+  /** Starts a leader epoch at the log end, before the leader serves requests. It becomes durable with the next flush. */
   beginEpoch(epoch: number): void {
     assert(this.#closedFor === undefined, 'nobody leads with a log that is truncated or removed')
     if (this.epochs.assign(epoch, this.endOffset)) this.#flusher.epochsChanged()
   }
 
   /**
-   * Appends one batch as its leader has it, offsets and epoch included: it lies at or above the end, behind a gap where the
-   * leader's log was compacted. It was checked there, and nothing about its producer is refused here.
+   * Appends a batch from the leader with its offsets and epoch unchanged. It starts at the log end, or later if the
+   * leader's log was compacted. The leader has already checked its producer.
    */
   appendReplicated(batch: Uint8Array): Extract<AppendResult, { kind: 'appended' | 'failed' }> {
     if (this.#failure !== undefined) return { kind: 'failed', error: this.#failure }
     const before = this.endOffset
     const result = this.#append(batch, this.#parts.world.clock.wallMs(), -1)
-    // A topic that is not compacted any more: recovery takes a gap for a loss, unless the recovery point lies behind it.
+    // In a topic that is no longer compacted, recovery treats a gap as data loss unless it is below the recovery point.
     const isDoubtful = result.kind === 'appended' && result.baseOffset > before && !isCompacted(this.config)
     if (isDoubtful) this.flush()
     return result
   }
 
   /**
-   * Reads whole batches of one segment, from the one that holds `read.offset`, or the next there is, on. The offset lies in
-   * `[startOffset, endOffset]`.
+   * Reads whole batches of one segment, starting with the first that ends at or after `read.offset`. That offset must
+   * be in `[startOffset, endOffset]`.
    */
   read(read: LogRead, done: ReadDone): void {
     assert(read.offset >= this.#startOffset && read.offset <= this.endOffset, 'reads lie within the log')
     readLog(this.#parts.rules, this.segments, read, done)
   }
 
-  /** As `read`, of many batches that are only found, and read when they are sent; undefined where they are to be read now. */
+  /**
+   * Like `read`, but only locates the batches, to be read when they are sent. Undefined means that the caller should
+   * use `read`.
+   */
   findBatches(search: BatchSearch, done: (found: StoredBatches | undefined) => void): void {
     assert(search.offset >= this.#startOffset && search.offset <= this.endOffset, 'reads lie within the log')
     findBatches(this.#parts.rules, this.segments, search, done)
   }
 
   /**
-   * Records below are decided: of no transaction that is open, or whose marker is not below the high watermark; at most the
-   * high watermark itself, which never falls.
+   * The offset below which no record belongs to a transaction that is open or whose marker is not yet replicated. It is
+   * at most `highWatermark`, which must never decrease.
    */
   lastStableOffset(highWatermark: number): number {
     const unstable = this.producers.firstUnstableOffset(highWatermark)
@@ -181,25 +184,25 @@ export class PartitionLog {
   }
 
   /**
-   * The aborted transactions with records in `[fromOffset, endOffset)`, which lies below the last stable offset, in the order
-   * of their markers. `done` may be called at once, where nothing has to be read.
+   * Finds the aborted transactions with records in `[fromOffset, endOffset)`, in marker order. The range must be below
+   * the last stable offset. `done` is called synchronously if nothing has to be read.
    */
   abortedTransactions(fromOffset: number, endOffset: number, done: AbortedDone): void {
     findAborted({ segments: this.segments, fromOffset, endOffset }, done)
   }
 
-  /** The first record with at least this timestamp; undefined where there is none. */
+  /** Finds the first record with at least this timestamp, if there is one. */
   offsetForTimestamp(timestamp: number, done: FindDone): void {
     const { codecs } = this.#parts.world
     findByTime(this.segments, { fromOffset: this.#startOffset, timestamp, codecs }, done)
   }
 
-  /** The first record with the largest timestamp of the log; undefined where there is no record. */
+  /** Finds the first record with the log's largest timestamp, if there is one. */
   offsetOfMaxTimestamp(done: FindDone): void {
     findMaxTimestamp(this.segments, this.#startOffset, this.#parts.world.codecs, done)
   }
 
-  /** Makes everything below the present end durable; `done` when it is. Flushes that overlap are done as one. */
+  /** Makes everything below the current end durable, and then calls `done`. Concurrent flushes are combined. */
   flush(done: () => void = () => undefined): void {
     this.#flusher.flushTo(this.endOffset, done)
   }
@@ -210,11 +213,11 @@ export class PartitionLog {
   }
 
   /**
-   * Cuts the log so that no batch reaches past `endOffset`, which lies at or above the start: to that offset, or where it
-   * lies within a batch, to the beginning of the batch, or the start. Resolves when nothing of what was cut off can come
-   * back. Nothing may be appended, and no other truncation asked for, before. At or above the end only an epoch that began
-   * without records is forgotten. @throws {DiskError} with the log as it was where the recovery point could not be put on
-   * record; after any later failure of the disk the log directory fails.
+   * Truncates the log to `endOffset`, which must not be below the start offset. An offset inside a batch is lowered to
+   * the batch's first offset, or to the log start. Resolves when the removal is durable; no append or other truncation
+   * may start before then. At or above the log end, it only drops a leader epoch without records.
+   * @throws {DiskError} with the log unchanged if the recovery point cannot be persisted. A later failure fails the log
+   * directory.
    */
   async truncate(endOffset: number): Promise<void> {
     assert(endOffset >= this.#startOffset, 'a truncation ends at or above the start')
@@ -232,8 +235,9 @@ export class PartitionLog {
   }
 
   /**
-   * Begins anew at `offset`: everything there is goes, for something outside the log, that is durable, stands for it. Records
-   * from the offset on are cut off first. Resolves when nothing can come back. @throws {DiskError} as `truncate`.
+   * Removes all records and restarts the log at `offset`, because something durable outside the log replaces them.
+   * Records from that offset on are truncated first. Resolves when the removal is durable. @throws {DiskError} as
+   * `truncate` does.
    */
   async beginAt(offset: number): Promise<void> {
     const cutAt = Math.max(offset, this.#startOffset)
@@ -242,35 +246,35 @@ export class PartitionLog {
     const isAbove = offset > this.endOffset
     await this.#whileClosed(async () => {
       if (offset < this.endOffset) await this.#lowerRecoveryPoint(offset)
-      // Epochs of what is gone say nothing of what comes, which may skip some.
+      // The old epochs do not apply to the new records, which may skip some epochs.
       this.epochs.truncateFromEnd(0)
       const cut = { endOffset: offset, kept: undefined, isAnew: true }
       const told = { type: 'LogBegunAnew', partition: this.directory, offset } as const
       await this.#cutAt({ ...this.#parts, startOffset: offset }, cut, told)
       this.#startOffset = offset
     })
-    // A start takes a log that begins above what is on record for one that has lost its beginning.
+    // Otherwise the next start would conclude that the log has lost its first segments.
     if (isAbove) await this.#checkpointed()
   }
 
   /**
-   * The start offset that retention asks for now, at most `limit` (the high watermark). Nothing changes. Retention
-   * stands back while a truncation is under way.
+   * The start offset that retention wants now, at most `limit` (the high watermark). Changes nothing. Retention pauses
+   * during a truncation.
    */
   retainedStart(nowMs: number, limit: number): number {
     if (this.#closedFor !== undefined) return this.#startOffset
     return retainedStart(this.segments, this.config, nowMs, limit)
   }
 
-  /** What goes when the start moves to `start`, as `retainedStart` has it, and why; for people. */
+  /** Describes, for a log line, which segments retention deletes up to `start` and why. */
   whyDeleted(start: number): string {
     return whyDeleted(this.segments, this.config, start)
   }
 
   /**
-   * Moves the start up. Readers are refused what lies below from now on; the files go only in `removeBelow`, once the
-   * new start is durable: else a crash could bring back half of them. Where nothing is left the active segment is rolled,
-   * so that it can go too, or kept until a roll comes by itself.
+   * Advances the start offset, which hides earlier records at once. `removeBelow` deletes their files only after the
+   * new start is durable, because a crash could otherwise bring some of them back. If no records remain, `emptied` says
+   * whether to roll the active segment now so that it can be deleted too.
    */
   moveStart(offset: number, emptied: 'roll' | 'keep' = 'roll'): void {
     assert(offset >= this.#startOffset && offset <= this.endOffset, 'the start moves up, within the log')
@@ -284,15 +288,15 @@ export class PartitionLog {
     if (observer.watching) observer.tell({ type: 'LogStartMoved', partition: directory, startOffset: offset })
   }
 
-  /** Whether there are segments that lie wholly below the start, and nothing is done with them now. */
+  /** Whether some segments are entirely below the start offset and can be removed now. */
   get hasRemovable(): boolean {
     const second = this.segments[1]
     return second !== undefined && second.baseOffset <= this.#startOffset && !this.#isSwapping
   }
 
   /**
-   * Removes segments that lie wholly below `offset`, oldest first, with the producer snapshots that go with them.
-   * `offset` is a start of this log that is on record for good.
+   * Removes the segments entirely below `offset`, oldest first, with their producer snapshots. `offset` must be a
+   * persisted start offset of this log.
    */
   removeBelow(offset: number): void {
     assert(offset <= this.#startOffset, 'only what lies below the start is removed')
@@ -300,8 +304,8 @@ export class PartitionLog {
   }
 
   /**
-   * Does what a cleaner does with files beside the log's. Who is to cut the log, or to close it, waits until that is over:
-   * `cuts` tells the cleaner that somebody does.
+   * Runs the cleaner's work on temporary files. A truncation or close waits for it, and signals the cleaner through
+   * `cuts`.
    */
   async whileCleaned<T>(work: () => Promise<T>): Promise<T> {
     assert(
@@ -319,9 +323,9 @@ export class PartitionLog {
   }
 
   /**
-   * Puts a segment that a cleaner made of some others, neighbours below the recovery point, in their place; false where the
-   * log is to be cut, or they were removed, before that began. @throws {DiskError} where the disk is full, with the log as it
-   * was; after any other failure the log directory fails.
+   * Replaces adjacent segments below the recovery point with a cleaned one. Returns false if they were removed or a
+   * truncation is waiting.
+   * @throws {DiskError} with the log unchanged if the disk is full. Any other failure fails the log directory.
    */
   async replaceSegments(old: readonly Segment[], cleaned: Segment): Promise<boolean> {
     assert(this.#whenCleaned !== undefined, 'it is a cleaner who replaces segments')
@@ -357,20 +361,20 @@ export class PartitionLog {
     if (observer.watching) observer.tell({ type: 'LogCleaned', partition: directory, endOffset: offset })
   }
 
-  /** For a clean stop, after a last flush: what a next life needs not to look at the batches again. */
+  /** Prepares a clean shutdown, by writing what the next start needs to avoid scanning the batches. */
   async prepareClose(): Promise<void> {
     this.#cuts++
     await promised<void>(this.#parts.world.promises, (done) => this.#afterCleaning(() => done(undefined, undefined)))
     this.#segments.finish()
   }
 
-  /** Changes how the log is kept, from now on; a segment keeps the index interval with which it began. */
+  /** Applies new settings. An existing segment keeps its index interval. */
   configure(config: LogConfig): void {
     this.#config = config
     if (this.endOffset - this.flushedEnd >= config.flushMessages) this.flush()
   }
 
-  /** Closes a log that is to be removed: `done` once nothing is under way in it. Nothing may be appended any more. */
+  /** Closes the log for removal, and calls `done` once no I/O is in progress. Nothing may be appended afterwards. */
   discard(done: () => void): void {
     assert(this.#closedFor === undefined, 'a log is removed once, and not while it is truncated')
     this.#closedFor = 'removal'
@@ -404,7 +408,7 @@ export class PartitionLog {
     return { kind: 'appended', baseOffset: header.baseOffset, endOffset: header.lastOffset + 1, timestamp }
   }
 
-  /** Writes the batch, and before it, where it aborts a transaction, what readers are told of that. @throws {DiskError} */
+  /** Writes the batch. For an abort marker, it writes the transaction index entry first. @throws {DiskError} */
   #write(batch: Uint8Array, header: BatchHeader, marker: EndTxnMarker | undefined): void {
     const { active } = this.#segments
     const ended = marker?.isAborted === true ? this.producers.transactionEndedBy(header) : undefined
@@ -431,7 +435,7 @@ export class PartitionLog {
     else this.#flusher.flushWithin(this.config.flushMs)
   }
 
-  /** Does what must not be disturbed by appends, flushes or retention, once everything there is has been flushed. */
+  /** Flushes the log, and then runs `act` with appends, flushes and retention suspended. */
   async #whileClosed(act: () => Promise<void>): Promise<void> {
     this.#closedFor = 'truncation'
     this.#cuts++
@@ -446,20 +450,20 @@ export class PartitionLog {
     }
   }
 
-  /** At once, unless a cleaner has to give up first. */
+  /** Runs `act` now, or as soon as the cleaner has stopped. */
   #afterCleaning(act: () => void): void {
     if (this.#whenCleaned === undefined) act()
     else this.#whenCleaned.push(act)
   }
 
-  /** Before anything is cut: a later life would trust what it finds below an older recovery point. */
+  /** Must precede a truncation, because the next start trusts everything below the persisted recovery point. */
   async #lowerRecoveryPoint(offset: number): Promise<void> {
     this.#cleanedTo = Math.min(this.#cleanedTo, offset)
     this.#flusher.limitRecoveryPoint(offset)
     await this.#checkpointed()
   }
 
-  /** Puts the recovery points on record. @throws {DiskError} */
+  /** Persists the recovery points. @throws {DiskError} */
   #checkpointed(sufficientRecoveryPoint?: number): Promise<void> {
     return promised<void>(this.#parts.world.promises, (done) =>
       this.#parts.checkpoint((error) => done(error, undefined), sufficientRecoveryPoint),
@@ -469,7 +473,7 @@ export class PartitionLog {
   async #cutAt(parts: Truncated, cut: Cut, told: BrokerEvent): Promise<void> {
     const { observer } = this.#parts
     try {
-      // From here on, in the middle of the cut even, a crash may have taken what is cut off, or bring it back.
+      // Trace first: from here on, a crash may either remove or keep the truncated records.
       if (observer.watching) observer.tell(told)
       cutSegments(parts, cut)
       await settleCut(parts, cut)

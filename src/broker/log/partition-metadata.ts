@@ -1,4 +1,4 @@
-/** `partition.metadata`: which topic a partition's directory belongs to, so that a name used again is not mistaken. */
+/** `partition.metadata` holds a partition directory's topic id, which distinguishes topics with the same name. */
 
 import { parseUuid, type Uuid } from '../../protocol/uuid.ts'
 import type { DiskFile } from '../../world/disk.ts'
@@ -8,7 +8,7 @@ import { asDiskError, joinPath, readWhole, syncNamed, writeFile } from './files.
 
 const FILE = 'partition.metadata'
 
-/** The topic id; undefined where there is none that can be read. */
+/** Reads the topic id. Returns undefined if the file is missing or malformed. */
 export async function readTopicId(world: World, directory: string): Promise<Uuid | undefined> {
   const bytes = await readWhole(world, joinPath(directory, FILE))
   const text = bytes === undefined ? undefined : decodeText(bytes)
@@ -16,7 +16,7 @@ export async function readTopicId(world: World, directory: string): Promise<Uuid
   return match === null ? undefined : parseUuid(match[1]!)
 }
 
-/** Makes the file durable, where there is one. */
+/** Syncs the file, if it exists. */
 export async function syncTopicId(world: World, directory: string): Promise<void> {
   try {
     await syncNamed(world, joinPath(directory, FILE))
@@ -25,7 +25,7 @@ export async function syncTopicId(world: World, directory: string): Promise<void
   }
 }
 
-/** Writes the file into the page cache; the open file is for the first flush to sync and close. @throws {DiskError} */
+/** Writes the file to the page cache and returns it open, for the first flush to sync and close. @throws {DiskError} */
 export function writeTopicId(world: World, directory: string, topicId: Uuid): DiskFile {
   return writeFile(world.disk, joinPath(directory, FILE), textBytes(`version: 0\ntopic_id: ${topicId}\n`))
 }

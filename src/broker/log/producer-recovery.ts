@@ -1,8 +1,10 @@
 /**
- * Derives the state of a log's producers anew: from the newest whole snapshot, and the batches behind it, also those
- * below the log's start that are still there. A snapshot above the log's end tells of batches that are gone, one below
- * the first segment misses batches that are; a producer is better unknown than known by an old batch. Such snapshots, and
- * those that are not whole, are removed: one that was left would be believed once the log has grown past it.
+ * Rebuilds a log's producer state from the newest valid snapshot and the batches after it, including remaining batches
+ * below the start offset.
+ *
+ * A snapshot above the log end describes removed batches. One below the first segment misses batches, and an unknown
+ * producer is safer than a stale one. Such snapshots, and damaged ones, are deleted, because a leftover would be
+ * trusted once the log had grown past it.
  */
 
 import type { World } from '../../world/world.ts'
@@ -16,26 +18,26 @@ export interface ProducerRecovery {
   readonly world: World
   readonly rules: LogRules
   readonly directory: string
-  /** Of the log, ascending; what lies at or above `endOffset` is cut off already. */
+  /** The log's segments, ascending, already truncated to `endOffset`. */
   readonly segments: readonly Segment[]
   readonly endOffset: number
-  /** Offsets of the snapshots there are, ascending. Default: what the directory lists. */
+  /** The offsets of the snapshots, ascending. Default: those in the directory. */
   readonly snapshots?: readonly number[]
-  /** Of every batch there is, where somebody has just walked them all. */
+  /** The state derived from all batches, if the caller has just scanned them. */
   readonly walked?: ProducerState | undefined
-  /** Whether every snapshot was written by this life, or before a clean stop; any may be torn otherwise. */
+  /** Whether all snapshots were written by this incarnation or before a clean shutdown. Otherwise any may be torn. */
   readonly areSnapshotsWhole: boolean
 }
 
 export interface RecoveredProducers {
   readonly producers: ProducerState
-  /** Whether the directory has lost entries, which is not durable yet. */
+  /** Whether files were removed, so that the directory needs a sync. */
   readonly removedSnapshots: boolean
-  /** The offset of the snapshot that was believed; undefined where none was. */
+  /** The offset of the snapshot that was used, if any. */
   readonly snapshotOffset: number | undefined
 }
 
-/** The producers as they were when the log ended at `offset`; no snapshot is removed. @throws {DiskError} */
+/** The producer state at `offset`. Removes no snapshots. @throws {DiskError} */
 export async function producersAt(
   { world, rules, directory, segments, snapshots = [] }: Omit<ProducerRecovery, 'endOffset' | 'areSnapshotsWhole'>,
   offset: number,
@@ -56,7 +58,7 @@ export async function producersAt(
   return producers
 }
 
-/** @throws {DiskError} where a file cannot be read or removed. */
+/** @throws {DiskError} if a file cannot be read or removed. */
 export async function recoverProducers(recovery: ProducerRecovery): Promise<RecoveredProducers> {
   const { world, rules, directory, segments, endOffset, areSnapshotsWhole } = recovery
   const { snapshots = listSnapshots(world.disk, directory) } = recovery

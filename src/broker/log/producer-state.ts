@@ -1,13 +1,13 @@
 /**
- * What a log remembers of its producers, so that a retry is never appended twice, a gap never goes unnoticed, and readers are
- * told which transactions are open.
+ * The producer state of a log. It detects duplicate and out-of-order batches, and tracks open transactions.
  *
- * Per producer id: its epoch and its last five batches. A batch is checked before it is appended and remembered after.
- * Errors a check can give: INVALID_PRODUCER_EPOCH (an older epoch), OUT_OF_ORDER_SEQUENCE_NUMBER (a gap, or a repeat of
- * a batch older than those remembered). A producer that is not known may begin with any sequence number (KIP-360).
+ * For each producer id, it keeps the epoch and the last five batches. A batch is checked before it is appended and
+ * recorded afterwards. A check can fail with INVALID_PRODUCER_EPOCH (an older epoch) or OUT_OF_ORDER_SEQUENCE_NUMBER (a
+ * gap, or a retry of a batch that is no longer cached). An unknown producer may start with any sequence number
+ * (KIP-360).
  *
- * A transaction opens with its first record and ends with the marker of its coordinator. What the log has is followed, never
- * refused: who may write it was decided before. KIP-98, KIP-360, KAFKA-5494.
+ * A transaction opens with its first record and ends with its coordinator's marker. Batches that are already in the log
+ * are recorded without checks. KIP-98, KIP-360, KAFKA-5494.
  */
 
 import type { EndTxnMarker } from '../../protocol/control-records.ts'
@@ -27,9 +27,9 @@ export interface BatchMetadata extends SequenceRange {
 export interface ProducerEntry {
   readonly producerId: number
   readonly epoch: number
-  /** Oldest first; up to five of this epoch, none where all there is of it is a marker. */
+  /** Up to five batches of this epoch, oldest first. Empty if the epoch has only a marker. */
   readonly batches: readonly BatchMetadata[]
-  /** Of the last batch or marker, in milliseconds. */
+  /** The timestamp of the last batch or marker, in milliseconds. */
   readonly lastTimestamp: number
   /** −1: no coordinator has written a marker. */
   readonly coordinatorEpoch: number
@@ -42,7 +42,7 @@ export type SequenceVerdict =
   | { readonly kind: 'duplicate'; readonly batch: BatchMetadata }
   | { readonly kind: 'refused'; readonly error: 'INVALID_PRODUCER_EPOCH' | 'OUT_OF_ORDER_SEQUENCE_NUMBER' }
 
-/** An entry as it is kept: changed in place, for a start remembers every batch of a log. */
+/** A mutable entry. It is updated in place because startup replays every batch of a log. */
 interface Kept {
   readonly producerId: number
   readonly epoch: number
@@ -66,7 +66,7 @@ export class ProducerState {
     return this.#entries.size
   }
 
-  /** Entries as they are now, in the order in which their producers first wrote. */
+  /** Copies of the entries, in the order in which their producers first wrote. */
   entries(): readonly ProducerEntry[] {
     return Array.from(this.#entries.values(), (entry) => {
       const currentTransactionFirstOffset = this.#transactions.firstOffsetOf(entry.producerId) ?? NONE
@@ -92,7 +92,7 @@ export class ProducerState {
     return { kind: 'refused', error: 'OUT_OF_ORDER_SEQUENCE_NUMBER' }
   }
 
-  /** The transaction that a marker at the batch's offset ends; undefined where its producer has none open. */
+  /** The transaction that this marker ends. Undefined if its producer has no open transaction. */
   transactionEndedBy({ producerId, baseOffset }: BatchHeader): TransactionEntry | undefined {
     const firstOffset = this.#transactions.firstOffsetOf(producerId)
     if (firstOffset === undefined) return undefined
@@ -100,7 +100,7 @@ export class ProducerState {
     return { producerId, firstOffset, lastOffset: baseOffset, lastStableOffset }
   }
 
-  /** Remembers a batch that is in the log; `marker`: what a control batch says of a transaction. */
+  /** Records a batch that is in the log. `marker` is set if the batch ends a transaction. */
   remember(header: BatchHeader, marker?: EndTxnMarker): void {
     const { producerId, baseOffset, isControl } = header
     if (producerId < 0 || (isControl && marker === undefined)) return
@@ -119,12 +119,12 @@ export class ProducerState {
     if (header.isTransactional && !isOpen) this.#transactions.begin(producerId, baseOffset)
   }
 
-  /** The first offset that is not stable while the high watermark is there, which never falls; undefined where all are. */
+  /** The first unstable offset, or undefined if all records are stable. `highWatermark` must never decrease. */
   firstUnstableOffset(highWatermark: number): number | undefined {
     return this.#transactions.firstUnstable(highWatermark)
   }
 
-  /** Forgets everything that is not in the entries, those of a log that ends at `endOffset`. */
+  /** Replaces the state with these entries, for a log that ends at `endOffset`. */
   restore(entries: readonly ProducerEntry[], endOffset = 0): void {
     this.#entries.clear()
     const open: [number, number][] = []
@@ -143,7 +143,7 @@ export class ProducerState {
     }
   }
 
-  /** The entry of a batch's producer, in the batch's epoch: what is remembered of another one is forgotten. */
+  /** Returns the entry for a batch's producer. A new epoch starts a new entry without batches. */
   #entryOf({ producerId, producerEpoch }: BatchHeader): Kept {
     const known = this.#entries.get(producerId)
     if (known?.epoch === producerEpoch) return known
@@ -158,7 +158,7 @@ export class ProducerState {
     return { ...this.#rangeOf(header), lastOffset, offsetDelta: lastOffset - baseOffset, timestamp: maxTimestamp }
   }
 
-  /** First and last sequence of a batch. One that a coordinator wrote in a transaction has none. */
+  /** The first and last sequence of a batch. A transactional batch written by a coordinator has none. */
   #rangeOf({ baseSequence, baseOffset, lastOffset }: BatchHeader): SequenceRange {
     if (baseSequence < 0) return { firstSequence: NONE, lastSequence: NONE }
     return {

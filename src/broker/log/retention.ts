@@ -1,16 +1,17 @@
 /**
- * What retention asks of a log: which segments are too old, or too much. None where `cleanup.policy` does not say `delete`.
+ * Decides which segments retention deletes, if `cleanup.policy` includes `delete`.
  *
- * Whole segments only, oldest first, never past `limit` (the high watermark); the last one too, unless it is empty: the log
- * rolls first then. By size: as long as what remains is still at least `retention.bytes`. By time, of what remains then: a segment whose largest timestamp is older than `retention.ms`;
- * where no record has one, a segment that was not written to for so long. Source: Kafka's `UnifiedLog.deleteOldSegments`.
+ * Only whole segments are deleted, oldest first, and never past `limit` (the high watermark). A non-empty active
+ * segment can be deleted too, after a roll. By size, segments are deleted while the rest is at least `retention.bytes`.
+ * By time, a remaining segment is deleted if its largest timestamp, or without timestamps its last write, is older than
+ * `retention.ms`. Source: Kafka's `UnifiedLog.deleteOldSegments`.
  */
 
 import { isDeleted, type LogConfig } from '../config/topic-settings.ts'
 import { dateText } from '../observe/date-text.ts'
 import type { Segment } from './segment.ts'
 
-/** The start offset the log should have; the base offset of its first segment where nothing is to go. */
+/** The start offset after retention. It is the first segment's base offset if nothing is deleted. */
 export function retainedStart(segments: readonly Segment[], config: LogConfig, nowMs: number, limit: number): number {
   if (!isDeleted(config)) return segments[0]!.baseOffset
   const bySize = config.retentionBytes < 0 ? 0 : surplusSegments(segments, config.retentionBytes)
@@ -24,10 +25,10 @@ export function retainedStart(segments: readonly Segment[], config: LogConfig, n
   return start
 }
 
-/** Before this time, in 1973, a timestamp of today is one in seconds. */
+/** A millisecond timestamp below this (in 1973) was probably meant as seconds. */
 const LIKELY_SECONDS_MS = 100_000_000_000
 
-/** Which segments go when the log's start moves to `start`, as `retainedStart` has it, and why; for people. */
+/** Describes, for a log line, which segments retention deletes up to `start` and why. */
 export function whyDeleted(segments: readonly Segment[], config: LogConfig, start: number): string {
   const gone = segments.filter((segment, at) => (segments[at + 1]?.baseOffset ?? segment.endOffset) <= start)
   const bySize = config.retentionBytes < 0 ? 0 : surplusSegments(segments, config.retentionBytes)
@@ -49,7 +50,7 @@ function expiredSegments(segments: readonly Segment[], before: number): number {
   return kept < 0 ? segments.length : kept
 }
 
-/** The time of a segment's newest record; where none has one, that of the last append. In milliseconds since the Unix epoch. */
+/** The time of a segment's newest record, or of its last append if it has no timestamps. In ms since the Unix epoch. */
 export function timeOf(segment: Segment): number {
   return segment.maxTimestamp >= 0 ? segment.maxTimestamp : segment.writtenMs
 }

@@ -1,10 +1,11 @@
 /**
- * When the active segment is full or old enough for the next batch to begin a new one, and where that begins.
+ * Decides when the next batch starts a new segment, and at which offset.
  *
- * Full: its bytes with the batch's, one of its indexes, or the offsets that its indexes can express. Old: by the
- * timestamps of its first batch and of the next one, so that a replica rolls where its leader did; by the wall clock
- * since it was opened only where its first batch has no timestamp. In a compacted log no record waits for its segment to
- * be finished for longer than it may wait to be compacted. Source: Kafka's `LogSegment.shouldRoll`, `LogConfig.maxSegmentMs`.
+ * A segment is full if the batch would exceed its size, one of its indexes is full, or the offset does not fit in an
+ * index. Its age is the difference between the timestamps of its first batch and the next one, so that a follower rolls
+ * at the same batch as its leader. If the first batch has no timestamp, the wall time since the segment was opened is
+ * used. In a compacted log, `max.compaction.lag.ms` also limits the age. Source: Kafka's `LogSegment.shouldRoll`,
+ * `LogConfig.maxSegmentMs`.
  */
 
 import type { BatchHeader } from '../../protocol/record-batch.ts'
@@ -20,7 +21,10 @@ export function isInReach(baseOffset: number, lastOffset: number): boolean {
   return lastOffset - baseOffset <= RELATIVE_OFFSET_MAX
 }
 
-/** Whether `next`, whose offsets are assigned, begins a new segment. An empty one is rolled only where it cannot hold it. */
+/**
+ * Whether `next`, whose offsets are assigned, starts a new segment. An empty segment is rolled only if the offsets do
+ * not fit.
+ */
 export function shouldRoll(active: Segment, next: BatchHeader, config: LogConfig, nowMs: number): boolean {
   if (!isInReach(active.baseOffset, next.lastOffset)) return true
   if (active.bytes === 0) return false
@@ -28,9 +32,9 @@ export function shouldRoll(active: Segment, next: BatchHeader, config: LogConfig
 }
 
 /**
- * The base offset of the segment that `next` begins: the end of the batches before it, also where those of a compacted log
- * leave a gap there, so that a gap between two segments tells of one that was lost. Only where the gap is wider than an
- * index can express, the batch's own.
+ * The base offset of the new segment. It is the end of the previous batches even if compaction left a gap before
+ * `next`, so that a gap between segments always indicates loss. Only if the gap is too wide for an index is it the
+ * batch's own offset.
  */
 export function rollOffset(active: Segment, next: BatchHeader): number {
   return isInReach(active.batchesEnd, next.lastOffset) ? active.batchesEnd : next.baseOffset
@@ -40,7 +44,7 @@ function isFull(active: Segment, next: BatchHeader, { segmentBytes, segmentIndex
   return (
     active.bytes > segmentBytes - next.sizeBytes ||
     active.offsets.bytes + OFFSET_ENTRY_BYTES > segmentIndexBytes ||
-    // One entry more comes when the segment takes no more batches.
+    // Leave space for the final entry that a roll adds.
     active.times.bytes + 2 * TIME_ENTRY_BYTES > segmentIndexBytes
   )
 }

@@ -1,8 +1,8 @@
 /**
- * Walks the batches of a `.log` file in order, a chunk at a time.
+ * Scans the batches of a `.log` file in order, one chunk at a time.
  *
- * Only the frame of a batch is looked at (its size); whether it is whole and right is for the visitor. The walk ends at
- * the first place where no batch can be: too few bytes for a header, a size that is absurd or reaches past the end.
+ * Only each batch's size is checked; the visitor validates the rest. The scan ends when too few bytes remain for a
+ * header, or a size is invalid or reaches past the end.
  */
 
 import { BATCH_HEADER_BYTES, batchBytes } from '../../protocol/record-batch.ts'
@@ -12,13 +12,16 @@ import { asDiskError } from './files.ts'
 const CHUNK_BYTES = 64 * 1024
 
 export interface Scan {
-  /** Whose file it is: asked at each read, for a segment's may be renamed meanwhile, which closes it and opens it again. */
+  /** The file's owner. It is asked for the file before each read, because renaming a segment reopens its file. */
   readonly source: { readonly file: DiskFile }
   /** A position at which a batch starts. */
   readonly from: number
   /** The walk sees no byte at or past this position. */
   readonly until: number
-  /** The batch at `[at, end)` of `bytes`, which lies at `position` of the file; false ends the walk before it. */
+  /**
+   * Visits the batch at `[at, end)` of `bytes`, which is at `position` in the file. Returning false ends the scan
+   * before it.
+   */
   visit(bytes: Uint8Array, at: number, end: number, position: number): boolean
 }
 
@@ -47,7 +50,7 @@ class BatchScan {
     })
   }
 
-  /** `isEnd`: fewer bytes came than were asked for, so the file ends here, whatever the directory says of its size. */
+  /** `isEnd` means that the read was short, so the file ends here whatever its reported size. */
   #walk(start: number, count: number, isEnd: boolean): void {
     let at = 0
     while (at + BATCH_HEADER_BYTES <= count) {
@@ -67,7 +70,7 @@ class BatchScan {
     this.readOn(start + at, CHUNK_BYTES)
   }
 
-  /** A visitor may write (an index that is rebuilt), and so fail as a disk fails. */
+  /** A visitor that rebuilds an index writes to the disk, so it can throw a `DiskError`. */
   #visit(at: number, end: number, position: number): boolean | DiskError {
     try {
       return this.#scan.visit(this.#buffer, at, end, position)

@@ -1,11 +1,10 @@
 /**
- * The segments of a log, oldest first; the last one is active. There is always one. Compaction may have left gaps
+ * The segments of a log, oldest first. There is at least one, and the last is active. Compaction may have left gaps
  * between them.
  *
- * Rolls and removals are synchronous. A roll writes the snapshot of the producers as of its offset and asks for a flush
- * of what it closes; it goes on without the snapshot where the disk is full. What a truncation takes is in
- * `truncation.ts`. Segments that a cleaner has replaced stay open for `file.delete.delay.ms`, under other names, for those who
- * read them still. Source: Kafka's `LogSegments` and `LocalLog.roll`.
+ * Rolls and removals are synchronous. A roll writes a producer snapshot, unless the disk is full, and requests a flush
+ * of the finished segment. Segments that the cleaner has replaced are renamed and stay open for `file.delete.delay.ms`,
+ * for reads in progress. Truncation is in `truncation.ts`. Source: Kafka's `LogSegments` and `LocalLog.roll`.
  */
 
 import { assert } from '../../world/assert.ts'
@@ -20,7 +19,7 @@ export class SegmentList {
   readonly #parts: LogParts
   readonly #flusher: LogFlusher
   readonly #segments: Segment[]
-  /** Replaced, and yet to be deleted, by their base offsets. */
+  /** Replaced segments that are not deleted yet, by base offset. */
   readonly #replaced = new Map<number, Segment>()
 
   constructor(parts: LogParts, flusher: LogFlusher) {
@@ -38,7 +37,7 @@ export class SegmentList {
     return this.#segments.at(-1)!
   }
 
-  /** Begins a new active segment at `baseOffset`, behind the batches of the one before. @throws {DiskError} */
+  /** Starts a new active segment at `baseOffset`, after the batches of the current one. @throws {DiskError} */
   roll(baseOffset: number, { indexIntervalBytes }: LogConfig): void {
     assert(baseOffset >= this.active.batchesEnd, 'a segment begins behind the batches of the one before')
     const { world, directory, observer } = this.#parts
@@ -48,7 +47,7 @@ export class SegmentList {
     this.#flusher.segmentFinished(this.active)
     this.#segments.push(new Segment(world, directory, baseOffset, indexIntervalBytes))
     if (endOffset > baseOffset) {
-      // The log was cut in a gap: that is now one within the new segment.
+      // The log was truncated inside a gap, which now belongs to the new segment.
       this.#segments.at(-2)!.endAt(batchesEnd)
       this.active.endAt(endOffset)
     }
@@ -57,7 +56,7 @@ export class SegmentList {
     this.#flusher.flushTo(baseOffset, () => undefined)
   }
 
-  /** Removes segments that lie wholly below `offset`, oldest first, with the producer snapshots that go with them. */
+  /** Removes the segments entirely below `offset`, oldest first, with their producer snapshots. */
   removeBelow(offset: number): void {
     const { world, directory, observer } = this.#parts
     while (this.#segments.length > 1 && this.#segments[1]!.baseOffset <= offset) {
@@ -71,8 +70,8 @@ export class SegmentList {
   }
 
   /**
-   * Takes neighbours out for one that has what is to stay of them; their files go `delayMs` later. @throws {DiskError} with
-   * nothing certain.
+   * Replaces adjacent segments with a cleaned one, and deletes their files after `delayMs`.
+   * @throws {DiskError} after which the state of the files is unknown.
    */
   replace(old: readonly Segment[], cleaned: Segment, delayMs: number): void {
     const { world, directory } = this.#parts
@@ -94,7 +93,7 @@ export class SegmentList {
     }
   }
 
-  /** For a clean stop: the active segment is complete on disk, with a snapshot of the producers at its end. */
+  /** For a clean shutdown: completes the active segment and writes a producer snapshot at its end. */
   finish(): void {
     this.active.finish()
     this.#takeSnapshot(this.active.endOffset)
@@ -107,7 +106,7 @@ export class SegmentList {
     for (const segment of [...this.#replaced.values()]) this.#delete(segment)
   }
 
-  /** Deletes a segment that was replaced. One that stays, for the disk does not let it go, goes with the next start. */
+  /** Deletes a replaced segment. If that fails, the next start deletes it. */
   #delete(segment: Segment | undefined): void {
     if (segment === undefined) return
     this.#replaced.delete(segment.baseOffset)

@@ -1,11 +1,11 @@
 /**
- * Brings one segment back from its files: trusted as it lies, or recovered batch by batch.
+ * Loads one segment from its files, either trusting or recovering it.
  *
- * Trusted: the indexes are read and checked for sense, only the batches from the last index entry on are looked at, and
- * indexed where an entry is missing.
- * Recovered: every batch is checked (`isBatchWhole`), offsets must follow one another but where compaction may have left a gap,
- * the segment is cut at the first batch that fails, and the indexes are derived anew: whatever their files hold that does not
- * follow from the batches is replaced.
+ * For a trusted segment, the indexes are read and sanity-checked. Only the batches from the last index entry on are
+ * scanned, and indexed if needed.
+ *
+ * Recovery checks every batch (`isBatchWhole`) and requires contiguous offsets, except for gaps from compaction. It
+ * truncates the segment at the first invalid batch and rebuilds the indexes.
  */
 
 import {
@@ -29,16 +29,16 @@ export interface SegmentLoad {
   readonly world: World
   readonly rules: LogRules
   readonly segment: Segment
-  /** Told of every batch that is looked at, in order. */
+  /** Called for every scanned batch, in order. */
   readonly onBatch: BatchVisit<void>
 }
 
 export interface SegmentRecovery extends SegmentLoad {
-  /** Whether the log may go on at an offset that is not the next. */
+  /** Whether a gap before this offset is acceptable. */
   readonly isGapTrue: (offset: number) => boolean
 }
 
-/** Recovers a segment; the bytes that were cut off. */
+/** Recovers a segment, and returns the number of bytes truncated. */
 export async function recoverSegment(load: SegmentRecovery): Promise<number> {
   const { segment, world, rules } = load
   const { offsets, times } = await indexesToCheck(world, segment)
@@ -58,7 +58,7 @@ export async function recoverSegment(load: SegmentRecovery): Promise<number> {
   return cutSurplus(segment, end)
 }
 
-/** As `parsedIndexes`; where one cannot be read, that is no worse for a recovery than if it made no sense. */
+/** Like `parsedIndexes`, but treats an unreadable index as an invalid one. */
 async function indexesToCheck(world: World, segment: Segment): ReturnType<typeof parsedIndexes> {
   try {
     return await parsedIndexes(world, segment)
@@ -68,15 +68,15 @@ async function indexesToCheck(world: World, segment: Segment): ReturnType<typeof
   }
 }
 
-/** What became of a segment that was trusted. */
+/** The result of loading a trusted segment. */
 export interface TrustedSegment {
-  /** Bytes that had to be cut off all the same. */
+  /** The number of invalid bytes that were still truncated. */
   readonly surplus: number
-  /** Whether its indexes had to be completed or written anew, which is not durable yet. */
+  /** Whether its indexes were extended or rebuilt, so that they need a sync. */
   readonly isReindexed: boolean
 }
 
-/** Loads a segment that a clean stop or a flush vouches for. */
+/** Loads a segment that a clean shutdown or a flush has made durable. */
 export async function trustSegment(load: SegmentLoad): Promise<TrustedSegment> {
   const { segment } = load
   const indexBytes = segment.offsets.bytes + segment.times.bytes
@@ -99,12 +99,12 @@ async function walkTail(load: SegmentLoad, from: number): Promise<number> {
   return cutSurplus(segment, end)
 }
 
-/** Whether the batch can lie in the segment behind what it is known to hold, perhaps with a gap between. */
+/** Whether the batch can follow the segment's known batches, possibly after a gap. */
 function follows({ baseOffset, endOffset }: Segment, next: BatchHeader): boolean {
   return next.baseOffset >= endOffset && next.lastOffset >= next.baseOffset && isInReach(baseOffset, next.lastOffset)
 }
 
-/** Cuts off what no batch covers; how many bytes that was. */
+/** Truncates the bytes after the last batch, and returns their number. */
 function cutSurplus(segment: Segment, end: number): number {
   const surplus = segment.bytes - end
   segment.cut(end)
@@ -119,7 +119,7 @@ function walk(
   return promised(world.promises, (done) => scanBatches({ source: segment, from, until: segment.bytes, visit }, done))
 }
 
-/** False where an index cannot be right: by itself, or because its last entry does not lead to the batch it names. */
+/** Returns false if an index is malformed, or its last entry does not point to the batch that it names. */
 async function readIndexes(load: SegmentLoad): Promise<boolean> {
   const { world, segment } = load
   const { offsets, times } = await parsedIndexes(world, segment)
@@ -133,7 +133,7 @@ async function readIndexes(load: SegmentLoad): Promise<boolean> {
   return true
 }
 
-/** What the files of the indexes read as; undefined where it cannot be right. @throws {DiskError} on a read error. */
+/** Parses both index files. An invalid one is undefined. @throws {DiskError} on a read error. */
 async function parsedIndexes(
   world: World,
   { offsets, times, baseOffset, bytes }: Segment,
@@ -144,7 +144,7 @@ async function parsedIndexes(
   }
 }
 
-/** The header of the batch at `position`; undefined where none can be. */
+/** The header of the batch at `position`, or undefined if there is no valid header. */
 async function readHeader({ world, segment }: SegmentLoad, position: number): Promise<BatchHeader | undefined> {
   const bytes = new Uint8Array(BATCH_HEADER_BYTES)
   const count = await promised<number>(world.promises, (done) => segment.file.read(position, bytes, done))

@@ -1,11 +1,11 @@
 /**
- * Puts a segment that a cleaner made in the place of those it was made from, by the ordered steps of the rules.
+ * Replaces segments with the cleaned segment that was made from them, by running the rules' swap steps in order.
  *
  * ```
  * N.log.cleaned, synced │ N.log.swap │ the old ones: .deleted │ N.log
  * ```
  *
- * After a crash `swap-recovery.ts` finishes what was begun, or undoes it. Readers see the old segments or the new one: that is one
+ * After a crash `swap-recovery.ts` completes or undoes the swap. Readers switch from the old segments to the new one in one
  * step, whatever the files are called then. Source: Kafka's `LocalLog.replaceSegments`.
  */
 
@@ -18,20 +18,20 @@ import { removeUnfinished } from './swap-recovery.ts'
 export interface SegmentSwap {
   readonly world: World
   readonly steps: readonly SwapStep[]
-  /** Made under the name that a cleaner gives, and open. */
+  /** The new segment, open, with the suffix `.cleaned`. */
   readonly cleaned: Segment
-  /** Puts the log's recovery point on record. */
+  /** Persists the log's recovery point. */
   readonly checkpoint: () => Promise<void>
-  /** Takes the old ones out of the log, under other names, and the new one in. */
+  /** Renames the old segments and replaces them with the new one in the log. */
   readonly setOldAside: () => void
 }
 
-/** @throws {DiskError} where a step failed; those before it are done. */
+/** @throws {DiskError} if a step fails. The earlier steps have been completed. */
 export async function swapSegments(swap: SegmentSwap): Promise<void> {
   for (const step of swap.steps) await takeStep(swap, step)
 }
 
-/** Removes a cleaned segment that has replaced nothing; some of its files may have another name already. @throws {DiskError} */
+/** Removes a cleaned segment that replaced nothing. Some of its files may already be renamed. @throws {DiskError} */
 export function discardCleaned(world: World, cleaned: Segment): Promise<void> {
   cleaned.close()
   const base = offsetFileName(cleaned.baseOffset, 'log').replace('log', '')

@@ -1,10 +1,9 @@
 /**
- * One segment of a log: batches one behind the other in a `.log` file, the two sparse indexes over it, and the index of
- * aborted transactions.
+ * One segment of a log: a `.log` file of batches, its two sparse indexes, and the index of aborted transactions.
  *
- * The indexes get an entry for a batch when more than `index.interval.bytes` of log lie between it and the batch of the
- * entry before; so they are a function of the batches alone, and recovery rebuilds exactly what a running log wrote.
- * Not here: when to roll, what is durable, who may append (`partition-log.ts`).
+ * A batch gets index entries if it is more than `index.interval.bytes` after the last indexed batch. The indexes
+ * therefore depend only on the batches, and recovery rebuilds exactly what the running log wrote. `partition-log.ts`
+ * decides on rolls, flushes and appends.
  */
 
 import { type BatchHeader, readBatchHeader } from '../../protocol/record-batch.ts'
@@ -16,8 +15,8 @@ import { type IndexColumns, offsetIndex, type SparseIndex, timeIndex } from './o
 import { TransactionIndex } from './transaction-index.ts'
 
 /**
- * What the names of a segment's files end with, which is nothing for one that belongs to the log; else it was made by a
- * cleaner, is about to replace others, or was replaced and is to be deleted. `swap-recovery.ts` says what a start makes of them.
+ * The suffix of a segment's files: none in the log, `.cleaned` while the cleaner writes it, `.swap` while it replaces
+ * others, and `.deleted` once it was replaced. `swap-recovery.ts` handles them at startup.
  */
 export type SegmentSuffix = '' | '.cleaned' | '.swap' | '.deleted'
 
@@ -27,13 +26,13 @@ export class Segment {
   readonly offsets: SparseIndex
   readonly times: SparseIndex
   readonly transactions: TransactionIndex
-  /** Wall time in ms at which this life opened the segment. */
+  /** The wall time in ms at which this process opened the segment. */
   readonly openedMs: number
   readonly #clock: World['clock']
   readonly #indexIntervalBytes: number
   #file: DiskFile
   #suffix: SegmentSuffix
-  /** The offset after the last one in this segment; more where the log was cut in a gap behind that. */
+  /** The offset after the last record, or a later one if the log was truncated inside a gap. */
   #endOffset: number
   #batchesEnd: number
   #maxTimestamp = -1
@@ -46,7 +45,7 @@ export class Segment {
   #cuts = 0
   #hasFailedToRead = false
 
-  /** Opens the files of a segment, new ones where there are none. @throws {DiskError} */
+  /** Opens the segment's files, and creates missing ones. @throws {DiskError} */
   constructor(
     { disk, clock }: World,
     directory: string,
@@ -70,7 +69,7 @@ export class Segment {
     this.#batchesEnd = baseOffset
   }
 
-  /** Its `.log`, open; another object once the segment was renamed. */
+  /** The open `.log` file. It is a different object after a rename. */
   get file(): DiskFile {
     return this.#file
   }
@@ -79,12 +78,12 @@ export class Segment {
     return this.#endOffset
   }
 
-  /** The offset after its last batch: where a later life finds its end. */
+  /** The offset after the last batch, which is the end that a restart would find. */
   get batchesEnd(): number {
     return this.#batchesEnd
   }
 
-  /** Its files but the `.log`: what it may be trusted with after a clean end. */
+  /** All files except the `.log`. They are trusted after a clean shutdown. */
   get indexFiles(): readonly DiskFile[] {
     const { file } = this.transactions
     return [this.offsets.file, this.times.file, ...(file === undefined ? [] : [file])]
@@ -94,7 +93,7 @@ export class Segment {
     return this.file.size
   }
 
-  /** −1 where there is no record. */
+  /** −1 if there is no record. */
   get maxTimestamp(): number {
     return this.#maxTimestamp
   }
@@ -107,7 +106,7 @@ export class Segment {
     return this.#firstTimestamp
   }
 
-  /** Wall time in ms of the last append, also of an earlier life; before the first, of the opening. */
+  /** The wall time in ms of the last append, even before a restart. For an empty segment, the time it was opened. */
   get writtenMs(): number {
     return this.#writtenMs
   }
@@ -116,7 +115,7 @@ export class Segment {
     return this.#closed
   }
 
-  /** How often its end was cut off: only while this stays the same are the bytes at a position what they were. */
+  /** Counts truncations. The bytes at a position are unchanged as long as this is. */
   get cuts(): number {
     return this.#cuts
   }
@@ -139,7 +138,10 @@ export class Segment {
     this.account(header, position)
   }
 
-  /** Appends batches of segments that it is to replace, the last of which was written to then. @throws {DiskError} */
+  /**
+   * Appends batches copied from the segments that it will replace. `writtenMs` is their last write time. @throws
+   * {DiskError}
+   */
   copy(batches: readonly Uint8Array[], writtenMs: number): void {
     let position = this.file.size
     this.file.append(batches)
@@ -152,26 +154,26 @@ export class Segment {
     }
   }
 
-  /** Takes note of a batch that lies at `position` (just appended, or found there), and indexes it where that is due. */
+  /** Records a batch at `position`, whether appended or found by a scan, and indexes it if that is due. */
   account(header: BatchHeader, position: number): void {
     this.#note(header)
     if (position - (this.offsets.lastValue ?? 0) > this.#indexIntervalBytes) {
-      // A later life takes the largest timestamp below the last entry for positions from the index of times.
+      // Write the time entry first: after a restart, it supplies the largest timestamp up to the last offset entry.
       if (this.#indexTime()) this.offsets.append(header.lastOffset, position)
     }
     this.#endOffset = header.lastOffset + 1
     this.#batchesEnd = this.#endOffset
   }
 
-  /** The log goes on at `offset`, behind a gap perhaps. */
+  /** Sets the end offset, which may be after a gap. */
   endAt(offset: number): void {
     assert(offset >= this.#batchesEnd, 'a segment ends behind its batches')
     this.#endOffset = offset
   }
 
   /**
-   * Takes what the indexes say of the batches up to their last entry, given the header of the segment's first batch,
-   * before the batches from that entry on are accounted for.
+   * Restores the timestamps from the time index and the first batch's header. The caller then accounts for the batches
+   * from the last index entry on.
    */
   trustIndexes(first: BatchHeader | undefined): void {
     this.#maxTimestamp = this.times.lastKey ?? -1
@@ -179,7 +181,7 @@ export class Segment {
     this.#firstTimestamp = first?.maxTimestamp
   }
 
-  /** The segment takes no more batches: its largest timestamp is put on record. */
+  /** Finishes the segment by adding its largest timestamp to the time index. */
   finish(): void {
     this.#indexTime()
   }
@@ -198,7 +200,7 @@ export class Segment {
     return this.times.valueAt(this.times.floor(timestamp - 1)) ?? this.baseOffset
   }
 
-  /** Cuts the segment at a batch boundary; the caller accounts for the batches that stay, from the indexes or anew. */
+  /** Truncates the file at a batch boundary. The caller must account for the remaining batches. */
   cut(bytes: number): void {
     if (bytes >= this.file.size) return
     this.#cuts++
@@ -206,8 +208,8 @@ export class Segment {
   }
 
   /**
-   * Cuts the segment before the batch at `position`, whose base offset is `endOffset`, and drops the index entries of
-   * what is gone. `tail`: the batches that stay, from that of the last offset index entry left (or the first) on.
+   * Truncates the segment before the batch at `position`, whose base offset is `endOffset`, and drops the later index
+   * entries. `tail` has the remaining batches from the last remaining offset index entry, or from the start.
    */
   truncate(endOffset: number, position: number, tail: readonly BatchHeader[]): void {
     this.cut(position)
@@ -225,8 +227,8 @@ export class Segment {
   }
 
   /**
-   * Drops all index entries and everything derived from batches, before the batches are accounted for anew, up to
-   * `derived`. Given what the files of the indexes read as: undefined where that makes no sense.
+   * Starts a rebuild of the indexes and all derived state. The caller accounts for every batch and then calls
+   * `finishRebuild`. The arguments are the entries in the index files, if they are valid.
    */
   deriveAnew(offsets: IndexColumns | undefined, times: IndexColumns | undefined): void {
     this.offsets.deriveAnew(offsets)
@@ -238,15 +240,15 @@ export class Segment {
     this.#firstTimestamp = undefined
   }
 
-  /** Every batch is accounted for: what the files of the indexes have besides goes. */
+  /** Ends a rebuild and drops any further entries from the index files. */
   derived(): void {
     this.offsets.derived()
     this.times.derived()
   }
 
   /**
-   * Gives its files other names, in one step as far as this life is concerned. Whoever reads goes on: a read that is under way
-   * completes, and the next one finds the file open under its new name. @throws {DiskError} with some renamed, none open.
+   * Renames the segment's files in one synchronous step. A read in progress completes, and later reads use the reopened
+   * file. @throws {DiskError} leaving some files renamed and none open.
    */
   rename(disk: Disk, suffix: SegmentSuffix): void {
     assert(!this.#closed, 'only an open segment is renamed')
@@ -269,7 +271,7 @@ export class Segment {
     for (const file of [this.file, ...this.indexFiles]) file.close()
   }
 
-  /** Closes the segment and removes its files. A producer snapshot at its base offset stays its owner's concern. */
+  /** Closes the segment and removes its files, except the producer snapshot at its base offset. */
   remove(disk: Disk): void {
     this.close()
     for (const { path } of [this.file, ...this.indexFiles]) disk.remove(path)
@@ -287,7 +289,7 @@ export class Segment {
     this.#firstTimestamp ??= header.maxTimestamp
   }
 
-  /** Whether the largest timestamp is in the index of times now: not where the disk is full. */
+  /** Adds the largest timestamp to the time index if needed. Returns false if the disk is full. */
   #indexTime(): boolean {
     if (this.#maxTimestamp <= (this.times.lastKey ?? -1)) return true
     return this.times.append(this.#maxTimestamp, this.#maxTimestampOffset)

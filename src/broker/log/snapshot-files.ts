@@ -1,7 +1,7 @@
 /**
- * The producer snapshots of a partition's directory, as files.
+ * The producer snapshot files of a partition directory.
  *
- * A snapshot is written straight to its name: a torn one fails its checksum and counts as none, and an older one does.
+ * A snapshot is written directly under its final name. A torn one fails its checksum, and an older one is used instead.
  */
 
 import { type Disk, DiskError, type DiskFile } from '../../world/disk.ts'
@@ -12,8 +12,8 @@ import type { ProducerEntry } from './producer-state.ts'
 import type { LogRules } from './rules.ts'
 
 /**
- * Writes the snapshot at `offset`, into the page cache; the open file is for the next flush to sync and close. It only saves
- * time: undefined where the disk is full. @throws {DiskError} of other failures.
+ * Writes the snapshot at `offset` to the page cache and returns it open, for the next flush to sync and close. Returns
+ * undefined if the disk is full. @throws {DiskError} for other failures.
  */
 export function tryWriteSnapshot(
   { world, rules, directory }: { readonly world: World; readonly rules: LogRules; readonly directory: string },
@@ -34,13 +34,13 @@ function writeSnapshot(world: World, directory: string, offset: number, bytes: U
   try {
     return writeFile(world.disk, path, bytes)
   } catch (error) {
-    // An empty one would only have to be found out as none later.
+    // Remove the empty file, which would only be rejected later.
     if (listSnapshots(world.disk, directory).includes(offset)) removeSnapshot(world.disk, directory, offset)
     throw error
   }
 }
 
-/** Offsets of the snapshots there are, ascending; whole or not. */
+/** The offsets of all snapshot files, valid or not, ascending. */
 export function listSnapshots(disk: Disk, directory: string): number[] {
   return disk
     .list(directory)
@@ -61,8 +61,8 @@ export function removeSnapshotsBelow(disk: Disk, directory: string, offset: numb
 }
 
 /**
- * Removes the snapshots that neither a segment begins at nor `newest` is: those of earlier stops and loads, each of which
- * the newest has outlived. Kafka's `removeStraySnapshots`.
+ * Removes the snapshots before `newest` that are not at a segment's base offset. They are left from earlier shutdowns
+ * and loads. Kafka's `removeStraySnapshots`.
  */
 export function removeStraySnapshots(disk: Disk, directory: string, bases: ReadonlySet<number>, newest: number): void {
   for (const snapshot of listSnapshots(disk, directory)) {
@@ -70,7 +70,7 @@ export function removeStraySnapshots(disk: Disk, directory: string, bases: Reado
   }
 }
 
-/** The entries of the snapshot at `offset`; undefined where it is not whole. */
+/** Reads the snapshot at `offset`. Returns undefined if it is missing or damaged. */
 export async function readSnapshot(
   world: World,
   rules: LogRules,

@@ -1,10 +1,9 @@
 /**
- * Batches of a log that are found now and read when they are sent.
+ * Batches of a log that are located now and read when they are sent.
  *
- * The first one is looked for as for any read; where the last one ends follows from the offset index, which knows where
- * batches start: a little before the limits that were asked for, or with the segment. What changes under them until they
- * are sent is noticed: a segment that was removed cannot be read any more, and one whose end was cut off may hold
- * something else. Then nothing of them may be sent that has not been.
+ * The first batch is found as for any read. The range ends at an offset index entry just before the requested limits,
+ * or at the end of the segment. If the segment is removed or truncated before the range has been sent, further reads
+ * fail, because the bytes may have changed.
  */
 
 import { BATCH_HEADER_BYTES, batchRecordCount } from '../../protocol/record-batch.ts'
@@ -21,17 +20,17 @@ export interface BatchSearch {
   readonly offset: number
   /** No batch reaches past this offset (exclusive). */
   readonly upTo: number
-  /** Fewer are not worth it. At least 1. */
+  /** Smaller ranges are not worth streaming. At least 1. */
   readonly bytesMin: number
   readonly bytesMax: number
-  /** For the looks. */
+  /** Provides the buffers for locating the first batch. */
   readonly buffers: BufferPool
 }
 
-/** Whole batches that lie one behind the other in a segment; at least one. */
+/** One or more consecutive whole batches in a segment. */
 export class StoredBatches implements StoredBytes {
   readonly length: number
-  /** All their offsets lie below. */
+  /** All their offsets are below this. */
   readonly endOffset: number
   readonly #segment: Segment
   readonly #from: number
@@ -92,11 +91,11 @@ function mayLackRecords(batches: StoredBatches, done: (mayLack: boolean) => void
 /** A position where a batch starts, or the segment ends. */
 interface Boundary {
   readonly position: number
-  /** Offsets before the position lie below it. */
+  /** All offsets before the position are below this. */
   readonly offset: number
 }
 
-/** The last one that is known at or before a position, before which all offsets lie below `upTo`. */
+/** The last known boundary at or before `position` with only offsets below `upTo` before it. */
 function boundaryBefore(segment: Segment, position: number, upTo: number): Boundary {
   const { offsets, bytes, endOffset, baseOffset } = segment
   if (bytes <= position && endOffset <= upTo) return { position: bytes, offset: endOffset }

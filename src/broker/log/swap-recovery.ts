@@ -1,12 +1,12 @@
 /**
- * Finishes what a cleaner, ours or Apache Kafka's, was about when its broker ended: it replaces segments by one that is compacted.
+ * Completes or undoes a segment swap that a crash interrupted, whether samsa's or Apache Kafka's cleaner started it.
  *
  * ```
  * write N.log.cleaned, sync │ rename to N.log.swap │ rename the old ones to .deleted │ rename to N.log, sync directory
  * ```
  *
- * A `.cleaned` file was not finished; nor was then any `.swap` at or above it. Any other `.swap` replaces the segments it
- * covers: these go, durably, before it gets its name, lest a crash leave both. Source: Kafka's `LogLoader.load`,
+ * A `.cleaned` file is unfinished, and so is any `.swap` at or above it. Any other `.swap` replaces the segments it
+ * covers. Those are durably removed before it is renamed, so a crash cannot leave both. Source: Kafka's `LogLoader.load`,
  * `LocalLog.replaceSegments`.
  */
 
@@ -16,23 +16,23 @@ import type { World } from '../../world/world.ts'
 import { joinPath, offsetFileName, parseOffsetFileName, type SegmentFileKind, syncDirectory } from './files.ts'
 import { scanBatches } from './scan.ts'
 
-/** Whether a file is on its way to replace others. */
+/** Whether a file belongs to a swap in progress. */
 export function isSwapped(name: string): boolean {
   return /\.(cleaned|swap)$/.test(name)
 }
 
-/** A segment's file that has not got its name yet. */
+/** A segment file that does not have its final name yet. */
 interface Coming {
   readonly name: string
   readonly finalName: string
-  /** Where its segment begins. */
+  /** The base offset of its segment. */
   readonly offset: number
   readonly kind: SegmentFileKind
 }
 
 /**
- * Of the partition's directory with these files, leaves none that `isSwapped`; up to which offset the log is compacted by what
- * was replaced, 0 where nothing was. @throws {DiskError}
+ * Resolves all `isSwapped` files among `names`. Returns the offset up to which completed swaps compacted the log, or 0
+ * if there were none. @throws {DiskError}
  */
 export async function finishSwap(world: World, directory: string, names: readonly string[]): Promise<number> {
   const remove = (name: string): void => world.disk.remove(joinPath(directory, name))
@@ -40,7 +40,7 @@ export async function finishSwap(world: World, directory: string, names: readonl
   const swapped = coming(names, '.swap')
   const segments = await segmentsOf(world, directory, swapped)
   const unfinishedFrom = Math.min(...cleaned.map(({ offset }) => offset))
-  // One that is damaged replaces nothing as long as the old one is there.
+  // A damaged segment replaces nothing while the old one still exists.
   const isUnfinished = ({ offset }: Coming): boolean =>
     offset >= unfinishedFrom ||
     (segments.get(offset)?.isWhole === false && names.includes(offsetFileName(offset, 'log')))
@@ -66,8 +66,8 @@ export async function finishSwap(world: World, directory: string, names: readonl
 }
 
 /**
- * Removes `.cleaned` and `.swap` files that replace nothing. What shows a start that the others are unfinished goes last: a
- * damaged `.log.swap`, and every `.cleaned`. @throws {DiskError}
+ * Removes `.cleaned` and `.swap` files that replace nothing. The files that mark a swap as unfinished (a damaged
+ * `.log.swap`, every `.cleaned`) are removed last. @throws {DiskError}
  */
 export async function removeUnfinished(world: World, directory: string, names: readonly string[]): Promise<void> {
   for (const ending of ['index.swap', '.snapshot.swap', '.log.swap', '.cleaned']) {
@@ -77,7 +77,7 @@ export async function removeUnfinished(world: World, directory: string, names: r
   }
 }
 
-/** Whether an index got its name before its segment did: the old segment is gone, and no other index waits for the name. */
+/** Whether an index was renamed before its segment: the old segment is gone, and no `.swap` index needs the name. */
 function isNewIndex(name: string, offset: number, names: readonly string[]): boolean {
   const log = offsetFileName(offset, 'log')
   return names.includes(`${log}.swap`) && !names.includes(log) && !names.includes(`${name}.swap`)
@@ -91,16 +91,13 @@ function coming(names: readonly string[], suffix: string): Coming[] {
   })
 }
 
-/** A segment that comes: the offset after its last batch, and whether it is made of batches to its end. */
+/** A `.swap` segment: the offset after its last batch, and whether it consists entirely of batches. */
 interface ComingSegment {
   readonly endOffset: number
   readonly isWhole: boolean
 }
 
-/**
- * The segments of the `.log` files among these, by where they begin. Where these have their names already, only indexes are
- * left to follow.
- */
+/** Scans the `.log` files among these, by base offset. If a segment already has its final name, only its indexes remain. */
 async function segmentsOf(
   world: World,
   directory: string,

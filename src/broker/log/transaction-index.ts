@@ -1,13 +1,13 @@
 /**
- * The aborted transactions whose markers lie in one segment, so that readers can leave their records out.
+ * The aborted transactions whose markers are in one segment, so that consumers can skip their records.
  *
  * ```
  * .txnindex   [version i16 = 0][producerId i64][firstOffset i64][lastOffset i64, of the marker][lastStableOffset i64]
  * ```
  *
  * Entries ascend in `lastOffset`. There is no file before the first one. An application may abort a hundred times a second
- * for weeks, so entries stay in the file; of each block of them memory keeps what tells whether it has to be read. Unlike
- * the other indexes this one may lack nothing: an entry that cannot be written fails the append of its marker. Source: KIP-98,
+ * for weeks, so entries stay in the file, and memory holds only a summary of each block. Unlike
+ * the other indexes, this one must be complete: an entry that cannot be written fails the append of its marker. Source: KIP-98,
  * Kafka's `TransactionIndex`.
  */
 
@@ -17,28 +17,28 @@ import { promised } from '../../world/promises.ts'
 import type { World } from '../../world/world.ts'
 
 const ENTRY_BYTES = 34
-/** Entries of a block: what is read at once. */
+/** The number of entries in a block, which is the unit of reading. */
 const BLOCK_ENTRIES = 480
 const BLOCK_BYTES = BLOCK_ENTRIES * ENTRY_BYTES
 
-/** Of whom, and from where on, a consumer leaves out what it reads, up to the marker. */
+/** A consumer skips this producer's records from `firstOffset` up to the abort marker. */
 export interface AbortedTransaction {
   readonly producerId: number
   readonly firstOffset: number
 }
 
 export interface TransactionEntry extends AbortedTransaction {
-  /** That of the marker. */
+  /** The offset of the marker. */
   readonly lastOffset: number
-  /** Where the oldest transaction began that was still open behind the marker; else the offset after that. */
+  /** The first offset of the oldest transaction still open after the marker, or else the offset after the marker. */
   readonly lastStableOffset: number
 }
 
-/** What memory keeps of a block. */
+/** The in-memory summary of a block. */
 interface Block {
   readonly entries: number
   readonly lastOffset: number
-  /** The lowest of all. */
+  /** The lowest first offset in the block. */
   readonly firstOffset: number
   readonly lastStableOffset: number
 }
@@ -54,7 +54,7 @@ export class TransactionIndex {
     this.#path = path
   }
 
-  /** Undefined while there is none. */
+  /** Undefined until the file exists. */
   get file(): DiskFile | undefined {
     return this.#file
   }
@@ -63,7 +63,7 @@ export class TransactionIndex {
     return this.#blocks.at(-1)?.lastOffset ?? -1
   }
 
-  /** Opens the file that an earlier life left. @throws {DiskError} */
+  /** Opens an existing file. @throws {DiskError} */
   open(): void {
     this.#file = this.#disk.open(this.#path, { create: false })
   }
@@ -74,13 +74,16 @@ export class TransactionIndex {
     return this.#file
   }
 
-  /** Has another path from now on; `file`: what was there, opened anew under it, if there is a file. */
+  /** Switches to the new path after a rename. `file` is the reopened file, if there is one. */
   renamed(path: string, file: DiskFile | undefined): void {
     this.#path = path
     this.#file = file
   }
 
-  /** Appends an entry, into the page cache; what is returned takes it back. @throws {DiskError} with nothing changed. */
+  /**
+   * Appends an entry to the page cache, and returns a function that undoes this. @throws {DiskError} with nothing
+   * changed.
+   */
   append(entry: TransactionEntry): () => void {
     assert(entry.lastOffset > this.#lastOffset, 'transactions are indexed in the order of their markers')
     const file = this.create()
@@ -97,24 +100,24 @@ export class TransactionIndex {
   }
 
   /**
-   * The first block from `block` on that may have transactions with records in `[fromOffset, endOffset)`. Undefined: there is
-   * none in this segment; `none later`: neither in any later one.
+   * The first block from `block` on that may have transactions with records in `[fromOffset, endOffset)`. Returns
+   * undefined if this segment has none, and `none later` if no later segment has any either.
    */
   blockWithin(fromOffset: number, endOffset: number, block = 0): number | 'none later' | undefined {
     for (let at = Math.max(block, this.#blockAt(fromOffset)); at < this.#blocks.length; at++) {
       if (this.#blocks[at]!.firstOffset < endOffset) return at
-      // Whatever was open there began behind the range.
+      // All transactions that were open here began after the range.
       if (this.#blocks[at]!.lastStableOffset >= endOffset) return 'none later'
     }
     return undefined
   }
 
-  /** The entries of a block; fewer where the log is being cut. */
+  /** Reads the entries of a block. There may be fewer during a truncation. */
   readBlock(block: number, done: (error: DiskError | undefined, entries: readonly TransactionEntry[]) => void): void {
     this.#readBlock(block, block * BLOCK_BYTES + this.#blocks[block]!.entries * ENTRY_BYTES, done)
   }
 
-  /** The first block with a marker at or above `offset`, or the place behind the last one. */
+  /** The first block with a marker at or above `offset`, or the number of blocks. */
   #blockAt(offset: number): number {
     let low = 0
     let high = this.#blocks.length
@@ -126,7 +129,10 @@ export class TransactionIndex {
     return low
   }
 
-  /** Reads what an earlier life left; false where it cannot be right for markers in `[fromOffset, endOffset)`. @throws {DiskError} */
+  /**
+   * Loads an existing file. Returns false if it is invalid for markers in `[fromOffset, endOffset)`. @throws
+   * {DiskError}
+   */
   async load({ promises }: World, fromOffset: number, endOffset: number): Promise<boolean> {
     const size = this.#file?.size ?? 0
     if (size % ENTRY_BYTES !== 0) return false
@@ -149,13 +155,13 @@ export class TransactionIndex {
     return true
   }
 
-  /** Forgets everything, before it is derived anew. @throws {DiskError} */
+  /** Removes all entries, before a rebuild. @throws {DiskError} */
   clear(): void {
     this.#blocks = []
     if ((this.#file?.size ?? 0) > 0) this.#file!.truncate(0)
   }
 
-  /** Drops the transactions whose markers lie at or above `endOffset`. @throws {DiskError} */
+  /** Drops the transactions whose markers are at or above `endOffset`. @throws {DiskError} */
   async truncate({ promises }: World, endOffset: number): Promise<void> {
     const at = this.#blockAt(endOffset)
     if (at === this.#blocks.length) return
@@ -202,7 +208,7 @@ function encodeEntry({ producerId, firstOffset, lastOffset, lastStableOffset }: 
   return bytes
 }
 
-/** The version is not looked at: 0 is the only one, and another one would be told by what follows. */
+/** The version is not checked: 0 is the only one, and another layout would fail the later checks. */
 function decodeEntry(view: DataView, at: number): TransactionEntry {
   const [producerId, firstOffset, lastOffset, lastStableOffset] = [2, 10, 18, 26].map((field) =>
     Number(view.getBigInt64(at + field)),

@@ -1,6 +1,6 @@
 /**
- * Indexes the aborted transactions of segments anew, from their batches: where the indexes were lost, or whoever wrote them
- * did not end cleanly. A transaction may have begun in an earlier segment, so this begins with the producers as they were then.
+ * Rebuilds the transaction indexes of segments from their batches, if the indexes are lost or the shutdown was unclean.
+ * A transaction may have begun in an earlier segment, so this starts from the producer state at the first such segment.
  */
 
 import type { World } from '../../world/world.ts'
@@ -13,15 +13,15 @@ export interface TransactionRecovery {
   readonly world: World
   readonly rules: LogRules
   readonly directory: string
-  /** Of the log, ascending. */
+  /** The log's segments, ascending. */
   readonly segments: readonly Segment[]
-  /** Offsets of the producer snapshots there are, ascending. */
+  /** The offsets of the producer snapshots, ascending. */
   readonly snapshots: readonly number[]
-  /** Some of the segments, ascending; at least one. */
+  /** The segments to index, ascending; at least one. */
   readonly unindexed: readonly Segment[]
 }
 
-/** @throws {DiskError} where a file cannot be read or written. */
+/** @throws {DiskError} if a file cannot be read or written. */
 export async function indexAborted(recovery: TransactionRecovery): Promise<void> {
   const { world, segments, unindexed } = recovery
   const producers = await producersAt(recovery, unindexed[0]!.baseOffset)

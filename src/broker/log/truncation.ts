@@ -1,16 +1,15 @@
 /**
- * Cuts a log to an earlier end, so that a replica follows what its leader has.
+ * Truncates a log, so that a replica can follow its leader.
  *
- * Ordered durable steps, so that a crash at any point leaves a prefix of the old log that is no shorter than the new one:
+ * The steps are ordered so that a crash at any point leaves a prefix of the old log that is no shorter than the new
+ * one:
+ * 1. Persist a recovery point at or below the new end. With an older one, the next start would trust segments that
+ *    reappeared, or unflushed records written after the truncation.
+ * 2. Remove the later segments, highest first, truncate the one with the new end, and remove later producer snapshots.
+ * 3. Sync the truncated file and the directory, then persist the leader epochs. Only now is the truncation durable.
  *
- * 1. The recovery point is put on record at or below the new end. A later life would trust what it finds below an older
- *    one: segments that came back, or those that are written here after the cut.
- * 2. Later segments go, the highest first; the one that holds the new end is cut; producer snapshots above it go.
- * 3. The cut file and the directory are synced, then the leader epochs are put on record: only now can nothing of what
- *    was cut off come back.
- *
- * Nothing is appended, flushed or forgotten meanwhile (`partition-log.ts` sees to that); reads go on. Source: KIP-101,
- * Kafka's `UnifiedLog.truncateTo`, which cuts inside a batch in name only; here the end is always a batch's.
+ * `partition-log.ts` suspends appends, flushes and retention in the meantime; reads continue. Unlike in Kafka, the new
+ * end is never inside a batch. Source: KIP-101, Kafka's `UnifiedLog.truncateTo`.
  */
 
 import type { BatchHeader } from '../../protocol/record-batch.ts'
@@ -40,27 +39,27 @@ export interface Truncated {
   readonly producers: ProducerState
 }
 
-/** Where a log is cut. */
+/** The point at which a log is truncated. */
 export interface Cut {
   /**
-   * The new end: the one asked for, or where that lies within a batch, the beginning of the batch, or the start where that
-   * lies within it too.
+   * The new end offset. If the requested one is inside a batch, this is the batch's first offset, or the log start if
+   * that is later.
    */
   readonly endOffset: number
-  /** What is the last segment from now on, and where in it; undefined where nothing of the log stays. */
+  /** The new last segment and the position in it. Undefined if nothing of the log remains. */
   readonly kept: SegmentCut | undefined
-  /** The log begins anew, and what lay below may be wrong: not even a producer snapshot at the new end stays. */
+  /** Whether the log is reset. Then all producer snapshots are removed, even one at the new end. */
   readonly isAnew?: boolean
 }
 
 interface SegmentCut {
   readonly segment: Segment
   readonly position: number
-  /** Batches of the segment that stay, from that of the last index entry left on. */
+  /** The segment's remaining batches, from its last remaining index entry on. */
   readonly tail: readonly BatchHeader[]
 }
 
-/** Finds where to cut so that nothing at or above `endOffset` stays; changes nothing. @throws {DiskError} */
+/** Finds the cut that removes everything at or above `endOffset`. Changes nothing. @throws {DiskError} */
 export async function findCut({ world, segments, startOffset }: Truncated, endOffset: number): Promise<Cut> {
   const segment = segments.findLast(({ baseOffset }) => baseOffset <= endOffset) ?? segments[0]!
   const tail: BatchHeader[] = []
@@ -75,7 +74,7 @@ export async function findCut({ world, segments, startOffset }: Truncated, endOf
   return { endOffset: end, kept: { segment, position, tail } }
 }
 
-/** Cuts the segments, in one step, as far as this life is concerned. @throws {DiskError} */
+/** Truncates the segments in one synchronous step, without syncing. @throws {DiskError} */
 export function cutSegments(truncated: Truncated, { endOffset, kept, isAnew }: Cut): void {
   const { world, directory, segments, config, epochs } = truncated
   if (isAnew) for (const offset of listSnapshots(world.disk, directory)) removeSnapshot(world.disk, directory, offset)
@@ -92,7 +91,7 @@ export function cutSegments(truncated: Truncated, { endOffset, kept, isAnew }: C
   assert(segments.at(-1)!.endOffset === endOffset, 'a log ends where it was cut')
 }
 
-/** Derives anew what the batches that are gone had changed, and makes all of it durable. @throws {DiskError} */
+/** Rebuilds the state that depended on the removed batches, and makes the truncation durable. @throws {DiskError} */
 export async function settleCut(truncated: Truncated, { endOffset }: Cut): Promise<void> {
   const { world, rules, directory, segments, epochs, producers } = truncated
   const recovered = await recoverProducers({

@@ -1,21 +1,21 @@
 /**
- * The disk of a broker, with a say in who writes where there is little room.
+ * Wraps the broker's disk to control which writes are allowed while it is full.
  *
- * Records of clients, and snapshots of the metadata, are not written while the disk is full: they could fill whatever comes
- * free. Everything else is small, and part of making room or of ending cleanly: it may take the reserve.
+ * Client records and metadata snapshots are rejected, because they could use up any space that is freed. All other
+ * writes are small and needed to free space or to shut down cleanly, so they may use the reserve.
  */
 
 import { type Disk, DiskError, type DiskFile } from '../../../world/disk.ts'
 import type { Room } from './room.ts'
 
-/** What waits: segments with their indexes, but not those of the metadata log, and snapshots that are being written. */
+/** The files that cannot grow on a full disk: segments and indexes, except the metadata log's, and unfinished snapshots. */
 const WAITING = /^(?!__cluster_metadata-0\/).*\.(log|index|timeindex)(\.\w+)?$|\.checkpoint\.part$/
 
-/** Of these, what is removed when it does not fit: there is as much room as before then. */
+/** Temporary files. They are removed if they do not fit, so their failure does not mark the disk as full. */
 const SCRATCH = /\.(cleaned|part)$/
 
 export function guardedDisk(disk: Disk, room: Room): Disk {
-  /** Does what takes a little room, if need be that of the reserve. */
+  /** Runs a small write. If the disk is full, releases the reserve and tries again. */
   const withReserve = <T>(act: () => T): T => {
     try {
       return act()
@@ -39,7 +39,7 @@ export function guardedDisk(disk: Disk, room: Room): Disk {
   }
 }
 
-/** Everything but appends, which differ. */
+/** Delegates everything except `append`. */
 abstract class GuardedFile implements DiskFile {
   readonly path: string
   readonly modifiedMs: number
@@ -74,7 +74,7 @@ abstract class GuardedFile implements DiskFile {
   }
 }
 
-/** Nothing is appended while the disk is full. */
+/** Rejects appends while the disk is full. */
 class WaitingFile extends GuardedFile {
   readonly #room: Room
 
@@ -94,7 +94,7 @@ class WaitingFile extends GuardedFile {
   }
 }
 
-/** What does not fit is appended all the same, as long as there is a reserve. */
+/** Uses the reserve for appends that do not fit. */
 class EntitledFile extends GuardedFile {
   readonly #withReserve: (act: () => void) => void
 

@@ -1,13 +1,13 @@
 /**
- * Whether there is room on the disk, and a reserve for when there is none.
+ * Tracks whether the disk is full, and keeps a reserve for that case.
  *
- * Making room takes some: a start offset goes on record before the segments below it are deleted, a topic's deletion has to be
- * committed, and a clean stop writes checkpoints. A file, `.samsa-reserve`, holds that room. It is removed when a small
- * write finds none, and made again once there is twice as much.
+ * Freeing space needs some space: a start offset is persisted before segments are deleted, a topic deletion must be
+ * committed, and a clean shutdown writes checkpoints. The file `.samsa-reserve` holds that space. It is deleted when a
+ * small write fails, and recreated once twice its size is free.
  *
- * States: roomy → short, when any write finds the disk full; short → roomy, when the reserve is whole and as much again is free.
- * While it is short no client's record is appended, for it would take what was given back. Who may write what is in
- * `guarded-disk.ts`.
+ * The disk counts as full from any write that fails for lack of space until the reserve is restored. Client records are
+ * rejected in the meantime, because they would use the released space. `guarded-disk.ts` decides which writes are
+ * allowed.
  */
 
 import { assert } from '../../../world/assert.ts'
@@ -26,14 +26,14 @@ export interface RoomOptions {
 }
 
 const FILE = '.samsa-reserve'
-/** The reserve takes at most this part of its volume. */
+/** The reserve is at most the volume's size divided by this. */
 const VOLUME_SHARE = 16
-/** Between two looks whether there is room again. */
+/** The interval between checks for free space. */
 const LOOK_US = 1_000_000
-/** Between two lines that say that the disk is full, where it had room between them; and where it had none. */
+/** The minimum interval between log lines about a full disk: for a new shortage, and for a continuing one. */
 const LINE_US = 10_000_000
 const REMINDER_US = 600_000_000
-/** Longer than file systems that compress look back for repetitions. */
+/** Longer than the match window of compressing file systems. */
 const PATTERN_BYTES = 131_072
 
 export class Room {
@@ -41,10 +41,10 @@ export class Room {
   #reserveBytes: number
   /** Bytes that the reserve has now. */
   #heldBytes = 0
-  /** Since when the disk has been full. */
+  /** The time at which the disk became full. */
   #shortSinceUs: number | undefined
   #saidUs = Number.NEGATIVE_INFINITY
-  /** Whether it has been said that it is full now. */
+  /** Whether the current shortage has been logged. */
   #isSaid = false
   #refused = 0
   #timer: Timer | undefined
@@ -54,12 +54,12 @@ export class Room {
     this.#reserveBytes = options.reserveBytes
   }
 
-  /** Whether the disk is full: records of clients have to wait. */
+  /** Whether the disk is full, so that client records are rejected. */
   get isShort(): boolean {
     return this.#shortSinceUs !== undefined
   }
 
-  /** Takes the reserve, or what the life before left of it; nobody else uses the directory. @throws {DiskError} */
+  /** Creates or completes the reserve. The directory must be locked. @throws {DiskError} */
   async open(): Promise<void> {
     const { disk, promises } = this.#options
     const volume = await promised<DiskVolume | undefined>(promises, (done) => disk.measure(done))
@@ -83,14 +83,14 @@ export class Room {
     this.#lookLater()
   }
 
-  /** Whoever has to wait for room asks before a write at `path`. @throws {DiskError} `FULL` while there is none. */
+  /** Checks a write to `path` that is not allowed on a full disk. @throws {DiskError} `FULL` if the disk is full. */
   admit(path: string): void {
     if (!this.isShort) return
     this.#refused++
     throw new DiskError('FULL', path, `${path}: the disk is full`)
   }
 
-  /** Gives the reserve back to the disk, for a write that makes room or ends this life cleanly; false where there is none. */
+  /** Releases the reserve for an essential write. Returns false if there is no reserve. */
   giveBack(): boolean {
     this.ranOut()
     if (this.#heldBytes === 0) return false
@@ -99,7 +99,7 @@ export class Room {
     return true
   }
 
-  /** The last write of this life is done: what fits of the reserve is there for the next one, which may have to make room. */
+  /** After the last write, restores as much of the reserve as fits, because the next start may need it. */
   close(): void {
     this.#timer?.cancel()
     let bytes = this.#reserveBytes
@@ -108,7 +108,7 @@ export class Room {
 
   #lookLater(): void {
     this.#timer = this.#options.clock.setTimer(LOOK_US, () => {
-      // Without as much again the next records would fill the disk at once.
+      // Require twice the reserve, or the next records would fill the disk again at once.
       if (this.#canHold(2 * this.#reserveBytes) && this.#canHold(this.#reserveBytes)) return this.#goOn()
       this.#sayFull()
       this.#lookLater()
@@ -128,7 +128,7 @@ export class Room {
     }
   }
 
-  /** Says that the disk is full, unless that was said a short while ago. */
+  /** Logs that the disk is full, unless that was logged recently. */
   #sayFull(): void {
     const { clock, observer } = this.#options
     const nowUs = clock.monotonicUs()
@@ -146,7 +146,7 @@ export class Room {
     return `${this.#refused} ${this.#refused === 1 ? 'write was' : 'writes were'} refused`
   }
 
-  /** Whether the reserve has so many bytes now; where the disk does not let it, it is as it was. */
+  /** Tries to resize the reserve. If that fails, it is unchanged and the result is false. */
   #canHold(bytes: number): boolean {
     try {
       return this.#resize(bytes)
@@ -156,7 +156,7 @@ export class Room {
     }
   }
 
-  /** False where the disk has not that many bytes. @throws {DiskError} of other failures. */
+  /** Returns false if the disk is too full. @throws {DiskError} for other failures. */
   #resize(bytes: number): boolean {
     try {
       this.#withFile((file) => {
@@ -181,7 +181,7 @@ export class Room {
   }
 }
 
-/** So many bytes that no file system can store in less. */
+/** Generates incompressible bytes. */
 function patternOf(bytes: number): readonly Uint8Array[] {
   const pattern = new Uint8Array(Math.min(bytes, PATTERN_BYTES))
   let state = 0x9e3779b9
