@@ -1,9 +1,9 @@
 /**
- * What is kept of a campaign while it runs: tallies, the hash of hashes, and what was broken. Memory does not grow with
- * the number of seeds that broke nothing.
+ * The running totals of a campaign: counters, the combined hash and the failures. Memory does not grow with the number
+ * of seeds that pass.
  *
- * Outcomes may come in any order; the result is that of the order of seeds. The hash is SHA-256 over the runs' hashes,
- * as text, in the order of seeds, cut to 16 hexadecimal digits.
+ * Outcomes may be added in any order. The combined hash is SHA-256 over the runs' hashes as text, in seed order,
+ * truncated to 16 hexadecimal digits.
  */
 
 import { createHash } from 'node:crypto'
@@ -12,7 +12,7 @@ import { assert } from '../world/assert.ts'
 import { Histogram, type HistogramBar } from './histogram.ts'
 import type { SeedFailure, SeedOutcome } from './outcome.ts'
 
-/** Counts by name are in the order of names. */
+/** The maps of counters are sorted by name. */
 export interface CampaignTotals extends RunTallies {
   readonly seeds: number
   readonly hash: string
@@ -26,7 +26,7 @@ export interface CampaignTotals extends RunTallies {
 export class CampaignFold {
   readonly #hash = createHash('sha256')
   #nextSeed: number
-  /** Hashes of seeds that came before an earlier seed did. */
+  /** Hashes of seeds that finished before a lower seed did. */
   readonly #ahead = new Map<number, string>()
   #seeds = 0
   #events = 0
@@ -38,7 +38,7 @@ export class CampaignFold {
   #firstFailure: number | undefined
   readonly #differences: SeedDifference[] = []
 
-  /** `from` is the first seed; each seed is added once, and in the end there are no gaps. */
+  /** `from` is the first seed. Each seed must be added once, with no gaps at the end. */
   constructor(from: number) {
     this.#nextSeed = from
   }
@@ -55,7 +55,7 @@ export class CampaignFold {
     return this.#failures.length
   }
 
-  /** The least seed among the failures. */
+  /** The lowest seed that failed. */
   get firstFailure(): number | undefined {
     return this.#firstFailure
   }
@@ -81,7 +81,7 @@ export class CampaignFold {
     this.#foldHashes()
   }
 
-  /** The totals, once every seed that was begun has been added. */
+  /** Returns the totals. Every seed that was started must have been added. */
   totals(): CampaignTotals {
     assert(this.#ahead.size === 0, 'no seed is missing before one that was folded')
     return {

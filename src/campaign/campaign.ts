@@ -1,10 +1,10 @@
 /**
- * A campaign: many seeds on many cores, one result. The result is a function of the seeds alone, however many jobs there
- * were and in whatever order their outcomes came.
+ * A campaign runs many seeds on many cores. Its result depends only on the seeds, not on the number of jobs or the
+ * order in which they finish.
  *
- * Seeds are handed out in batches, in ascending order; a batch that was begun is finished, so that whatever ends a
- * campaign early (its time, an interruption) leaves the result of a shorter campaign. A batch that takes its worker down
- * is done again seed by seed: what fails then is a finding about the simulator, and the campaign goes on.
+ * Seeds are handed out in ascending batches, and a started batch is always finished. A campaign that ends early (by its
+ * time limit or Ctrl-C) therefore has the result of a shorter campaign. If a batch crashes its worker, its seeds are
+ * run again one by one. A seed that crashes again is reported as a simulator bug, and the campaign continues.
  */
 
 import type { Topology } from '../sim/plan/topology-draw.ts'
@@ -17,18 +17,18 @@ export interface CampaignOptions {
   readonly from: number
   /** How many seeds; `Number.MAX_SAFE_INTEGER` for as many as time allows. */
   readonly seeds: number
-  /** Null for the correct book. */
+  /** Null for the correct broker. */
   readonly mutant: string | null
-  /** Plans are of clusters, where given. */
+  /** If given, all plans are clusters of this shape. */
   readonly topology?: Topology | undefined
   /** Run each seed twice and compare. */
   readonly twice: boolean
   /** End with the lowest seed that violates an invariant, and drop the results of later seeds. Default: false. */
   readonly untilFailure?: boolean
   readonly pool: WorkPool
-  /** Real time in milliseconds from any origin; for the size of batches only. */
+  /** Real time in milliseconds from any origin. It is used only to size batches. */
   readonly nowMs: () => number
-  /** Asked before each batch; true hands out no more. Default: never. */
+  /** Called before each batch; true stops handing out batches. Default: never. */
   readonly shouldStop?: () => boolean
   readonly onProgress?: (progress: CampaignProgress) => void
 }
@@ -37,19 +37,22 @@ interface CampaignProgress {
   readonly seeds: number
   readonly events: number
   readonly failures: number
-  /** The least of the seeds that broke something so far. */
+  /** The lowest seed that has failed so far. */
   readonly firstFailure: number | undefined
   readonly differences: number
 }
 
-/** Real time that a batch should take: long beside the cost of a message, short beside a person's patience. */
+/**
+ * The target duration of a batch in real time: long compared with the cost of a message, short enough for progress and
+ * Ctrl-C.
+ */
 const BATCH_MS = 200
 const BATCH_SEEDS_MAX = 128
 
-/** Runs the campaign. Rejects only where workers cannot be had at all. */
+/** Runs the campaign. Rejects only if no worker can be started. */
 export async function runCampaign(options: CampaignOptions): Promise<CampaignTotals> {
   const campaign = new Campaign(options)
-  // One batch more than workers lies ready, so that none of them ever waits for a message.
+  // One extra batch is always queued, so that no worker waits for a message.
   await Promise.all(Array.from({ length: options.pool.jobs + 1 }, () => campaign.work()))
   return campaign.fold.totals()
 }
@@ -70,7 +73,7 @@ class Campaign {
     this.#end = Math.min(options.from + options.seeds, Number.MAX_SAFE_INTEGER)
   }
 
-  /** Takes batches until there are none. */
+  /** Runs batches until none are left. */
   async work(): Promise<void> {
     const { mutant, topology, twice, nowMs, shouldStop } = this.#options
     while (this.#next < this.#end && shouldStop?.() !== true) {

@@ -1,4 +1,4 @@
-/** A histogram of positive integers in bounded memory: four bars to each doubling. */
+/** A histogram of positive integers in bounded memory, with four bars per doubling. */
 
 /** `count` values in `[from, to)`. */
 export interface HistogramBar {
@@ -17,7 +17,7 @@ export class Histogram {
     this.#counts.set(bar, (this.#counts.get(bar) ?? 0) + 1)
   }
 
-  /** From the lowest bar that has a value to the highest, empty ones between them included. */
+  /** Returns the bars from the lowest to the highest non-empty one, including empty bars in between. */
   bars(): readonly HistogramBar[] {
     const taken = [...this.#counts.keys()]
     if (taken.length === 0) return []

@@ -1,11 +1,11 @@
 /**
- * A hunt for a mutant: seed after seed until a run breaks a promise, then the plan is shrunk. Done within one worker, so
- * that several mutants are hunted at a time.
+ * Searches for a mutant: runs seeds until one violates an invariant, then shrinks its plan. A search runs in one
+ * worker, so that several mutants can be searched in parallel.
  *
- * Not every plan shrinks to a story that can be told: where leaving one item out moves everything behind it, much stays.
- * While what is left is large the hunt goes on to the next seed that catches the mutant; the smallest plan counts.
+ * Some plans stay large, because removing one item shifts the timing of everything after it. In that case the search
+ * continues with the next seed that catches the mutant, and the smallest plan is kept.
  *
- * A run on which the simulator itself fails catches nothing; it stays among the failures of the totals.
+ * A run in which the simulator itself fails does not count as a catch, but is listed among the failures in the totals.
  */
 
 import { mutantNamed } from '../sim/mutants/table.ts'
@@ -20,21 +20,21 @@ export interface HuntTask {
   readonly mutant: string
   /** The first seed. */
   readonly from: number
-  /** How many are tried at most. */
+  /** The maximum number of seeds. */
   readonly seeds: number
-  /** Of clusters, where given. */
+  /** If given, all plans are clusters of this shape. */
   readonly topology?: Topology | undefined
-  /** False: the hunt ends at the first seed that catches the mutant, and that plan stays whole. Default: true. */
+  /** If false, the search ends at the first seed that catches the mutant, and its plan is not shrunk. Default: true. */
   readonly shrinks?: boolean
 }
 
 export interface HuntOutcome {
   readonly mutant: string
-  /** Of the seeds that were run, those that caught it included. */
+  /** The totals of all seeds that were run, including those that caught the mutant. */
   readonly totals: CampaignTotals
-  /** The smallest catch; undefined when the mutant survived. */
+  /** The catch with the smallest plan; undefined if the mutant survived. */
   readonly caught: Catch | undefined
-  /** What it took to see it: of the seeds up to the first that caught it, or of all where none did. */
+  /** The cost of the seeds up to the first catch, or of all seeds if there was none. */
   readonly effort: Effort
 }
 
@@ -48,13 +48,13 @@ interface Catch {
   readonly investigation: Investigation
 }
 
-/** A plan that holds more than this is not told while another may be smaller. */
-const FAULTS_TOLD = 3
-const OPERATIONS_TOLD = 10
-/** Catches that are shrunk at most: each may take hundreds of runs. */
+/** If a shrunk plan is larger than this, the search looks for a smaller one. */
+const READABLE_FAULTS_MAX = 3
+const READABLE_OPERATIONS_MAX = 10
+/** The maximum number of catches to shrink. Each may take hundreds of runs. */
 const CATCHES_MAX = 8
 
-/** Hunts one mutant. */
+/** Searches for one mutant. */
 export async function hunt(task: HuntTask, simulator: Simulator): Promise<HuntOutcome> {
   const { mutant, from, seeds, topology, shrinks = true } = task
   const fold = new CampaignFold(from)
@@ -66,19 +66,19 @@ export async function hunt(task: HuntTask, simulator: Simulator): Promise<HuntOu
   for (let seed = from; seed < from + seeds; seed++) {
     const [outcome] = await runSeeds({ from: seed, count: 1, mutant, topology, twice: false }, simulator)
     fold.add(outcome!)
-    const promise = outcome!.failure?.violations[0]
-    if (promise === undefined || promise.kind === 'simulator') continue
+    const violation = outcome!.failure?.violations[0]
+    if (violation === undefined || violation.kind === 'simulator') continue
     effort ??= effortSoFar()
     const plan = simulator.plan(seed, mutant, topology)
-    const investigation = await investigate(plan, promise, simulator, shrinks ? {} : { runsMax: 0 })
+    const investigation = await investigate(plan, violation, simulator, shrinks ? {} : { runsMax: 0 })
     if (caught === undefined || sizeOf({ investigation }) < sizeOf(caught)) caught = { seed, investigation }
-    if (!shrinks || isTellable(caught.investigation.after, mutant) || ++catches === CATCHES_MAX) break
+    if (!shrinks || isReadable(caught.investigation.after, mutant) || ++catches === CATCHES_MAX) break
   }
   return { mutant, totals: fold.totals(), caught, effort: effort ?? effortSoFar() }
 }
 
-function isTellable({ faults, operations }: PlanSize, mutant: string): boolean {
-  return faults <= (mutantNamed(mutant)?.faultCount ?? FAULTS_TOLD) && operations <= OPERATIONS_TOLD
+function isReadable({ faults, operations }: PlanSize, mutant: string): boolean {
+  return faults <= (mutantNamed(mutant)?.faultCount ?? READABLE_FAULTS_MAX) && operations <= READABLE_OPERATIONS_MAX
 }
 
 /** Fewer faults first, then fewer operations. */

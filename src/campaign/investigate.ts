@@ -1,8 +1,8 @@
 /**
- * What is done with a plan that broke a promise before anybody is told: it is shrunk, and the smallest plan is run twice
- * more, on the record, to see that it breaks the promise every time and in the same way.
+ * Prepares a failing plan for the report. The plan is shrunk, and the result is run twice more with a timeline, to
+ * confirm that it always fails in the same way.
  *
- * Its mutant is left out too, where the correct broker breaks the promise as well: then that is a bug of its own.
+ * If the shrunk plan also fails without its mutant, the mutant is removed, because the correct broker has a bug.
  */
 
 import type { Plan } from '../sim/plan/plan.ts'
@@ -11,41 +11,41 @@ import { breaksSamePromise, type ShrinkProgress, type ShrinkResult, shrink } fro
 import type { Simulator } from './simulator.ts'
 
 export interface InvestigateOptions {
-  /** Bound on the runs that shrinking may take. Default 600. */
+  /** The maximum number of runs for shrinking. Default 600. */
   readonly runsMax?: number
   readonly onProgress?: (progress: ShrinkProgress) => void
-  /** True ends the shrinking with the smallest plan so far. */
+  /** Returning true ends the shrinking with the smallest plan so far. */
   readonly shouldStop?: () => boolean
 }
 
 export interface Investigation extends ShrinkResult {
-  /** The broken promise, as the shrunk plan breaks it. */
+  /** The violation in the run of the shrunk plan. */
   readonly violation: Violation
   readonly timeline: readonly TimelineEntry[]
-  /** Of the shrunk plan's run. */
+  /** The hash of the shrunk plan's run. */
   readonly hash: string
   readonly virtualUs: number
   readonly events: number
-  /** In how many of two further runs the same promise was broken under the same hash: 2, unless runs differ. */
+  /** How many of two further runs had the same violation and hash. It is 2 unless runs are not deterministic. */
   readonly reproduced: number
 }
 
-/** A candidate is given up when it has run for twice as long as the smallest plan took to break the promise, and this. */
+/** A candidate is abandoned after twice the time that the smallest plan needed to fail, plus this margin. */
 const LONGER_US = 5_000_000
 
-/** Shrinks a plan that was seen to break the promise. */
+/** Shrinks a plan whose run had the violation `original`. */
 export async function investigate(
   plan: Plan,
-  promise: Violation,
+  original: Violation,
   simulator: Pick<Simulator, 'run'>,
   options: InvestigateOptions = {},
 ): Promise<Investigation> {
-  let { atUs } = promise
+  let { atUs } = original
   const fails = async (candidate: Plan): Promise<boolean> => {
-    // What must not happen shows when it does; what must happen, only at the end.
-    const limit = promise.kind === 'safety' ? { untilUs: 2 * atUs + LONGER_US } : {}
+    // A safety violation shows when it happens, but a liveness violation shows only at the end of the run.
+    const limit = original.kind === 'safety' ? { untilUs: 2 * atUs + LONGER_US } : {}
     const violations = await violationsOf(candidate, simulator, limit)
-    const isSame = breaksSamePromise(violations, promise)
+    const isSame = breaksSamePromise(violations, original)
     if (isSame) atUs = violations[0]!.atUs
     return isSame
   }
@@ -54,8 +54,8 @@ export async function investigate(
   const smallest = shrunk.plan.mutant !== null && (await fails(correct)) ? correct : shrunk.plan
   const once = await simulator.run(smallest, { record: true })
   const again = await simulator.run(smallest, { record: true })
-  const same = (run: RunResult) => run.hash === once.hash && breaksSamePromise(run.violations, promise)
-  const violation = once.violations.find((one) => breaksSamePromise([one], promise)) ?? promise
+  const same = (run: RunResult) => run.hash === once.hash && breaksSamePromise(run.violations, original)
+  const violation = once.violations.find((one) => breaksSamePromise([one], original)) ?? original
   return {
     ...shrunk,
     plan: smallest,
@@ -68,7 +68,7 @@ export async function investigate(
   }
 }
 
-/** A candidate on which the simulator itself fails breaks no promise. */
+/** A candidate that crashes the simulator counts as passing. */
 async function violationsOf(
   plan: Plan,
   simulator: Pick<Simulator, 'run'>,

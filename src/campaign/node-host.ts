@@ -1,17 +1,20 @@
 /**
- * Node as the surroundings of a simulated run: how microtasks are drained, and when the real event loop gets its turn.
+ * Node as the host of a simulated run: it drains microtasks, and regularly yields to the real event loop.
  *
- * `process._tickCallback` drains ticks and microtasks at once, several times faster than a turn of the event loop, but it
- * is undocumented. It is tried on nested ticks and microtasks the first time a run drains, and used only if it ran them
- * all; otherwise each drain is a turn of the event loop (`setImmediate`), which always drains.
+ * `process._tickCallback` drains ticks and microtasks several times faster than a turn of the event loop, but it is
+ * undocumented. The first drain tests it on nested ticks and microtasks, and it is used only if it ran them all.
+ * Otherwise each drain waits for `setImmediate`, which always works.
  */
 
 import type { Host } from '../sim/loop/host.ts'
 
-/** Real time between two breaths, in milliseconds: short enough for signals and progress, long enough to cost nothing. */
+/**
+ * Real time between two yields to the event loop, in milliseconds: short enough for signals and progress, long enough
+ * to be cheap.
+ */
 const BREATH_EVERY_MS = 10
 
-/** A host for runs in this process or worker thread; may serve one run after the other. */
+/** A host for runs in this process or worker thread. It can be reused for consecutive runs. */
 export function nodeHost(): Host {
   const tickCallback = undocumentedTickCallback()
   let drainsAtOnce: boolean | undefined
@@ -41,7 +44,7 @@ function undocumentedTickCallback(): (() => void) | undefined {
   return typeof found === 'function' ? () => found.call(process) : undefined
 }
 
-/** Queues ticks and microtasks that queue one another, and sees whether one call runs them all. */
+/** Queues a chain of ticks and microtasks, and returns whether one call runs them all. */
 function runsEverything(tickCallback: () => void): boolean {
   const STEPS = 6
   let steps = 0

@@ -1,10 +1,10 @@
-/** The choice of where a campaign's work is done, for this package as it was started: built, or from its sources. */
+/** Chooses where a campaign runs, depending on whether the package is built or runs from source. */
 
 import { tuneEngineForRuns } from './engine-flags.ts'
 import { realSimulator } from './real-simulator.ts'
 import { poolInThisThread, type WorkPool, workerPool } from './work-pool.ts'
 
-/** Worker threads when this is the built package, this thread when it is run from its sources. */
+/** Returns worker threads for the built package, and the current thread when running from source. */
 export function openWorkPool(jobs: number): WorkPool {
   const isBuilt = import.meta.url.endsWith('.js')
   if (!isBuilt) return poolInThisThread(realSimulator())

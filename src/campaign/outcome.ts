@@ -1,19 +1,19 @@
 /**
- * What comes back from a worker for one seed: small, and plain data, for it crosses threads. Plans stay
- * behind: whoever wants one makes it again from its seed.
+ * The result of one seed. It is small, plain data, because it is sent between threads. It has no plan, since the plan
+ * can be generated again from the seed.
  */
 
 import type { RunTallies, SeedDifference, Violation } from '../sim/run/verdict.ts'
 
 export interface SeedOutcome extends RunTallies {
   readonly seed: number
-  /** Of the run, 16 hexadecimal digits; `crashed` where there was none to the end. */
+  /** The hash of the run in 16 hexadecimal digits, or `crashed` if the run did not finish. */
   readonly hash: string
   readonly failure?: SeedFailure
   readonly difference?: SeedDifference
 }
 
-/** A seed whose run broke something. Its plan is made again from the seed where it is wanted. */
+/** A seed whose run violated an invariant. */
 export interface SeedFailure {
   readonly seed: number
   /** At least one; the first is the one that ended the run. */
@@ -22,10 +22,10 @@ export interface SeedFailure {
   readonly hash?: string
 }
 
-/** The name under which a run that did not come to its end is told. */
+/** The invariant name that is reported for a run that crashed. */
 export const CRASHED = 'the simulator completes every run'
 
-/** The outcome of a run that threw, or took its worker down: a bug of the simulator. */
+/** The outcome of a run that threw or crashed its worker, which is a simulator bug. */
 export function crashedOutcome(seed: number, error: unknown): SeedOutcome {
   const violation: Violation = { kind: 'simulator', invariant: CRASHED, message: describe(error), atUs: 0, event: 0 }
   return {
@@ -39,7 +39,7 @@ export function crashedOutcome(seed: number, error: unknown): SeedOutcome {
   }
 }
 
-/** What was thrown, in one line: its message, and where it came from if that is known. */
+/** Describes an error in one line: its message, and its first stack frame if there is one. */
 function describe(error: unknown): string {
   if (!(error instanceof Error)) return String(error)
   const frame = error.stack?.split('\n').find((line) => line.trimStart().startsWith('at '))

@@ -1,4 +1,4 @@
-/** The simulator of this package as a value. */
+/** The implementation of `Simulator` that runs the real broker code. */
 
 import { defaultPlan } from '../sim/plan/default-plan.ts'
 import { generateClusterPlan } from '../sim/plan/generate-cluster.ts'
@@ -6,7 +6,7 @@ import { simulate } from '../sim/run/simulate.ts'
 import { nodeHost } from './node-host.ts'
 import type { Simulator } from './simulator.ts'
 
-/** The simulator itself, in this process or worker thread; its runs follow one another. */
+/** Returns a simulator for this process or worker thread. Its runs must not overlap. */
 export function realSimulator(): Simulator {
   const host = nodeHost()
   return {

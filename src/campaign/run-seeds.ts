@@ -1,7 +1,7 @@
 /**
- * Runs seeds one after the other in this thread, each twice where asked, and says of each what came out.
+ * Runs seeds one after the other in this thread, optionally twice each, and returns their outcomes.
  *
- * A run that throws is the outcome of its seed, not the end of the batch.
+ * A run that throws becomes the outcome of its seed and does not end the batch.
  */
 
 import { firstDifference } from '../sim/loop/hash-chain.ts'
@@ -17,9 +17,9 @@ export interface SeedBatch {
   readonly from: number
   readonly count: number
   readonly mutant: string | null
-  /** Of clusters, where given. */
+  /** If given, all plans are clusters of this shape. */
   readonly topology?: Topology | undefined
-  /** Run each seed a second time and compare the chains. */
+  /** Run each seed a second time and compare the hash chains. */
   readonly twice: boolean
 }
 
@@ -52,7 +52,7 @@ async function runSeed(seed: number, batch: SeedBatch, simulator: Simulator): Pr
   }
 }
 
-/** Undefined when the second run is the same; else the first event that differs, found by two more runs. */
+/** Returns undefined if the second run is identical. Otherwise two more runs find the first event that differs. */
 async function compareWithSecondRun(
   plan: Plan,
   first: RunResult,

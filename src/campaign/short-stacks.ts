@@ -1,11 +1,11 @@
 /**
- * A simulator whose runs fail operations by the thousand, without the engine describing ten frames of each error that
- * nobody reads. Where an error was made stays: a run that crashes tells it. Runs on the record keep whole stacks.
+ * Limits stack traces to one frame during a run. Runs create thousands of errors, and capturing ten frames for each is
+ * expensive. The one frame shows where a crashed run failed. Runs that record a timeline keep full stacks.
  */
 
 import type { Simulator } from './simulator.ts'
 
-/** For a thread that does nothing else meanwhile: the limit holds for all of it while a run lasts. */
+/** Use it only in a thread that does nothing else, because the limit applies to the whole thread during a run. */
 export function withShortStacks(simulator: Simulator): Simulator {
   return {
     ...simulator,

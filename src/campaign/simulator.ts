@@ -1,6 +1,6 @@
 /**
- * What a campaign needs of the simulator: a plan for a seed, and a run of a plan. Handed in as a value, so that the
- * campaign's own code can be tried on runs that are made up.
+ * What a campaign needs from the simulator: generating a plan and running it. It is an interface so that tests can run
+ * campaigns with fake results.
  */
 
 import type { Plan } from '../sim/plan/plan.ts'
@@ -10,15 +10,18 @@ import type { RunResult } from '../sim/run/verdict.ts'
 interface RunOptions {
   /** Keep the readable timeline. Default: no. */
   readonly record?: boolean
-  /** Keep events `[from, to)` with the chain's state after each. Default: none. */
+  /** Keep events `[from, to)` with the state of the hash chain after each. Default: none. */
   readonly recordEvents?: { readonly from: number; readonly to: number }
-  /** End the run at this virtual time. Default: when all is done. */
+  /** End the run at this virtual time. Default: when it is finished. */
   readonly untilUs?: number
 }
 
 export interface Simulator {
-  /** The plan of a seed, for the correct book (null) or a mutant; of a cluster of that kind where a topology is given. */
+  /**
+   * Generates the plan of a seed, for the correct broker (null) or a mutant. With a topology, the plan is a cluster of
+   * that shape.
+   */
   plan(seed: number, mutant: string | null, topology?: Topology): Plan
-  /** One run. Rejects only where the simulator itself is at fault. */
+  /** Runs a plan. Rejects only on a bug in the simulator itself. */
   run(plan: Plan, options?: RunOptions): Promise<RunResult>
 }

@@ -1,7 +1,7 @@
 /**
- * Where the work of a campaign is done: in worker threads, or in this thread.
+ * Runs the tasks of a campaign in worker threads or in the current thread.
  *
- * A worker that dies takes its task down with it: the task's promise rejects and another worker takes its place.
+ * If a worker dies, its task's promise rejects and a new worker replaces it.
  */
 
 import { Piscina } from 'piscina'
@@ -11,30 +11,30 @@ import { runSeeds, type SeedBatch } from './run-seeds.ts'
 import type { Simulator } from './simulator.ts'
 
 export interface WorkPool {
-  /** How many tasks are worked on at one time. */
+  /** How many tasks run in parallel. */
   readonly jobs: number
-  /** Runs a batch; rejects when the worker died of it. */
+  /** Runs a batch; rejects if the worker dies. */
   runSeeds(batch: SeedBatch): Promise<SeedOutcome[]>
-  /** Hunts a mutant; rejects when the worker died of it. */
+  /** Searches for a mutant; rejects if the worker dies. */
   hunt(task: HuntTask): Promise<HuntOutcome>
-  /** Ends the workers. */
+  /** Stops the workers. */
   close(): Promise<void>
 }
 
-/** What a worker may spend on a task before it is given up: a run that never ends must not end the campaign. */
+/** Timeouts for tasks, so that a run that never ends cannot block the campaign. */
 export interface TaskLimits {
   readonly batchMs: number
-  /** A hunt runs hundreds of plans, and hundreds more to shrink what it finds. */
+  /** A search runs hundreds of plans, and hundreds more to shrink what it finds. */
   readonly huntMs: number
 }
 
 const taskLimits: TaskLimits = { batchMs: 600_000, huntMs: 3_600_000 }
 
-/** `jobs` worker threads that load `worker`, a module with the functions of `worker.ts`. */
+/** Starts `jobs` threads that load `worker`, a module with the exports of `worker.ts`. */
 export function workerPool(jobs: number, worker: URL, limits = taskLimits): WorkPool {
   const pool = new Piscina({ filename: worker.href, minThreads: jobs, maxThreads: jobs })
   const turns = new Turns(jobs)
-  // A worker that cannot even be loaded fails no task: without this, tasks would wait for ever.
+  // A worker that fails to load rejects no task, so without this the tasks would wait forever.
   const broken = new Promise<never>((_, reject) => pool.once('error', reject))
   broken.catch(() => undefined)
   const run = <T>(name: string, task: unknown, msMax: number): Promise<T> =>
@@ -47,7 +47,7 @@ export function workerPool(jobs: number, worker: URL, limits = taskLimits): Work
   }
 }
 
-/** Tasks wait here for a worker, so that none of the time they may take goes by before they begin. */
+/** Queues tasks until a worker is free, so that a task's timeout starts only when the task does. */
 class Turns {
   readonly #waiting: (() => void)[] = []
   #free: number
@@ -69,7 +69,7 @@ class Turns {
   }
 }
 
-/** No threads: one task at a time, in this one. */
+/** Runs one task at a time in the current thread. */
 export function poolInThisThread(simulator: Simulator): WorkPool {
   let last: Promise<unknown> = Promise.resolve()
   const inTurn = <T>(work: () => Promise<T>): Promise<T> => {

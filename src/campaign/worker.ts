@@ -1,4 +1,4 @@
-/** What a worker thread of a campaign can be asked to do. Loaded by the pool, by name. */
+/** The tasks of a campaign's worker thread. The pool calls them by name. */
 
 import { type HuntOutcome, type HuntTask, hunt as huntWith } from './hunt.ts'
 import type { SeedOutcome } from './outcome.ts'
@@ -13,7 +13,7 @@ export function runSeeds(batch: SeedBatch): Promise<SeedOutcome[]> {
   return runSeedsWith(batch, simulator)
 }
 
-/** Hunts one mutant in this thread. */
+/** Searches for one mutant in this thread. */
 export function hunt(task: HuntTask): Promise<HuntOutcome> {
   return huntWith(task, simulator)
 }

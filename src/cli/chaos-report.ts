@@ -1,13 +1,13 @@
-/** From what a campaign or a hunt gave back to what reporters take. */
+/** Converts the result of a campaign or a mutant search into a `ChaosReport`. */
 
 import type { CampaignTotals } from '../campaign/campaign-fold.ts'
 import type { Investigation } from '../campaign/investigate.ts'
 import type { Simulator } from '../campaign/simulator.ts'
-import type { BrokenSeed, ChaosReport, Provenance, ToldFailure } from '../reporters/chaos-report.ts'
+import type { BrokenSeed, ChaosReport, Provenance, ShrunkFailure } from '../reporters/chaos-report.ts'
 import type { Topology } from '../sim/plan/topology-draw.ts'
 import { withFailure } from './plan-file.ts'
 
-/** Plans are large; of so many seeds they are kept in a report. */
+/** Plans are large, so a report keeps them for at most this many failed seeds. */
 const PLANS_KEPT_MAX = 200
 
 export interface ReportParts {
@@ -21,27 +21,27 @@ export interface ReportParts {
   readonly wallMs: number
   readonly wasInterrupted: boolean
   readonly provenance: Provenance
-  readonly told: ToldFailure | undefined
-  /** Makes the plans of broken seeds again. */
+  readonly shrunk: ShrunkFailure | undefined
+  /** Regenerates the plans of failed seeds. */
   readonly simulator: Pick<Simulator, 'plan'>
 }
 
-/** Puts the parts together. */
+/** Assembles the report. */
 export function chaosReport(parts: ReportParts): ChaosReport {
-  const { totals, simulator, mutant, topology, told, ...rest } = parts
+  const { totals, simulator, mutant, topology, shrunk, ...rest } = parts
   const { failures, ...counts } = totals
   const broken = failures.map(({ seed, violations, hash }, index): BrokenSeed => {
     const violation = violations[0]!
-    if (told?.seed === seed) return { seed, mutant, violation, plan: told.plan }
+    if (shrunk?.seed === seed) return { seed, mutant, violation, plan: shrunk.plan }
     if (index >= PLANS_KEPT_MAX) return { seed, mutant, violation, plan: null }
     const plan = simulator.plan(seed, mutant, topology)
     return { seed, mutant, violation, plan: hash === undefined ? plan : withFailure(plan, { violation, hash }) }
   })
-  return { ...rest, ...counts, mutant, told, broken }
+  return { ...rest, ...counts, mutant, shrunk, broken }
 }
 
-/** An investigation as it is told; its plan will lie in `folder`. */
-export function toldFailure(seed: number, investigation: Investigation, folder: string): ToldFailure {
+/** Prepares a shrunk failure for the report. Its plan will be written to `folder`. */
+export function shrunkFailure(seed: number, investigation: Investigation, folder: string): ShrunkFailure {
   const plan = withFailure(investigation.plan, investigation)
   return { ...investigation, plan, seed, command: `npx samsa replay ${folder}/plan.json` }
 }

@@ -1,7 +1,7 @@
 /**
- * `samsa chaos`: a campaign of seeded runs under faults, its report, and the first failure as a story.
+ * `samsa chaos`: runs a campaign, writes its report, and explains the first failure.
  *
- * Standard output has the result, standard error the progress; the page goes to `reports/chaos`.
+ * The result goes to standard output, progress to standard error, and the page to `reports/chaos`.
  */
 
 import { runCampaign } from '../campaign/campaign.ts'
@@ -11,14 +11,14 @@ import { openWorkPool } from '../campaign/open-work-pool.ts'
 import { CRASHED } from '../campaign/outcome.ts'
 import { realSimulator } from '../campaign/real-simulator.ts'
 import { chaosJson } from '../reporters/chaos-json.ts'
-import type { ChaosReport, Provenance, ToldFailure } from '../reporters/chaos-report.ts'
+import type { ChaosReport, Provenance, ShrunkFailure } from '../reporters/chaos-report.ts'
 import { counted } from '../reporters/figures.ts'
 import { startProgress } from '../reporters/progress.ts'
 import { storyLines } from '../reporters/story.ts'
 import { brokenLines, differenceLines, sizeLine, tallyLines, verdictLines } from '../reporters/tally.ts'
 import { type WrittenReport, withoutCharts, writeJson, writeReport } from '../reporters/write-report.ts'
 import type { Topology } from '../sim/plan/topology-draw.ts'
-import { chaosReport, toldFailure } from './chaos-report.ts'
+import { chaosReport, shrunkFailure } from './chaos-report.ts'
 import { ExitCode, exitCodeFor } from './exit-codes.ts'
 import { Interruption } from './interruption.ts'
 import { knownMutant } from './known-mutant.ts'
@@ -39,7 +39,7 @@ export interface ChaosOptions extends PlanOptions {
 
 const SEEDS_DEFAULT = 200
 
-/** Runs the command; gives back its exit code. */
+/** Runs the command and returns its exit code. */
 export async function chaos(options: ChaosOptions, provenance: Provenance): Promise<ExitCode> {
   if (options.json !== undefined) checkWritable(options.json)
   const mutant = options.mutant === undefined ? undefined : knownMutant(options.mutant)
@@ -52,17 +52,17 @@ export async function chaos(options: ChaosOptions, provenance: Provenance): Prom
   return exitCodeOf(report)
 }
 
-/** Runs the campaign and looks into its first failure; prints progress only. */
+/** Runs the campaign and shrinks its first failure. Prints only the header and progress. */
 export async function campaignReport(
   options: ChaosOptions,
   mutant: string | null,
   provenance: Provenance,
 ): Promise<{ readonly report: ChaosReport; readonly folder: string }> {
   const { from, jobs, twice = false, minutes } = options
-  // A mutant is sought where it shows, unless the options say otherwise.
+  // A mutant runs in the topology in which it shows, unless the options override that.
   const topology = topologyOf(options, mutant === null ? undefined : knownMutant(mutant).topology)
   const seeds = options.seeds ?? (minutes === undefined ? SEEDS_DEFAULT : undefined)
-  // Whoever gives a number of seeds or minutes wants to know how often the mutant is caught.
+  // A user who gives a number of seeds or minutes wants to know how often the mutant is caught.
   const untilFailure = mutant !== null && options.seeds === undefined && minutes === undefined
   const bounds = { from, jobs, minutes, twice, seeds, topology, untilFailure }
   const interruption = new Interruption()
@@ -72,7 +72,7 @@ export async function campaignReport(
     const totals = await runSeeds(bounds, mutant, interruption)
     const wallMs = performance.now() - startedMs
     const folder = `reports/chaos/${reportNameOf(totals, mutant, from)}`
-    const told = await tellFirst(totals, { mutant, topology }, folder, interruption)
+    const shrunk = await shrinkFirstFailure(totals, { mutant, topology }, folder, interruption)
     const wasInterrupted = interruption.wasAsked
     const parts = {
       totals,
@@ -84,7 +84,7 @@ export async function campaignReport(
       wallMs,
       wasInterrupted,
       provenance,
-      told,
+      shrunk,
     }
     return { report: chaosReport({ ...parts, simulator: realSimulator() }), folder }
   } finally {
@@ -92,7 +92,7 @@ export async function campaignReport(
   }
 }
 
-/** Says where the report is, and the failure, and what to do where it has no charts. */
+/** Prints the paths of the report and the failure page, and how to add charts if they are missing. */
 export async function printPage({ page, failure }: WrittenReport): Promise<void> {
   if (failure !== undefined) print(`Watch it happen in a browser: ${failure}`)
   print(`Report: ${page}`)
@@ -100,23 +100,23 @@ export async function printPage({ page, failure }: WrittenReport): Promise<void>
   if (missing !== undefined) print(missing)
 }
 
-/** Prints what came out and what was tried. */
+/** Prints the result and what was covered. */
 export function printReport(report: ChaosReport): void {
   for (const line of [...verdictLines(report), ...brokenLines(report)]) print(line)
   print(sizeLine(report))
   for (const line of tallyLines(report)) print(line)
   for (const line of differenceLines(report)) print(line)
-  if (report.told !== undefined) for (const line of ['', ...storyLines(report.told), '']) print(line)
+  if (report.shrunk !== undefined) for (const line of ['', ...storyLines(report.shrunk), '']) print(line)
 }
 
-/** As the exit codes are defined; an interrupted campaign is that first of all. */
+/** Returns the exit code of a campaign. An interruption takes precedence over failures. */
 export function exitCodeOf(report: ChaosReport): ExitCode {
   if (report.wasInterrupted) return ExitCode.interrupted
   const kinds = report.broken.map(({ violation }) => violation.kind)
   return exitCodeFor(kinds, report.differences.length)
 }
 
-/** What a report is about, for people. */
+/** The title of a report. */
 export function titleOf({ mutant, seeds, from }: ChaosReport): string {
   return `${counted(seeds, 'seed')} from ${from} of ${mutant === null ? 'the correct broker' : `the mutant ${mutant}`}`
 }
@@ -159,13 +159,13 @@ async function runSeeds(bounds: Bounds, mutant: string | null, interruption: Int
   }
 }
 
-/** The first failure that has a run to shrink. */
-async function tellFirst(
+/** Shrinks the first failure that is not a crash of the simulator. */
+async function shrinkFirstFailure(
   totals: CampaignTotals,
   { mutant, topology }: { readonly mutant: string | null; readonly topology: Topology | undefined },
   folder: string,
   interruption: Interruption,
-): Promise<ToldFailure | undefined> {
+): Promise<ShrunkFailure | undefined> {
   const first = totals.failures.find(({ violations }) => violations[0]!.invariant !== CRASHED)
   if (first === undefined) return undefined
   const simulator = realSimulator()
@@ -178,7 +178,7 @@ async function tellFirst(
       shouldStop: () => interruption.wasAsked,
     },
   )
-  return toldFailure(first.seed, investigation, folder)
+  return shrunkFailure(first.seed, investigation, folder)
 }
 
 function reportNameOf(totals: CampaignTotals, mutant: string | null, from: number): string {

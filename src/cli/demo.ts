@@ -14,7 +14,7 @@ import { writeReport } from '../reporters/write-report.ts'
 import { directoryNotSynced } from '../sim/mutants/kafka-3919-directory-not-synced.ts'
 import type { Mutant } from '../sim/mutants/mutant.ts'
 import { campaignReport, exitCodeOf, print, printPage, printReport, titleOf } from './chaos.ts'
-import { chaosReport, toldFailure } from './chaos-report.ts'
+import { chaosReport, shrunkFailure } from './chaos-report.ts'
 import { ExitCode } from './exit-codes.ts'
 
 export interface DemoOptions {
@@ -35,8 +35,8 @@ export async function demo(options: DemoOptions, provenance: Provenance): Promis
   print('The simulator injects random faults until the bug shows, then shrinks the run.')
   print('')
   const hunted = await huntReport(mutant, provenance)
-  if (hunted.told === undefined) print(`The bug was not caught in ${counted(hunted.seeds, 'seed')}.`)
-  else for (const line of storyLines(hunted.told)) print(line)
+  if (hunted.shrunk === undefined) print(`The bug was not caught in ${counted(hunted.seeds, 'seed')}.`)
+  else for (const line of storyLines(hunted.shrunk)) print(line)
   // The story ends with a command, which must work while the campaign still runs.
   await writeReport(FOLDER, [titled(hunted)])
   print('')
@@ -50,7 +50,7 @@ export async function demo(options: DemoOptions, provenance: Provenance): Promis
   for (const line of [...verdictLines(report), sizeLine(report), summaryLine(report), '']) print(line)
   await printPage(await writeReport(FOLDER, [hunted, report].map(titled)))
   print('Next: "npx samsa chaos" runs a longer campaign, and "npx samsa up" starts a real broker.')
-  return hunted.told === undefined ? ExitCode.promiseBroken : ExitCode.ok
+  return hunted.shrunk === undefined ? ExitCode.promiseBroken : ExitCode.ok
 }
 
 function titled(report: ChaosReport): { readonly title: string; readonly report: ChaosReport } {
@@ -69,7 +69,7 @@ async function huntReport(mutant: Mutant, provenance: Provenance): Promise<Chaos
     provenance,
     wallMs: performance.now() - startedMs,
     simulator: realSimulator(),
-    told: caught && toldFailure(caught.seed, caught.investigation, FOLDER),
+    shrunk: caught && shrunkFailure(caught.seed, caught.investigation, FOLDER),
   })
 }
 

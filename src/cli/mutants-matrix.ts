@@ -1,20 +1,23 @@
-/** Which mutants were caught, by what, how soon, and how small the plan is that shows it: a line for each. */
+/**
+ * The summary of `samsa mutants`: for each mutant, which invariant caught it, how quickly, and the size of the shrunk
+ * plan.
+ */
 
 import { medianOf } from '../bench/figures/statistics.ts'
 import type { HuntOutcome } from '../campaign/hunt.ts'
 import { counted, duration } from '../reporters/figures.ts'
 
-/** A mutant and what became of it; without an outcome or an error it was not hunted to its end. */
+/** A mutant and its result. If it has neither an outcome nor an error, its search was interrupted. */
 export interface MatrixRow {
   readonly mutant: { readonly name: string }
   readonly outcome?: HuntOutcome
   readonly error?: string
 }
 
-/** The matrix, in the given order, and the medians of those that were caught. */
+/** One line per mutant in the given order, then the medians of the caught mutants. */
 export function matrixLines(rows: readonly MatrixRow[]): readonly string[] {
   const width = Math.max(...rows.map(({ mutant }) => mutant.name.length))
-  return [...rows.map((row) => `${row.mutant.name.padEnd(width)}  ${became(row)}`), ...medianLines(rows)]
+  return [...rows.map((row) => `${row.mutant.name.padEnd(width)}  ${resultOf(row)}`), ...medianLines(rows)]
 }
 
 function medianLines(rows: readonly MatrixRow[]): readonly string[] {
@@ -25,7 +28,7 @@ function medianLines(rows: readonly MatrixRow[]): readonly string[] {
   return ['', `Median of the caught mutants: ${counted(seeds, 'seed')}, ${duration(wallMs)} in one job.`]
 }
 
-function became({ outcome, error }: MatrixRow): string {
+function resultOf({ outcome, error }: MatrixRow): string {
   if (error !== undefined) return 'ERROR     the search failed'
   if (outcome === undefined) return 'not finished'
   if (outcome.caught === undefined) return `SURVIVED  ${counted(outcome.totals.seeds, 'seed')}`

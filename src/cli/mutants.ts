@@ -1,6 +1,7 @@
 /**
- * `samsa mutants`: can the simulator see? Each mutant is a historical bug put back into the broker; each must be caught,
- * and the plan that caught it must shrink to something a person can read. Ctrl-C ends it with the matrix so far.
+ * `samsa mutants`: checks that the simulator detects real bugs. Each mutant is a historical bug put back into the
+ * broker. It must be caught, and its plan must shrink to a readable size. Ctrl-C ends the command with the results so
+ * far.
  */
 
 import { availableParallelism } from 'node:os'
@@ -23,7 +24,7 @@ import { checkWritable } from './option-values.ts'
 import { withFailure } from './plan-file.ts'
 
 export interface MutantsOptions {
-  /** Tried at most for each mutant, from seed 1 on. */
+  /** The maximum number of seeds for each mutant, starting at seed 1. */
   readonly seeds: number
   readonly jobs: number
   readonly shrink: boolean
@@ -34,17 +35,17 @@ export interface MutantsOptions {
 }
 
 const FIRST_SEED = 1
-/** What a hunt takes of one core, on average over all mutants. */
+/** The average time of one search on one core. */
 const HUNT_SECONDS = { shrunk: 45, whole: 15 }
 
-/** A mutant and what became of it: `error` where the hunt itself broke down, neither where it was interrupted. */
+/** A mutant and its result. `error` is set if the search itself failed; neither field is set if it was interrupted. */
 interface Hunted {
   readonly mutant: Mutant
   readonly outcome?: HuntOutcome
   readonly error?: string
 }
 
-/** Runs the command; gives back its exit code. */
+/** Runs the command and returns its exit code. */
 export async function mutants(options: MutantsOptions, provenance: Provenance): Promise<ExitCode> {
   const hunted = options.only === undefined ? allMutants : [knownMutant(options.only)]
   if (options.json !== undefined) checkWritable(options.json)
@@ -78,14 +79,14 @@ function list(listed: readonly Mutant[], { json }: MutantsOptions): ExitCode {
   return ExitCode.ok
 }
 
-/** How long it takes, before anybody waits for it. */
+/** An estimate of the duration, printed before the search starts. */
 function expectation(count: number, { jobs, shrink }: MutantsOptions): string {
   const together = Math.min(count, jobs, availableParallelism())
   const minutes = Math.ceil((count * HUNT_SECONDS[shrink ? 'shrunk' : 'whole']) / together / 60)
   return `${counted(count, 'mutant')}, ${together} at a time: about ${minutes} min. Ctrl-C shows the results so far.`
 }
 
-/** In the order of the table, whichever ends first. Those that an interruption leaves behind have no outcome. */
+/** Returns the results in the order of the table. Mutants whose search was interrupted have no outcome. */
 async function huntAll(
   hunted: readonly Mutant[],
   options: MutantsOptions,
@@ -95,7 +96,7 @@ async function huntAll(
   const results = new Map<Mutant, Hunted>()
   const hunts = hunted.map(async (mutant) => {
     const result = await huntOne(mutant, options, pool)
-    // What ends because its worker was ended has not been hunted.
+    // A search that failed because its worker was stopped has no result.
     if (interruption.wasAsked) return
     results.set(mutant, result)
     for (const line of outcomeLines(result)) print(line)
@@ -123,7 +124,7 @@ function writeCaughtPlan({ mutant, caught }: HuntOutcome): string | undefined {
   return `${folder}/plan.json`
 }
 
-/** What became of a mutant; writes the plan that caught it. */
+/** Describes the result of a mutant, and writes the plan that caught it. */
 function outcomeLines({ mutant, outcome, error }: Hunted): readonly string[] {
   if (outcome === undefined) return [`ERROR     ${mutant.name}: the search failed: ${error}`]
   const { caught, effort: took } = outcome

@@ -1,11 +1,11 @@
-/** The options of `samsa chaos` and `samsa replay` that say which plan a seed stands for. */
+/** The options of `samsa chaos` and `samsa replay` that determine which plan a seed generates. */
 
 import type { Topology } from '../sim/plan/topology-draw.ts'
 import { serviceKinds } from '../sim/services/table.ts'
 import { workloads } from '../workloads/table.ts'
 import { wrongUsage } from './command-error.ts'
 
-/** With any of them, plans are plans of clusters. */
+/** If any of them is given, all plans are clusters. */
 export interface PlanOptions {
   readonly controllers?: number
   readonly brokers?: number
@@ -15,7 +15,10 @@ export interface PlanOptions {
   readonly with?: string
 }
 
-/** What the options fix, on top of `base`; undefined where nothing is fixed. @throws {CommandError} on unknown names */
+/**
+ * Applies the options to `base`. Returns undefined if the topology is unconstrained. @throws {CommandError} on unknown
+ * names
+ */
 export function topologyOf(options: PlanOptions, base?: Topology): Topology | undefined {
   const { controllers, brokers, workload, with: services } = options
   const topology: Topology = {
@@ -36,7 +39,7 @@ export function topologyOf(options: PlanOptions, base?: Topology): Topology | un
   return Object.keys(topology).length === 0 ? undefined : topology
 }
 
-/** The options that give a seed the same plan again, as they are typed after the seed. */
+/** The command-line options that make a seed generate the same plan again, each with a leading space. */
 export function seedOptions(topology: Topology = {}): string {
   const { controllers, brokers } = topology
   return Object.entries({ controllers, brokers, workload: topology.workloads, with: topology.services })

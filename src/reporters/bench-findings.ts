@@ -1,6 +1,6 @@
 /**
- * What a benchmark found, in sentences: the first is the headline of its page. Nothing is claimed that the intervals do
- * not carry; what is missing is said.
+ * The findings of a benchmark as sentences; the first is the headline of its page. A difference is claimed only if the
+ * confidence intervals support it, and missing results are reported.
  */
 
 import type {
@@ -14,11 +14,11 @@ import { basePoint, type SweepPoint, variationOf } from '../bench/cluster/sweep-
 import type { Difference } from '../bench/figures/statistics.ts'
 import { mebibytes, milliseconds, pointName, rate, ratioText, sizeName } from './bench-words.ts'
 
-/** The findings, the most telling first; at least one. */
+/** Returns at least one finding, the most important first. */
 export function benchFindings(benchmark: ClusterBenchmark): readonly string[] {
   const [first = 'the broker', second] = benchmark.targets
   const own = benchmark.throughput.filter(({ target }) => target === first)
-  if (own.length === 0) return [`No figure: ${benchmark.failures[0] ?? 'nothing was measured'}.`]
+  if (own.length === 0) return [`No result: ${benchmark.failures[0] ?? 'nothing was measured'}.`]
   const compared = second === undefined ? [] : comparison(benchmark.ratios, first, second)
   return [
     ...headline(benchmark, first, second),
@@ -30,11 +30,11 @@ export function benchFindings(benchmark: ClusterBenchmark): readonly string[] {
     ...(second === undefined ? [] : tailLatencyFinding(benchmark.latency, first, second)),
     ...floorFinding(own, benchmark.throughput),
     ...busyFinding(benchmark),
-    ...(benchmark.failures.length > 0 ? [`${benchmark.failures.length} runs have no figure.`] : []),
+    ...(benchmark.failures.length > 0 ? [`${benchmark.failures.length} runs have no result.`] : []),
   ]
 }
 
-/** What most readers want to know: how many records are written at the usual point, and how many by the other broker. */
+/** The headline: the produce rate at the base configuration, compared with the other broker's. */
 function headline(
   { settings, throughput, ratios }: ClusterBenchmark,
   first: string,
@@ -45,17 +45,17 @@ function headline(
   const theirs = throughput.find((each) => each.target === second && samePoint(each, base))
   if (mine === undefined) return []
   const where =
-    base.shape.batchBytes === 0 ? 'With one record a batch' : `At ${sizeName(base.shape.batchBytes)} batches`
+    base.shape.batchBytes === 0 ? 'With one record per batch' : `At ${sizeName(base.shape.batchBytes)} batches`
   const own = mine.produceRecords.median
   if (theirs === undefined)
-    return [`${where} ${first} takes ${rate(own)} records of ${base.shape.recordBytes} B a second.`]
+    return [`${where} ${first} accepts ${rate(own)} records of ${base.shape.recordBytes} B per second.`]
   const times = ratioText(own / theirs.produceRecords.median)
   const many = times === '1.00' ? 'as many' : `${times} times as many`
   const found = ratios.find((each) => each.what === 'produce' && samePoint(each, base))?.difference
-  return [`${where} ${first} takes ${many} records as ${second}${found === undefined ? '' : DOUBTS[found]}.`]
+  return [`${where} ${first} accepts ${many} records as ${second}${found === undefined ? '' : DOUBTS[found]}.`]
 }
 
-/** What a reader has to know of a comparison before quoting it. */
+/** Caveats for a comparison that is not conclusive. */
 const DOUBTS: Readonly<Record<Difference, string>> = {
   faster: '',
   slower: '',
@@ -63,18 +63,18 @@ const DOUBTS: Readonly<Record<Difference, string>> = {
   'too few runs': '; too few runs to be sure',
 }
 
-/** Load averages from which on other programs are in the way, and their share decides more than the targets do. */
+/** From this load average on, other programs affect the results more than the brokers do. */
 const BUSY_LOAD = 1
 
 function busyFinding({ machine: { loadBefore } }: ClusterBenchmark): readonly string[] {
   if (loadBefore < BUSY_LOAD) return []
   const load = loadBefore.toFixed(1)
   return [
-    `The machine was busy with other things (load average ${load}): compare processor time, not rates and latencies.`,
+    `The machine was busy with other work (load average ${load}): compare processor time, not rates and latencies.`,
   ]
 }
 
-/** The highest load that was kept up with, before the first that was not; undefined where none was. */
+/** The highest sustained load below the first that was not sustained; undefined if there is none. */
 export function kneeOf(target: string, latency: readonly LatencyResult[]): LatencyResult | undefined {
   const own = latency.filter((result) => result.target === target)
   const lost = own.findIndex(({ keptUp }) => !keptUp)
@@ -87,7 +87,7 @@ function throughputFinding(settings: BenchSettings, target: string, results: rea
   const best = (plain.length > 0 ? plain : results).reduce((one, other) => (bytes(other) > bytes(one) ? other : one))
   const { produceRecords, consumeRecords, shape } = best
   const read = consumeRecords && ` and reads ${mebibytes(consumeRecords.median * shape.recordBytes)} back`
-  return `${target} takes up to ${mebibytes(bytes(best))} of records (${rate(produceRecords.median)} a second, ${pointName(settings, best)})${read ?? ''}.`
+  return `${target} accepts up to ${mebibytes(bytes(best))} of records (${rate(produceRecords.median)} per second, ${pointName(settings, best)})${read ?? ''}.`
 }
 
 function compressionFinding(own: readonly ThroughputResult[]): readonly string[] {
@@ -98,7 +98,7 @@ function compressionFinding(own: readonly ThroughputResult[]): readonly string[]
   return [`In batches of ${sizeName(largest)} the records compress by ${ratios.join(', ')}.`]
 }
 
-/** Processor time is what can be compared on a busy machine too. */
+/** CPU time is comparable even on a busy machine. */
 function costComparison({ throughput }: ClusterBenchmark, first: string, second: string): readonly string[] {
   const ratios = throughput.flatMap((mine) => {
     const theirs = throughput.find((other) => other.target === second && samePoint(other, mine))
@@ -110,7 +110,7 @@ function costComparison({ throughput }: ClusterBenchmark, first: string, second:
   return [`Producing a gigabyte costs ${first} ${span} times the processor time of ${second}.`]
 }
 
-/** Latency is compared where both kept up: beyond that it says how long the run was. */
+/** Latency is compared only at loads that both brokers sustained. Above them it depends on the length of the run. */
 function tailLatencyFinding(latency: readonly LatencyResult[], first: string, second: string): readonly string[] {
   const p99 = ({ endToEnd }: LatencyResult): number | undefined =>
     endToEnd.percentiles.find(({ name }) => name === 'p99')?.us
@@ -122,13 +122,13 @@ function tailLatencyFinding(latency: readonly LatencyResult[], first: string, se
   })
   if (ratios.length === 0) return []
   const span = spanText(ratios)
-  const doubt = 'tails vary much from run to run, so repeat before you quote it'
+  const doubt = 'tail latency varies widely between runs, so repeat the measurement before quoting it'
   return [
     `End to end p99 of ${first} is ${span} times that of ${second}, at the loads that both kept up with; ${doubt}.`,
   ]
 }
 
-/** `0.66 to 2.38`, or one figure where both ends are the same. */
+/** `0.66 to 2.38`, or one number if both ends are equal. */
 function spanText(ratios: readonly number[]): string {
   const ends = [Math.min(...ratios), Math.max(...ratios)].map(ratioText)
   return [...new Set(ends)].join(' to ')
@@ -188,7 +188,7 @@ function floorFinding(own: readonly ThroughputResult[], all: readonly Throughput
   return [`A batch costs ${spanText(ratios)} times the processor time of the minimal path.`]
 }
 
-/** Processor time per batch by that of the minimal path at the same point; undefined where either is not known. */
+/** CPU time per batch divided by that of the minimal path at the same point; undefined if either is unknown. */
 function floorRatio(result: ThroughputResult, all: readonly ThroughputResult[]): number | undefined {
   const floor = all.find((other) => other.target === 'minimal path' && samePoint(other, result))
   const mine = result.cpuMicrosecondsPerBatch?.median

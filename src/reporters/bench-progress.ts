@@ -1,18 +1,18 @@
-/** How far a benchmark is: a bar where a person watches, a plain line now and then elsewhere. */
+/** Shows the progress of a benchmark: a bar on a terminal, and otherwise a line every few seconds. */
 
 /// <reference path="./cli-progress.d.ts" />
 
 import { SingleBar } from 'cli-progress'
 import { duration } from './figures.ts'
 
-/** What shows it. */
+/** A progress display. */
 export interface BenchProgress {
   readonly update: (done: number, total: number, label: string) => void
-  /** Takes the bar away. Nothing is written afterwards. */
+  /** Removes the bar. Nothing is written afterwards. */
   readonly stop: () => void
 }
 
-/** Where it is shown. `nowMs` is real time from any origin. */
+/** Where progress is written. `nowMs` is real time from any origin. */
 export interface BenchProgressOptions {
   readonly stream: NodeJS.WriteStream
   readonly nowMs: () => number
@@ -47,7 +47,7 @@ function startBar({ stream }: BenchProgressOptions): BenchProgress {
 
 function startLines({ stream, nowMs }: BenchProgressOptions): BenchProgress {
   const startedMs = nowMs()
-  // The first line comes at once.
+  // The first line is written immediately.
   let lastMs = startedMs - LINE_EVERY_MS
   return {
     update: (done, total, label) => {

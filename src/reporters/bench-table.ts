@@ -17,7 +17,7 @@ export const THROUGHPUT_TITLES = [
 
 const BYTES_PER_MEGABYTE = 1_000_000
 
-/** The lines, without line ends; latency below throughput. */
+/** Returns the lines without newlines: throughput first, then latency. */
 export function benchTableLines(benchmark: ClusterBenchmark): readonly string[] {
   const { settings, throughput, tail } = benchmark
   const lines = [
@@ -39,7 +39,7 @@ export function benchTableLines(benchmark: ClusterBenchmark): readonly string[] 
   return [...lines, '', ...aligned([titles, ...rows])]
 }
 
-/** A percentile in ms, or a dash where the samples cannot carry it. */
+/** A percentile in ms, or a dash if there are too few samples. */
 export function percentile(
   { percentiles }: ClusterBenchmark['latency'][number]['publish'],
   name: 'p50' | 'p99' | 'p99.9',
@@ -48,7 +48,7 @@ export function percentile(
   return found === undefined ? '–' : milliseconds(found.us)
 }
 
-/** The cells of a row, as text: those of the terminal and of the page are the same. MiB are of records, uncompressed. */
+/** The cells of a row, for both the terminal and the page. MiB count uncompressed records. */
 export function throughputCells(settings: BenchSettings, result: ThroughputResult): readonly string[] {
   const { target, shape, acks, produceRecords, consumeRecords, residentBytes } = result
   const inMebibytes = (records: number): string => mebibytes(records * shape.recordBytes).replace(/ MiB\/s$/, '')
@@ -66,7 +66,7 @@ export function throughputCells(settings: BenchSettings, result: ThroughputResul
 /** The columns of `tailCells`. */
 export const TAIL_TITLES = ['target', 'batch', 'acks', 'records/s at the tail', 'MiB/s', 'spread'] as const
 
-/** The cells of a row of reading at the tail. */
+/** The cells of a row for tail reads. */
 export function tailCells({ target, shape, acks, records }: TailResult): readonly string[] {
   const inMebibytes = (count: number): string => mebibytes(count * shape.recordBytes).replace(/ MiB\/s$/, '')
   return [

@@ -1,4 +1,4 @@
-/** Figures of a benchmark as people read them: three digits that count, and units. */
+/** Formats benchmark results with three significant digits and units. */
 
 import type { BenchSettings } from '../bench/cluster/cluster-benchmark.ts'
 import { type SweepPoint, variationOf } from '../bench/cluster/sweep-points.ts'
@@ -27,7 +27,7 @@ export function ratioText(ratio: number): string {
   return ratio.toFixed(2)
 }
 
-/** Three digits that count. */
+/** Rounds to three significant digits. */
 export function digits(value: number): string {
   if (value >= 100) return grouped(value)
   return value >= 10 ? value.toFixed(1) : value.toFixed(2)
@@ -40,10 +40,10 @@ export function sizeName(batchBytes: number): string {
   return batchBytes % 1_024 === 0 ? `${batchBytes / 1_024} KiB` : `${grouped(batchBytes)} B`
 }
 
-/** A point of the sweep: `batches of 16 KiB, acks=all, lz4`, and what else is varied there. */
+/** Names a point of the sweep: `batches of 16 KiB, acks=all, lz4`, followed by any other parameter that varies. */
 export function pointName(settings: BenchSettings, point: SweepPoint): string {
   const { shape, acks } = point
-  const size = shape.batchBytes === 0 ? 'one record a batch' : `batches of ${sizeName(shape.batchBytes)}`
+  const size = shape.batchBytes === 0 ? 'one record per batch' : `batches of ${sizeName(shape.batchBytes)}`
   const variation = variationOf(settings, point)
   const others = [...(shape.codec === 'none' ? [] : [shape.codec]), ...(variation === undefined ? [] : [variation])]
   return [`${size}, acks=${acks}`, ...others].join(', ')

@@ -1,15 +1,15 @@
 /**
- * A campaign as one JSON value, for programs. Fields are added, never renamed. Times in milliseconds, counts by name in
- * the order of names; `hash` folds the runs' hashes in the order of seeds and does not depend on the number of jobs.
+ * A campaign as JSON, for programs. Fields may be added, but never renamed. Times are in milliseconds, and counters are
+ * sorted by name. `hash` combines the runs' hashes in seed order and does not depend on the number of jobs.
  */
 
 import type { BrokenSeed, ChaosReport } from './chaos-report.ts'
 import { checkedInvariants, neverCalled } from './checked.ts'
 import { neverHappened } from './tally.ts'
 
-/** The report as a value that `JSON.stringify` takes. */
+/** Returns the report as a value for `JSON.stringify`. */
 export function chaosJson(report: ChaosReport): object {
-  const { provenance, broken, told, differences, eventsPerRun } = report
+  const { provenance, broken, shrunk, differences, eventsPerRun } = report
   return {
     seeds: report.seeds,
     from: report.from,
@@ -28,7 +28,7 @@ export function chaosJson(report: ChaosReport): object {
     neverCalled: neverCalled(report),
     checked: Object.fromEntries(checkedInvariants(report).map(({ name, runs }) => [name, runs])),
     eventsPerRun,
-    shrunk: told === undefined ? null : shrunkJson(told),
+    shrunk: shrunk === undefined ? null : shrunkJson(shrunk),
     ...provenance,
   }
 }
@@ -38,7 +38,7 @@ function violationJson({ seed, mutant, violation, plan }: BrokenSeed): object {
   return { seed, mutant, invariant, kind, message, event, virtualMs: Math.round(atUs / 1_000), partition, offset, plan }
 }
 
-function shrunkJson(told: NonNullable<ChaosReport['told']>): object {
-  const { seed, hash, before, after, runs, isMinimal, reproduced, command } = told
+function shrunkJson(shrunk: NonNullable<ChaosReport['shrunk']>): object {
+  const { seed, hash, before, after, runs, isMinimal, reproduced, command } = shrunk
   return { seed, hash, before, after, runs, isMinimal, reproduced, command }
 }

@@ -1,6 +1,6 @@
 /**
- * What can be reported of a campaign: the one shape that terminal, JSON and page are made from. Whoever ran the campaign
- * fills it in; reporters run nothing.
+ * The data of a campaign report, from which the terminal output, the JSON and the page are made. The caller fills it
+ * in; reporters never run a simulation.
  */
 
 import type { Plan } from '../sim/plan/plan.ts'
@@ -9,55 +9,55 @@ import type { ShrinkResult } from '../sim/shrink/shrink.ts'
 
 /** Where and how it was run; part of every report. */
 export interface Provenance {
-  /** The command that makes this report again. */
+  /** The command that reproduces this report. */
   readonly command: string
-  /** As `v20.20.2`. */
+  /** For example `v20.20.2`. */
   readonly node: string
-  /** Processor model, count of cores, operating system. */
+  /** Processor model, number of cores, operating system. */
   readonly machine: string
 }
 
 export interface ChaosReport extends RunTallies {
   readonly provenance: Provenance
-  /** Null for the correct book. */
+  /** Null for the correct broker. */
   readonly mutant: string | null
-  /** What has to be typed behind a seed to make its plan again, with a space before it. Default: nothing. */
+  /** The options that must follow a seed to generate the same plan, with a leading space. Default: none. */
   readonly seedOptions?: string
   /** The first seed. */
   readonly from: number
-  /** How many seeds were run; they follow one another. */
+  /** The number of consecutive seeds that were run. */
   readonly seeds: number
   readonly twice: boolean
-  /** Ended by a person before its time. */
+  /** Whether Ctrl-C ended the campaign early. */
   readonly wasInterrupted: boolean
   readonly wallMs: number
   readonly hash: string
   /** How many runs had `[from, to)` events. */
   readonly eventsPerRun: readonly { readonly from: number; readonly to: number; readonly count: number }[]
-  /** One for each seed that broke something, in the order of seeds. */
+  /** The failed seeds, in ascending order. */
   readonly broken: readonly BrokenSeed[]
   readonly differences: readonly SeedDifference[]
-  /** The first broken promise, shrunk; undefined where nothing broke, or where there is no run to shrink. */
-  readonly told: ToldFailure | undefined
+  /** The first failure, shrunk. Undefined if no seed failed, or if all failures were crashes of the simulator. */
+  readonly shrunk: ShrunkFailure | undefined
 }
 
 export interface BrokenSeed {
   readonly seed: number
   readonly mutant: string | null
-  /** The first promise that the run broke. */
+  /** The first violation of the run. */
   readonly violation: Violation
-  /** The smallest plan known to break it; null where too many seeds broke something for all plans to be kept. */
+  /** The smallest known plan that fails; null if too many seeds failed to keep all plans. */
   readonly plan: Plan | null
 }
 
-/** A failure as it is told: the shrunk plan and what its run showed. */
-export interface ToldFailure extends ShrinkResult {
+/** The failure that a report explains: the shrunk plan and the result of its run. */
+export interface ShrunkFailure extends ShrinkResult {
   readonly seed: number
   readonly violation: Violation
   readonly timeline: readonly TimelineEntry[]
   readonly hash: string
-  /** In how many of two further runs the same happened. */
+  /** How many of two further runs failed in the same way. */
   readonly reproduced: number
-  /** The one command that replays it. */
+  /** The command that replays it. */
   readonly command: string
 }

@@ -1,4 +1,4 @@
-/** What is used of cli-progress 3, which has no types of its own. */
+/** Types for the parts of cli-progress 3 that are used. The package has none. */
 declare module 'cli-progress' {
   export interface SingleBarOptions {
     readonly format?: string

@@ -1,8 +1,8 @@
-/** Numbers as people read them. */
+/** Number formatting for reports. */
 
 import type { PlanSize } from '../sim/shrink/plan-size.ts'
 
-/** An integer with thin groups of three: `1 234 567`. */
+/** An integer in groups of three digits: `1 234 567`. */
 export function grouped(value: number): string {
   return String(Math.round(value)).replace(/\B(?=(\d{3})+$)/g, ' ')
 }

@@ -1,4 +1,4 @@
-/** A benchmark of images as rows of cells: those of the terminal and of the page are the same. */
+/** A metadata image benchmark as rows of cells, for both the terminal and the page. */
 
 import type { Summary } from '../bench/figures/statistics.ts'
 import type { ImageBenchmark, ImageResult } from '../bench/image/image-benchmark.ts'
@@ -14,7 +14,7 @@ export const STEP_TITLES = [
   'step',
   'ms',
   'lowest–highest',
-  'held, CPU ms',
+  'blocked, CPU ms',
   'most',
   'held, ms',
   'most',
@@ -29,7 +29,7 @@ export const MEMORY_TITLES = [
   'snapshot, bytes each',
 ] as const
 /** Titles of `growthRows`. */
-export const GROWTH_TITLES = ['', 'what', 'grows as n to the', 'lowest–highest'] as const
+export const GROWTH_TITLES = ['', 'what', 'growth exponent', 'lowest–highest'] as const
 
 export function stepRows({ results }: ImageBenchmark): readonly (readonly string[])[] {
   return results.flatMap((result) =>
@@ -64,7 +64,7 @@ export function growthRows({ growth }: ImageBenchmark): readonly (readonly strin
   ])
 }
 
-/** The lines for a terminal, without line ends. */
+/** Returns the lines for a terminal, without newlines. */
 export function imageTableLines(benchmark: ImageBenchmark): readonly string[] {
   return [
     ...aligned([STEP_TITLES, ...stepRows(benchmark)]),

@@ -1,7 +1,7 @@
 /**
- * Latency results under the names of the OpenMessaging benchmark, so that what reads its result files reads these.
- * Rates in messages per second, latencies in milliseconds, percentiles that the samples cannot carry left out.
- * Source: `TestResult` of openmessaging/benchmark.
+ * Latency results with the field names of the OpenMessaging benchmark, so that its tools can read them. Rates are in
+ * messages per second and latencies in milliseconds. Percentiles with too few samples are omitted. Source: `TestResult`
+ * of openmessaging/benchmark.
  */
 
 import type { ClusterBenchmark, LatencyFigures } from '../bench/cluster/cluster-benchmark.ts'

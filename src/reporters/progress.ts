@@ -1,6 +1,4 @@
-/**
- * How far a campaign is: a bar with a tally where a person watches, a plain line now and then elsewhere.
- */
+/** Shows the progress of a campaign: a bar on a terminal, and otherwise a line every few seconds. */
 
 /// <reference path="./cli-progress.d.ts" />
 
@@ -17,12 +15,12 @@ interface ProgressState {
 
 export interface Progress {
   update(state: ProgressState): void
-  /** Takes the bar away, or ends the lines. Nothing is written afterwards. */
+  /** Removes the bar or stops the lines. Nothing is written afterwards. */
   stop(): void
 }
 
 export interface ProgressOptions {
-  /** How many seeds there will be; undefined where time decides. */
+  /** The total number of seeds; undefined if a time limit decides. */
   readonly seeds: number | undefined
   readonly stream: NodeJS.WriteStream
   /** Real time in milliseconds from any origin. */
@@ -63,7 +61,7 @@ function startLines({ seeds, stream, nowMs }: ProgressOptions): Progress {
     const of = seeds === undefined ? '' : ` of ${grouped(seeds)}`
     stream.write(`${duration(elapsedMs)}: ${grouped(latest.seeds)}${of} seeds, ${tally(latest, elapsedMs)}\n`)
   }, LINE_EVERY_MS)
-  // The lines alone are no reason for a process to stay alive.
+  // The timer must not keep the process alive.
   timer.unref()
   return {
     update: (state) => {

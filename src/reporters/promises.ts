@@ -1,12 +1,12 @@
 /**
- * What a run promises to hold, in plain words, by the names that judges use. A test holds the table and the judges together.
- * What clients noticed themselves (`lost-write`, …) has its words beside the judge that finds it.
+ * A description of each invariant, by name. A test checks that every invariant is here. Anomalies that clients observe
+ * (`lost-write`, …) are described in `src/workloads`.
  */
 
 import { anomalies } from '../workloads/checker/anomalies.ts'
 import { oracleAnomalies } from '../workloads/oracle-anomalies.ts'
 
-/** Promises by what they are about, in the order in which people are told of them. */
+/** Invariants by group, in the order in which reports list them. */
 export const promises: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   Records: {
     'S1 acknowledged records survive': 'A record that was acknowledged is still there after crashes and power losses.',
@@ -119,13 +119,13 @@ export const promises: Readonly<Record<string, Readonly<Record<string, string>>>
   },
 }
 
-/** The promise that a judge's name stands for; undefined for what only the simulator has. */
+/** Returns the description of an invariant, or undefined for the simulator's internal checks. */
 export function promiseOf(name: string): string | undefined {
   for (const group of Object.values(promises)) if (Object.hasOwn(group, name)) return group[name]
   return undefined
 }
 
-/** What clients noticed, where that is what was broken: a sentence that says what is wrong. */
+/** Returns the definition of an anomaly that clients observe, or undefined if the name is not one. */
 export function noticedByClients(name: string): string | undefined {
   const known: Readonly<Record<string, { readonly definition: string }>> = { ...anomalies, ...oracleAnomalies }
   return Object.hasOwn(known, name) ? known[name]!.definition : undefined

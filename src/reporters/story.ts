@@ -1,68 +1,68 @@
 /**
- * A failure as a story of at most twelve lines: the promise that was broken, what was seen instead, what led to it in the
- * order of causes, how far the plan shrank, that it was reproduced, and the one command that replays it.
+ * Explains a failure in at most twelve lines: the invariant, what was observed, the events that led to it, how far the
+ * plan shrank, whether it was reproduced, and the command that replays it.
  *
- * The sentences are entries of the shrunk run's timeline. Where there are more than fit, those are kept that bear on the
- * failure: every strike, what names the same partitions, nodes and epochs as the failure does, and the last before the end.
+ * The events come from the timeline of the shrunk run. If there are too many, the most relevant are kept: the faults,
+ * entries that name the same partitions, nodes and epochs as the violation, and the last entry before it.
  */
 
 import type { TimelineEntry, Violation } from '../sim/run/verdict.ts'
-import type { ToldFailure } from './chaos-report.ts'
+import type { ShrunkFailure } from './chaos-report.ts'
 import { counted, instant, shrunkBy } from './figures.ts'
 import { noticedByClients, promiseOf } from './promises.ts'
 
-/** No story is longer. */
+/** The maximum length of a story. */
 export const STORY_LINES_MAX = 12
-/** Of which this many tell what happened. */
+/** The maximum number of timeline entries in a story. */
 const SENTENCES_MAX = 7
-/** So many faults are told before anything else: a story of faults alone says nothing of the broker. */
+/** At most this many faults take priority, to leave room for what the broker did. */
 const FAULTS_MAX = 4
 
 /** The story, line by line, without colour. */
-export function storyLines(told: ToldFailure): readonly string[] {
-  const { violation, plan, hash, command } = told
+export function storyLines(shrunk: ShrunkFailure): readonly string[] {
+  const { violation, plan, hash, command } = shrunk
   const who = plan.mutant === null ? 'the correct broker' : `the mutant ${plan.mutant}`
-  const sentences = storyEntries(told).map(({ atUs, who: actor, what }) => `  ${instant(atUs)}  ${actor}: ${what}`)
+  const sentences = storyEntries(shrunk).map(({ atUs, who: actor, what }) => `  ${instant(atUs)}  ${actor}: ${what}`)
   return [
     `${headline(violation)}: ${asClause(whatIsWrong(violation))}`,
     `  Observed: ${violation.message} (${violation.invariant})`,
-    `Seed ${told.seed} of ${who}, shrunk to the smallest plan that fails:`,
+    `Seed ${shrunk.seed} of ${who}, shrunk to the smallest plan that fails:`,
     ...sentences,
-    `Shrunk ${shrinkingClause(told)}; ${reproducedClause(told)}${told.reproduced === 2 ? ` with hash ${hash}` : ''}.`,
+    `Shrunk ${shrinkingClause(shrunk)}; ${reproducedClause(shrunk)}${shrunk.reproduced === 2 ? ` with hash ${hash}` : ''}.`,
     `Replay it: ${command}`,
   ]
 }
 
-/** What was promised, or, where clients noticed it, what is wrong; in plain words. */
+/** Describes the violated invariant, or the anomaly that clients observed. */
 export function whatIsWrong({ invariant }: Pick<Violation, 'invariant'>): string {
   return promiseOf(invariant) ?? noticedByClients(invariant) ?? invariant
 }
 
-/** What broke, in plain words, as a headline. */
-export function brokenPromise(violation: Pick<Violation, 'kind' | 'invariant'>): string {
+/** A headline for a violation. */
+export function violationHeadline(violation: Pick<Violation, 'kind' | 'invariant'>): string {
   const broken = violation.kind === 'liveness' ? 'No progress' : 'Invariant violated'
   return `${broken}: ${asClause(whatIsWrong(violation)).replace(/\.$/, '')}`
 }
 
-/** A message as a sentence of its own. */
+/** Turns a message into a complete sentence. */
 export function sentence(text: string): string {
-  // A name keeps its small letter: `orders-0: …`.
+  // A name stays in lower case: `orders-0: …`.
   const start = /^[a-z]+ /.test(text) ? text.slice(0, 1).toUpperCase() + text.slice(1) : text
   return /[.!?]$/.test(start) ? start : `${start}.`
 }
 
-/** A sentence behind a colon. */
+/** Lowers the first letter of a sentence, for use after a colon. */
 export function asClause(text: string): string {
   return text.slice(0, 1).toLowerCase() + text.slice(1)
 }
 
 /** `34 faults → 1 (61 runs, minimal)`. */
-export function shrinkingClause({ before, after, runs, isMinimal }: ToldFailure): string {
+export function shrinkingClause({ before, after, runs, isMinimal }: ShrunkFailure): string {
   const bound = isMinimal ? 'minimal' : 'stopped early'
   return `${shrunkBy(before, after)} (${counted(runs, 'run')}, ${bound})`
 }
 
-export function reproducedClause({ reproduced }: ToldFailure): string {
+export function reproducedClause({ reproduced }: ShrunkFailure): string {
   return reproduced === 2
     ? 'reproduced twice'
     : `NOT reproduced: ${reproduced} of 2 further runs failed in the same way`
@@ -73,11 +73,11 @@ function headline({ kind }: Violation): string {
   return kind === 'simulator' ? 'SIMULATOR BUG' : 'INVARIANT VIOLATED'
 }
 
-/** At most seven entries, in their order; runs of like entries count as one. */
+/** Returns at most seven entries in their order. Consecutive identical entries count as one. */
 export function storyEntries({
   timeline,
   violation,
-}: Pick<ToldFailure, 'timeline' | 'violation'>): readonly TimelineEntry[] {
+}: Pick<ShrunkFailure, 'timeline' | 'violation'>): readonly TimelineEntry[] {
   const entries = joinRepeats(timeline.filter(({ who, event }) => who !== 'verdict' && event <= violation.event))
   if (entries.length <= SENTENCES_MAX) return entries
   const subjects = subjectsOf(violation.message)
@@ -93,12 +93,15 @@ export function storyEntries({
   return entries.filter((_, index) => kept.has(index))
 }
 
-/** The healing after the last strike is told in the voice of a fault, and is none; nor is what was declined. */
+/**
+ * Whether an entry is an injected fault. The entries for healing and for declined faults have the same author, but are
+ * not.
+ */
 export function isStrike({ who, what }: TimelineEntry): boolean {
   return who === 'fault' && !/healed|^declined/.test(what)
 }
 
-/** How much an entry has to do with the failure; higher is kept first. */
+/** How relevant an entry is to the failure. Entries with a higher weight are kept first. */
 function weigh(entry: TimelineEntry, subjects: ReadonlySet<string>, { partition, offset, message }: Violation): number {
   let weight = isStrike(entry) ? 30 : 0
   const shared = [...subjectsOf(`${entry.who} ${entry.what}`)].filter((subject) => subjects.has(subject)).length
@@ -106,17 +109,18 @@ function weigh(entry: TimelineEntry, subjects: ReadonlySet<string>, { partition,
   if (partition !== undefined && !subjects.has(partition) && entry.what.includes(partition)) weight += 20
   if (offset !== undefined && new RegExp(`\\b${offset}\\b`).test(entry.what)) weight += 20
   if (/acknowledg|truncat|lost|gone/i.test(entry.what)) weight += 10
-  // How a broker came back matters to what it has on its disk. Elsewhere it says little, and so does what all logs do all the time.
+  // Restarts matter if the violation is about a partition's data. Otherwise they say little, like routine appends and
+  // flushes.
   if (partition !== undefined) return /recover|start|clean/i.test(entry.what) ? weight + 10 : weight
   if (/^(starts|appends|has flushed|knows)\b/.test(entry.what)) return weight - 40
   if (entry.who === 'metadata' && /\bmetadata\b/.test(message)) weight += 20
   return TURNING_POINT.test(entry.what) ? weight + 15 : weight
 }
 
-/** Somebody takes another part in the cluster or a group. */
+/** Matches a change of role in the cluster or in a group. */
 const TURNING_POINT = /\b(leads?|leader|controller|fenced|unfenced|created|deleted|joins|leaves|assigned|rebalance)\b/
 
-/** What a sentence is about: `orders-0`, `node 2`, `epoch 7`. */
+/** The things that a sentence names: `orders-0`, `node 2`, `epoch 7`. */
 function subjectsOf(text: string): ReadonlySet<string> {
   const named = text.match(/\b[a-z][\w.]*(?:-[\w.]*\w)+|\b(?:node|epoch|generation|topic|group) [\w.-]*\w/g) ?? []
   return new Set(named.map((each) => each.replace(/^node-/, 'node ')))

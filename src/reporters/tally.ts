@@ -1,6 +1,6 @@
 /**
- * What a campaign did, whether or not it found something: which faults struck how often, which events and recovery paths
- * were seen, and what never happened. A campaign that found nothing is only worth what it tried.
+ * The result of a campaign as text: the verdict, the faults that were injected, and what was not covered. A campaign
+ * that passes is evidence only for what it exercised.
  */
 
 import type { BrokenSeed, ChaosReport } from './chaos-report.ts'
@@ -8,7 +8,7 @@ import { checkedInvariants, neverCalled, servedApis } from './checked.ts'
 import { counted, duration, grouped } from './figures.ts'
 import { beyondThePromise, clusterEvents, clusterStrikes, eventWords, strikeWords } from './words.ts'
 
-/** The verdict in one or a few sentences, one to a line. */
+/** The verdict, one sentence per line. */
 export function verdictLines(report: ChaosReport): readonly string[] {
   const broken = report.broken.filter(({ violation }) => violation.kind === 'safety').length
   const stuck = report.broken.filter(({ violation }) => violation.kind === 'liveness').length
@@ -86,7 +86,7 @@ export function neverHappened(report: Pick<ChaosReport, 'struck' | 'coverage'>):
   return unseen(report).filter((name) => !impossible.includes(name))
 }
 
-/** For each promise that was broken how often, what was seen first, and on a line of its own how to see that again. */
+/** For each violated invariant: the number of seeds, the first message, and the command that replays it. */
 export function brokenLines({
   broken,
   mutant,
@@ -106,7 +106,7 @@ export function brokenLines({
   ])
 }
 
-/** One line for each seed whose two runs differ: the first event that does, as each run had it. */
+/** One line for each seed whose two runs differ, with the first differing event of both runs. */
 export function differenceLines(
   report: Pick<ChaosReport, 'differences' | 'mutant' | 'seedOptions'>,
 ): readonly string[] {

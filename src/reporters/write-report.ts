@@ -1,6 +1,6 @@
 /**
- * The file-writing end: a folder with `index.html`, `result.json` and, where a promise broke, `plan.json` and `failure.html`, which
- * shows its run. Files of an earlier report in the same folder are replaced; those that do not belong to this one are removed.
+ * Writes report folders: `index.html`, `result.json` and, after a failure, `plan.json` and `failure.html`, which shows
+ * its run. The files of an earlier report in the same folder are replaced or removed.
  */
 
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
@@ -20,29 +20,29 @@ import { runPage } from './html/run-page.ts'
 import { loadValueCharts } from './html/value-chart.ts'
 import { openMessagingResults } from './open-messaging.ts'
 
-/** Where the parts of a report lie that people open. */
+/** The paths of the pages of a report. */
 export interface WrittenReport {
   readonly page: string
-  /** Shows the run that broke a promise; undefined where none did, or where the lab was not built. */
+  /** The page that shows the failing run; undefined if no run failed or the lab is not built. */
   readonly failure: string | undefined
 }
 
 const FAILURE_PAGE = 'failure.html'
 
-/** Writes the reports as one page into `folder`, which is made. */
+/** Writes the reports as one page into `folder`, creating it if necessary. */
 export async function writeReport(
   folder: string,
   reports: readonly { readonly title: string; readonly report: ChaosReport }[],
 ): Promise<WrittenReport> {
   const charts = await loadCharts()
-  const told = reports.find(({ report }) => report.told !== undefined)?.report.told
+  const shrunk = reports.find(({ report }) => report.shrunk !== undefined)?.report.shrunk
   const json = reports.map(({ report }) => chaosJson(report))
   makeDirectories(folder)
   writeJson(join(folder, 'result.json'), json.length === 1 ? json[0] : json)
   for (const name of ['plan.json', FAILURE_PAGE]) rmSync(join(folder, name), { force: true })
-  const failure = told !== undefined && existsSync(lab) ? join(folder, FAILURE_PAGE) : undefined
-  if (told !== undefined) writePlan(join(folder, 'plan.json'), told.plan)
-  if (told !== undefined && failure !== undefined) writeRunPage(failure, told.plan)
+  const failure = shrunk !== undefined && existsSync(lab) ? join(folder, FAILURE_PAGE) : undefined
+  if (shrunk !== undefined) writePlan(join(folder, 'plan.json'), shrunk.plan)
+  if (shrunk !== undefined && failure !== undefined) writeRunPage(failure, shrunk.plan)
   const page = join(folder, 'index.html')
   writeFileSync(page, chaosPage(reports, charts, failure && FAILURE_PAGE))
   return { page, failure }
@@ -51,24 +51,24 @@ export async function writeReport(
 /** The page of the lab, as `npm run build` makes it. */
 const lab = new URL('../../dist/lab/lab.html', import.meta.url)
 
-/** Writes the page that runs a plan in the browser; folders on the way to it are made. */
+/** Writes the page that runs a plan in the browser, creating parent folders if necessary. */
 export function writeRunPage(path: string, plan: Plan): void {
   const page = runPage(readFileSync(lab, 'utf8'), plan)
   makeDirectories(dirname(resolve(path)))
   writeFileSync(path, page)
 }
 
-/** Writes a plan as a file that `samsa replay` takes. */
+/** Writes a plan file for `samsa replay`. */
 export function writePlan(path: string, plan: Plan): void {
   writeJson(path, plan)
 }
 
-/** Writes a value as indented JSON with a line end. */
+/** Writes a value as indented JSON with a final newline. */
 export function writeJson(path: string, value: unknown): void {
   writeFileSync(path, `${JSON.stringify(value, null, 2)}\n`)
 }
 
-/** Writes the first chart of a benchmark as a picture of its own; false where charts cannot be drawn. */
+/** Writes the first chart of a benchmark as an SVG file. Returns false if charts cannot be drawn. */
 export async function writeBenchPicture(path: string, benchmark: ClusterBenchmark): Promise<boolean> {
   const draw = await loadValueCharts()
   const picture = draw && benchPicture(benchmark, draw)
@@ -76,18 +76,18 @@ export async function writeBenchPicture(path: string, benchmark: ClusterBenchmar
   return picture !== undefined
 }
 
-/** What to say where reports have no charts, with the command that adds them; undefined where they have. */
+/** Returns a hint on how to add charts, or undefined if they are available. */
 export async function withoutCharts(): Promise<string | undefined> {
   return (await loadD3()) === undefined ? WITHOUT_CHARTS : undefined
 }
 
-/** Writes a benchmark as a page and as JSON into `folder`, which is made; gives back the path of the page. */
+/** Writes a benchmark as a page and as JSON into `folder`, creating it if necessary. Returns the path of the page. */
 export async function writeBenchReport(folder: string, benchmark: ClusterBenchmark): Promise<string> {
   const page = benchPage(benchmark, await loadValueCharts())
   return writePage(folder, page, { ...benchmark, openMessaging: openMessagingResults(benchmark) })
 }
 
-/** As `writeBenchReport`, for a benchmark of images. */
+/** Like `writeBenchReport`, for a benchmark of metadata images. */
 export async function writeImageReport(folder: string, benchmark: ImageBenchmark): Promise<string> {
   return writePage(folder, imagePage(benchmark, await loadValueCharts()), benchmark)
 }

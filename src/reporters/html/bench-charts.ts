@@ -1,6 +1,6 @@
 /**
- * The charts of a benchmark, and what each shows in a sentence. A target has one colour in all of them. The first three are
- * what most readers want to know; the others are for whoever looks closer.
+ * The charts of a benchmark, each with a one-sentence summary. A broker has the same colour in all of them. The first
+ * three are the overview, and the others are details.
  */
 
 import type {
@@ -24,23 +24,23 @@ const THOUSAND = 1_000
 /** The colour of the minimal path, whether or not there is a second target. */
 const MINIMAL_PATH = 2
 
-/** Throughput by batch size and by codec, latency by load: those that there are figures for. */
+/** The overview: throughput by batch size and by codec, and latency by load, if they were measured. */
 export function mainCharts(benchmark: ClusterBenchmark): readonly BenchChart[] {
   return drawable([sizeChart(benchmark), codecChart(benchmark), ...latencyCharts(benchmark).slice(0, 1)])
 }
 
-/** All others. */
+/** The detail charts. */
 export function furtherCharts(benchmark: ClusterBenchmark): readonly BenchChart[] {
   const { settings } = benchmark
   const plain = ofCodec(benchmark, settings.codecs[0]!)
   return drawable([
-    sweepChart(benchmark, plain, 'Written, beside the minimal path', inThousands(produced)),
+    sweepChart(benchmark, plain, 'Records written, compared with the minimal path', inThousands(produced)),
     sweepChart(benchmark, plain, 'Records read from the start', inThousands(consumed)),
     ...settings.codecs.slice(1).map((codec) => {
       return sweepChart(benchmark, ofCodec(benchmark, codec), `Records written with ${codec}`, inThousands(produced))
     }),
-    sweepChart(benchmark, plain, 'Processor time for a gigabyte written', {
-      yLabel: 'seconds, in powers of ten',
+    sweepChart(benchmark, plain, 'Processor time per gigabyte written', {
+      yLabel: 'seconds, logarithmic scale',
       isLogarithmic: true,
       figureOf: (one) => one.cpuSecondsPerGigabyte,
       inWords: (value) => String(Number(value.toPrecision(2))),
@@ -78,7 +78,7 @@ function codecChart(benchmark: ClusterBenchmark): BenchChart {
   const alt = series.map(({ name, points }) => {
     const clauses = points.map(({ x, y }, index) => {
       const how = x === 'none' ? 'uncompressed' : `with ${x}`
-      return `${rate(y * THOUSAND)}${index === 0 ? ' a second' : ''} ${how}`
+      return `${rate(y * THOUSAND)}${index === 0 ? ' per second' : ''} ${how}`
     })
     return `${name}: ${clauses.join(', ')}.`
   })
@@ -87,7 +87,7 @@ function codecChart(benchmark: ClusterBenchmark): BenchChart {
     chart: {
       alt: alt.join(' '),
       xLabel: `compression of batches of ${size}`,
-      yLabel: 'thousand records a second',
+      yLabel: 'thousand records per second',
       places: settings.codecs,
       hasBars: true,
       series: settings.codecs.length > 1 ? series : [],
@@ -95,7 +95,7 @@ function codecChart(benchmark: ClusterBenchmark): BenchChart {
   }
 }
 
-/** How a figure of the sweep is drawn and told. */
+/** How one metric of the sweep is drawn and described. */
 interface SweepFigure {
   readonly yLabel: string
   readonly isLogarithmic?: boolean
@@ -111,10 +111,10 @@ const consumed = ({ consumeRecords }: ThroughputResult): Summary | undefined =>
 
 function inThousands(figureOf: SweepFigure['figureOf']): SweepFigure {
   const inWords = (value: number): string => rate(value * THOUSAND)
-  return { yLabel: 'thousand records a second', figureOf, inWords, unit: ' a second' }
+  return { yLabel: 'thousand records per second', figureOf, inWords, unit: ' per second' }
 }
 
-/** A line for each target and way of acknowledging. */
+/** One line for each target and acks setting. */
 function sweepChart(
   { settings, targets }: ClusterBenchmark,
   results: readonly ThroughputResult[],
@@ -135,9 +135,9 @@ function sweepChart(
   const places = settings.batchBytes.filter((bytes) => results.some(({ shape }) => shape.batchBytes === bytes))
   const usual = sizeName(basePoint(settings).shape.batchBytes)
   const alt = series.map(({ name, points }) => {
-    const told = points.filter(({ x }, index) => index === 0 || x === usual || index === points.length - 1)
-    const clauses = told.map(({ x, y }, index) => {
-      return `${inWords(y)}${index === 0 ? unit : ''} ${x === sizeName(0) ? 'with one record a batch' : `at ${x}`}`
+    const shrunk = points.filter(({ x }, index) => index === 0 || x === usual || index === points.length - 1)
+    const clauses = shrunk.map(({ x, y }, index) => {
+      return `${inWords(y)}${index === 0 ? unit : ''} ${x === sizeName(0) ? 'with one record per batch' : `at ${x}`}`
     })
     return `${name}: ${clauses.join(', ')}.`
   })
@@ -145,7 +145,7 @@ function sweepChart(
     title,
     chart: {
       alt: alt.join(' '),
-      xLabel: 'size of a batch',
+      xLabel: 'batch size',
       yLabel,
       isLogarithmic,
       series,
@@ -154,14 +154,14 @@ function sweepChart(
   }
 }
 
-/** The percentile that says most comes first; short runs cannot carry it. */
+/** Percentiles in order of preference. Short runs have too few samples for the first. */
 function latencyCharts(benchmark: ClusterBenchmark): readonly BenchChart[] {
   return drawable([latencyChart(benchmark, 'p99'), latencyChart(benchmark, 'p50')])
 }
 
 const PERCENTILES = {
-  p50: { share: 'half of the records', title: 'Time to reach a reader, the faster half' },
-  p99: { share: '99 of 100 records', title: 'Time to reach a reader, by load' },
+  p50: { share: 'half of the records', title: 'Median end-to-end latency, by load' },
+  p99: { share: '99 of 100 records', title: 'End-to-end latency, by load' },
 } as const
 
 function latencyChart({ latency, targets }: ClusterBenchmark, name: keyof typeof PERCENTILES): BenchChart {
@@ -177,13 +177,13 @@ function latencyChart({ latency, targets }: ClusterBenchmark, name: keyof typeof
   const isLate = series.some(({ points }) => points.some(({ isHollow }) => isHollow))
   const alt = [
     ...targets.flatMap((target) => latencySentence(target, latency, name, share)),
-    ...(isLate ? ['Hollow: it did not keep up, and the time grows with the length of the run.'] : []),
+    ...(isLate ? ['Hollow points: the broker did not keep up, so latency grows with the length of the run.'] : []),
   ]
   return {
     title,
     chart: {
       alt: alt.join(' '),
-      xLabel: 'thousand records sent a second',
+      xLabel: 'thousand records sent per second',
       isLogarithmic: true,
       series,
       yLabel: `milliseconds for ${share}`,
@@ -191,7 +191,7 @@ function latencyChart({ latency, targets }: ClusterBenchmark, name: keyof typeof
   }
 }
 
-/** The lowest load, and the highest that was kept up with. */
+/** Describes the lowest load and the highest sustained one. */
 function latencySentence(
   target: string,
   latency: readonly LatencyResult[],
@@ -206,12 +206,12 @@ function latencySentence(
   if (own.length === 0) return []
   if (kept.length === 0) return [`${target} kept up with none of these loads.`]
   const clauses = [...new Set([kept[0]!, kept.at(-1)!])].map(({ us, offeredPerSecond }) => {
-    return `${shortMilliseconds(us)} at ${rate(offeredPerSecond)} a second`
+    return `${shortMilliseconds(us)} at ${rate(offeredPerSecond)} per second`
   })
   return [`${target}: ${share} within ${clauses.join(', within ')}.`]
 }
 
-/** Two digits are enough of a time that differs from run to run. */
+/** Two digits are enough for a time that varies between runs. */
 function shortMilliseconds(us: number): string {
   return `${Number((us / THOUSAND).toPrecision(2))} ms`
 }

@@ -1,6 +1,6 @@
 /**
- * A benchmark as one page: the finding as its headline, three charts that say it all to most readers, and, folded away, the
- * machine, the method, further charts, every figure as a table, and what the figures do not say.
+ * The page of a benchmark: the main finding as its headline, three overview charts, and collapsed sections for the
+ * machine, the method, more charts, tables of all results, and limitations.
  */
 
 import type { ClusterBenchmark } from '../../bench/cluster/cluster-benchmark.ts'
@@ -19,7 +19,7 @@ import type { DrawValues } from './value-chart.ts'
 
 const PICTURE_WIDTH = 720
 
-/** The first chart as a file of its own, on white; undefined where there is none to draw. */
+/** Returns the first chart as a standalone SVG on white, or undefined if there is none. */
 export function benchPicture(benchmark: ClusterBenchmark, draw: DrawValues): string | undefined {
   const [first] = mainCharts(benchmark)
   if (first === undefined) return undefined
@@ -29,7 +29,7 @@ export function benchPicture(benchmark: ClusterBenchmark, draw: DrawValues): str
   return `${named.replace(/<svg [^>]*>/, (start) => start + style)}\n`
 }
 
-/** The page as text; without charts where `draw` is undefined, and then with the figures in sight. */
+/** Returns the HTML. If `draw` is undefined, it has no charts and the tables are expanded. */
 export function benchPage(benchmark: ClusterBenchmark, draw: DrawValues | undefined): string {
   const [headline = '', ...others] = benchFindings(benchmark)
   const { settings } = benchmark
@@ -38,12 +38,12 @@ export function benchPage(benchmark: ClusterBenchmark, draw: DrawValues | undefi
     `<p class="soft">${prose(methodSentence(benchmark))}</p>`,
     benchmark.wasInterrupted ? '<p class="warning">Interrupted: some runs are missing.</p>' : '',
     draw === undefined ? `<p>${escapeHtml(WITHOUT_CHARTS)}</p>` : chartRow(mainCharts(benchmark), draw),
-    folded('How it was measured, and on which machine', [methodCard(benchmark)]),
-    folded('What these figures do not say', [limits(benchmark)]),
+    folded('Method and machine', [methodCard(benchmark)]),
+    folded('Limitations', [limits(benchmark)]),
     folded('More findings', [list(others)]),
     folded('More charts', [chartRow(furtherCharts(benchmark), draw)]),
     folded(
-      'Every figure',
+      'All results',
       [
         table(
           'Throughput',
@@ -59,18 +59,18 @@ export function benchPage(benchmark: ClusterBenchmark, draw: DrawValues | undefi
   ])
 }
 
-/** What one has to know before reading the charts. */
+/** Summarises the method, for readers of the charts. */
 function methodSentence({ settings, targets, machine }: ClusterBenchmark): string {
   const { acks, shape } = basePoint(settings)
-  const by = acks === 'all' ? 'every replica in sync' : 'the leader'
+  const by = acks === 'all' ? 'all in-sync replicas' : 'the leader'
   const who = targets.length > 1 ? `${targets.join(' and ')}, measured in turns on` : 'On'
-  // Without the operating system, which the card names.
+  // Omits the operating system, which the machine section names.
   const processor = machine.machine.split(', ').slice(0, 2).join(', ')
   const runs =
     settings.repeats > 1
       ? `the median of ${counted(settings.repeats, 'run')}, with lines from the slowest to the fastest`
       : 'one run of each'
-  return `${who} one machine (${processor}) that also makes the load. Records of ${grouped(shape.recordBytes)} B, acknowledged by ${by}; ${runs}.`
+  return `${who} one machine (${processor}) that also generates the load. Records of ${grouped(shape.recordBytes)} B, acknowledged by ${by}; ${runs}.`
 }
 
 function methodCard(benchmark: ClusterBenchmark): string {
@@ -79,11 +79,11 @@ function methodCard(benchmark: ClusterBenchmark): string {
     ...machineRows(benchmark),
     [
       'runs',
-      `${repeats} of each point, interleaved; ${duration(measureMs)} each behind ${duration(warmUpMs)} of warm-up`,
+      `${repeats} of each point, interleaved; ${duration(measureMs)} each after ${duration(warmUpMs)} of warm-up`,
     ],
     [
       'load',
-      `${partitions[0]} partitions, ${producers[0]} connections that produce, ${inFlight} requests of one batch in flight on each; records of ${grouped(recordBytes[0]!)} B, JSON events of a shop that differ from one another`,
+      `${partitions[0]} partitions, ${producers[0]} producer connections, ${inFlight} single-batch requests in flight on each; records of ${grouped(recordBytes[0]!)} B, distinct JSON events of an online shop`,
     ],
   ])
 }
@@ -99,7 +99,7 @@ function ratioTable({ ratios, targets, settings }: ClusterBenchmark): string {
     `${ratioText(result.ratio.low)}–${ratioText(result.ratio.high)} (${Math.round(result.ratio.confidence * 100)} %)`,
     result.difference,
   ])
-  return table(`${targets[0]} by ${targets[1]}`, ['', 'point', 'ratio', 'interval of the median', 'so it is'], rows)
+  return table(`${targets[0]} by ${targets[1]}`, ['', 'point', 'ratio', 'interval of the median', 'verdict'], rows)
 }
 
 function latencyTable({ latency }: ClusterBenchmark): string {
@@ -127,15 +127,15 @@ function latencyTable({ latency }: ClusterBenchmark): string {
 
 function limits({ failures }: ClusterBenchmark): string {
   const lines = [
-    'Where other programs want the processors too, a target of many threads gets a larger share of them than one of a single thread: ratios of rates are then about the scheduler.',
-    'Load generator and targets share one machine and its processors, over loopback: a target gets what the generator leaves. It is the same for all targets.',
+    'If other programs compete for the processors, a multithreaded broker gets a larger share than a single-threaded one, and the ratios mostly reflect the scheduler.',
+    'The load generator and the brokers share one machine and connect over loopback, so every broker gets only the processor time that the generator leaves.',
     'One replica, no TLS; nothing is synced before it is acknowledged, as in Kafka: the page cache takes the writes.',
-    'MiB and GB are of records before compression. What compresses is made up, JSON events with few words and many numbers; other data compresses otherwise.',
-    'One batch to a request, encoded before the run. Clients that gather batches of several partitions into one request do better with small ones.',
-    'Throughput is measured in a closed loop, so its rates say nothing of waiting; latency in an open loop, from when each record was due. A percentile is told where ten samples at least lie beyond it.',
-    'What was acknowledged was read back and compared, by count, place and checksum; a run that did not agree has no figure. The minimal path keeps nothing and cannot be read.',
-    'Runs of about a second: neither a disk that fills its cache nor a heap that fills over minutes is seen.',
-    ...failures.map((failure) => `No figure: ${failure}.`),
+    'MiB and GB are of records before compression. The records are synthetic JSON events with few words and many numbers; other data compresses differently.',
+    'Each request has one batch, encoded before the run. Clients that combine batches of several partitions in one request do better with small batches.',
+    'Throughput is measured in a closed loop, so it says nothing about waiting times. Latency is measured in an open loop, from the time each record was due. A percentile is reported only if at least ten samples exceed it.',
+    'Acknowledged records were read back and compared by count, offset and checksum; a run with a mismatch has no result. The minimal path stores nothing and cannot be read.',
+    'Runs last about a second, so they show neither a saturated disk cache nor a heap that fills over minutes.',
+    ...failures.map((failure) => `No result: ${failure}.`),
   ]
   return list(lines)
 }

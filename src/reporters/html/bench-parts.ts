@@ -1,4 +1,4 @@
-/** What the pages of all benchmarks have in common: the machine, charts with their words, tables. */
+/** The parts that all benchmark pages share: the machine, captioned charts, and tables. */
 
 import type { MachineCard } from '../../bench/cluster/cluster-benchmark.ts'
 import { milliseconds } from '../bench-words.ts'
@@ -9,7 +9,7 @@ import type { DrawValues } from './value-chart.ts'
 
 const GIBIBYTE = 1_024 ** 3
 
-/** What every benchmark tells of itself. */
+/** The metadata that every benchmark result has. */
 interface Measured {
   readonly command: string
   readonly startedMs: number
@@ -17,7 +17,7 @@ interface Measured {
   readonly machine: MachineCard
 }
 
-/** The command, and the machine as far as it bears on the figures: names and texts. */
+/** The command and the relevant facts about the machine, as pairs of name and text. */
 export function machineRows({ command, startedMs, tookMs, machine }: Measured): readonly (readonly [string, string])[] {
   const { disk, memoryBytes, loadBefore, loadAfter } = machine
   return [
@@ -33,7 +33,7 @@ export function machineRows({ command, startedMs, tookMs, machine }: Measured): 
   ]
 }
 
-/** Charts side by side, each under its title, and below it what it shows in words; nothing where none can be drawn. */
+/** Lays out charts side by side, each with its title and summary. Returns an empty string if none can be drawn. */
 export function chartRow(charts: readonly BenchChart[], draw: DrawValues | undefined): string {
   if (draw === undefined || charts.length === 0) return ''
   const figures = charts.map(({ title, chart }) => {

@@ -1,4 +1,4 @@
-/** What charts of values are made of: lines with their points, bars, whiskers, and the legend that names them. */
+/** The elements of value charts: lines with points, bars, whiskers and the legend. */
 
 /// <reference path="./d3-node.d.ts" />
 
@@ -8,7 +8,7 @@ import type { ChartPoint, ChartSeries, Plot } from './value-chart.ts'
 
 const DASHES = ['', '6 3', '2 3', '9 3 2 3'] as const
 
-/** Points of one place stand side by side, so that their whiskers do not cover one another. */
+/** Points at the same position are offset, so that their whiskers do not overlap. */
 const ASIDE = 5
 
 export function drawLines(plot: Plot, series: readonly ChartSeries[]): void {
@@ -42,7 +42,7 @@ export function drawBars(plot: Plot, series: readonly ChartSeries[]): void {
         .attr('width', (width - 2).toFixed(1))
       bar.attr('y', plot.y(point.y).toFixed(1)).attr('height', (plot.bottom - plot.y(point.y)).toFixed(1))
       nameValue(bar.attr('fill', 'currentColor').attr('fill-opacity', 0.75), one.name, point)
-      // In the colour of the text, for it lies on the bar.
+      // Uses the text colour, because it is drawn on top of the bar.
       drawWhisker(plot.svg, plot, point, middle)
     }
   }
@@ -57,7 +57,7 @@ interface LegendEntry {
 const SAMPLE_WIDTH = 26
 const GAP = 18
 
-/** The legend in as few rows as its names allow. */
+/** Lays out the legend in as few rows as possible. */
 export function legendRows(series: readonly ChartSeries[], width: number): readonly (readonly LegendEntry[])[] {
   const rows: LegendEntry[][] = []
   let x = width
@@ -110,7 +110,7 @@ function drawWhisker(
     .attr('stroke-width', 1.5)
 }
 
-/** A circle, a square or a triangle: colours alone do not tell things apart for everybody. */
+/** A circle, a square or a triangle, because not every reader can distinguish the colours. */
 function drawMark(group: Selection, x: number, y: number, { thing }: ChartSeries): Selection {
   const [across, down] = [x.toFixed(1), y.toFixed(1)]
   const shapes = ['m-4 0a4 4 0 1 0 8 0a4 4 0 1 0 -8 0', 'm-4 -4h8v8h-8z', 'm0 -5l5 9h-10z']

@@ -1,6 +1,6 @@
 /**
- * Charts of counts as SVG text, drawn with d3 on a document that exists only here. Where d3-node is absent there are no
- * charts, and the report says so.
+ * Charts of counts as SVG text, drawn with d3 on a virtual document. If d3-node is not installed there are no charts,
+ * and the report says so.
  */
 
 /// <reference path="./d3-node.d.ts" />
@@ -11,7 +11,7 @@ import { CHARACTER_WIDTH, CHART_WIDTH, thingClass } from './chart-style.ts'
 import { loadD3 } from './load-d3.ts'
 
 export interface Charts {
-  /** Horizontal bars, one to a name, in the given order. */
+  /** Horizontal bars, one per name, in the given order. */
   bars(title: string, counts: readonly (readonly [name: string, count: number])[]): string
   /** Vertical bars over a logarithmic scale of values. */
   histogram(title: string, bars: readonly HistogramBar[]): string
@@ -23,7 +23,7 @@ interface HistogramBar {
   readonly count: number
 }
 
-/** The charts, or undefined where d3-node is not installed. */
+/** Returns the chart functions, or undefined if d3-node is not installed. */
 export async function loadCharts(): Promise<Charts | undefined> {
   const newNode = await loadD3()
   return newNode && { bars: drawBars(newNode), histogram: drawHistogram(newNode) }

@@ -1,4 +1,4 @@
-/** The charts of a benchmark of images, and what each shows in a sentence. */
+/** The charts of a metadata image benchmark, each with a one-sentence summary. */
 
 import type { Summary } from '../../bench/figures/statistics.ts'
 import type { ImageBenchmark, ImageResult } from '../../bench/image/image-benchmark.ts'
@@ -9,7 +9,7 @@ import { HOLD_MS_MAX } from '../image-findings.ts'
 import type { BenchChart } from './bench-charts.ts'
 import type { ChartSeries } from './value-chart.ts'
 
-/** Those that there are figures for. */
+/** Returns the charts for which there are results. */
 export function imageCharts(benchmark: ImageBenchmark): readonly BenchChart[] {
   return [holdChart(benchmark), timeChart(benchmark), memoryChart(benchmark)].filter(
     ({ chart }) => chart.series.length > 0,
@@ -21,9 +21,9 @@ function holdChart(benchmark: ImageBenchmark): BenchChart {
   const most = Math.max(0, ...series.flatMap(({ points }) => points.map(({ high = 0 }) => high)))
   const where = most <= HOLD_MS_MAX ? 'below' : 'above'
   return {
-    title: 'How long the event loop was held',
+    title: 'How long the event loop was blocked',
     chart: {
-      alt: `The longest stretch in any step, of any run, is ${digits(most)} ms of processor time, ${where} the ${HOLD_MS_MAX} ms that are allowed (dotted).`,
+      alt: `The longest block in any step of any run is ${digits(most)} ms of processor time, ${where} the ${HOLD_MS_MAX} ms that are allowed (dotted).`,
       xLabel: 'partitions',
       yLabel: 'milliseconds of processor time',
       series,
@@ -32,7 +32,7 @@ function holdChart(benchmark: ImageBenchmark): BenchChart {
   }
 }
 
-/** The step of a result in which the loop was held longest. */
+/** The step of a result that blocked the event loop longest. */
 function worst({ steps }: ImageResult): Summary | undefined {
   const held = imageSteps.flatMap((step) => steps[step].longestCpuMs ?? [])
   return held.length === 0 ? undefined : held.reduce((one, other) => (other.high > one.high ? other : one))
@@ -41,21 +41,20 @@ function worst({ steps }: ImageResult): Summary | undefined {
 function timeChart(benchmark: ImageBenchmark): BenchChart {
   const [setup] = benchmark.setups
   const own = benchmark.results.filter((result) => result.setup === setup?.name)
-  // Steps have colours of their own, behind those of the setups.
+  // Steps use the colours that follow those of the setups.
   const series = imageSteps.flatMap((step, index): ChartSeries[] => {
     const thing = benchmark.setups.length + index
     const points = own.map((result) => pointOf(result, result.steps[step].ms, 1_000 / result.partitions))
     return points.length === 0 ? [] : [{ name: step, thing, points }]
   })
   return {
-    title: `Time for each partition, ${setup?.name ?? ''}`,
+    title: `Time per partition, ${setup?.name ?? ''}`,
     chart: {
-      alt: [
-        ...series.map((each) => rangeSentence(each, 'µs a partition')),
-        'A line that does not rise is linear growth.',
-      ].join(' '),
+      alt: [...series.map((each) => rangeSentence(each, 'µs per partition')), 'A flat line means linear growth.'].join(
+        ' ',
+      ),
       xLabel: 'partitions',
-      yLabel: 'microseconds a partition',
+      yLabel: 'microseconds per partition',
       series,
     },
   }
@@ -64,11 +63,11 @@ function timeChart(benchmark: ImageBenchmark): BenchChart {
 function memoryChart(benchmark: ImageBenchmark): BenchChart {
   const series = bySetup(benchmark, ({ memory }) => memory?.image)
   return {
-    title: 'Memory of an image for each partition',
+    title: 'Image memory per partition',
     chart: {
-      alt: series.map((each) => rangeSentence(each, 'bytes a partition')).join(' '),
+      alt: series.map((each) => rangeSentence(each, 'bytes per partition')).join(' '),
       xLabel: 'partitions',
-      yLabel: 'bytes a partition',
+      yLabel: 'bytes per partition',
       series,
     },
   }

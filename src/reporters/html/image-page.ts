@@ -1,6 +1,6 @@
 /**
- * A benchmark of images as one page: the finding as its headline, charts whose texts say what they show, and, folded away, the
- * machine, the command, every figure as a table, and what the figures do not say.
+ * The page of a metadata image benchmark: the main finding as its headline, captioned charts, and collapsed sections
+ * for the machine, the command, tables of all results, and limitations.
  */
 
 import type { ImageBenchmark } from '../../bench/image/image-benchmark.ts'
@@ -13,7 +13,7 @@ import { WITHOUT_CHARTS } from './load-d3.ts'
 import { definitions, folded, pageFrame } from './page-frame.ts'
 import type { DrawValues } from './value-chart.ts'
 
-/** The page as text; without charts where `draw` is undefined. */
+/** Returns the HTML. It has no charts if `draw` is undefined. */
 export function imagePage(benchmark: ImageBenchmark, draw: DrawValues | undefined): string {
   const [headline = '', ...others] = imageFindings(benchmark)
   return pageFrame(`samsa bench: ${headline}`, [
@@ -21,12 +21,10 @@ export function imagePage(benchmark: ImageBenchmark, draw: DrawValues | undefine
     ...others.map((line) => `<p>${prose(line)}</p>`),
     benchmark.wasInterrupted ? '<p class="warning">Interrupted: some runs are missing.</p>' : '',
     draw === undefined ? `<p>${escapeHtml(WITHOUT_CHARTS)}</p>` : chartRow(imageCharts(benchmark), draw),
-    folded('How it was measured, and on which machine', [
-      definitions([...machineRows(benchmark), ...ownRows(benchmark)]),
-    ]),
-    folded('What these figures do not say', [limits(benchmark)]),
-    folded('Every figure', [
-      table('Time, and how long the event loop was held', STEP_TITLES, stepRows(benchmark)),
+    folded('Method and machine', [definitions([...machineRows(benchmark), ...ownRows(benchmark)])]),
+    folded('Limitations', [limits(benchmark)]),
+    folded('All results', [
+      table('Time, and how long the event loop was blocked', STEP_TITLES, stepRows(benchmark)),
       table('Memory', MEMORY_TITLES, memoryRows(benchmark)),
       table('Growth, from the smallest to the largest', GROWTH_TITLES, growthRows(benchmark)),
     ]),
@@ -37,7 +35,7 @@ function ownRows({ settings, setups }: ImageBenchmark): readonly (readonly [stri
   return [
     [
       'runs',
-      `${settings.repeats} of each size and setup, interleaved, each in a process of its own behind a rehearsal with 1 000 partitions`,
+      `${settings.repeats} of each size and setup, interleaved, each in its own process after a warm-up with 1 000 partitions`,
     ],
     ['setups', setups.map(({ name, roles }) => `${name} (${roles})`).join('; ')],
     [
@@ -49,12 +47,12 @@ function ownRows({ settings, setups }: ImageBenchmark): readonly (readonly [stri
 
 function limits({ failures }: ImageBenchmark): string {
   const lines = [
-    'Create and delete: until the last request is answered. Load: the node is ended as by a kill and starts again in the same process, until it is active; replaying a log without a snapshot is not measured.',
-    'Held: the longest stretch in which the event loop got to nothing else, each tick of a millisecond counted in; watched from before the first request until the loop is idle again. Processor time is that of the loop’s own thread, by the wall neighbours on the machine count.',
-    'Memory is of live objects, after a forced collection; what the runtime keeps besides is not counted.',
-    'A broker in the same process keeps its logs on a disk in memory: how long a real disk takes to make files is not seen.',
-    'One voter: its log is synced, and nobody else has to be waited for.',
-    ...failures.map((failure) => `No figure: ${failure}.`),
+    'Create and delete are timed until the last response. For load, the node is stopped as if killed, restarted in the same process, and timed until it is active. Replaying a log without a snapshot is not measured.',
+    'Blocked is the longest time for which the event loop ran nothing else, including the 1 ms sampling tick, from before the first request until the loop is idle again. Processor time counts only the loop’s own thread; wall time includes other programs on the machine.',
+    'Memory counts live objects after a forced garbage collection, without the overhead of the runtime.',
+    'A broker in the same process keeps its logs on an in-memory disk, so the time to create real files is not included.',
+    'There is one voter: its log is synced, but there is no replication delay.',
+    ...failures.map((failure) => `No result: ${failure}.`),
   ]
   return list(lines)
 }

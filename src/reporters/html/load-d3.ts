@@ -1,14 +1,14 @@
-/** d3-node, which is not installed with the package: whoever wants charts adds it. */
+/** Loads d3-node, an optional dependency that is needed only for charts. */
 
 /// <reference path="./d3-node.d.ts" />
 
 import type { D3Node } from 'd3-node'
 
-/** What a report without charts says, with the command that adds them. */
+/** The hint in a report without charts. */
 export const WITHOUT_CHARTS =
-  'Charts are left out: d3-node is not installed. To have them: npm install --save-dev d3-node'
+  'Charts are left out: d3-node is not installed. To add them: npm install --save-dev d3-node'
 
-/** Makes documents to draw on; undefined where d3-node is not installed. */
+/** Returns the d3-node constructor, or undefined if the package is not installed. */
 export async function loadD3(): Promise<(() => D3Node) | undefined> {
   try {
     const { D3Node } = await import('d3-node')

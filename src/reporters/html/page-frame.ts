@@ -1,6 +1,6 @@
 /**
- * The frame of every report's page, which needs nothing but itself: no script, no font, no picture from elsewhere. It is light
- * or dark as its reader's system is, and as wide as the screen.
+ * The frame of every report page. A page is self-contained, with no script and no external font or image. It follows
+ * the system's light or dark mode and the width of the screen.
  */
 
 import { pageChartStyle } from './chart-style.ts'
@@ -23,7 +23,7 @@ ${parts.filter((part) => part !== '').join('\n')}
 `
 }
 
-/** What is folded away until somebody asks for it, unless it `isOpen` from the start; nothing where there is nothing in it. */
+/** A section that is collapsed unless `isOpen`. Returns an empty string if it has no content. */
 export function folded(summary: string, parts: readonly string[], isOpen = false): string {
   const content = parts.join('\n').trim()
   return content === ''
@@ -31,7 +31,7 @@ export function folded(summary: string, parts: readonly string[], isOpen = false
     : `<details${isOpen ? ' open' : ''}><summary>${escapeHtml(summary)}</summary>\n${content}\n</details>`
 }
 
-/** Names and texts. */
+/** A definition list of names and texts. */
 export function definitions(rows: readonly (readonly [name: string, text: string])[]): string {
   const cells = rows.map(([name, text]) => `<dt>${escapeHtml(name)}</dt><dd>${escapeHtml(text)}</dd>`)
   return `<dl>${cells.join('')}</dl>`

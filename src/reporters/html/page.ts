@@ -1,14 +1,14 @@
 /**
- * A campaign as one page: what came out as its headline; for a failure what happened, why it is wrong and the command that
- * shows it again; what was promised, in plain words; and, folded away, what was tried and how.
+ * The page of a campaign: the result as its headline; for a failure, what happened, the violated invariant and the
+ * replay command; then what was checked and what was tried.
  */
 
 import { mutantNamed } from '../../sim/mutants/table.ts'
-import type { ChaosReport, ToldFailure } from '../chaos-report.ts'
+import type { ChaosReport, ShrunkFailure } from '../chaos-report.ts'
 import { type CheckedInvariant, checkedInvariants, neverCalled } from '../checked.ts'
 import { counted, grouped, instant } from '../figures.ts'
 import { promiseOf } from '../promises.ts'
-import { brokenPromise, reproducedClause, sentence, shrinkingClause, storyEntries, whatIsWrong } from '../story.ts'
+import { reproducedClause, sentence, shrinkingClause, storyEntries, violationHeadline, whatIsWrong } from '../story.ts'
 import { differenceLines, sizeLine, summaryLine, unseen, verdictLines } from '../tally.ts'
 import { timelineLines } from '../timeline.ts'
 import { eventWords, strikeWords } from '../words.ts'
@@ -18,15 +18,15 @@ import { WITHOUT_CHARTS } from './load-d3.ts'
 import { definitions, folded, pageFrame } from './page-frame.ts'
 
 /**
- * The page as text; without charts where `charts` is undefined. Further reports follow the first under their titles. `failurePage` lies
- * beside it, and shows the run of the first failure that is told.
+ * Returns the HTML, with one section per report. It has no charts if `charts` is undefined. `failurePage` is the name
+ * of a file in the same folder that shows the first explained failure.
  */
 export function chaosPage(
   reports: readonly { readonly title: string; readonly report: ChaosReport }[],
   charts: Charts | undefined,
   failurePage?: string,
 ): string {
-  const first = reports.find(({ report }) => report.told !== undefined)?.report
+  const first = reports.find(({ report }) => report.shrunk !== undefined)?.report
   const sections = reports.map(({ title, report }) => {
     const link = failurePage === undefined || report !== first ? '' : linkTo(failurePage)
     return section({ title, report, charts, link })
@@ -42,20 +42,20 @@ interface Section {
   readonly title: string
   readonly report: ChaosReport
   readonly charts: Charts | undefined
-  /** HTML that leads to the failure. */
+  /** The HTML of the link to the failure page. */
   readonly link: string
 }
 
 function section({ title, report, charts, link }: Section): string {
   const isFine = report.broken.length + report.differences.length === 0
-  const isAsWished = report.mutant === null ? isFine : report.broken.length > 0 && !isOfCorrectBroker(report)
+  const isAsExpected = report.mutant === null ? isFine : report.broken.length > 0 && !isOfCorrectBroker(report)
   const differences = differenceLines(report).map((line) => `<p>${escapeHtml(line)}</p>`)
   return [
-    `<h1 class="${isAsWished ? 'fine' : 'broken'}">${prose(headline(report))}</h1>`,
+    `<h1 class="${isAsExpected ? 'fine' : 'broken'}">${prose(headline(report))}</h1>`,
     `<p class="soft">${prose([`${title}.`, ...verdictLines(report).filter((line) => line !== 'No invariant was violated.')].join(' '))}</p>`,
     link,
     mutantSection(report.mutant),
-    report.told === undefined ? '' : toldSection(report.told),
+    report.shrunk === undefined ? '' : failureSection(report.shrunk),
     differences.join(''),
     brokenSection(report),
     checkedSection(report),
@@ -66,26 +66,26 @@ function section({ title, report, charts, link }: Section): string {
     .join('\n')
 }
 
-/** A bug was put back, and what was found does not take it. */
-function isOfCorrectBroker({ mutant, told }: ChaosReport): boolean {
-  return mutant !== null && told?.plan.mutant === null
+/** Whether a campaign with a mutant found a failure that also occurs without it. */
+function isOfCorrectBroker({ mutant, shrunk }: ChaosReport): boolean {
+  return mutant !== null && shrunk?.plan.mutant === null
 }
 
-/** What came out, for who reads nothing else. */
+/** The result in one line. */
 function headline(report: ChaosReport): string {
   const { mutant, seeds, broken, differences } = report
   const runs = counted(seeds, 'run')
-  const told = report.told?.violation ?? broken[0]?.violation
-  if (told?.kind === 'simulator') return 'The simulator has a bug, so these results are not reliable'
+  const first = report.shrunk?.violation ?? broken[0]?.violation
+  if (first?.kind === 'simulator') return 'The simulator has a bug, so these results are not reliable'
   if (isOfCorrectBroker(report)) {
     return 'The correct broker violates an invariant, even without the bug that was put back'
   }
   if (mutant !== null) {
-    return told === undefined
+    return first === undefined
       ? `The bug that was put back was not caught in ${runs}`
       : 'The bug that was put back was caught'
   }
-  if (told !== undefined) return brokenPromise(told)
+  if (first !== undefined) return violationHeadline(first)
   if (differences.length > 0) return `${counted(differences.length, 'plan')} did not run the same way twice`
   return `No invariant was violated in ${runs} under faults`
 }
@@ -98,9 +98,9 @@ function mutantSection(name: string | null): string {
 <p class="soft">Source: ${escapeHtml(mutant.source)}. Mutant: <code>${escapeHtml(mutant.name)}</code></p>`
 }
 
-function toldSection(told: ToldFailure): string {
-  const { violation } = told
-  const entries = storyEntries(told).map(({ atUs, who, what }) => {
+function failureSection(shrunk: ShrunkFailure): string {
+  const { violation } = shrunk
+  const entries = storyEntries(shrunk).map(({ atUs, who, what }) => {
     return `<li><span class="soft">${instant(atUs)}</span> <b>${escapeHtml(who)}</b> ${prose(what)}</li>`
   })
   return `<h2>What happened</h2>
@@ -110,12 +110,12 @@ function toldSection(told: ToldFailure): string {
 <h2>What led to it</h2>
 <ol class="story">${entries.join('\n')}</ol>
 <p>Replay it:</p>
-<pre class="command">${escapeHtml(told.command)}</pre>
-<p class="soft">${prose(`Shrunk ${shrinkingClause(told)}; ${reproducedClause(told)}. Hash ${told.hash}.`)}</p>
-${folded(`The full timeline, ${counted(told.timeline.length, 'line')}`, [
-  `<pre>${escapeHtml(timelineLines(told.timeline).join('\n'))}</pre>`,
+<pre class="command">${escapeHtml(shrunk.command)}</pre>
+<p class="soft">${prose(`Shrunk ${shrinkingClause(shrunk)}; ${reproducedClause(shrunk)}. Hash ${shrunk.hash}.`)}</p>
+${folded(`The full timeline, ${counted(shrunk.timeline.length, 'line')}`, [
+  `<pre>${escapeHtml(timelineLines(shrunk.timeline).join('\n'))}</pre>`,
 ])}
-${folded('The smallest plan', [`<pre>${escapeHtml(JSON.stringify(told.plan, null, 2))}</pre>`])}`
+${folded('The smallest plan', [`<pre>${escapeHtml(JSON.stringify(shrunk.plan, null, 2))}</pre>`])}`
 }
 
 const BROKEN_SHOWN_MAX = 50
@@ -201,7 +201,7 @@ function provenance(report: ChaosReport): string {
   ])
 }
 
-/** `power-loss: the power fails`, or the name alone where there are no words for it. */
+/** `power-loss: the power fails`, or only the name if it has no description. */
 function inWords(name: string, words: Readonly<Record<string, string>>): string {
   const clause = words[name]
   return clause === undefined ? name : `${name}: ${clause}`

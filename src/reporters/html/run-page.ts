@@ -1,8 +1,8 @@
-/** The page of the lab with a plan in it: whoever opens it sees the brokers run the plan, and where a promise breaks. */
+/** The lab page with an embedded plan. It runs the plan in the browser and shows where an invariant is violated. */
 
 import type { Plan } from '../../sim/plan/plan.ts'
 
-/** Where the page of the lab has room for a plan. */
+/** The element of the lab page that holds the plan. */
 const PLACE = '<script type="application/json" id="plan">'
 
 /** `lab` is the page without a plan. */
@@ -10,7 +10,7 @@ export function runPage(lab: string, plan: Plan): string {
   return lab.replace(PLACE, () => PLACE + scriptJson(plan))
 }
 
-/** JSON that nothing in it can end, or turn into something else, where it stands in a script element. */
+/** JSON that is safe inside a script element, whatever its strings contain. */
 function scriptJson(value: unknown): string {
   return JSON.stringify(value).replace(/[<>&\u2028\u2029]/g, (letter) => {
     return `\\u${letter.charCodeAt(0).toString(16).padStart(4, '0')}`

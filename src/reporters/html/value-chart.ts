@@ -1,7 +1,7 @@
 /**
- * Charts of measured values, as SVG text drawn with d3 on a document that exists only here: lines over ordered places or
- * numbers, or bars side by side over names, each value with a whisker for its spread. Colours say which thing is measured
- * (`thing`), dashes and marks in what way (`variant`). Where d3-node is absent there are no charts, and the report says so.
+ * Charts of measured values as SVG text, drawn with d3 on a virtual document: lines over categories or numbers, or
+ * grouped bars, with a whisker for the spread of each value. Colour identifies the subject (`thing`); dashes and
+ * markers identify its `variant`. If d3-node is not installed there are no charts, and the report says so.
  */
 
 /// <reference path="./d3-node.d.ts" />
@@ -13,44 +13,44 @@ import { loadD3 } from './load-d3.ts'
 
 /** A point; `low` and `high` are the ends of its whisker. */
 export interface ChartPoint {
-  /** A name where the chart has `places`, else a number. */
+  /** A category name if the chart has `places`, otherwise a number. */
   readonly x: string | number
   readonly y: number
   readonly low?: number
   readonly high?: number
-  /** Drawn hollow: what it means is in the chart's words. */
+  /** Draws the point hollow. The chart's summary explains what that means. */
   readonly isHollow?: boolean
 }
 
 export interface ChartSeries {
   readonly name: string
-  /** Which thing it is about, from 0 on: it has one colour on the whole page. */
+  /** The index of the subject, from 0. A subject has the same colour on the whole page. */
   readonly thing: number
-  /** Tells series of one thing apart. Default 0. */
+  /** Distinguishes several series of one subject. Default 0. */
   readonly variant?: number
   readonly points: readonly ChartPoint[]
 }
 
-/** What is drawn. */
+/** The description of a chart. */
 export interface ValueChart {
-  /** The conclusion in words, for who does not see the picture. */
+  /** The summary, for readers who cannot see the chart. */
   readonly alt: string
   readonly xLabel: string
   readonly yLabel: string
-  /** The names on the horizontal axis, in their order; without them it is of numbers, from zero. */
+  /** The categories on the horizontal axis, in order. Without them the axis is numeric and starts at zero. */
   readonly places?: readonly string[]
-  /** Bars side by side in place of lines: for places without an order. */
+  /** Draws grouped bars instead of lines, for categories that have no order. */
   readonly hasBars?: boolean
   readonly isLogarithmic?: boolean
-  /** A level to compare with. */
+  /** A horizontal reference line. */
   readonly reference?: number
   readonly series: readonly ChartSeries[]
 }
 
-/** Draws a chart as SVG text, so wide, or as wide as those of a page. */
+/** Draws a chart as SVG text, at the given width or the default width of a page's charts. */
 export type DrawValues = (chart: ValueChart, width?: number) => string
 
-/** What draws, or undefined where d3-node is not installed. */
+/** Returns the drawing function, or undefined if d3-node is not installed. */
 export async function loadValueCharts(): Promise<DrawValues | undefined> {
   const newNode = await loadD3()
   return newNode && ((chart, width = CHART_WIDTH) => draw(newNode(), chart, width))
@@ -58,25 +58,25 @@ export async function loadValueCharts(): Promise<DrawValues | undefined> {
 
 const PLOT_HEIGHT = 190
 const LEGEND_ROW = 20
-/** Above the plot stands what its values are, below it the places and what they are. */
+/** The value label is above the plot; the categories and their label are below it. */
 const LABEL_ROW = 30
 const BOTTOM = 48
 const RIGHT = 14
-/** Half of the last number stands beyond the plot. */
+/** Half of the last tick label extends beyond the plot. */
 const RIGHT_OF_NUMBERS = 28
 
-/** The plot within its picture. */
+/** The plot area within the SVG. */
 export interface Plot {
   readonly svg: Selection
-  /** The middle of a place. */
+  /** The centre of a category. */
   readonly x: (place: string | number) => number
   readonly y: LinearScale
   readonly left: number
   readonly right: number
   readonly bottom: number
-  /** Between two places. */
+  /** The distance between two categories. */
   readonly step: number
-  /** Whether it has places, and not numbers. */
+  /** Whether the horizontal axis has categories instead of numbers. */
   readonly isOrdered: boolean
 }
 
@@ -128,11 +128,11 @@ function verticalScale(node: D3Node, chart: ValueChart): VerticalScale {
 
 const TICKS_MAX = 6
 
-/** Powers of ten, with their doubles and halves where few of them fit. */
+/** Powers of ten, plus their doubles and halves if only a few fit. */
 function logarithmicTicks(least: number, most: number): readonly number[] {
   const powers = Array.from({ length: 40 }, (_, index) => index - 20)
   const fitting = powers.flatMap((power) => {
-    // Divided, for 0.1 times 3 is not 0.3.
+    // Divides, because 0.1 * 3 is not exactly 0.3.
     const times = (factor: number): number => (power < 0 ? factor / 10 ** -power : factor * 10 ** power)
     return [1, 2, 5].map(times).filter((value) => value >= least && value <= most)
   })
@@ -151,7 +151,7 @@ function horizontalAxis(
     const { places } = chart
     const step = (right - left) / Math.max(1, places.length)
     const scale = node.d3.scalePoint().domain(places).range([left, right]).padding(0.5)
-    // Names that would touch their neighbours are left out, never the last.
+    // Omits labels that would overlap their neighbours, but never the last one.
     const widest = Math.max(...places.map((place) => place.length)) * CHARACTER_WIDTH + 6
     const every = Math.max(1, Math.ceil(widest / step))
     const shown = places.filter((_, index) => (places.length - 1 - index) % every === 0)

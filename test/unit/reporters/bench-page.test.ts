@@ -57,18 +57,18 @@ const compared = (mine: number, theirs: number, difference: Difference) => {
   return benchmark({ ...other, throughput: [throughput('samsa', [mine]), throughput('other', [theirs])], ratios })
 }
 
-test('the headline is one sentence that is true whoever takes more records', () => {
+test('the headline is one sentence that is true whoever accepts more records', () => {
   const headline = (report: ClusterBenchmark) => benchFindings(report)[0]
   expect(headline(compared(230, 200, 'faster'))).toBe(
-    'At 16 KiB batches samsa takes 1.15 times as many records as other.',
+    'At 16 KiB batches samsa accepts 1.15 times as many records as other.',
   )
   expect(headline(compared(100, 200, 'slower'))).toBe(
-    'At 16 KiB batches samsa takes 0.50 times as many records as other.',
+    'At 16 KiB batches samsa accepts 0.50 times as many records as other.',
   )
   expect(headline(compared(200, 200, 'no difference'))).toBe(
-    'At 16 KiB batches samsa takes as many records as other, but single runs vary by as much.',
+    'At 16 KiB batches samsa accepts as many records as other, but single runs vary by as much.',
   )
-  expect(headline(benchmark())).toBe('At 16 KiB batches samsa takes 300 000 records of 1000 B a second.')
+  expect(headline(benchmark())).toBe('At 16 KiB batches samsa accepts 300 000 records of 1000 B per second.')
 })
 
 test('the page names command, machine, disk and how busy it was', async () => {
@@ -77,7 +77,7 @@ test('the page names command, machine, disk and how busy it was', async () => {
     'npx samsa bench --quick',
     'v20.20.2',
     '0.22 ms median',
-    'busy with other things (load average 9.5)',
+    'busy with other work (load average 9.5)',
   ]) {
     expect(page).toContain(text)
   }
@@ -116,8 +116,8 @@ test('rates of a thousand MiB/s and more stand in the table with all their digit
 })
 
 test('figures are in sight where there are no charts', () => {
-  expect(benchPage(benchmark(), undefined)).toContain('<details open><summary>Every figure</summary>')
-  expect(benchPage(benchmark(), () => '<svg></svg>')).toContain('<details><summary>Every figure</summary>')
+  expect(benchPage(benchmark(), undefined)).toContain('<details open><summary>All results</summary>')
+  expect(benchPage(benchmark(), () => '<svg></svg>')).toContain('<details><summary>All results</summary>')
 })
 
 test('a ratio whose interval spans 1 is told as no difference', () => {

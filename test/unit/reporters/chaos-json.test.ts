@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { chaosJson } from '../../../src/reporters/chaos-json.ts'
-import { brokenReport, chaosReport, toldFailure } from './made-up-report.ts'
+import { brokenReport, chaosReport, shrunkFailure } from './made-up-report.ts'
 
 const roundTrip = (value: object) => JSON.parse(JSON.stringify(value))
 
@@ -16,7 +16,7 @@ test('each violation has its seed, mutant, invariant, kind and a plan; the first
   expect(violations).toHaveLength(2)
   expect(violations[0]).toMatchObject({
     ...{ seed: 17, mutant: 'marker-left-behind', invariant: 'S1 acknowledged records survive', kind: 'safety' },
-    plan: JSON.parse(JSON.stringify(toldFailure().plan)),
+    plan: JSON.parse(JSON.stringify(shrunkFailure().plan)),
   })
   expect(violations[1].plan).toMatchObject({ seed: 19 })
   expect(shrunk).toMatchObject({ seed: 17, reproduced: 2, before: { faults: 34 }, after: { faults: 1 } })

@@ -39,7 +39,7 @@ const benchmark = (parts: Partial<ImageBenchmark> = {}): ImageBenchmark => ({
 test('the headline names the memory of a partition and the longest hold of any run, not a median', () => {
   const [headline, steps, growth] = imageFindings(benchmark())
   expect(headline).toBe(
-    '10 000 partitions in one image: 420 bytes each, the event loop held for at most 12.0 ms of processor time (90.0 ms by the wall).',
+    '10 000 partitions in one image: 420 bytes each, the event loop blocked for at most 12.0 ms of processor time (90.0 ms of wall time).',
   )
   expect(steps).toContain('to create 1.0 s, to snapshot 200 ms, to load 300 ms, to delete 100 ms')
   expect(growth).toContain('Nothing grows faster than linearly from 1 000 to 10 000 partitions')
@@ -48,13 +48,13 @@ test('the headline names the memory of a partition and the longest hold of any r
 test('a loop that was held for longer than 50 ms, and what grows faster than linearly, are said to', () => {
   const growth = [{ setup: 'one topic', what: 'delete' as const, exponent: summaryOf([1.6]) }]
   const findings = imageFindings(benchmark({ results: [result(10_000, [51])], growth })).join('\n')
-  expect(findings).toContain('held for up to, over the 50 ms it may be, 51.0 ms')
-  expect(findings).toContain('grow: delete (one topic, power 1.60)')
+  expect(findings).toContain('blocked for more than the allowed 50 ms, up to 51.0 ms')
+  expect(findings).toContain('partitions: delete (one topic, power 1.60)')
 })
 
 test('a benchmark without a figure says why', () => {
   expect(imageFindings(benchmark({ results: [], failures: ['the measured node ended'] }))).toEqual([
-    'No figure: the measured node ended.',
+    'No result: the measured node ended.',
   ])
 })
 

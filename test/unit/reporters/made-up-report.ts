@@ -1,5 +1,5 @@
 /** A report of a campaign that never was. */
-import type { ChaosReport, ToldFailure } from '../../../src/reporters/chaos-report.ts'
+import type { ChaosReport, ShrunkFailure } from '../../../src/reporters/chaos-report.ts'
 import type { TimelineEntry } from '../../../src/sim/run/verdict.ts'
 import { lostRecord, madeUpPlan } from '../campaign/fake-simulator.ts'
 
@@ -20,7 +20,7 @@ export const longTimeline: readonly TimelineEntry[] = [
   entry(300, 'verdict', 'S1 acknowledged records survive: offset 7 of orders-0 is gone'),
 ]
 
-export function toldFailure(changes: Partial<ToldFailure> = {}): ToldFailure {
+export function shrunkFailure(changes: Partial<ShrunkFailure> = {}): ShrunkFailure {
   return {
     ...{ seed: 17, violation: lostRecord, plan: { ...madeUpPlan(17, 'marker-left-behind'), operations: [] } },
     ...{ timeline: shortTimeline, hash: '00112233aabbccdd', runs: 61, isMinimal: true, reproduced: 2 },
@@ -45,15 +45,20 @@ export function chaosReport(changes: Partial<ChaosReport> = {}): ChaosReport {
       { from: 1_024, to: 1_218, count: 12 },
       { from: 1_218, to: 1_449, count: 8 },
     ],
-    ...{ broken: [], differences: [], told: undefined },
+    ...{ broken: [], differences: [], shrunk: undefined },
     ...changes,
   }
 }
 
 export function brokenReport(): ChaosReport {
-  const told = toldFailure()
+  const shrunk = shrunkFailure()
   const broken = [17, 19].map((seed) => ({
-    ...{ seed, mutant: 'marker-left-behind', violation: lostRecord, plan: seed === 17 ? told.plan : madeUpPlan(seed) },
+    ...{
+      seed,
+      mutant: 'marker-left-behind',
+      violation: lostRecord,
+      plan: seed === 17 ? shrunk.plan : madeUpPlan(seed),
+    },
   }))
-  return chaosReport({ mutant: 'marker-left-behind', told, broken })
+  return chaosReport({ mutant: 'marker-left-behind', shrunk, broken })
 }

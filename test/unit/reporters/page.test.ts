@@ -3,7 +3,7 @@ import { loadCharts } from '../../../src/reporters/html/count-charts.ts'
 import { escapeHtml } from '../../../src/reporters/html/html.ts'
 import { chaosPage } from '../../../src/reporters/html/page.ts'
 import { mutants } from '../../../src/sim/mutants/table.ts'
-import { brokenReport, chaosReport, toldFailure } from './made-up-report.ts'
+import { brokenReport, chaosReport, shrunkFailure } from './made-up-report.ts'
 
 const page = (report = chaosReport()) => chaosPage([{ title: 'A campaign', report }], undefined)
 
@@ -38,7 +38,7 @@ test('a failure is told in plain words before any code name, with one command th
 test('a promise that the correct broker breaks too is no catch', () => {
   const report = brokenReport()
   expect(page(report)).toContain('<h1 class="fine">The bug that was put back was caught</h1>')
-  const own = { ...report, told: toldFailure({ plan: { ...report.told!.plan, mutant: null } }) }
+  const own = { ...report, shrunk: shrunkFailure({ plan: { ...report.shrunk!.plan, mutant: null } }) }
   expect(page(own)).toContain('<h1 class="broken">The correct broker violates an invariant')
 })
 

@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest'
 import { runPage } from '../../../src/reporters/html/run-page.ts'
-import { toldFailure } from './made-up-report.ts'
+import { shrunkFailure } from './made-up-report.ts'
 
 const EMPTY = '<body><script type="application/json" id="plan"></script><script>run()</script></body>'
 
 test('nothing in a plan gets out of the element that it stands in', () => {
   const strange = '</script><script>alert(1)</script><!-- --> $& $` \u2028\u2029 가 "\\'
-  const plan = { ...toldFailure().plan, workload: strange }
+  const plan = { ...shrunkFailure().plan, workload: strange }
   const page = runPage(EMPTY, plan)
   const [before, rest] = page.split('id="plan">')
   const json = rest!.slice(0, rest!.indexOf('<'))

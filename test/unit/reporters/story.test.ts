@@ -2,11 +2,11 @@ import { describe, expect, test } from 'vitest'
 import { STORY_LINES_MAX, storyLines } from '../../../src/reporters/story.ts'
 import type { Violation } from '../../../src/sim/run/verdict.ts'
 import { lostRecord } from '../campaign/fake-simulator.ts'
-import { longTimeline, toldFailure } from './made-up-report.ts'
+import { longTimeline, shrunkFailure } from './made-up-report.ts'
 
 describe('the story of a failure', () => {
   test('says the promise, what led to it in order, how far it shrank, that it came back, and how to replay it', () => {
-    expect(storyLines(toldFailure())).toEqual([
+    expect(storyLines(shrunkFailure())).toEqual([
       'INVARIANT VIOLATED: a record that was acknowledged is still there after crashes and power losses.',
       '  Observed: offset 7 of orders-0 is gone (S1 acknowledged records survive)',
       'Seed 17 of the mutant marker-left-behind, shrunk to the smallest plan that fails:',
@@ -20,7 +20,7 @@ describe('the story of a failure', () => {
   })
 
   test('is never longer than twelve lines, and keeps what bears on the failure', () => {
-    const lines = storyLines(toldFailure({ timeline: longTimeline }))
+    const lines = storyLines(shrunkFailure({ timeline: longTimeline }))
     expect(lines.length).toBeLessThanOrEqual(STORY_LINES_MAX)
     const text = lines.join('\n')
     expect(text).toContain('fault: the power fails')
@@ -40,35 +40,35 @@ describe('the story of a failure', () => {
       message: 'node 3 leads in epoch 7, and nobody follows it',
     }
     const timeline = [...restarts.slice(0, 10), vote, ...restarts.slice(10)]
-    const lines = storyLines(toldFailure({ violation, timeline }))
+    const lines = storyLines(shrunkFailure({ violation, timeline }))
     expect(lines.join('\n')).toContain('node-3: leads the quorum in epoch 7')
     expect(lines[0]).toBe('NO PROGRESS: once faults are healed, one controller becomes active and stays active.')
   })
 
   test('tells like entries that follow one another once, with their number', () => {
     const again = { atUs: 5, event: 5, who: 'broker', what: 'starts, and must recover' }
-    const lines = storyLines(toldFailure({ timeline: [again, { ...again, event: 6 }, { ...again, event: 7 }] }))
+    const lines = storyLines(shrunkFailure({ timeline: [again, { ...again, event: 6 }, { ...again, event: 7 }] }))
     expect(lines.filter((line) => line.includes('starts'))).toEqual([
       '  0.000005 s  broker: starts, and must recover (3 times)',
     ])
   })
 
   test('does not repeat the verdict as if it were a cause, nor tell what came after it', () => {
-    const text = storyLines(toldFailure({ timeline: [...longTimeline] })).join('\n')
+    const text = storyLines(shrunkFailure({ timeline: [...longTimeline] })).join('\n')
     expect(text).not.toContain('verdict')
     const early = { ...lostRecord, event: 15 }
-    expect(storyLines(toldFailure({ violation: early })).join('\n')).not.toContain('the power fails')
+    expect(storyLines(shrunkFailure({ violation: early })).join('\n')).not.toContain('the power fails')
   })
 
   test('says so when it did not come back, or when shrinking was cut short', () => {
-    const text = storyLines(toldFailure({ reproduced: 1, isMinimal: false })).join('\n')
+    const text = storyLines(shrunkFailure({ reproduced: 1, isMinimal: false })).join('\n')
     expect(text).toContain('NOT reproduced: 1 of 2')
     expect(text).toContain('stopped early')
   })
 
   test('tells apart a broken promise, no progress, and a bug of the simulator', () => {
     const headline = (kind: 'safety' | 'liveness' | 'simulator') =>
-      storyLines(toldFailure({ violation: { ...lostRecord, kind } }))[0]
+      storyLines(shrunkFailure({ violation: { ...lostRecord, kind } }))[0]
     expect(headline('safety')).toMatch(/^INVARIANT VIOLATED/)
     expect(headline('liveness')).toMatch(/^NO PROGRESS/)
     expect(headline('simulator')).toMatch(

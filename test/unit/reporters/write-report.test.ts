@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test } from 'vitest'
 import { writeReport } from '../../../src/reporters/write-report.ts'
-import { brokenReport, chaosReport, toldFailure } from './made-up-report.ts'
+import { brokenReport, chaosReport, shrunkFailure } from './made-up-report.ts'
 
 let folder: string
 
@@ -21,7 +21,7 @@ test('a report is a page, its numbers, and the plan that breaks the promise', as
   const { page } = await writeReport(folder, [{ title: 'Broken', report: brokenReport() }])
   expect(readFileSync(page, 'utf8')).toContain('<title>samsa: Broken</title>')
   expect(read('result.json')).toMatchObject({ seeds: 20 })
-  expect(read('plan.json')).toEqual(JSON.parse(JSON.stringify(toldFailure().plan)))
+  expect(read('plan.json')).toEqual(JSON.parse(JSON.stringify(shrunkFailure().plan)))
 })
 
 test('beside it lies the page that runs the plan, and the report leads there first', async ({ skip }) => {
@@ -30,7 +30,7 @@ test('beside it lies the page that runs the plan, and the report leads there fir
   expect(failure).toBe(join(folder, 'failure.html'))
   expect(readFileSync(page, 'utf8')).toMatch(/<h1.*<\/h1>\n<p.*<\/p>\n<p><a href="failure.html">/)
   const [, json] = /<script type="application\/json" id="plan">(.*?)<\/script>/.exec(readFileSync(failure!, 'utf8'))!
-  expect(JSON.parse(json!)).toEqual(JSON.parse(JSON.stringify(toldFailure().plan)))
+  expect(JSON.parse(json!)).toEqual(JSON.parse(JSON.stringify(shrunkFailure().plan)))
 })
 
 test('the plan of an earlier report in the same folder does not stay behind', async () => {

@@ -3,7 +3,7 @@
  * The brokers run here, so the run is the one that the simulator judged, and the same plan can be given to the correct broker.
  */
 
-import { asClause, brokenPromise, sentence, storyEntries, whatIsWrong } from '../../../reporters/story.ts'
+import { asClause, sentence, storyEntries, violationHeadline, whatIsWrong } from '../../../reporters/story.ts'
 import { mutantNamed } from '../../../sim/mutants/table.ts'
 import type { Plan } from '../../../sim/plan/plan.ts'
 import { hostNameOf } from '../../../sim/plan/topology.ts'
@@ -141,7 +141,7 @@ export class FailurePage {
     const { violation } = run
     const title =
       violation !== undefined
-        ? brokenPromise(violation)
+        ? violationHeadline(violation)
         : expected === undefined
           ? 'No invariant was violated'
           : `The correct broker does not break it: ${asClause(whatIsWrong(expected))}`
