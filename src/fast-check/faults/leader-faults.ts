@@ -55,6 +55,10 @@ export class LeaderFaults {
     if (seed === undefined || !partitions.some(({ leader }) => leader === seed.id)) return
     await restartCleanly(seed)
     await this.#waitFor(`broker ${seed.id} did not rejoin`, isInSync)
+    // The application must not start with stale metadata from a broker that lags.
+    const offsets = (): number[] => this.#cluster.brokers.map(({ image }) => image?.endOffset ?? 0)
+    const newest = Math.max(...offsets())
+    await becomesTrue(SETTLING_MS_MAX, () => Math.min(...offsets()) >= newest)
   }
 
   /** Resolves when the new leaders are elected. A crashed broker stays down. */

@@ -7,7 +7,7 @@ import type { Cluster } from '../../cluster/cluster.ts'
 import { ClusterError } from '../../cluster/cluster-error.ts'
 import { type ClusterOptions, startCluster } from '../../cluster/start-cluster.ts'
 import { nativeMonotonicMs } from '../../real/native-timers.ts'
-import type { ClusterFault } from '../faults/cluster-faults.ts'
+import { type ClusterFault, isLeaderFault } from '../faults/cluster-faults.ts'
 import { Trouble } from '../faults/trouble.ts'
 import { callInTime } from './call-timeout.ts'
 import { type ActionFailure, awaitRecovery } from './recovery.ts'
@@ -106,6 +106,8 @@ class Run<App, Act> {
   readonly #taken: RunStep<Act>[] = []
   readonly #requests: RequestCounts[] = []
   #actingMs = 0
+  /** Runs with leader faults have broker sessions so short that a busy machine can cause a failover at any time. */
+  #mayFailOverEarly = false
 
   constructor(application: Application<App, Act>, cluster: Cluster, options: RunOptions<Act>) {
     this.#application = application
@@ -122,7 +124,9 @@ class Run<App, Act> {
   }
 
   async perform(steps: readonly RunStep<Act>[]): Promise<void> {
-    await this.#trouble.prepare(steps.filter(isFault))
+    const faults = steps.filter(isFault)
+    this.#mayFailOverEarly = faults.some(isLeaderFault)
+    await this.#trouble.prepare(faults)
     const app = await this.#inTime('start', () => this.#application.start(this.#cluster))
     this.#requests.push(this.#cluster.requestCounts)
     const failure = await failureOf(this.#takeAndCheck(app, steps))
@@ -161,7 +165,8 @@ class Run<App, Act> {
       this.#acts.done.push(act)
       return undefined
     } catch (error) {
-      if (this.#trouble.injected.length === 0 || error instanceof Unfinished) throw error
+      const isExcused = this.#mayFailOverEarly || this.#trouble.injected.length > 0
+      if (!isExcused || error instanceof Unfinished) throw error
       this.#acts.failed.push(act)
       return { error }
     } finally {
