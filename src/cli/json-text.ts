@@ -94,8 +94,8 @@ function lineAt(text: string, at: number): number {
 type Wanted = 'a value' | 'a name in double quotes' | 'a colon' | 'a comma' | 'the end'
 
 const SPACE = /[ \t\r\n]*/y
-const TOKEN =
-  /[{}[\],:]|"[^"\\\t\r\n]*(?:\\(?:["\\/bfnrt]|u[0-9a-fA-F]{4})[^"\\\t\r\n]*)*"|(?:-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?|true|false|null)(?![\w.])/y
+const TOKEN = /[{}[\],:]|(?:-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?|true|false|null)(?![\w.])/y
+const STRING_PART = /[^"\\\t\r\n]+|\\(?:["\\/bfnrt]|u[0-9a-fA-F]{4})/y
 
 /** Scans a text and calls `onValue` at the start of each value. Returns the first syntax error, if there is one. */
 function walk(text: string, onValue: (path: JsonPath, at: number) => void): Stop | undefined {
@@ -106,7 +106,7 @@ function walk(text: string, onValue: (path: JsonPath, at: number) => void): Stop
   let at = 0
   for (;;) {
     at += matchAt(SPACE, text, at).length
-    const token = matchAt(TOKEN, text, at)
+    const token = text[at] === '"' ? stringAt(text, at) : matchAt(TOKEN, text, at)
     const last = path.at(-1)
     const closes = typeof last === 'number' ? ']' : '}'
     const isClosing =
@@ -131,6 +131,14 @@ function walk(text: string, onValue: (path: JsonPath, at: number) => void): Stop
     before = /^[{}[\],:]/.test(token) ? { mark: token, at } : undefined
     at += token.length
   }
+}
+
+/** The string that starts at `at`, with its quotes; empty if it is invalid. A single pattern would overflow the stack on many escapes. */
+function stringAt(text: string, at: number): string {
+  let end = at + 1
+  for (let part = matchAt(STRING_PART, text, end); part !== ''; part = matchAt(STRING_PART, text, end))
+    end += part.length
+  return text[end] === '"' ? text.slice(at, end + 1) : ''
 }
 
 function opening(closing: string): string {

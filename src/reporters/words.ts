@@ -1,6 +1,6 @@
 /**
- * Names of the simulator in plain words: every kind of strike and every kind of trace event, so that a report can also
- * say which of them never happened. The types keep both tables complete.
+ * Descriptions of every kind of fault and broker event. A report also uses these tables to
+ * list what never happened. The types keep both tables complete.
  */
 
 import type { BrokerEvent } from '../broker/observe/events.ts'
@@ -10,39 +10,39 @@ import type { StrikeKind } from '../sim/plan/plan.ts'
 export const strikeWords: Readonly<Record<StrikeKind, string>> = {
   'process-kill': 'the process is killed',
   'power-loss': 'the power fails',
-  'clean-restart': 'the broker is stopped cleanly and started again',
-  pause: 'the process stands still',
+  'clean-restart': 'the broker is restarted cleanly',
+  pause: 'the process is paused',
   'reset-connections': 'every connection is reset',
-  stall: 'bytes under way are held',
-  partition: 'nothing gets through',
+  stall: 'traffic on open connections is held back',
+  partition: 'a machine is cut off from all others',
   'refuse-connections': 'new connections are refused',
   'slow-disk': 'the disk is slow',
   'full-disk': 'the disk is full',
   'disk-error': 'a disk operation fails',
-  'torn-append': 'an append leaves a part of itself behind',
-  'stalled-append': 'an append holds up the process',
-  'slow-operation': 'a sync or a read takes long',
+  'torn-append': 'an append fails after a partial write',
+  'stalled-append': 'an append blocks the process',
+  'slow-operation': 'one sync or read is slow',
   'late-message': 'one message arrives late',
-  'clock-jump': 'the wall clock is set',
+  'clock-jump': 'the wall clock jumps',
   rot: 'a bit on the disk flips',
   'failed-apply': 'metadata cannot be applied',
   'wiped-disk': 'the disk is replaced by an empty one',
-  'network-split': 'two sets of nodes do not reach each other',
-  deaf: 'a node hears nothing of the others',
-  mute: 'nothing of a node reaches the others',
-  'held-messages': 'messages between nodes are held',
+  'network-split': 'two sets of nodes cannot reach each other',
+  deaf: 'a node receives nothing from other nodes',
+  mute: 'other nodes receive nothing from a node',
+  'held-messages': 'messages between nodes are held back',
   'power-outage': 'the power of several nodes fails',
-  'lost-disk': 'a node loses its disk for good',
+  'lost-disk': 'a node loses its disk permanently',
   'replaced-disk': 'a broker starts on an empty disk',
   reassignment: 'a partition is moved, or its move is cancelled',
   'preferred-election': 'preferred leaders are elected',
-  'cluster-cut': 'two clusters do not reach each other',
+  'cluster-cut': 'two clusters cannot reach each other',
 }
 
-/** Strikes that only the profile *beyond the promise* has. */
+/** Faults that occur only in the profile `beyond-the-promise`. */
 export const beyondThePromise: readonly StrikeKind[] = ['rot', 'wiped-disk']
 
-/** Strikes that need several nodes. */
+/** Faults that need several nodes. */
 export const clusterStrikes: readonly StrikeKind[] = [
   'network-split',
   'deaf',
@@ -56,7 +56,7 @@ export const clusterStrikes: readonly StrikeKind[] = [
   'preferred-election',
 ]
 
-/** What each trace event of a broker says happened. */
+/** What each trace event of a broker means. */
 export const eventWords: Readonly<Record<BrokerEvent['type'], string>> = {
   BrokerStarting: 'a broker began to start',
   BrokerReady: 'a broker became ready',
@@ -71,19 +71,19 @@ export const eventWords: Readonly<Record<BrokerEvent['type'], string>> = {
   CleaningBegun: 'the cleaning of a log began',
   SegmentsCleaned: 'segments were replaced by a compacted one',
   LogCleaned: 'a log was compacted',
-  LogStartMoved: 'the start of a log moved',
+  LogStartMoved: 'a log start offset moved',
   LogTruncated: 'a log was truncated',
-  LogBegunAnew: 'a log began anew behind a snapshot',
+  LogBegunAnew: 'a log was emptied and restarted at a later offset',
   HighWatermarkMoved: 'a high watermark moved',
-  ReplicaRoleChanged: 'a replica took another part in its partition',
-  IsrChangeAsked: 'a leader asked for another ISR',
+  ReplicaRoleChanged: 'a replica changed its role',
+  IsrChangeAsked: 'a leader requested an ISR change',
   MetadataCommitted: 'metadata was committed',
-  ImageApplied: 'an image took in committed records',
-  QuorumRoleChanged: 'a node took another part in the quorum',
-  VotePersisted: 'a vote was made durable',
-  VoteAnswered: 'a request for a vote was answered',
+  ImageApplied: 'committed metadata was applied to an image',
+  QuorumRoleChanged: 'a node changed its quorum role',
+  VotePersisted: 'a vote was persisted',
+  VoteAnswered: 'a vote was granted or denied',
   ControllerElected: 'a controller became active',
-  ControllerResigned: 'a controller decided no longer',
+  ControllerResigned: 'a controller resigned',
   SnapshotWritten: 'a snapshot was written',
   SnapshotLoaded: 'a snapshot was loaded',
   ControllerRegistered: 'a controller was registered',
@@ -92,10 +92,10 @@ export const eventWords: Readonly<Record<BrokerEvent['type'], string>> = {
   BrokerFencingChanged: 'a broker was fenced or unfenced',
   TopicPublished: 'a topic was published',
   RequestStarted: 'a request was started',
-  RequestAnswered: 'a request was answered',
+  RequestAnswered: 'a response was sent',
   DiskFilled: 'the disk is full',
-  DiskHasRoom: 'the disk has room again',
-  DiskFailed: 'a disk failed its broker',
+  DiskHasRoom: 'the disk has free space again',
+  DiskFailed: 'a disk error stopped a broker',
 }
 
 /** Events that need several nodes. */

@@ -1,4 +1,4 @@
-import { existsSync, readFileSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readFileSync, truncateSync, writeFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { samsaInTests } from './samsa.ts'
 
@@ -85,4 +85,14 @@ test('--standalone is refused of one controller among several, and a file that i
   const missing = await run('format', '-t', cluster, '-c', 'nowhere.properties')
   expect(missing).toMatchObject({ code: 64, stderr: expect.stringContaining('nowhere.properties') })
   expect(existsSync(path('samsa-data'))).toBe(false)
+})
+
+test('a huge meta.properties is reported as damaged, and is not read', async () => {
+  mkdirSync(path('data'))
+  writeFileSync(path('data/meta.properties'), '')
+  truncateSync(path('data/meta.properties'), 5 * 2 ** 30)
+  expect(await run('info', '--dir', 'data')).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining('meta.properties has 5368709120 bytes'),
+  })
 })

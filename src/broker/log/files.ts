@@ -9,6 +9,9 @@ import { type Disk, DiskError, type DiskFile } from '../../world/disk.ts'
 import { promised } from '../../world/promises.ts'
 import type { World } from '../../world/world.ts'
 
+/** The largest checkpoint, properties file or producer snapshot that is read into memory. */
+const WHOLE_FILE_BYTES_MAX = 2 ** 30
+
 export type SegmentFileKind = 'log' | 'index' | 'timeindex' | 'snapshot' | 'txnindex'
 
 /** `00000000000000000042.log`: the offset in twenty digits. */
@@ -41,6 +44,10 @@ export async function readWhole(world: World, path: string): Promise<Uint8Array 
     throw error
   }
   try {
+    if (file.size > WHOLE_FILE_BYTES_MAX) {
+      const message = `${path} has ${file.size} bytes, but such a file has at most ${WHOLE_FILE_BYTES_MAX}; it is damaged`
+      throw new DiskError('IO', path, message)
+    }
     return await readFile(world, file)
   } finally {
     file.close()

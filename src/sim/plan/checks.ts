@@ -117,6 +117,20 @@ export const text: Check = (value, at) =>
 
 export const trueOrFalse = must('true or false', (value) => typeof value === 'boolean')
 
+/** Settings of a broker or topic: an object of short strings. Their names and meaning are checked elsewhere. */
+export const settingsShape: Check = (value, at) => {
+  if (!isObject(value)) return wrong(value, at, 'an object')
+  const names = Object.keys(value)
+  return (
+    overLimit(names.length, planLimits.settings, 'settings', at) ??
+    first(
+      names,
+      (name) =>
+        overLimit(name.length, planLimits.textLength, 'characters in one name', at) ?? text(value[name], [...at, name]),
+    )
+  )
+}
+
 export function oneOf(...allowed: readonly string[]): Check {
   const expected = `one of ${allowed.join(', ')}`
   return (value, at) =>

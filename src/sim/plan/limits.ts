@@ -20,6 +20,8 @@ export const planLimits = {
   topics: 200,
   /** Partitions of all topics together. */
   partitions: 1000,
-  /** Names and patterns, in characters. */
+  /** Settings of a cluster, or of one topic. */
+  settings: 200,
+  /** Names, patterns and the values of settings, in characters. */
   textLength: 300,
 } as const

@@ -2,14 +2,13 @@
 
 import { topicSettingProblem } from '../../broker/config/topic-settings.ts'
 import { topicNameProblem } from '../../broker/controller/topic-name.ts'
+import { re2Patterns } from '../../patterns.ts'
 import { COMPRESSIONS } from '../../protocol/record-batch.ts'
 import type { PlannedOperation, PlannedTopic } from '../../workloads/workload.ts'
 import type { Check, Json, JsonPath, Problem } from './checks.ts'
 import {
-  anyText,
   first,
   integer,
-  isObject,
   itemId,
   listOf,
   MILLISECONDS,
@@ -18,6 +17,7 @@ import {
   object,
   oneOf,
   optional,
+  settingsShape,
   similar,
   text,
   wrong,
@@ -25,7 +25,7 @@ import {
 import { planLimits } from './limits.ts'
 
 const name = must("a topic's name: 1 to 249 of a-z, A-Z, 0-9, '.', '_' and '-'", isTopicName)
-const topic = object({ name, partitions: integer(1, planLimits.partitions), settings: must('an object', isObject) })
+const topic = object({ name, partitions: integer(1, planLimits.partitions), settings: settingsShape })
 
 /** What is wrong with the topics of a plan; undefined if nothing is. */
 export function topicsProblem(topics: unknown, path: JsonPath = ['topics']): Problem | undefined {
@@ -37,9 +37,8 @@ export function topicsProblem(topics: unknown, path: JsonPath = ['topics']): Pro
     const at = [...path, index]
     if (names.indexOf(names[index]!) !== index) return wrong(names[index], [...at, 'name'], 'unique among the topics')
     return first(Object.entries(settings), ([setting, value]) => {
-      const place = [...at, 'settings', setting]
-      const refused = typeof value === 'string' ? topicSettingProblem(setting, value) : undefined
-      return refused === undefined ? anyText(value, place) : { at: place, problem: refused }
+      const refused = topicSettingProblem(setting, value)
+      return refused === undefined ? undefined : { at: [...at, 'settings', setting], problem: refused }
     })
   })
 }
@@ -49,17 +48,34 @@ export const nonEmptyName: Check = (value, at) => (value === '' ? wrong(value, a
 
 const timeout = integer(1, planLimits.timeMs, MILLISECONDS)
 
-const member = object({
+const pattern: Check = (value, at) => {
+  const problem = text(value, at)
+  if (problem !== undefined) return problem
+  const compiled = re2Patterns.compile(value as string)
+  return typeof compiled === 'string' ? wrong(value, at, `a valid RE2 pattern (${compiled})`) : undefined
+}
+
+const memberFields = object({
   group: nonEmptyName,
   commits: oneOf('before', 'after'),
   protocol: optional(oneOf('consumer')),
   assignor: oneOf('cooperative-sticky', 'range', 'uniform'),
-  pattern: optional(text),
+  pattern: optional(pattern),
   instance: optional(nonEmptyName),
   sessionMs: timeout,
   pollMs: timeout,
   workMs: optional(milliseconds),
 })
+
+/** Each group protocol has its own assignors. */
+const member: Check = (value, at) => {
+  const problem = memberFields(value, at)
+  if (problem !== undefined) return problem
+  const { protocol, assignor } = value as Json
+  const [own, foreign] = protocol === undefined ? ['cooperative-sticky', 'uniform'] : ['uniform', 'cooperative-sticky']
+  const expected = `range or ${own} with the ${protocol ?? 'classic'} protocol`
+  return assignor === foreign ? wrong(assignor, [...at, 'assignor'], expected) : undefined
+}
 
 const sends = ['send-none', 'send-leader', 'send-all', 'send-idempotent']
 const ofMembers = ['work', 'linger', 'leave', 'crash']
@@ -77,7 +93,7 @@ const kinds: Readonly<Record<string, readonly string[]>> = {
   'stream-processing': ['send', 'start', 'stop', 'crash'],
 }
 
-/** Topics that workloads create on the way. Where a plan has shrunk, the operation that does it may be gone. */
+/** Topics that workloads create during a run. Shrinking may have removed the operation that creates one. */
 const createdOnTheWay = /^(campaign-\d+-kind-\d+|orders-late-\d+-\d+)$/
 
 /** What is wrong with the operations of a plan whose workload and topics are right; undefined if nothing is. */

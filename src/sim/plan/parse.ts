@@ -9,7 +9,6 @@ import { similarMutants } from '../mutants/similar-mutants.ts'
 import { mutantNamed } from '../mutants/table.ts'
 import type { Check, Json, JsonPath, Problem } from './checks.ts'
 import {
-  anyText,
   checkedElsewhere,
   first,
   integer,
@@ -19,6 +18,7 @@ import {
   object,
   oneOf,
   optional,
+  settingsShape,
   shown,
   similar,
   text,
@@ -32,17 +32,30 @@ import { operationsProblem, topicsProblem } from './parse-operations.ts'
 import { servicesProblem } from './parse-services.ts'
 import { totalsProblem } from './parse-totals.ts'
 import { PLAN_VERSION, type Plan, SERVICES_PLAN_VERSION } from './plan.ts'
-import { NODE_ID_MAX, SECOND_CLUSTER_BASE } from './topology.ts'
+import { NODE_ID_MAX, nodesIn, SECOND_CLUSTER_BASE } from './topology.ts'
 
 /** The plan, or the first error with its path in the JSON value. */
 export type ParsedPlan = { readonly plan: Plan } | Problem
 
 const INT_MAX = 2 ** 31 - 1
+const DERIVED_SETTINGS = [
+  'node.id',
+  'broker.id',
+  'process.roles',
+  'controller.quorum.voters',
+  'listeners',
+  'advertised.listeners',
+]
 
 const nodeId = integer(1, NODE_ID_MAX)
 const machine = {
   roles: must('a list of controller, broker or both', (roles) => {
-    return Array.isArray(roles) && roles.length > 0 && roles.every((role) => role === 'controller' || role === 'broker')
+    return (
+      Array.isArray(roles) &&
+      roles.length > 0 &&
+      new Set(roles).size === roles.length &&
+      roles.every((role) => role === 'controller' || role === 'broker')
+    )
   }),
   rack: optional(text),
   clock: optional(clock),
@@ -71,12 +84,12 @@ const plan = object({
     }),
   ),
   nodes: listOf(node, NODE_ID_MAX),
-  settings: must('an object', isObject),
+  settings: settingsShape,
   network,
   disk,
   clock,
   eligibleLeaders: optional(trueOrFalse),
-  secondCluster: optional(object({ nodes: listOf(secondNode, NODE_ID_MAX), settings: must('an object', isObject) })),
+  secondCluster: optional(object({ nodes: listOf(secondNode, NODE_ID_MAX), settings: settingsShape })),
   leftBroken: optional(listOf(object({ node: nodeId, how: oneOf('down', 'deaf', 'mute', 'cut-off') }), NODE_ID_MAX)),
   topics: checkedElsewhere,
   operations: checkedElsewhere,
@@ -110,10 +123,16 @@ function namesProblem(json: Json): Problem | undefined {
     first(leftBroken, ({ node: id }, index) => unknownNodeProblem(id, ids, ['leftBroken', index, 'node'])) ??
     topicsProblem(json['topics']) ??
     operationsProblem(json) ??
+    brokerProblem(json as unknown as Plan) ??
     servicesProblem(json as unknown as Plan) ??
     totalsProblem(json as unknown as Plan) ??
     faultsProblem(json['faults'], [...ids, ...(secondCluster?.nodes ?? []).map(({ id }) => id)], services !== undefined)
   )
+}
+
+function brokerProblem(parsed: Plan): Problem | undefined {
+  if (parsed.operations.length === 0 || nodesIn(parsed, 'broker').length > 0) return undefined
+  return { at: ['nodes'], problem: 'nodes must include a broker, because the plan has operations' }
 }
 
 function clusterProblem({ nodes, settings }: Pick<Plan, 'nodes' | 'settings'>, at: JsonPath): Problem | undefined {
@@ -124,15 +143,20 @@ function clusterProblem({ nodes, settings }: Pick<Plan, 'nodes' | 'settings'>, a
   return { at: [...at, 'nodes'], problem: 'nodes must include a controller' }
 }
 
-/** A node that a plan names and does not have. */
+/** Checks that the plan has a node that it refers to. */
 function unknownNodeProblem(id: number, ids: readonly number[], at: JsonPath): Problem | undefined {
   return ids.includes(id) ? undefined : wrong(id, at, `a node of the plan (${ids.join(', ')})`)
 }
 
-/** Names the setting where a single one is at fault. */
+/** The problem's path names the setting if a single one causes it. */
 function settingsProblem(settings: Json, path: JsonPath): Problem | undefined {
-  const notText = first(Object.entries(settings), ([name, value]) => anyText(value, [...path, name]))
-  if (notText !== undefined) return notText
+  const derived = Object.keys(settings).find((name) => DERIVED_SETTINGS.includes(name))
+  if (derived !== undefined) {
+    return {
+      at: [...path, derived],
+      problem: `${derived} cannot be set in a plan, because the simulator derives it from nodes`,
+    }
+  }
   const texts = settings as Readonly<Record<string, string>>
   const problem = settingsRefusal(texts)
   if (problem === undefined) return undefined

@@ -23,36 +23,36 @@ function strikeWords(strike: Strike, victim: string, whose: string): string {
     case 'power-loss':
       return `the power${whose} fails`
     case 'clean-restart':
-      return `${victim} is told to stop and start again`
+      return `${victim} is restarted cleanly`
     case 'pause':
-      return `${victim} stands still for ${strike.forMs} ms`
+      return `${victim} is paused for ${strike.forMs} ms`
     case 'reset-connections':
       return `every connection${whose} is reset`
     case 'stall':
-      return `what is on its way ${strike.direction === 'requests' ? 'to' : 'from'} ${victim} is held for ${strike.forMs} ms`
+      return `traffic ${strike.direction === 'requests' ? 'to' : 'from'} ${victim} is held back for ${strike.forMs} ms`
     case 'partition':
       if (strike.direction === 'both') return `${victim} is cut off for ${strike.forMs} ms`
-      return `nothing gets ${strike.direction === 'requests' ? 'to' : 'away from'} ${victim} for ${strike.forMs} ms`
+      return `traffic ${strike.direction === 'requests' ? 'to' : 'from'} ${victim} is blocked for ${strike.forMs} ms`
     case 'refuse-connections':
       return `${victim} refuses connections for ${strike.forMs} ms`
     case 'slow-disk':
-      return `the disk${whose} takes ${strike.byMs} ms longer, for ${strike.forMs} ms`
+      return `the disk${whose} is ${strike.byMs} ms slower for ${strike.forMs} ms`
     case 'full-disk':
-      return `the disk${whose} holds ${strike.leftBytes} bytes more`
+      return `the disk${whose} has only ${strike.leftBytes} bytes free`
     case 'disk-error':
       return `a disk operation${whose} fails`
     case 'torn-append':
-      return `an append${whose} fails and leaves a part of itself behind`
+      return `an append${whose} fails after a partial write`
     case 'stalled-append':
-      return `an append holds up ${victim} for ${strike.forMs} ms`
+      return `an append blocks ${victim} for ${strike.forMs} ms`
     case 'slow-operation':
       return `a disk operation${whose} takes ${strike.byMs} ms longer`
     case 'late-message':
       return `a message on a connection${whose} arrives ${strike.byMs} ms late${strike.resetsSender === true ? ', and its sender sees a reset' : ''}`
     case 'clock-jump':
-      return `the wall clock${whose} is set by ${strike.byMs} ms`
+      return `the wall clock${whose} jumps by ${strike.byMs} ms`
     case 'failed-apply':
-      return `${victim} cannot apply a record of metadata`
+      return `${victim} cannot apply a metadata record`
     case 'rot':
       return `a bit flips in ${strike.path}${whose}`
     case 'reassignment': {
@@ -89,20 +89,20 @@ function clusterStrikeWords(strike: Others, victim: string, whose: string): stri
     case 'replaced-disk':
       return `the disk${whose} is replaced by an empty one`
     case 'lost-disk':
-      return `the disk${whose} is gone for good`
+      return `the disk${whose} is lost permanently`
     case 'deaf':
-      return `${victim} hears nothing of other nodes for ${strike.forMs} ms`
+      return `${victim} receives nothing from other nodes for ${strike.forMs} ms`
     case 'mute':
-      return `other nodes hear nothing of ${victim} for ${strike.forMs} ms`
+      return `other nodes receive nothing from ${victim} for ${strike.forMs} ms`
     case 'power-outage':
       return `the power of nodes ${strike.nodes.join(', ')} fails`
     case 'network-split': {
       const [a, b] = [strike.a.join(', '), strike.b.join(', ')]
       return strike.direction === 'both'
         ? `nodes ${a} and nodes ${b} cannot reach each other for ${strike.forMs} ms`
-        : `nothing gets from nodes ${a} to nodes ${b} for ${strike.forMs} ms`
+        : `traffic from nodes ${a} to nodes ${b} is blocked for ${strike.forMs} ms`
     }
     case 'held-messages':
-      return `what is on its way from nodes ${strike.a.join(', ')} to nodes ${strike.b.join(', ')} is held for ${strike.forMs} ms`
+      return `traffic from nodes ${strike.a.join(', ')} to nodes ${strike.b.join(', ')} is held back for ${strike.forMs} ms`
   }
 }

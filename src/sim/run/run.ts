@@ -137,7 +137,7 @@ export class Run implements RunContext {
     this.machines.hash.note(node * 2 + (isDeclined ? 1 : 0))
     count(this.struck, `${isDeclined ? 'declined ' : ''}left ${how}`)
     const who = this.#byNode.get(node)?.server.name ?? `node ${node}`
-    this.timeline?.add('fault', `${isDeclined ? 'declined: ' : ''}${who} stays ${how} for good`)
+    this.timeline?.add('fault', `${isDeclined ? 'declined: ' : ''}${who} stays ${how} permanently`)
   }
 
   /** Since when nothing has been in the way of a node's broker; in the future while something still is. */

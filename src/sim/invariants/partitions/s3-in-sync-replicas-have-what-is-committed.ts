@@ -47,9 +47,9 @@ function checkMember(judged: PartitionJudged, log: ReplicatedLog, node: number, 
   const [last, own] = [log.batchAt(endOffset - 1), isLong ? ghost.batchAt(name, endOffset - 1) : undefined]
   // What retention has deleted at one of them cannot be compared.
   if (isLong && (last === undefined || own === undefined || own === last || sameBatch(own.bytes, last.bytes))) return
-  const seen = isLong ? `has another record at ${endOffset - 1}` : `has it up to ${end}`
+  const seen = isLong ? `has a different record at ${endOffset - 1}` : `has records only up to ${end}`
   judged.broken(
-    `${judged.nameOf(node)} is ${as} in ${name} and ${seen}; everything below ${endOffset} is committed, and it may lead next`,
+    `${judged.nameOf(node)} is ${as} in ${name} but ${seen}; offsets below ${endOffset} are committed, and it could become the leader`,
     { partition: name, offset: isLong ? endOffset - 1 : end },
   )
 }

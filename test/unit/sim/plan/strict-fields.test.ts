@@ -61,6 +61,7 @@ test.each<[object, string]>([
   expect(problemOf({ ...plan, ...change })).toContain(words)
 })
 
+const member = { group: 'billing', commits: 'after', assignor: 'range', sessionMs: 1000, pollMs: 1000 }
 const many = <T>(length: number, make: (id: number) => T) => Array.from({ length }, (_, id) => make(id))
 const nested = many(100_000, () => 0).reduce<unknown>((inner) => [inner], 0)
 
@@ -79,6 +80,15 @@ test.each<[string, object]>([
   [
     '1 or more for a transaction',
     { workload: 'changing-tables', operations: [{ ...send, kind: 'transact', count: 0 }] },
+  ],
+  ['settings has 201 settings', { settings: Object.fromEntries(many(201, (id) => [`setting.${id}`, '1'])) }],
+  ['has 301 characters', { topics: [{ ...topic, settings: { 'retention.ms': '1'.repeat(301) } }] }],
+  ['node.id cannot be set in a plan', { settings: { 'node.id': '7' } }],
+  ['nodes must include a broker', { nodes: [{ id: 1, roles: ['controller'] }] }],
+  ['a valid RE2 pattern', { operations: [{ ...send, member: { ...member, pattern: '(' } }] }],
+  [
+    'range or cooperative-sticky with the classic',
+    { operations: [{ ...send, member: { ...member, assignor: 'uniform' } }] },
   ],
   ['segmentBytesMax must be a whole number, from 1', { network: { segmentBytesMax: 0 } }],
   ['syncMeanUs must be a whole number of microseconds', { disk: { syncMeanUs: 2 ** 40 } }],

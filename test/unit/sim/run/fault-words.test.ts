@@ -17,7 +17,7 @@ test('a fault is told as a clause, with what set it off', () => {
   )
   expect(faultWords(fault({ kind: 'power-loss', downMs: 1 }), 'the broker')).toBe('the power fails')
   expect(faultWords(fault({ kind: 'deaf', forMs: 900 }), 'node-2')).toBe(
-    'node-2 hears nothing of other nodes for 900 ms',
+    'node-2 receives nothing from other nodes for 900 ms',
   )
   expect(faultWords(fault({ kind: 'partition', direction: 'both', forMs: 7 }), 'shop-0')).toBe(
     'shop-0 is cut off for 7 ms',

@@ -82,7 +82,7 @@ describe('S3: a replica that may lead next', () => {
     expect(judge.broken).toEqual([])
     judge.change({ isr: [1, 2, 3] })
     expect(judge.broken).toEqual([
-      'S3: node 2 is in sync in orders-0 and has it up to 2; everything below 3 is committed, and it may lead next',
+      'S3: node 2 is in sync in orders-0 but has records only up to 2; offsets below 3 are committed, and it could become the leader',
     ])
   })
 
@@ -93,7 +93,9 @@ describe('S3: a replica that may lead next', () => {
     judge.high([1], 3)
     expect(judge.broken).toEqual([])
     judge.change({ isr: [1], eligibleLeaderReplicas: [2, 3] })
-    expect(judge.broken[0]).toContain('node 2 is eligible to lead in orders-0 and has it up to 2')
+    expect(judge.broken[0]).toContain(
+      'S3: node 2 is eligible to lead in orders-0 but has records only up to 2; offsets below 3 are committed, and it could become the leader',
+    )
   })
 
   test('may lack it after a power loss, until the next life of its broker is registered', () => {
@@ -103,7 +105,9 @@ describe('S3: a replica that may lead next', () => {
     expect(judge.broken).toEqual([])
     judge.register([2, 9])
     judge.follows(2, 0)
-    expect(judge.broken[0]).toContain('node 2 is in sync in orders-0 and has it up to 0')
+    expect(judge.broken[0]).toContain(
+      'S3: node 2 is in sync in orders-0 but has records only up to 0; offsets below 2 are committed, and it could become the leader',
+    )
   })
 })
 
@@ -210,7 +214,7 @@ describe('S3: a follower that its leader proposes for the ISR', () => {
 
   test('has everything that is committed', () => {
     expect(found(1, 13)).toEqual([
-      'S3: node 3 is proposed for the ISR in orders-0 and has it up to 3; everything below 4 is committed, and it may lead next',
+      'S3: node 3 is proposed for the ISR in orders-0 but has records only up to 3; offsets below 4 are committed, and it could become the leader',
     ])
   })
 
