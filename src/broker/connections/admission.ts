@@ -1,12 +1,13 @@
 /**
- * Who is served, who waits, who is turned away: Kafka's `max.connections`, `max.connections.per.ip` and its overrides.
+ * Decides whether a new connection is served, waits or is rejected, by Kafka's `max.connections`,
+ * `max.connections.per.ip` and its overrides.
  *
- * An address that has its number of connections gets no other. While `max.connections` are served, others wait unread, in
- * order, as in Kafka they wait to be accepted; only as many as Kafka's backlog would hold. Limits that change count from
- * the next decision on: nobody who is served is ended by them.
+ * An address that has reached its limit gets no further connection. While `max.connections` connections are served, new
+ * ones wait unread and in order, as they wait in Kafka's accept backlog, and no more of them than that backlog holds. A
+ * changed limit applies to later decisions; it never closes a connection that is being served.
  *
- * Controller listeners ignore dynamic changes. Otherwise a limit of 0 would cut off the quorum, and with it every way to
- * undo the change.
+ * Controller listeners ignore dynamic changes. Otherwise a limit of 0 would cut off the quorum, and with it every way
+ * to undo the change.
  */
 
 import type { BrokerSettingName, BrokerSettings } from '../config/broker-settings.ts'
@@ -15,7 +16,7 @@ import type { ListenerKind } from '../handlers/table.ts'
 
 export type Admitted = 'served' | 'waits' | 'turned away'
 
-/** One per listener. `C` is a connection. */
+/** There is one for each kind of listener. `C` is the type of a connection. */
 export class Admission<C> {
   readonly #settings: BrokerSettings
   readonly #kind: ListenerKind
@@ -23,17 +24,17 @@ export class Admission<C> {
   readonly #served = new Set<C>()
   readonly #waiting = new Set<C>()
   readonly #hosts = new Map<C, string>()
-  /** Connections of each address, served or waiting. */
+  /** The number of connections from each address, served or waiting. */
   readonly #ofHost = new Map<string, number>()
 
-  /** `serve` is called for those that have waited. */
+  /** `serve` is called when a waiting connection is admitted. */
   constructor(settings: BrokerSettings, kind: ListenerKind, serve: (connection: C) => void) {
     this.#settings = settings
     this.#kind = kind
     this.#serve = serve
   }
 
-  /** Decides about a new connection. One that is turned away is not counted. */
+  /** Decides about a new connection. A rejected connection is not counted. */
   arrive(connection: C, host: string): Admitted {
     const count = this.#ofHost.get(host) ?? 0
     if (count >= this.#maxOf(host)) return 'turned away'
@@ -46,7 +47,7 @@ export class Admission<C> {
     return isFull ? 'waits' : 'served'
   }
 
-  /** A connection is over; harmless for one that was turned away. */
+  /** Releases the slot of a closed connection. Does nothing for a rejected one. */
   leave(connection: C): void {
     const host = this.#hosts.get(connection)
     if (host === undefined) return
@@ -59,7 +60,7 @@ export class Admission<C> {
     this.admitWaiting()
   }
 
-  /** Serves those who wait, as far as there is room. */
+  /** Admits waiting connections while there are free slots. */
   admitWaiting(): void {
     for (const connection of this.#waiting) {
       if (this.#served.size >= Number(this.#limit('max.connections'))) return

@@ -1,9 +1,9 @@
 /**
- * A node's listeners of one kind and the connections they accepted, counted together: bounded in number (`admission.ts`) and in what they hold in
- * memory (`memory.ts`), each told when the broker stops.
+ * A node's listeners of one kind, and the connections that they accepted. The number of connections (`admission.ts`)
+ * and their memory (`memory.ts`) are limited across these listeners, and all are closed when the broker stops.
  *
- * A connection on which nothing moved for `connections.max.idle.ms`, no byte of a request or of an answer, is reset; a sweep
- * looks for such, so that a connection needs no timer of its own. Not here: what a connection does (`wire/server-connection.ts`).
+ * A connection that has transferred no byte for `connections.max.idle.ms` is reset. A periodic sweep finds these, so
+ * that a connection needs no timer of its own. The protocol on a connection is in `wire/server-connection.ts`.
  */
 
 import { ServerConnection } from '../../wire/server-connection.ts'
@@ -17,14 +17,14 @@ import { Admission } from './admission.ts'
 import { dispatch } from './dispatch.ts'
 import { ConnectionMemory } from './memory.ts'
 
-/** How long connections have to end when the broker stops; then they are reset. */
+/** How long connections get to close when the broker stops. After that they are reset. */
 const CLOSE_US = 1_000_000
 
-/** What the sweep knows of a connection: what moves on it takes no look at the clock. */
+/** What the idle sweep remembers about a connection, so that transfers need not read the clock. */
 interface Activity {
-  /** When it was opened, or the last sweep before which something had moved, by the monotonic clock. */
+  /** The monotonic time at which it was opened, or of the last sweep that saw activity. */
   sinceUs: number
-  /** As of that sweep. */
+  /** The bytes that it had transferred at that time. */
   movedBytes: number
 }
 
@@ -37,7 +37,7 @@ export class Connections {
   readonly #memory: ConnectionMemory<ServerConnection>
   readonly #complaints: Complaints
   #isOpen = false
-  /** A look at what is held is on its way. */
+  /** The pending check for connections with too many unsent bytes. */
   #reviewing: Timer | undefined
   #sweep: Timer | undefined
   readonly #listeners: Listener[] = []
@@ -53,22 +53,22 @@ export class Connections {
     settings.onChanged(() => this.#admission.admitWaiting())
   }
 
-  /** Connections that are open now. */
+  /** The number of open connections. */
   get size(): number {
     return this.#open.size
   }
 
-  /** Bytes of requests, from their arrival to their answer. */
+  /** The bytes of requests that have arrived and have no response yet. */
   get requestBytes(): number {
     return this.#memory.requestBytes
   }
 
-  /** Bytes of answers that peers do not take. */
+  /** The bytes of responses that peers have not read yet. */
   get unsentBytes(): number {
     return this.#memory.unsentBytes
   }
 
-  /** Opens a listener; the address that was bound. @throws {NetworkError} */
+  /** Opens a listener and returns the address that it is bound to. @throws {NetworkError} */
   async listen(name: string, address: Address): Promise<Address> {
     const { world } = this.#services
     return promised<Address>(world.promises, (done) => {
@@ -76,12 +76,12 @@ export class Connections {
     })
   }
 
-  /** Serves from now on; who connects before is turned away. */
+  /** Starts serving. Connections that arrive earlier are rejected. */
   open(): void {
     this.#isOpen = true
   }
 
-  /** Closes the listeners and all connections; `done` when the last is closed. */
+  /** Closes the listeners and all connections. Calls `done` when the last one is closed. */
   close(done: () => void): void {
     for (const listener of this.#listeners) listener.close()
     const timer = this.#services.world.clock.setTimer(CLOSE_US, () => {
@@ -141,7 +141,7 @@ export class Connections {
     server.reset()
   }
 
-  /** It has waited for its turn. */
+  /** Starts reading from a connection that had to wait for a slot. */
   #serve(connection: ServerConnection): void {
     this.#waiting.delete(connection)
     if (!this.#memory.isFull) connection.release()
@@ -156,7 +156,7 @@ export class Connections {
     }
     if (this.#kind === 'broker') this.#services.fetchBytes.isScarce = this.#memory.isUnsentMuch
     if (this.#reviewing !== undefined || this.#memory.stoodStillTooLong().length === 0) return
-    // Not inside a call of the connection, which may be one of those that must go.
+    // Deferred, because the connection that made this call may be one of those to reset.
     this.#reviewing = this.#services.world.clock.setTimer(0, () => {
       this.#reviewing = undefined
       for (const each of this.#memory.stoodStillTooLong()) {
@@ -166,7 +166,7 @@ export class Connections {
     })
   }
 
-  /** A sweep every tenth of the idle time finds a silent connection early enough: at most two tenths late. */
+  /** Sweeps every tenth of the idle timeout, so an idle connection is reset at most two tenths late. */
   #sweepLater(): Timer {
     const { settings, world } = this.#services
     const idleUs = settings.value('connections.max.idle.ms') * 1000

@@ -1,9 +1,10 @@
 /**
- * Takes one request from its frame to its handler, and the answer back to the wire.
+ * Passes a request from its frame to its handler, and writes the response.
  *
- * An API or version that is not served ends the connection, as in Kafka: clients rely on ApiVersions. ApiVersions itself
- * is answered in any version. A body that does not parse ends the connection, with a log line that names the place.
- * An interceptor (`handlers/interceptor.ts`), where the broker has one, is asked before the handler.
+ * As in Kafka, an unsupported API or version closes the connection, because clients are expected to ask ApiVersions
+ * first. ApiVersions itself gets a response in any version. A malformed body closes the connection, with a log line
+ * that names the field. If the broker has an interceptor (`handlers/interceptor.ts`), it sees the request before the
+ * handler does.
  */
 
 import { type Api, apis } from '../../protocol/apis.ts'
@@ -23,16 +24,16 @@ import { purposeOfApi } from './unserved-apis.ts'
 
 const ANONYMOUS = 'User:ANONYMOUS'
 
-/** Where requests come from, and whom to tell of them; the same for all of a connection. */
+/** Where requests come from and where problems are logged. It is the same for all requests of a connection. */
 export interface Origin {
   readonly kind: ListenerKind
-  /** The name of the listener, as the settings have it. */
+  /** The listener's name in the settings. */
   readonly listener: string
   readonly connection: ServerConnection
   readonly complaints: Complaints
 }
 
-/** A request that parses, and who carries it out. */
+/** A decoded request and its handler. */
 interface Parsed {
   readonly origin: Origin
   readonly handler: Handler
@@ -41,10 +42,10 @@ interface Parsed {
   readonly body: Decoded<Message>
 }
 
-/** How a request ends: with an answer, or with the connection, and why. */
+/** How a request ends: with a response, or by closing the connection for the given reason. */
 type Ending = ServerAnswer | { readonly closeBecause: string }
 
-/** Starts a request. The answer, or the end of the connection, follows now or later. */
+/** Starts handling a request. The response is sent, or the connection is closed, now or later. */
 export function dispatch(services: Services, origin: Origin, request: ServerRequest): void {
   const { apiKey, apiVersion, correlationId, clientId } = request.header
   const { kind, listener, connection } = origin
@@ -94,7 +95,7 @@ function refuseUnserved({ unserved }: Services, { connection }: Origin, { header
   connection.close()
 }
 
-/** Lets the request take its way, or another one. */
+/** Asks the interceptor whether to handle the request normally, or to change, delay or drop its response. */
 function intercept(services: Services, parsed: Parsed, end: (ending: Ending) => void): void {
   const { handler, context, request, body } = parsed
   const { api } = handler
@@ -139,7 +140,10 @@ function endingOf(
   return { closeBecause: `the ${api.name} request cannot be answered` }
 }
 
-/** An answer that its version cannot carry is a bug of its handler; it costs the one who asked, not everybody else. */
+/**
+ * A response that its version cannot encode is a bug in the handler. It closes this connection but does not stop the
+ * broker.
+ */
 function frameOf(
   api: Api,
   apiVersion: number,

@@ -1,17 +1,17 @@
 /**
- * What the connections of a listener hold in memory, and what is done about too much of it.
+ * Accounts for the memory that connections hold, and decides what to do if it is too much.
  *
- * Requests, from the announcement of their length to their answer: above `queued.max.request.bytes` no connection is read
- * any more, but for long frames that have begun; so the limit is exceeded by one request at most. Answers that are not taken: beyond `UNSENT_BYTES_MAX` the connection that has stood still for the
- * longest time is reset, and then the next.
+ * A request counts from the arrival of its length until its response. Above `queued.max.request.bytes`, connections are
+ * not read, except to complete long frames that have begun; so the limit is exceeded by at most one request. If unsent
+ * responses exceed `UNSENT_BYTES_MAX`, connections are reset, starting with the one that has been stalled longest.
  */
 
 import type { BrokerSettings } from '../config/broker-settings.ts'
 
-/** Bytes of answers that all connections of a listener together may have for peers that do not read. */
+/** The limit on unsent response bytes, over all connections of a listener. */
 const UNSENT_BYTES_MAX = 134_217_728
 
-/** A connection as it is seen here. */
+/** The part of a connection that the accounting needs. */
 export interface Holder {
   hold(): void
   release(): void
@@ -21,10 +21,10 @@ export interface Holder {
 export class ConnectionMemory<C extends Holder> {
   readonly #settings: BrokerSettings
   readonly #unsentBytesMax: number
-  /** Connections that hold anything of a request. */
+  /** The request bytes of each connection that holds any. */
   readonly #requests = new Map<C, number>()
   #requestBytes = 0
-  /** Those whose peers do not take what they are sent; who has stood still for the longest time is first. */
+  /** The unsent bytes of each connection whose peer is not reading. The one that has been stalled longest comes first. */
   readonly #unsent = new Map<C, number>()
   #unsentBytes = 0
   #isFull = false
@@ -42,17 +42,17 @@ export class ConnectionMemory<C extends Holder> {
     return this.#unsentBytes
   }
 
-  /** A quarter of what may be unsent is. */
+  /** Whether unsent bytes have reached a quarter of their limit. */
   get isUnsentMuch(): boolean {
     return this.#unsentBytes * 4 > this.#unsentBytesMax
   }
 
-  /** Nothing is to be read at present. */
+  /** Whether reading from connections must pause. */
   get isFull(): boolean {
     return this.#isFull
   }
 
-  /** Takes note of what a connection holds; true where it changes whether anything is to be read. */
+  /** Records what a connection holds. Returns true if that changes `isFull`. */
   note(connection: C, requestBytes: number, unsentBytes: number): boolean {
     this.#requestBytes += put(this.#requests, connection, requestBytes)
     this.#unsentBytes += put(this.#unsent, connection, unsentBytes)
@@ -63,7 +63,7 @@ export class ConnectionMemory<C extends Holder> {
     return hasChanged
   }
 
-  /** Those to be reset, so that what is unsent is within its bound. */
+  /** The connections to reset in order to bring the unsent bytes within their limit. */
   stoodStillTooLong(): readonly C[] {
     const found: C[] = []
     let bytes = this.#unsentBytes
@@ -77,7 +77,7 @@ export class ConnectionMemory<C extends Holder> {
   }
 }
 
-/** Sets what one holds, and gives back by how much the sum changes. Who held something keeps its place. */
+/** Sets the bytes of a connection and returns the change of the total. An existing entry keeps its position. */
 function put<C>(of: Map<C, number>, connection: C, bytes: number): number {
   const before = of.get(connection) ?? 0
   if (bytes === 0) of.delete(connection)

@@ -1,6 +1,6 @@
 /**
- * Opens the listeners of a node and settles what others are told of each: the name of this machine where the settings name
- * no host, the port that was taken where they leave it free. Says what clients are told wherever it may be a surprise.
+ * Opens a node's listeners and completes their advertised addresses: with this machine's name if the settings give no
+ * host, and with the bound port if they give port 0. Logs an advertised address if it may be unexpected.
  */
 
 import type { Address } from '../../world/network.ts'
@@ -10,16 +10,16 @@ import { isEveryAddress, type NodeListener } from '../config/node-listeners.ts'
 import type { Observer } from '../observe/observer.ts'
 import type { Connections } from './connections.ts'
 
-/** A listener that is open. */
+/** An open listener. */
 export interface OpenListener {
   readonly name: string
-  /** Where it listens: the host as the settings have it, and the port that was taken. */
+  /** The configured host and the bound port. */
   readonly bound: Address
-  /** What others are told; undefined: they are not told of it. */
+  /** Undefined if the listener is not advertised. */
   readonly advertised: Address | undefined
 }
 
-/** Puts the name of this machine wherever others are to be told a host that the settings leave out; that name, if so. */
+/** Fills in this machine's name in every advertised address without a host. Returns the name if it was needed. */
 export async function nameHosts(
   { network, promises }: Pick<World, 'network' | 'promises'>,
   listeners: readonly NodeListener[],
@@ -31,7 +31,7 @@ export async function nameHosts(
   return host
 }
 
-/** @throws {NetworkError} where one cannot be opened. */
+/** @throws {NetworkError} if a listener cannot be opened. */
 export async function openListeners(
   connections: Connections,
   listeners: readonly NodeListener[],
@@ -46,8 +46,8 @@ export async function openListeners(
 }
 
 /**
- * A line for each listener whose clients are told another address than the one it listens at. `ownName` is that of this
- * machine, where it was put in.
+ * Logs a line for each listener whose advertised address differs from the one it listens on. `ownName` is this
+ * machine's name, if it was filled in.
  */
 export function sayWhatClientsAreTold(
   observer: Observer,

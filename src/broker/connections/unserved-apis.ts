@@ -1,4 +1,4 @@
-/** What Kafka's APIs that are not served are for, in the words of those whose clients call them. */
+/** Names the feature behind each unsupported Kafka API, in terms that users know. */
 
 const purposes: Readonly<Record<string, readonly number[]>> = {
   SASL: [17, 36],
@@ -12,7 +12,7 @@ const purposes: Readonly<Record<string, readonly number[]>> = {
   'streams groups': [88, 89],
 }
 
-/** `transactions (API 24)`; of other keys the number alone. */
+/** Returns a text such as `transactions (API 24)`, or only the number for an unknown key. */
 export function purposeOfApi(apiKey: number): string {
   const purpose = Object.entries(purposes).find(([, keys]) => keys.includes(apiKey))?.[0]
   return purpose === undefined ? `API ${apiKey}` : `${purpose} (API ${apiKey})`

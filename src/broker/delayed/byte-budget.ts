@@ -1,6 +1,6 @@
 /**
- * A number of bytes that operations share: each takes what it needs and gives it back; who finds too few left waits, and
- * is served in the order of asking. A taker that waits must hold none, or two could wait for one another.
+ * A number of bytes shared by operations. Each takes what it needs and returns it later. If too few are left,
+ * operations wait in FIFO order. A waiting operation must hold no bytes, or two could deadlock.
  */
 
 import { assert } from '../../world/assert.ts'
@@ -11,25 +11,28 @@ interface Waiting {
 }
 
 export class ByteBudget {
-  /** What was handed over is not taken by those it is for: whoever takes should be content with little. */
+  /** Set while clients are not reading their responses. Operations should then take less. */
   isScarce = false
   readonly #bytesMax: number
   #left: number
   readonly #waiting = new Set<Waiting>()
 
-  /** `bytesMax` is how many there are, at least 1. */
+  /** `bytesMax` is the size of the budget, at least 1. */
   constructor(bytesMax: number) {
     assert(bytesMax >= 1, 'a budget has something to give')
     this.#bytesMax = bytesMax
     this.#left = bytesMax
   }
 
-  /** Bytes that are taken now. */
+  /** The bytes in use. */
   get taken(): number {
     return this.#bytesMax - this.#left
   }
 
-  /** Takes at once, or not at all. Nobody overtakes those who wait. More than there are is taken as all there are. */
+  /**
+   * Takes the bytes at once, or returns undefined. Never overtakes a waiting operation. A request for more than the
+   * whole budget takes the whole budget.
+   */
   tryTake(bytes: number): number | undefined {
     const wanted = Math.min(bytes, this.#bytesMax)
     if (this.#waiting.size > 0 || wanted > this.#left) return undefined
@@ -37,7 +40,10 @@ export class ByteBudget {
     return wanted
   }
 
-  /** Takes when there are enough; `taken` may be called by whoever gives back. Gives back how to stop waiting. */
+  /**
+   * Takes the bytes when enough are free. `taken` may be called from within `give`. Returns a function that cancels the
+   * wait.
+   */
   takeLater(bytes: number, taken: (bytes: number) => void): () => void {
     const wanted = Math.min(bytes, this.#bytesMax)
     const waiting: Waiting = { bytes: wanted, taken: () => taken(wanted) }
@@ -47,7 +53,7 @@ export class ByteBudget {
     }
   }
 
-  /** Gives back what was taken, or a part of it. */
+  /** Returns some or all of the bytes that were taken. */
   give(bytes: number): void {
     this.#left += bytes
     assert(this.#left <= this.#bytesMax, 'no more is given back than was taken')

@@ -1,20 +1,20 @@
 /**
- * Operations that wait: for records to arrive, or for records to be vouched for; each with a deadline.
+ * Holds operations that wait, each with a deadline, for records to arrive or to be acknowledged.
  *
- * An operation is watched under keys (partitions). When something about a key changed, `check(key)` lets each operation
- * watched there try to complete; at its deadline an operation is completed as it stands. Operations are checked after
- * the step that changed something, never inside an append. Kafka's `DelayedOperationPurgatory` without its timing wheel:
- * deadlines are timers of the world's clock.
+ * An operation is watched under keys (partitions). When the state behind a key has changed, `check(key)` lets each
+ * operation watched there try to complete. At its deadline an operation completes with what it has. Operations are
+ * checked after the step that made the change, never during an append. This is Kafka's `DelayedOperationPurgatory`
+ * without the timing wheel: deadlines are timers of the world's clock.
  */
 
 import { assert } from '../../world/assert.ts'
 import type { Clock, Timer } from '../../world/clock.ts'
 
-/** Something that waits. Both methods are called by the purgatory alone. */
+/** A waiting operation. Only the purgatory calls these methods. */
 export interface DelayedOperation {
-  /** True when it could complete and did. */
+  /** Completes the operation if possible, and returns whether it did. */
   tryComplete(): boolean
-  /** The deadline has passed: completes with what there is. */
+  /** Completes the operation with what it has, because its deadline has passed. */
   expire(): void
 }
 
@@ -33,20 +33,20 @@ export class Purgatory<K> {
     this.#clock = clock
   }
 
-  /** Operations waiting now. */
+  /** The number of waiting operations. */
   get size(): number {
     return this.#size
   }
 
   /**
-   * Completes the operation at once if it can be, else watches it until it can, or until `timeoutMs` have passed. Gives
-   * back how to forget it, as `watch` does.
+   * Completes the operation at once if possible. Otherwise watches it until it can complete or `timeoutMs` has passed.
+   * Returns a function that cancels it, as `watch` does.
    */
   tryElseWatch(operation: DelayedOperation, keys: readonly K[], timeoutMs: number): () => void {
     return operation.tryComplete() ? () => undefined : this.watch(operation, keys, timeoutMs)
   }
 
-  /** Watches an operation that is known not to be complete. Gives back how to forget it: it is then not completed. */
+  /** Watches an operation that cannot complete yet. Returns a function that removes it without completing it. */
   watch(operation: DelayedOperation, keys: readonly K[], timeoutMs: number): () => void {
     assert(keys.length > 0, 'an operation waits for something')
     const waiting: Waiting<K> = {
@@ -70,7 +70,7 @@ export class Purgatory<K> {
     }
   }
 
-  /** Something about `key` changed. */
+  /** Lets the operations watched under `key` try to complete. */
   check(key: K): void {
     const there = this.#watched.get(key)
     if (there === undefined) return

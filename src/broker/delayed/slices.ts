@@ -1,8 +1,8 @@
 /**
- * Long work in slices, an event each, so that whatever else is due comes between them.
+ * Splits long work into slices of one event each, so that other events can run between them.
  *
- * Work is a generator that yields after each step, a step being some microseconds; how many steps make a slice is a
- * number, never a time, so that a simulated run is the same each time. Work that fits in one slice is done at once.
+ * The work is a generator that yields after each short step. A slice is a number of steps, never a duration, so that a
+ * simulated run is deterministic. Work that fits into one slice is done synchronously.
  */
 
 import { assert } from '../../world/assert.ts'
@@ -12,13 +12,16 @@ import type { World } from '../../world/world.ts'
 
 export interface Slices {
   readonly clock: Pick<Clock, 'setTimer'>
-  /** Steps of one event; at least 1. */
+  /** The number of steps in one event; at least 1. */
   readonly stepsMax: number
-  /** Asked before each slice but the first; where false the rest is left undone, and `done` never called. Default: always. */
+  /**
+   * Checked before each slice except the first. If it returns false, the work is abandoned and `done` is never called.
+   * Default: always true.
+   */
   readonly goesOn?: () => boolean
 }
 
-/** Does the work; `done` gets what it came to, within this call where one slice was enough. */
+/** Runs the work and passes its result to `done`, within this call if one slice is enough. */
 export function inSlices<T>(slices: Slices, work: Generator<void, T>, done: (result: T) => void): void {
   const { clock, stepsMax, goesOn = () => true } = slices
   assert(stepsMax >= 1, 'a slice has a step')
@@ -34,7 +37,7 @@ export function inSlices<T>(slices: Slices, work: Generator<void, T>, done: (res
   slice()
 }
 
-/** Lets whatever else is due come first: for work that is a promise anyway. */
+/** Resolves in a later event, so that an async function can let other events run. */
 export function nextEvent({ clock, promises }: Pick<World, 'clock' | 'promises'>): Promise<void> {
   return promised<void>(promises, (done) => void clock.setTimer(0, () => done(undefined, undefined)))
 }

@@ -1,12 +1,14 @@
 /**
- * Produce (key 0), versions 3 to 13: appends batches as the leader and answers when they are acknowledged.
+ * Produce (key 0), versions 3 to 13: appends batches as the leader, and responds when they are acknowledged.
  *
- * acks=0: no response; on an error the connection is closed. acks=1: in the log of this leader. acks=all: in the logs of all
- * replicas in sync, of which there must be `min.insync.replicas` before anything is appended. What is waited for is in
- * `produce-operation.ts`. A repeated batch of an idempotent producer gets its first offsets. From version 10 on the answer
- * tells who leads where this broker does not (KIP-951). Versions below 7 take no zstd (KIP-110). Topics of the brokers' own take
- * nothing from clients; in Kafka they do from those that call themselves `__admin_client`. Left out: transactions (refused),
- * quotas.
+ * With acks=0 there is no response, and an error closes the connection. With acks=1 the batch must be in the leader's
+ * log. With acks=all it must be in the logs of all in-sync replicas, and nothing is appended unless there are
+ * `min.insync.replicas` of them. The waiting is in `produce-operation.ts`. A duplicate batch of an idempotent producer
+ * gets its original offsets.
+ *
+ * Versions below 7 do not accept zstd (KIP-110). From version 10, a broker that is not the leader names the leader
+ * (KIP-951). Clients cannot write to internal topics; Kafka makes an exception for the client id `__admin_client`. Not
+ * supported: transactions (refused), quotas.
  */
 
 import { apis } from '../../protocol/apis.ts'
@@ -29,19 +31,19 @@ import {
 } from './produce-validation.ts'
 import { handler, type RequestContext, type Services } from './services.ts'
 
-/** The first version whose answer tells who leads. */
+/** The first version whose response names the current leader. */
 const HINTS_SINCE = 10
 
-/** What became of one partition of a request. */
+/** The outcome for one partition of a request. */
 interface PartitionResult {
   readonly index: number
-  /** Absent where nothing is in the log. */
+  /** Absent if nothing was appended. */
   readonly appended?: Appended
-  /** Why nothing is. */
+  /** Why nothing was appended. */
   readonly errorCode: ErrorCode
   readonly errorMessage?: string | null
   readonly recordErrors?: readonly RecordError[]
-  /** Where the log begins, as far as the answer tells it: not where the records were not brought to the log. */
+  /** The log start offset to report, or −1 if the records did not get as far as the log. */
   readonly logStartOffset: number
   readonly baseOffset: number
   readonly logAppendTimeMs: number
@@ -83,7 +85,7 @@ function appendedIn(topics: readonly TopicResult[]): readonly Appended[] {
 
 type AskedTopic = ProduceRequest['topicData'][number]
 
-/** A topic of a request, with the records of each partition it names. */
+/** A topic of a request, with the records for each of its partitions. */
 interface TopicRecords extends Pick<AskedTopic, 'name' | 'topicId'> {
   readonly partitionData: readonly PartitionRecords[]
 }
@@ -91,13 +93,13 @@ interface TopicRecords extends Pick<AskedTopic, 'name' | 'topicId'> {
 interface PartitionRecords {
   readonly index: number
   readonly records: Uint8Array | null
-  /** What stands before them in the same request for the same partition. */
+  /** Earlier entries for the same partition in the same request. */
   readonly earlier?: readonly (Uint8Array | null)[]
 }
 
-/** Each topic and partition once. */
+/** Merges repeated topics and partitions. */
 function mergedTopics({ topicData }: ProduceRequest): readonly TopicRecords[] {
-  // A batch in a request of its own is what many small batches are.
+  // A fast path for the common request with a single batch.
   if (topicData.length === 1 && topicData[0]!.partitionData.length === 1) return topicData
   const topics = new Map<string, Pick<AskedTopic, 'name' | 'topicId'> & { sent: Map<number, (Uint8Array | null)[]> }>()
   for (const { name, topicId, partitionData } of topicData) {
@@ -147,8 +149,8 @@ function produceToTopic(
 }
 
 /**
- * Has records appended that are a batch. Of several for one partition the last are, whatever is wrong with others; and if
- * something is, then that is what is told, as in Kafka.
+ * Appends the last valid batch for the partition. If another entry for it is invalid, that error is reported even so,
+ * as in Kafka.
  */
 function appendFit(
   apiVersion: number,
@@ -179,7 +181,7 @@ function append(
   if (problem !== undefined || sent === null) {
     return failureOf(partition, problem?.errorCode ?? errorCode.INVALID_RECORD, problem?.message, problem?.recordErrors)
   }
-  // What follows the batch and is too short to be another is not kept.
+  // Trailing bytes that are too short to be another batch are dropped.
   const size = batchBytes(sent, 0)
   const records = sent.length === size ? sent : sent.subarray(0, size)
   const batch = asTopicKeeps(services.world, partition.log.config, records)
@@ -209,7 +211,7 @@ function outcome(partition: Partition, result: AppendResult): PartitionResult {
         logStartOffset,
         errorCode: errorCode.NONE,
         baseOffset: lastOffset - offsetDelta,
-        // Whatever the topic's kind of timestamps, as in Kafka.
+        // Kafka reports this regardless of the topic's timestamp type.
         logAppendTimeMs: timestamp,
       }
     }
@@ -226,7 +228,10 @@ function failure(index: number, code: ErrorCode, message?: string): PartitionRes
   return { index, errorCode: code, errorMessage, ...nothing }
 }
 
-/** What a log has refused. It tells where it begins, but for a batch that is too large or damaged. */
+/**
+ * The result for a batch that the log refused. It includes the log start offset, unless the batch is too large or
+ * corrupt.
+ */
 function failureOf(
   { index, log }: Partition,
   code: ErrorCode,

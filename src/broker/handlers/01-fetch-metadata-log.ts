@@ -1,7 +1,7 @@
 /**
- * Fetch (key 1), versions 4 to 18, on a controller's listener: voters and observers follow the metadata log (KIP-595).
- * Answered at once where there is news for them, else when there is, within the time they wait. What is not the metadata
- * partition is refused. Left out: fetch sessions.
+ * Fetch (key 1) on a controller listener, by which voters and observers replicate the metadata log (KIP-595). The
+ * response is sent at once if there is anything new; otherwise when there is, or when the wait time ends. Other
+ * partitions and versions below 12 are refused. Not supported: fetch sessions.
  */
 
 import { apis } from '../../protocol/apis.ts'
@@ -9,7 +9,7 @@ import { errorCode } from '../../protocol/errors.ts'
 import { fetchResponse, parseFetch } from '../quorum/raft-wire.ts'
 import { handler } from './services.ts'
 
-/** The longest a fetch is held, in ms; who asks for more is answered early. */
+/** The longest time that a fetch waits, in ms, whatever it asks for. */
 const WAIT_MAX_MS = 5_000
 /** Earlier versions cannot carry the leader, a diverging epoch or a snapshot id. */
 const QUORUM_FIELDS_SINCE = 12

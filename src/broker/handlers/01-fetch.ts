@@ -1,11 +1,14 @@
 /**
- * Fetch (key 1), versions 4 to 18: whole batches, at once or after a wait, with or without a fetch session (KIP-227).
+ * Fetch (key 1), versions 4 to 18: returns whole batches, at once or after a wait, with or without a fetch session
+ * (KIP-227).
  *
- * A consumer reads up to the high watermark, or up to the last stable offset where it wants committed transactions only
- * (KIP-98); from version 11 on any replica answers it (KIP-392). A follower reads up to the log end of its leader, and its
- * fetch says how far it is. Versions before 10 promise that the fetcher knows no zstd (KIP-110); as in Kafka 4 it is sent all
- * the same, as it was kept. Topics by name to version 12, by id from 13 (KIP-516); who leads, from 16 on (KIP-951). Where
- * `replica.selector.class` says so, a consumer is sent to a replica in its rack. Left out: observers, quotas.
+ * A consumer reads up to the high watermark, or with `read_committed` up to the last stable offset (KIP-98). From
+ * version 11, any replica serves consumers (KIP-392), and `replica.selector.class` can redirect them to one in their
+ * rack. A follower reads up to the leader's log end, and its fetch offset reports its progress.
+ *
+ * Versions before 10 imply that the client cannot read zstd (KIP-110); as in Kafka 4, batches are sent as stored
+ * anyway. Topics are identified by name up to version 12 and by id from 13 (KIP-516). From 16, errors name the current
+ * leader (KIP-951). Not supported: observers, quotas.
  */
 
 import { apis } from '../../protocol/apis.ts'
@@ -18,15 +21,15 @@ import { LeaderHints } from './leader-hints.ts'
 import { handler, type RequestContext, type Services } from './services.ts'
 
 const READ_COMMITTED = 1
-/** The first version in which a consumer says where it is, and any replica may answer it. */
+/** The first version in which a consumer sends its rack, and any replica may serve it. */
 const ANY_REPLICA_SINCE = 11
 /** The first version that can report a diverging epoch. */
 const DIVERGENCE_SINCE = 12
-/** The first version whose answer tells who leads. */
+/** The first version whose response names the current leader. */
 const HINTS_SINCE = 16
 
 interface Replica {
-  /** −1: a consumer. */
+  /** −1 for a consumer. */
   readonly replicaId: number
   readonly replicaEpoch: number
 }
@@ -44,7 +47,7 @@ export const handleFetch = handler(apis.fetch, (services, context, request, answ
   const isCommitted = request.isolationLevel === READ_COMMITTED
   const limits = {
     maxWaitMs: request.maxWaitMs,
-    // Nobody waits for more than he takes.
+    // A fetch does not wait for more bytes than it accepts.
     minBytes: Math.min(request.minBytes, maxBytes),
     maxBytes,
     usesTopicIds,
@@ -65,7 +68,10 @@ export const handleFetch = handler(apis.fetch, (services, context, request, answ
   operation.start()
 })
 
-/** Has the partitions take note of how far their follower is; targets of which it is no replica, with the errors for it. */
+/**
+ * Reports a follower's positions to the partitions. Returns the targets of which it is not a replica, with their
+ * errors.
+ */
 function noteFollower(
   { partitions, image }: Services,
   { replicaId, replicaEpoch }: Replica,
@@ -76,7 +82,7 @@ function noteFollower(
   for (const target of targets) {
     const topic = usesTopicIds ? image.topicById(target.topicId)?.name : target.topic
     const partition = topic === undefined ? undefined : partitions.led(topic, target.partition)
-    // What is wrong with the target itself is told when it is read.
+    // Errors of the target itself are reported when it is read.
     if (partition === undefined || typeof partition === 'number') continue
     if (partition.fetchProblem(target) !== undefined) continue
     const { fetchOffset: offset, logStartOffset } = target
@@ -118,7 +124,7 @@ function respond(
   }
 }
 
-/** Who leads, where the fetcher believes in another leader. */
+/** The current leader, if the error shows that the fetcher's metadata is stale. */
 function leaderOf({ image }: Services, hints: LeaderHints | undefined, { target, errorCode: code }: Fetched) {
   const isElsewhere = code === errorCode.NOT_LEADER_OR_FOLLOWER || code === errorCode.FENCED_LEADER_EPOCH
   if (hints === undefined || !isElsewhere) return {}
@@ -126,7 +132,10 @@ function leaderOf({ image }: Services, hints: LeaderHints | undefined, { target,
   return topic === undefined ? {} : { currentLeader: hints.of(topic, target.partition) }
 }
 
-/** Takes note of what the fetcher is told; true where there is something to tell. */
+/**
+ * Records in the session what the response reports for a partition. Returns whether the partition belongs in the
+ * response.
+ */
 function remember(plan: Extract<SessionPlan, { kind: 'full' | 'incremental' }>, fetched: Fetched): boolean {
   const key = keyOf(fetched.target)
   const known = plan.session.partitions.get(key)
@@ -140,7 +149,7 @@ function remember(plan: Extract<SessionPlan, { kind: 'full' | 'incremental' }>, 
     fetched.preferredReadReplica !== undefined ||
     highWatermark !== known.highWatermark ||
     logStartOffset !== known.logStartOffset
-  // After an error the fetcher must be told again, whatever comes.
+  // After an error, the next response must include the partition even if nothing has changed.
   const isError = fetched.errorCode !== errorCode.NONE
   known.highWatermark = isError ? -1 : highWatermark
   known.logStartOffset = isError ? -1 : logStartOffset
@@ -151,7 +160,7 @@ function remember(plan: Extract<SessionPlan, { kind: 'full' | 'incremental' }>, 
   return isNews
 }
 
-/** Whether a partition was not looked for, since the broker does not know it. */
+/** Whether the error means that the broker does not know the partition. */
 function isUnknown(code: ErrorCode): boolean {
   return code === errorCode.UNKNOWN_TOPIC_OR_PARTITION || code === errorCode.UNKNOWN_TOPIC_ID
 }
@@ -178,7 +187,7 @@ function partitionResponse(request: FetchRequest, fetched: Fetched) {
     ...(preferredReadReplica === undefined ? {} : { preferredReadReplica }),
     abortedTransactions:
       isUnknown(code) || (isRead && request.isolationLevel === READ_COMMITTED) ? (fetched.aborted ?? []) : null,
-    // Not null, even where there are none: librdkafka takes null for a protocol error.
+    // Never null, because librdkafka treats null as a protocol error.
     records,
   }
 }

@@ -1,13 +1,15 @@
 /**
- * ListOffsets (key 2), versions 1 to 11: offsets by timestamp, and by the special timestamps.
+ * ListOffsets (key 2), versions 1 to 11: looks up offsets by timestamp, or by one of these special values:
  *
- * −1 latest (for consumers the high watermark, or the last stable offset with `read_committed`), −2 earliest, −3 the record with the largest timestamp (KIP-734), −4
- * earliest local (KIP-405; the same as earliest without tiered storage), −5 latest tiered (KIP-1005) and −6 earliest
- * pending upload (KIP-1023): none without tiered storage. A consumer is told OFFSET_NOT_AVAILABLE (LEADER_NOT_AVAILABLE
- * before version 5) while the high watermark lags behind the leader epoch (KIP-207). A replica, or a debugging one (−2)
- * that need not ask the leader, sees the whole log.
+ * - −1: the latest. For consumers that is the high watermark, or the last stable offset with `read_committed`.
+ * - −2: the earliest.
+ * - −3: the record with the largest timestamp (KIP-734). Unlike in Kafka, it is never below the log start offset.
+ * - −4: the earliest local offset (KIP-405), which is the same as the earliest.
+ * - −5 and −6: the latest tiered (KIP-1005) and the earliest pending upload (KIP-1023). There are none.
  *
- * Unlike Kafka's, the answer to −3 never lies below the log's start. Left out: tiered storage.
+ * A consumer gets OFFSET_NOT_AVAILABLE (LEADER_NOT_AVAILABLE before version 5) while the high watermark is below the
+ * start of the leader epoch (KIP-207). Replicas see the whole log; so does the debugging replica id −2, which may also
+ * ask a follower. Not supported: tiered storage.
  */
 
 import { apis } from '../../protocol/apis.ts'
@@ -34,7 +36,7 @@ const EARLIEST_LOCAL = -4
 const LATEST_TIERED = -5
 const EARLIEST_PENDING_UPLOAD = -6
 
-/** The first version that knows a special timestamp. */
+/** The first version that supports each special timestamp. */
 const sinceVersion: ReadonlyMap<number, number> = new Map([
   [LATEST, 1],
   [EARLIEST, 1],
@@ -44,7 +46,7 @@ const sinceVersion: ReadonlyMap<number, number> = new Map([
   [EARLIEST_PENDING_UPLOAD, 11],
 ])
 
-/** One request, as far as each of its partitions needs to know it. */
+/** The parts of a request that apply to all of its partitions. */
 interface Question {
   readonly services: Services
   readonly apiVersion: number
@@ -75,7 +77,7 @@ export const handleListOffsets = handler(apis.listOffsets, (services, { apiVersi
   )
 })
 
-/** Leader epochs are told from version 4 on. */
+/** Responses have leader epochs only from version 4. */
 function withoutEpochs({ name, partitions }: { readonly name: string; readonly partitions: readonly Listed[] }) {
   return { name, partitions: partitions.map((listed) => ({ ...listed, leaderEpoch: -1 })) }
 }
@@ -115,7 +117,7 @@ function list(question: Question, topic: string, wanted: Wanted, done: (listed: 
   }
 }
 
-/** What a consumer is told in place of an offset that may lie above what an earlier leader has shown. */
+/** The error for a consumer while this leader's high watermark may be below one that an earlier leader reported. */
 function unavailable(apiVersion: number): ErrorCode {
   return apiVersion >= 5 ? errorCode.OFFSET_NOT_AVAILABLE : errorCode.LEADER_NOT_AVAILABLE
 }

@@ -1,9 +1,9 @@
 /**
- * Metadata (key 3), versions 0 to 13: brokers, topics, partitions and their leaders.
+ * Metadata (key 3), versions 0 to 13: describes brokers, topics, partitions and their leaders.
  *
- * All topics: an empty list in version 0, null from 1 on. By id from version 10 (KIP-516). Asking for an unknown topic by
- * name creates it where the broker's setting and, from version 4, the request allow it; the answer says that it is not
- * known, and the client asks again. Left out: racks.
+ * An empty list in version 0, and null from version 1, asks for all topics. Topic ids exist from version 10 (KIP-516).
+ * A request for an unknown topic name creates the topic if the broker's setting and, from version 4, the request allow
+ * it. The response still reports the topic as unknown, and the client retries. Not supported: racks.
  */
 
 import { apis } from '../../protocol/apis.ts'
@@ -19,9 +19,9 @@ import { handler, type RequestContext, type Services } from './services.ts'
 
 type TopicAnswer = MetadataResponseInput['topics'][number]
 
-/** Requests have had topic ids since version 10, and mean something by them since this one (KIP-516). */
+/** Requests have a topic id field from version 10, but may use it only from this version (KIP-516). */
 const TOPIC_IDS_SINCE = 12
-/** Since this version an answer may say that a leader cannot be reached by the listener through which it was asked for. */
+/** From this version, a response can say that the leader lacks the listener on which the request arrived. */
 const LISTENER_NOT_FOUND_SINCE = 6
 
 export const handleMetadata = handler(apis.metadata, (services, context, request, answer) => {
@@ -47,27 +47,24 @@ export const handleMetadata = handler(apis.metadata, (services, context, request
   })
 })
 
-/**
- * The answer to a request that names a topic by its id alone before version 12, which has ids in its form and does not
- * take them yet: nothing but errors.
- */
+/** The errors for a request that identifies a topic by id alone before version 12. Undefined for any other request. */
 function namedWrongly(apiVersion: number, { topics }: MetadataRequest): TopicAnswer[] | undefined {
   if (apiVersion >= TOPIC_IDS_SINCE || topics === null) return undefined
   if (topics.every(({ name, topicId }) => name !== null && topicId === ZERO_UUID)) return undefined
   return topics.map(({ name, topicId }) => failure(errorCode.INVALID_REQUEST, name ?? '', topicId))
 }
 
-/** Nobody is refused anything: who asks for the operations that are authorized is told all there are. */
+/** There is no authorization, so all operations are reported as authorized. */
 function withOperations(topic: TopicAnswer, isAsked: boolean): TopicAnswer {
   return isAsked && topic.name !== null ? { ...topic, topicAuthorizedOperations: ALL_TOPIC_OPERATIONS } : topic
 }
 
-/** The answers for topics that can be answered now; names that are not known stay names. */
+/** Describes the requested topics. An unknown name is returned as a string. */
 function topicsAsked(services: Services, context: RequestContext, request: MetadataRequest): (TopicAnswer | string)[] {
   const { image } = services
   const isAll = request.topics === null || (context.apiVersion === 0 && request.topics.length === 0)
   if (isAll) return [...image.topics()].map((topic) => known(services, context, topic))
-  // Who names one topic by its id names all of them so; names beside it are not looked at.
+  // If any topic is identified by id, all names in the request are ignored.
   const byId = request.topics!.filter(({ topicId }) => topicId !== ZERO_UUID)
   if (byId.length > 0)
     return [...new Set(byId.map(({ topicId }) => topicId))].map((id) => knownById(services, context, id))
@@ -94,7 +91,7 @@ function known(services: Services, context: RequestContext, topic: TopicImage): 
     topicId: topic.id,
     isInternal: isInternalTopic(topic.name),
     partitions: topic.partitions.map(({ index, leader, leaderEpoch, replicas, isr }) => {
-      // Only of its own partitions does this broker know that they are committed and not served yet.
+      // Only for its own partitions can this broker know that the leader has not loaded the log yet.
       const isLed = leader === nodeId ? here.get(topic.name, index) !== undefined : leader >= 0 && !isDown(leader)
       const isServed = isLed && isReached(leader)
       return {
@@ -110,7 +107,7 @@ function known(services: Services, context: RequestContext, topic: TopicImage): 
   }
 }
 
-/** The leader has no listener of the name by which this client came. */
+/** The error if the leader lacks the listener on which the request arrived. */
 function unreachable({ apiVersion }: RequestContext): ErrorCode {
   return apiVersion >= LISTENER_NOT_FOUND_SINCE ? errorCode.LISTENER_NOT_FOUND : errorCode.LEADER_NOT_AVAILABLE
 }
@@ -128,7 +125,7 @@ function failure(code: ErrorCode, name: string | null, topicId: Uuid): TopicAnsw
   return { errorCode: code, name, topicId, isInternal: name !== null && isInternalTopic(name), partitions: [] }
 }
 
-/** Brokers that are not fenced, with where clients of a listener reach them; those without it are left out. */
+/** The unfenced brokers that have this listener, with its address. */
 function liveBrokers({ image }: Services, listener: string): MetadataResponseInput['brokers'] {
   return [...image.brokers()].flatMap((broker) => {
     const { brokerId, fenced, rack } = broker
@@ -139,7 +136,7 @@ function liveBrokers({ image }: Services, listener: string): MetadataResponseInp
   })
 }
 
-/** Creates topics with the controller's defaults. Nobody waits: the client asks until they are there. */
+/** Creates topics with the controller's defaults, without waiting. The client retries until they exist. */
 function autoCreate({ channel, groups }: Services, names: readonly string[]): void {
   if (names.includes(OFFSETS_TOPIC)) groups.topic.create()
   const creatable = names.filter((name) => topicNameProblem(name) === undefined && name !== OFFSETS_TOPIC)
@@ -159,6 +156,6 @@ function autoCreate({ channel, groups }: Services, names: readonly string[]): vo
   )
 }
 
-/** How long a broker tries to create topics for somebody who asked for them, in ms, and for how many at a time. */
+/** How long a broker tries to auto-create topics, in ms, and how many at a time. */
 const AUTO_CREATE_MS = 30_000
 const AUTO_CREATIONS_MAX = 100

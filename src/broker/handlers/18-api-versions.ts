@@ -1,11 +1,13 @@
 /**
- * ApiVersions (key 18), versions 0 to 4: what is served, and which features are finalized.
+ * ApiVersions (key 18), versions 0 to 4: lists the supported APIs and the finalized features.
  *
- * An unknown version is answered in version 0 with UNSUPPORTED_VERSION and the range of this API alone, so that clients
- * can fall back (KIP-511). From version 3 on the client's software name and version are validated. Produce is advertised
- * from version 0 though 3 is the first that is taken: librdkafka derives features from it (KAFKA-18659). An API that the
- * program can read but this broker does not serve is not named, and neither is such a feature, finalized or not: clients
- * would go by it. Before version 4 clients could not read of features that can be off (KAFKA-17492).
+ * An unknown version gets a version 0 response with UNSUPPORTED_VERSION and the range of this API alone, so that the
+ * client can fall back (KIP-511). From version 3, the client's software name and version are validated. Produce is
+ * advertised from version 0 although 3 is the lowest accepted, because librdkafka derives features from that range
+ * (KAFKA-18659).
+ *
+ * APIs without a handler are not listed. Neither are unsupported features, even if finalized, because clients would
+ * rely on them. Clients before version 4 cannot parse features whose minimum level is 0 (KAFKA-17492).
  */
 
 import { type Api, apis } from '../../protocol/apis.ts'
@@ -14,7 +16,7 @@ import type { ApiVersionsResponseInput } from '../../protocol/messages/18-api-ve
 import { SERVED_FEATURES } from '../metadata/features.ts'
 import { type Handler, handler } from './services.ts'
 
-/** The handler that names what `servedApis` gives, itself included: every API that has a handler, in the order of keys. */
+/** Creates the handler. `servedApis` returns every API that has a handler, including this one, ordered by key. */
 export function apiVersionsHandler(servedApis: () => readonly Api[]): Handler {
   return handler(apis.apiVersions, (services, { apiVersion }, request, answer) => {
     const { clientSoftwareName, clientSoftwareVersion } = request
@@ -37,7 +39,7 @@ export function apiVersionsHandler(servedApis: () => readonly Api[]): Handler {
   })
 }
 
-/** The answer, in version 0, to a version that is not known. */
+/** The version 0 response to a request of an unknown version. */
 export function unsupportedApiVersions(): ApiVersionsResponseInput {
   return { errorCode: errorCode.UNSUPPORTED_VERSION, apiKeys: [range(apis.apiVersions)] }
 }

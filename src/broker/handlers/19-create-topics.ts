@@ -1,9 +1,9 @@
 /**
- * CreateTopics (key 19), versions 2 to 7: answered topic by topic when the creations are committed.
+ * CreateTopics (key 19), versions 2 to 7: responds for each topic once the changes are committed.
  *
- * From version 5 on the answer tells partitions, replication factor and settings (KIP-525), from 7 on the topic's id.
- * Its timeout is until it begins, as in Kafka: 0 ms
- * is too late. Left out: quotas (KIP-599), policies.
+ * From version 5, the response includes partitions, replication factor and configs (KIP-525); from 7, the topic id. As
+ * in Kafka, the timeout limits the time until processing begins, so 0 ms always times out. Not supported: quotas
+ * (KIP-599), policies.
  */
 
 import { apis } from '../../protocol/apis.ts'
@@ -35,7 +35,7 @@ function respond({ settings }: Services, outcome: TopicOutcome): CreateTopicsRes
       code !== errorCode.NONE
         ? []
         : describeTopic(settings, configs).map((setting) => ({
-            // As it was written: ` 7` and `+7` are told as they are until somebody asks for the topic's settings.
+            // Values are echoed as written, such as ` 7` or `+7`. Only DescribeConfigs normalizes them.
 
             name: setting.name,
             value: configs.get(setting.name) ?? setting.value,

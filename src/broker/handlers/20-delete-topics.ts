@@ -1,8 +1,9 @@
 /**
- * DeleteTopics (key 20), versions 1 to 6: answered topic by topic when the deletions are committed.
+ * DeleteTopics (key 20), versions 1 to 6: responds for each topic once the deletions are committed.
  *
- * With `delete.topic.enable=false` nothing is deleted, which has a code of its own from version 3 on (KIP-322). Messages from version 5 on, topics by id from 6 on (KIP-516). The request's timeout is until it begins. Left
- * out: quotas (KIP-599).
+ * With `delete.topic.enable=false` nothing is deleted; that has its own error code from version 3 (KIP-322). Version 5
+ * adds error messages, and version 6 topic ids (KIP-516). The timeout limits the time until processing begins. Not
+ * supported: quotas (KIP-599).
  */
 
 import { apis } from '../../protocol/apis.ts'

@@ -1,9 +1,10 @@
 /**
- * DeleteRecords (key 21), versions 0 to 2: the partition's leader moves the log's start up to an offset, −1 for the high
- * watermark (KIP-107). An offset at or below the start changes nothing.
+ * DeleteRecords (key 21), versions 0 to 2: the leader advances the log start offset to the given offset, or for −1 to
+ * the high watermark (KIP-107). An offset at or below the log start offset changes nothing.
  *
- * Kafka puts the new start on record within a minute; here it is before the answer, so that what was answered is deleted
- * for good. Then every replica that lives must have deleted the records too, within the request's timeout.
+ * Kafka persists the new log start offset within a minute. Here it is persisted before the response, so that
+ * acknowledged deletions are permanent. All live replicas must then delete the records too, within the request's
+ * timeout.
  */
 
 import { apis } from '../../protocol/apis.ts'
@@ -17,12 +18,12 @@ import { handler, type Services } from './services.ts'
 
 type Answered = DeleteRecordsResponseInput['topics'][number]['partitions'][number]
 
-/** In place of an offset: everything that is shown to consumers. */
+/** The special offset that stands for the high watermark. */
 const HIGH_WATERMARK = -1
 
 export const handleDeleteRecords = handler(apis.deleteRecords, (services, _context, request, answer) => {
   const { topics, timeoutMs } = request
-  // What is asked of a partition last is what is meant.
+  // If a partition is listed twice, the last entry counts.
   const asked = byPartition(
     topics,
     ({ partitionIndex }) => partitionIndex,
@@ -39,7 +40,7 @@ interface Deletion {
   readonly topic: string
   readonly partitionIndex: number
   readonly offset: number
-  /** How long other replicas may take. */
+  /** How long to wait for the other replicas. */
   readonly timeoutMs: number
 }
 
@@ -73,7 +74,7 @@ function deleteFrom(
   })
 }
 
-/** The partition whose records may be deleted, else why they may not, in Kafka's order of checks. */
+/** Returns the partition if its records may be deleted, or else the error, in Kafka's order of checks. */
 function deletable({ image, partitions }: Services, topic: string, index: number): Partition | ErrorCode {
   if (image.topic(topic)?.partitions[index] === undefined) return errorCode.UNKNOWN_TOPIC_OR_PARTITION
   if (isInternalTopic(topic)) return errorCode.INVALID_TOPIC_EXCEPTION

@@ -1,8 +1,8 @@
 /**
- * InitProducerId (key 22), versions 0 to 5: a new producer id for an idempotent producer, at epoch 0.
+ * InitProducerId (key 22), versions 0 to 5: gives an idempotent producer a new producer id with epoch 0.
  *
- * An id is answered only when the block it comes from is committed. A producer that names its present id and epoch gets
- * a new id as well, as in Kafka for producers without a transactional id. Left out: transactional ids (refused).
+ * An id is returned only after its block is committed. A producer that sends its current id and epoch also gets a new
+ * id, as in Kafka for producers without a transactional id. Not supported: transactional ids (refused).
  */
 
 import { apis } from '../../protocol/apis.ts'
@@ -18,7 +18,7 @@ export const handleInitProducerId = handler(
       unserved.asked(clientId, 'transactions')
       return refuse(errorCode.INVALID_REQUEST)
     }
-    // A producer names its id and epoch together, or neither.
+    // A producer sends both its id and its epoch, or neither.
     if ((request.producerId === NONE) !== (request.producerEpoch === NONE)) return refuse(errorCode.INVALID_REQUEST)
     const isTaken = producerIds.next((error, producerId) => {
       if (error !== undefined) return refuse(errorCode.COORDINATOR_LOAD_IN_PROGRESS)

@@ -1,6 +1,6 @@
 /**
- * OffsetForLeaderEpoch (key 23), versions 2 to 4: where a leader epoch ended, from the partition's leader (KIP-101,
- * KIP-279, KIP-320). An epoch that is not known yet has no end: both fields are −1 then, without an error.
+ * OffsetForLeaderEpoch (key 23), versions 2 to 4: the leader returns the end offset of a leader epoch (KIP-101,
+ * KIP-279, KIP-320). For an epoch that it does not know yet, both fields are −1 and there is no error.
  */
 
 import { apis } from '../../protocol/apis.ts'

@@ -1,7 +1,8 @@
 /**
- * DescribeConfigs (key 32), versions 1 to 4: settings of topics, of groups, of this broker, and those of all brokers.
+ * DescribeConfigs (key 32), versions 1 to 4: describes the configs of topics, groups and this broker, and the
+ * cluster-wide broker defaults.
  *
- * Types and documentation from version 3 on (KIP-524, KIP-569). Left out: loggers, client metrics.
+ * Version 3 adds types and documentation (KIP-524, KIP-569). Not supported: loggers, client metrics.
  */
 
 import { apis } from '../../protocol/apis.ts'
@@ -25,7 +26,7 @@ type Resource = DescribeConfigsRequest['resources'][number]
 type Result = DescribeConfigsResponseInput['results'][number]
 type Described = readonly DescribedSetting[] | { readonly code: ErrorCode; readonly message: string }
 
-/** Topics, brokers, their loggers, client metrics, groups. A request that asks for anything else is refused whole. */
+/** Topics, brokers, broker loggers, client metrics and groups. Any other type fails the whole request. */
 const RESOURCE_TYPES: readonly number[] = [TOPIC_RESOURCE, BROKER_RESOURCE, 8, 16, GROUP_RESOURCE]
 
 export const handleDescribeConfigs = handler(apis.describeConfigs, (services, _context, request, answer) => {

@@ -1,7 +1,8 @@
 /**
- * AlterConfigs (key 33), versions 0 to 2: the settings named take the place of all those of a resource.
+ * AlterConfigs (key 33), versions 0 to 2: replaces all configs of a resource with the given ones.
  *
- * Old, and kept for old clients: two who change different settings overwrite each other (KIP-339 came after).
+ * It exists for old clients. Two clients that change different configs overwrite each other, which
+ * IncrementalAlterConfigs avoids (KIP-339).
  */
 
 import { apis } from '../../protocol/apis.ts'

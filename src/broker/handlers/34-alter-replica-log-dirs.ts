@@ -1,13 +1,13 @@
 /**
- * AlterReplicaLogDirs (key 34), versions 1 to 2: a replica shall lie in that log directory of its broker (KIP-113). A broker
- * has one: what lies in it stays, and there is no other to move to.
+ * AlterReplicaLogDirs (key 34), versions 1 to 2: moves replicas between the log directories of a broker (KIP-113). A
+ * broker has only one directory here, so nothing ever moves.
  */
 
 import { apis } from '../../protocol/apis.ts'
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
 import { handler, type Services } from './services.ts'
 
-/** What file systems take, as Kafka has it. */
+/** The longest file name that Kafka assumes a file system to accept. */
 const NAME_LENGTH_MAX = 255
 
 export const handleAlterReplicaLogDirs = handler(apis.alterReplicaLogDirs, (services, _context, { dirs }, answer) => {
@@ -17,7 +17,7 @@ export const handleAlterReplicaLogDirs = handler(apis.alterReplicaLogDirs, (serv
       if (partitions.length === 0) continue
       const wanted = paths.get(name) ?? new Map<number, string>()
       paths.set(name, wanted)
-      // Where a partition is asked for more than once, what is asked for last is what is meant.
+      // If a partition is listed twice, the last entry counts.
       for (const partitionIndex of partitions) wanted.set(partitionIndex, path)
     }
   }
@@ -31,7 +31,7 @@ export const handleAlterReplicaLogDirs = handler(apis.alterReplicaLogDirs, (serv
   answer({ results })
 })
 
-/** How long the name of a replica's directory is while it moves: the topic, the partition, an id, and what it is. */
+/** The length of a moving replica's directory name, which has the topic, the partition, an id and a suffix. */
 function futureNameLength(topic: string, index: number): number {
   return `${topic}-${index}.`.length + 32 + '-future'.length
 }

@@ -1,7 +1,7 @@
 /**
- * DescribeLogDirs (key 35), versions 1 to 4: the one log directory of this broker, and how many bytes of segments each
- * replica has in it. The metadata log is not told, as in Kafka. From version 4 on the size and what is left of the volume
- * (KIP-827; −1 where it is not known). Left out: replicas that move between directories.
+ * DescribeLogDirs (key 35), versions 1 to 4: describes this broker's log directory and the size of each replica's
+ * segments. As in Kafka, the metadata log is left out. Version 4 adds the total and usable bytes of the volume
+ * (KIP-827), or −1 if they are unknown. Not supported: replicas that move between directories.
  */
 
 import { apis } from '../../protocol/apis.ts'

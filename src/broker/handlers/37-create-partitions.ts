@@ -1,7 +1,7 @@
 /**
- * CreatePartitions (key 37), versions 0 to 3: answered topic by topic when the partitions are committed.
+ * CreatePartitions (key 37), versions 0 to 3: responds for each topic once the new partitions are committed.
  *
- * The request's timeout is until it begins. Left out: quotas (KIP-599).
+ * The timeout limits the time until processing begins. Not supported: quotas (KIP-599).
  */
 
 import { apis } from '../../protocol/apis.ts'

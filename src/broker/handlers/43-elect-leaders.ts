@@ -1,6 +1,7 @@
 /**
- * ElectLeaders (key 43), versions 0 to 2: the preferred leader (KIP-183), or any live one though records be lost (KIP-460,
- * from version 1 on); answered when the elections are committed. The request's timeout is until they begin.
+ * ElectLeaders (key 43), versions 0 to 2: elects the preferred leader (KIP-183) or, from version 1, any live replica
+ * even if records are lost (KIP-460). Responds once the elections are committed. The timeout limits the time until they
+ * begin.
  */
 
 import { apis } from '../../protocol/apis.ts'
@@ -16,7 +17,7 @@ export const handleElectLeaders = handler(apis.electLeaders, ({ controller }, { 
   electLeaders(controller, elections, (outcome) => {
     if (!(outcome instanceof Refusal)) return answer({ errorCode: errorCode.NONE, replicaElectionResults: outcome })
     const { errorCode: code, errorMessage } = outcome
-    // Version 0 has no error for the whole response: each partition that was asked for carries it.
+    // Version 0 has no top-level error code, so each requested partition carries the error.
     const replicaElectionResults = (topicPartitions ?? []).map(({ topic, partitions }) => ({
       topic,
       partitionResult: partitions.map((partitionId) => ({ partitionId, errorCode: code, errorMessage })),

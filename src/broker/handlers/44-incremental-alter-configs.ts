@@ -1,4 +1,4 @@
-/** IncrementalAlterConfigs (key 44), versions 0 to 1: single settings of topics and brokers change. KIP-339. */
+/** IncrementalAlterConfigs (key 44), versions 0 to 1: changes individual configs of a resource (KIP-339). */
 
 import { apis } from '../../protocol/apis.ts'
 import type { IncrementalAlterConfigsRequest } from '../../protocol/messages/44-incremental-alter-configs.ts'

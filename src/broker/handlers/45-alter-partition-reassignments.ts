@@ -1,7 +1,7 @@
 /**
- * AlterPartitionReassignments (key 45), versions 0 to 1: answered partition by partition when it is committed (KIP-455; from
- * version 1 on the number of replicas may be held, KIP-860; the answer repeats whether it may change, where topics were
- * named). The request's timeout is until it begins.
+ * AlterPartitionReassignments (key 45), versions 0 to 1: responds for each partition once the change is committed
+ * (KIP-455). From version 1, a request can forbid a change of the replication factor (KIP-860); the response echoes
+ * that flag if the request lists any topic. The timeout limits the time until processing begins.
  */
 
 import { apis } from '../../protocol/apis.ts'

@@ -1,6 +1,6 @@
 /**
- * ListPartitionReassignments (key 46), version 0: what is being moved, as far as is committed (KIP-455). Only the active
- * controller answers. The request's timeout means nothing, as in Kafka.
+ * ListPartitionReassignments (key 46), version 0: lists the committed reassignments that are in progress (KIP-455).
+ * Only the active controller serves it. As in Kafka, the timeout is ignored.
  */
 
 import { apis } from '../../protocol/apis.ts'

@@ -1,6 +1,6 @@
 /**
- * Vote (key 52), versions 0 to 2: a voter asks for a vote, or whether it would get one (KIP-595, KIP-996). Answered when
- * the vote is durable. Left out: endpoints of the leader (voters are static and known).
+ * Vote (key 52), versions 0 to 2: a voter requests a vote or a pre-vote (KIP-595, KIP-996). The response is sent once
+ * the vote is durable. It omits the leader's endpoints, because the voters are static.
  */
 
 import { apis } from '../../protocol/apis.ts'

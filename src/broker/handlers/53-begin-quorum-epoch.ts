@@ -1,4 +1,4 @@
-/** BeginQuorumEpoch (key 53), versions 0 and 1: a leader tells a voter of its epoch (KIP-595). Left out: its endpoints. */
+/** BeginQuorumEpoch (key 53), versions 0 and 1: a new leader announces its epoch (KIP-595). Its endpoints are ignored. */
 
 import { apis } from '../../protocol/apis.ts'
 import { parseBeginEpoch } from '../quorum/raft-wire.ts'

@@ -1,4 +1,4 @@
-/** EndQuorumEpoch (key 54), versions 0 and 1: a leader resigns and names who should follow it (KIP-595). */
+/** EndQuorumEpoch (key 54), versions 0 and 1: a leader resigns and names its preferred successors (KIP-595). */
 
 import { apis } from '../../protocol/apis.ts'
 import { parseEndEpoch } from '../quorum/raft-wire.ts'

@@ -1,6 +1,6 @@
 /**
- * DescribeQuorum (key 55), versions 0 to 2: the leader, the high watermark, and how far voters and observers are
- * (KIP-595, KIP-836, KIP-853). Only the leader answers; on a broker's listener the request is forwarded to it.
+ * DescribeQuorum (key 55), versions 0 to 2: reports the leader, the high watermark, and the progress of voters and
+ * observers (KIP-595, KIP-836, KIP-853). Only the leader serves it; brokers forward it there.
  */
 
 import { apis } from '../../protocol/apis.ts'
@@ -12,7 +12,7 @@ import type { Leader, ReplicaProgress } from '../quorum/raft/raft-state.ts'
 import { METADATA_TOPIC } from '../quorum/raft-wire.ts'
 import { handler, type Services } from './services.ts'
 
-/** How long an observer may be silent before it counts as gone; Kafka's `OBSERVER_SESSION_TIMEOUT_MS`. */
+/** An observer that has not fetched for this long is left out; Kafka's `OBSERVER_SESSION_TIMEOUT_MS`. */
 const OBSERVER_SILENT_US = 300_000_000
 
 export const handleDescribeQuorum = handler(apis.describeQuorum, (services, { apiVersion }, request, answer) => {
@@ -34,7 +34,7 @@ export const handleDescribeQuorum = handler(apis.describeQuorum, (services, { ap
     })
   }
   const { role } = state
-  // Voters that the configuration names are known by their ids alone (kraft.version 0).
+  // Static voters have no directory ids (kraft.version 0).
   const describeVoter = (id: number) => ({ ...describe(services, role, id), replicaDirectoryId: ZERO_UUID })
   const describeObserver = (id: number) => (apiVersion < 2 ? describeVoter(id) : describe(services, role, id))
   const partition = {
@@ -50,7 +50,7 @@ export const handleDescribeQuorum = handler(apis.describeQuorum, (services, { ap
   answer({ errorCode: errorCode.NONE, topics: [{ topicName: METADATA_TOPIC, partitions: [partition] }], nodes })
 })
 
-/** Who follows without a vote, and was heard of lately. */
+/** The observers that have fetched recently. */
 function observersOf({ quorum, world }: Services, { replicas }: Leader): readonly number[] {
   const since = world.clock.monotonicUs() - OBSERVER_SILENT_US
   return [...replicas].flatMap(([id, { lastFetchUs }]) =>
@@ -58,7 +58,7 @@ function observersOf({ quorum, world }: Services, { replicas }: Leader): readonl
   )
 }
 
-/** The answer for every partition of a request that names anything but the metadata log's one partition. */
+/** The error for each partition of a request that lists anything other than the metadata partition. */
 function unknownTopic({ topicName, partitions }: DescribeQuorumRequest['topics'][number]) {
   const unknown = { errorCode: errorCode.UNKNOWN_TOPIC_OR_PARTITION, leaderId: 0, leaderEpoch: 0, highWatermark: 0 }
   return {

@@ -1,6 +1,6 @@
 /**
- * AlterPartition (key 56), versions 2 to 3: the leader of partitions asks for other ISRs. Served by the active controller;
- * answered when what it changed is committed. Version 2 tells no broker epochs (KIP-903).
+ * AlterPartition (key 56), versions 2 to 3: a partition leader asks the active controller to change the ISR. The
+ * response is sent once the change is committed. Version 2 has no broker epochs (KIP-903).
  */
 
 import { apis } from '../../protocol/apis.ts'

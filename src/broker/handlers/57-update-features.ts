@@ -1,8 +1,8 @@
 /**
- * UpdateFeatures (key 57), versions 0 to 2: all updates or none.
+ * UpdateFeatures (key 57), versions 0 to 2: applies all of the updates or none.
  *
- * Version 0 says only whether a downgrade is allowed; from 1 on it is told whether a safe one is (KIP-584, KIP-778).
- * From version 2 on the answer is one for all updates. The request's timeout means nothing, as in Kafka.
+ * Version 0 only says whether a downgrade is allowed; version 1 distinguishes safe from unsafe ones (KIP-584, KIP-778).
+ * From version 2, the response has one result for all updates. As in Kafka, the timeout is ignored.
  */
 
 import { apis } from '../../protocol/apis.ts'

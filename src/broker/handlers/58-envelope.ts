@@ -1,7 +1,7 @@
 /**
- * Envelope (key 58), version 0: a broker passes a client's request on to the active controller, with who sent it
- * (KIP-590). The request in it is carried out as if it had come to the controller's listener, and its whole response
- * goes back in the envelope. Left out: authentication of the broker that forwards.
+ * Envelope (key 58), version 0: a broker forwards a client's request and principal to the active controller (KIP-590).
+ * The enclosed request is handled as if it had arrived on the controller listener, and its whole response is returned
+ * in the envelope. Not supported: authentication of the forwarding broker.
  */
 
 import { apis } from '../../protocol/apis.ts'
@@ -10,7 +10,7 @@ import { decodeRequestBody, decodeRequestHeader, encodeResponse } from '../../pr
 import { ProtocolError } from '../../protocol/protocol-error.ts'
 import { type HandlerTable, handler } from './services.ts'
 
-/** The handler that passes on to what `table` gives. */
+/** Creates the handler. `table` returns the handlers for enclosed requests. */
 export function envelopeHandler(table: () => HandlerTable) {
   return handler(apis.envelope, (services, context, { requestData }, answer) => {
     if (!services.controller.isActive) return answer({ errorCode: errorCode.NOT_CONTROLLER })
@@ -38,7 +38,7 @@ export function envelopeHandler(table: () => HandlerTable) {
   })
 }
 
-/** The length of a frame, which an envelope does without. */
+/** The length prefix of a frame, which an envelope omits. */
 const LENGTH_BYTES = 4
 
 function joined(parts: readonly Uint8Array[]): Uint8Array {

@@ -1,6 +1,7 @@
 /**
- * FetchSnapshot (key 59), versions 0 and 1: a replica whose log ends before the leader's begins loads a snapshot piece by
- * piece (KIP-630, KIP-853). Only the leader answers, and only in its epoch. Left out: endpoints of the leader.
+ * FetchSnapshot (key 59), versions 0 and 1: a replica whose log ends before the leader's log starts downloads a
+ * snapshot in chunks (KIP-630, KIP-853). Only the leader serves it, and only for its current epoch. The response omits
+ * the leader's endpoints.
  */
 
 import { apis } from '../../protocol/apis.ts'
@@ -11,7 +12,7 @@ import { METADATA_TOPIC } from '../quorum/raft-wire.ts'
 import { readPiece } from '../quorum/snapshots/read-piece.ts'
 import { handler, type Services } from './services.ts'
 
-/** The most bytes of one piece. */
+/** The largest chunk, in bytes. */
 const PIECE_BYTES_MAX = 1024 * 1024
 
 export const handleFetchSnapshot = handler(apis.fetchSnapshot, (services, _context, request, answer) => {

@@ -1,9 +1,9 @@
 /**
- * DescribeCluster (key 60), versions 0 to 2: the nodes of the cluster that can be reached where the request came in.
+ * DescribeCluster (key 60), versions 0 to 2: lists the nodes that have the listener on which the request arrived.
  *
- * From version 1 on a client says whether it wants brokers or controllers, and is refused where the endpoint is of the
- * other kind (KIP-919); fenced brokers from version 2 on (KIP-1073). Nobody is refused anything: all
- * operations are authorized.
+ * From version 1, a client asks for either brokers or controllers, and is refused if the endpoint is of the other type
+ * (KIP-919). Version 2 can include fenced brokers (KIP-1073). There is no authorization, so all operations are reported
+ * as authorized.
  */
 
 import { apis } from '../../protocol/apis.ts'
@@ -20,7 +20,7 @@ const KIND_NAMES: Readonly<Record<number, string>> = { [BROKERS]: 'BROKER', [CON
 
 type Nodes = DescribeClusterResponseInput['brokers']
 
-/** The handler of a listener for brokers (clients ask there) or of one for controllers. */
+/** Creates the handler for a broker listener or a controller listener. */
 export function describeClusterHandler(kind: typeof BROKERS | typeof CONTROLLERS): Handler {
   return handler(apis.describeCluster, (services, context, request, answer) => {
     const { clusterId, nodeId, controller, image } = services
@@ -44,7 +44,7 @@ export function describeClusterHandler(kind: typeof BROKERS | typeof CONTROLLERS
       endpointType: kind,
       brokers: kind === BROKERS ? brokers(image, context, includeFencedBrokers) : controllers(image, context),
       clusterAuthorizedOperations: asksOperations ? ALL_CLUSTER_OPERATIONS : NO_AUTHORIZED_OPERATIONS,
-      // Clients cannot reach controllers at a broker's listener, and send there what is for the controller.
+      // Clients cannot reach the controllers, so the broker names itself and forwards their requests.
       controllerId: kind === BROKERS ? nodeId : controller.options.quorum.leader.leaderId,
     })
   })

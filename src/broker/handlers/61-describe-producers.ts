@@ -1,7 +1,4 @@
-/**
- * DescribeProducers (key 61), version 0: what a replica remembers of each producer of its partition (KIP-664). Any replica
- * answers, be it the leader's or not.
- */
+/** DescribeProducers (key 61), version 0: returns the producer state of a partition (KIP-664). Followers serve it too. */
 
 import { apis } from '../../protocol/apis.ts'
 import { errorCode, errorMessage } from '../../protocol/errors.ts'
@@ -37,7 +34,7 @@ function describe(services: Services, topic: string, index: number): Answered {
   return { ...base, errorCode: errorCode.NONE, activeProducers: partition.log.producers.entries().map(activeProducer) }
 }
 
-/** A producer of which a coordinator's marker is all there is has no sequence number. */
+/** A producer that is known only from a transaction marker has no sequence number. */
 function activeProducer(entry: ProducerEntry): Answered['activeProducers'][number] {
   return {
     producerId: entry.producerId,

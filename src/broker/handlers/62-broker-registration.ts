@@ -1,7 +1,7 @@
 /**
- * BrokerRegistration (key 62), versions 0 to 4: a broker's process asks to be one of the cluster's. Served by the active
- * controller; answered when the registration is committed. KIP-631; log directories from version 2 on (KIP-858); from
- * version 3 on the epoch that a clean stop has left, by which it is told from another (KIP-966).
+ * BrokerRegistration (key 62), versions 0 to 4: a broker process registers with the active controller (KIP-631). The
+ * response is sent once the registration is committed. Version 2 adds log directories (KIP-858). Version 3 adds the
+ * previous broker epoch, by which the controller recognises a clean shutdown (KIP-966).
  */
 
 import { apis } from '../../protocol/apis.ts'

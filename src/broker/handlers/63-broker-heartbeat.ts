@@ -1,7 +1,7 @@
 /**
- * BrokerHeartbeat (key 63), versions 0 to 1: a broker lives, and is told whether it is fenced and whether it may stop.
- * Served by the active controller; answered when what it changed is committed. KIP-631; lost directories from version 1
- * on (KIP-858).
+ * BrokerHeartbeat (key 63), versions 0 to 1: a broker renews its session with the active controller, and learns whether
+ * it is fenced and whether it may shut down (KIP-631). The response is sent once any resulting change is committed.
+ * Version 1 adds offline log directories (KIP-858).
  */
 
 import { apis } from '../../protocol/apis.ts'

@@ -1,4 +1,4 @@
-/** UnregisterBroker (key 64), version 0: a broker that is gone for good is forgotten. KIP-631. */
+/** UnregisterBroker (key 64), version 0: removes the registration of a decommissioned broker (KIP-631). */
 
 import { apis } from '../../protocol/apis.ts'
 import { errorCode } from '../../protocol/errors.ts'

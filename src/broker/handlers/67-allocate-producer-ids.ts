@@ -1,4 +1,4 @@
-/** AllocateProducerIds (key 67), version 0: a broker gets the next thousand producer ids. KIP-730. */
+/** AllocateProducerIds (key 67), version 0: gives a broker the next block of a thousand producer ids (KIP-730). */
 
 import { apis } from '../../protocol/apis.ts'
 import { errorCode } from '../../protocol/errors.ts'

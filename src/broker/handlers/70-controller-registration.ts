@@ -1,4 +1,4 @@
-/** ControllerRegistration (key 70), version 0: a controller tells where it listens and what it supports. KIP-919. */
+/** ControllerRegistration (key 70), version 0: a controller registers its listeners and supported features (KIP-919). */
 
 import { apis } from '../../protocol/apis.ts'
 import { errorCode } from '../../protocol/errors.ts'

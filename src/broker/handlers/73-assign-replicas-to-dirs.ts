@@ -1,4 +1,4 @@
-/** AssignReplicasToDirs (key 73), version 0: a broker says in which log directory its replicas lie. KIP-858. */
+/** AssignReplicasToDirs (key 73), version 0: a broker reports the log directory of its replicas (KIP-858). */
 
 import { apis } from '../../protocol/apis.ts'
 import { errorCode } from '../../protocol/errors.ts'

@@ -1,8 +1,8 @@
 /**
- * ListConfigResources (key 74), versions 0 to 1: the resources that settings can be asked of.
+ * ListConfigResources (key 74), versions 0 to 1: lists the resources whose configs can be described.
  *
- * Version 0 (KIP-714) knows client metrics only, from 1 on all types do (KIP-1142). Groups are named that have
- * settings of their own. There are no client metrics yet.
+ * Version 0 lists only client metrics (KIP-714), of which there are none. Version 1 lists all types (KIP-1142). A group
+ * is listed if it has configs of its own.
  */
 
 import { apis } from '../../protocol/apis.ts'

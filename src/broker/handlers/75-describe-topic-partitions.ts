@@ -1,8 +1,8 @@
 /**
- * DescribeTopicPartitions (key 75), version 0: topics by name, in pages of partitions. KIP-966.
+ * DescribeTopicPartitions (key 75), version 0: describes topics by name, in pages of partitions (KIP-966).
  *
- * Topics come in the order of their names; a page ends within a topic where it must, and its cursor says where the next
- * one begins. Nobody is refused anything: all operations are authorized.
+ * Topics are sorted by name. A page may end within a topic, and its cursor says where the next page begins. There is no
+ * authorization, so all operations are reported as authorized.
  */
 
 import { apis } from '../../protocol/apis.ts'
@@ -20,11 +20,11 @@ import type { PartitionImage } from '../metadata/partition-image.ts'
 import type { TopicImage } from '../metadata/topic-table.ts'
 import { handler } from './services.ts'
 
-/** Partitions in one answer, at most (Kafka's `max.request.partition.size.limit`). */
+/** The most partitions in one response (Kafka's `max.request.partition.size.limit`). */
 const PARTITIONS_MAX = 2000
 
 type TopicAnswer = DescribeTopicPartitionsResponseInput['topics'][number]
-/** The cluster as a client of one listener sees it: who has no such listener is offline. */
+/** The cluster as seen through one listener. A broker without that listener counts as offline. */
 interface View {
   readonly image: MetadataImage
   readonly listener: string

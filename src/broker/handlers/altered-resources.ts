@@ -1,8 +1,9 @@
 /**
- * Alterations of settings as clients ask a broker for them: AlterConfigs and IncrementalAlterConfigs, as far as they agree.
+ * What AlterConfigs and IncrementalAlterConfigs have in common on a broker.
  *
- * The settings of one broker are altered through that broker (KIP-226), which refuses those of others itself. The rest
- * of the request is the active controller's, on this node or elsewhere (KIP-590). Source: Kafka's `ConfigAdminManager`.
+ * A broker's own configs must be altered through that broker (KIP-226), so it refuses those of other brokers. The rest
+ * of the request goes to the active controller, on this node or another (KIP-590). Source: Kafka's
+ * `ConfigAdminManager`.
  */
 
 import type { Api } from '../../protocol/apis.ts'
@@ -21,17 +22,17 @@ interface Altered {
   readonly responses: readonly ConfigOutcome[]
 }
 
-/** Lets the controller decide, which is active on this node. */
+/** Passes the request to this node's controller, which is the active one. */
 export type Alter<Request> = (request: Request, done: (outcomes: readonly ConfigOutcome[]) => void) => void
 
-/** What the two APIs differ in. */
+/** The parts in which the two APIs differ. */
 export interface AlterationRequest<Request extends Message, Response extends Message> {
   readonly api: Api<Request, Response>
   readonly request: Decoded<Request> & Alterations
   readonly alter: Alter<Decoded<Request>>
 }
 
-/** Has the alterations decided of, here or where the controller is active; one outcome per resource named. */
+/** Alters the configs through the active controller, and returns one outcome for each resource in the request. */
 export function alterResources<Request extends Message, Response extends Message>(
   services: Services,
   context: RequestContext,

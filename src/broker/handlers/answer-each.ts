@@ -1,18 +1,21 @@
 /**
- * Answers a request whose partitions are each answered in their own time: once all are, topic by topic, in the order in which
- * they were asked for.
+ * Collects the results of partitions that complete at different times into one response, grouped by topic and in the
+ * order of the request.
  */
 
-/** What is asked of partitions, by the name of their topic and their index. */
+/** The entries of a request, by topic name and partition index. */
 export type AskedOfPartitions<Asked> = Map<string, Map<number, Asked>>
 
-/** The answers of a topic's partitions. */
+/** The results for the partitions of a topic. */
 export interface AnsweredTopic<Answered> {
   readonly name: string
   readonly partitions: Answered[]
 }
 
-/** Partitions by topic. Where one is named twice, `merge` says what is asked of it; topics without partitions are left out. */
+/**
+ * Groups partitions by topic. `merge` combines repeated entries for a partition. Topics without partitions are left
+ * out.
+ */
 export function byPartition<Topic extends { readonly name: string }, Partition, Asked>(
   topics: readonly (Topic & { readonly partitions: readonly Partition[] })[],
   indexOf: (partition: Partition) => number,
@@ -31,7 +34,7 @@ export function byPartition<Topic extends { readonly name: string }, Partition, 
   return asked
 }
 
-/** Has each partition answered; `done` once, with all answers, within the call where none has to be waited for. */
+/** Starts the work for each partition, and calls `done` once with all results; within this call if nothing has to wait. */
 export function answerEach<Asked, Answered>(
   asked: AskedOfPartitions<Asked>,
   answer: (topic: string, index: number, asked: Asked, answered: (one: Answered) => void) => void,

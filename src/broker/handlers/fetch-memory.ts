@@ -1,19 +1,20 @@
 /**
- * What one fetch has of the bytes that all of them may hold: what it has read and not handed over.
+ * One fetch's part of the memory budget that all fetches share: the bytes that it has read and not yet passed to its
+ * connection.
  *
- * A fetch that finds too few of them left, and has read nothing, waits for its turn and then reads no more than its share:
- * a few that ask for everything must not keep many waiting.
+ * If too little is left and the fetch has read nothing, it waits for its turn and then reads only a limited share, so
+ * that a few large fetches cannot hold up many others.
  */
 
 import type { ByteBudget } from '../delayed/byte-budget.ts'
 
-/** What is read at once, at most, by who had to wait, or while answers lie about that nobody takes. */
+/** The most that a fetch reads at once if it had to wait, or while clients are not reading their responses. */
 const SHARE_BYTES = 1_048_576
 
 export class FetchMemory {
   readonly #budget: ByteBudget
   #taken = 0
-  /** Bytes that were waited for, for the next read. */
+  /** Bytes granted after a wait, reserved for the next read. */
   #share = 0
 
   constructor(budget: ByteBudget) {
@@ -24,7 +25,7 @@ export class FetchMemory {
     return this.#taken === 0
   }
 
-  /** How much may be read now, of what is wanted; undefined where there is too little left. */
+  /** Returns how many of the wanted bytes may be read now, or undefined if too few are left. */
   take(wanted: number): number | undefined {
     const most = this.#budget.isScarce ? Math.min(wanted, SHARE_BYTES) : wanted
     const share = this.#share
@@ -35,7 +36,10 @@ export class FetchMemory {
     return taken
   }
 
-  /** Waits for a share of what is wanted. `turn` may be called by whoever gives back. Gives back how to stop waiting. */
+  /**
+   * Waits for a share of the wanted bytes. `turn` may be called while another fetch releases its bytes. Returns a
+   * function that cancels the wait.
+   */
   wait(wanted: number, turn: () => void): () => void {
     return this.#budget.takeLater(Math.max(1, Math.min(wanted, SHARE_BYTES)), (bytes) => {
       this.#taken += bytes
@@ -44,7 +48,7 @@ export class FetchMemory {
     })
   }
 
-  /** A read, for which `asked` was taken, may bring less; that it brings one batch more is not counted. */
+  /** Releases the part of `asked` that a read did not use. An oversized first batch is not charged. */
   hasRead(asked: number, bytes: number): void {
     const spare = this.#taken - (Math.max(this.#taken - asked, 0) + bytes)
     if (spare <= 0) return
@@ -52,7 +56,7 @@ export class FetchMemory {
     this.#budget.give(spare)
   }
 
-  /** What was read is handed over, or of no use. */
+  /** Releases all bytes, because the records were passed on or discarded. */
   giveBack(): void {
     const taken = this.#taken
     this.#taken = 0

@@ -1,14 +1,15 @@
 /**
- * One fetch while it is under way: waits until there is enough or time is up, then reads partition after partition.
+ * One fetch in progress. It waits until enough bytes are available or its time is up, and then reads one partition
+ * after another.
  *
- * States: looking → enough, an error, logs that diverge, or no time left → reading (one read at a time) → answered; else
- * waiting in the purgatory until something about a partition has changed → looking anew. How much there is follows from
- * the indexes: nothing is read before it is answered. Source: Kafka's `DelayedFetch`.
+ * It stops waiting early on an error or a diverging log. Otherwise it stays in the purgatory, and checks again whenever
+ * one of its partitions changes. The available bytes are estimated from the indexes, so nothing is read while it waits.
+ * Source: Kafka's `DelayedFetch`.
  *
- * Of many records only the place is found: the connection reads them while it sends (`log/stored-batches.ts`). Followers get
- * theirs read here, for they are sent what a leader that is deposed may have to take back. What is read here counts
- * against a budget of the broker until it is handed over (`fetch-memory.ts`). A fetch that finds it exhausted is answered with what it has, or waits
- * for its turn if that is nothing.
+ * Large ranges for consumers are only located here; the connection reads them while it sends (`log/stored-batches.ts`).
+ * Followers' records are always read here, because they may be uncommitted and be truncated if the leader is deposed.
+ * What is read here counts against a broker-wide budget until it is passed on (`fetch-memory.ts`). If the budget is
+ * exhausted, the fetch responds with what it has, or waits for its turn if it has nothing.
  */
 
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
@@ -24,24 +25,24 @@ import { FetchMemory } from './fetch-memory.ts'
 import type { FetchTarget } from './fetch-sessions.ts'
 import type { Services } from './services.ts'
 
-/** What is answered for one partition. */
+/** The result for one partition. */
 export interface Fetched {
   readonly target: FetchTarget
   readonly errorCode: ErrorCode
   readonly highWatermark: number
-  /** Below it no transaction is open. */
+  /** No transaction is open below this offset. */
   readonly lastStableOffset: number
-  /** Up to where the reader might have read then. */
+  /** The offset up to which the fetcher was allowed to read. */
   readonly readableEnd: number
   readonly logStartOffset: number
-  /** The replica that a consumer is to read from instead; nothing was read here. */
+  /** The replica from which the consumer should read instead. If it is set, nothing was read. */
   readonly preferredReadReplica?: number
-  /** There are records, and the first batch was too large for what was left of a limit. */
+  /** There are records, but the first batch exceeded what was left of a size limit. */
   readonly isTooLarge?: boolean
   readonly divergingEpoch?: { readonly epoch: number; readonly endOffset: number }
-  /** To be sent; those that are stored are read only then. */
+  /** Stored batches are read only when they are sent. */
   readonly records: Uint8Array | StoredBatches
-  /** Transactions that were aborted and have records among these, where the reader wants to know. */
+  /** For `read_committed`, the aborted transactions that have records in this range. */
   readonly aborted?: readonly AbortedTransaction[]
 }
 
@@ -49,22 +50,22 @@ export interface FetchLimits {
   readonly maxWaitMs: number
   readonly minBytes: number
   readonly maxBytes: number
-  /** Whether topics are named by their ids. */
+  /** Whether topics are identified by id. */
   readonly usesTopicIds: boolean
-  /** Up to where may be read. */
+  /** Determines the offset up to which the fetcher may read. */
   readonly reader: Reader
-  /** Whether a replica that does not lead may answer. */
+  /** Whether a follower may serve the fetch. */
   readonly asksAnyReplica: boolean
-  /** Of a follower; −1 of a consumer. */
+  /** The follower's id, or −1 for a consumer. */
   readonly replicaId: number
-  /** The consumer's rack, where it is to be sent to a replica there; else empty. */
+  /** The consumer's rack if it should be redirected to a replica there; otherwise empty. */
   readonly rack: string
 }
 
-/** Of what is sent in pieces there is at least this part of one: else it costs more than it brings. */
+/** Streaming from disk pays off only for at least a piece divided by this. */
 const WORTH = 4
 
-/** No target. */
+/** The index of no target. */
 const NONE = -1
 
 const nothing = new Uint8Array(0)
@@ -73,11 +74,11 @@ export class FetchOperation implements DelayedOperation {
   readonly #services: Services
   readonly #targets: readonly FetchTarget[]
   readonly #limits: FetchLimits
-  /** Targets of which the follower that asks is no replica, as far as this leader knows. */
+  /** Targets of which the fetching follower is not a replica, as far as this leader knows. */
   readonly #unfollowed: ReadonlyMap<FetchTarget, ErrorCode>
   readonly #done: (fetched: readonly Fetched[]) => void
   readonly #deadlineUs: number
-  /** From so many bytes on records are read when they are sent. */
+  /** Ranges of at least this many bytes are read while they are sent. */
   readonly #manyBytes: number
   #gathered: Fetched[] = []
   #bytes = 0
@@ -85,9 +86,9 @@ export class FetchOperation implements DelayedOperation {
   #timeIsUp: boolean
   readonly #memory: FetchMemory
   #isAbandoned = false
-  /** The target of which nothing was found that could be read later. */
+  /** The index of the target for which no range to stream was found. */
   #foundInVain = NONE
-  /** How to leave what it waits in. */
+  /** Cancels the current wait. */
   #leave: (() => void) | undefined
 
   constructor(
@@ -112,14 +113,14 @@ export class FetchOperation implements DelayedOperation {
     this.#look()
   }
 
-  /** Nobody waits for the answer any more. Harmless when it was answered. */
+  /** Cancels the fetch because the client is gone. Does nothing after the response. */
   abandon(): void {
     this.#isAbandoned = true
     this.#leave?.()
     this.#leave = undefined
   }
 
-  /** Called by the purgatory when something about a partition has changed: leaves it, to read. */
+  /** Called by the purgatory when a partition has changed. Starts reading if the fetch is due. */
   tryComplete(): boolean {
     if (!this.#isDue()) return false
     this.#gather()
@@ -131,7 +132,7 @@ export class FetchOperation implements DelayedOperation {
     this.#gather()
   }
 
-  /** Reads where there is a reason to, else waits for one. */
+  /** Reads if the fetch is due, and otherwise waits. */
   #look(): void {
     if (this.#isDue()) this.#gather()
     else this.#wait()
@@ -144,7 +145,10 @@ export class FetchOperation implements DelayedOperation {
     this.#leave = this.#services.partitions.fetches.watch(this, [...new Set(partitions)], Math.ceil(leftUs / 1000))
   }
 
-  /** Whether the fetch is to be answered now: there is enough, or something to tell at once, or nothing to wait for. */
+  /**
+   * Whether to respond now: enough bytes are available, there is something to report at once, or there is nothing to
+   * wait for.
+   */
   #isDue(): boolean {
     if (this.#timeIsUp || this.#targets.length === 0 || this.#limits.minBytes <= 0) return true
     let bytes = 0
@@ -170,7 +174,7 @@ export class FetchOperation implements DelayedOperation {
     this.#readOn()
   }
 
-  /** Goes through the targets, without a detour where nothing must be read from the disk. */
+  /** Continues with the remaining targets, synchronously until one needs a disk read. */
   #readOn(): void {
     while (this.#gathered.length < this.#targets.length) {
       const target = this.#targets[this.#gathered.length]!
@@ -196,7 +200,7 @@ export class FetchOperation implements DelayedOperation {
     this.#gatheredAll()
   }
 
-  /** However little is asked for, one batch is read. */
+  /** At least one batch is read, however low the limit is. */
   get #isFull(): boolean {
     return this.#bytes > 0 && this.#bytes >= this.#limits.maxBytes
   }
@@ -205,16 +209,16 @@ export class FetchOperation implements DelayedOperation {
     return Math.max(Math.min(target.maxBytes, this.#limits.maxBytes - this.#bytes), 0)
   }
 
-  /** Goes on when it is this fetch's turn, and then looks anew: the partition may have changed meanwhile. */
+  /** Waits for memory, and then checks the target again, because the partition may have changed meanwhile. */
   #waitToRead(target: FetchTarget): void {
     this.#leave = this.#memory.wait(this.#bytesWanted(target), () => {
       this.#leave = undefined
-      // Not inside the call of whoever gave back.
+      // Deferred, because this runs within the call of the fetch that released the memory.
       this.#services.world.clock.setTimer(0, () => (this.#isAbandoned ? this.#drop() : this.#readOn()))
     })
   }
 
-  /** What was read is of no use. */
+  /** Discards what has been read. */
   #drop(): void {
     for (const { records } of this.#gathered) this.#forget(records)
     this.#gathered = []
@@ -225,7 +229,10 @@ export class FetchOperation implements DelayedOperation {
     if (!areStored(records)) this.#services.buffers.give(records)
   }
 
-  /** Whether there is so much to send that it is better read then. A leader may have to take back what followers get. */
+  /**
+   * Whether the range is large enough to be streamed. A follower's range never is, because it could be truncated
+   * meanwhile.
+   */
   #hasMany(target: FetchTarget, partition: Partition): boolean {
     const { reader } = this.#limits
     const bytes = this.#bytesWanted(target)
@@ -284,7 +291,7 @@ export class FetchOperation implements DelayedOperation {
     this.#readOn()
   }
 
-  /** Adds whose transactions a consumer must leave out of what was read. KIP-98. */
+  /** Adds the aborted transactions whose records the consumer must skip (KIP-98). */
   #addAborted(fetched: Fetched, partition: Partition): void {
     const { target, records } = fetched
     const endOffset = areStored(records) ? records.endOffset : endOfBatches(records)
@@ -305,7 +312,7 @@ export class FetchOperation implements DelayedOperation {
   #gatheredAll(): void {
     this.#gathering = false
     const isNews = this.#gathered.some(isToldAtOnce)
-    // There may be no batch below the end, as in a compacted log, or none any more.
+    // The read may have found no batch below the end, because the log is compacted or has changed.
     if (this.#bytes === 0 && !isNews && !this.#timeIsUp && this.#limits.minBytes > 0 && this.#targets.length > 0) {
       const hasMoved = this.#gathered.some((one) => this.#hasMovedSince(one))
       this.#drop()
@@ -314,11 +321,11 @@ export class FetchOperation implements DelayedOperation {
     const gathered = this.#gathered
     this.#gathered = []
     this.#done(gathered)
-    // The connection gives the buffers back.
+    // The connection returns the buffers to the pool.
     this.#memory.giveBack()
   }
 
-  /** Whether there is more now than when a target was read. */
+  /** Whether more has become readable since the target was read. */
   #hasMovedSince({ target, readableEnd }: Fetched): boolean {
     const partition = this.#partitionOf(target)
     return typeof partition === 'number' || partition.readableEnd(this.#limits.reader) > readableEnd
@@ -350,14 +357,14 @@ export class FetchOperation implements DelayedOperation {
     return this.#isFull || fetchOffset >= partition.readableEnd(reader) || this.#isHeldBack(partition)
   }
 
-  /** Whether the follower that asks has to wait for its turn: it is not in sync, and its copies are throttled. */
+  /** Whether the fetching follower must wait because it is out of sync and its replication is throttled. */
   #isHeldBack(partition: Partition): boolean {
     const { replicaId } = this.#limits
     if (replicaId < 0 || partition.isInSync(replicaId)) return false
     return this.#services.partitions.leaderThrottle.holdsBack(partition)
   }
 
-  /** What a target is answered that is not read; undefined where it is. */
+  /** The result for a target that must not be read, or undefined if it may be. */
   #refusal(target: FetchTarget, partition: Partition): Fetched | undefined {
     const unfollowed = this.#unfollowed.get(target)
     if (unfollowed !== undefined) return failed(target, unfollowed)
@@ -372,19 +379,19 @@ export class FetchOperation implements DelayedOperation {
   }
 }
 
-/** The offset after the last of some batches that lie one behind the other. */
+/** The offset after the last of some consecutive batches. */
 function endOfBatches(batches: Uint8Array): number {
   let end = 0
   for (let at = 0; at < batches.length; at += batchBytes(batches, at)) end = batchLastOffset(batches, at) + 1
   return end
 }
 
-/** Whether a fetch is answered with it, however little was read. */
+/** Whether this result must be sent at once, however little was read. */
 function isToldAtOnce({ errorCode: code, divergingEpoch, preferredReadReplica }: Fetched): boolean {
   return code !== errorCode.NONE || divergingEpoch !== undefined || preferredReadReplica !== undefined
 }
 
-/** What a read that failed is told: retention, or the end of the topic, may have closed the segment under it. */
+/** The error for a failed read. Retention or the deletion of the topic may have closed the segment meanwhile. */
 function readProblem(target: FetchTarget, partition: Partition): ErrorCode {
   if (partition.isRemoved) return errorCode.UNKNOWN_TOPIC_OR_PARTITION
   return target.fetchOffset < partition.log.startOffset ? errorCode.OFFSET_OUT_OF_RANGE : errorCode.KAFKA_STORAGE_ERROR

@@ -1,10 +1,11 @@
 /**
- * Fetch sessions: a fetcher names its partitions once and then only what changed; it is answered only what changed.
+ * Incremental fetch sessions (KIP-227). A fetcher lists its partitions once and then sends only changes, and responses
+ * contain only the partitions that have changed.
  *
- * A session is created by a full fetch (epoch 0) while there is a free slot, or one whose session has been idle for two
- * minutes; a follower may take that of a consumer. The epoch counts the session's requests. Session errors are answered for
- * the whole request. All sessions together remember a bounded number of partitions: who would exceed it fetches without a
- * session, or loses the one it has and is told that it is not found. KIP-227.
+ * A full fetch (epoch 0) creates a session if a slot is free or a session has been idle for two minutes; a follower may
+ * also evict a consumer's session. The epoch counts the session's requests. A session error fails the whole request.
+ * The total number of cached partitions is limited. A fetcher that would exceed the limit gets no session, or loses its
+ * session and receives FETCH_SESSION_ID_NOT_FOUND.
  */
 
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
@@ -13,7 +14,7 @@ import type { Uuid } from '../../protocol/uuid.ts'
 import type { Clock } from '../../world/clock.ts'
 import { drawBelow, type Random } from '../../world/random.ts'
 
-/** One partition that is fetched, as the fetcher asked for it. */
+/** One partition of a fetch request. */
 export interface FetchTarget {
   readonly topic: string
   readonly topicId: Uuid
@@ -22,11 +23,11 @@ export interface FetchTarget {
   readonly fetchOffset: number
   readonly lastFetchedEpoch: number
   readonly maxBytes: number
-  /** Of a follower's log; −1 from consumers. */
+  /** The follower's log start offset, or −1 for a consumer. */
   readonly logStartOffset: number
 }
 
-/** What a session remembers of a partition: the target, and what the fetcher was told last. */
+/** What a session caches for a partition: the target, and the offsets in the last response. */
 export interface SessionPartition {
   target: FetchTarget
   highWatermark: number
@@ -36,9 +37,9 @@ export interface SessionPartition {
 export interface FetchSession {
   readonly id: number
   readonly usesTopicIds: boolean
-  /** Of a follower; else of a consumer. */
+  /** False for a consumer's session. */
   readonly isFollower: boolean
-  /** In the order in which they are read: those answered with records move to the end. */
+  /** In the order in which they are read. A partition that returned records moves to the end. */
   readonly partitions: Map<string, SessionPartition>
   /** The epoch of the next request. */
   epoch: number
@@ -52,7 +53,7 @@ export type SessionPlan =
 
 /** Sessions idle for less than this are not evicted (`min.incremental.fetch.session.eviction.ms`). */
 const EVICTION_US = 120_000_000
-/** Partitions that all sessions together remember, unless told otherwise. */
+/** The default limit on the partitions in all sessions together. */
 const SESSION_PARTITIONS_MAX = 1_000_000
 const FINAL_EPOCH = -1
 const INITIAL_EPOCH = 0
@@ -77,12 +78,12 @@ export class FetchSessions {
     return this.#sessions.size
   }
 
-  /** Partitions that all sessions together remember. */
+  /** The number of partitions in all sessions together. */
   get partitions(): number {
     return this.#partitions
   }
 
-  /** What a request asks to be read, and in which session; that of a follower may take the place of a consumer's. */
+  /** Determines what a request reads, and in which session. A follower's session may evict a consumer's. */
   plan(request: FetchRequest, usesTopicIds: boolean, isFollower = false): SessionPlan {
     const { sessionId, sessionEpoch } = request
     if (sessionEpoch === FINAL_EPOCH || sessionEpoch === INITIAL_EPOCH) {
@@ -106,7 +107,7 @@ export class FetchSessions {
     return { kind: 'incremental', session, targets: [...session.partitions.values()].map(({ target }) => target) }
   }
 
-  /** What a session is fetching now; nothing where there is no such session. */
+  /** The current targets of a session; empty if the session does not exist. */
   targets(sessionId: number): readonly FetchTarget[] {
     return [...(this.#sessions.get(sessionId)?.partitions.values() ?? [])].map(({ target }) => target)
   }
@@ -171,7 +172,7 @@ export class FetchSessions {
   }
 }
 
-/** The partition within a session; requests name topics by name or by id, never both. */
+/** The key of a partition within a session. Requests identify topics by name or by id, never both. */
 export function keyOf({ topic, topicId, partition }: Pick<FetchTarget, 'topic' | 'topicId' | 'partition'>): string {
   return `${topic}/${topicId}/${partition}`
 }
@@ -180,7 +181,7 @@ function unanswered(target: FetchTarget): SessionPartition {
   return { target, highWatermark: -1, logStartOffset: -1 }
 }
 
-/** Each partition once, by its key: where one is named twice, what is said last counts, as in Kafka. */
+/** The targets by key. If a partition is listed twice, the last entry counts, as in Kafka. */
 function targetsOf(request: FetchRequest): Map<string, FetchTarget> {
   const targets = new Map<string, FetchTarget>()
   for (const { topic, topicId, partitions } of request.topics) {

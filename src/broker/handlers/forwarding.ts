@@ -1,6 +1,4 @@
-/**
- * Requests of clients that only the active controller can carry out, passed on from the broker that got them (KIP-590).
- */
+/** Forwards client requests that only the active controller can handle (KIP-590). */
 
 import { type Api, apis } from '../../protocol/apis.ts'
 import { encodeMessage } from '../../protocol/codec.ts'
@@ -11,14 +9,14 @@ import type { Decoded, Encodable, Message } from '../../protocol/schema.ts'
 import { Writer } from '../../protocol/writer.ts'
 import type { RequestContext, Services } from './services.ts'
 
-/** The length of a frame. */
+/** The length prefix of a frame. */
 const LENGTH_BYTES = 4
 /** How long a broker tries, in ms; Kafka's `request.timeout.ms`. */
 const FORWARD_MS = 30_000
 
 /**
- * Passes a request on as it came, header and body; `done` gets the response's frame in parts, or nothing where no
- * controller has answered in time, and whoever asked must try again.
+ * Forwards a request unchanged, with its header. `done` receives the parts of the response frame, or undefined if no
+ * controller responded in time and the client must retry.
  */
 export function forward(
   { channel }: Services,
@@ -44,7 +42,7 @@ export function forward(
   })
 }
 
-/** As `forward`, for a body that is not as it came: `done` gets the response, or nothing. */
+/** Like `forward`, for a modified body. `done` receives the decoded response, or undefined. */
 export function forwardBody<Request extends Message, Response extends Message>(
   services: Services,
   context: RequestContext,

@@ -1,13 +1,13 @@
 /**
- * Who leads a partition now, for a client that has asked a broker that does not, so that it need not ask for metadata
- * first (KIP-951): the leader with each partition, its address once for the whole answer.
+ * Names the current leader in a response from a broker that is not the leader, so that the client needs no Metadata
+ * request (KIP-951). Each partition has the leader's id, and the response has each address once.
  */
 
 import { endpointAt } from '../metadata/broker-image.ts'
 import type { RequestContext, Services } from './services.ts'
 
 export interface LeaderHint {
-  /** −1: nobody, or nobody that is known. */
+  /** −1 if there is no leader or it is unknown. */
   readonly leaderId: number
   readonly leaderEpoch: number
 }
@@ -19,19 +19,19 @@ export interface LeaderEndpoint {
   readonly rack: string | null
 }
 
-/** The hints of one answer. */
+/** The hints of one response. */
 export class LeaderHints {
   readonly #image: Services['image']
   readonly #listener: string
   readonly #endpoints = new Map<number, LeaderEndpoint>()
 
-  /** `listener` is the one by which the client came: it is told where it reaches others in the same way. */
+  /** Addresses are given for `listener`, on which the request arrived. */
   constructor({ image }: Pick<Services, 'image'>, { listener }: Pick<RequestContext, 'listener'>) {
     this.#image = image
     this.#listener = listener
   }
 
-  /** The leader, whose address is among the endpoints from now on. */
+  /** Returns the leader, and adds its address to the endpoints. */
   of(topic: string, index: number): LeaderHint {
     const { leader: leaderId = -1, leaderEpoch = -1 } = this.#image.topic(topic)?.partitions[index] ?? {}
     const broker = this.#image.broker(leaderId)

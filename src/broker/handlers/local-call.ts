@@ -1,6 +1,6 @@
 /**
- * A request that a node makes of itself: carried out by the handler of its controller listener, through the codecs, so
- * that it means here exactly what it would mean on the wire. The answer comes as an event of its own.
+ * Sends a request from a node's broker to its own controller. The request is encoded and decoded, so that it means
+ * exactly what it would on the wire. The response arrives in a later event.
  */
 
 import { decodeMessage, encodeMessage } from '../../protocol/codec.ts'
@@ -9,7 +9,7 @@ import { assert } from '../../world/assert.ts'
 import type { CallLocally } from '../membership/controller-channel.ts'
 import type { HandlerTable, Services } from './services.ts'
 
-/** The client id of what a node asks itself. */
+/** The client id of these requests. */
 const SELF = 'self'
 
 export function localCalls(services: () => Services, table: HandlerTable): CallLocally {

@@ -1,21 +1,21 @@
 /**
- * The replica that a client means, in Kafka's order of checks: it lies here, the client believes in the right leader epoch
- * (KIP-320), and, where only the leader may answer, this broker leads.
+ * Finds the replica for a request, with Kafka's order of checks: the replica is on this broker, the client's leader
+ * epoch is current (KIP-320), and this broker is the leader if the request needs the leader.
  */
 
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
 import type { Partition } from '../replication/partition.ts'
 import type { Services } from './services.ts'
 
-/** Which partition, as a request names it. */
+/** A partition as a request identifies it. */
 export interface Asked {
   readonly topic: string
   readonly index: number
-  /** The leader epoch that the client believes in; −1: it does not say. */
+  /** The leader epoch in the client's metadata, or −1 if it sent none. */
   readonly currentLeaderEpoch: number
 }
 
-/** The replica of this broker, else why it cannot answer; `who` says whether it must be the leader's. */
+/** Returns this broker's replica, or the error. `who` says whether it must be the leader. */
 export function localReplica(
   { partitions, image }: Pick<Services, 'partitions' | 'image'>,
   { topic, index, currentLeaderEpoch }: Asked,

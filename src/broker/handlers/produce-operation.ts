@@ -1,35 +1,36 @@
 /**
- * One Produce after its batches were appended: waits until each is acknowledged as `acks` asks, and judges every partition at
- * the end, as it is then: one that was slower than another must not hide that the other has lost its leader.
+ * One Produce request after its batches have been appended. It waits until each batch is acknowledged as `acks`
+ * requires. All partitions are evaluated again at the end, so that waiting for a slow one cannot hide that another has
+ * lost its leader.
  *
- * States: flushing, where this replica does not vouch for a batch yet (`flush.messages=1`) → replicating, where others must
- * have it → answered. The request's timeout is for other replicas, and begins once this one vouches for everything: of a
- * flush here Kafka takes no time off, however short it is. Source: Kafka's `DelayedProduce`.
+ * States: flushing (only with `flush.messages=1`) → replicating (only if other replicas must have the batch) →
+ * responded. The request's timeout applies to replication and starts after the flush, because Kafka does not count the
+ * flush against it either. Source: Kafka's `DelayedProduce`.
  */
 
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
 import type { DelayedOperation, Purgatory } from '../delayed/purgatory.ts'
 import type { Partition } from '../replication/partition.ts'
 
-/** A batch that is in the log of this leader, or was before, and is to be acknowledged. */
+/** A batch that this leader has appended, and that awaits acknowledgement. */
 export interface Appended {
   readonly partition: Partition
-  /** Of the leader that appended it. */
+  /** The leader epoch in which it was appended. */
   readonly epoch: number
   /** The offset after its last record. */
   readonly endOffset: number
-  /** What becomes of it; NONE until it is known otherwise. */
+  /** NONE until an error is known. */
   errorCode: ErrorCode
 }
 
 export interface ProduceOptions {
   readonly produces: Purgatory<Partition>
   readonly acks: number
-  /** How long other replicas may take. */
+  /** How long to wait for the other replicas. */
   readonly timeoutMs: number
 }
 
-/** How long a flush may take before the request is answered without it. */
+/** How long to wait for a flush before responding without it. */
 const FLUSH_MS_MAX = 30_000
 
 type Awaited = 'unflushed' | 'unreplicated'
@@ -47,19 +48,19 @@ export class ProduceOperation implements DelayedOperation {
     this.#done = done
   }
 
-  /** Calls `done` within the call where nothing has to be waited for. */
+  /** Calls `done` within this call if there is nothing to wait for. */
   start(): void {
     this.#goOn(this.#judge())
   }
 
-  /** Nobody waits for the answer any more. Harmless when it was answered. */
+  /** Cancels the operation because the client is gone. Does nothing after the response. */
   abandon(): void {
     this.#forget()
   }
 
   tryComplete(): boolean {
     const awaits = this.#judge()
-    // The time for other replicas is running already where something must be flushed besides.
+    // Once the replication timeout is running, a pending flush does not restart it.
     if (awaits === this.#awaits || (awaits !== undefined && this.#awaits === 'unreplicated')) return false
     this.#goOn(awaits)
     return true
@@ -80,7 +81,7 @@ export class ProduceOperation implements DelayedOperation {
     this.#forget = produces.watch(this, [...partitions], awaits === 'unflushed' ? FLUSH_MS_MAX : Math.max(timeoutMs, 0))
   }
 
-  /** Notes what has become of each batch by now; what must be waited for, undefined where nothing. */
+  /** Updates the error code of each batch. Returns what to wait for, or undefined if there is nothing. */
   #judge(): Awaited | undefined {
     let awaits: Awaited | undefined
     for (const one of this.#appended) {

@@ -1,8 +1,8 @@
 /**
- * Whether the records of one partition of a Produce request may be appended, in the order in which Kafka 4.2 asks
+ * Validates the records for one partition of a Produce request, in the order of Kafka 4.2's checks
  * (`ProduceRequest.validateRecords`, `UnifiedLog.analyzeAndValidateRecords`, `LogValidator`).
  *
- * A batch whose header only has the wrong largest timestamp is corrected, as Kafka does it.
+ * As in Kafka, a batch whose only fault is a wrong max timestamp in its header is corrected.
  */
 
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
@@ -30,7 +30,7 @@ import { compressionOf, isCompacted, type LogConfig } from '../config/topic-sett
 export interface ProduceProblem {
   readonly errorCode: ErrorCode
   readonly message: string
-  /** Each record that is to blame, by its place in the batch, where single records are. KIP-467. */
+  /** The offending records by their index in the batch, if the error is specific to records (KIP-467). */
   readonly recordErrors?: readonly RecordError[]
 }
 
@@ -49,7 +49,7 @@ const codes: { readonly [kind in Exclude<BatchProblemKind, 'MAX_TIMESTAMP'>]: Er
   TOO_LARGE: errorCode.MESSAGE_TOO_LARGE,
 }
 
-/** Why the records are refused; undefined where they may be appended. May change the batch's largest timestamp. */
+/** Returns why the records are refused, or undefined if they may be appended. May correct the batch's max timestamp. */
 export function produceProblem(
   { clock, codecs }: World,
   config: LogConfig,
@@ -83,7 +83,7 @@ export function produceProblem(
   return segmentProblem(config, records)
 }
 
-/** Every record whose time the topic does not take. */
+/** Lists every record whose timestamp is outside the topic's limits. */
 function timestampErrors(plain: Uint8Array | CompressionError, limits: BatchLimits): readonly RecordError[] {
   const { timestampMin = Number.MIN_SAFE_INTEGER, timestampMax = Number.MAX_SAFE_INTEGER } = limits
   const found: RecordError[] = []
@@ -98,9 +98,9 @@ function timestampErrors(plain: Uint8Array | CompressionError, limits: BatchLimi
 }
 
 /**
- * Why a whole request is refused; undefined where each partition is judged by itself. Kafka looks at the first batch of
- * every partition before anything else: one that cannot be a batch, or a transactional one that comes without a
- * transactional id, refuses all of them.
+ * Returns the error that fails the whole request, or undefined if there is none. Kafka first looks at the first batch
+ * of every partition. A corrupt one, or a transactional one in a request without a transactional id, fails all
+ * partitions.
  */
 export function requestProblem({ transactionalId, topicData }: ProduceRequest): ErrorCode | undefined {
   for (const { partitionData } of topicData) {
@@ -117,9 +117,8 @@ export function requestProblem({ transactionalId, topicData }: ProduceRequest): 
 }
 
 /**
- * Why the records of a partition are no batch that a producer may send, before the partition's log is asked: they are
- * exactly one batch of the present format. zstd came with version 7 (KIP-110): an older request that holds it is a
- * mistake of its client's.
+ * Checks, before the log is consulted, that the records are exactly one batch of the current format. Versions before 7
+ * must not use zstd (KIP-110).
  */
 export function formProblem(apiVersion: number, records: Uint8Array | null): ProduceProblem | undefined {
   const invalid = (message: string): ProduceProblem => ({ errorCode: errorCode.INVALID_RECORD, message })
@@ -137,7 +136,10 @@ export function formProblem(apiVersion: number, records: Uint8Array | null): Pro
   return invalid('Produce requests must contain exactly one record batch per partition')
 }
 
-/** Where the batch at `at` ends; `none`: too few bytes are there; `corrupt`: its length or magic is impossible. */
+/**
+ * Returns the end of the batch at `at`; `none` if there are too few bytes; `corrupt` if its length or magic is
+ * impossible.
+ */
 function batchAt(records: Uint8Array, at: number): number | 'none' | 'corrupt' {
   const available = records.length - at
   if (available < LOG_OVERHEAD) return 'none'
@@ -148,12 +150,12 @@ function batchAt(records: Uint8Array, at: number): number | 'none' | 'corrupt' {
   return size <= available ? at + size : 'none'
 }
 
-/** The least that a length may say in any format there was (Kafka's `RECORD_OVERHEAD_V0`). */
+/** The smallest valid length in any message format (Kafka's `RECORD_OVERHEAD_V0`). */
 const SMALLEST_LENGTH = 14
 
 /**
- * A batch that was found right, as the topic wants it kept: the same array, or where `compression.type` names another
- * codec, one of its own with the same records, offsets, timestamps and sequence numbers.
+ * Returns a validated batch as the topic stores it. If `compression.type` names another codec, that is a recompressed
+ * copy with the same records, offsets, timestamps and sequence numbers.
  */
 export function asTopicKeeps({ codecs }: World, config: LogConfig, records: Uint8Array): Uint8Array | ProduceProblem {
   const wanted = compressionOf(config)

@@ -1,7 +1,7 @@
 /**
- * What Vote, BeginQuorumEpoch and EndQuorumEpoch share: a request that was understood goes to the quorum, and is answered
- * with the one partition there is. One that was not understood (another cluster's, not of the metadata partition) is
- * answered with its error alone, and the quorum never sees it.
+ * What Vote, BeginQuorumEpoch and EndQuorumEpoch have in common. A valid request goes to the quorum, and its response
+ * has the one metadata partition. A request for another cluster or partition gets a top-level error and never reaches
+ * the quorum.
  */
 
 import { errorCode } from '../../protocol/errors.ts'
@@ -16,7 +16,7 @@ import type { Services } from './services.ts'
 const TRUSTED_EPOCH_MAX = 2 ** 30
 const EPOCH_JUMP_MAX = 1000
 
-/** Has the quorum answer; `rest` is what the API adds to the partition. */
+/** Passes the request to the quorum. `rest` returns the partition fields that are specific to the API. */
 export function askQuorum<Rest extends object>(
   { quorum }: Services,
   understood: ParsedRequest,

@@ -1,6 +1,6 @@
 /**
- * What handlers work with, and what they are told of a request. Principal and listener are there from the first day, so
- * that security has a place when it comes.
+ * What handlers can use, and what they know about a request. The context has a principal and a listener although there
+ * is no authentication.
  */
 
 import type { Api } from '../../protocol/apis.ts'
@@ -28,16 +28,16 @@ import type { Interceptor } from './interceptor.ts'
 export interface Services {
   readonly world: World
   readonly observer: Observer
-  /** For frames, and for batches that are read: parts of an answer that were taken here go back once they are sent. */
+  /** The pool for frames and fetched batches. Parts of a response that come from it are returned after they are sent. */
   readonly buffers: BufferPool
   readonly settings: BrokerSettings
   readonly clusterId: string
   readonly nodeId: number
-  /** The voters of the quorum, and where their controllers listen; a node alone has no such address. */
+  /** The voters of the quorum and their controller addresses. A standalone node has no such address. */
   readonly voters: ReadonlyMap<number, Address | undefined>
   readonly quorum: QuorumNode
   readonly directory: LogDirectory
-  /** Where the log directory lies, as clients are told. */
+  /** The path of the log directory that is reported to clients. */
   readonly logDirectoryPath: string
   readonly channel: ControllerChannel
   readonly lifecycle: BrokerLifecycle
@@ -47,35 +47,38 @@ export interface Services {
   readonly partitions: Partitions
   readonly groups: Groups
   readonly fetchSessions: FetchSessions
-  /** Who may answer a client's request in the handler's place; nobody, unless the broker was started so. */
+  /** Undefined unless the broker was started with an interceptor. */
   readonly intercept: Interceptor | undefined
-  /** Told of clients that ask for what is not served. */
+  /** Logs clients that use unsupported features. */
   readonly unserved: Unserved
-  /** Bytes that fetches may have read and not handed over. */
+  /** The memory budget for records that fetches have read and not yet passed on. */
   readonly fetchBytes: ByteBudget
 }
 
-/** Who asks, and how. */
+/** Who sent a request, and how. */
 export interface RequestContext {
   readonly apiVersion: number
   readonly clientId: string | null
-  /** Who the connection belongs to; everybody is anonymous while there is no authentication. */
+  /** Always anonymous, because there is no authentication. */
   readonly principal: string
   readonly listener: string
   readonly remote: Address
   /**
-   * `abandon` is called if whoever asked is gone before the answer, so that nothing is kept waiting for nobody. Absent
-   * where a node asks itself.
+   * Registers `abandon`, which is called if the client disconnects before the response, so that the handler can stop
+   * waiting. Absent for a node's requests to itself.
    */
   readonly whenGone?: (abandon: () => void) => void
 }
 
-/** How a request ends: with a response, without one (acks=0), or with the connection (acks=0 that failed). */
+/** Ends a request: with a response, without one (acks=0), or by closing the connection (acks=0 that failed). */
 export type Answer<Response> = (response: Response | 'none' | 'close') => void
 
 export interface Handler<Request extends Message = Message, Response extends Message = Message> {
   readonly api: Api<Request, Response>
-  /** Called once per request; answers once, now or later. `request` and its bytes are the handler's until it answers. */
+  /**
+   * Called once for each request, and must call `answer` once, now or later. `request` and its bytes are valid until
+   * then.
+   */
   handle(
     services: Services,
     context: RequestContext,
@@ -87,7 +90,7 @@ export interface Handler<Request extends Message = Message, Response extends Mes
 /** The handlers of one listener, by API key. */
 export type HandlerTable = ReadonlyMap<number, Handler>
 
-/** Ties a handler to its API, so that both sides of it are typed. */
+/** Pairs a handler with its API, which gives the request and the response their types. */
 export function handler<Request extends Message, Response extends Message>(
   api: Api<Request, Response>,
   handle: Handler<Request, Response>['handle'],

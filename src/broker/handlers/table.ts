@@ -1,7 +1,8 @@
 /**
- * Every API that is served, per listener, in the order of the keys. What is not here is neither advertised nor answered.
+ * The supported APIs of each kind of listener, ordered by key. Other APIs are neither advertised nor handled.
  *
- * A broker's listener also takes requests that only the active controller can carry out; it passes them on (`forwarded`).
+ * A broker listener also accepts requests that only the active controller can handle, and forwards them
+ * (`isForwarded`).
  */
 
 import { handleProduce } from './00-produce.ts'
@@ -58,13 +59,13 @@ import { handleListConfigResources } from './74-list-config-resources.ts'
 import { handleDescribeTopicPartitions } from './75-describe-topic-partitions.ts'
 import type { Handler, HandlerTable } from './services.ts'
 
-/** Who talks to a listener: clients and other brokers, or brokers and voters that need the controller. */
+/** Clients and other brokers connect to a broker listener. Brokers and voters connect to a controller listener. */
 export type ListenerKind = 'broker' | 'controller'
 
-/** Looked at by the broker that is asked, which passes on what is the controller's. */
+/** The broker checks these itself, and forwards the rest of the request to the controller. */
 const alterations: readonly Handler[] = [handleAlterConfigs, handleIncrementalAlterConfigs]
 
-/** Carried out by the active controller, wherever the client asks. KIP-590. */
+/** The active controller handles these, whichever broker receives them (KIP-590). */
 const administration: ReadonlySet<Handler> = new Set([
   handleCreateTopics,
   handleDeleteTopics,
@@ -136,7 +137,7 @@ export function handlersOf(listener: ListenerKind): HandlerTable {
   return listener === 'broker' ? brokerHandlers : controllerHandlers
 }
 
-/** Whether a broker passes such requests on where the active controller is not on its node. */
+/** Whether a broker forwards these requests if the active controller is on another node. */
 export function isForwarded(handler: Handler): boolean {
   return administration.has(handler)
 }

@@ -1,8 +1,8 @@
 /**
- * The topics that a request is about, of whichever API: by name, by id, or by the fetch session that it goes on with.
+ * Finds the topics of a request of any API: by name, by id, or through its fetch session.
  *
- * Requests have them in arrays called `topics`, `topicData` or `topicPartitions`, whose elements have a `name`, a `topic` or
- * a `topicId`; in `topicNames`; or, where configurations are concerned, among their `resources`.
+ * Requests list them in arrays called `topics`, `topicData` or `topicPartitions`, whose elements have a `name`, a
+ * `topic` or a `topicId`; in `topicNames`; or, for configs, among their `resources`.
  */
 
 import { apis } from '../../protocol/apis.ts'
@@ -11,7 +11,7 @@ import type { Decoded, Message } from '../../protocol/schema.ts'
 import type { Uuid } from '../../protocol/uuid.ts'
 import type { Services } from './services.ts'
 
-/** The resource type of topics in requests about configurations. */
+/** The resource type of topics in config requests. */
 const TOPIC_RESOURCE = 2
 
 interface Named {
@@ -22,7 +22,7 @@ interface Named {
   readonly resourceName?: string
 }
 
-/** Each name once, in the order of the request. Ids that are not known are left out. */
+/** Returns each name once, in the order of the request. Unknown ids are left out. */
 export function topicsOfRequest(services: Services, apiKey: number, body: Decoded<Message>): readonly string[] {
   const { topics, topicData, topicPartitions, topicNames, resources } = body
   const named = [topics, topicData, topicPartitions, topicNames, resources].flatMap((each) =>

@@ -1,12 +1,12 @@
 /**
- * Log lines about what may come in any number, held to a rate: whoever sends nonsense decides how much of it comes, and must
- * not decide how much is written. What was left out is counted, and told with the next line.
+ * Rate-limits log lines about things that can happen any number of times, so that a misbehaving client cannot flood the
+ * log. Suppressed lines are counted, and the count is logged with the next line.
  */
 
 import type { Clock } from '../../world/clock.ts'
 import type { LogLevel, Observer } from './observer.ts'
 
-/** Lines in one span, at most. */
+/** The most lines in one interval. */
 const LINES_MAX = 20
 const SPAN_US = 10_000_000
 
@@ -18,19 +18,19 @@ export class Complaints {
   #lines = 0
   #leftOut = 0
 
-  /** `subject`: what the lines are about, for the count of those left out. */
+  /** `subject` says what the lines are about; it appears with the count of suppressed lines. */
   constructor(clock: Clock, observer: Observer, subject = 'connections') {
     this.#clock = clock
     this.#observer = observer
     this.#subject = subject
   }
 
-  /** Says a line, or counts it. */
+  /** Logs a warning, or counts it as suppressed. */
   warn(message: string): void {
     this.#say('warn', message)
   }
 
-  /** As `warn`, of what is as it should be. */
+  /** Like `warn`, at the info level. */
   info(message: string): void {
     this.#say('info', message)
   }

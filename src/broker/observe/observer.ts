@@ -1,15 +1,11 @@
-/**
- * Log lines and trace events of one broker, in one hand, so that no room needs two.
- *
- * Not here: metrics (they come with the issue that needs them).
- */
+/** The one outlet for a broker's log lines and trace events. There are no metrics. */
 
 import type { Trace } from '../../world/trace.ts'
 import type { BrokerEvent } from './events.ts'
 
 export type LogLevel = 'info' | 'warn' | 'error'
 
-/** Where log lines go; `fields` are already part of the message's meaning, not of its text. */
+/** Receives log lines. */
 export type LogLine = (level: LogLevel, message: string) => void
 
 export class Observer {
@@ -21,7 +17,7 @@ export class Observer {
     this.#line = line
   }
 
-  /** Whether it is worth building an event. */
+  /** Whether anything listens to events. If not, callers need not build them. */
   get watching(): boolean {
     return this.#trace.listening
   }

@@ -1,11 +1,11 @@
 /**
- * Tells people of clients that ask for what this broker does not serve: they get an error, or lose their connection, and most
- * of them try again for ever without a word. One line for each client and thing.
+ * Logs clients that use an unsupported feature. They get an error or lose their connection, and most of them retry
+ * silently forever. Each combination of client and feature is logged once.
  */
 
 import type { Complaints } from './complaints.ts'
 
-/** Clients name themselves: beyond so many lines nothing more is said in this life. */
+/** Clients choose their own ids, so the number of lines until the next restart is limited. */
 const LINES_MAX = 500
 
 export class Unserved {
@@ -16,7 +16,7 @@ export class Unserved {
     this.#complaints = complaints
   }
 
-  /** `client` asks for `what`, which is not served. */
+  /** Reports that `client` asked for the unsupported feature `what`. */
   asked(client: string | null, what: string): void {
     const line = `client ${client ?? 'without a name'} asks for ${what}, which is not served`
     if (this.#said.size === LINES_MAX || this.#said.has(line)) return

@@ -1,9 +1,9 @@
 /**
- * Connections of this node to other nodes: one to each address, made when it is first needed, and again after it ended.
+ * This node's connections to other nodes: one for each address, opened on first use and reopened after it has closed.
  *
- * A request waits for the connection that is being made, and fails with it; after a failed attempt an address is left
- * alone for a while that doubles, within bounds, and requests wait meanwhile, until their own time is over. Not here: who
- * is asked for what, and what to do about failures. Source: KIP-144 (reconnect back-off).
+ * A request waits while the connection is being opened, and fails if that fails. After a failed attempt, the next one
+ * is delayed by a bounded exponential backoff; requests wait meanwhile, until their own timeouts. Callers decide which
+ * node to ask and how to handle failures. Source: KIP-144 (reconnect backoff).
  */
 
 import type { Api } from '../../protocol/apis.ts'
@@ -17,20 +17,23 @@ import type { World } from '../../world/world.ts'
 
 export interface PeersOptions {
   readonly world: World
-  /** Named in every request. */
+  /** Sent in the header of every request. */
   readonly clientId: string
-  /** How long connecting may take, in ms; `request.timeout.ms` of what the connection is for. */
+  /** How long connecting may take, in ms: the `request.timeout.ms` of the component that uses the connections. */
   readonly setupTimeoutMs: number
-  /** Where answers are received, whose bytes nobody keeps once `done` has returned. Default: memory of their own. */
+  /**
+   * A pool for response buffers. Their bytes must not be used after `done` returns. Default: each response has its own
+   * buffer.
+   */
   readonly buffers?: BufferPool
 }
 
 type Done<Response extends Message> = (error: WireError | undefined, response: Decoded<Response> | undefined) => void
 
-/** The pause after a first failure and at most, in ms: Kafka's defaults of `reconnect.backoff(.max).ms` for controllers. */
+/** The first and the longest backoff, in ms: Kafka's defaults of `reconnect.backoff(.max).ms` for controllers. */
 const PAUSE_MS = 50
 const PAUSE_MAX_MS = 500
-/** Requests to one address that wait or are in flight; callers bound what they have, this is a backstop. */
+/** The most requests to one address that wait or are in flight. Callers have their own limits; this is a backstop. */
 const REQUESTS_MAX = 1000
 
 interface Waiting {
@@ -39,7 +42,7 @@ interface Waiting {
   timer: Timer | undefined
 }
 
-/** See the head of this file. */
+/** A set of connections, by address. */
 export class Peers {
   readonly #options: PeersOptions
   readonly #peers = new Map<string, Peer>()
@@ -48,7 +51,7 @@ export class Peers {
     this.#options = options
   }
 
-  /** Connections that are open or being made. */
+  /** The number of connections that are open or being opened. */
   get size(): number {
     let count = 0
     for (const peer of this.#peers.values()) if (peer.isConnected) count++
@@ -56,8 +59,8 @@ export class Peers {
   }
 
   /**
-   * Sends a request at the highest version that both sides have. `body` is asked for when the version is known. `done` is
-   * called once, never within this call, at the latest after `timeoutMs`.
+   * Sends a request in the highest version that both sides support. `body` is called once the version is known. `done`
+   * is called once, never within this call, and after `timeoutMs` at the latest.
    */
   request<Request extends Message, Response extends Message>(
     address: Address,
@@ -75,7 +78,7 @@ export class Peers {
     peer.request(api, body, timeoutMs, done)
   }
 
-  /** Ends every connection; what is unanswered fails. */
+  /** Closes every connection. Pending requests fail. */
   close(): void {
     for (const peer of this.#peers.values()) peer.close()
   }

@@ -1,12 +1,12 @@
 /**
- * What is to stay of each batch of a log that is cleaned.
+ * Decides what the cleaner keeps of each batch.
  *
- * - Of a key the last record that the map knows; a tombstone until its horizon has come; everything behind what is mapped.
- *   Without a key nothing stays.
- * - Nothing of aborted transactions. A marker stays until a cleaning finds no batch of its transaction before it, and then
- *   until its horizon has come. No horizon comes while a replica is out of sync.
- * - A batch that loses its records stays all the same, empty, where it is the last that a producer wrote, which tells of its
- *   sequence and epoch; or the last of a segment, so that a gap behind one always tells of a loss.
+ * - For each key, the last record that the offset map knows is kept; a tombstone only until its delete horizon. Records
+ *   after the mapped range are all kept. Records without a key are removed.
+ * - Records of aborted transactions are removed. A marker is kept until a round finds no batch of its transaction
+ *   before it, and then until its delete horizon. No horizon passes while a replica is out of sync.
+ * - A batch that loses all its records is kept empty if it is its producer's last, because it holds the sequence and
+ *   epoch. So is the last batch of a segment, so that a gap after a segment always means that data was lost.
  *
  * Source: KIP-98, KIP-534; Kafka's `Cleaner.cleanInto`.
  */
@@ -26,26 +26,26 @@ export interface FilterParts {
   readonly rules: LogRules
   readonly codecs: Codecs
   readonly map: OffsetMap
-  /** The map knows of every dirty record below. */
+  /** The map covers every dirty record below this offset. */
   readonly mappedEnd: number
   readonly transactions: CleanedTransactions
-  /** As the log remembers them now. */
+  /** The log's current producer state. */
   readonly producers: readonly ProducerEntry[]
-  /** When the cleaning began, in milliseconds since the Unix epoch. */
+  /** When the round began, in milliseconds since the Unix epoch. */
   readonly nowMs: number
   readonly deleteRetentionMs: number
-  /** Where false, no horizon counts as come. */
+  /** If false, no delete horizon counts as passed. */
   readonly removesTombstones: boolean
-  /** Behind the last batch of the segment that is made. */
+  /** The offset after the last batch of the new segment. */
   readonly segmentEnd: number
-  /** Told of aborted transactions whose markers stay. */
+  /** Receives each aborted transaction whose marker is kept. */
   readonly indexAborted: (entry: TransactionEntry) => void
 }
 
-/** What may be done with the records of a batch, whatever their keys. */
+/** What may happen to the records of a batch, regardless of their keys. */
 interface Fate {
   readonly areGone: boolean
-  /** It is a marker that may go once its horizon has come. */
+  /** The batch is a marker that may be removed after its delete horizon. */
   readonly isMarkerToGo: boolean
 }
 
@@ -61,8 +61,8 @@ export class BatchFilter {
   }
 
   /**
-   * The next batch, which lies at `at`, as it is to stay: a view of it, where nothing changes; undefined where nothing stays.
-   * @throws {ProtocolError | CompressionError}
+   * Filters the next batch, which starts at `at`. Returns a view of it if nothing changes, and undefined if nothing is
+   * kept. @throws {ProtocolError | CompressionError}
    */
   filter(bytes: Uint8Array, at: number, header: BatchHeader): Uint8Array | undefined {
     const { codecs, rules, nowMs, removesTombstones } = this.#parts
@@ -84,7 +84,7 @@ export class BatchFilter {
       return { areGone: header.isTransactional && transactions.isAborted(header), isMarkerToGo: false }
     }
     const marker = markerIn(bytes, at, header)
-    // Without a record the marker is gone already; one of a type that nobody knows stays.
+    // An empty control batch has lost its marker already. A control record of an unknown type is kept.
     if (marker === undefined) return { areGone: false, isMarkerToGo: false }
     const { hasBatches, entry } = transactions.ended(header, marker.isAborted)
     if (hasBatches && entry !== undefined) indexAborted(entry)

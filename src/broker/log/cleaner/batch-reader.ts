@@ -1,6 +1,6 @@
 /**
- * Reads a segment for the cleaner: whole batches, some at a time, each checked. What is damaged must not be written anew, with a
- * checksum that makes it look right.
+ * Reads a segment for the cleaner, several whole batches at a time, and verifies each. A corrupt batch must not be
+ * rewritten with a new checksum that hides the damage.
  */
 
 import { BATCH_HEADER_BYTES, batchBytes } from '../../../protocol/record-batch.ts'
@@ -10,7 +10,7 @@ import { promised } from '../../../world/promises.ts'
 import type { World } from '../../../world/world.ts'
 import type { Segment } from '../segment.ts'
 
-/** A log that cannot be cleaned, and is left as it is; the message says why. If a read failed, its error is the cause. */
+/** The log cannot be cleaned and is left unchanged. If a read failed, its error is the cause. */
 export class UncleanableError extends Error {
   override readonly name = 'UncleanableError'
 }
@@ -18,18 +18,18 @@ export class UncleanableError extends Error {
 export class BatchReader {
   readonly #world: World
   readonly #buffer: Uint8Array
-  /** For batches that `#buffer` cannot hold. It is kept, because new memory costs more than the read that fills it. */
+  /** For batches that do not fit into `#buffer`. It is reused, because allocating it costs more than the read. */
   #large = new Uint8Array(0)
 
-  /** `bufferBytes`: read at a time; more where a batch is larger. */
+  /** `bufferBytes` is the size of one read, unless a batch is larger. */
   constructor(world: World, bufferBytes: number) {
     this.#world = world
     this.#buffer = new Uint8Array(Math.max(bufferBytes, BATCH_HEADER_BYTES))
   }
 
   /**
-   * The batches from `position` on, where one begins; at least one. Good until the next read. @throws {UncleanableError} where
-   * they cannot be read, or one is damaged.
+   * Reads at least one batch, starting with the one at `position`. The bytes are valid until the next read. @throws
+   * {UncleanableError} if the read fails or a batch is corrupt.
    */
   async read(segment: Segment, position: number): Promise<Uint8Array> {
     const left = segment.bytes - position

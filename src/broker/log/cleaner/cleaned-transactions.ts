@@ -1,42 +1,42 @@
 /**
- * The transactions that a cleaner comes by, batch after batch: which were aborted, so that their records go; and whether a
- * marker has any batch of its transaction left before it, for it must outlive them all.
+ * Tracks transactions while the cleaner passes over the batches. It knows which were aborted, so that their records are
+ * removed, and whether any batch of a transaction precedes its marker, because the marker must outlive them all.
  *
- * Those that were open at the end of the log are never reached. Source: Kafka's `CleanedTransactionMetadata`; KAFKA-14055.
+ * The cleaner never reaches open transactions. Source: Kafka's `CleanedTransactionMetadata`; KAFKA-14055.
  */
 
 import type { BatchHeader } from '../../../protocol/record-batch.ts'
 import type { TransactionEntry } from '../transaction-index.ts'
 
-/** An aborted transaction that has begun. */
+/** An aborted transaction whose first offset the cleaner has passed. */
 interface Aborted {
   readonly entry: TransactionEntry
   hasBatches: boolean
 }
 
-/** What a marker ends. */
+/** The transaction that a marker ends. */
 export interface EndedTransaction {
-  /** Whether any batch of it was there still when the cleaner came by. */
+  /** Whether the cleaner still found any of its batches. */
   readonly hasBatches: boolean
-  /** What readers are told of it, where it was aborted. */
+  /** Its entry in the transaction index, if it was aborted. */
   readonly entry: TransactionEntry | undefined
 }
 
 type BatchPlace = Pick<BatchHeader, 'producerId' | 'lastOffset'>
 
 export class CleanedTransactions {
-  /** Aborted ones that have not begun yet, the next one last. */
+  /** Aborted transactions that the cleaner has not reached yet, the next one last. */
   #coming: TransactionEntry[] = []
   readonly #aborted = new Map<number, Aborted>()
-  /** Producers of which a committed transaction has a batch. */
+  /** Producers for which a batch of a committed transaction has been seen. */
   readonly #committed = new Set<number>()
 
-  /** Tells of aborted transactions with records in the part of the log that comes next; some may have been told before. */
+  /** Adds the aborted transactions that have records in the next part of the log. Some may have been added before. */
   comeBy(entries: readonly TransactionEntry[]): void {
     this.#coming = [...this.#coming, ...entries].sort((a, b) => b.firstOffset - a.firstOffset)
   }
 
-  /** A batch with a transaction's records; whether it was aborted. */
+  /** Notes a transactional batch, and returns whether its transaction was aborted. */
   isAborted(batch: BatchPlace): boolean {
     this.#begin(batch)
     const aborted = this.#aborted.get(batch.producerId)
@@ -45,7 +45,7 @@ export class CleanedTransactions {
     return aborted !== undefined
   }
 
-  /** A marker, and what it ends. */
+  /** Notes a marker, and returns the transaction that it ends. */
   ended(batch: BatchPlace, isAborted: boolean): EndedTransaction {
     this.#begin(batch)
     if (!isAborted) return { hasBatches: this.#committed.delete(batch.producerId), entry: undefined }
@@ -56,7 +56,7 @@ export class CleanedTransactions {
 
   #begin({ lastOffset }: BatchPlace): void {
     for (let next = this.#coming.at(-1); next !== undefined && next.firstOffset <= lastOffset; ) {
-      // One that was told again is under way.
+      // A transaction that was added twice is already being tracked.
       if (!this.#aborted.has(next.producerId)) this.#aborted.set(next.producerId, { entry: next, hasBatches: false })
       this.#coming.pop()
       next = this.#coming.at(-1)

@@ -1,10 +1,11 @@
 /**
- * The log cleaner of a broker: looks for the dirtiest log that is worth it and cleans it, again and again; where there is none
- * it looks again after `log.cleaner.backoff.ms`. `log.cleaner.threads` logs are cleaned at a time, in turns, for there is one
- * thread: a small one need not wait until a large one is done. They share the memory and the rate that are allowed.
+ * A broker's log cleaner. It ranks the logs that are worth cleaning and cleans them, the dirtiest first. It ranks them
+ * again when it has finished them, and every `log.cleaner.backoff.ms`. Up to `log.cleaner.threads` logs are cleaned
+ * concurrently on the one thread, so that a small log need not wait for a large one. They share the limits on memory
+ * and I/O rate.
  *
- * A log that cannot be cleaned (it is damaged) is named in one line and left whole, until the next start. Where the disk is
- * full, or a read fails, the log is left until the next pause is over. Source: Kafka's `LogCleaner`, `LogCleanerManager`.
+ * A corrupt log is reported once and left unchanged until the next restart. If the disk is full or a read fails, the
+ * log is tried again after the backoff. Source: Kafka's `LogCleaner`, `LogCleanerManager`.
  */
 
 import { DiskError } from '../../../world/disk.ts'
@@ -27,7 +28,7 @@ export interface CleanerOptions {
   readonly logs: () => Iterable<() => CommittedLog>
   /** Persists how far each log is cleaned. */
   readonly checkpoint: () => void
-  /** Told of failures of the disk; a full one is lived with, and after any other this life ends. */
+  /** Receives disk errors. A full disk is tolerated; any other error stops the broker. */
   readonly tolerate: (error: DiskError) => void
 }
 
@@ -36,9 +37,9 @@ interface DirtyLog {
   readonly dirtiness: Dirtiness
 }
 
-/** Shorter waits cost more than they hold up. */
+/** A shorter wait is not worth a timer. */
 const WAIT_MIN_US = 1000
-/** Without room for a few keys nothing would ever be cleaned. */
+/** The offset map must hold a few keys, or nothing would ever be cleaned. */
 const MAP_BYTES_MIN = 96
 /** A read may fail once and work the next time. After this many failed rounds in a row the log counts as damaged. */
 const FAILED_READS_MAX = 10
@@ -51,11 +52,11 @@ export class Cleaner {
   /** The logs that the last scan found dirty and that have not had their turn, the dirtiest last. */
   #queue: (() => CommittedLog)[] = []
   readonly #uncleanable = new WeakSet<PartitionLog>()
-  /** Rounds in a row that a failed read ended. */
+  /** The number of consecutive rounds that a failed read has ended. */
   readonly #failedReads = new WeakMap<PartitionLog, number>()
-  /** Given up since the last pause. */
+  /** Logs whose round was abandoned since the last backoff. */
   #left = new WeakSet<PartitionLog>()
-  /** For how long what was read and written takes at the rate that is allowed, beyond what has passed, in microseconds. */
+  /** How far the I/O so far is ahead of the permitted rate, in microseconds. */
   #aheadUs = 0
   #paceUs = 0
   /** Callers of `cleanNow`, who wait until no log is being cleaned. */
@@ -65,12 +66,12 @@ export class Cleaner {
     this.#options = options
   }
 
-  /** Begins after a pause; a start has other things to do. */
+  /** Starts after one backoff, so that it does not compete with the broker's startup. */
   start(): void {
     if (this.#options.settings.value('log.cleaner.enable')) this.#pause()
   }
 
-  /** Begins nothing any more; what is under way is given up as soon as it comes to look. */
+  /** Starts no further rounds. Rounds in progress are abandoned at their next check. */
   stop(): void {
     this.#isStopped = true
   }
@@ -82,12 +83,12 @@ export class Cleaner {
     this.#startOver()
   }
 
-  /** Looks for dirty logs after a pause. */
+  /** Looks for dirty logs after the backoff. */
   #pause(): void {
     if (this.#isPausing) return
     this.#isPausing = true
     const { world, settings } = this.#options
-    // A pause of nothing would be a loop that never lets time pass.
+    // A backoff of 0 would be a loop in which time never passes.
     const pauseUs = Math.max(settings.value('log.cleaner.backoff.ms') * 1000, WAIT_MIN_US)
     world.clock.setTimer(pauseUs, () => {
       this.#isPausing = false
@@ -102,7 +103,7 @@ export class Cleaner {
     this.#cleanNext()
   }
 
-  /** Begins with the dirtiest logs, as many as may be cleaned at a time. */
+  /** Starts rounds for the dirtiest logs, up to the number of cleaner threads. */
   #cleanNext(): void {
     while (!this.#isStopped && this.#inWork.size < this.#options.settings.value('log.cleaner.threads')) {
       const dirtiest = this.#dirtiest()
@@ -196,7 +197,10 @@ export class Cleaner {
     observer.warn(`${log.directory} is not compacted any more, for a part of it cannot be read: ${error.message}`)
   }
 
-  /** How long to wait until so many bytes more are what `log.cleaner.io.max.bytes.per.second` allows, in microseconds. */
+  /**
+   * Accounts for more I/O. Returns how long to wait to stay within `log.cleaner.io.max.bytes.per.second`, in
+   * microseconds.
+   */
   #pauseAfter(bytes: number): number {
     const { world, settings } = this.#options
     const rate = settings.value('log.cleaner.io.max.bytes.per.second')

@@ -1,9 +1,10 @@
 /**
- * One cleaning of one log: first the last offset of each key in the dirty part is put into a map, until that is full or the part
- * at its end; then all segments up to there are written anew, in groups, without the records of which the map knows a later one.
+ * One round of cleaning for one log. First, the last offset of each key in the dirty part goes into a map, until the
+ * map is full or the part ends. Then all segments up to that point are rewritten, in groups, without the records that a
+ * later one supersedes.
  *
- * Between any two reads, and after so many bytes, everybody else has his turn; whoever cuts the log, takes it away or has it kept
- * in another way meanwhile is noticed, and the round is given up with the groups that are done. Source: Kafka's `Cleaner`.
+ * The round yields to other events between reads and after every `EVENT_BYTES`. If the log is truncated, removed or no
+ * longer compacted meanwhile, the round is abandoned; finished groups remain. Source: Kafka's `Cleaner`.
  */
 
 import { ProtocolError } from '../../../protocol/protocol-error.ts'
@@ -28,10 +29,10 @@ import { KeyMapping } from './key-mapping.ts'
 import { OffsetMap } from './offset-map.ts'
 import { groupSegments } from './segment-groups.ts'
 
-/** Bytes of batches that are looked at in one event; a batch more may be compressed into few. */
+/** The bytes of batches processed in one event. A compressed batch may expand to much more. */
 const EVENT_BYTES = 65_536
 
-/** The cleaner looks so often whether it is to give up. */
+/** While it is throttled, the cleaner checks this often whether to abandon the round. */
 const PAUSE_MAX_US = 100_000
 
 export interface RoundOptions {
@@ -39,18 +40,18 @@ export interface RoundOptions {
   readonly rules: LogRules
   readonly log: PartitionLog
   readonly dirtiness: Dirtiness
-  /** Memory for keys, and how full it may become; see `OffsetMapSize`. */
+  /** The memory and the load factor of the offset map; see `OffsetMapSize`. */
   readonly mapBytesMax: number
   readonly mapLoadFactor: number
-  /** Read at a time. */
+  /** The size of one read. */
   readonly bufferBytes: number
-  /** Told of bytes that were read or written: how long the cleaner has to wait, in microseconds. */
+  /** Receives the number of bytes read or written, and returns how long to wait, in microseconds. */
   readonly pauseAfter: (bytes: number) => number
-  /** Whether the cleaner is to stop. */
+  /** Whether the cleaner has been stopped. */
   readonly isStopped: () => boolean
 }
 
-/** Visits a batch of a segment; false ends the walk. */
+/** Visits a batch of a segment. Returns false to end the walk. */
 type Visit = (bytes: Uint8Array, at: number, header: BatchHeader) => boolean
 
 export class CleaningRound {
@@ -67,14 +68,14 @@ export class CleaningRound {
   }
 
   /**
-   * Cleans the log; false where that was given up. @throws {UncleanableError} where it cannot be cleaned; {DiskError} where
-   * the disk is full, or fails.
+   * Cleans the log. Returns false if the round was abandoned. @throws {UncleanableError} if the log cannot be cleaned;
+   * {DiskError} if the disk is full or fails.
    */
   async clean(): Promise<boolean> {
     try {
       return await this.#clean()
     } catch (error) {
-      // A log that is gone has closed its files.
+      // The read failed because the log was removed and has closed its files.
       if (error instanceof UncleanableError && this.#isOver) return false
       throw error
     }
@@ -99,8 +100,8 @@ export class CleaningRound {
   }
 
   /**
-   * The marker of a transaction may lie far behind its records, and not be durable yet: a crash must not take it once its records,
-   * or those it replaced, are gone.
+   * A transaction's marker may come long after its records and not be durable yet. A crash must not lose it once those
+   * records, or the ones they superseded, are removed.
    */
   #flush(): Promise<void> {
     const { world, log } = this.#options
@@ -118,7 +119,7 @@ export class CleaningRound {
     return new OffsetMap(world.random, { bytesMax, loadFactor, keysMax })
   }
 
-  /** Up to which offset the map knows of every key; undefined where the round is over. */
+  /** Returns the offset up to which the map has every key, or undefined if the round was abandoned. */
   async #mapKeys(map: OffsetMap): Promise<number | undefined> {
     const { rules, world, dirtiness } = this.#options
     const { fromOffset, segments } = dirtiness
@@ -134,13 +135,13 @@ export class CleaningRound {
       })
       if (this.#isOver) return undefined
       if (isFull) break
-      // What a gap at its end has is nothing.
+      // A gap at the end of the segment has no keys to map.
       mapping.reached(segment.endOffset)
     }
     return mapping.endOffset
   }
 
-  /** Makes one segment of several; false where the round is over. */
+  /** Replaces a group of segments with one. Returns false if the round was abandoned. */
   async #cleanGroup(group: readonly Segment[], known: Known): Promise<boolean> {
     const { world, log } = this.#options
     const { baseOffset } = group[0]!
@@ -155,19 +156,19 @@ export class CleaningRound {
       }
       cleaned.endAt(group.at(-1)!.endOffset)
       cleaned.finish()
-      // After a crash, an old index that nothing replaces would pass for the new one.
+      // An empty transaction index must replace the old one, which recovery would otherwise take for the new segment's.
       if ((group[0]!.transactions.file?.size ?? 0) > 0) cleaned.transactions.create()
       if (await log.replaceSegments(group, cleaned)) return true
       cleaned.remove(world.disk)
       return false
     } catch (error) {
-      // After any other failure nothing is certain, and this life is over.
+      // After any other failure the state of the disk is unknown, and the broker stops.
       if (error instanceof UncleanableError || asDiskError(error).code === 'FULL') await discardCleaned(world, cleaned)
       throw error
     }
   }
 
-  /** Writes what is to stay of the segments; whether that is less than there was, or something else. */
+  /** Writes what is kept of the segments. Returns whether anything was removed or changed. */
   async #copy(group: readonly Segment[], cleaned: Segment, known: Known): Promise<boolean> {
     const { world, rules, log, dirtiness } = this.#options
     const filter = new BatchFilter({
@@ -204,8 +205,8 @@ export class CleaningRound {
   }
 
   /**
-   * Visits the batches of a segment from `position` on, until the round is over or the visitor says so; `passed` is called
-   * before the bytes of those visited are gone.
+   * Visits the batches of a segment from `position` on, until the round is abandoned or the visitor returns false.
+   * `passed` is called before the buffer of the visited batches is reused.
    */
   async #walk(segment: Segment, position: number, visit: Visit, passed?: () => Promise<void>): Promise<void> {
     const { world } = this.#options
@@ -226,7 +227,7 @@ export class CleaningRound {
     }
   }
 
-  /** Waits as long as is due for so many bytes; whoever waits for the cleaner to give up does so for a moment only. */
+  /** Throttles for this many bytes. It waits in short steps, so that a truncation or a shutdown is not held up. */
   async #keepPace(bytes: number): Promise<void> {
     const { world, pauseAfter } = this.#options
     for (let left = pauseAfter(bytes); left > 0 && !this.#isOver; left -= PAUSE_MAX_US) {
@@ -244,14 +245,14 @@ export class CleaningRound {
   }
 }
 
-/** What the filter of every group needs: the keys, and the transactions that go on from one group to the next. */
+/** What the filters of all groups share: the offset map, and the transactions that span groups. */
 interface Known {
   readonly map: OffsetMap
   readonly mappedEnd: number
   readonly transactions: CleanedTransactions
 }
 
-/** What `read` says of the batch at `position`. @throws {UncleanableError} where its records cannot be read. */
+/** Runs `read` for the batch at `position`. @throws {UncleanableError} if its records cannot be decoded. */
 function readably<T>(segment: Segment, position: number, read: () => T): T {
   try {
     return read()

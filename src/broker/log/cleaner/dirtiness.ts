@@ -1,9 +1,9 @@
 /**
- * How much of a log a cleaner could clean now, and whether that is worth it.
+ * Calculates how much of a log could be cleaned now, and whether that is worthwhile.
  *
- * The dirty part begins where the last cleaning ended, and ends with the last segment that may be cleaned (the rule
- * `cleanableEnd`). It is worth it when that is more than `min.cleanable.dirty.ratio` of all that would be gone through, or a
- * record of it is older than `max.compaction.lag.ms`. Source: Kafka's `LogCleanerManager.cleanableOffsets`, `LogToClean`.
+ * The dirty part begins where the last round ended, and ends with the last cleanable segment (the rule `cleanableEnd`).
+ * Cleaning is worthwhile if the dirty part exceeds `min.cleanable.dirty.ratio` of the bytes to be rewritten, or has a
+ * record older than `max.compaction.lag.ms`. Source: Kafka's `LogCleanerManager.cleanableOffsets`, `LogToClean`.
  */
 
 import type { PartitionLog } from '../partition-log.ts'
@@ -11,7 +11,7 @@ import { timeOf } from '../retention.ts'
 import type { LogRules } from '../rules.ts'
 import type { Segment } from '../segment.ts'
 
-/** A log that a cleaner may clean, and how much of it is committed. */
+/** A compacted log, and how much of it is committed. */
 export interface CommittedLog {
   readonly log: PartitionLog
   readonly highWatermark: number
@@ -22,23 +22,23 @@ export interface CommittedLog {
 export interface Dirtiness {
   /** Where the dirty part begins. */
   readonly fromOffset: number
-  /** All segments that may be cleaned, the clean ones included; ascending, none where nothing is dirty. */
+  /** All cleanable segments in ascending order, including the clean ones. Empty if nothing is dirty. */
   readonly segments: readonly Segment[]
   /** The share of their bytes that is dirty, from 0 to 1. */
   readonly ratio: number
   readonly isWorthIt: boolean
-  /** Whether tombstones and markers in these segments go once their horizon has come. */
+  /** Whether tombstones and markers in these segments are removed after their delete horizon. */
   readonly removesTombstones: boolean
 }
 
-/** `nowMs`: wall time in milliseconds. */
+/** `nowMs` is the wall time in milliseconds. */
 export function dirtinessOf(
   { log, highWatermark, areAllInSync }: CommittedLog,
   nowMs: number,
   rules: LogRules,
 ): Dirtiness {
   const { minCompactionLagMs, maxCompactionLagMs, minCleanableDirtyRatio } = log.config
-  // A start behind it tells that the checkpoint is old.
+  // The log start offset may have moved past the checkpointed offset.
   const fromOffset = Math.max(log.cleanedTo, log.startOffset)
   const finished = log.segments.slice(0, -1)
   const young = finished.find(

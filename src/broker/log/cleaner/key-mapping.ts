@@ -1,6 +1,6 @@
 /**
- * Puts the keys of the batches that come by into a map, with their last offsets, until it is full. Records of aborted transactions
- * take no other's place, and neither do markers.
+ * Fills the offset map with the last offset of each key, batch by batch, until the map is full. Markers and the records
+ * of aborted transactions supersede nothing, so they are left out.
  */
 
 import type { BatchHeader } from '../../../protocol/record-batch.ts'
@@ -18,7 +18,7 @@ export interface MappingParts {
   readonly codecs: Codecs
   readonly map: OffsetMap
   readonly transactions: CleanedTransactions
-  /** Records below are not dirty. */
+  /** Records below this offset are clean. */
   readonly fromOffset: number
 }
 
@@ -31,19 +31,19 @@ export class KeyMapping {
     this.#endOffset = parts.fromOffset
   }
 
-  /** The map knows of every record in `[fromOffset, endOffset)`. */
+  /** The map covers every record in `[fromOffset, endOffset)`. */
   get endOffset(): number {
     return this.#endOffset
   }
 
-  /** There are no records before that offset that were not visited. */
+  /** Notes that every record below `offset` has been visited. */
   reached(offset: number): void {
     assert(offset >= this.#endOffset, 'a mapping goes on towards the end of the log')
     this.#endOffset = offset
   }
 
   /**
-   * The next batch, which lies at `at`. False: the map is full, before the batch or in it.
+   * Maps the next batch, which starts at `at`. Returns false if the map became full before the end of the batch.
    * @throws {ProtocolError | CompressionError}
    */
   visit(bytes: Uint8Array, at: number, header: BatchHeader): boolean {

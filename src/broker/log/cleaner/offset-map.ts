@@ -1,13 +1,11 @@
 /**
- * The last offset of each key that a cleaner has seen, in bounded memory: of a key only its hash is kept.
+ * The last offset of each key that the cleaner has seen. Memory is bounded, because only the hash of a key is kept.
  *
- * ```
- * 24 bytes a slot: [hash, four words][offset f64, one more; 0 where the slot is free]
- * ```
+ *     24 bytes a slot: [hash, four words][offset + 1 as f64; 0 if the slot is free]
  *
- * A hash table with open addressing that takes entries and gives none up. Two keys with one hash would be one key: that is as
- * likely as that 128 random bits come twice, and nobody can bring it about, for the hash has a key of its own in each map. Source:
- * Kafka's `SkimpyOffsetMap`, which uses MD5.
+ * It is a hash table with open addressing and no removal. Two keys with the same hash would count as one. That is as
+ * unlikely as a collision of 128 random bits, and clients cannot provoke it, because each map has its own random hash
+ * key. Source: Kafka's `SkimpyOffsetMap`, which uses MD5.
  */
 
 import { assert } from '../../../world/assert.ts'
@@ -18,11 +16,11 @@ const SLOT_BYTES = 24
 const HASH_WORDS = 4
 
 export interface OffsetMapSize {
-  /** The most memory it may take; enough for two slots at least. */
+  /** The memory limit; enough for at least two slots. */
   readonly bytesMax: number
-  /** How full it may become, from 0 to 1; one key always has room, and one slot stays free. */
+  /** How full the map may become, from 0 to 1. One key always fits, and one slot always stays free. */
   readonly loadFactor: number
-  /** No more keys will come, for so many records there are; memory is taken for them alone. */
+  /** An upper bound on the number of keys, from the number of records. No more memory is allocated than these need. */
   readonly keysMax: number
 }
 
@@ -46,7 +44,7 @@ export class OffsetMap {
     this.#key = Int32Array.from({ length: HASH_WORDS }, () => random.u32())
   }
 
-  /** Keys in the map. */
+  /** The number of keys in the map. */
   get size(): number {
     return this.#size
   }
@@ -55,7 +53,7 @@ export class OffsetMap {
     return this.#size >= this.#keysMax
   }
 
-  /** Notes the last offset of the key `bytes[start, end)`. The map is not full. */
+  /** Sets the last offset of the key `bytes[start, end)`. The map must not be full. */
   put(bytes: Uint8Array, start: number, end: number, offset: number): void {
     assert(!this.isFull, 'a full map takes no key')
     const slot = this.#slotOf(bytes, start, end)
@@ -66,12 +64,12 @@ export class OffsetMap {
     this.#offsets[slot] = offset + 1
   }
 
-  /** The last offset of the key `bytes[start, end)`; −1 where it is not known. */
+  /** The last offset of the key `bytes[start, end)`, or −1 if it is not in the map. */
   get(bytes: Uint8Array, start: number, end: number): number {
     return this.#offsets[this.#slotOf(bytes, start, end)]! - 1
   }
 
-  /** The slot that holds the key, or the free one that it would have. */
+  /** The slot that holds the key, or the free slot in which it would be stored. */
   #slotOf(bytes: Uint8Array, start: number, end: number): number {
     const hash = this.#hash
     sipHash(this.#key, bytes, start, end, hash)

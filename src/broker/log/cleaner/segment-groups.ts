@@ -1,13 +1,14 @@
 /**
- * Which segments a cleaner makes one of, so that they do not become ever smaller: neighbours that are together no larger than a
- * segment may be, nor their indexes, and whose offsets one index can express. Source: Kafka's `Cleaner.groupSegmentsBySize`.
+ * Groups the segments that the cleaner merges into one, so that segments do not keep shrinking. A group consists of
+ * neighbours whose data and indexes fit within the size limits of a segment, and whose offsets one index can represent.
+ * Source: Kafka's `Cleaner.groupSegmentsBySize`.
  */
 
 import type { LogConfig } from '../../config/topic-settings.ts'
 import { isInReach } from '../roll.ts'
 import type { Segment } from '../segment.ts'
 
-/** The segments, ascending, in groups of at least one. */
+/** Splits ascending segments into groups of at least one. */
 export function groupSegments(
   segments: readonly Segment[],
   { segmentBytes, segmentIndexBytes }: Pick<LogConfig, 'segmentBytes' | 'segmentIndexBytes'>,

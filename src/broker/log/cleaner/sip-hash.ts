@@ -1,8 +1,9 @@
 /**
- * SipHash-2-4 with 128 bits: a hash of which nobody can find two inputs with the same value who does not know its key.
+ * SipHash-2-4 with a 128-bit output. Collisions cannot be found without knowing the hash key.
  *
- * Clients choose the keys of records, and two that were taken for one would cost a record. In halves of 32 bits, for want of a
- * larger integer that is fast. Source: Aumasson, Bernstein, "SipHash: a fast short-input PRF"; its reference code.
+ * That matters because clients choose record keys, and a collision would lose a record. The arithmetic uses 32-bit
+ * halves, because JavaScript has no fast 64-bit integer. Source: Aumasson, Bernstein, "SipHash: a fast short-input
+ * PRF", and its reference code.
  */
 
 /** Four words of 32 bits, little-endian. */
@@ -23,7 +24,8 @@ export function sipHash(key: Hash128, bytes: Uint8Array, start: number, end: num
   let v3l = key[2]! ^ 0x79746573
   let v3h = key[3]! ^ 0x74656462
   const words = (end - start) >>> 3
-  // Behind the whole words one of what is left and the length, then two turns that read nothing.
+  // The whole words are followed by one with the remaining bytes and the length, and by two iterations that produce the
+  // output.
   for (let turn = 0; turn < words + 3; turn++) {
     let low = 0
     let high = 0
@@ -42,7 +44,8 @@ export function sipHash(key: Hash128, bytes: Uint8Array, start: number, end: num
     else v1l ^= 0xdd
     v3l ^= low
     v3h ^= high
-    // The carry out of the lower halves is worked out in 32 bits: a sum that needs 33 is no integer to the machine.
+    // The carry of the lower halves is computed within 32 bits, because a 33-bit sum would leave the engine's fast
+    // integers.
     for (let rounds = turn > words ? OUTPUT_ROUNDS : INPUT_ROUNDS; rounds > 0; rounds--) {
       let sum = (v0l + v1l) | 0
       v0h = (v0h + v1h + (((v0l & v1l) | ((v0l | v1l) & ~sum)) >>> 31)) | 0
@@ -56,7 +59,7 @@ export function sipHash(key: Hash128, bytes: Uint8Array, start: number, end: num
       turned = ((v3l << 16) | (v3h >>> 16)) ^ v2l
       v3h = ((v3h << 16) | (v3l >>> 16)) ^ v2h
       v3l = turned
-      // v0 is rotated by 32 bits: its halves change places.
+      // Rotating v0 by 32 bits swaps its halves.
       sum = (v0h + v3l) | 0
       v0h = (v0l + v3h + (((v0h & v3l) | ((v0h | v3l) & ~sum)) >>> 31)) | 0
       v0l = sum
