@@ -17,7 +17,6 @@ import {
   BATCH_HEADER_BYTES,
   batchBaseOffset,
   batchBaseSequence,
-  batchBaseTimestamp,
   batchBytes,
   batchCompression,
   batchCrc,
@@ -30,6 +29,7 @@ import {
   batchRecordCount,
   batchTimestampType,
   isControlBatch,
+  isSafeField,
   isTransactionalBatch,
   LOG_OVERHEAD,
   MAGIC,
@@ -85,7 +85,7 @@ export interface BatchLimits {
 }
 
 /**
- * Checks the size, magic and checksum of the batch in `[at, end)`, and that its offsets and timestamps are safe
+ * Checks the size, magic and checksum of the batch in `[at, end)`, and that its offsets are safe
  * integers. Reads every byte once. Returns undefined if the batch is valid.
  */
 export function checkBatchFrame(bytes: Uint8Array, at: number, end: number, crc32c: Crc32c): BatchProblem | undefined {
@@ -110,7 +110,7 @@ export function checkBatchFrame(bytes: Uint8Array, at: number, end: number, crc3
     const message = `the checksum of the record batch is ${crc} but its header says ${batchCrc(bytes, at)}`
     return problem('CORRUPT', message, at + BATCH_FIELD.crc)
   }
-  return checkNumbers(bytes, at)
+  return checkOffsets(bytes, at)
 }
 
 /**
@@ -126,6 +126,7 @@ export function validateBatch(
 ): BatchProblem | undefined {
   return (
     checkBatchFrame(bytes, at, end, crc32c) ??
+    checkSafeIntegers(bytes, at) ??
     (limits.isFromClient === true ? checkClientRules(bytes, at) : undefined) ??
     checkFields(bytes, at) ??
     checkPlainOrCompressed(bytes, at, limits)
@@ -136,16 +137,21 @@ function problem(kind: BatchProblemKind, message: string, position: number, reco
   return { kind, message, position, recordIndex }
 }
 
-function checkNumbers(bytes: Uint8Array, at: number): BatchProblem | undefined {
+function checkOffsets(bytes: Uint8Array, at: number): BatchProblem | undefined {
   const first = batchBaseOffset(bytes, at)
   const last = batchLastOffset(bytes, at)
   if (first < 0 || last < first || !Number.isSafeInteger(last)) {
     return problem('INVALID_RECORD', `offsets ${first} to ${last} are not a valid range in [0, 2^53)`, at)
   }
-  if (!Number.isSafeInteger(batchBaseTimestamp(bytes, at)) || !Number.isSafeInteger(batchMaxTimestamp(bytes, at))) {
+  return undefined
+}
+
+/** Not part of `checkBatchFrame`, because a log must keep such batches if Apache Kafka has accepted them. */
+function checkSafeIntegers(bytes: Uint8Array, at: number): BatchProblem | undefined {
+  if (!isSafeField(bytes, at, 'baseTimestamp') || !isSafeField(bytes, at, 'maxTimestamp')) {
     return problem('INVALID_TIMESTAMP', 'a timestamp is beyond 2^53 - 1', at + BATCH_FIELD.baseTimestamp)
   }
-  if (!Number.isSafeInteger(batchProducerId(bytes, at))) {
+  if (!isSafeField(bytes, at, 'producerId')) {
     return problem('INVALID_RECORD', 'a producer id is beyond 2^53 - 1', at + BATCH_FIELD.producerId)
   }
   return undefined

@@ -9,9 +9,12 @@
  * The checksum covers `[21, end)`, so that a leader sets base offset and epoch without touching it. Attributes: bits 0–2
  * compression, 3 timestamp type, 4 transactional, 5 control, 6 the base timestamp is a delete horizon (KIP-534).
  * Every function takes the array and the batch's position `at`. Nothing is copied or checked, so untrusted bytes
- * must pass `record-batch-validation.ts` first. A 64-bit value beyond 2^53 comes out as a number that is not safe.
+ * must pass `record-batch-validation.ts` first. A max timestamp or producer id beyond 2^53 is read as the nearest safe
+ * integer, because Apache Kafka stores such batches. Other 64-bit values beyond 2^53 come out as numbers that are not safe.
  * Source: KIP-98; Kafka protocol guide, "Record Batch".
  */
+
+import { nearestSafeInteger } from './schema.ts'
 
 /** Bytes before the records. */
 export const BATCH_HEADER_BYTES = 61
@@ -181,12 +184,21 @@ export function batchDeleteHorizon(bytes: Uint8Array, at: number): number | unde
 
 /** The largest timestamp among the records, or the time of the append; in milliseconds since the Unix epoch. */
 export function batchMaxTimestamp(bytes: Uint8Array, at: number): number {
-  return readInt64(bytes, at + BATCH_FIELD.maxTimestamp)
+  return nearestSafeInteger(readInt64(bytes, at + BATCH_FIELD.maxTimestamp))
 }
 
 /** The idempotent producer's id, or -1. */
 export function batchProducerId(bytes: Uint8Array, at: number): number {
-  return readInt64(bytes, at + BATCH_FIELD.producerId)
+  return nearestSafeInteger(readInt64(bytes, at + BATCH_FIELD.producerId))
+}
+
+/** Whether a 64-bit field of the header holds a safe integer. */
+export function isSafeField(
+  bytes: Uint8Array,
+  at: number,
+  field: 'baseTimestamp' | 'maxTimestamp' | 'producerId',
+): boolean {
+  return Number.isSafeInteger(readInt64(bytes, at + BATCH_FIELD[field]))
 }
 
 /** The idempotent producer's epoch, or -1. */

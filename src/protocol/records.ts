@@ -14,6 +14,7 @@
 
 import { ProtocolError, type ProtocolErrorCode } from './protocol-error.ts'
 import {
+  BATCH_FIELD,
   BATCH_HEADER_BYTES,
   batchBaseOffset,
   batchBaseTimestamp,
@@ -24,8 +25,10 @@ import {
   batchMaxTimestamp,
   batchRecordCount,
   batchTimestampType,
+  isSafeField,
   MAGIC,
 } from './record-batch.ts'
+import { nearestSafeInteger } from './schema.ts'
 import { numberOf, shortVarint, sizeOf, TOO_LONG } from './short-varint.ts'
 import { decodeUtf8 } from './utf8.ts'
 
@@ -108,6 +111,8 @@ export class RecordCursor implements RecordPlace {
   private readonly baseOffset: number
   private readonly lastOffsetDelta: number
   private readonly baseTimestamp: number
+  /** The exact base timestamp, if the batch has timestamps beyond 2^53. Those are read as the nearest safe integer. */
+  private readonly wideBaseTimestamp: bigint | undefined
   private readonly appendTime: number | undefined
   private position: number
   /** End of the record that is being read, exclusive. */
@@ -130,6 +135,10 @@ export class RecordCursor implements RecordPlace {
     this.baseOffset = batchBaseOffset(bytes, at)
     this.lastOffsetDelta = batchLastOffsetDelta(bytes, at)
     this.baseTimestamp = batchBaseTimestamp(bytes, at)
+    if (isWhole && !(Number.isSafeInteger(this.baseTimestamp) && isSafeField(bytes, at, 'maxTimestamp'))) {
+      this.wideBaseTimestamp = new DataView(bytes.buffer, bytes.byteOffset).getBigInt64(at + BATCH_FIELD.baseTimestamp)
+      this.isSimple = false
+    }
     this.appendTime = batchTimestampType(bytes, at) === 'LogAppendTime' ? batchMaxTimestamp(bytes, at) : undefined
     if (!isWhole) this.stop('TRUNCATED', 'the bytes end before the record batch does', at)
     else if (batchMagic(bytes, at) !== MAGIC) {
@@ -246,7 +255,8 @@ export class RecordCursor implements RecordPlace {
   private readBody(): void {
     // Record attributes are unused. Ignore them, for compatibility with future versions.
     this.skip(1, 'attributes')
-    const timestamp = this.baseTimestamp + this.varlong()
+    const { wideBaseTimestamp: wideBase } = this
+    const timestamp = wideBase === undefined ? this.baseTimestamp + this.varlong() : this.wideTimestamp(wideBase)
     if (!Number.isSafeInteger(timestamp)) this.stop('OUT_OF_RANGE', "a record's timestamp is beyond 2^53 - 1")
     this.timestamp = this.appendTime ?? timestamp
     const offsetDelta = this.varint()
@@ -341,6 +351,15 @@ export class RecordCursor implements RecordPlace {
     }
     this.stop('MALFORMED', 'a varlong does not end within its record or its 64 bits')
     return 0
+  }
+
+  /** Reads a timestamp delta exactly, and adds it as Java does, with wraparound. */
+  private wideTimestamp(base: bigint): number {
+    const start = this.position
+    this.varlong()
+    const groups = this.bytes.subarray(start, this.position)
+    const zigzag = groups.reduceRight((sum, byte) => (sum << 7n) | BigInt(byte & 0x7f), 0n)
+    return nearestSafeInteger(BigInt.asIntN(64, base + ((zigzag >> 1n) ^ -(zigzag & 1n))))
   }
 
   /** Records the first problem. */
