@@ -1,0 +1,125 @@
+/** Plausible requests that administer topics, configs and the cluster. Config values are extreme at the usual rate. */
+
+import { brokerSetting, brokerSettings } from '../../../src/broker/config/broker-settings.ts'
+import { isDynamic } from '../../../src/broker/config/describe-settings.ts'
+import { groupResourceSettings } from '../../../src/broker/config/group-resource-settings.ts'
+import { type Setting, settingText } from '../../../src/broker/config/setting.ts'
+import { topicSettings } from '../../../src/broker/config/topic-settings.ts'
+import { BROKER_RESOURCE, GROUP_RESOURCE, TOPIC_RESOURCE } from '../../../src/broker/metadata/config-table.ts'
+import { apis } from '../../../src/protocol/apis.ts'
+import type { Message } from '../../../src/protocol/schema.ts'
+import type { Body } from './encode.ts'
+import type { ExtremeValues } from './extreme-values.ts'
+import { maker, type RequestMaker, type Scenario } from './scenario.ts'
+
+const timeoutMs = 1000
+const DYNAMIC_BROKER_SETTINGS = Object.keys(brokerSettings)
+  .filter(isDynamic)
+  .map((name) => brokerSetting(name)!)
+const NUMBERS = ['-1', '0', '1', '2147483647', '9007199254740991', '9223372036854775807', '-9223372036854775808']
+const FRACTIONS = ['0', '1', '4.9E-324', '1.7976931348623157E308', '1e999', 'NaN']
+const LISTS = ['', ',', '*', '0:1', '2147483648:99999999999999999999', 'client:0', ':-1']
+
+/** Half of the values are at a bound of the setting or of its type. */
+function config(values: ExtremeValues, settings: readonly Setting[]): Body {
+  const { dice } = values
+  const setting = dice.oneOf(settings)
+  const { name, type, min, minAsked, max, oneOf } = setting
+  const bounds = [minAsked ?? min, max].filter((bound) => bound !== undefined).map(String)
+  const ofType =
+    type === 'double' ? FRACTIONS : type === 'boolean' ? ['true'] : /list|string/.test(type) ? LISTS : NUMBERS
+  const value = dice.onceIn(3) ? settingText(setting, setting.default) : dice.oneOf(oneOf ?? [...bounds, ...ofType])
+  return { name, value, configOperation: dice.oneOf([0, 0, 0, 0, 1, 1, 2, 3]) }
+}
+
+function resource(scenario: Scenario, values: ExtremeValues) {
+  const { dice } = scenario
+  const to = scenario.node()
+  const [resourceType, resourceName, settings] = dice.oneOf([
+    [TOPIC_RESOURCE, scenario.partition().name, topicSettings()],
+    [TOPIC_RESOURCE, scenario.topicName(), topicSettings()],
+    [BROKER_RESOURCE, dice.oneOf(['', String(to)]), DYNAMIC_BROKER_SETTINGS],
+    [GROUP_RESOURCE, scenario.member().groupId, groupResourceSettings()],
+  ] as const)
+  const configs = [config(values, settings)]
+  return {
+    to,
+    body: { resources: [{ resourceType, resourceName, configs, configurationKeys: [configs[0]!['name']] }] },
+  }
+}
+
+/** One partition, under each name that an API gives its fields. */
+function named(scenario: Scenario): Body[] {
+  const { name, index } = scenario.partition()
+  return [{ name, topic: name, partitions: [index], partitionIndexes: [index] }]
+}
+
+export const adminRequests: readonly RequestMaker[] = [
+  maker(apis.createTopics, 3, (scenario, { values }) => {
+    const { dice } = scenario
+    const configs = [
+      { name: 'internal.segment.bytes', value: '500' },
+      { name: 'cleanup.policy', value: dice.oneOf(['delete', 'compact', 'compact,delete']) },
+      config(values, topicSettings()),
+    ]
+    const placement = dice.onceIn(3)
+      ? {
+          numPartitions: -1,
+          replicationFactor: -1,
+          assignments: [{ partitionIndex: 0, brokerIds: scenario.replicas() }],
+        }
+      : { numPartitions: 1 + dice.below(2), replicationFactor: scenario.node() }
+    return { body: { topics: [{ name: scenario.topicName(), ...placement, configs }], timeoutMs } }
+  }),
+  maker(apis.deleteTopics, 1, (scenario) => {
+    const { name, topicId } = scenario.dice.onceIn(3)
+      ? scenario.partition()
+      : { name: 'absent', topicId: scenario.uuid() }
+    const topics = [scenario.dice.onceIn(2) ? { name } : { name: null, topicId }]
+    return { body: { topics, topicNames: [name], timeoutMs } }
+  }),
+  maker(apis.createPartitions, 1, (scenario) => {
+    const { name } = scenario.partition()
+    const count = Math.min(4, (scenario.image.topic(name)?.partitions.length ?? 0) + 1)
+    const assignments = scenario.dice.onceIn(2) ? null : [{ brokerIds: scenario.replicas() }]
+    return { body: { topics: [{ name, count, assignments }], timeoutMs } }
+  }),
+  ...[apis.describeConfigs, apis.alterConfigs, apis.incrementalAlterConfigs].map((api) =>
+    maker<Message, Message>(api, api === apis.describeConfigs ? 1 : 2, (scenario, { values }) =>
+      resource(scenario, values),
+    ),
+  ),
+  maker(apis.createAcls, 1, () => ({ body: { creations: [{ principal: 'User:ann' }] } })),
+  maker(apis.deleteAcls, 1, () => ({ body: { filters: [{ principalFilter: 'User:ann' }] } })),
+  maker(apis.listConfigResources, 1, () => ({ body: { resourceTypes: [TOPIC_RESOURCE, GROUP_RESOURCE] } })),
+  maker(apis.alterPartitionReassignments, 1, (scenario) => {
+    const { name, index } = scenario.partition()
+    const partitions = [{ partitionIndex: index, replicas: scenario.dice.onceIn(3) ? null : scenario.replicas() }]
+    return { body: { timeoutMs, topics: [{ name, partitions }] } }
+  }),
+  maker(apis.listPartitionReassignments, 1, (scenario) => ({ body: { timeoutMs, topics: named(scenario) } })),
+  maker(apis.electLeaders, 1, (scenario) => ({
+    body: { electionType: scenario.dice.below(2), topicPartitions: named(scenario), timeoutMs },
+  })),
+  maker(apis.describeLogDirs, 1, (scenario) => ({ body: { topics: named(scenario) } })),
+  maker(apis.alterReplicaLogDirs, 1, (scenario) => ({ body: { dirs: [{ path: '/', topics: named(scenario) }] } })),
+  maker(apis.describeCluster, 1, (_scenario, { listener }) => ({
+    body: { endpointType: listener === 'broker' ? 1 : 2 },
+  })),
+  maker(apis.updateFeatures, 1, ({ dice, image }) => {
+    const feature = dice.oneOf(['metadata.version', 'group.version', 'eligible.leader.replicas.version'])
+    const level = image.features().get(feature) ?? 0
+    // A downgrade is rare, because it turns off the consumer protocol.
+    const change = dice.onceIn(8) ? -1 : level === 0 ? 1 : dice.below(2)
+    const update = {
+      feature,
+      maxVersionLevel: level + change,
+      allowDowngrade: change < 0,
+      upgradeType: change < 0 ? 2 : 1,
+    }
+    return { body: { timeoutMs, featureUpdates: [update] } }
+  }),
+  maker(apis.unregisterBroker, 1, (scenario) => ({
+    body: { brokerId: scenario.dice.onceIn(30) ? scenario.node() : 7 + scenario.dice.below(2) },
+  })),
+]
