@@ -32,7 +32,8 @@ const GRACE_MS = 1_000
 /** Of ElectLeaders. */
 const PREFERRED = 0
 
-export type Blow = 'kill' | 'pause'
+/** `restart-all` stops all brokers cleanly at the same time, and starts them again. */
+export type Blow = 'kill' | 'pause' | 'restart-all'
 
 export interface ClusterKillsOptions {
   /** For everything the brokers write. */
@@ -185,6 +186,11 @@ class Strikes {
   }
 
   async #strike({ id, process }: LocalBroker, blow: Blow): Promise<void> {
+    if (blow === 'restart-all') {
+      await Promise.all(this.#cluster.brokers.map((broker) => broker.process.stop()))
+      await Promise.all(this.#cluster.brokers.map((broker) => broker.process.start()))
+      return
+    }
     if (blow === 'kill') {
       await process.kill()
       await process.start()

@@ -8,12 +8,14 @@
 
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
+import { createInterface } from 'node:readline'
 import { setTimeout as pause } from 'node:timers/promises'
+import { fileURLToPath } from 'node:url'
 import { Client } from '../../src/client/client.ts'
 import { createRealWorld } from '../../src/real/world.ts'
 import { Acknowledgements } from './acknowledgements.ts'
 import { kafkaJs, rdKafka, told } from './clients.ts'
-import { isInstalled } from './commands.ts'
+import { apacheKafka, isInstalled } from './commands.ts'
 
 export interface Target {
   /** `HOST:PORT`, with commas between several. */
@@ -39,17 +41,18 @@ export interface Load {
   end(): Promise<readonly string[]>
 }
 
-export type LoadName = 'kafkajs' | 'librdkafka' | 'kcat' | 'samsa'
+export type LoadName = 'kafkajs' | 'librdkafka' | 'kcat' | 'samsa' | 'java'
 
 const starters: Readonly<Record<LoadName, ((target: Target) => Promise<Load>) | undefined>> = {
   kafkajs: kafkaJs === undefined ? undefined : startKafkaJs,
   librdkafka: rdKafka === undefined ? undefined : startLibrdkafka,
   kcat: isInstalled('kcat') ? startKcat : undefined,
   samsa: startSamsa,
+  java: apacheKafka === undefined ? undefined : startJava,
 }
 
-/** Every name there is; the first two are other people's, from npm. */
-export const loadNames = Object.keys(starters) as readonly LoadName[]
+/** The loads that start quickly. The first two are other people's, from npm. */
+export const loadNames: readonly LoadName[] = ['kafkajs', 'librdkafka', 'kcat', 'samsa']
 
 /** What can be started here. */
 export const loadsHere = loadNames.filter((name) => starters[name] !== undefined)
@@ -221,6 +224,43 @@ async function startKcat({ bootstrap, topic, partitions, requestTimeoutMs }: Tar
     return []
   }
   return { acknowledged, times: undefined, end }
+}
+
+/** Java's producer at its defaults, as a process. Resolves when it has its first acknowledgement. */
+async function startJava({ bootstrap, topic, partitions }: Target): Promise<Load> {
+  const source = fileURLToPath(new URL('programs/ProduceLines.java', import.meta.url))
+  const child = spawn(apacheKafka!, ['run', source, bootstrap, topic], { stdio: ['pipe', 'pipe', 'ignore'] })
+  const ended = once(child, 'close')
+  const stopChild = endedWithUs(child)
+  const acknowledged = new Map<string, Place>()
+  const times = new Acknowledgements(partitions)
+  const wrong: string[] = []
+  let underWay = 0
+  const lines = createInterface(child.stdout).on('line', (line) => {
+    const [, id, partition, offset] = /^(java-\d+) (?:(\d+) (-?\d+)$|failed)/.exec(line) ?? []
+    if (id === undefined) return
+    underWay--
+    if (partition === undefined) return void wrong.push(line)
+    acknowledged.set(id, { partition: Number(partition), offset: Number(offset) })
+    times.note(Number(partition))
+  })
+  const stop = ticking((number) => {
+    if (underWay >= UNDER_WAY_MAX) return false
+    underWay++
+    child.stdin.write(`${number % partitions} ${keyOf('java', number % partitions)} java-${number}\n`)
+    return true
+  })
+  await Promise.race([once(lines, 'line'), ended])
+  const end = async (): Promise<readonly string[]> => {
+    stop()
+    child.stdin.end()
+    const [code] = await ended
+    stopChild()
+    return code === 0 && underWay === 0
+      ? wrong
+      : [...wrong, `Java ended with ${code} and ${underWay} records unsettled`]
+  }
+  return { acknowledged, times, end }
 }
 
 /** Our own client, many batches under way. */
