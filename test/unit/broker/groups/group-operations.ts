@@ -36,6 +36,8 @@ export type Measure = (operation: Operation) => Promise<void>
 type ConsumerHeartbeat = Partial<Encodable<typeof apis.consumerGroupHeartbeat.request>>
 
 const groupId = 'g'
+/** A single request is too short to measure: one garbage collection would decide its time. */
+const REPEATS = 5
 const SESSION_MS = 45_000
 
 /** Runs the scenarios whose names start with `only`. */
@@ -122,9 +124,10 @@ class LargeGroup {
       ...{ partitionIndex, committedOffset: 1, committedMetadata: '' },
     }))
     const topics = this.topics.map((name) => ({ name, partitions }))
-    await this.measure('OffsetCommit', () =>
-      broker.ask(apis.offsetCommit, { groupId, memberId, generationIdOrMemberEpoch, topics }, 9),
-    )
+    const commit = { groupId, memberId, generationIdOrMemberEpoch, topics }
+    await this.measure(`OffsetCommit, ${REPEATS} times`, async () => {
+      for (let round = 0; round < REPEATS; round++) await broker.ask(apis.offsetCommit, commit, 9)
+    })
     const fetched = await this.measure('OffsetFetch', () => broker.ask(apis.offsetFetch, { groupId, topics: null }, 7))
     assert.equal(fetched.topics.length, topics.length)
     const refused = await this.measure('OffsetDelete', () => broker.ask(apis.offsetDelete, { groupId, topics }))
@@ -182,8 +185,10 @@ async function classicOperations(group: LargeGroup, isStatic: boolean): Promise<
   assert.equal(await group.measure('ListGroups', () => group.state()), 'Stable')
   await group.offsetOperations(joined[0]!.memberId, 2)
   if (!isStatic) return group.end()
-  // It rewrites the group's record, so its cost is proportional to the group.
-  joined[1] = await group.measure('one member restarts', () => broker.topic.machine.run(group.join('', instance(1))))
+  // Each restart rewrites the group's record, so its cost is proportional to the group.
+  await group.measure(`a member restarts, ${REPEATS} times`, async () => {
+    for (let round = 0; round < REPEATS; round++) await broker.topic.machine.run(group.join('', instance(1)))
+  })
   const members = joined.map((_, at) => ({ memberId: '', groupInstanceId: instance(at) }))
   await group.measure('one LeaveGroup for all', () => broker.ask(apis.leaveGroup, { groupId, members }))
   const deleted = await group.measure('DeleteGroups', () => broker.ask(apis.deleteGroups, { groupsNames: [groupId] }))
