@@ -3,7 +3,7 @@
  * graded.
  */
 
-import { readdirSync, type Stats, statSync } from 'node:fs'
+import { type Dirent, readdirSync, type Stats, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { attemptLinesIn } from '../../lab/grading/hand-in-text.ts'
 import { addressOfText } from '../../lab/sharing/address.ts'
@@ -34,9 +34,13 @@ const FILES_MAX = 5000
 
 /** @throws {CommandError} if a path does not exist. */
 export function submissionsIn(paths: readonly string[]): Submissions {
-  const files = [...new Set(paths.flatMap((path) => filesAt(path)))]
-  if (files.length > FILES_MAX) {
-    throw wrongUsage(`there are ${files.length} files, but at most ${FILES_MAX} are graded at a time; ${ADVICE}`)
+  const files = new Set<string>()
+  for (const path of paths) {
+    for (const file of filesAt(path)) {
+      // Stop at once, because a wrong folder may hold millions of files.
+      if (files.add(file).size > FILES_MAX)
+        throw wrongUsage(`at most ${FILES_MAX} files are graded at a time; ${ADVICE}`)
+    }
   }
   const problems: string[] = []
   const students = new Map<number, { student: string; files: Set<string>; lines: Set<string> }>()
@@ -66,16 +70,23 @@ export function submissionsIn(paths: readonly string[]): Submissions {
 }
 
 /** The file itself, or all files below a folder except hidden ones and macOS metadata. */
-function filesAt(path: string): readonly string[] {
-  if (!statsOf(path).isDirectory()) return [path]
-  return readdirSync(path, { withFileTypes: true })
-    .filter(({ name }) => !/^(\.|__MACOSX$)/.test(name))
-    .sort((a, b) => a.name.localeCompare(b.name))
-    .flatMap((entry) => {
-      const inside = join(path, entry.name)
-      if (entry.isDirectory()) return filesAt(inside)
-      return entry.isFile() ? [inside] : []
-    })
+function* filesAt(path: string): Generator<string> {
+  if (!statsOf(path).isDirectory()) {
+    yield path
+    return
+  }
+  const entries = entriesOf(path).filter(({ name }) => !/^(\.|__MACOSX$)/.test(name))
+  for (const entry of entries.sort((a, b) => a.name.localeCompare(b.name))) {
+    if (entry.isDirectory() || entry.isFile()) yield* filesAt(join(path, entry.name))
+  }
+}
+
+function entriesOf(folder: string): readonly Dirent[] {
+  try {
+    return readdirSync(folder, { withFileTypes: true })
+  } catch (error) {
+    throw wrongUsage(`cannot read ${folder}: ${messageOf(error)}; ${ADVICE}`)
+  }
 }
 
 function statsOf(path: string): Stats {
