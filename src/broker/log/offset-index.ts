@@ -12,6 +12,7 @@
  */
 
 import { writeInt32, writeInt64 } from '../../protocol/record-batch-patch.ts'
+import { nearestSafeInteger } from '../../protocol/schema.ts'
 import { DiskError, type DiskFile } from '../../world/disk.ts'
 
 export const OFFSET_ENTRY_BYTES = 8
@@ -197,7 +198,7 @@ export function parseTimeIndex(bytes: Uint8Array, baseOffset: number, endOffset:
   const values: number[] = []
   let [lastTimestamp, lastOffset] = [-1, -1]
   for (let at = 0; at < bytes.length; at += TIME_ENTRY_BYTES) {
-    const timestamp = Number(view.getBigInt64(at))
+    const timestamp = nearestSafeInteger(view.getBigInt64(at))
     const offset = view.getInt32(at + 8)
     const ordered = timestamp > lastTimestamp && offset >= lastOffset && offset >= 0
     if (!ordered || baseOffset + offset >= endOffset) return undefined

@@ -13,6 +13,7 @@
  */
 
 import { NONE, nextSequence, REMEMBERED_BATCHES } from '../../protocol/record-batch.ts'
+import { nearestSafeInteger } from '../../protocol/schema.ts'
 import type { Codecs } from '../../world/codecs.ts'
 import type { BatchMetadata, ProducerEntry } from './producer-state.ts'
 
@@ -84,21 +85,21 @@ export function parseProducerSnapshot(
 function parseRow(view: DataView, at: number): ProducerEntry {
   const lastSequence = view.getInt32(at + 10)
   const offsetDelta = view.getInt32(at + 22)
-  const lastTimestamp = Number(view.getBigInt64(at + 26))
+  const lastTimestamp = nearestSafeInteger(view.getBigInt64(at + 26))
   const batch = {
     // Sequence numbers wrap, so the first may be larger than the last.
     firstSequence: lastSequence < 0 ? NONE : nextSequence(lastSequence, 2 ** 31 - offsetDelta),
     lastSequence,
-    lastOffset: Number(view.getBigInt64(at + 14)),
+    lastOffset: nearestSafeInteger(view.getBigInt64(at + 14)),
     offsetDelta,
     timestamp: lastTimestamp,
   }
   return {
-    producerId: Number(view.getBigInt64(at)),
+    producerId: nearestSafeInteger(view.getBigInt64(at)),
     epoch: view.getInt16(at + 8),
     batches: batch.lastOffset < 0 ? [] : [batch],
     lastTimestamp,
     coordinatorEpoch: view.getInt32(at + 34),
-    currentTransactionFirstOffset: Number(view.getBigInt64(at + 38)),
+    currentTransactionFirstOffset: nearestSafeInteger(view.getBigInt64(at + 38)),
   }
 }
