@@ -21,7 +21,7 @@ import { clusterPlace } from './config/cluster-settings.ts'
 import type { NodeListener } from './config/node-listeners.ts'
 import { sayWithoutEffect } from './config/unserved-settings.ts'
 import { Connections } from './connections/connections.ts'
-import { nameHosts, type OpenListener, openListeners, sayWhatClientsAreTold } from './connections/open-listeners.ts'
+import { logAdvertisedAddresses, nameHosts, type OpenListener, openListeners } from './connections/open-listeners.ts'
 import { bootstrap, firstRecords } from './controller/bootstrap.ts'
 import type { Interceptor } from './handlers/interceptor.ts'
 import { LogDirectory } from './log/log-directory.ts'
@@ -306,7 +306,7 @@ export class Broker {
     const { observer, partitions, place, lifecycle } = this.#parts
     if (place.isBroker) {
       await this.#listen(({ listen }) => listen.port !== 0)
-      sayWhatClientsAreTold(observer, this.#listeners, this.#ownName)
+      logAdvertisedAddresses(observer, this.#listeners, this.#ownName)
       this.#clients.open()
       partitions.startHousekeeping()
       await this.#until((done) => lifecycle.ready(done))

@@ -118,9 +118,7 @@ test('commits that cannot be taken are refused, each with its error, and what wa
   expect(await commitAs(2, 'gone')).toBe('UNKNOWN_TOPIC_OR_PARTITION')
 
   expect(await connection.ask(commitWithNote(10_000_000))).toBe('closed')
-  await expect
-    .poll(() => node.samsa.stderr)
-    .toMatch(/connection of someone closed: a OffsetCommit request does not parse/)
+  await expect.poll(() => node.samsa.stderr).toMatch(/connection of someone closed: malformed OffsetCommit request/)
   expect([await committed(node, 'shop'), await committed(node, 'billing')]).toEqual([5, 1])
 })
 

@@ -63,7 +63,7 @@ describe.skipIf(missing !== undefined)(`from another machine (skipped without ro
     const patience = ['-X', 'message.timeout.ms=2000']
     const failed = laptop.run('kcat', ['-b', 'server:9092', '-P', '-t', 'orders', ...patience], { input: 'o-1\n' })
     await expect(failed).rejects.toThrow(/localhost:9092.*Connection refused/)
-    expect(broker.stderr()).toContain('clients are told to connect to localhost:9092')
+    expect(broker.stderr()).toContain('advertised to clients as localhost:9092')
   })
 
   it('a cluster for tests is reached by brokers, by the test, and from elsewhere', async () => {

@@ -14,7 +14,7 @@ import type { BrokerSettingName, BrokerSettings } from '../config/broker-setting
 import type { SettingValue } from '../config/setting.ts'
 import type { ListenerKind } from '../handlers/table.ts'
 
-export type Admitted = 'served' | 'waits' | 'turned away'
+export type Admitted = 'served' | 'waits' | 'rejected'
 
 /** There is one for each kind of listener. `C` is the type of a connection. */
 export class Admission<C> {
@@ -37,9 +37,9 @@ export class Admission<C> {
   /** Decides about a new connection. A rejected connection is not counted. */
   arrive(connection: C, host: string): Admitted {
     const count = this.#ofHost.get(host) ?? 0
-    if (count >= this.#maxOf(host)) return 'turned away'
+    if (count >= this.#maxOf(host)) return 'rejected'
     const isFull = this.#served.size >= Number(this.#limit('max.connections'))
-    if (isFull && this.#waiting.size >= this.#settings.value('socket.listen.backlog.size')) return 'turned away'
+    if (isFull && this.#waiting.size >= this.#settings.value('socket.listen.backlog.size')) return 'rejected'
     this.#ofHost.set(host, count + 1)
     this.#hosts.set(connection, host)
     const place = isFull ? this.#waiting : this.#served

@@ -106,7 +106,7 @@ export class Connections {
       {
         request: (request) => dispatch(this.#services, origin, request),
         malformed: (error, from) => {
-          this.#complaints.warn(`connection closed: a request header does not parse: ${error.message}`)
+          this.#complaints.warn(`connection closed: malformed request header: ${error.message}`)
           from.close()
         },
         holds: (requestBytes, unsentBytes, from) => this.#noteHeld(from, requestBytes, unsentBytes),
@@ -133,11 +133,11 @@ export class Connections {
   }
 
   #admit(server: ServerConnection, host: string): void {
-    const admitted = this.#isOpen ? this.#admission.arrive(server, host) : 'turned away'
+    const admitted = this.#isOpen ? this.#admission.arrive(server, host) : 'rejected'
     if (admitted === 'waits') this.#waiting.add(server)
     if (admitted === 'waits' || this.#memory.isFull) server.hold()
-    if (admitted !== 'turned away') return
-    if (this.#isOpen) this.#complaints.warn(`a connection of ${host} was turned away: there are too many already`)
+    if (admitted !== 'rejected') return
+    if (this.#isOpen) this.#complaints.warn(`rejected a connection from ${host}: the connection limit is reached`)
     server.reset()
   }
 
@@ -155,12 +155,14 @@ export class Connections {
       }
     }
     if (this.#kind === 'broker') this.#services.fetchBytes.isScarce = this.#memory.isUnsentMuch
-    if (this.#reviewing !== undefined || this.#memory.stoodStillTooLong().length === 0) return
+    if (this.#reviewing !== undefined || this.#memory.stalledConnections().length === 0) return
     // Deferred, because the connection that made this call may be one of those to reset.
     this.#reviewing = this.#services.world.clock.setTimer(0, () => {
       this.#reviewing = undefined
-      for (const each of this.#memory.stoodStillTooLong()) {
-        this.#complaints.warn(`connection of ${each.remote.host} closed: answers that nobody takes fill the memory`)
+      for (const each of this.#memory.stalledConnections()) {
+        this.#complaints.warn(
+          `connection of ${each.remote.host} closed: it is not reading its responses, and unsent responses exceed the memory limit`,
+        )
         each.reset()
       }
     })

@@ -60,7 +60,7 @@ export function dispatch(services: Services, origin: Origin, request: ServerRequ
   }
   const body = decodeBody(api, request)
   if (body instanceof ProtocolError) {
-    return refuse(origin, request, `a ${api.name} request does not parse: ${body.message}`)
+    return refuse(origin, request, `malformed ${api.name} request: ${body.message}`)
   }
   const context: RequestContext = {
     apiVersion,
@@ -103,7 +103,7 @@ function intercept(services: Services, parsed: Parsed, end: (ending: Ending) => 
   const interception = services.intercept?.({ api, context, body, topics })
   if (interception === undefined) return carryOut(services, parsed, end)
   const { carriedOut, answer, delayUs } = interception
-  const withoutAnswer = { closeBecause: `a ${api.name} request was to be left without an answer` }
+  const withoutAnswer = { closeBecause: `the interceptor dropped the ${api.name} response` }
   const endLate = (own: Ending): void => {
     const ending =
       answer === undefined ? own : answer === 'close' ? withoutAnswer : endingOf(services, api, request, answer)
@@ -119,7 +119,7 @@ function carryOut(services: Services, parsed: Parsed, end: (ending: Ending) => v
   const { api } = handler
   if (origin.kind === 'broker' && isForwarded(handler) && !services.controller.isActive) {
     return forward(services, context, request.bytes.subarray(0, request.bodyEnd), (frame) =>
-      end(frame ?? { closeBecause: `no controller has answered a ${api.name} request` }),
+      end(frame ?? { closeBecause: `no controller responded to the forwarded ${api.name} request` }),
     )
   }
   handler.handle(services, context, body, (response) => end(endingOf(services, api, request, response)))
@@ -132,12 +132,13 @@ function endingOf(
   response: Encodable<Message> | 'none' | 'close',
 ): Ending {
   if (response === 'none') return 'none'
-  if (response === 'close') return { closeBecause: `a ${api.name} request failed that cannot be told so` }
+  if (response === 'close')
+    return { closeBecause: `the ${api.name} request failed, and has no response that could report the error` }
   const { apiVersion, correlationId } = request.header
   const frame = frameOf(api, apiVersion, correlationId, response)
   if (!(frame instanceof ProtocolError)) return frame
-  observer.error(`a bug: the answer to a ${api.name} request of version ${apiVersion}: ${frame.message}`)
-  return { closeBecause: `the ${api.name} request cannot be answered` }
+  observer.error(`bug: cannot encode the ${api.name} response of version ${apiVersion}: ${frame.message}`)
+  return { closeBecause: `the ${api.name} response cannot be encoded` }
 }
 
 /**

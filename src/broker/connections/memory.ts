@@ -64,7 +64,7 @@ export class ConnectionMemory<C extends Holder> {
   }
 
   /** The connections to reset in order to bring the unsent bytes within their limit. */
-  stoodStillTooLong(): readonly C[] {
+  stalledConnections(): readonly C[] {
     const found: C[] = []
     let bytes = this.#unsentBytes
     if (bytes <= this.#unsentBytesMax) return found

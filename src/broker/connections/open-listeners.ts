@@ -49,23 +49,23 @@ export async function openListeners(
  * Logs a line for each listener whose advertised address differs from the one it listens on. `ownName` is this
  * machine's name, if it was filled in.
  */
-export function sayWhatClientsAreTold(
+export function logAdvertisedAddresses(
   observer: Observer,
   listeners: readonly OpenListener[],
   ownName: string | undefined,
 ): void {
   for (const { name, bound, advertised } of listeners) {
-    const at = `listener ${name} at ${isEveryAddress(bound.host) ? 'every address' : bound.host}, port ${bound.port}`
+    const at = `listener ${name} at ${isEveryAddress(bound.host) ? 'all addresses' : bound.host}, port ${bound.port}`
     if (advertised === undefined) {
       observer.warn(`${at}: advertised.listeners has no ${name}, so clients that connect there find no broker`)
       continue
     }
     const { host, port } = advertised
     if (host === bound.host && port === bound.port) continue
-    const hint = ', the name of this machine; where they do not reach it by that, set advertised.listeners'
-    observer.info(`${at}: clients are told to connect to ${host}:${port}${host === ownName ? hint : ''}`)
+    const hint = ' (the name of this machine); if they cannot reach that name, set advertised.listeners'
+    observer.info(`${at}: advertised to clients as ${host}:${port}${host === ownName ? hint : ''}`)
     if (isThisMachine(bound.host) && !isThisMachine(host)) {
-      observer.warn(`${at}: only programs on this machine can connect; listen at 0.0.0.0 to let others in`)
+      observer.warn(`${at}: only programs on this machine can connect; listen on 0.0.0.0 to accept others`)
     }
   }
 }

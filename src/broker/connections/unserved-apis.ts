@@ -8,7 +8,7 @@ const purposes: Readonly<Record<string, readonly number[]>> = {
   'SCRAM credentials': [50, 51],
   'client metrics': [71, 72],
   'share groups': [76, 77, 78, 79, 83, 84, 85, 86, 87, 90, 91, 92],
-  'a change of the voters': [80, 81, 82],
+  'dynamic voters': [80, 81, 82],
   'streams groups': [88, 89],
 }
 

@@ -22,12 +22,12 @@ import { ACKS_ALL, type Partition } from '../replication/partition.ts'
 import { LeaderHints } from './leader-hints.ts'
 import { type Appended, ProduceOperation } from './produce-operation.ts'
 import {
-  asTopicKeeps,
   formProblem,
   type ProduceProblem,
   produceProblem,
   type RecordError,
   requestProblem,
+  withTopicCompression,
 } from './produce-validation.ts'
 import { handler, type RequestContext, type Services } from './services.ts'
 
@@ -136,14 +136,14 @@ function produceToTopic(
     if (partition === errorCode.UNKNOWN_TOPIC_ID || partition === errorCode.UNKNOWN_TOPIC_OR_PARTITION) {
       return failure(index, partition)
     }
-    const appendThem = (records: Uint8Array | null): PartitionResult => {
+    const appendRecords = (records: Uint8Array | null): PartitionResult => {
       const { acks } = request
       if (acks !== 0 && acks !== 1 && acks !== ACKS_ALL) return failure(index, errorCode.INVALID_REQUIRED_ACKS)
       if (name !== undefined && isInternalTopic(name)) return failure(index, errorCode.INVALID_TOPIC_EXCEPTION)
       if (typeof partition === 'number') return failure(index, partition)
       return append(services, request, partition, records)
     }
-    return appendFit(apiVersion, sent, appendThem)
+    return appendLastValid(apiVersion, sent, appendRecords)
   })
   return { name: topic.name, topicId: topic.topicId, partitions }
 }
@@ -152,20 +152,20 @@ function produceToTopic(
  * Appends the last valid batch for the partition. If another entry for it is invalid, that error is reported even so,
  * as in Kafka.
  */
-function appendFit(
+function appendLastValid(
   apiVersion: number,
   { index, records, earlier }: PartitionRecords,
-  appendThem: (records: Uint8Array | null) => PartitionResult,
+  appendRecords: (records: Uint8Array | null) => PartitionResult,
 ): PartitionResult {
-  let unfit: ProduceProblem | undefined
+  let invalid: ProduceProblem | undefined
   let result: PartitionResult | undefined
   for (const sent of earlier === undefined ? [records] : [...earlier, records].reverse()) {
     const wrong = formProblem(apiVersion, sent)
-    unfit ??= wrong
-    if (wrong === undefined) result ??= appendThem(sent)
+    invalid ??= wrong
+    if (wrong === undefined) result ??= appendRecords(sent)
   }
-  if (unfit !== undefined) return failure(index, unfit.errorCode, unfit.message)
-  assert(result !== undefined, 'records with which nothing is wrong are brought to the log')
+  if (invalid !== undefined) return failure(index, invalid.errorCode, invalid.message)
+  assert(result !== undefined, 'a valid batch has an append result')
   return result
 }
 
@@ -184,7 +184,7 @@ function append(
   // Trailing bytes that are too short to be another batch are dropped.
   const size = batchBytes(sent, 0)
   const records = sent.length === size ? sent : sent.subarray(0, size)
-  const batch = asTopicKeeps(services.world, partition.log.config, records)
+  const batch = withTopicCompression(services.world, partition.log.config, records)
   if (!(batch instanceof Uint8Array)) return failureOf(partition, batch.errorCode, batch.message)
   return outcome(partition, partition.appendAsLeader(batch))
 }
@@ -252,15 +252,15 @@ function respond(services: Services, context: RequestContext, topics: readonly T
     topicId,
     partitionResponses: partitions.map((result) => {
       const code = result.appended?.errorCode ?? result.errorCode
-      const isTold = code === errorCode.NONE || result.appended === undefined
+      const hasOffsets = code === errorCode.NONE || result.appended === undefined
       const isElsewhere = context.apiVersion >= HINTS_SINCE && code === errorCode.NOT_LEADER_OR_FOLLOWER
       const topic = isElsewhere ? (name === '' ? services.image.topicById(topicId)?.name : name) : undefined
       return {
         index: result.index,
         errorCode: code,
-        baseOffset: isTold ? result.baseOffset : -1,
-        logAppendTimeMs: isTold ? result.logAppendTimeMs : -1,
-        logStartOffset: isTold ? result.logStartOffset : -1,
+        baseOffset: hasOffsets ? result.baseOffset : -1,
+        logAppendTimeMs: hasOffsets ? result.logAppendTimeMs : -1,
+        logStartOffset: hasOffsets ? result.logStartOffset : -1,
         recordErrors: result.recordErrors ?? [],
         errorMessage: result.errorMessage ?? null,
         ...(topic === undefined ? {} : { currentLeader: hints.of(topic, result.index) }),

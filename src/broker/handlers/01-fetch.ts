@@ -100,9 +100,9 @@ function respond(
   plan: Exclude<SessionPlan, { kind: 'refused' }>,
   fetched: readonly Fetched[],
 ): FetchResponseInput {
-  const told = plan.kind === 'sessionless' ? fetched : fetched.filter((one) => remember(plan, one))
+  const included = plan.kind === 'sessionless' ? fetched : fetched.filter((one) => remember(plan, one))
   const topics = new Map<string, { topic: string; topicId: Fetched['target']['topicId']; partitions: Fetched[] }>()
-  for (const one of told) {
+  for (const one of included) {
     const { topic, topicId } = one.target
     const key = `${topic}/${topicId}`
     const group = topics.get(key)

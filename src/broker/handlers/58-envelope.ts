@@ -32,7 +32,7 @@ export function envelopeHandler(table: () => HandlerTable) {
       })
     } catch (error) {
       if (!(error instanceof ProtocolError)) throw error
-      services.observer.warn(`a forwarded request does not parse: ${error.message}`)
+      services.observer.warn(`malformed forwarded request: ${error.message}`)
       answer({ errorCode: errorCode.INVALID_REQUEST })
     }
   })

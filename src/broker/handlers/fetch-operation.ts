@@ -63,7 +63,7 @@ export interface FetchLimits {
 }
 
 /** Streaming from disk pays off only for at least a piece divided by this. */
-const WORTH = 4
+const STREAMING_DIVISOR = 4
 
 /** The index of no target. */
 const NONE = -1
@@ -75,11 +75,11 @@ export class FetchOperation implements DelayedOperation {
   readonly #targets: readonly FetchTarget[]
   readonly #limits: FetchLimits
   /** Targets of which the fetching follower is not a replica, as far as this leader knows. */
-  readonly #unfollowed: ReadonlyMap<FetchTarget, ErrorCode>
+  readonly #followerErrors: ReadonlyMap<FetchTarget, ErrorCode>
   readonly #done: (fetched: readonly Fetched[]) => void
   readonly #deadlineUs: number
   /** Ranges of at least this many bytes are read while they are sent. */
-  readonly #manyBytes: number
+  readonly #streamingBytesMin: number
   #gathered: Fetched[] = []
   #bytes = 0
   #gathering = false
@@ -87,9 +87,9 @@ export class FetchOperation implements DelayedOperation {
   readonly #memory: FetchMemory
   #isAbandoned = false
   /** The index of the target for which no range to stream was found. */
-  #foundInVain = NONE
+  #notStreamable = NONE
   /** Cancels the current wait. */
-  #leave: (() => void) | undefined
+  #cancelWait: (() => void) | undefined
 
   constructor(
     services: Services,
@@ -101,23 +101,23 @@ export class FetchOperation implements DelayedOperation {
     this.#services = services
     this.#targets = targets
     this.#limits = limits
-    this.#unfollowed = unfollowed
+    this.#followerErrors = unfollowed
     this.#done = done
     this.#deadlineUs = services.world.clock.monotonicUs() + Math.max(limits.maxWaitMs, 0) * 1000
     this.#timeIsUp = limits.maxWaitMs <= 0
-    this.#manyBytes = Math.ceil(services.settings.value('internal.fetch.piece.bytes') / WORTH)
+    this.#streamingBytesMin = Math.ceil(services.settings.value('internal.fetch.piece.bytes') / STREAMING_DIVISOR)
     this.#memory = new FetchMemory(services.fetchBytes)
   }
 
   start(): void {
-    this.#look()
+    this.#readOrWait()
   }
 
   /** Cancels the fetch because the client is gone. Does nothing after the response. */
   abandon(): void {
     this.#isAbandoned = true
-    this.#leave?.()
-    this.#leave = undefined
+    this.#cancelWait?.()
+    this.#cancelWait = undefined
   }
 
   /** Called by the purgatory when a partition has changed. Starts reading if the fetch is due. */
@@ -133,7 +133,7 @@ export class FetchOperation implements DelayedOperation {
   }
 
   /** Reads if the fetch is due, and otherwise waits. */
-  #look(): void {
+  #readOrWait(): void {
     if (this.#isDue()) this.#gather()
     else this.#wait()
   }
@@ -142,7 +142,7 @@ export class FetchOperation implements DelayedOperation {
     const leftUs = this.#deadlineUs - this.#services.world.clock.monotonicUs()
     if (leftUs <= 0) return this.expire()
     const partitions = this.#targets.map((target) => this.#partitionOf(target)).filter((one) => typeof one !== 'number')
-    this.#leave = this.#services.partitions.fetches.watch(this, [...new Set(partitions)], Math.ceil(leftUs / 1000))
+    this.#cancelWait = this.#services.partitions.fetches.watch(this, [...new Set(partitions)], Math.ceil(leftUs / 1000))
   }
 
   /**
@@ -167,10 +167,10 @@ export class FetchOperation implements DelayedOperation {
   #gather(): void {
     assert(!this.#gathering, 'a fetch gathers once at a time')
     assert(this.#memory.isEmpty, 'a fetch begins with nothing')
-    this.#leave = undefined
+    this.#cancelWait = undefined
     this.#gathering = true
     this.#bytes = 0
-    this.#foundInVain = NONE
+    this.#notStreamable = NONE
     this.#readOn()
   }
 
@@ -188,7 +188,7 @@ export class FetchOperation implements DelayedOperation {
         this.#gathered.push(refused)
       } else if (this.#hasNothingFor(target, partition)) {
         this.#gathered.push(this.#fetchedFrom(target, partition, nothing))
-      } else if (this.#foundInVain !== this.#gathered.length && this.#hasMany(target, partition)) {
+      } else if (this.#notStreamable !== this.#gathered.length && this.#isWorthStreaming(target, partition)) {
         return this.#find(target, partition)
       } else {
         const maxBytes = this.#memory.take(this.#bytesWanted(target))
@@ -211,8 +211,8 @@ export class FetchOperation implements DelayedOperation {
 
   /** Waits for memory, and then checks the target again, because the partition may have changed meanwhile. */
   #waitToRead(target: FetchTarget): void {
-    this.#leave = this.#memory.wait(this.#bytesWanted(target), () => {
-      this.#leave = undefined
+    this.#cancelWait = this.#memory.wait(this.#bytesWanted(target), () => {
+      this.#cancelWait = undefined
       // Deferred, because this runs within the call of the fetch that released the memory.
       this.#services.world.clock.setTimer(0, () => (this.#isAbandoned ? this.#drop() : this.#readOn()))
     })
@@ -233,26 +233,26 @@ export class FetchOperation implements DelayedOperation {
    * Whether the range is large enough to be streamed. A follower's range never is, because it could be truncated
    * meanwhile.
    */
-  #hasMany(target: FetchTarget, partition: Partition): boolean {
+  #isWorthStreaming(target: FetchTarget, partition: Partition): boolean {
     const { reader } = this.#limits
     const bytes = this.#bytesWanted(target)
-    if (reader === 'replica' || bytes < this.#manyBytes) return false
+    if (reader === 'replica' || bytes < this.#streamingBytesMin) return false
     const available = availableBytes(partition.log.segments, target.fetchOffset, partition.readableEnd(reader))
-    return available === 'many' || available >= this.#manyBytes
+    return available === 'many' || available >= this.#streamingBytesMin
   }
 
   #find(target: FetchTarget, partition: Partition): void {
     const search = {
       offset: target.fetchOffset,
       upTo: partition.readableEnd(this.#limits.reader),
-      bytesMin: this.#manyBytes,
+      bytesMin: this.#streamingBytesMin,
       bytesMax: this.#bytesWanted(target),
       buffers: this.#services.buffers,
     }
     partition.log.findBatches(search, (records) => {
       if (this.#isAbandoned) return this.#drop()
       if (records === undefined || partition.isRemoved || target.fetchOffset < partition.log.startOffset) {
-        this.#foundInVain = this.#gathered.length
+        this.#notStreamable = this.#gathered.length
         return this.#readOn()
       }
       this.#hasRead(target, partition, records, false)
@@ -311,12 +311,12 @@ export class FetchOperation implements DelayedOperation {
 
   #gatheredAll(): void {
     this.#gathering = false
-    const isNews = this.#gathered.some(isToldAtOnce)
+    const isNews = this.#gathered.some(isUrgent)
     // The read may have found no batch below the end, because the log is compacted or has changed.
     if (this.#bytes === 0 && !isNews && !this.#timeIsUp && this.#limits.minBytes > 0 && this.#targets.length > 0) {
       const hasMoved = this.#gathered.some((one) => this.#hasMovedSince(one))
       this.#drop()
-      return hasMoved ? this.#look() : this.#wait()
+      return hasMoved ? this.#readOrWait() : this.#wait()
     }
     const gathered = this.#gathered
     this.#gathered = []
@@ -366,7 +366,7 @@ export class FetchOperation implements DelayedOperation {
 
   /** The result for a target that must not be read, or undefined if it may be. */
   #refusal(target: FetchTarget, partition: Partition): Fetched | undefined {
-    const unfollowed = this.#unfollowed.get(target)
+    const unfollowed = this.#followerErrors.get(target)
     if (unfollowed !== undefined) return failed(target, unfollowed)
     const problem = partition.fetchProblem(target)
     if (problem === undefined) {
@@ -387,7 +387,7 @@ function endOfBatches(batches: Uint8Array): number {
 }
 
 /** Whether this result must be sent at once, however little was read. */
-function isToldAtOnce({ errorCode: code, divergingEpoch, preferredReadReplica }: Fetched): boolean {
+function isUrgent({ errorCode: code, divergingEpoch, preferredReadReplica }: Fetched): boolean {
   return code !== errorCode.NONE || divergingEpoch !== undefined || preferredReadReplica !== undefined
 }
 

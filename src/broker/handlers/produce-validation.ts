@@ -58,7 +58,7 @@ export function produceProblem(
 ): ProduceProblem | undefined {
   if (records === null) return undefined
   if (request.transactionalId !== null || isTransactionalBatch(records, 0)) {
-    return { errorCode: errorCode.INVALID_TXN_STATE, message: 'transactions are not served yet' }
+    return { errorCode: errorCode.INVALID_TXN_STATE, message: 'transactions are not supported' }
   }
   const baseOffset = batchBaseOffset(records, 0)
   if (baseOffset !== 0) {
@@ -131,7 +131,7 @@ export function formProblem(apiVersion: number, records: Uint8Array | null): Pro
     return { errorCode: errorCode.UNSUPPORTED_COMPRESSION_TYPE, message }
   }
   const second = batchAt(records, first)
-  if (second === 'corrupt') return { errorCode: errorCode.CORRUPT_MESSAGE, message: 'the record batch is damaged' }
+  if (second === 'corrupt') return { errorCode: errorCode.CORRUPT_MESSAGE, message: 'the record batch is corrupt' }
   if (second === 'none') return undefined
   return invalid('Produce requests must contain exactly one record batch per partition')
 }
@@ -157,7 +157,11 @@ const SMALLEST_LENGTH = 14
  * Returns a validated batch as the topic stores it. If `compression.type` names another codec, that is a recompressed
  * copy with the same records, offsets, timestamps and sequence numbers.
  */
-export function asTopicKeeps({ codecs }: World, config: LogConfig, records: Uint8Array): Uint8Array | ProduceProblem {
+export function withTopicCompression(
+  { codecs }: World,
+  config: LogConfig,
+  records: Uint8Array,
+): Uint8Array | ProduceProblem {
   const wanted = compressionOf(config)
   if (wanted === undefined || wanted.codec === batchCompression(records, 0)) return records
   const plain = decompressBatch(records, 0, codecs)

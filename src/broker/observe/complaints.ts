@@ -46,7 +46,7 @@ export class Complaints {
       return
     }
     this.#lines++
-    if (this.#leftOut > 0) this.#observer[level](`${this.#leftOut} lines about ${this.#subject} were left out`)
+    if (this.#leftOut > 0) this.#observer[level](`${this.#leftOut} lines about ${this.#subject} were suppressed`)
     this.#leftOut = 0
     this.#observer[level](message)
   }

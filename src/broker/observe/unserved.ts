@@ -18,7 +18,7 @@ export class Unserved {
 
   /** Reports that `client` asked for the unsupported feature `what`. */
   asked(client: string | null, what: string): void {
-    const line = `client ${client ?? 'without a name'} asks for ${what}, which is not served`
+    const line = `client ${client ?? 'without an id'} asks for an unsupported feature: ${what}`
     if (this.#said.size === LINES_MAX || this.#said.has(line)) return
     this.#said.add(line)
     this.#complaints.warn(line)

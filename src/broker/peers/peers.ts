@@ -118,7 +118,9 @@ class Peer {
     }
     if (this.#connection?.isReady === true) return waiting.send(this.#connection)
     if (this.#isClosed || this.#waiting.size >= REQUESTS_MAX) {
-      clock.setTimer(0, () => waiting.fail(unsent('CLOSED', `no more requests are taken for ${this.#name}`)))
+      clock.setTimer(0, () =>
+        waiting.fail(unsent('CLOSED', `the connection to ${this.#name} accepts no more requests`)),
+      )
       return
     }
     waiting.timer = clock.setTimer(timeoutMs * 1000, () => {

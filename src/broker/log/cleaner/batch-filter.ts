@@ -44,7 +44,7 @@ export interface FilterParts {
 
 /** What may happen to the records of a batch, regardless of their keys. */
 interface Fate {
-  readonly areGone: boolean
+  readonly areDiscarded: boolean
   /** The batch is a marker that may be removed after its delete horizon. */
   readonly isMarkerToGo: boolean
 }
@@ -68,12 +68,12 @@ export class BatchFilter {
     const { codecs, rules, nowMs, removesTombstones } = this.#parts
     const horizon = batchDeleteHorizon(bytes, at)
     const isHorizonPast = removesTombstones && horizon !== undefined && horizon <= nowMs
-    const { areGone, isMarkerToGo } = this.#fateOf(bytes, at, header, isHorizonPast)
+    const { areDiscarded, isMarkerToGo } = this.#fateOf(bytes, at, header, isHorizonPast)
     const isByKey = rules.isCompactedByKey(header.isControl)
     const keeps = (record: RecordPlace, records: Uint8Array): boolean =>
       !isByKey || this.#isLast(record, records, isHorizonPast)
     const selection = { keeps, isMarkerToGo, deleteHorizon: this.#deleteHorizon }
-    const kept = areGone ? undefined : selectRecords(bytes, at, selection, codecs)
+    const kept = areDiscarded ? undefined : selectRecords(bytes, at, selection, codecs)
     if (kept !== undefined || !this.#staysEmpty(header)) return kept
     return header.recordCount === 0 ? bytes.subarray(at, at + header.sizeBytes) : emptiedBatch(bytes, at, codecs.crc32c)
   }
@@ -81,14 +81,14 @@ export class BatchFilter {
   #fateOf(bytes: Uint8Array, at: number, header: BatchHeader, isHorizonPast: boolean): Fate {
     const { transactions, indexAborted } = this.#parts
     if (!header.isControl) {
-      return { areGone: header.isTransactional && transactions.isAborted(header), isMarkerToGo: false }
+      return { areDiscarded: header.isTransactional && transactions.isAborted(header), isMarkerToGo: false }
     }
     const marker = markerIn(bytes, at, header)
     // An empty control batch has lost its marker already. A control record of an unknown type is kept.
-    if (marker === undefined) return { areGone: false, isMarkerToGo: false }
+    if (marker === undefined) return { areDiscarded: false, isMarkerToGo: false }
     const { hasBatches, entry } = transactions.ended(header, marker.isAborted)
     if (hasBatches && entry !== undefined) indexAborted(entry)
-    return { areGone: !hasBatches && isHorizonPast, isMarkerToGo: !hasBatches }
+    return { areDiscarded: !hasBatches && isHorizonPast, isMarkerToGo: !hasBatches }
   }
 
   #isLast(record: RecordPlace, records: Uint8Array, isHorizonPast: boolean): boolean {

@@ -45,7 +45,8 @@ export class BatchReader {
         throw new UncleanableError(`${segment.file.path} at ${position + end}: ${problem.message}`)
       end += size
     }
-    if (end === 0) throw new UncleanableError(`${segment.file.path} at ${position}: ${left} bytes are no whole batch`)
+    if (end === 0)
+      throw new UncleanableError(`${segment.file.path} at ${position}: ${left} bytes are not a complete batch`)
     return bytes.subarray(0, end)
   }
 

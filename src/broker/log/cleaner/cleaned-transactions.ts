@@ -1,5 +1,5 @@
 /**
- * Tracks transactions while the cleaner passes over the batches. It knows which were aborted, so that their records are
+ * Tracks transactions while the cleaner reads the batches. It knows which were aborted, so that their records are
  * removed, and whether any batch of a transaction precedes its marker, because the marker must outlive them all.
  *
  * The cleaner never reaches open transactions. Source: Kafka's `CleanedTransactionMetadata`; KAFKA-14055.
@@ -32,7 +32,7 @@ export class CleanedTransactions {
   readonly #committed = new Set<number>()
 
   /** Adds the aborted transactions that have records in the next part of the log. Some may have been added before. */
-  comeBy(entries: readonly TransactionEntry[]): void {
+  addAborted(entries: readonly TransactionEntry[]): void {
     this.#coming = [...this.#coming, ...entries].sort((a, b) => b.firstOffset - a.firstOffset)
   }
 

@@ -48,14 +48,14 @@ export class Cleaner {
   readonly #options: CleanerOptions
   #isStopped = false
   #isPausing = false
-  readonly #inWork = new Set<PartitionLog>()
+  readonly #inProgress = new Set<PartitionLog>()
   /** The logs that the last scan found dirty and that have not had their turn, the dirtiest last. */
   #queue: (() => CommittedLog)[] = []
   readonly #uncleanable = new WeakSet<PartitionLog>()
   /** The number of consecutive rounds that a failed read has ended. */
   readonly #failedReads = new WeakMap<PartitionLog, number>()
   /** Logs whose round was abandoned since the last backoff. */
-  #left = new WeakSet<PartitionLog>()
+  #abandoned = new WeakSet<PartitionLog>()
   /** How far the I/O so far is ahead of the permitted rate, in microseconds. */
   #aheadUs = 0
   #paceUs = 0
@@ -98,27 +98,27 @@ export class Cleaner {
 
   /** Ranks all logs again, including those whose last round was abandoned. */
   #startOver(): void {
-    this.#left = new WeakSet()
+    this.#abandoned = new WeakSet()
     this.#queue = []
     this.#cleanNext()
   }
 
   /** Starts rounds for the dirtiest logs, up to the number of cleaner threads. */
   #cleanNext(): void {
-    while (!this.#isStopped && this.#inWork.size < this.#options.settings.value('log.cleaner.threads')) {
+    while (!this.#isStopped && this.#inProgress.size < this.#options.settings.value('log.cleaner.threads')) {
       const dirtiest = this.#dirtiest()
       if (dirtiest === undefined) break
       this.#begin(dirtiest)
     }
-    if (this.#inWork.size === 0) for (const done of this.#awaitingIdle.splice(0)) done()
+    if (this.#inProgress.size === 0) for (const done of this.#awaitingIdle.splice(0)) done()
     if (!this.#isStopped) this.#pause()
   }
 
   #begin(dirty: DirtyLog): void {
     const { log } = dirty
-    this.#inWork.add(log)
+    this.#inProgress.add(log)
     const end = (): void => {
-      this.#inWork.delete(log)
+      this.#inProgress.delete(log)
       this.#cleanNext()
     }
     this.#options.world.promises.whenSettled(this.#clean(dirty), end, (error) => {
@@ -144,14 +144,14 @@ export class Cleaner {
 
   #ifDirty(committed: CommittedLog): DirtyLog | undefined {
     const { log } = committed
-    if (!log.isOpen || !isCompacted(log.config) || this.#isPassedOver(log)) return undefined
+    if (!log.isOpen || !isCompacted(log.config) || this.#isSkipped(log)) return undefined
     const { world, rules } = this.#options
     const dirtiness = dirtinessOf(committed, world.clock.wallMs(), rules)
     return dirtiness.isWorthIt ? { log, dirtiness } : undefined
   }
 
-  #isPassedOver(log: PartitionLog): boolean {
-    return this.#inWork.has(log) || this.#uncleanable.has(log) || this.#left.has(log)
+  #isSkipped(log: PartitionLog): boolean {
+    return this.#inProgress.has(log) || this.#uncleanable.has(log) || this.#abandoned.has(log)
   }
 
   async #clean({ log, dirtiness }: DirtyLog): Promise<void> {
@@ -173,13 +173,13 @@ export class Cleaner {
       isStopped: () => this.#isStopped,
     })
     if (await round.clean()) this.#failedReads.delete(log)
-    else this.#left.add(log)
+    else this.#abandoned.add(log)
     // A checkpoint lists all logs, so one is written for the whole queue.
     if (this.#queue.length === 0 && !this.#isStopped) this.#options.checkpoint()
   }
 
   #failed(log: PartitionLog, error: unknown): void {
-    this.#left.add(log)
+    this.#abandoned.add(log)
     if (error instanceof UncleanableError) this.#couldNotRead(log, error)
     else if (error instanceof DiskError) this.#options.tolerate(error)
     else throw error
@@ -194,7 +194,7 @@ export class Cleaner {
       return
     }
     this.#uncleanable.add(log)
-    observer.warn(`${log.directory} is not compacted any more, for a part of it cannot be read: ${error.message}`)
+    observer.warn(`${log.directory} is no longer compacted, because a part of it cannot be read: ${error.message}`)
   }
 
   /**

@@ -76,7 +76,7 @@ export class CleaningRound {
       return await this.#clean()
     } catch (error) {
       // The read failed because the log was removed and has closed its files.
-      if (error instanceof UncleanableError && this.#isOver) return false
+      if (error instanceof UncleanableError && this.#isAbandoned) return false
       throw error
     }
   }
@@ -90,11 +90,11 @@ export class CleaningRound {
     const segments = dirtiness.segments.filter(({ baseOffset }) => baseOffset < mappedEnd)
     const transactions = new CleanedTransactions()
     for (const group of groupSegments(segments, log.config)) {
-      if (this.#isOver) return false
+      if (this.#isAbandoned) return false
       const known = { map, mappedEnd, transactions }
       if (!(await log.whileCleaned(() => this.#cleanGroup(group, known)))) return false
     }
-    if (this.#isOver) return false
+    if (this.#isAbandoned) return false
     log.cleaned(mappedEnd)
     return true
   }
@@ -108,7 +108,7 @@ export class CleaningRound {
     return promised<void>(world.promises, (done) => log.flush(() => done(undefined, undefined)))
   }
 
-  get #isOver(): boolean {
+  get #isAbandoned(): boolean {
     const { log, isStopped } = this.#options
     return isStopped() || log.cuts !== this.#cuts || !isCompacted(log.config)
   }
@@ -127,13 +127,13 @@ export class CleaningRound {
     const mapping = new KeyMapping({ rules, codecs: world.codecs, map, transactions, fromOffset })
     for (const segment of segments.filter(({ endOffset }) => endOffset > fromOffset)) {
       const start = Math.max(segment.baseOffset, fromOffset)
-      transactions.comeBy(await this.#abortedIn(start, segment.endOffset))
+      transactions.addAborted(await this.#abortedIn(start, segment.endOffset))
       let isFull = false
       await this.#walk(segment, segment.positionOf(start).from, (bytes, at, header) => {
         isFull = !mapping.visit(bytes, at, header)
         return !isFull
       })
-      if (this.#isOver) return undefined
+      if (this.#isAbandoned) return undefined
       if (isFull) break
       // A gap at the end of the segment has no keys to map.
       mapping.reached(segment.endOffset)
@@ -149,7 +149,7 @@ export class CleaningRound {
     assert(cleaned.bytes === 0, 'what an earlier cleaning left is gone')
     try {
       const isChanged = await this.#copy(group, cleaned, known)
-      const isOver = this.#isOver
+      const isOver = this.#isAbandoned
       if (isOver || (!isChanged && group.length === 1)) {
         cleaned.remove(world.disk)
         return !isOver
@@ -184,7 +184,7 @@ export class CleaningRound {
     })
     let isChanged = false
     for (const segment of group) {
-      known.transactions.comeBy(await this.#abortedIn(segment.baseOffset, segment.endOffset))
+      known.transactions.addAborted(await this.#abortedIn(segment.baseOffset, segment.endOffset))
       let kept: Uint8Array[] = []
       const visit = (bytes: Uint8Array, at: number, header: BatchHeader): boolean => {
         const stays = filter.filter(bytes, at, header)
@@ -196,10 +196,10 @@ export class CleaningRound {
         cleaned.copy(kept, segment.writtenMs)
         const bytes = kept.reduce((sum, { length }) => sum + length, 0)
         kept = []
-        await this.#keepPace(bytes)
+        await this.#throttle(bytes)
       }
       await this.#walk(segment, 0, visit, write)
-      if (this.#isOver) break
+      if (this.#isAbandoned) break
     }
     return isChanged
   }
@@ -210,13 +210,13 @@ export class CleaningRound {
    */
   async #walk(segment: Segment, position: number, visit: Visit, passed?: () => Promise<void>): Promise<void> {
     const { world } = this.#options
-    for (let from = position; from < segment.bytes && !this.#isOver; ) {
+    for (let from = position; from < segment.bytes && !this.#isAbandoned; ) {
       const bytes = await this.#reader.read(segment, from)
-      await this.#keepPace(bytes.length)
+      await this.#throttle(bytes.length)
       let eventEnd = EVENT_BYTES
       for (let at = 0; at < bytes.length; ) {
         const header = readBatchHeader(bytes, at)
-        if (!readably(segment, from + at, () => visit(bytes, at, header))) return
+        if (!decoding(segment, from + at, () => visit(bytes, at, header))) return
         at += header.sizeBytes
         if (at < eventEnd || at === bytes.length) continue
         await nextEvent(world)
@@ -228,9 +228,9 @@ export class CleaningRound {
   }
 
   /** Throttles for this many bytes. It waits in short steps, so that a truncation or a shutdown is not held up. */
-  async #keepPace(bytes: number): Promise<void> {
+  async #throttle(bytes: number): Promise<void> {
     const { world, pauseAfter } = this.#options
-    for (let left = pauseAfter(bytes); left > 0 && !this.#isOver; left -= PAUSE_MAX_US) {
+    for (let left = pauseAfter(bytes); left > 0 && !this.#isAbandoned; left -= PAUSE_MAX_US) {
       const pauseUs = Math.min(left, PAUSE_MAX_US)
       await promised<void>(
         world.promises,
@@ -253,7 +253,7 @@ interface Known {
 }
 
 /** Runs `read` for the batch at `position`. @throws {UncleanableError} if its records cannot be decoded. */
-function readably<T>(segment: Segment, position: number, read: () => T): T {
+function decoding<T>(segment: Segment, position: number, read: () => T): T {
   try {
     return read()
   } catch (error) {

@@ -19,7 +19,7 @@ describe('connections beyond max.connections', () => {
   it('wait in order for others to leave, up to the backlog', () => {
     const { admission: at, served } = admission(limits)
     const came = ['a', 'b', 'c', 'd', 'e'].map((name) => at.arrive(name, 'host'))
-    expect(came).toEqual(['served', 'served', 'waits', 'waits', 'turned away'])
+    expect(came).toEqual(['served', 'served', 'waits', 'waits', 'rejected'])
     at.leave('e')
     expect(served).toEqual([])
     at.leave('b')
@@ -48,10 +48,10 @@ describe('connections of one address', () => {
   it('are turned away beyond max.connections.per.ip, whoever else is connected', () => {
     const { admission: at } = admission({ 'max.connections.per.ip': '1' })
     expect(at.arrive('a', 'here')).toBe('served')
-    expect(at.arrive('b', 'here')).toBe('turned away')
+    expect(at.arrive('b', 'here')).toBe('rejected')
     expect(at.arrive('c', 'there')).toBe('served')
     at.leave('b')
-    expect(at.arrive('d', 'here')).toBe('turned away')
+    expect(at.arrive('d', 'here')).toBe('rejected')
     at.leave('a')
     expect(at.arrive('e', 'here')).toBe('served')
   })
@@ -65,9 +65,9 @@ describe('connections of one address', () => {
     expect([at.arrive('a', '10.0.0.1'), at.arrive('b', '10.0.0.1'), at.arrive('c', '10.0.0.1')]).toEqual([
       'served',
       'served',
-      'turned away',
+      'rejected',
     ])
-    expect(at.arrive('d', '::1')).toBe('turned away')
+    expect(at.arrive('d', '::1')).toBe('rejected')
   })
 
   it('are not given a number that is none', () => {
@@ -83,7 +83,7 @@ describe('a controller listener', () => {
       new Map(Object.entries({ 'max.connections': '0', 'max.connections.per.ip': '0' })),
       new Map(),
     )
-    expect(new Admission(settings, 'broker', () => undefined).arrive('a', 'here')).toBe('turned away')
+    expect(new Admission(settings, 'broker', () => undefined).arrive('a', 'here')).toBe('rejected')
     expect(new Admission(settings, 'controller', () => undefined).arrive('a', 'here')).toBe('served')
   })
 })

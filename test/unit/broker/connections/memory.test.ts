@@ -40,11 +40,11 @@ describe('answers that nobody takes', () => {
     const bytes = memory()
     bytes.note(a, 0, 40)
     bytes.note(b, 0, 60)
-    expect(bytes.stoodStillTooLong()).toEqual([])
+    expect(bytes.stalledConnections()).toEqual([])
     bytes.note(c, 0, 30)
-    expect(bytes.stoodStillTooLong()).toEqual([a])
+    expect(bytes.stalledConnections()).toEqual([a])
     bytes.note(c, 0, 80)
-    expect(bytes.stoodStillTooLong()).toEqual([a, b])
+    expect(bytes.stalledConnections()).toEqual([a, b])
   })
 
   it('are forgotten when they are taken', () => {
@@ -53,7 +53,7 @@ describe('answers that nobody takes', () => {
     bytes.note(a, 0, 0)
     bytes.note(b, 0, 60)
     bytes.note(a, 0, 50)
-    expect(bytes.stoodStillTooLong()).toEqual([b])
+    expect(bytes.stalledConnections()).toEqual([b])
     expect(bytes.unsentBytes).toBe(110)
   })
 })

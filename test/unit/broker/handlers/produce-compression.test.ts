@@ -1,5 +1,9 @@
 import { describe, expect, it } from 'vitest'
-import { asTopicKeeps, formProblem, produceProblem } from '../../../../src/broker/handlers/produce-validation.ts'
+import {
+  formProblem,
+  produceProblem,
+  withTopicCompression,
+} from '../../../../src/broker/handlers/produce-validation.ts'
 import { errorCode } from '../../../../src/protocol/errors.ts'
 import {
   BATCH_ATTRIBUTE,
@@ -81,7 +85,7 @@ describe.each(codecs)('a batch compressed with %s', (codec) => {
   it('is kept as its topic wants, with the same records and numbers', () => {
     for (const type of [...codecs, 'uncompressed']) {
       const sent = compressBatch(plain, simCodecs, codec)
-      const kept = asTopicKeeps(world, configOf({ 'compression.type': type }), sent) as Uint8Array
+      const kept = withTopicCompression(world, configOf({ 'compression.type': type }), sent) as Uint8Array
       const wanted = type === 'uncompressed' ? 'none' : type
       expect(batchCompression(kept, 0)).toBe(wanted)
       expect(checkBatchFrame(kept, 0, kept.length, simCodecs.crc32c)).toBeUndefined()
@@ -92,7 +96,7 @@ describe.each(codecs)('a batch compressed with %s', (codec) => {
       if (wanted === codec) expect(kept).toBe(sent)
     }
     const asSent = compressBatch(plain, simCodecs, codec)
-    expect(asTopicKeeps(world, configOf(), asSent)).toBe(asSent)
+    expect(withTopicCompression(world, configOf(), asSent)).toBe(asSent)
   })
 })
 
@@ -100,7 +104,7 @@ it('a batch that is written anew loses the delete horizon that its producer gave
   const sent = plain.slice()
   writeInt16(sent, BATCH_FIELD.attributes, BATCH_ATTRIBUTE.deleteHorizon)
   writeCrc(sent, 0, simCodecs.crc32c)
-  const kept = asTopicKeeps(world, configOf({ 'compression.type': 'lz4' }), sent) as Uint8Array
+  const kept = withTopicCompression(world, configOf({ 'compression.type': 'lz4' }), sent) as Uint8Array
   expect(batchAttributes(kept, 0)).toBe(COMPRESSIONS.indexOf('lz4'))
 })
 
@@ -108,7 +112,7 @@ it('a batch that is too large once it is kept uncompressed is refused', () => {
   const sent = compressBatch(batchOf({ values: ['x'.repeat(1000)] }), simCodecs, 'zstd')
   const config = configOf({ 'compression.type': 'uncompressed', 'max.message.bytes': '500' })
   expect(produceProblem(world, config, request, sent)).toBeUndefined()
-  expect(asTopicKeeps(world, config, sent)).toMatchObject({ errorCode: errorCode.MESSAGE_TOO_LARGE })
+  expect(withTopicCompression(world, config, sent)).toMatchObject({ errorCode: errorCode.MESSAGE_TOO_LARGE })
 })
 
 it('zstd is refused in requests older than version 7, the other codecs are not', () => {

@@ -12,5 +12,5 @@ it('whoever sends nonsense without end gets a bounded number of lines, and those
   expect(lines).toHaveLength(20)
   clock.advanceMs(10_000)
   complaints.warn('more nonsense')
-  expect(lines.slice(20)).toEqual(['980 lines about connections were left out', 'more nonsense'])
+  expect(lines.slice(20)).toEqual(['980 lines about connections were suppressed', 'more nonsense'])
 })

@@ -12,8 +12,8 @@ it('says once of each client what it asks for in vain, and of endless names only
   for (let count = 0; count < 1000; count++) unserved.asked('billing', 'a transaction')
   unserved.asked(null, 'a transaction')
   expect(lines).toEqual([
-    'client billing asks for a transaction, which is not served',
-    'client without a name asks for a transaction, which is not served',
+    'client billing asks for an unsupported feature: a transaction',
+    'client without an id asks for an unsupported feature: a transaction',
   ])
   for (let count = 0; count < 1000; count++) {
     clock.advanceMs(10_000)

@@ -97,9 +97,7 @@ describe('the cleaner', () => {
     await pass(1)
     machine.node.disk.rot(logFile(1), 65, 3)
     await pass(60_000)
-    expect(lines).toEqual([
-      expect.stringMatching(/^orders-0 is not compacted any more, .*00001\.log at 0: the checksum/),
-    ])
+    expect(lines).toEqual([expect.stringMatching(/^orders-0 is no longer compacted, .*00001\.log at 0: the checksum/)])
     expect(failures).toEqual([])
   })
 
@@ -129,7 +127,7 @@ describe('the cleaner', () => {
     }
     await pass(60_000)
     expect(reads).toBe(10)
-    expect(lines.at(-1)).toMatch(/^orders-0 is not compacted any more, .*the disk reports an error/)
+    expect(lines.at(-1)).toMatch(/^orders-0 is no longer compacted, .*the disk reports an error/)
   })
 
   it('tries again after a pause where the disk was full', async () => {
