@@ -62,7 +62,8 @@ export class CleaningRound {
 
   constructor(options: RoundOptions) {
     this.#options = options
-    this.#reader = new BatchReader(options.world, options.bufferBytes)
+    const largestBytes = options.dirtiness.segments.reduce((most, { bytes }) => Math.max(most, bytes), 0)
+    this.#reader = new BatchReader(options.world, Math.min(options.bufferBytes, largestBytes))
     this.#cuts = options.log.cuts
     this.#nowMs = options.world.clock.wallMs()
   }

@@ -14,6 +14,10 @@ import { sipHash } from './sip-hash.ts'
 
 const SLOT_BYTES = 24
 const HASH_WORDS = 4
+/** Kafka has the same limit for one map. */
+const BYTES_MAX = 2 ** 31 - 1
+/** A lower load factor reduces the number of keys, but no slots are allocated for a table emptier than this. */
+const ALLOCATED_LOAD_MIN = 0.5
 
 export interface OffsetMapSize {
   /** The memory limit; enough for at least two slots. */
@@ -34,11 +38,12 @@ export class OffsetMap {
   #size = 0
 
   constructor(random: Random, { bytesMax, loadFactor, keysMax }: OffsetMapSize) {
-    const slotsMax = Math.floor(bytesMax / SLOT_BYTES)
+    const slotsMax = Math.floor(Math.min(bytesMax, BYTES_MAX) / SLOT_BYTES)
     assert(slotsMax >= 2, 'a map has room for a key and a free slot')
     const load = Math.min(Math.max(loadFactor, 1 / slotsMax), 1)
-    this.#slots = Math.min(slotsMax, Math.ceil(keysMax / load) + 1)
-    this.#keysMax = Math.min(Math.max(1, Math.floor(slotsMax * load)), this.#slots - 1)
+    const keysAllowed = Math.max(1, Math.floor(slotsMax * load))
+    this.#slots = Math.min(slotsMax, Math.ceil(Math.min(keysMax, keysAllowed) / Math.max(load, ALLOCATED_LOAD_MIN)) + 1)
+    this.#keysMax = Math.min(keysAllowed, this.#slots - 1)
     this.#hashes = new Int32Array(this.#slots * HASH_WORDS)
     this.#offsets = new Float64Array(this.#slots)
     this.#key = Int32Array.from({ length: HASH_WORDS }, () => random.u32())

@@ -44,3 +44,9 @@ describe('the map of offsets by key', () => {
     expect(get(map, count)).toBe(-1)
   })
 })
+
+it('a map with unlimited memory and a load factor of 0 allocates only what its one key needs', () => {
+  const map = mapOf({ bytesMax: Number.MAX_SAFE_INTEGER, loadFactor: 0 })
+  put(map, 0, 7)
+  expect([get(map, 0), map.isFull]).toEqual([7, true])
+})
