@@ -1,6 +1,6 @@
 /**
- * Fetch (key 1) on a controller listener, by which voters and observers replicate the metadata log (KIP-595). The
- * response is sent at once if there is anything new; otherwise when there is, or when the wait time ends. Other
+ * Fetch (key 1), versions 4 to 18, on a controller listener: voters and observers replicate the metadata log (KIP-595).
+ * The response is sent at once if there is anything new; otherwise when there is, or when the wait time ends. Other
  * partitions and versions below 12 are refused. Not supported: fetch sessions.
  */
 
