@@ -81,10 +81,10 @@ await writeFile(
 copyPublicDeclarations()
 await writeFile(join(dist, 'index.d.cts'), typesOf(join(dist, 'index.d.ts')))
 // Its types are made of those of fast-check, of which `require` gets others than `import`.
-for (const file of await readdir(join(dist, 'fast-check'))) {
+for (const file of await readdir(join(dist, 'fast-check'), { recursive: true })) {
   if (!file.endsWith('.d.ts')) continue
   const types = await readFile(join(dist, 'fast-check', file), 'utf8')
-  await writeFile(join(dist, 'fast-check', file.replace('.d.ts', '.d.cts')), typesForRequire(types))
+  await writeFile(join(dist, 'fast-check', file.replace('.d.ts', '.d.cts')), typesForRequire(types, file))
 }
 // What it adds to jest's types stands in the file that is imported.
 await writeFile(
@@ -92,11 +92,12 @@ await writeFile(
   "export type * from './index.js' with { 'resolution-mode': 'import' }\n",
 )
 
-/** The same declarations; what they import from their own folder is for `require`, too. */
-function typesForRequire(declarations) {
+/** Rewrites declarations of `samsa/fast-check` for `require`. Types from outside that folder come from the ES modules. */
+function typesForRequire(declarations, file) {
+  const isOwn = (specifier) => !join(dirname(file), specifier).startsWith('..')
   return declarations
-    .replaceAll(/from '(\.\/[^']+)\.ts'/g, "from '$1.cts'")
-    .replaceAll(/^import (?:type )?\{(.*)\} from '(\.\.\/[^']+)'/gm, (_, names, from) => {
+    .replaceAll(/from '(\.[^']+)\.ts'/g, (all, module) => (isOwn(module) ? `from '${module}.cts'` : all))
+    .replaceAll(/^import (?:type )?\{(.*)\} from '(\.\.\/[^']+\.ts)'/gm, (_, names, from) => {
       return `import type {${names.replaceAll('type ', '')}} from '${from}' with { 'resolution-mode': 'import' }`
     })
 }
