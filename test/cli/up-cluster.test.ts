@@ -123,7 +123,7 @@ test.each([
   [['--role', 'broker'], /--role broker applies to a single node/],
   [['--set', 'node.id=2'], /--set node\.id 2 applies to a single node/],
   [['--set', 'no.such=2'], /unknown setting no\.such/],
-  [['--port', '65533'], /3 brokers need 6 ports from 65533 on/],
+  [['--port', '65533'], /3 brokers need 6 ports starting at 65533/],
   [['--brokers', '10'], /integer from 1 to 9/],
 ])('a cluster with %j is refused, with what to do', async (options, message) => {
   const { code, stdout, stderr } = await run('up', '--brokers', '3', ...options)
