@@ -54,7 +54,7 @@ function reasonFor(error: NodeJS.ErrnoException, wanted: string): string {
     case 'EPERM':
       return `this user may not create ${path} (${error.message})`
     case 'EROFS':
-      return `its file system is mounted for reading only (${error.message})`
+      return `its file system is mounted read-only (${error.message})`
     case 'ENOSPC':
     case 'EDQUOT':
       return `the disk is full (${error.message})`

@@ -24,7 +24,7 @@ test.skipIf(process.platform === 'win32')('a directory of another user', () => {
   expect(status).toBe(1)
 })
 
-test('a file system that is mounted for reading only', async (context) => {
+test('a file system that is mounted read-only', async (context) => {
   mkdirSync(path('data'))
   try {
     execFileSync('mount', ['-t', 'tmpfs', '-o', 'ro', 'samsa-test', path('data')], { stdio: 'pipe' })
@@ -33,7 +33,7 @@ test('a file system that is mounted for reading only', async (context) => {
   }
   try {
     const { code, stderr } = await run('up', '--port', '0', '--dir', 'data')
-    expect(stderr).toContain('cannot use the directory data: its file system is mounted for reading only (')
+    expect(stderr).toContain('cannot use the directory data: its file system is mounted read-only (')
     expect(stderr).not.toContain('process')
     expect(code).toBe(1)
   } finally {

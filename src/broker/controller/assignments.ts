@@ -1,6 +1,6 @@
 /**
- * Replicas of new partitions: placed, or assigned by hand and checked. Who of them is active is the first ISR, and the
- * first of these the leader. Messages and codes are Kafka's (`ReplicationControlManager`).
+ * Assigns the replicas of new partitions, automatically or from a validated manual assignment. The active replicas form
+ * the first ISR, and the first of them leads. Messages and codes match Kafka's `ReplicationControlManager`.
  */
 
 import { errorCode } from '../../protocol/errors.ts'
@@ -12,10 +12,10 @@ import { directoryOf } from './directories.ts'
 import { replicaPlacer, usableBrokers } from './placement.ts'
 import { Refusal } from './refusal.ts'
 
-/** Where a new partition lies. */
+/** The replicas, ISR and log directories of a new partition. */
 export type Assignment = Pick<PartitionImage, 'replicas' | 'isr' | 'directories'>
 
-/** Places so many partitions with so many replicas each, one a step. */
+/** Places new partitions automatically. Yields after each one. */
 export function* placed(
   controller: Controller,
   partitions: number,
@@ -39,8 +39,8 @@ export function* placed(
 }
 
 /**
- * Checks replicas assigned by hand to one partition. `replicas` is how many it must have to be like those before it;
- * undefined where it is the first.
+ * Validates the manual assignment of one partition. `replicas` is the replication factor of the earlier partitions, or
+ * undefined for the first.
  */
 export function byHand(
   state: ClusterState,
@@ -63,7 +63,7 @@ export function byHand(
   )
 }
 
-/** What is wrong with replicas chosen by hand, whatever their brokers do at present; undefined where nothing is. */
+/** The problem with a manual replica list, regardless of the brokers' current state, or undefined. */
 export function replicasProblem(state: ClusterState, brokerIds: readonly number[]): string | undefined {
   if (brokerIds.length === 0) return 'The manual partition assignment includes an empty replica list.'
   const sorted = [...brokerIds].sort((a, b) => a - b)

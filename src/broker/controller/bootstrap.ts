@@ -1,10 +1,10 @@
 /**
- * The first records of a new cluster: those that the tool which formatted this directory left in `bootstrap.checkpoint`,
- * else the feature levels that this program begins with.
+ * The first metadata records of a new cluster. They come from `bootstrap.checkpoint` if the tool that formatted the
+ * directory wrote one, and from samsa's default feature levels otherwise.
  *
- * The file is read at each start of a controller, whichever of them is the first to lead, and judged before anything is
- * written: a record that this program does not serve, a feature level it does not support or a damaged file refuses the
- * start. The first active controller of an empty log appends the records, as one decision. KIP-778.
+ * Every controller reads and validates the file at startup, before anything is written. An unsupported record or
+ * feature level, or a corrupt file, fails the startup. The first active controller of an empty log appends the records
+ * atomically. KIP-778.
  */
 
 import type { MetadataRecord } from '../../protocol/metadata-records/table.ts'
@@ -20,7 +20,7 @@ import { ClusterState } from './cluster-state.ts'
 import type { Controller } from './controller.ts'
 import { minInSyncOfCluster } from './eligible-replicas-settings.ts'
 
-/** Finalizes features at these levels; metadata.version first, as Kafka has it, and none that is off. */
+/** The records that finalize these levels. metadata.version comes first, as in Kafka, and level 0 is omitted. */
 export function featureRecords(levels: ReadonlyMap<string, number>): readonly MetadataRecord[] {
   const names = [METADATA_VERSION, ...[...levels.keys()].filter((name) => name !== METADATA_VERSION)]
   return names.flatMap((name) => {
@@ -29,7 +29,7 @@ export function featureRecords(levels: ReadonlyMap<string, number>): readonly Me
   })
 }
 
-/** The first records, judged. @throws {DirectoryError | DiskError} where a cluster cannot begin with them. */
+/** Reads and validates the bootstrap records. @throws {DirectoryError | DiskError} if they are unusable. */
 export async function firstRecords(world: World): Promise<readonly MetadataRecord[]> {
   const found = await promised<readonly MetadataRecord[] | undefined>(world.promises, (done) =>
     readBootstrap(world, (error, records) =>
@@ -42,8 +42,8 @@ export async function firstRecords(world: World): Promise<readonly MetadataRecor
 }
 
 /**
- * Lets a new leader write the first records, unless the cluster has begun. One that tracks eligible leader replicas says how many
- * must be in sync: what this node was started with.
+ * Writes the bootstrap records, unless the log already has them. With eligible leader replicas enabled, it also sets
+ * the cluster's `min.insync.replicas` to this node's static value.
  */
 export function bootstrap(controller: Controller, image: MetadataImage, records: readonly MetadataRecord[]): void {
   if (image.features().size > 0) return
@@ -51,12 +51,12 @@ export function bootstrap(controller: Controller, image: MetadataImage, records:
     (record) => record.type === 'FeatureLevelRecord' && record.name === ELIGIBLE_LEADER_REPLICAS,
   )
   const minInSync = isTracked ? [minInSyncOfCluster(controller.options.settings)] : []
-  // What somebody has put in the file comes later, and counts.
+  // The file's own records come later, so they override that value.
   const [level, ...others] = records
   controller.decide([level!, ...minInSync, ...others], () => undefined)
 }
 
-/** Applies the records to a state that is thrown away. @throws {DirectoryError} */
+/** Validates the records by applying them to a temporary state. @throws {DirectoryError} */
 function judge(records: readonly MetadataRecord[]): void {
   const state = new ClusterState()
   try {
@@ -65,10 +65,10 @@ function judge(records: readonly MetadataRecord[]): void {
     if (error instanceof MetadataError) throw unusable(error.message, error)
     throw error
   }
-  if (state.featureLevel(METADATA_VERSION) === 0) throw unusable(`it says nothing of ${METADATA_VERSION}`)
+  if (state.featureLevel(METADATA_VERSION) === 0) throw unusable(`it does not set ${METADATA_VERSION}`)
 }
 
 function unusable(problem: string, cause?: unknown): DirectoryError {
-  const advice = 'format an empty directory with what this program supports, or restore the file'
+  const advice = 'format an empty directory with feature levels that samsa supports, or restore the file'
   return new DirectoryError(`${BOOTSTRAP_FILE} cannot be used: ${problem}; ${advice}`, { cause })
 }

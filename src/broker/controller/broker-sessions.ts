@@ -1,17 +1,17 @@
 /**
- * When each broker was last heard of, and how far it was: the soft state of an active controller, which begins with its
- * term and ends with it. By monotonic time, in microseconds.
+ * Tracks each broker's last heartbeat and metadata offset. This is soft state that lasts for one term of the active
+ * controller. Times are monotonic microseconds.
  *
- * A session belongs to one registration: a heartbeat of an earlier one keeps nothing alive. A new active controller
- * gives every unfenced broker a full session, for it does not know when the last one heard of them (KIP-631).
+ * A session belongs to one registration, so a heartbeat from an earlier one does not extend it. A new active controller
+ * gives every unfenced broker a full session, because it does not know when their last heartbeats were (KIP-631).
  */
 
 interface Session {
   readonly epoch: number
   lastContactUs: number
-  /** The last offset of the metadata log that the broker said it had applied; −1 before it said so. */
+  /** The last metadata offset that the broker reported as applied, or −1. */
   metadataOffset: number
-  /** What other brokers must have applied before this one may stop; −1 while it is in no controlled shutdown. */
+  /** The offset that other brokers must apply before this one may stop. −1 outside a controlled shutdown. */
   shutdownOffset: number
 }
 
@@ -33,28 +33,28 @@ export class BrokerSessions {
     return this.#byBroker.size
   }
 
-  /** Begins or prolongs the session of a registration. */
+  /** Starts or extends the session of a registration. */
   touch(brokerId: number, epoch: number, nowUs: number): void {
     const session = this.#byBroker.get(brokerId)
     if (session?.epoch === epoch) session.lastContactUs = nowUs
     else this.#byBroker.set(brokerId, { epoch, lastContactUs: nowUs, metadataOffset: -1, shutdownOffset: -1 })
   }
 
-  /** Whether a heartbeat of the registration was heard in time, and in this term: then its process lives. */
+  /** Whether this registration has sent a heartbeat in this term and within the session timeout. */
   isAlive(brokerId: number, epoch: number, nowUs: number): boolean {
     const session = this.#byBroker.get(brokerId)
     if (session?.epoch !== epoch || session.metadataOffset < 0) return false
     return nowUs <= session.lastContactUs + this.#timeoutUs
   }
 
-  /** The brokers whose sessions are over, with the epochs they belong to. */
+  /** The expired sessions, with their broker epochs. */
   expired(nowUs: number): readonly Expired[] {
     return [...this.#byBroker].flatMap(([brokerId, { epoch, lastContactUs }]) =>
       nowUs > lastContactUs + this.#timeoutUs ? { brokerId, epoch, lastContactUs } : [],
     )
   }
 
-  /** The first instant at which a session is over; undefined where there is none. */
+  /** The earliest expiry time, or undefined if there is no session. */
   get nextExpiryUs(): number | undefined {
     let next: number | undefined
     for (const { lastContactUs } of this.#byBroker.values()) {
@@ -64,13 +64,13 @@ export class BrokerSessions {
     return next
   }
 
-  /** Ends the session of a registration; one of a later registration goes on. */
+  /** Ends the session of this registration. The session of a later registration is kept. */
   end(brokerId: number, epoch: number): void {
     if (this.#byBroker.get(brokerId)?.epoch === epoch) this.remove(brokerId)
   }
 
-  /** Ends a session that was over: a heartbeat since then has made it one that goes on. */
-  endUnlessHeard({ brokerId, epoch, lastContactUs }: Expired): void {
+  /** Ends an expired session, unless a heartbeat has renewed it since. */
+  endUnlessRenewed({ brokerId, epoch, lastContactUs }: Expired): void {
     if (this.#byBroker.get(brokerId)?.lastContactUs === lastContactUs) this.end(brokerId, epoch)
   }
 
@@ -78,7 +78,7 @@ export class BrokerSessions {
     this.#byBroker.delete(brokerId)
   }
 
-  /** −1 where the broker has not been heard of in this term. */
+  /** −1 if the broker has sent no heartbeat in this term. */
   metadataOffset(brokerId: number): number {
     return this.#byBroker.get(brokerId)?.metadataOffset ?? -1
   }
@@ -88,7 +88,7 @@ export class BrokerSessions {
     if (session !== undefined) session.metadataOffset = offset
   }
 
-  /** −1 where the broker is in no controlled shutdown that this term knows of. */
+  /** −1 if no controlled shutdown of the broker is known in this term. */
   shutdownOffset(brokerId: number): number {
     return this.#byBroker.get(brokerId)?.shutdownOffset ?? -1
   }

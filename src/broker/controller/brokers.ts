@@ -1,14 +1,15 @@
 /**
- * Brokers and controllers that register, and brokers that are removed.
+ * Registers brokers and controllers, and unregisters brokers.
  *
- * A registration gets an epoch that no earlier one has: the offset of its record. The same process may register again,
- * with other features say, and keeps its epoch. Another process of the same id is refused while the one before is
- * alive, as far as this term has heard; after that the broker of before counts as gone: it leaves the ISRs that it may
- * leave. One that did not stop cleanly may have lost records: by the epoch that its last clean stop left on record it is
- * told from one that did, and where eligible leader replicas are tracked it is none (KIP-966).
+ * The broker epoch is the offset of the registration record, so it is unique. The same process may register again, for
+ * example with other features, and keeps its epoch. Another process with the same id is rejected while the old session
+ * is alive. After that, the old broker is removed from every ISR that it may leave.
  *
- * A broker must be able to work with every finalized feature level. A new registration is fenced until the broker has
- * caught up with it. KIP-631, KIP-584, KIP-858.
+ * A broker that shut down uncleanly may have lost records. The controller detects this from the previous broker epoch
+ * in the request, and removes the broker from the eligible leader replicas too (KIP-966).
+ *
+ * A broker must support every finalized feature level. It stays fenced until it has applied its own registration.
+ * KIP-631, KIP-584, KIP-858.
  */
 
 import { errorCode } from '../../protocol/errors.ts'
@@ -57,7 +58,7 @@ function registerNow(
   leave(controller, [brokerId], { finish: register, isUnsafe }, (problem) => done(problem, epoch))
 }
 
-/** Forgets a broker. It is not asked, and may register again. */
+/** Removes a broker's registration without contacting the broker. It may register again. */
 export function unregisterBroker(controller: Controller, brokerId: number, done: Decided): void {
   controller.perform(() => unregisterNow(controller, brokerId, done))
 }
@@ -74,7 +75,7 @@ function unregisterNow(controller: Controller, brokerId: number, done: Decided):
   leave(controller, [brokerId], { finish: remove }, done)
 }
 
-/** Notes where a controller listens and which features it can work with. KIP-919. */
+/** Records a controller's endpoints and supported features. KIP-919. */
 export function registerController(
   controller: Controller,
   request: ControllerRegistrationRequest,
@@ -93,7 +94,7 @@ export function registerController(
   controller.perform(() => controller.decide([record], done))
 }
 
-/** Whether a request of a broker comes from its registered life; the refusal where not. */
+/** The error for a request whose broker epoch is not the registered one, or undefined. */
 export function staleEpoch(controller: Controller, brokerId: number, brokerEpoch: number): Refusal | undefined {
   const existing = controller.state.broker(brokerId)
   if (existing === undefined) {
@@ -122,12 +123,11 @@ function registrationProblem(controller: Controller, request: BrokerRegistration
     !rules.isSameIncarnation(existing.incarnationId, incarnationId) &&
     controller.sessions.isAlive(brokerId, existing.brokerEpoch, world.clock.monotonicUs())
   if (isTaken) {
-    const why =
-      'Another broker is registered with that broker id. Its session ends when it has been silent long enough.'
+    const why = 'Another broker is registered with that broker id. Try again after its session has expired.'
     return new Refusal(errorCode.DUPLICATE_BROKER_REGISTRATION, why)
   }
   if (request.isMigratingZkBroker) {
-    return new Refusal(errorCode.BROKER_ID_NOT_REGISTERED, 'Brokers of ZooKeeper cannot register.')
+    return new Refusal(errorCode.BROKER_ID_NOT_REGISTERED, 'ZooKeeper brokers cannot register.')
   }
   return directoryProblem(controller, request) ?? featureProblem(controller, request)
 }
@@ -145,7 +145,7 @@ function directoryProblem({ state }: Controller, request: BrokerRegistrationRequ
   return undefined
 }
 
-/** Every finalized level must lie in the broker's range; a feature that it does not name it has at level 0 only. */
+/** The broker must support every finalized level. For a feature that it does not list, it supports only level 0. */
 function featureProblem({ state }: Controller, { features }: BrokerRegistrationRequest): Refusal | undefined {
   const ranges = new Map<string, BrokerRegistrationRequest['features'][number]>(
     features.map((range) => [range.name, range]),
@@ -160,7 +160,7 @@ function featureProblem({ state }: Controller, { features }: BrokerRegistrationR
   return undefined
 }
 
-/** metadata.version of a broker that does not name it: Kafka 3.3's, the first there was. */
+/** The metadata.version assumed for a broker that does not list one: that of Kafka 3.3. */
 const FIRST_METADATA_VERSION = 7
 
 function unnamedRange(name: string) {

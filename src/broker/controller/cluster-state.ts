@@ -1,11 +1,10 @@
 /**
- * Everything the controller knows of the cluster: what the metadata records say, folded as on every node
- * (`../metadata/metadata-state.ts`), and what it alone needs besides.
+ * The controller's view of the cluster: the metadata state that every node has (`../metadata/metadata-state.ts`), plus
+ * indexes that only the controller needs.
  *
- * On the active controller records are applied when they are appended, elsewhere when they are committed; what is not
- * committed can be taken back. Between BeginTransaction and EndTransaction (KIP-868) records take effect for the
- * controller at once, and an AbortTransaction undoes them. Not here: sessions of brokers, which die with an active
- * controller's term.
+ * The active controller applies records when it appends them, and a standby when they are committed. Uncommitted
+ * records can be reverted. Records inside a metadata transaction (KIP-868) take effect here immediately, and
+ * AbortTransaction undoes them. Broker sessions are kept separately, because they end with the term.
  */
 
 import type { MetadataRecord } from '../../protocol/metadata-records/table.ts'
@@ -27,14 +26,14 @@ export class ClusterState {
   readonly #undo = new UndoLog()
   readonly #metadata = new MetadataState(this.#undo)
   readonly #transactions = new RecordTransactions(this.#undo)
-  /** Where the latest registration of each broker lies in the metadata log. */
+  /** The offset of each broker's latest registration. */
   readonly #registrationOffsets = new TimelineMap<number, number>(this.#undo)
-  /** Where `min.insync.replicas` changed last, of whatever it did. */
+  /** The offset of the last change of `min.insync.replicas`, on any resource. */
   readonly #minInSync = new TimelineMap<'changed-at', number>(this.#undo)
-  /** Names of topics by what they have in common with all names that they collide with. */
+  /** Topic names by their collision key. */
   readonly #collisions = new TimelineMap<string, readonly string[]>(this.#undo)
 
-  /** Equal to the image's where both have applied the same and no transaction is open. */
+  /** Equals the image's hash if both have applied the same records and no transaction is open. */
   get hash(): string {
     return this.#metadata.hash
   }
@@ -43,12 +42,12 @@ export class ClusterState {
     return this.#metadata.brokers.get(brokerId)
   }
 
-  /** Registered brokers, in no order that means anything. */
+  /** The registered brokers, in no particular order. */
   brokers(): Iterable<BrokerImage> {
     return this.#metadata.brokers.values()
   }
 
-  /** Where the latest registration of a registered broker lies in the metadata log: a broker that has it knows itself. */
+  /** The offset of a registered broker's latest registration. A broker that has applied it is caught up. */
   registrationOffset(brokerId: number): number {
     return this.#registrationOffsets.get(brokerId) ?? -1
   }
@@ -69,12 +68,12 @@ export class ClusterState {
     return this.#metadata.topics.values()
   }
 
-  /** The name of a topic whose name would collide with this one: it differs in `.` and `_` only, or not at all. */
+  /** An existing topic name that equals this one or differs only in `.` and `_`. */
   topicLike(name: string): string | undefined {
     return this.#alike(name)[0]
   }
 
-  /** More than one where they were created by one request. */
+  /** There can be several if one request created them. */
   #alike(name: string): readonly string[] {
     return this.#collisions.get(collisionKey(name)) ?? []
   }
@@ -87,54 +86,54 @@ export class ClusterState {
     for (const { partitions } of this.topics()) yield* partitions
   }
 
-  /** What was set of a resource; empty where nothing was. */
+  /** The config overrides of a resource. Empty if it has none. */
   configs(resourceType: number, resourceName: string): ReadonlyMap<string, string> {
     return this.#metadata.configs.get(resourceType, resourceName)
   }
 
-  /** The offset at which `min.insync.replicas` changed last, anywhere; −1 where it never did. */
+  /** The offset of the last change of `min.insync.replicas` on any resource, or −1. */
   get minInSyncChangedAt(): number {
     return this.#minInSync.get('changed-at') ?? -1
   }
 
-  /** What was set of brokers; that of the empty name for all of them. */
+  /** The dynamic broker configs. The empty name holds the cluster-wide defaults. */
   *brokerSettings(): Generator<ResourceSettings> {
     for (const resource of this.#metadata.configs.values()) if (resource.type === BROKER_RESOURCE) yield resource
   }
 
-  /** Finalized levels; a feature that is off is absent. */
+  /** The finalized feature levels, without disabled features. */
   *features(): Generator<readonly [name: string, level: number]> {
     for (const { name, featureLevel } of this.#metadata.features.values()) yield [name, featureLevel]
   }
 
-  /** 0 where the feature is off. */
+  /** 0 if the feature is disabled. */
   featureLevel(name: string): number {
     return this.#metadata.features.get(name)?.featureLevel ?? 0
   }
 
-  /** The first producer id that is not given away. */
+  /** The first unallocated producer id. */
   get nextProducerId(): number {
     return this.#metadata.nextProducerId
   }
 
-  /** Whether a transaction of records has begun and not ended. */
+  /** Whether a metadata transaction is open. */
   get isInTransaction(): boolean {
     return this.#transactions.openSince !== undefined
   }
 
-  /** What was applied up to and including `offset` is never taken back. */
+  /** Makes everything up to and including `offset` permanent. */
   commitTo(offset: number): void {
     this.#undo.commitTo(this.#transactions.commit(offset))
   }
 
-  /** Takes back what was applied above `offset`. */
+  /** Reverts the records applied after `offset`. */
   revertTo(offset: number): void {
     this.#undo.revertTo(offset)
   }
 
   /**
-   * Applies the record at `offset`; offsets rise from call to call.
-   * @throws {MetadataError} where the record does not fit; the state is then undefined.
+   * Applies the record at `offset`. Offsets must increase.
+   * @throws {MetadataError} if the record is inconsistent with the state, which is then undefined.
    */
   apply(record: MetadataRecord, offset: number): void {
     this.#undo.begin(offset)

@@ -1,4 +1,4 @@
-/** Whether settings may be changed so: does the resource exist, is the setting served, does it take the value. */
+/** Validates config changes: the resource must exist, the setting must be supported, and the value must be valid. */
 
 import { errorCode } from '../../protocol/errors.ts'
 import { type BrokerSettings, brokerSetting } from '../config/broker-settings.ts'
@@ -12,13 +12,13 @@ import type { ConfigChange, ConfigResource } from './configs.ts'
 import { Refusal } from './refusal.ts'
 import { topicNameProblem } from './topic-name.ts'
 
-/** Kafka's other resources: loggers of a broker, client metrics. Known, and not served. */
+/** Kafka's other resource types, broker loggers and client metrics, which are not supported. */
 const NOT_SERVED: ReadonlyMap<number, string> = new Map([
   [8, 'BROKER_LOGGER'],
   [16, 'CLIENT_METRICS'],
 ])
 
-/** What is wrong with a resource whose settings are to change, before it is known what they are to be. */
+/** Validates the resource type. This is the first check. */
 export function problemOfType({ resourceType, resourceName }: ConfigResource): Refusal | undefined {
   if (resourceType === TOPIC_RESOURCE || resourceType === GROUP_RESOURCE) return undefined
   if (resourceType === BROKER_RESOURCE) return problemOfBrokerName(resourceName)
@@ -27,16 +27,16 @@ export function problemOfType({ resourceType, resourceName }: ConfigResource): R
   return invalid(`Unknown resource type ${resourceType}.`)
 }
 
-/** What is wrong with the name of a topic or group whose settings are to change: Kafka looks at it after the operations. */
+/** Validates a topic or group name. Kafka checks it after the operations. */
 export function problemOfName({ resourceType, resourceName }: ConfigResource): Refusal | undefined {
   if (resourceType === GROUP_RESOURCE && resourceName === '') return invalid('Default group resources are not allowed.')
   return resourceType === TOPIC_RESOURCE ? problemOfTopicName(resourceName) : undefined
 }
 
-/** Why a resource with a right name cannot be changed: it is not there. Kafka asks when the values were found right. */
+/** Checks that the resource exists. Kafka checks this after the values. */
 export function problemOfAbsence(state: ClusterState, resource: ConfigResource): Refusal | undefined {
   const { resourceType, resourceName: name } = resource
-  // A group can have settings before anybody is in it.
+  // A group can have configs before it has members.
   if (resourceType === GROUP_RESOURCE) return undefined
   if (resourceType === TOPIC_RESOURCE) {
     if (state.topicNamed(name) !== undefined) return undefined
@@ -51,7 +51,7 @@ export function problemOfAbsence(state: ClusterState, resource: ConfigResource):
 /** The operation that needs no value. */
 const DELETE = 1
 
-/** What is wrong with the settings named and with what is to become of them. */
+/** Validates the config names and operations. */
 export function problemOfNames(changes: readonly ConfigChange[]): Refusal | undefined {
   const names = new Set(changes.map(({ name }) => name))
   if (names.size !== changes.length) return invalid('Error due to duplicate config keys')
@@ -61,14 +61,14 @@ export function problemOfNames(changes: readonly ConfigChange[]): Refusal | unde
   return strange === undefined ? undefined : invalid(`Unknown operation type ${strange.operation}.`)
 }
 
-/** How Kafka says that a resource has no such setting. */
+/** Kafka's message for an unknown config, by resource type. */
 const UNKNOWN: Readonly<Record<number, string>> = {
   [TOPIC_RESOURCE]: 'Unknown topic config name',
   [BROKER_RESOURCE]: 'Unknown broker config',
   [GROUP_RESOURCE]: 'Unknown group config name',
 }
 
-/** What is wrong with a setting's value to be; taking a value away is always right. */
+/** Validates a new value. Deleting a value is always valid. */
 export function problemOfValue(resourceType: number, name: string, value: string | null): Refusal | undefined {
   if (value === null) return undefined
   const bad = (why: string): Refusal => new Refusal(errorCode.INVALID_CONFIG, why)
@@ -82,7 +82,7 @@ export function problemOfValue(resourceType: number, name: string, value: string
   return resourceType === BROKER_RESOURCE ? invalid(parsed.problem) : bad(parsed.problem)
 }
 
-/** What is wrong between the settings that a resource would have. */
+/** Checks that the resulting settings are consistent with each other. */
 export function problemOfConflict(
   broker: BrokerSettings,
   resourceType: number,
@@ -97,7 +97,7 @@ function conflictOf(broker: BrokerSettings, resourceType: number, settings: Read
   return resourceType === TOPIC_RESOURCE ? topicConflict(broker, settings) : undefined
 }
 
-/** The setting of this name that a resource of the type has. */
+/** Looks up a setting by resource type and name. */
 export function settingOf(resourceType: number, name: string): Setting | undefined {
   if (resourceType === GROUP_RESOURCE) return groupResourceSettings().find((setting) => setting.name === name)
   return resourceType === TOPIC_RESOURCE ? topicSetting(name) : brokerSetting(name)

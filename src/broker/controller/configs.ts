@@ -1,10 +1,10 @@
 /**
- * Changing settings of topics, of groups, of a broker and of all brokers: each resource as a whole or not at all, one outcome per
- * resource, all in one batch.
+ * Alters the configs of topics, groups, one broker or all brokers. Each resource changes atomically and has its own
+ * outcome. All changes go into one batch.
  *
- * Incrementally (KIP-339) settings are set, deleted, and values added to or taken from lists; otherwise (AlterConfigs)
- * what is not named is deleted. Codes and messages are Kafka's (`ConfigurationControlManager`, `ConfigAdminManager`).
- * Left out: settings of loggers and client metrics; policies.
+ * IncrementalAlterConfigs (KIP-339) sets and deletes values, and appends to or subtracts from lists. AlterConfigs also
+ * deletes every config that it does not list. Codes and messages match Kafka's `ConfigurationControlManager` and
+ * `ConfigAdminManager`. Broker loggers, client metrics and policies are not supported.
  */
 
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
@@ -25,13 +25,13 @@ import { afterChangedSettings, problemOfMinInSync } from './eligible-replicas-se
 import { configRecord } from './records.ts'
 import { notController, Refusal } from './refusal.ts'
 
-/** A resource, by Kafka's number of its type; an empty name of a broker stands for all of them. */
+/** A resource, with Kafka's type number. An empty broker name means all brokers. */
 export interface ConfigResource {
   readonly resourceType: number
   readonly resourceName: string
 }
 
-/** What becomes of one setting. `operation`: 0 set, 1 delete, 2 append to a list, 3 subtract from one. */
+/** A change of one setting. `operation` is 0 to set, 1 to delete, 2 to append to a list and 3 to subtract from one. */
 export interface ConfigChange {
   readonly name: string
   readonly operation: number
@@ -52,7 +52,7 @@ const DELETE = 1
 const APPEND = 2
 const SUBTRACT = 3
 
-/** Changes single settings; `done` gets one outcome per resource named once all is committed. */
+/** Alters individual settings. `done` gets one outcome per resource after the commit. */
 export function incrementalAlterConfigs(
   controller: Controller,
   alterations: readonly Alteration[],
@@ -63,7 +63,7 @@ export function incrementalAlterConfigs(
   controller.perform(() => alter(controller, alterations, validateOnly, plan, done))
 }
 
-/** Puts the settings named in place of all there were. */
+/** Replaces all overrides of each resource. */
 export function alterConfigs(
   controller: Controller,
   resources: readonly (ConfigResource & { readonly configs: readonly { name: string; value: string | null }[] })[],
@@ -112,7 +112,7 @@ function keyOf({ resourceType, resourceName }: ConfigResource): string {
   return `${resourceType}/${resourceName}`
 }
 
-/** An alteration that deletes besides whatever is set and not named. */
+/** Adds a deletion for every existing override that the alteration does not list. */
 function withDeletions({ state }: Controller, alteration: Alteration): Alteration {
   const named = new Set(alteration.changes.map(({ name }) => name))
   const others = [...state.configs(alteration.resourceType, alteration.resourceName).keys()]
@@ -135,7 +135,7 @@ function recordsOf(controller: Controller, alteration: Alteration): readonly Met
       problemOfValue(resourceType, name, next) ??
       problemOfMinInSync(controller.state, resourceType, resourceName, name, next)
     if (bad !== undefined) return bad
-    // A broker is told of a value again that did not change: it may have to load once more what it points to.
+    // An unchanged broker config is written again, because the broker may have to reload the file that it names.
     if (next === now && (resourceType !== BROKER_RESOURCE || next === null)) continue
     records.push(configRecord(resourceType, resourceName, name, next))
   }
@@ -144,7 +144,7 @@ function recordsOf(controller: Controller, alteration: Alteration): readonly Met
   return conflict ?? problemOfAbsence(controller.state, alteration) ?? records
 }
 
-/** The settings as they would be; null takes one away. */
+/** The settings after the changes. Null deletes one. */
 function withChanges(
   current: ReadonlyMap<string, string>,
   changes: ReadonlyMap<string, string | null>,
@@ -157,7 +157,7 @@ function withChanges(
   return settings
 }
 
-/** What each setting named is to be; null where it is taken away. */
+/** The new value of each listed setting, or null if it is deleted. */
 function valuesOf(
   current: ReadonlyMap<string, string>,
   alteration: Alteration,
@@ -174,7 +174,7 @@ function valuesOf(
   return wanted
 }
 
-/** The value after a change; null where there is none any more. */
+/** The value after a change, or null if it is deleted. */
 function changed(resourceType: number, now: string | null, change: ConfigChange): string | null | Refusal {
   const { name, operation, value } = change
   if (operation === DELETE) return null
@@ -194,7 +194,7 @@ function changed(resourceType: number, now: string | null, change: ConfigChange)
   return parsed.ok ? String(parsed.value) : joined.join(',')
 }
 
-/** Parts that are empty and last do not count, as in Kafka; but there is always one of a text without commas. */
+/** Trailing empty parts are dropped, as in Kafka. A text without commas always has one part. */
 function partsOf(value: string): readonly string[] {
   return /^,+$/.test(value) ? [] : value.replace(/,+$/, '').split(',')
 }

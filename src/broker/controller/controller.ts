@@ -1,12 +1,11 @@
 /**
- * The controller of this node. While it is active it decides: a decision is a batch of metadata records, appended,
- * applied at once to the cluster state so that the next decision sees it, and answered when it is committed. While it
- * is not it follows: what is committed is applied, so that it can take over at any time.
+ * This node's controller. When active, it makes decisions. A decision is a batch of metadata records that is appended,
+ * applied to the cluster state immediately so that the next decision sees it, and acknowledged when committed. As a
+ * standby, it applies committed records so that it can take over at any time.
  *
- * standby → active at `elected`: everything of earlier epochs is applied by then. active → standby at `resigned`: what
- * is not known to be committed is taken back, and whoever waits is told NOT_CONTROLLER; such a decision may still be
- * committed, and is then applied like any other. What is asked of the active controller (topics, brokers, settings, …)
- * is a file of its own each beside this one.
+ * `elected` makes a standby active, after all records of earlier epochs are applied. `resigned` makes it a standby
+ * again: uncommitted records are reverted and pending requests fail with NOT_CONTROLLER. Such a decision may still be
+ * committed later, and is then applied like any other. Each kind of request has its own file in this folder.
  */
 
 import { errorCode } from '../../protocol/errors.ts'
@@ -37,15 +36,15 @@ export interface ControllerOptions {
   readonly nodeId: number
   /** The quorum's other voters. Default: none. */
   readonly otherVoters?: readonly number[]
-  /** The longest time without a record while this controller is active, in ms. Default: 0, without limit. */
+  /** The longest time without a record while active, in ms. Default: 0, which means no limit. */
   readonly idleIntervalMs?: number
-  /** Whether the disk is full: then nothing is written that says nothing. Default: never. */
+  /** Whether the disk is full, in which case no NoOp records are written. Default: never. */
   readonly isDiskFull?: () => boolean
-  /** Called before each record is applied; what it throws is a failed apply. A simulation injects failures with it. */
+  /** Called before each record is applied. A simulation throws from it to inject a failed apply. */
   readonly beforeApply?: (type: MetadataRecord['type'], offset: number) => void
 }
 
-/** What an active controller knows besides the log. */
+/** The soft state of an active controller. */
 interface Term {
   readonly epoch: number
   readonly sessions: BrokerSessions
@@ -54,11 +53,11 @@ interface Term {
   readonly upkeep: LeaderUpkeep
 }
 
-/** Steps of a look at the state in one event: partitions placed, topics found. About two milliseconds. */
+/** Planning steps per event, such as partitions placed or topics looked up. About two milliseconds of work. */
 const LOOK_STEPS = 1000
 
 interface Waiting {
-  /** Exclusive: the answer waits for everything below. */
+  /** Exclusive. The response waits until all lower offsets are committed. */
   readonly offset: number
   readonly done: Decided
 }
@@ -73,7 +72,7 @@ export class Controller {
   /** Everything below this offset was delivered as committed. */
   #committedEnd = 0
   #isHalted = false
-  /** An operation that takes several events; nothing else is decided until it has ended. */
+  /** An operation that spans several events. Other decisions wait until it ends. */
   #underWay: { resigned(): void } | undefined
   #postponed: (() => void)[] = []
 
@@ -82,7 +81,7 @@ export class Controller {
     this.#state = new ClusterState()
   }
 
-  /** What this controller knows of the cluster; another object once a snapshot was loaded. */
+  /** The cluster state. Loading a snapshot replaces the object. */
   get state(): ClusterState {
     return this.#state
   }
@@ -91,30 +90,30 @@ export class Controller {
     return this.#term !== undefined
   }
 
-  /** The epoch in which this node leads; −1 while it does not. */
+  /** The epoch in which this node leads, or −1. */
   get epoch(): number {
     return this.#term?.epoch ?? -1
   }
 
-  /** Sessions of brokers; an active controller has them. */
+  /** The broker sessions. Only an active controller has them. */
   get sessions(): BrokerSessions {
-    assert(this.#term !== undefined, 'only an active controller knows sessions')
+    assert(this.#term !== undefined, 'only an active controller has sessions')
     return this.#term.sessions
   }
 
-  /** Answers still waiting for their records to be committed. */
+  /** The number of responses that wait for a commit. */
   get waiting(): number {
     return this.#waiting.length
   }
 
-  /** Where the next record is appended, as far as this controller knows; nobody else appends records. */
+  /** The offset of the next record. Only the active controller appends records. */
   get nextOffset(): number {
     return this.#appliedEnd
   }
 
   /**
-   * Runs an operation, from its look at the state to its decision, as one step: at once, or after the one that is under
-   * way: where that is writing a transaction, the state is half way.
+   * Runs an operation atomically, from reading the state to deciding. It waits for an operation in progress, which may
+   * have written half a transaction.
    */
   perform(operation: () => void): void {
     if (this.#underWay === undefined) operation()
@@ -122,9 +121,8 @@ export class Controller {
   }
 
   /**
-   * As `perform`, for an operation whose look at the state may take long: it is taken in slices, an event each, while
-   * nothing else is decided, so that what it has seen stays true. `decide` gets what it found; undefined where this
-   * controller is not active, or no more.
+   * Like `perform`, for an operation whose planning may take long. `look` runs in slices while other decisions wait, so
+   * the state does not change under it. `decide` gets the result, or undefined if this controller is not active.
    */
   performInSlices<T>(look: () => Generator<void, T>, decide: (found: T | undefined) => void): void {
     this.perform(() => {
@@ -142,12 +140,12 @@ export class Controller {
   }
 
   /**
-   * Appends records, all or none, applies them, and calls `done` once they are committed; without records, once
-   * everything decided so far is. Where nothing could be appended `done` is called at once, and nothing is applied. What
-   * is too much for one batch is a transaction (KIP-868), written slice by slice. To be called in `perform`.
+   * Appends records atomically, applies them, and calls `done` when they are committed. Without records, it waits for
+   * all earlier decisions. If the append fails, nothing is applied and `done` is called immediately. Records that
+   * exceed one batch are written as a transaction (KIP-868). Call it inside `perform`.
    */
   decide(records: readonly MetadataRecord[], done: Decided): void {
-    assert(this.#underWay === undefined, 'nothing is decided within the operation of another')
+    assert(this.#underWay === undefined, 'no decision is made while another operation is in progress')
     const term = this.#term
     if (term === undefined) return done(notController())
     if (records.length === 0) return this.whenCommitted(done)
@@ -171,14 +169,14 @@ export class Controller {
     writing.start()
   }
 
-  /** Calls `done` once everything decided so far is committed; at once, where it is. */
+  /** Calls `done` when all decisions so far are committed, which may be immediately. */
   whenCommitted(done: Decided): void {
     if (this.#term === undefined) done(notController())
     else if (this.#committedEnd >= this.#appliedEnd) done(undefined)
     else this.#waiting.push({ offset: this.#appliedEnd, done })
   }
 
-  /** Takes note of what is committed: applies what was not decided here in this term, and answers. */
+  /** Applies committed records that this term did not write, and completes the waiting responses. */
   committed(batch: CommittedRecords): void {
     if (this.#isHalted) return
     if (batch.baseOffset >= this.#appliedEnd) {
@@ -192,7 +190,7 @@ export class Controller {
     }
   }
 
-  /** Begins anew with what a snapshot holds, once it is complete; only a follower is given one. */
+  /** Replaces the state when the snapshot is complete. Only followers receive snapshots. */
   snapshotBegun({ endOffset }: SnapshotId): SnapshotReceiver {
     assert(this.#term === undefined, 'a leader loads no snapshot')
     const state = new ClusterState()
@@ -212,7 +210,7 @@ export class Controller {
     }
   }
 
-  /** This node leads from now on. */
+  /** Becomes the active controller. */
   elected(epoch: number): void {
     if (this.#isHalted) return
     assert(this.#term === undefined, 'a term begins after the last one has ended')
@@ -228,16 +226,16 @@ export class Controller {
     this.#term = { epoch, sessions, fencing, idleRecords, upkeep }
     fencing.arm()
     idleRecords.start()
-    // A leader that died in the middle of a transaction left records that were never meant to count.
+    // The previous leader failed in the middle of a transaction, so its records must not take effect.
     if (this.state.isInTransaction && this.options.rules.openTransaction() === 'abort')
-      this.decide([abortTransaction('The controller that began it is gone.')], () => undefined)
+      this.decide([abortTransaction('The active controller changed during the transaction.')], () => undefined)
     upkeep.start()
   }
 
-  /** This node leads no longer: what is not committed is taken back. */
+  /** Becomes a standby and reverts uncommitted records. */
   resigned(epoch: number): void {
     if (this.#isHalted) return
-    assert(this.#term?.epoch === epoch, 'a term ends that has begun')
+    assert(this.#term?.epoch === epoch, 'only the current term can end')
     this.#term.fencing.stop()
     this.#term.idleRecords.stop()
     this.#term.upkeep.stop()
@@ -253,12 +251,12 @@ export class Controller {
     this.#performPostponed()
   }
 
-  /** A session began or was prolonged: the timer that watches them runs. */
+  /** Makes sure that the session timer runs. Called when a session starts or is extended. */
   watchSessions(): void {
     this.#term?.fencing.arm()
   }
 
-  /** Appends and applies one batch; `done` waits for its commit, but where a refusal comes back. */
+  /** Appends and applies one batch. Unless a refusal is returned, `done` is called at the commit. */
   #append(records: readonly MetadataRecord[], done: Decided | undefined): Refusal | undefined {
     const appended = this.options.quorum.append(records, this.epoch)
     if (appended.kind === 'not-leader') return notController()
@@ -273,7 +271,7 @@ export class Controller {
     return undefined
   }
 
-  /** Nobody waits for it; where the disk is full the next one may fit. */
+  /** Failures are ignored. If the disk is full, the next NoOp may fit. */
   #appendNoOp(): void {
     const { epoch } = this
     if (this.options.isDiskFull?.() === true) return
@@ -282,7 +280,7 @@ export class Controller {
     })
   }
 
-  /** For what goes on in later events, as long as the term does. */
+  /** Slice options for work that continues in later events until the term ends. */
   #slices(term: Term) {
     return { clock: this.options.world.clock, goesOn: () => this.#term === term && !this.#isHalted }
   }
@@ -301,7 +299,7 @@ export class Controller {
         if (rules.afterFailedApply() === 'go-on') continue
         const why = cause instanceof Error ? cause.message : String(cause)
         const what = `${record.type} at offset ${offsetOf(index)}`
-        observer.warn(`this node stops, for it would decide on a wrong state: ${what}: ${why}`)
+        observer.warn(`stopping this node, because a metadata record could not be applied: ${what}: ${why}`)
         this.#isHalted = true
         this.#waiting = []
         return world.halt(new Error(`a metadata record could not be applied: ${what}: ${why}`, { cause }))

@@ -1,7 +1,6 @@
 /**
- * A request that asks for something of topics by their names, some of which may be refused: planned in slices, while nothing
- * else is decided, and answered name by name once what can be done is committed. Not here: what is asked for, and why
- * it is refused.
+ * The common flow of requests that list topics by name and can fail per topic. The plan is made in slices while other
+ * decisions wait. Each name gets its outcome after the accepted changes are committed.
  */
 
 import type { ErrorCode } from '../../protocol/errors.ts'
@@ -10,31 +9,31 @@ import type { Controller } from './controller.ts'
 import { type Deadline, lookInTime } from './deadline.ts'
 import { notController, Refusal } from './refusal.ts'
 
-/** What was asked for, by name: a name that stands in the request more than once has several. */
+/** The request's entries by name. A duplicate name has several. */
 export type AskedByName<Asked> = ReadonlyMap<string, readonly Asked[]>
 
-/** What is to be written, and what becomes of each topic then. */
+/** The records to write and the outcome of each topic. */
 export interface PlanByName<Outcome> {
   readonly records: readonly MetadataRecord[]
   readonly outcomes: readonly Outcome[]
 }
 
-/** The parts in which such requests differ. */
+/** The parts that differ between such requests. */
 export interface DecisionByName<Asked, Outcome> {
   readonly topics: readonly Asked[]
   readonly validateOnly: boolean
-  /** Not heeded where nothing has to be decided: where no name that may be asked for stands in the request once. */
+  /** Ignored if there is nothing to decide, because every name is forbidden or a duplicate. */
   readonly deadline: Deadline | undefined
-  /** Whether a topic of that name may be asked for at all. */
+  /** Whether a request may use this name. */
   readonly mayBeAskedFor: (name: string) => boolean
-  /** The plan, or why the whole request is refused; a topic or a partition a step. */
+  /** Returns the plan, or an error for the whole request. Yields after each topic or partition. */
   readonly plan: (byName: AskedByName<Asked>) => Generator<void, PlanByName<Outcome> | Refusal>
   readonly refused: (name: string, refusal: Refusal) => Outcome
 }
 
 /**
- * Decides; `done` gets one outcome per name, in the order asked, once all are committed. Where the whole request is refused it
- * gets one per topic of the request, as in Kafka.
+ * `done` gets one outcome per name, in request order, after the commit. If the whole request fails, it gets one outcome
+ * per entry, as in Kafka.
  */
 export function decideByName<
   Asked extends { readonly name: string },

@@ -1,10 +1,10 @@
 /**
- * What `min.insync.replicas` is where eligible leader replicas are tracked (KIP-966).
+ * The rules for `min.insync.replicas` when eligible leader replicas (ELR, KIP-966) are enabled.
  *
- * They are right only as long as the controller and every leader mean the same number: it is set for the cluster, in the
- * metadata log, for single topics, and for no single broker. When it changes, whoever was eligible may lack what was
- * committed since: all of them are forgotten. Only partitions that nobody leads keep theirs, for nothing is committed there.
- * Source: Kafka's `ConfigurationControlManager`.
+ * The ELR is correct only if the controller and all leaders use the same value. So the setting is kept in the metadata
+ * log, for the cluster or for a topic, and never for one broker. After it changes, an eligible replica may miss
+ * committed records, so the ELR is cleared. Leaderless partitions keep theirs, because they commit nothing. Source:
+ * Kafka's `ConfigurationControlManager`.
  */
 
 import { errorCode } from '../../protocol/errors.ts'
@@ -19,7 +19,7 @@ import { Refusal } from './refusal.ts'
 
 const MIN_IN_SYNC = 'min.insync.replicas'
 
-/** Why a setting may not become that; null takes it away. */
+/** The error if the setting may not get this value. Null deletes the setting. */
 export function problemOfMinInSync(
   state: ClusterState,
   resourceType: number,
@@ -35,7 +35,7 @@ export function problemOfMinInSync(
   return new Refusal(errorCode.INVALID_CONFIG, `Cluster-level ${MIN_IN_SYNC} cannot be removed while ELR is enabled.`)
 }
 
-/** What has to follow the records of changed settings. */
+/** The records that must follow these config changes. */
 export function afterChangedSettings(
   state: ClusterState,
   records: readonly MetadataRecord[],
@@ -47,18 +47,18 @@ export function afterChangedSettings(
   })
 }
 
-/** What has to come before eligible leader replicas are tracked from now on. */
+/** The records that must precede enabling the ELR. */
 export function beforeTracking({ state, options }: Controller): readonly MetadataRecord[] {
   const ofBrokers = [...state.brokerSettings()].filter(({ name, settings }) => name !== '' && settings.has(MIN_IN_SYNC))
   return [
     ...(state.configs(BROKER_RESOURCE, '').has(MIN_IN_SYNC) ? [] : [minInSyncOfCluster(options.settings)]),
     ...ofBrokers.map(({ name }) => configRecord(BROKER_RESOURCE, name, MIN_IN_SYNC, null)),
-    // What an earlier time of tracking has left may be wrong by now.
+    // An ELR from an earlier time when the feature was enabled may be stale.
     ...forget(state, undefined),
   ]
 }
 
-/** Sets for the cluster what this node was started with. */
+/** Sets the cluster-wide value to this node's static value. */
 export function minInSyncOfCluster(settings: Controller['options']['settings']): MetadataRecord {
   return configRecord(BROKER_RESOURCE, '', MIN_IN_SYNC, String(settings.valueAtStart(MIN_IN_SYNC)))
 }
@@ -67,14 +67,14 @@ function tracksEligible(state: ClusterState): boolean {
   return state.featureLevel(ELIGIBLE_LEADER_REPLICAS) > 0
 }
 
-/** Forgets the eligible replicas of a topic, or of all, but where a partition has nobody else. */
+/** Clears the ELR of one topic or of all, except for partitions that have no other candidate. */
 function forget(state: ClusterState, topicName: string | undefined): readonly MetadataRecord[] {
   const topics = topicName === undefined ? [...state.topics()] : [state.topicNamed(topicName)]
   const kept = topics.flatMap((topic) => (topic === undefined ? [] : keptOf(topic)))
   return [{ type: 'ClearElrRecord', version: 0, topicName: topicName ?? '' }, ...kept]
 }
 
-/** Gives partitions back who may lead them, which nobody does. */
+/** Restores the ELR of leaderless partitions. */
 function keptOf({ partitions }: TopicImage): readonly MetadataRecord[] {
   return partitions.flatMap((partition) => {
     const { isr, eligibleLeaderReplicas, lastKnownElr } = partition

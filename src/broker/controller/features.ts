@@ -1,9 +1,9 @@
 /**
- * Raising and lowering finalized feature levels: all updates of a request or none. A level must lie in the range of
- * this program, of every registered broker and of every controller, which must have registered. KIP-584, KIP-1022.
+ * Upgrades and downgrades finalized feature levels, atomically for each request. samsa, every registered broker and
+ * every controller must support the level, and all controllers must have registered. KIP-584, KIP-1022.
  *
- * A feature that is not served yet can be lowered, not raised: nobody would keep what the level promises. Of kraft.version
- * level 0 is granted, which the quorum has, of which no record is kept.
+ * A feature that samsa does not implement can be downgraded but not upgraded. Level 0 of kraft.version is accepted
+ * without writing a record, because the quorum is always at that level.
  */
 
 import { errorCode } from '../../protocol/errors.ts'
@@ -24,10 +24,10 @@ export interface FeatureUpdate {
 
 const UPGRADE = 1
 const UNSAFE_DOWNGRADE = 3
-/** What the voters know of one another is static at level 0. KIP-853. */
+/** At level 0 the set of voters is static. KIP-853. */
 const KRAFT_VERSION = 'kraft.version'
 
-/** Finalizes the levels asked for, once that is committed; a refusal tells of the first that cannot be. */
+/** Finalizes the requested levels. A refusal describes the first invalid update. */
 export function updateFeatures(
   controller: Controller,
   updates: readonly FeatureUpdate[],
@@ -45,7 +45,7 @@ function updateNow(
 ): void {
   if (!controller.isActive) return done(notController())
   const records: MetadataRecord[] = []
-  // Of a feature that is named twice what is said last counts, as in Kafka.
+  // If a feature is listed twice, the last entry wins, as in Kafka.
   for (const update of new Map(updates.map((each) => [each.feature, each])).values()) {
     const problem = updateProblem(controller, update)
     if (problem === undefined && update.feature === KRAFT_VERSION) continue
@@ -67,7 +67,7 @@ function updateNow(
   controller.decide(validateOnly ? [] : all, done)
 }
 
-/** Whether the cluster tracks eligible leader replicas from that record on. */
+/** Whether this record enables eligible leader replicas. */
 function begins({ name, featureLevel }: { readonly name: string; readonly featureLevel: number }): boolean {
   return name === ELIGIBLE_LEADER_REPLICAS && featureLevel > 0
 }
@@ -104,7 +104,7 @@ function registeredControllers(state: ClusterState): readonly Supporter[] {
   return [...state.controllers()].map(({ controllerId, features }) => [`Controller ${controllerId}`, features])
 }
 
-/** What a controller supports that never said so is not known. */
+/** The features of an unregistered controller are unknown. */
 function silentProblem(state: ClusterState, voters: readonly number[]): string | undefined {
   const registered = new Set(Array.from(state.controllers(), ({ controllerId }) => controllerId))
   const silent = voters.find((id) => !registered.has(id))

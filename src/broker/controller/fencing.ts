@@ -1,6 +1,6 @@
 /**
- * Watches the sessions of brokers during one term and fences those whose sessions are over. There is one timer, set for the first
- * session that can end; a heartbeat does not move it. KIP-631.
+ * Fences brokers whose sessions expire during one term. A single timer is set for the earliest possible expiry, and
+ * heartbeats do not move it. KIP-631.
  */
 
 import type { Timer } from '../../world/clock.ts'
@@ -8,14 +8,14 @@ import type { BrokerSessions } from './broker-sessions.ts'
 import type { Controller } from './controller.ts'
 import { fenceBrokers } from './partitions/leaders.ts'
 
-/** The wait before another try where the fencing could not be appended. */
+/** The retry delay after the fencing records could not be appended. */
 const RETRY_US = 1_000_000
 
 export class Fencing {
   readonly #controller: Controller
   readonly #sessions: BrokerSessions
   #timer: Timer | undefined
-  /** idle → waiting (a timer is set) → fencing → idle or waiting; over at the end of the term. */
+  /** idle → waiting (the timer is set) → fencing → idle or waiting. `over` when the term ends. */
   #state: 'idle' | 'waiting' | 'fencing' | 'over' = 'idle'
 
   constructor(controller: Controller, sessions: BrokerSessions) {
@@ -23,14 +23,14 @@ export class Fencing {
     this.#sessions = sessions
   }
 
-  /** Sets the timer where it is not set and somebody has a session. */
+  /** Sets the timer if it is not set and a session exists. */
   arm(): void {
     const next = this.#sessions.nextExpiryUs
     if (next === undefined || this.#state !== 'idle') return
     this.#wait(Math.max(0, next - this.#controller.options.world.clock.monotonicUs()))
   }
 
-  /** The term is over. */
+  /** Called when the term ends. */
   stop(): void {
     this.#timer?.cancel()
     this.#state = 'over'
@@ -60,13 +60,13 @@ export class Fencing {
     const sessionMs = options.settings.value('broker.session.timeout.ms')
     for (const { brokerId } of expired) {
       options.observer.warn(
-        `broker ${brokerId} is fenced: it was not heard of for ${sessionMs} ms (broker.session.timeout.ms); others lead its partitions`,
+        `broker ${brokerId} is fenced: no heartbeat for ${sessionMs} ms (broker.session.timeout.ms); its partitions get new leaders`,
       )
     }
     const brokerIds = expired.map(({ brokerId }) => brokerId)
     fenceBrokers(this.#controller, brokerIds, (refusal) => {
       if (this.#state === 'over') return
-      if (refusal === undefined) for (const each of expired) this.#sessions.endUnlessHeard(each)
+      if (refusal === undefined) for (const each of expired) this.#sessions.endUnlessRenewed(each)
       this.#wait(refusal === undefined ? 0 : RETRY_US)
     })
   }

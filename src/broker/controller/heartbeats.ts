@@ -1,18 +1,16 @@
 /**
- * Heartbeats: a broker says that it lives, how far it has applied the metadata log, and what it wants; it is told
+ * Handles broker heartbeats. A broker reports its metadata offset and the state that it wants. The response says
  * whether it is fenced and whether it may stop.
  *
- * | it is | it wants | it becomes |
- * | --- | --- | --- |
- * | fenced | to shut down | free to stop, at once |
- * | fenced | to be unfenced | unfenced, once it has applied its registration |
- * | unfenced | to be fenced | fenced |
- * | unfenced | to shut down | in controlled shutdown while it leads anything, else fenced and free to stop |
- * | in controlled shutdown | (anything) | fenced and free to stop, once it leads nothing and every active broker has applied that |
+ *     Current state        Wants      Next state
+ *     fenced               shutdown   may stop immediately
+ *     fenced               unfence    unfenced, once it has applied its registration
+ *     unfenced             fence      fenced
+ *     unfenced             shutdown   controlled shutdown if it leads a partition, else fenced and may stop
+ *     controlled shutdown  anything   fenced and may stop, once it leads nothing and all active brokers know that
  *
- * The session of a broker that is free to stop is over: the next process of its id registers at once (KAFKA-19047).
- *
- * Source: KIP-631, Kafka's `BrokerHeartbeatManager`. Not here: what a broker does with the answer.
+ * The session ends when the broker may stop, so its next process can register immediately (KAFKA-19047). Source:
+ * KIP-631, Kafka's `BrokerHeartbeatManager`.
  */
 
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
@@ -41,7 +39,7 @@ export interface HeartbeatOutcome {
 
 type BrokerStanding = 'fenced' | 'unfenced' | 'controlled-shutdown' | 'shutdown-now'
 
-/** Takes note of a heartbeat and does what the broker wants, where it may be; `done` when that is committed. */
+/** Handles a heartbeat. `done` is called when the resulting state change, if any, is committed. */
 export function heartbeat(
   controller: Controller,
   request: BrokerHeartbeatRequest,
@@ -101,7 +99,7 @@ function moveTo(
   if (next !== 'controlled-shutdown') return fenceBrokers(controller, [brokerId], done)
   const { epoch } = controller
   beginControlledShutdown(controller, brokerId, (refusal) => {
-    // What other brokers must have applied before this one may stop: every record that took a leadership from it.
+    // Other brokers must apply every record that moved a leadership away before this broker may stop.
     if (refusal === undefined && controller.epoch === epoch && sessions.shutdownOffset(brokerId) < 0) {
       sessions.noteShutdownOffset(brokerId, controller.nextOffset - 1)
     }
@@ -139,7 +137,7 @@ function nextStanding(
   }
 }
 
-/** What every active broker has applied; without any, everything. */
+/** The lowest metadata offset among the active brokers. Unlimited if there is none. */
 function lowestActiveOffset({ state, sessions }: Controller): number {
   let lowest = Number.MAX_SAFE_INTEGER
   for (const broker of state.brokers()) {
@@ -148,7 +146,7 @@ function lowestActiveOffset({ state, sessions }: Controller): number {
   return lowest
 }
 
-/** Directories that the broker has lost: their replicas leave the ISRs. KIP-858. */
+/** Removes the replicas in the broker's offline directories from their ISRs. KIP-858. */
 function loseDirectories(controller: Controller, request: BrokerHeartbeatRequest, done: Decided): void {
   const { brokerId, offlineLogDirs } = request
   const registration = controller.state.broker(brokerId)

@@ -1,10 +1,9 @@
 /**
- * During one term: an empty record (NoOp) whenever nothing was appended for a while, so that the end of the metadata log
- * moves for as long as there is a controller, and a follower that stands still is told from one that has all there is.
- * KIP-835; `metadata.max.idle.interval.ms`.
+ * Appends a NoOp record when the metadata log has been idle for `metadata.max.idle.interval.ms`. The log end then keeps
+ * moving, so a stuck follower can be told apart from one that is caught up. KIP-835.
  *
- * Other than Kafka's, which writes one in every interval, a controller that is busy writes none, and a node alone none at
- * all: nobody follows its log, and its disk would be written and flushed twice a second for nobody.
+ * Kafka writes one in every interval. samsa writes none while other records are appended. A single node writes none at
+ * all, because it has no followers and would flush its disk twice a second for nothing.
  */
 
 import type { Clock, Timer } from '../../world/clock.ts'
@@ -16,25 +15,25 @@ export class IdleRecords {
   #lastUs = 0
   #timer: Timer | undefined
 
-  /** `append` is to append one record, if it can; an `intervalMs` of 0 asks for none. */
+  /** `append` tries to append one record. An `intervalMs` of 0 disables it. */
   constructor(clock: Clock, intervalMs: number, append: () => void) {
     this.#clock = clock
     this.#intervalUs = intervalMs * 1000
     this.#append = append
   }
 
-  /** The term begins. */
+  /** Called when the term starts. */
   start(): void {
     this.#lastUs = this.#clock.monotonicUs()
     if (this.#intervalUs > 0) this.#wait(this.#intervalUs)
   }
 
-  /** Something was appended. */
+  /** Called after every append. */
   appended(): void {
     this.#lastUs = this.#clock.monotonicUs()
   }
 
-  /** The term is over. */
+  /** Called when the term ends. */
   stop(): void {
     this.#timer?.cancel()
   }

@@ -1,6 +1,6 @@
 /**
- * More partitions for topics that exist: placed, or assigned by hand; one outcome per topic, all in one batch. A topic
- * never gets fewer partitions. Left out: quotas. Source: Kafka's `ReplicationControlManager.createPartitions`.
+ * Adds partitions to existing topics, with one outcome per topic and all records in one batch. The partition count
+ * never decreases. Quotas are not enforced. Source: Kafka's `ReplicationControlManager.createPartitions`.
  */
 
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
@@ -14,14 +14,14 @@ import { partitionRecord } from './records.ts'
 import { Refusal } from './refusal.ts'
 import { RECORDS_MAX, tooLarge } from './topic-creation.ts'
 
-/** How many partitions a topic shall have in all; `assignments` are those of the new ones, null to have them placed. */
+/** The new total partition count. `assignments` covers the new partitions, or is null for automatic placement. */
 export interface NewPartitions {
   readonly name: string
   readonly count: number
   readonly assignments: readonly { readonly brokerIds: readonly number[] }[] | null
 }
 
-/** A request for partitions; without a deadline it is carried out whenever its turn comes. */
+/** A CreatePartitions request. Without a deadline it never times out. */
 export interface PartitionsToCreate {
   readonly topics: readonly NewPartitions[]
   readonly validateOnly: boolean
@@ -34,7 +34,7 @@ export interface PartitionsOutcome {
   readonly errorMessage: string | null
 }
 
-/** Creates what can be created; `done` gets one outcome per name, in the order asked, once all are committed. */
+/** Creates the valid partitions. `done` gets one outcome per name, in request order, after the commit. */
 export function createPartitions(
   controller: Controller,
   { topics, validateOnly, deadline }: PartitionsToCreate,
@@ -44,7 +44,7 @@ export function createPartitions(
   decideByName(controller, { ...decision, plan: (byName) => plan(controller, byName) }, done)
 }
 
-/** What is to be written, and what becomes of each topic then; a topic or a partition a step. */
+/** Plans the records and outcomes. Yields after each topic or partition. */
 function* plan(
   controller: Controller,
   byName: AskedByName<NewPartitions>,
@@ -60,7 +60,7 @@ function* plan(
   return { records, outcomes }
 }
 
-/** Adds the records of one topic's new partitions; or says why there are none. */
+/** Adds the records for one topic's new partitions, or returns the error. */
 function* addRecords(
   controller: Controller,
   asked: NewPartitions,
@@ -93,7 +93,7 @@ function countProblem({ name, partitions }: TopicImage, { count, assignments }: 
   return additional > RECORDS_MAX ? tooLarge() : undefined
 }
 
-/** The new partitions have as many replicas as the first of the topic. */
+/** The new partitions get the replication factor of partition 0. */
 function* assign(
   controller: Controller,
   topic: TopicImage,

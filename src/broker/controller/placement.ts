@@ -1,9 +1,8 @@
 /**
- * Where replicas of new partitions go: striped over racks, and over the brokers of each rack, so that leaders and
- * replicas are spread; racks count more than brokers. Unfenced brokers come first, and the leader is one of them. The
- * stripes begin at a random place, and after as many partitions as there are unfenced brokers everything is shuffled,
- * so that replicas of one partition are not always neighbours of the same others. Source: Kafka's
- * `StripedReplicaPlacer`.
+ * Places the replicas of new partitions. They are striped over racks first and then over each rack's brokers, which
+ * spreads leaders and replicas evenly. Unfenced brokers come first, and the leader is one of them. The stripes start at
+ * a random position. The brokers are reshuffled after as many partitions as there are unfenced brokers, so that the
+ * same brokers are not always grouped. Source: Kafka's `StripedReplicaPlacer`.
  */
 
 import { assert } from '../../world/assert.ts'
@@ -17,14 +16,14 @@ export interface UsableBroker {
   readonly fenced: boolean
 }
 
-/** Brokers that may get replicas: all but those that are about to stop. */
+/** The brokers that may get replicas: all that are not in controlled shutdown. */
 export function usableBrokers(state: ClusterState): UsableBroker[] {
   return [...state.brokers()].filter(({ fenced, inControlledShutdown }) => fenced || !inControlledShutdown)
 }
 
 /**
- * What gives the replicas of one new partition after the other, the preferred leader first; or a clause that says why there
- * are none.
+ * Returns a function that gives the replicas of the next partition, preferred leader first. Returns a message instead
+ * if placement is impossible.
  */
 export function replicaPlacer(
   random: Random,
@@ -40,7 +39,7 @@ export function replicaPlacer(
   return () => racks.place(replicas)
 }
 
-/** Gives out its brokers in turn, each once per round; every round begins with the next one. */
+/** Hands out each broker once per round. Every round starts one broker later. */
 class Ring {
   readonly #brokers: number[] = []
   #start = 0
@@ -89,7 +88,7 @@ class Racks {
     this.#unfenced = unfenced
     const byName = new Map<string, Rack>()
     for (const { brokerId, rack, fenced } of brokers) {
-      // A rack of no name is one of its own, before all others.
+      // Brokers without a rack form their own rack, which sorts first.
       const name = rack === null ? '' : `=${rack}`
       const found = byName.get(name) ?? { unfenced: new Ring(), fenced: new Ring() }
       byName.set(name, found)
@@ -103,12 +102,12 @@ class Racks {
     this.#start = drawBelow(random, this.#racks.length)
   }
 
-  /** The replicas of the next partition; there are at least as many brokers, and one is not fenced. */
+  /** The replicas of the next partition. Requires enough brokers, at least one of them unfenced. */
   place(replicas: number): number[] {
     if (this.#round === this.#unfenced && this.#unfenced > 1) this.#shuffle()
     const leaderRack = this.#leaderRack()
     const placed = [leaderRack.brokerId]
-    // The leader's rack has had its turn in the first walk over the racks.
+    // The leader's rack is skipped in the first pass over the racks.
     let isFirstWalk = true
     for (let at = this.#start; placed.length < replicas; at = (at + 1) % this.#racks.length) {
       if (isFirstWalk && at === leaderRack.at) {

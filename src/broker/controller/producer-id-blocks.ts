@@ -1,6 +1,6 @@
 /**
- * Blocks of producer ids, given to brokers, each id once and for ever: a block is answered when it is committed, and
- * what a broker does not use of it is lost. KIP-730.
+ * Allocates blocks of producer ids to brokers. No id is allocated twice: a block is returned only after its commit, and
+ * unused ids are discarded. KIP-730.
  */
 
 import { errorCode } from '../../protocol/errors.ts'
@@ -17,7 +17,7 @@ export interface ProducerIdBlock {
   readonly end: number
 }
 
-/** Gives the next block to a broker. */
+/** Allocates the next block to a broker. */
 export function allocateProducerIds(
   controller: Controller,
   { brokerId, brokerEpoch }: { readonly brokerId: number; readonly brokerEpoch: number },

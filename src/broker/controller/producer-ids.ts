@@ -1,16 +1,16 @@
 /**
- * Producer ids of this broker, one at a time out of blocks that the controller has committed. An id is given once, ever:
- * what is left of a block when a life ends is not used again. KIP-730.
+ * Hands out producer ids on a broker, from blocks that the controller has committed. The rest of a block is discarded
+ * at a restart, so no id is used twice. KIP-730.
  */
 
 import type { ProducerIdBlock } from './producer-id-blocks.ts'
 import { Refusal } from './refusal.ts'
 
 type Done = (refusal: Refusal | undefined, producerId: number) => void
-/** Asks the controller for a block, wherever it is. */
+/** Requests a block from the active controller. */
 type Allocate = (done: (answer: ProducerIdBlock | Refusal) => void) => void
 
-/** How many may wait for a block; more are refused, as a block holds no more than a thousand anyway. */
+/** The most requests that may wait for a block. One block could not serve more. */
 const WAITING_MAX = 1000
 
 export class ProducerIds {
@@ -24,7 +24,7 @@ export class ProducerIds {
     this.#allocate = allocate
   }
 
-  /** The next id, as soon as there is one; false where too many wait already. */
+  /** Calls `done` with the next id when one is available. Returns false if too many requests are waiting. */
   next(done: Done): boolean {
     if (this.#next < this.#block.end) {
       done(undefined, this.#next++)

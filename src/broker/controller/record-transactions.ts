@@ -1,17 +1,17 @@
 /**
- * Transactions of metadata records: BeginTransaction, then records that take effect at once, then EndTransaction, or an
- * AbortTransaction that undoes them. Told here is which may still be aborted, though their records are committed: those
- * without an end, and, since an end too can be taken back, those whose end is not committed. KIP-868.
+ * Tracks which metadata transactions can still be aborted (KIP-868). The records after BeginTransaction take effect
+ * immediately, and AbortTransaction undoes them even if they are committed. A transaction can be aborted until its
+ * EndTransaction is committed, because an uncommitted end can be reverted.
  */
 
 import { TimelineMap } from '../timeline/timeline-map.ts'
 import type { UndoLog } from '../timeline/undo-log.ts'
 
-/** The offsets of the begin and, once there is one, of the end. */
+/** The offsets of the begin record and, if there is one yet, the end record. */
 interface Transaction {
   readonly begin: number
   readonly end: number | undefined
-  /** The one before, while its end is not committed. */
+  /** The previous transaction, while its end is uncommitted. */
   readonly before: Transaction | undefined
 }
 
@@ -19,28 +19,28 @@ export class RecordTransactions {
   readonly #transactions: TimelineMap<'latest', Transaction>
   #committed = -1
 
-  /** `undo` has also what the records change. */
+  /** `undo` is the log that also holds the changes made by the records. */
   constructor(undo: UndoLog) {
     this.#transactions = new TimelineMap(undo)
   }
 
-  /** Where the open transaction begins; undefined where none is open. */
+  /** The begin offset of the open transaction, or undefined. */
   get openSince(): number | undefined {
     const latest = this.#transactions.get('latest')
     return latest?.end === undefined ? latest?.begin : undefined
   }
 
-  /** A transaction begins with the record at `offset`; none is open. */
+  /** Begins a transaction at `offset`. None may be open. */
   begin(offset: number): void {
     this.#transactions.set('latest', { begin: offset, end: undefined, before: this.#before() })
   }
 
-  /** The transaction that begins at `begin` ends, or has been undone, by the record at `offset`. */
+  /** The record at `offset` ends or aborts the transaction that started at `begin`. */
   end(offset: number, begin: number): void {
     this.#transactions.set('latest', { begin, end: offset, before: this.#before() })
   }
 
-  /** Records are committed up to `offset`: the last offset that cannot be undone by an abort any more. */
+  /** Called when records are committed up to `offset`. Returns the last offset that no abort can undo. */
   commit(offset: number): number {
     let settled = offset
     for (let each = this.#transactions.get('latest'); each !== undefined; each = each.before) {
@@ -50,7 +50,7 @@ export class RecordTransactions {
     return settled
   }
 
-  /** The one before that which is begun or ended now; after an abort it is the latest again. */
+  /** The transaction before the current one. After an abort it is the latest again. */
   #before(): Transaction | undefined {
     const latest = this.#transactions.get('latest')
     const last = latest?.end === undefined ? latest?.before : latest

@@ -1,6 +1,6 @@
 /**
- * The metadata records that the controller writes, with every field, in the versions that belong to metadata.version
- * 4.0-IV3 (25), the only level that is served. Source: Kafka's `MetadataVersion`.
+ * Builds the metadata records that the controller writes, in the versions of metadata.version 4.0-IV3 (25), the only
+ * supported level. Source: Kafka's `MetadataVersion`.
  */
 
 import type { MetadataRecord } from '../../protocol/metadata-records/table.ts'
@@ -13,9 +13,9 @@ type RecordOf<T extends MetadataRecord['type']> = Extract<MetadataRecord, { read
 /** A change of one partition. */
 export type PartitionChange = RecordOf<'PartitionChangeRecord'>
 
-/** From level 17 (3.7-IV2) on: with log directories. */
+/** Since level 17 (3.7-IV2), with log directories. */
 const REGISTER_BROKER_VERSION = 3
-/** From level 23 (4.0-IV1) on: with eligible leader replicas. */
+/** Since level 23 (4.0-IV1), with eligible leader replicas. */
 const PARTITION_VERSION = 2
 
 /** A new partition, at leader and partition epoch 0. */
@@ -43,12 +43,12 @@ export function partitionRecord(
   }
 }
 
-/** A change; what is not said does not change. */
+/** A partition change. Omitted fields stay unchanged. */
 export function partitionChange(
   { topicId, index }: Pick<PartitionImage, 'topicId' | 'index'>,
   change: Partial<Omit<PartitionChange, 'type' | 'version' | 'topicId' | 'partitionId'>>,
 ): PartitionChange {
-  // Field by field: there is one for each partition of a broker that comes or goes.
+  // Written field by field for speed: fencing a broker creates one record per partition.
   return {
     type: 'PartitionChangeRecord',
     version: PARTITION_VERSION,
@@ -72,11 +72,11 @@ export function registerBrokerRecord(
   return { type: 'RegisterBrokerRecord', version: REGISTER_BROKER_VERSION, isMigratingZkBroker: false, ...registration }
 }
 
-/** Values of `fenced` in a BrokerRegistrationChange record; 0 changes nothing. */
+/** Values of `fenced` in a BrokerRegistrationChange record. 0 means unchanged. */
 export const FENCE = 1
 export const UNFENCE = -1
 
-/** A change of a registration, in the lowest version that carries it. */
+/** A registration change, in the lowest record version that can express it. */
 export function registrationChange(
   { brokerId, brokerEpoch }: Pick<BrokerImage, 'brokerId' | 'brokerEpoch'>,
   change: Partial<Pick<RecordOf<'BrokerRegistrationChangeRecord'>, 'fenced' | 'inControlledShutdown' | 'logDirs'>>,

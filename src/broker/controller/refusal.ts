@@ -1,16 +1,13 @@
-/**
- * Why the controller does not do what it was asked: a code from Kafka's table and a sentence for people. It is a value,
- * returned or handed to `done`, never thrown.
- */
+/** The controller's error value: a Kafka error code and a message. It is returned or passed to `done`, never thrown. */
 
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
 
 /** A refused request, or a refused part of one. */
 export class Refusal {
   readonly errorCode: ErrorCode
-  /** Null where Kafka leaves it at the code. */
+  /** Null if Kafka sends only the code. */
   readonly errorMessage: string | null
-  /** The operating failure behind it, where there is one. */
+  /** The underlying operating error, if any. */
   readonly cause: Error | undefined
 
   constructor(code: ErrorCode, message: string | null, cause?: Error) {
@@ -20,15 +17,15 @@ export class Refusal {
   }
 }
 
-/** What `done` gets: nothing, or why what was decided cannot be told to be so. */
+/** Gets undefined after the commit, or the reason why the decision is not known to be committed. */
 export type Decided = (refusal: Refusal | undefined) => void
 
-/** Whoever asked has given up before the controller came to it, which has done nothing of it. */
+/** The deadline passed before the controller started the request, so nothing was done. */
 export function timedOut(): Refusal {
   return new Refusal(errorCode.REQUEST_TIMED_OUT, null)
 }
 
-/** This node does not lead. What was already appended may still be committed by the next leader. */
+/** This node is not the active controller. The next leader may still commit records that were already appended. */
 export function notController(): Refusal {
   return new Refusal(errorCode.NOT_CONTROLLER, 'This node is not the active controller.')
 }

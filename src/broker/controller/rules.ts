@@ -1,31 +1,31 @@
-/** The rules of the controller. `controllerRules` is the correct book; a mutant replaces one. */
+/** The controller's safety rules. `controllerRules` is the correct set, and a mutant replaces one rule. */
 
 import type { Uuid } from '../../protocol/uuid.ts'
 
 export interface ControllerRules {
   /**
-   * What a node does after a metadata record could not be applied. Its state is wrong from there on, so it stops; one
-   * that goes on, and is elected later, decides on a state that nobody else has. KAFKA-14275.
+   * What a node does when a metadata record cannot be applied. It must stop: its state is now wrong, and it would make
+   * decisions from that state if it were elected. KAFKA-14275.
    */
   afterFailedApply(): 'halt' | 'go-on'
   /**
-   * Whether a registration comes from the process that is registered already, which then keeps its broker epoch, as
-   * after an upgrade of features: with a new epoch its running requests would be fenced. KAFKA-16952.
+   * Whether a registration comes from the process that is already registered, for example after a feature upgrade. It
+   * then keeps its broker epoch, because a new epoch would fence its in-flight requests. KAFKA-16952.
    */
   isSameIncarnation(registered: Uuid, asking: Uuid): boolean
   /**
-   * Whether a request comes from the registered life of its broker. One of an earlier life, delivered late, must change
-   * nothing. KIP-631.
+   * Whether a request has the broker's registered epoch. A delayed request from an earlier incarnation must have no
+   * effect. KIP-631.
    */
   isBrokerEpochCurrent(registered: number, asking: number): boolean
   /**
-   * What an elected controller does with a transaction that the one before it left open: it is aborted, or every record
-   * that follows belongs to it, and none of them ever counts. KIP-868.
+   * What a new active controller does with a transaction that its predecessor left open. It must abort it. Otherwise
+   * all later records would belong to the transaction and never take effect. KIP-868.
    */
   openTransaction(): 'abort' | 'leave'
   /**
-   * Whether a leader that asks for another ISR knows the partition as it is. One that does not may ask for what was right
-   * before: a change that was delayed, or sent twice, would put a replica back that has left since. KIP-497.
+   * Whether an ISR change has the current partition epoch. A delayed or duplicated request could otherwise add back a
+   * replica that has since left the ISR. KIP-497.
    */
   isPartitionEpochCurrent(known: number, asking: number): boolean
   /**
@@ -34,28 +34,28 @@ export interface ControllerRules {
    */
   readonly refusalRaisesPartitionEpoch: boolean
   /**
-   * Whether a replica that is to join an ISR fetched in the registered life of its broker. One of an earlier life may have
-   * lost what it had then; −1 says that its leader does not know. KIP-903.
+   * Whether a replica that joins an ISR fetched with its broker's registered epoch. The broker may have lost records in
+   * a restart since an older fetch. −1 means that the leader does not know the epoch. KIP-903.
    */
   isReplicaEpochCurrent(registered: number, fetched: number): boolean
   /**
-   * Whether the broker of a replica lets it be in sync: it serves, and does not want to stop. One that is about to stop
-   * would hold up every acknowledgement when it does. KIP-841, KAFKA-15021.
+   * Whether the broker may be in an ISR: it is unfenced and not shutting down. A broker that stops while in the ISR
+   * delays every acknowledgement. KIP-841, KAFKA-15021.
    */
   mayBeInSync(broker: { readonly fenced: boolean; readonly inControlledShutdown: boolean }): boolean
   /**
-   * Whether the last member of an ISR leaves it when its broker goes: where eligible leader replicas say who may lead then.
-   * One that stays leads again after a restart that lost records. KIP-966.
+   * Whether the last member leaves the ISR when its broker is fenced. It does if the ELR is enabled. A member that
+   * stayed could lead again after a restart in which it lost records. KIP-966.
    */
   mayEmptyIsr(tracksEligible: boolean): boolean
   /**
-   * Whether the process of a broker before this one stopped cleanly, and so lost nothing: the registration that it says
-   * ended so is the latest there was. KIP-966, KAFKA-15586.
+   * Whether the broker's previous process shut down cleanly and so lost nothing. The epoch that it reports for the
+   * clean shutdown must be its latest registered one. KIP-966, KAFKA-15586.
    */
   wasStoppedCleanly(registered: number, endedCleanly: number): boolean
   /**
-   * Whether a replica that was not in sync may lead where nobody else can: records that were acknowledged are lost then.
-   * Only where somebody asked for it, in the topic's settings or by ElectLeaders. KIP-106.
+   * Whether an out-of-sync replica may lead when no other can, which loses acknowledged records. Only if the topic's
+   * config or ElectLeaders requests it. KIP-106.
    */
   mayElectUncleanly(isAskedFor: boolean): boolean
 }

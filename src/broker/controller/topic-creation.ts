@@ -1,8 +1,9 @@
 /**
- * Creating topics: Kafka's validations with their error codes, one outcome per topic, all accepted topics in one batch.
+ * Creates topics, with Kafka's validations and error codes. Each topic has its own outcome, and all accepted topics go
+ * into one batch.
  *
- * A topic that exists is answered only when its creation is committed. Left out: quotas, policies.
- * Source: Kafka's `ReplicationControlManager.createTopics`.
+ * An existing topic is reported only after its creation is committed. Quotas and policies are not supported. Source:
+ * Kafka's `ReplicationControlManager.createTopics`.
  */
 
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
@@ -20,7 +21,7 @@ import { configRecord, partitionRecord } from './records.ts'
 import { Refusal } from './refusal.ts'
 import { topicNameProblem } from './topic-name.ts'
 
-/** A topic to create; −1 partitions or replicas leave the number to the broker's defaults. */
+/** A topic to create. −1 for partitions or replicas selects the broker's default. */
 export interface NewTopic {
   readonly name: string
   readonly numPartitions: number
@@ -29,7 +30,7 @@ export interface NewTopic {
   readonly configs: readonly { readonly name: string; readonly value: string | null }[]
 }
 
-/** A request for topics; without a deadline it is carried out whenever its turn comes. */
+/** A CreateTopics request. Without a deadline it never times out. */
 export interface TopicsToCreate {
   readonly topics: readonly NewTopic[]
   readonly validateOnly: boolean
@@ -46,10 +47,10 @@ export interface TopicOutcome {
   readonly configs: ReadonlyMap<string, string>
 }
 
-/** More records than this in one request are refused, as in Kafka: they are one batch. */
+/** The most records that one request may create, as in Kafka. */
 export const RECORDS_MAX = 10_000
 
-/** Creates what can be created; `done` gets one outcome per name, in the order asked, once all are committed. */
+/** Creates the valid topics. `done` gets one outcome per name, in request order, after the commit. */
 export function createTopics(
   controller: Controller,
   { topics, validateOnly, deadline }: TopicsToCreate,
@@ -59,7 +60,7 @@ export function createTopics(
   decideByName(controller, { ...decision, plan: (byName) => plan(controller, byName) }, done)
 }
 
-/** What is to be written, and what becomes of each topic then; a topic or a partition a step. */
+/** Plans the records and outcomes. Yields after each topic or partition. */
 function* plan(
   controller: Controller,
   byName: AskedByName<NewTopic>,
@@ -78,12 +79,12 @@ function* plan(
   return { records: batch.records, outcomes }
 }
 
-/** The metadata log is no topic to create; that is known before anybody is asked. */
+/** The name of the metadata log is reserved. */
 function mayBeAskedFor(name: string): boolean {
   return name !== '__cluster_metadata'
 }
 
-/** How many partitions are asked for in all. */
+/** The total number of partitions requested. */
 function partitionsOf({ options }: Controller, topics: readonly NewTopic[]): number {
   const counts = topics.map(({ numPartitions, assignments }) => {
     if (assignments.length > 0) return assignments.length
@@ -92,7 +93,7 @@ function partitionsOf({ options }: Controller, topics: readonly NewTopic[]): num
   return counts.reduce((sum, count) => sum + count, 0)
 }
 
-/** What is too much for one request. */
+/** The error for a request that needs too many records. */
 export function tooLarge(): Refusal {
   const why = `Unable to perform excessively large batch operation: it takes more than ${RECORDS_MAX} records`
   return new Refusal(errorCode.POLICY_VIOLATION, why)
@@ -144,17 +145,17 @@ class Batch {
     if (state.topicNamed(name) !== undefined) {
       return new Refusal(errorCode.TOPIC_ALREADY_EXISTS, `Topic '${name}' already exists.`)
     }
-    // As in Kafka, which looks at those alone that there were before the request.
+    // As in Kafka, only topics that existed before the request are checked for collisions.
     const like = state.topicLike(name)
     return like === undefined ? undefined : invalid(`Topic '${name}' collides with existing topic: ${like}`)
   }
 }
 
 function configProblem(controller: Controller, { configs }: NewTopic): Refusal | undefined {
-  // A null is refused though another value of the setting follows.
+  // A null is rejected even if a later entry sets the same config.
   const none = configs.find(({ value }) => value === null)
   if (none !== undefined) return new Refusal(errorCode.INVALID_CONFIG, topicSettingProblem(none.name, null) ?? null)
-  // Of a setting that is named twice the last value counts.
+  // If a config is listed twice, the last value wins.
   const settings = new Map(configs.map((config) => [config.name, config.value!]))
   for (const [name, value] of settings) {
     const problem = topicSettingProblem(name, value)
@@ -163,7 +164,7 @@ function configProblem(controller: Controller, { configs }: NewTopic): Refusal |
   return problemOfConflict(controller.options.settings, TOPIC_RESOURCE, settings)
 }
 
-/** Where each partition lies. */
+/** Assigns the replicas of each partition. */
 function* assign(controller: Controller, topic: NewTopic): Generator<void, readonly Assignment[] | Refusal> {
   const { numPartitions, replicationFactor, assignments } = topic
   if (assignments.length > 0) return yield* assignByHand(controller, topic)
@@ -179,7 +180,7 @@ function* assign(controller: Controller, topic: NewTopic): Generator<void, reado
   const replicas = replicationFactor === -1 ? settings.value('default.replication.factor') : replicationFactor
   const count = numPartitions === -1 ? settings.value('num.partitions') : numPartitions
   if (count <= RECORDS_MAX) return yield* placed(controller, count, replicas)
-  // A negative number beside it has kept the sum of the request small. Where it could not be placed, that is told first.
+  // Another topic's negative count kept the request's total small. A placement error takes precedence.
   const one = yield* placed(controller, 1, replicas)
   return one instanceof Refusal ? one : tooLarge()
 }

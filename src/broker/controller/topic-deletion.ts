@@ -1,6 +1,7 @@
 /**
- * Deleting topics, by name or by id: one outcome per topic asked for, all deletions in one batch. A topic that is named
- * twice, once in each way even, is not deleted, and is told of once. Source: Kafka's `ControllerApis.deleteTopics`; KIP-516.
+ * Deletes topics by name or id, with one outcome per topic and all deletions in one batch. A topic that is listed
+ * twice, even once by name and once by id, is not deleted and gets one error. Source: Kafka's
+ * `ControllerApis.deleteTopics`; KIP-516.
  */
 
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
@@ -18,7 +19,7 @@ export interface TopicToDelete {
   readonly topicId: Uuid
 }
 
-/** A request to delete topics; without a deadline it is carried out whenever its turn comes. */
+/** A DeleteTopics request. Without a deadline it never times out. */
 export interface TopicsToDelete {
   readonly topics: readonly TopicToDelete[]
   readonly deadline?: Deadline
@@ -32,8 +33,8 @@ export interface DeletionOutcome {
 }
 
 /**
- * Deletes what can be deleted; `done` gets one outcome per distinct topic, in the order asked, once all is committed. Where
- * the whole request is refused it gets one per topic of the request, as in Kafka.
+ * Deletes the valid topics. `done` gets one outcome per distinct topic, in request order, after the commit. If the
+ * whole request fails, it gets one outcome per entry, as in Kafka.
  */
 export function deleteTopics(
   controller: Controller,
@@ -43,7 +44,7 @@ export function deleteTopics(
   const named = topics.map((topic, place) => [isMalformed(topic) ? String(place) : keyOf(topic), topic] as const)
   const distinct = [...new Map(named).values()]
   const times = timesNamed(topics)
-  // Of what is malformed, or named twice, nobody need be asked.
+  // Malformed and duplicate entries need no decision.
   const isMeant = topics.some((topic) => isSound(topic, times))
   controller.performInSlices(
     () => lookInTime(controller, isMeant ? deadline : undefined, () => plan(controller.state, distinct, times)),
@@ -63,7 +64,7 @@ interface Plan {
   readonly outcomes: readonly DeletionOutcome[]
 }
 
-/** What is to be written, and what becomes of each topic then; a topic a step. */
+/** Plans the records and outcomes. Yields after each topic. */
 function* plan(
   state: ClusterState,
   distinct: readonly TopicToDelete[],
@@ -75,7 +76,7 @@ function* plan(
     const topic = isMalformed(asked) || times.get(keyOf(asked)) === 1 ? find(state, asked) : duplicate(asked)
     found.push(topic)
     if (!(topic instanceof Refusal)) deletions.set(topic.id, (deletions.get(topic.id) ?? 0) + 1)
-    // An id that is refused, being given twice, stands in the way of the topic's name as well.
+    // A duplicate id also blocks deleting that topic by name.
     else if (asked.name === null) deletions.set(asked.topicId, 2)
     yield
   }
@@ -89,7 +90,10 @@ function* plan(
   return { records, outcomes }
 }
 
-/** What becomes of a topic; undefined where its name tells it. The record of its deletion is added where it is deleted. */
+/**
+ * The outcome of one entry, or undefined if it is reported under the topic's name. Adds the record if the topic is
+ * deleted.
+ */
 function outcomeFor(
   asked: TopicToDelete,
   topic: TopicImage | Refusal,
@@ -121,7 +125,7 @@ function find(state: ClusterState, { name, topicId }: TopicToDelete): TopicImage
   return state.topic(topicId) ?? new Refusal(errorCode.UNKNOWN_TOPIC_ID, 'This server does not host this topic ID.')
 }
 
-/** How often each topic is named, by its key. */
+/** How often each topic is listed, by key. */
 function timesNamed(topics: readonly TopicToDelete[]): ReadonlyMap<string, number> {
   const times = new Map<string, number>()
   for (const topic of topics) times.set(keyOf(topic), (times.get(keyOf(topic)) ?? 0) + 1)
@@ -132,7 +136,7 @@ function isSound(topic: TopicToDelete, times: ReadonlyMap<string, number>): bool
   return !isMalformed(topic) && times.get(keyOf(topic)) === 1
 }
 
-/** Named in both ways, or in neither: each such entry of a request is told of. */
+/** Has both a name and an id, or neither. Each such entry gets its own error. */
 function isMalformed({ name, topicId }: TopicToDelete): boolean {
   return (name === null) === (topicId === ZERO_UUID)
 }

@@ -1,8 +1,8 @@
-/** Which names a topic may have: 1 to 249 of `[a-zA-Z0-9._-]`, not `.` or `..` (Kafka's `Topic.validate`). */
+/** Validates topic names: 1 to 249 characters from `[a-zA-Z0-9._-]`, and not `.` or `..` (Kafka's `Topic.validate`). */
 
 const LENGTH_MAX = 249
 
-/** What is wrong with a name, or undefined. */
+/** The problem with a name, or undefined. */
 export function topicNameProblem(name: string): string | undefined {
   if (name === '') return 'the empty string is not allowed'
   if (name === '.' || name === '..') return `'${name}' is not allowed`
@@ -18,7 +18,7 @@ export function collisionKey(name: string): string {
   return name.replaceAll('.', '_')
 }
 
-/** Topics in which Kafka keeps state of its own; clients are told that they are internal. */
+/** Whether this is one of Kafka's internal topics, which Metadata responses flag as such. */
 export function isInternalTopic(name: string): boolean {
   return name === '__consumer_offsets' || name === '__transaction_state' || name === '__share_group_state'
 }

@@ -1,6 +1,6 @@
 /**
- * Writes records that are too many for one batch as a metadata transaction (KIP-868): a batch an event, so that nothing
- * else waits long. Where one cannot be appended the transaction is aborted, as soon as that can be written.
+ * Writes records that exceed one batch as a metadata transaction (KIP-868), one batch per event so that other work does
+ * not wait long. If an append fails, the transaction is aborted as soon as the abort can be written.
  */
 
 import type { MetadataRecord } from '../../protocol/metadata-records/table.ts'
@@ -9,20 +9,20 @@ import { type Decided, notController, type Refusal } from './refusal.ts'
 
 export interface TransactionOptions {
   readonly clock: Clock
-  /** Records of one batch, those that begin and end the transaction not counted. */
+  /** Records per batch, not counting the begin and end records. */
   readonly batchRecords: number
-  /** Appends and applies a batch; `done` waits for its commit, but where a refusal comes back. */
+  /** Appends and applies a batch. Unless a refusal is returned, `done` is called at the commit. */
   readonly append: (records: readonly MetadataRecord[], done: Decided | undefined) => Refusal | undefined
-  /** Whether the term goes on in which it was begun. */
+  /** Whether the term in which the transaction began is still current. */
   readonly goesOn: () => boolean
-  /** Called once everything is appended, or taken back. */
+  /** Called when the transaction is fully appended or aborted. */
   readonly ended: () => void
 }
 
-/** The wait before another try to abort a transaction where the disk is full. */
+/** The retry delay for an abort when the disk is full. */
 const ABORT_RETRY_US = 1_000_000
 
-/** What an abort says for those who read the log. */
+/** An AbortTransaction record with a reason for people who read the log. */
 export function abortTransaction(reason: string): MetadataRecord {
   return { type: 'AbortTransactionRecord', version: 0, reason }
 }
@@ -30,10 +30,10 @@ export function abortTransaction(reason: string): MetadataRecord {
 export class TransactionWriting {
   readonly #options: TransactionOptions
   readonly #records: readonly MetadataRecord[]
-  /** Undefined once it was told. */
+  /** Undefined after it has been called. */
   #done: Decided | undefined
 
-  /** `done` is told of the commit, of the refusal, or of the end of the term. */
+  /** `done` is called at the commit, at a failure, or when the term ends. */
   constructor(options: TransactionOptions, records: readonly MetadataRecord[], done: Decided) {
     this.#options = options
     this.#records = records
@@ -44,7 +44,7 @@ export class TransactionWriting {
     this.#writeFrom(0)
   }
 
-  /** The term ended: nothing more is written, and nobody knows whether the rest will ever be. */
+  /** The term has ended. Nothing more is written, and the outcome is unknown. */
   resigned(): void {
     this.#tell(notController())
   }
@@ -65,10 +65,10 @@ export class TransactionWriting {
     else this.#later(0, () => this.#writeFrom(end))
   }
 
-  /** Takes back what was written; tries until it can. */
+  /** Aborts the transaction, retrying until the record can be appended. */
   #abort(): void {
     const { append, ended } = this.#options
-    if (append([abortTransaction('It could not be written to its end.')], undefined) === undefined) ended()
+    if (append([abortTransaction('The transaction could not be written completely.')], undefined) === undefined) ended()
     else this.#later(ABORT_RETRY_US, () => this.#abort())
   }
 

@@ -30,7 +30,7 @@ export function findBatchStart(
   const bytes = Math.min(segment.positionOf(offset).until - from + BATCH_HEADER_BYTES, segment.bytes - from, LOOK_BYTES)
   const buffer = buffers.take(Math.max(bytes, 0))
   segment.file.read(from, buffer, (error, count) => {
-    const passed = error === undefined ? passOver(buffer, count, offset) : 0
+    const passed = error === undefined ? skipBatches(buffer, count, offset) : 0
     const isSeen = passed + BATCH_HEADER_BYTES <= count && batchLastOffset(buffer, passed) >= offset
     buffers.give(buffer)
     const position = from + passed
@@ -43,7 +43,7 @@ export function findBatchStart(
 }
 
 /** The total size of the batches that end before the offset. The last one may extend past the buffer. */
-function passOver(buffer: Uint8Array, count: number, offset: number): number {
+function skipBatches(buffer: Uint8Array, count: number, offset: number): number {
   let at = 0
   while (at + BATCH_HEADER_BYTES <= count && batchLastOffset(buffer, at) < offset) {
     const size = batchBytes(buffer, at)

@@ -20,10 +20,10 @@ function explained({ code, message }: DiskError): string {
     case 'DENIED':
       return `this user may not write to it (${message}); start the broker as the directory's owner or use another directory`
     case 'READ_ONLY':
-      return `its file system is mounted for reading only (${message}); mount it for writing or use another directory`
+      return `its file system is mounted read-only (${message}); mount it read-write or use another directory`
     case 'FULL':
-      return `the disk is full (${message}); make room or use another directory`
+      return `the disk is full (${message}); free some space or use another directory`
     default:
-      return `it cannot be locked (${message}); see to the disk or use another directory`
+      return `it cannot be locked (${message}); check the disk or use another directory`
   }
 }

@@ -52,9 +52,9 @@ export async function recoverEpochs(recovery: EpochRecovery): Promise<RecoveredE
   const { world, directory, checkpointed, endOffset } = recovery
   const epochs = await deriveEpochs(recovery)
   // A leader that wrote nothing leaves its epoch at the log end. Drop it in memory; the next append updates the file.
-  const onRecord = checkpointed?.filter(({ startOffset }) => startOffset < endOffset)
-  if (isSame(epochs.entries, onRecord)) {
-    return { epochs, isWritten: false, isStale: onRecord?.length !== checkpointed?.length }
+  const persisted = checkpointed?.filter(({ startOffset }) => startOffset < endOffset)
+  if (isSame(epochs.entries, persisted)) {
+    return { epochs, isWritten: false, isStale: persisted?.length !== checkpointed?.length }
   }
   await putEpochs(world, directory, epochs)
   return { epochs, isWritten: true, isStale: false }
@@ -104,11 +104,11 @@ async function epochsBelow(
   return epochs
 }
 
-function isSame(found: readonly EpochEntry[], onRecord: readonly EpochEntry[] | undefined): boolean {
+function isSame(found: readonly EpochEntry[], persisted: readonly EpochEntry[] | undefined): boolean {
   return (
-    found.length === onRecord?.length &&
+    found.length === persisted?.length &&
     found.every(
-      ({ epoch, startOffset }, at) => onRecord[at]!.epoch === epoch && onRecord[at]!.startOffset === startOffset,
+      ({ epoch, startOffset }, at) => persisted[at]!.epoch === epoch && persisted[at]!.startOffset === startOffset,
     )
   )
 }

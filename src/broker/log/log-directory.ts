@@ -63,7 +63,7 @@ export class LogDirectory {
   readonly #cleanedOffsets: OffsetCheckpoint
   readonly #removal: LogRemoval
   /** False if the directory has logs but no recovery point checkpoint, as when only the partitions were copied. */
-  #hasRecord = true
+  #hasCheckpoint = true
   /** Whether the checkpoints have entries for logs that no longer exist. */
   #isOutdated = false
   #isStopping = false
@@ -94,7 +94,7 @@ export class LogDirectory {
     this.#removal = new LogRemoval({
       world,
       checkpoint: (done) => this.checkpoint(done),
-      tolerate: (error) => this.tolerate(error),
+      haltUnlessFull: (error) => this.haltUnlessFull(error),
       isFull: () => this.isFull,
     })
   }
@@ -123,8 +123,8 @@ export class LogDirectory {
     observer.tell({ type: 'BrokerStarting', clean: this.#isClean })
     await room?.open()
     const recoveryPoints = await this.#recoveryPoints.read()
-    this.#hasRecord = recoveryPoints !== undefined || this.#partitionNames().length === 0
-    if (recoveryPoints === undefined && this.#hasRecord) await this.#recoveryPoints.begin()
+    this.#hasCheckpoint = recoveryPoints !== undefined || this.#partitionNames().length === 0
+    if (recoveryPoints === undefined && this.#hasCheckpoint) await this.#recoveryPoints.begin()
     this.#knownRecoveryPoints = recoveryPoints ?? new Map()
     this.#knownStartOffsets = (await this.#startOffsets.read()) ?? new Map()
     this.#knownCleaned = (await this.#cleanedOffsets.read()) ?? new Map()
@@ -135,7 +135,7 @@ export class LogDirectory {
     }
     // Drop the entries of missing logs, so that they are not applied to a new log with the same name.
     for (const known of this.#known) for (const directory of [...known.keys()]) this.#forget(directory)
-    if (!this.#hasRecord || this.#isOutdated) {
+    if (!this.#hasCheckpoint || this.#isOutdated) {
       await promised<void>(world.promises, (done) => this.checkpoint((error) => done(error, undefined)))
     }
     // Partition directories created before a kill may not be durable yet.
@@ -161,7 +161,7 @@ export class LogDirectory {
   async load(directory: string, config: LogConfig, metadataStart = 0): Promise<PartitionLog> {
     const { world, observer, rules } = this.#options
     const isMetadata = directory === METADATA_DIRECTORY
-    const recoveryPoint = this.#knownRecoveryPoints.get(directory) ?? (this.#hasRecord ? 0 : undefined)
+    const recoveryPoint = this.#knownRecoveryPoints.get(directory) ?? (this.#hasCheckpoint ? 0 : undefined)
     const log = await loadLog({
       world,
       observer,
@@ -215,9 +215,9 @@ export class LogDirectory {
   /** Creates the cleaner for this directory, without starting it. */
   newCleaner(settings: BrokerSettings, logs: CleanerOptions['logs']): Cleaner {
     const { world, observer, rules } = this.#options
-    const tolerate = (error: DiskError): void => this.tolerate(error)
-    const checkpoint = (): void => this.checkpoint((error) => error && tolerate(error))
-    return new Cleaner({ world, observer, rules, settings, logs, tolerate, checkpoint })
+    const haltUnlessFull = (error: DiskError): void => this.haltUnlessFull(error)
+    const checkpoint = (): void => this.checkpoint((error) => error && haltUnlessFull(error))
+    return new Cleaner({ world, observer, rules, settings, logs, tolerate: haltUnlessFull, checkpoint })
   }
 
   /** Whether a log with this directory exists or is still being removed. */
@@ -269,8 +269,8 @@ export class LogDirectory {
     const isPersisted =
       log !== undefined &&
       sufficient !== undefined &&
-      (this.#recoveryPoints.onRecord(directory) ?? 0) >= sufficient &&
-      this.startOnRecord(log) >= log.startOffset
+      (this.#recoveryPoints.persisted(directory) ?? 0) >= sufficient &&
+      this.checkpointedStart(log) >= log.startOffset
     if (isPersisted) done(undefined)
     else this.checkpoint(done)
   }
@@ -281,14 +281,14 @@ export class LogDirectory {
   }
 
   /** The log's persisted start offset, or 0 if it has none. */
-  startOnRecord({ directory }: PartitionLog): number {
-    return this.#startOffsets.onRecord(directory) ?? 0
+  checkpointedStart({ directory }: PartitionLog): number {
+    return this.#startOffsets.persisted(directory) ?? 0
   }
 
   /** Persists the start offsets, and then removes the segments below them. */
   removeDeleted(): void {
     this.#startOffsets.write((error) => {
-      if (error !== undefined) return this.tolerate(error)
+      if (error !== undefined) return this.haltUnlessFull(error)
       const slices = { clock: this.#options.world.clock, stepsMax: REMOVALS_PER_EVENT, goesOn: () => !this.#isStopping }
       inSlices(slices, this.#removeBelowStarts(), () => undefined)
     })
@@ -299,13 +299,13 @@ export class LogDirectory {
       for (const [directory, log] of this.#logs) {
         // A start offset that has moved since the write began is not persisted yet. The producer snapshot of the first
         // remaining segment may not be durable either, if that segment was created after the last flush.
-        const start = this.#startOffsets.onRecord(directory)
+        const start = this.#startOffsets.persisted(directory)
         if (start === undefined || log.recoveryPoint < start || !log.hasRemovable) continue
         log.removeBelow(start)
         yield
       }
     } catch (failed) {
-      this.tolerate(asDiskError(failed))
+      this.haltUnlessFull(asDiskError(failed))
     }
   }
 
@@ -325,7 +325,7 @@ export class LogDirectory {
     }
     // Without the marker, the next start trusts only the checkpoints.
     if (!isFlushed || !(await this.#leaveInOrder(brokerEpoch))) {
-      observer.warn('the disk has no room for the marker of a clean stop: the next start looks through the logs')
+      observer.warn('the disk is too full to write the clean shutdown marker; the next start will run log recovery')
     }
     room?.close()
   }
@@ -364,7 +364,7 @@ export class LogDirectory {
   }
 
   /** Stops the broker after any disk error except a full disk, after which the caller retries. */
-  tolerate(error: DiskError): void {
+  haltUnlessFull(error: DiskError): void {
     const { room, observer } = this.#options
     if (error.code !== 'FULL') this.fail(error)
     // `Room` has already logged a shortage that it knows about.
@@ -375,7 +375,7 @@ export class LogDirectory {
   fail(error: DiskError): void {
     const { observer, world } = this.#options
     if (observer.watching) observer.tell({ type: 'DiskFailed', path: error.path, code: error.code })
-    observer.error(`${error.path}: ${error.message}; the broker stops, for it is unknown what is on the disk`)
+    observer.error(`${error.path}: ${error.message}; stopping the broker, because the state of the disk is unknown`)
     world.halt(error)
   }
 

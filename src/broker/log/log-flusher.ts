@@ -96,7 +96,7 @@ export class LogFlusher {
 
   /** Resumes flushes after a truncation, which has made the whole log durable. */
   release(): void {
-    assert(this.#held, 'flushes go on that were held')
+    assert(this.#held, 'only held flushes are resumed')
     this.#flushedEnd = this.#endOffset
     this.#recoveryPointMax = Number.MAX_SAFE_INTEGER
     this.#held = false

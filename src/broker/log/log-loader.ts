@@ -115,7 +115,7 @@ class LogLoader {
       observer.tell({ type: 'LogLoaded', partition: directory, startOffset, endOffset, recovered, truncatedBytes })
     }
     if (this.#truncatedBytes > 0) {
-      observer.warn(`${directory}: cut off ${this.#truncatedBytes} bytes behind offset ${endOffset}, not written whole`)
+      observer.warn(`${directory}: truncated ${this.#truncatedBytes} bytes of incomplete data at offset ${endOffset}`)
     }
     const segments = this.#segments
     const cleanedTo = Math.min(this.#options.cleanedTo, endOffset)
@@ -177,9 +177,7 @@ class LogLoader {
     const { world, observer, directory } = this.#options
     const path = joinPath(directory, name)
     world.disk.rename(path, `${path}.stray`)
-    observer.warn(
-      `${path} is no part of the log, for nothing says what became of the records before it; renamed to ${name}.stray`,
-    )
+    observer.warn(`${path} is not loaded, because the records before it are missing; renamed to ${name}.stray`)
   }
 
   /**
@@ -320,7 +318,8 @@ class LogLoader {
     const { directory, observer } = this.#options
     const written = tryWriteSnapshot(this.#options, endOffset, producers.entries())
     written?.close()
-    if (written === undefined) observer.warn(`${directory}: no producer snapshot at ${endOffset}, for the disk is full`)
+    if (written === undefined)
+      observer.warn(`${directory}: no producer snapshot at ${endOffset}, because the disk is full`)
     return written !== undefined
   }
 

@@ -20,7 +20,7 @@ export interface LogRemovalOptions {
   /** Writes the checkpoints of the remaining logs durably. */
   readonly checkpoint: (done: (error: DiskError | undefined) => void) => void
   /** Handles a disk error. Any error except a full disk stops the broker. */
-  readonly tolerate: (error: DiskError) => void
+  readonly haltUnlessFull: (error: DiskError) => void
   /** While the disk is full, files are deleted without the delay. */
   readonly isFull: () => boolean
 }
@@ -120,17 +120,17 @@ export class LogRemoval {
   }
 
   #again(error: DiskError, step: () => void): void {
-    this.#options.tolerate(error)
+    this.#options.haltUnlessFull(error)
     this.#options.world.clock.setTimer(RETRY_US, step)
   }
 
   #removeLater(directory: string, delayMs: number): void {
-    const { world, tolerate, isFull } = this.#options
+    const { world, haltUnlessFull, isFull } = this.#options
     world.clock.setTimer(isFull() ? 0 : delayMs * 1000, () => {
       try {
         world.disk.remove(directory)
       } catch (error) {
-        if (!(error instanceof DiskError && error.code === 'NOT_FOUND')) tolerate(asDiskError(error))
+        if (!(error instanceof DiskError && error.code === 'NOT_FOUND')) haltUnlessFull(asDiskError(error))
       }
     })
   }

@@ -43,9 +43,7 @@ export async function openMetaProperties(world: World, belonging: Belonging): Pr
   }
   refuseForeignFiles(world)
   if (clusterId === undefined && !mayFound) {
-    throw new DirectoryError(
-      'the directory is empty, and nothing says which cluster it is to belong to: give every node the same cluster id',
-    )
+    throw new DirectoryError('the directory is empty, and no cluster id is set: give every node the same cluster id')
   }
   const properties = { clusterId: clusterId ?? newUuid(world.random), nodeId, directoryId: newUuid(world.random) }
   await writeMetaProperties(world, properties)
@@ -87,7 +85,8 @@ export function parseMetaProperties(bytes: Uint8Array): MetaProperties | string 
     const match = /^\s*([^#!\s=:][^=:\s]*)\s*[=:]\s*(.*?)\s*$/.exec(line)
     if (match !== null) values.set(match[1]!, match[2]!)
   }
-  if (values.get('version') !== '1') return `has version ${values.get('version') ?? '(none)'}, and 1 is known`
+  if (values.get('version') !== '1')
+    return `has version ${values.get('version') ?? '(none)'}, but only version 1 is supported`
   const [clusterId, nodeId, directoryId] = [values.get('cluster.id'), values.get('node.id'), values.get('directory.id')]
   if (!clusterId) return 'has no cluster.id'
   if (nodeId === undefined || !/^\d{1,9}$/.test(nodeId)) return 'has no valid node.id'

@@ -20,7 +20,7 @@ export class OffsetCheckpoint {
   #underWay = false
   #waiting: Done[] = []
   #written = ''
-  #onRecord: ReadonlyMap<string, number> = new Map()
+  #persistedOffsets: ReadonlyMap<string, number> = new Map()
 
   /** `current` gives the offsets by partition directory at the time of a write. */
   constructor(world: World, name: string, current: () => ReadonlyMap<string, number>) {
@@ -48,8 +48,8 @@ export class OffsetCheckpoint {
   }
 
   /** The durable offset of a partition directory, as of the last completed write. */
-  onRecord(directory: string): number | undefined {
-    return this.#onRecord.get(directory)
+  persisted(directory: string): number | undefined {
+    return this.#persistedOffsets.get(directory)
   }
 
   write(done: Done): void {
@@ -64,7 +64,7 @@ export class OffsetCheckpoint {
     const content = contentOf(offsets)
     if (content === this.#written) {
       // An earlier incarnation may have written these offsets.
-      this.#onRecord = offsets
+      this.#persistedOffsets = offsets
       for (const done of waiting) done(undefined)
       return
     }
@@ -73,7 +73,7 @@ export class OffsetCheckpoint {
       this.#underWay = false
       if (error === undefined) {
         this.#written = content
-        this.#onRecord = offsets
+        this.#persistedOffsets = offsets
       }
       for (const done of waiting) done(error)
       if (this.#waiting.length > 0 && !this.#underWay) this.#start()

@@ -70,7 +70,7 @@ export class SparseIndex {
    * they are valid. Matching entries are not rewritten: after most crashes all of them match, and truncating and
    * refilling the file would dominate the recovery of a small log.
    */
-  deriveAnew(inFile?: IndexColumns): void {
+  beginRebuild(inFile?: IndexColumns): void {
     this.#keys = []
     this.#values = []
     this.#inFile = inFile
@@ -78,7 +78,7 @@ export class SparseIndex {
   }
 
   /** Ends a rebuild and drops any further entries from the file. */
-  derived(): void {
+  finishRebuild(): void {
     this.#inFile = undefined
     this.#cutFile()
   }
@@ -92,7 +92,7 @@ export class SparseIndex {
         this.#values.push(value)
         return true
       }
-      this.derived()
+      this.finishRebuild()
     }
     try {
       this.#file.append([this.#encode(key, value)])

@@ -138,7 +138,7 @@ export class PartitionLog {
 
   /** Starts a leader epoch at the log end, before the leader serves requests. It becomes durable with the next flush. */
   beginEpoch(epoch: number): void {
-    assert(this.#closedFor === undefined, 'nobody leads with a log that is truncated or removed')
+    assert(this.#closedFor === undefined, 'no epoch begins while the log is being truncated or removed')
     if (this.epochs.assign(epoch, this.endOffset)) this.#flusher.epochsChanged()
   }
 
@@ -221,7 +221,7 @@ export class PartitionLog {
    */
   async truncate(endOffset: number): Promise<void> {
     assert(endOffset >= this.#startOffset, 'a truncation ends at or above the start')
-    assert(this.#closedFor === undefined, 'one truncation is under way at a time')
+    assert(this.#closedFor === undefined, 'only one truncation runs at a time')
     if (endOffset >= this.endOffset) {
       if (this.epochs.truncateFromEnd(this.endOffset)) this.#flusher.epochsChanged()
       return
@@ -242,13 +242,13 @@ export class PartitionLog {
   async beginAt(offset: number): Promise<void> {
     const cutAt = Math.max(offset, this.#startOffset)
     if (cutAt < this.endOffset) await this.truncate(cutAt)
-    assert(this.#closedFor === undefined, 'a log begins anew at rest')
+    assert(this.#closedFor === undefined, 'a log restarts only when it is idle')
     const isAbove = offset > this.endOffset
     await this.#whileClosed(async () => {
       if (offset < this.endOffset) await this.#lowerRecoveryPoint(offset)
       // The old epochs do not apply to the new records, which may skip some epochs.
       this.epochs.truncateFromEnd(0)
-      const cut = { endOffset: offset, kept: undefined, isAnew: true }
+      const cut = { endOffset: offset, kept: undefined, isRestart: true }
       const told = { type: 'LogBegunAnew', partition: this.directory, offset } as const
       await this.#cutAt({ ...this.#parts, startOffset: offset }, cut, told)
       this.#startOffset = offset
@@ -328,7 +328,7 @@ export class PartitionLog {
    * @throws {DiskError} with the log unchanged if the disk is full. Any other failure fails the log directory.
    */
   async replaceSegments(old: readonly Segment[], cleaned: Segment): Promise<boolean> {
-    assert(this.#whenCleaned !== undefined, 'it is a cleaner who replaces segments')
+    assert(this.#whenCleaned !== undefined, 'only a cleaner replaces segments')
     if (this.#closedFor !== undefined || !old.every((segment) => this.segments.includes(segment))) return false
     const { world, rules } = this.#parts
     this.#isSwapping = true
@@ -342,7 +342,7 @@ export class PartitionLog {
       const checkpoint = () => this.#checkpointed(next?.baseOffset)
       await swapSegments({ world, cleaned, checkpoint, setOldAside, steps: rules.swapSteps })
     } catch (error) {
-      if (isSetAside || asDiskError(error).code !== 'FULL') throw this.#failedWith(error, 'for good')
+      if (isSetAside || asDiskError(error).code !== 'FULL') throw this.#failedWith(error, 'permanently')
       throw error
     } finally {
       this.#isSwapping = false
@@ -478,13 +478,13 @@ export class PartitionLog {
       cutSegments(parts, cut)
       await settleCut(parts, cut)
     } catch (error) {
-      throw this.#failedWith(error, 'for good')
+      throw this.#failedWith(error, 'permanently')
     }
   }
 
-  #failedWith(error: unknown, how?: 'for good'): DiskError {
+  #failedWith(error: unknown, how?: 'permanently'): DiskError {
     if (!(error instanceof DiskError)) throw error
-    if (error.code !== 'FULL' || error.torn || how === 'for good') {
+    if (error.code !== 'FULL' || error.torn || how === 'permanently') {
       this.#failure = error
       this.#parts.onFailed(error)
     }

@@ -34,11 +34,13 @@ export function whyDeleted(segments: readonly Segment[], config: LogConfig, star
   const bySize = config.retentionBytes < 0 ? 0 : surplusSegments(segments, config.retentionBytes)
   const old = gone.slice(bySize)
   const reasons: string[] = []
-  if (bySize > 0) reasons.push(`what comes after is retention.bytes=${config.retentionBytes} or more`)
+  if (bySize > 0) reasons.push(`the remaining segments hold retention.bytes=${config.retentionBytes} or more`)
   if (old.length > 0) {
     const newestMs = Math.max(...old.map(timeOf))
     const hint = newestMs < LIKELY_SECONDS_MS ? ' (Kafka counts milliseconds; is this a time in seconds?)' : ''
-    reasons.push(`the newest record is of ${dateText(newestMs)}${hint}, older than retention.ms=${config.retentionMs}`)
+    reasons.push(
+      `the newest record is from ${dateText(newestMs)}${hint}, older than retention.ms=${config.retentionMs}`,
+    )
   }
   const bases = gone.map(({ baseOffset }) => baseOffset)
   const which = gone.length === 1 ? `segment ${bases[0]}` : `${gone.length} segments, ${bases[0]} to ${bases.at(-1)},`

@@ -121,6 +121,6 @@ export class SegmentList {
     const { directory, observer, producers } = this.#parts
     const file = tryWriteSnapshot(this.#parts, offset, producers.entries())
     if (file !== undefined) this.#flusher.snapshotWritten(file)
-    else observer.warn(`${directory}: no producer snapshot at ${offset}, for the disk is full`)
+    else observer.warn(`${directory}: no producer snapshot at ${offset}, because the disk is full`)
   }
 }

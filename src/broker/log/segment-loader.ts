@@ -42,7 +42,7 @@ export interface SegmentRecovery extends SegmentLoad {
 export async function recoverSegment(load: SegmentRecovery): Promise<number> {
   const { segment, world, rules } = load
   const { offsets, times } = await indexesToCheck(world, segment)
-  segment.deriveAnew(offsets, times)
+  segment.beginRebuild(offsets, times)
   let epoch = -1
   const end = await walk(load, 0, (bytes, at, batchEnd, position) => {
     const header = readBatchHeader(bytes, at)
@@ -54,7 +54,7 @@ export async function recoverSegment(load: SegmentRecovery): Promise<number> {
     load.onBatch(header, markerIn(bytes, at, header))
     return true
   })
-  segment.derived()
+  segment.finishRebuild()
   return cutSurplus(segment, end)
 }
 
@@ -81,7 +81,7 @@ export async function trustSegment(load: SegmentLoad): Promise<TrustedSegment> {
   const { segment } = load
   const indexBytes = segment.offsets.bytes + segment.times.bytes
   const isTrue = await readIndexes(load)
-  if (!isTrue) segment.deriveAnew(undefined, undefined)
+  if (!isTrue) segment.beginRebuild(undefined, undefined)
   const surplus = await walkTail(load, segment.offsets.lastValue ?? 0)
   return { surplus, isReindexed: !isTrue || segment.offsets.bytes + segment.times.bytes !== indexBytes }
 }

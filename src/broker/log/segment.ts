@@ -230,9 +230,9 @@ export class Segment {
    * Starts a rebuild of the indexes and all derived state. The caller accounts for every batch and then calls
    * `finishRebuild`. The arguments are the entries in the index files, if they are valid.
    */
-  deriveAnew(offsets: IndexColumns | undefined, times: IndexColumns | undefined): void {
-    this.offsets.deriveAnew(offsets)
-    this.times.deriveAnew(times)
+  beginRebuild(offsets: IndexColumns | undefined, times: IndexColumns | undefined): void {
+    this.offsets.beginRebuild(offsets)
+    this.times.beginRebuild(times)
     this.#endOffset = this.baseOffset
     this.#batchesEnd = this.baseOffset
     this.#maxTimestamp = -1
@@ -241,9 +241,9 @@ export class Segment {
   }
 
   /** Ends a rebuild and drops any further entries from the index files. */
-  derived(): void {
-    this.offsets.derived()
-    this.times.derived()
+  finishRebuild(): void {
+    this.offsets.finishRebuild()
+    this.times.finishRebuild()
   }
 
   /**

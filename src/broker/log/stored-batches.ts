@@ -51,7 +51,7 @@ export class StoredBatches implements StoredBytes {
         if (error.code !== 'CLOSED') this.#segment.noteReadFailure()
         done(error)
       } else if (count < into.length || this.#segment.cuts !== this.#cuts) {
-        done(new DiskError('CLOSED', file.path, `${file.path} was cut while records of it were sent`))
+        done(new DiskError('CLOSED', file.path, `${file.path} was truncated while its records were being sent`))
       } else done(undefined)
     })
   }

@@ -49,7 +49,7 @@ export interface Cut {
   /** The new last segment and the position in it. Undefined if nothing of the log remains. */
   readonly kept: SegmentCut | undefined
   /** Whether the log is reset. Then all producer snapshots are removed, even one at the new end. */
-  readonly isAnew?: boolean
+  readonly isRestart?: boolean
 }
 
 interface SegmentCut {
@@ -75,9 +75,10 @@ export async function findCut({ world, segments, startOffset }: Truncated, endOf
 }
 
 /** Truncates the segments in one synchronous step, without syncing. @throws {DiskError} */
-export function cutSegments(truncated: Truncated, { endOffset, kept, isAnew }: Cut): void {
+export function cutSegments(truncated: Truncated, { endOffset, kept, isRestart }: Cut): void {
   const { world, directory, segments, config, epochs } = truncated
-  if (isAnew) for (const offset of listSnapshots(world.disk, directory)) removeSnapshot(world.disk, directory, offset)
+  if (isRestart)
+    for (const offset of listSnapshots(world.disk, directory)) removeSnapshot(world.disk, directory, offset)
   const last =
     kept?.segment ??
     segments.find(({ baseOffset }) => baseOffset === endOffset) ??

@@ -139,7 +139,7 @@ export class SnapshotKeeper {
         this.#recordsSince += records
         this.#lastUs = lastUs
         this.#tryAgainLater()
-        return directory.tolerate(error)
+        return directory.haltUnlessFull(error)
       }
       quorum.snapshotTaken(id)
       this.#retain()

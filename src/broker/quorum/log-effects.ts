@@ -38,7 +38,7 @@ export class LogEffects {
     const { world, directory, voters, observer } = this.#options
     writeQuorumState(world, directory.meta.clusterId, voters, election, (error) => {
       if (error?.code === 'FULL') {
-        directory.tolerate(error)
+        directory.haltUnlessFull(error)
         world.clock.setTimer(RETRY_US, () => this.persist(election, then))
         return
       }
@@ -61,7 +61,7 @@ export class LogEffects {
     const { log, directory, voters } = this.#options
     const result = log.appendLeaderChange(directory.meta.nodeId, epoch, voters, granted)
     if (result.kind === 'appended') return { type: 'log-moved' }
-    directory.tolerate(result.error)
+    directory.haltUnlessFull(result.error)
     return { type: 'resign', epoch }
   }
 
@@ -71,15 +71,15 @@ export class LogEffects {
     const problem = log.appendFetched(records, epoch)
     if (problem === undefined) return { type: 'log-moved' }
     if (typeof problem === 'string') observer.warn(problem)
-    else directory.tolerate(problem)
+    else directory.haltUnlessFull(problem)
     return { type: 'append-refused' }
   }
 
   /** See `QuorumNode.retain`. */
   retain(limits: MetadataLimits, committedEnd: number): void {
     const { log, directory, world } = this.#options
-    const tolerate = (error: unknown): void => directory.tolerate(asDiskError(error))
-    log.retain(limits, committedEnd).catch(tolerate)
+    const haltUnlessFull = (error: unknown): void => directory.haltUnlessFull(asDiskError(error))
+    log.retain(limits, committedEnd).catch(haltUnlessFull)
     world.promises.mark()
   }
 

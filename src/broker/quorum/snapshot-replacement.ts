@@ -72,7 +72,7 @@ export class SnapshotReplacement {
         this.#isDownloading = false
         if (outcome === 'whole') return this.#install(id)
         if (outcome instanceof SnapshotError) this.#refused(outcome, from)
-        else if (outcome !== 'given-up') directory.tolerate(outcome)
+        else if (outcome !== 'given-up') directory.haltUnlessFull(outcome)
         queue.post({ type: 'snapshot-given-up', turn })
       },
     })

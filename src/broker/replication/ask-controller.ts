@@ -1,4 +1,4 @@
-/** The way to the active controller, as replication needs it. */
+/** The interface through which replication sends requests to the active controller. */
 
 import type { Api } from '../../protocol/apis.ts'
 import type { Decoded, Encodable, Message } from '../../protocol/schema.ts'

@@ -1,4 +1,4 @@
-/** The logs of this broker as its cleaner sees them: how much of each is committed, and whether every replica has that. */
+/** The cleaner's view of this broker's logs: the committed end of each, and whether all replicas are in sync. */
 
 import { isCompacted } from '../config/topic-settings.ts'
 import type { CommittedLog } from '../log/cleaner/dirtiness.ts'
@@ -22,6 +22,6 @@ export function* committedLogs(
 function areAllInSync(partition: Partition, image: MetadataImage): boolean {
   const { replicas, isr } = image.topicById(partition.topicId)?.partitions[partition.index] ?? {}
   if (replicas === undefined || isr === undefined) return false
-  // A leader hears from the controller that its ISR has shrunk before its image does.
+  // The leader learns of an ISR shrink from the controller's response before the image has it.
   return replicas.every((id) => isr.includes(id) && (!partition.isLeader || partition.isInSync(id)))
 }

@@ -1,8 +1,8 @@
 /**
- * After a start on a new disk: tells the controller that this broker's replicas now lie in this log directory. The metadata
- * still names the old one, and the controller elects no replica from a directory that is gone. KIP-858.
+ * After a start on a new disk, tells the controller that this broker's replicas are now in this log directory. The
+ * metadata still has the old directory, and the controller never elects a replica from a missing one. KIP-858.
  *
- * Replicas that are placed later get the registered directory, so the work ends once the image agrees.
+ * New replicas get the registered directory, so the work ends when the image is up to date.
  */
 
 import { apis } from '../../protocol/apis.ts'
@@ -22,7 +22,7 @@ export interface DirectoryReportOptions {
   readonly askController: AskController
 }
 
-/** Apache Kafka's controller takes little more in one request. */
+/** Close to the most that Apache Kafka's controller accepts in one request. */
 const REPLICAS_AT_ONCE = 2000
 const ASK_MS = 30_000
 const PAUSE_US = 500_000
@@ -35,13 +35,13 @@ export class DirectoryReport {
     this.#options = options
   }
 
-  /** Once this broker's registration is in the image. */
+  /** Call when this broker's registration is in the image. */
   start(): void {
     const { length } = this.#misplaced()
     if (length === 0) return
-    const what = `${length} of this broker's replicas lay in another log directory`
+    const what = `${length} of this broker's replicas were in another log directory`
     this.#options.observer.warn(
-      `${what}; what this one lacks is copied from other replicas, and is lost where there are none`,
+      `${what}; missing records are copied from other replicas, and are lost if there are none`,
     )
     this.#report()
   }
@@ -60,7 +60,7 @@ export class DirectoryReport {
     })
   }
 
-  /** One entry for each replica. A directory of all zeros is unknown, and stands in nobody's way. */
+  /** One entry per replica. The zero id means an unknown directory, which does not block elections. */
   #misplaced() {
     const { image, nodeId, directoryId } = this.#options
     return [...image.topics()].flatMap(({ partitions }) =>

@@ -1,9 +1,9 @@
 /**
- * What a follower does with the answer of its leader for one partition.
+ * Applies one partition of the leader's Fetch response on a follower.
  *
- * The order matters. An answer to something else than what would be asked now is dropped. Where the logs diverge the
- * follower's is cut, and nothing else of the answer counts: the next one tells the high watermark, for the log as it is then.
- * Records are appended as they are, after their checksums were verified. Source: Kafka's `AbstractFetcherThread`, KIP-595.
+ * The order matters. A response to an outdated fetch position is dropped. If the logs diverge, the follower truncates
+ * and ignores the rest of the response, including the high watermark. Otherwise it verifies the checksums and appends
+ * the batches unchanged. Source: Kafka's `AbstractFetcherThread`, KIP-595.
  */
 
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
@@ -25,9 +25,9 @@ export type LeaderAnswer = FetchResponse['responses'][number]['partitions'][numb
 
 export type Taken =
   | { readonly kind: 'taken' }
-  /** The leader does not have the offset: it must be asked what it has. */
+  /** The leader does not have the offset, so the follower must request the leader's log range. */
   | { readonly kind: 'out-of-range' }
-  /** To be tried again after a pause; `problem` is for the log, and absent where it passes by itself. */
+  /** Retry after a backoff. `problem` is logged, and is absent for transient errors. */
   | { readonly kind: 'failed'; readonly problem?: string }
 
 const taken: Taken = { kind: 'taken' }
@@ -37,7 +37,7 @@ export interface FollowerAround {
   readonly rules: ReplicationRules
 }
 
-/** Does what the head of this file says. The records are borrowed. */
+/** Applies the response. The record bytes are borrowed. */
 export function takeAnswer(
   { codecs, rules }: FollowerAround,
   partition: Partition,
@@ -54,7 +54,7 @@ export function takeAnswer(
     truncate(rules, partition, answer.divergingEpoch, answer.logStartOffset)
     return taken
   }
-  // The leader has deleted all that it could compare with, so records of earlier leaders may never have been committed.
+  // The leader has deleted everything that it could compare, so records from earlier leaders may be uncommitted.
   if (
     answer.logStartOffset === asked.offset &&
     asked.lastFetchedEpoch < asked.leaderEpoch &&
@@ -71,14 +71,14 @@ export function takeAnswer(
 
 function truncate(rules: ReplicationRules, partition: Partition, leader: EpochEnd, leaderStart: number): void {
   const { log, highWatermark } = partition
-  // Below its start the leader cannot say whose records were right, and nobody needs them any more.
+  // The leader cannot verify records below its start offset, and they are no longer needed.
   if (leader.endOffset <= leaderStart && log.startOffset < leaderStart) return partition.cut({ beginAt: leaderStart })
   const own = log.epochs.endOf(leader.epoch, log.endOffset)
   const endOffset = rules.truncationEnd(leader, own, { endOffset: log.endOffset, highWatermark })
   partition.cutTo(endOffset)
 }
 
-/** Appends the batches, up to the first that cannot be; why it cannot. */
+/** Appends the batches until one fails, and returns the reason for that failure. */
 function appendAll(
   codecs: Codecs,
   partition: Partition,
@@ -88,17 +88,17 @@ function appendAll(
   const { log } = partition
   for (let at = 0; at + BATCH_HEADER_BYTES <= records.length; at += batchBytes(records, at)) {
     const size = batchBytes(records, at)
-    // The last batch may be cut off.
+    // The last batch may be incomplete.
     if (size > records.length - at) return undefined
     const damage = checkBatchFrame(records, at, at + size, codecs.crc32c)
-    if (damage !== undefined) return `its leader sent a damaged batch behind offset ${log.endOffset}: ${damage.message}`
-    // Of a leader that was elected since: its log may differ from the one that was asked.
+    if (damage !== undefined) return `its leader sent a corrupt batch at offset ${log.endOffset}: ${damage.message}`
+    // The batch is from a later leader epoch, whose log may differ from the one this fetch was validated against.
     if (batchLeaderEpoch(records, at) > asked.leaderEpoch) return undefined
     const baseOffset = batchBaseOffset(records, at)
     if (baseOffset < log.endOffset) {
-      // The leader's log begins within this batch, and so does this one, which is empty.
+      // This log is empty, and its start offset, like the leader's, is inside this batch.
       if (log.startOffset < log.endOffset || batchLastOffset(records, at) < log.endOffset) {
-        return `its leader sent a batch from offset ${baseOffset} on, and the log ends at ${log.endOffset}`
+        return `its leader sent a batch that starts at offset ${baseOffset}, but the log ends at ${log.endOffset}`
       }
       partition.cut({ beginAt: baseOffset, first: records.slice(at, at + size) })
       return undefined

@@ -1,23 +1,23 @@
 /**
- * What the leader of a partition knows of one follower: how far its log reaches, and when it last had everything.
+ * The leader's view of one follower: its log end offset and when it was last caught up.
  *
- * A fetch from an offset says that the follower has everything below. It had everything at the time of a fetch from the
- * leader's log end; and at the time of the fetch before, once it fetches from what the log end was then: so a follower
- * counts as caught up although records never stop coming. Source: Kafka's `Replica`.
+ * A fetch at an offset means that the follower has all earlier records. It is caught up now if it fetches at the
+ * leader's log end. It was caught up at its previous fetch if it has reached the log end of that time. The second rule
+ * keeps a follower in sync under a constant stream of records. Source: Kafka's `Replica`.
  */
 
-/** What a fetch tells of the follower that sends it. */
+/** The follower's state as reported in a fetch. */
 export interface FollowerFetch {
-  /** Of the registration of its broker; −1 where it does not say. */
+  /** The epoch of the follower's broker, or −1 if the fetch has none. */
   readonly brokerEpoch: number
-  /** Everything below is in its log. */
+  /** The follower has all records below this offset. */
   readonly offset: number
   readonly logStartOffset: number
 }
 
-/** The log end of a follower that has not fetched in this leader's time. */
+/** The log end offset of a follower that has not fetched from this leader yet. */
 const UNKNOWN = -1
-/** Longer ago than any lag that is allowed. */
+/** Earlier than any allowed lag. */
 const NEVER_US = Number.MIN_SAFE_INTEGER
 
 export class FollowerProgress {
@@ -39,17 +39,17 @@ export class FollowerProgress {
     return this.#logStartOffset
   }
 
-  /** As its last fetch had it; undefined until it has fetched. */
+  /** From the last fetch. Undefined until the follower has fetched. */
   get brokerEpoch(): number | undefined {
     return this.#brokerEpoch
   }
 
-  /** Monotonic time in microseconds at which it last had everything. */
+  /** When the follower was last caught up, in monotonic microseconds. */
   get caughtUpUs(): number {
     return this.#caughtUpUs
   }
 
-  /** The leader begins an epoch, in which a follower of the ISR counts as caught up, and any other does not. */
+  /** Starts a leader epoch. Followers in the ISR count as caught up, and others do not. */
   beginEpoch(isInSync: boolean, leaderEnd: number, nowUs: number): void {
     this.#caughtUpUs = isInSync ? nowUs : NEVER_US
     this.#fetchedUs = this.#caughtUpUs
@@ -72,7 +72,7 @@ export class FollowerProgress {
     this.#leaderEndThen = leaderEnd
   }
 
-  /** Whether it has everything, or had it at most `lagUs` ago. */
+  /** Whether the follower is caught up, or was at most `lagUs` ago. */
   isCaughtUp(leaderEnd: number, nowUs: number, lagUs: number): boolean {
     return this.#endOffset === leaderEnd || nowUs - this.#caughtUpUs <= lagUs
   }

@@ -1,14 +1,13 @@
 /**
- * The follower's end of a fetch session (KIP-227): what to name in the next request, so that a leader is told only what has
- * changed and tells only what is new.
+ * The follower's side of a fetch session (KIP-227). It lists only the changed partitions in each request.
  *
- * none → full request (epoch 0) → the leader gives an id, or none → incremental requests, epoch after epoch. After an error
- * or a lost answer the next request is full again, and ends the session there may still be.
+ * The first request is full, with epoch 0. If the leader returns a session id, later requests are incremental, with
+ * increasing epochs. After an error or a lost response, the next request is full again and closes the old session.
  */
 
 import type { Uuid } from '../../protocol/uuid.ts'
 
-/** One partition of a request, as Fetch has it. */
+/** One partition of a Fetch request. */
 export interface SessionTarget {
   readonly topic: string
   readonly topicId: Uuid
@@ -33,10 +32,10 @@ const FIRST_EPOCH = 0
 export class FollowerSession {
   #id = NO_SESSION
   #epoch = FIRST_EPOCH
-  /** What the leader remembers, by partition. */
+  /** The leader's cached state, by partition. */
   #known = new Map<string, SessionTarget>()
 
-  /** What to send so that these are fetched. */
+  /** The session fields of the next request for these partitions. */
   next(targets: ReadonlyMap<string, SessionTarget>): SessionRequest {
     const known = this.#epoch === FIRST_EPOCH ? new Map<string, SessionTarget>() : this.#known
     const changed = [...targets].filter(([key, target]) => !isSame(known.get(key), target)).map(([, target]) => target)
@@ -45,14 +44,14 @@ export class FollowerSession {
     return { sessionId: this.#id, sessionEpoch: this.#epoch, targets: changed, forgotten }
   }
 
-  /** The request was answered. */
+  /** Called after a successful response. */
   answered(sessionId: number): void {
     if (sessionId === NO_SESSION) return this.#begin(NO_SESSION)
     this.#id = sessionId
     this.#epoch = this.#epoch === 2 ** 31 - 1 ? 1 : this.#epoch + 1
   }
 
-  /** The request failed, or the leader knows the session differently: the next one names everything. */
+  /** Called after a failed request or a session error. The next request is full. */
   lost(): void {
     this.#begin(this.#id)
   }

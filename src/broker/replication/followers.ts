@@ -1,6 +1,4 @@
-/**
- * The partitions that this broker follows, each with the fetcher of its leader. A fetcher ends with its last partition.
- */
+/** Assigns each followed partition to the fetcher for its leader. A fetcher stops when it has no partitions left. */
 
 import { type FetcherOptions, LeaderFetcher } from './leader-fetcher.ts'
 import type { Partition } from './partition.ts'
@@ -16,7 +14,7 @@ export class Followers {
     this.#options = options
   }
 
-  /** The logs are loaded: everything that was named by `follow` is fetched from now on. */
+  /** Starts fetching the partitions passed to `follow`. Call it after the logs are loaded. */
   start(): void {
     this.#state = 'running'
     for (const partition of [...this.#leaders.keys()]) this.follow(partition)
@@ -29,7 +27,7 @@ export class Followers {
     this.#leaders.clear()
   }
 
-  /** A partition has another leader, or none to follow, or can be fetched again. */
+  /** Called when a partition's leader has changed or it can fetch again. */
   follow(partition: Partition): void {
     if (this.#state === 'over') return
     const leader = partition.leaderToFollow

@@ -1,6 +1,6 @@
 /**
- * What a broker does for its partitions from time to time: retention, the checkpoints of offsets, forgetting producers
- * that are long gone, and another try at logs that could not be made.
+ * A broker's periodic partition tasks: retention, offset checkpoints, producer expiry, and retrying failed log
+ * creations.
  */
 
 import type { Timer } from '../../world/clock.ts'
@@ -15,13 +15,13 @@ import { Complaints } from '../observe/complaints.ts'
 import type { Observer } from '../observe/observer.ts'
 import type { Partition } from './partition.ts'
 
-/** What is done at long intervals is done for the first time so long after a start: a broker may not run for longer. */
+/** Tasks with long intervals first run this soon after startup, because a broker may be short-lived. */
 const FIRST_AFTER_MS = 30_000
 
-/** While the disk is full retention is applied so often at least: it is what makes room. */
+/** The retention interval while the disk is full, because retention frees space. */
 const FULL_DISK_CHECK_MS = 5000
 
-/** Logs to which retention is applied in one event; each may need a new segment. */
+/** Logs per event in a retention pass. Each may need a new segment. */
 const LOGS_PER_EVENT = 10
 
 export interface HousekeepingOptions {
@@ -32,11 +32,11 @@ export interface HousekeepingOptions {
   readonly partitions: KeptPartitions
 }
 
-/** The partitions of a broker, as far as housekeeping goes. */
+/** The part of `Partitions` that housekeeping uses. */
 interface KeptPartitions {
   all(): Iterable<Partition>
-  /** Tries again to make the partitions whose log could not be made. */
-  makeUnmade(): void
+  /** Retries creating the logs that could not be created. */
+  retryFailedLogs(): void
 }
 
 export class Housekeeping {
@@ -44,7 +44,7 @@ export class Housekeeping {
   readonly #highWatermarks: OffsetCheckpoint
   readonly #lines: Complaints
   readonly #timers = new Set<Timer>()
-  /** Flushes that must be done before the last pass of retention may remove files. */
+  /** Flushes that must finish before the last retention pass may remove files. */
   #flushesDue = 0
   #isStopped = false
   readonly #removalAwaited: (() => void)[] = []
@@ -65,11 +65,11 @@ export class Housekeeping {
     this.#every(settings.value('log.retention.check.interval.ms'), () => this.#retain())
     this.#every(FULL_DISK_CHECK_MS, () => directory.isFull && this.#retain())
     this.#every(settings.value('log.flush.offset.checkpoint.interval.ms'), () =>
-      directory.checkpoint((error) => error && directory.tolerate(error)),
+      directory.checkpoint((error) => error && directory.haltUnlessFull(error)),
     )
     this.#every(settings.value('replica.high.watermark.checkpoint.interval.ms'), () => {
-      this.#highWatermarks.write((error) => error && directory.tolerate(error))
-      partitions.makeUnmade()
+      this.#highWatermarks.write((error) => error && directory.haltUnlessFull(error))
+      partitions.retryFailedLogs()
     })
   }
 
@@ -79,17 +79,17 @@ export class Housekeeping {
     this.#timers.clear()
   }
 
-  /** High watermarks as the life before left them on record, by directory. */
-  async highWatermarksOnRecord(): Promise<ReadonlyMap<string, number>> {
+  /** The high watermarks from the checkpoint file, by directory name. */
+  async readHighWatermarks(): Promise<ReadonlyMap<string, number>> {
     return (await this.#highWatermarks.read()) ?? new Map()
   }
 
-  /** Puts the high watermarks on record. */
+  /** Writes the high watermark checkpoint. */
   checkpointHighWatermarks(done: (error: Error | undefined) => void): void {
     this.#highWatermarks.write(done)
   }
 
-  /** Applies retention as of now; `done` when it has been, in this life. What is not durable yet is flushed first. */
+  /** Flushes what is needed, applies retention now, and calls `done`. */
   retainNow(done: () => void): void {
     const nowMs = this.#options.world.clock.wallMs()
     const undurable = [...this.#options.partitions.all()].filter(
@@ -106,7 +106,7 @@ export class Housekeeping {
     this.#options.world.clock.setTimer(0, flushed)
   }
 
-  /** At once, unless files still wait to be removed. */
+  /** Runs `act` immediately, or after the pending file removal. */
   #afterRemoval(act: () => void): void {
     if (this.#flushesDue === 0) act()
     else this.#removalAwaited.push(act)
@@ -155,11 +155,11 @@ export class Housekeeping {
 
   #moveStart(log: PartitionLog, start: number): void {
     if (start <= log.startOffset) return
-    this.#lines.info(`retention deletes of ${log.directory} ${log.whyDeleted(start)}`)
+    this.#lines.info(`retention in ${log.directory} deletes ${log.whyDeleted(start)}`)
     try {
       log.moveStart(start)
     } catch (error) {
-      this.#options.directory.tolerate(asDiskError(error))
+      this.#options.directory.haltUnlessFull(asDiskError(error))
     }
   }
 

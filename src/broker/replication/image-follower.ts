@@ -1,8 +1,8 @@
 /**
- * The steps of the image, done at a broker's own pace: each delta in its order, so many partitions an event, for making a
- * log takes a tenth of a millisecond and a step may be of thousands. What is small is done within the call.
+ * Applies metadata deltas to the partitions in order, a limited number of partitions per event. Creating a log takes
+ * about 0.1 ms, and one delta may have thousands. A small delta is applied synchronously.
  *
- * While much is being done the image is ahead of the partitions. Whoever looks at both must bear that.
+ * During a large delta the image is ahead of the partitions. Code that reads both must allow for that.
  */
 
 import type { Clock } from '../../world/clock.ts'
@@ -13,7 +13,7 @@ export interface ImageFollowerOptions {
   readonly clock: Pick<Clock, 'setTimer'>
   /** How many partitions are updated in one event; at least 1. */
   readonly slicePartitions: number
-  /** Does what a delta asks for, a partition a step; the image may have gone on since. */
+  /** Applies a delta, yielding after each partition. The image may already be newer. */
   readonly follow: (delta: MetadataDelta) => Generator<void, void>
 }
 
@@ -23,7 +23,7 @@ export class ImageFollower {
   /** held → idle ⇄ following → over. */
   #state: 'held' | 'idle' | 'following' | 'over' = 'held'
 
-  /** Deltas are held back until `start`. */
+  /** Deltas are queued until `start`. */
   constructor(options: ImageFollowerOptions) {
     this.#options = options
   }
@@ -38,7 +38,7 @@ export class ImageFollower {
     this.#followAll()
   }
 
-  /** Nothing is followed any more; what is not done stays undone. */
+  /** Stops and drops the remaining work. */
   stop(): void {
     this.#state = 'over'
     this.#deltas = []

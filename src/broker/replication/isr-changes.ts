@@ -1,9 +1,9 @@
 /**
- * Carries the changes of ISRs that leaders on this broker ask for to the controller (AlterPartition, KIP-497).
+ * Sends this broker's ISR changes to the controller (AlterPartition, KIP-497).
  *
- * One request is under way at a time and carries everything that was asked for since the last one. What the controller does
- * not answer is asked again, after a pause: it may have been done, and the controller says so then. A partition asks for one
- * change at a time, so that what waits here is bounded by the partitions.
+ * One request is in flight at a time, with all changes queued since the last one. A change without a response is
+ * retried after a pause. If it was already applied, the controller's response shows that. Each partition has at most
+ * one pending change, which bounds the queue.
  */
 
 import { apis } from '../../protocol/apis.ts'
@@ -13,18 +13,18 @@ import type { Uuid } from '../../protocol/uuid.ts'
 import type { Clock } from '../../world/clock.ts'
 import type { AskController } from './ask-controller.ts'
 
-/** What a leader asks for; the change is made only if the partition is still as it was in `partitionEpoch`. */
+/** A proposed ISR. The controller accepts it only if `partitionEpoch` is still current. */
 export interface IsrChange {
   readonly topicId: Uuid
   readonly index: number
   readonly leaderEpoch: number
   readonly partitionEpoch: number
-  /** Each with the epoch of its broker; −1 where it is not known. */
+  /** Each replica with its broker epoch, or −1 if that is unknown. */
   readonly isr: readonly { readonly brokerId: number; readonly brokerEpoch: number }[]
 }
 
 export type IsrAnswer =
-  /** The partition is like this now. */
+  /** The partition's new state. */
   | {
       readonly kind: 'committed'
       readonly leaderEpoch: number
@@ -33,7 +33,7 @@ export type IsrAnswer =
     }
   /** The ISR is unchanged. If the request `wasRetried`, an earlier copy of it may still reach the controller. */
   | { readonly kind: 'refused'; readonly wasRetried: boolean }
-  /** What the partition is now is for the image to tell. */
+  /** The outcome is unknown until the metadata arrives. */
   | { readonly kind: 'unknown' }
 
 export interface IsrChangesOptions {
@@ -50,12 +50,12 @@ interface Waiting {
   attempts: number
 }
 
-/** The pause after a request that was not answered, or refused as a whole, in microseconds. */
+/** The pause after a request that timed out or failed as a whole, in microseconds. */
 const RETRY_US = 50_000
-/** How long one request is tried, in ms, before what there is then is asked for. */
+/** How long one request is retried, in ms, before it is rebuilt from the current queue. */
 const ASK_MS = 30_000
 
-/** Errors after which the image tells what has become of the partition. */
+/** Errors after which only the metadata can tell the partition's state. */
 const SUPERSEDED: readonly number[] = [
   errorCode.UNKNOWN_TOPIC_ID,
   errorCode.UNKNOWN_TOPIC_OR_PARTITION,
@@ -64,7 +64,7 @@ const SUPERSEDED: readonly number[] = [
   errorCode.INVALID_REQUEST,
   errorCode.NEW_LEADER_ELECTED,
 ]
-/** Errors by which the controller says that it has changed nothing, and that the partition's epoch is right. */
+/** Errors that mean that the ISR is unchanged and the request's partition epoch was current. */
 const NOTHING_CHANGED: readonly number[] = [errorCode.INELIGIBLE_REPLICA, errorCode.OPERATION_NOT_ATTEMPTED]
 
 export class IsrChanges {
@@ -76,7 +76,7 @@ export class IsrChanges {
     this.#options = options
   }
 
-  /** `done` is called once, never within this call; not at all after `stop`, or where the partition asks anew. */
+  /** Calls `done` once, asynchronously. It is not called after `stop`, or if a newer change replaces this one. */
   ask(change: IsrChange, done: (answer: IsrAnswer) => void): void {
     this.#waiting.set(keyOf(change.topicId, change.index), { change, done, attempts: 0 })
     this.#askSoon(0)
@@ -90,7 +90,7 @@ export class IsrChanges {
   #askSoon(delayUs: number): void {
     if (this.#state !== 'idle' || this.#waiting.size === 0) return
     this.#state = 'pausing'
-    // Changes that one event brings about, the end of a broker say, go together.
+    // Batches the changes caused by one event, such as a broker failure.
     this.#options.clock.setTimer(delayUs, () => {
       if (this.#state === 'pausing') this.#ask()
     })
@@ -111,7 +111,7 @@ export class IsrChanges {
     })
   }
 
-  /** Hands the answers out; false where something must be asked again. */
+  /** Delivers the results. Returns false if a change must be retried. */
   #answer(asked: ReadonlyMap<string, Waiting>, { topics }: AlterPartitionResponse): boolean {
     let isDone = true
     const answers = new Map(
@@ -135,7 +135,7 @@ export class IsrChanges {
 
 type Answered = AlterPartitionResponse['topics'][number]['partitions'][number]
 
-/** Undefined where the partition must be asked for again. */
+/** Undefined if the change must be retried. */
 function answerOf(answered: Answered | undefined, wasRetried: boolean): IsrAnswer | undefined {
   if (answered === undefined) return undefined
   const { errorCode: code, leaderEpoch, partitionEpoch, isr } = answered

@@ -1,10 +1,10 @@
 /**
- * The in-sync replicas of a partition, as its leader has them: what the controller has committed, and a change that is
- * under way.
+ * The leader's view of a partition's ISR: the committed set and a pending change.
  *
- * committed → growing or shrinking, when the leader asks for a change → committed, with the answer. Nothing is asked
- * meanwhile. Until the answer comes either state may be true, so each question is answered by the one that is safe: what
- * all replicas must have, by the larger one (`maximal`); whether there are enough of them, by what is committed. KIP-497.
+ * The state goes from committed to growing or shrinking when the leader proposes a change, and back with the response.
+ * Only one change is pending at a time. Meanwhile either set may be the real one, so each use takes the safe one. The
+ * high watermark waits for the larger set (`maximal`), and the minimum size is checked against the committed set.
+ * KIP-497.
  */
 
 import { assert } from '../../world/assert.ts'
@@ -12,7 +12,7 @@ import { assert } from '../../world/assert.ts'
 export interface Isr {
   readonly state: 'committed' | 'growing' | 'shrinking'
   readonly committed: readonly number[]
-  /** What was asked for; as committed where nothing was. */
+  /** The proposed ISR. Equals the committed one if no change is pending. */
   readonly asked: readonly number[]
 }
 
@@ -20,22 +20,22 @@ export function committedIsr(replicas: readonly number[]): Isr {
   return { state: 'committed', committed: replicas, asked: replicas }
 }
 
-/** One more follower is to join. */
+/** Proposes to add one follower. */
 export function growing({ state, committed }: Isr, joining: number): Isr {
-  assert(state === 'committed', 'one change of an ISR is under way at a time')
-  assert(!committed.includes(joining), 'only who is not in the ISR joins it')
+  assert(state === 'committed', 'only one ISR change is pending at a time')
+  assert(!committed.includes(joining), 'a joining replica is not in the ISR yet')
   return { state: 'growing', committed, asked: [...committed, joining] }
 }
 
-/** Followers are to leave. */
+/** Proposes to remove followers. */
 export function shrinking({ state, committed }: Isr, leaving: readonly number[]): Isr {
-  assert(state === 'committed', 'one change of an ISR is under way at a time')
+  assert(state === 'committed', 'only one ISR change is pending at a time')
   const asked = committed.filter((replica) => !leaving.includes(replica))
-  assert(asked.length < committed.length && asked.length > 0, 'somebody leaves an ISR, and its leader stays')
+  assert(asked.length < committed.length && asked.length > 0, 'an ISR shrink removes a replica and keeps the leader')
   return { state: 'shrinking', committed, asked }
 }
 
-/** Everybody who may be in the ISR now: what is committed must be in their logs. */
+/** Every replica that may be in the ISR now. All of them must have a record before it is committed. */
 export function maximal({ state, committed, asked }: Isr): readonly number[] {
   return state === 'growing' ? asked : committed
 }

@@ -1,12 +1,12 @@
 /**
- * Copies the partitions that one other broker leads: one fetch is under way at a time, for all of them, in a session.
+ * Replicates all partitions that one other broker leads, with one fetch session and one fetch in flight.
  *
- * The leader holds that fetch while it has nothing new. A partition that comes meanwhile (its topic is new, or its leader
- * changed) would wait for as long; so it is fetched beside, on a connection of its own, in short turns, until the large
- * fetch has ended and takes it along. An answer to either counts only for what would still be asked.
+ * The leader holds that fetch while it has no new records, which would delay a partition that is added meanwhile. Such
+ * a partition uses short side fetches on a second connection until the next main fetch includes it. A response to
+ * either counts only if the fetch position is still current.
  *
- * A partition whose fetch fails is left alone for `replica.fetch.backoff.ms`. Not here: which partitions these are
- * (`followers.ts`), and what an answer means (`follower-answer.ts`). Source: Kafka's `ReplicaFetcherThread`.
+ * A partition whose fetch fails backs off for `replica.fetch.backoff.ms`. `followers.ts` assigns the partitions, and
+ * `follower-answer.ts` applies the responses. Source: Kafka's `ReplicaFetcherThread`.
  */
 
 import { apis } from '../../protocol/apis.ts'
@@ -32,39 +32,39 @@ export interface FetcherOptions {
   readonly rules: ReplicationRules
   readonly nodeId: number
   readonly brokerEpoch: () => number
-  /** Where a broker listens; undefined while it is not known. */
+  /** A broker's address, or undefined if it is not known yet. */
   readonly addressOf: (brokerId: number) => Address | undefined
-  /** Connections for the large fetch, and for what is asked beside it. */
+  /** Connections for the main fetch and for side requests. */
   readonly peers: Peers
   readonly peersBeside: Peers
   readonly throttle: Throttle
-  /** An answer was taken: what waits for the partitions may go on. */
+  /** Called after a response is applied, so that delayed operations can complete. */
   readonly settled: () => void
 }
 
 interface Followed {
   readonly partition: Partition
-  /** Monotonic time in microseconds before which it is left alone. */
+  /** The end of the backoff, in monotonic microseconds. */
   readyUs: number
   /** How many records the leader's high watermark was ahead at the last answer. */
   lag: number
 }
 
-/** What a request asked of a partition. */
+/** One partition's position in a request. */
 interface Asked {
   readonly followed: Followed
   readonly position: FetchPosition
 }
 
-/** How long the leader may hold what is fetched beside the large fetch, in ms. */
+/** The maximum wait of a side fetch, in ms. */
 const BESIDE_WAIT_MS = 20
-/** The leader knows the session differently, or not at all: another one is begun at once. */
+/** Errors after which a new session starts immediately. */
 const SESSION_ERRORS: readonly number[] = [
   errorCode.FETCH_SESSION_ID_NOT_FOUND,
   errorCode.INVALID_FETCH_SESSION_EPOCH,
   errorCode.FETCH_SESSION_TOPIC_ID_ERROR,
 ]
-/** How long a partition is left alone whose copies are held back. */
+/** The backoff of a throttled partition. */
 const THROTTLED_US = 500_000
 const NO_SESSION = { sessionId: 0, sessionEpoch: -1, forgotten: [] }
 
@@ -73,7 +73,7 @@ export class LeaderFetcher {
   readonly #leaderId: number
   readonly #followed = new Map<string, Followed>()
   readonly #session = new FollowerSession()
-  /** What each fetch that is under way asks for. */
+  /** The partitions of each fetch in flight. */
   #underWay: ReadonlyMap<string, Asked> | undefined
   #besideUnderWay = false
   #timer: Timer | undefined
@@ -88,7 +88,7 @@ export class LeaderFetcher {
     return this.#followed.size === 0
   }
 
-  /** Follows a partition, or goes on with one that can be fetched again. */
+  /** Adds a partition, or resumes one that can fetch again. */
   follow(partition: Partition): void {
     const key = keyOf(partition)
     if (this.#followed.get(key)?.partition !== partition) this.#followed.set(key, { partition, readyUs: 0, lag: 0 })
@@ -106,7 +106,7 @@ export class LeaderFetcher {
     this.#followed.clear()
   }
 
-  /** Fetches in an event of its own, so that what one event brings about is asked for together. */
+  /** Fetches in a later event, so that changes from one event share a request. */
   #wake(delayUs = 0): void {
     if (this.#isStopped) return
     this.#timer?.cancel()
@@ -148,7 +148,7 @@ export class LeaderFetcher {
     return ready
   }
 
-  /** Where a partition is left alone, looks again when that is over. */
+  /** Wakes up when the earliest backoff ends. */
   #waitForPause(): void {
     const nowUs = this.#options.world.clock.monotonicUs()
     let soonest = Number.MAX_SAFE_INTEGER
@@ -205,7 +205,7 @@ export class LeaderFetcher {
     }
   }
 
-  /** The leader does not have the offset: what is done depends on what it has. */
+  /** Handles OFFSET_OUT_OF_RANGE according to the leader's log range. */
   #settleRange({ followed, position }: Asked): void {
     const { rules, nodeId, peersBeside, observer } = this.#options
     const { partition } = followed
@@ -219,11 +219,11 @@ export class LeaderFetcher {
       const has = `its leader has offsets ${range.startOffset} to ${range.endOffset}`
       if (next.kind !== 'go-on') {
         observer.warn(
-          `${partition.log.directory} ends at ${partition.log.endOffset}, and ${has}; it is cut to follow it`,
+          `${partition.log.directory} ends at ${partition.log.endOffset}, but ${has}; truncating to match the leader`,
         )
       }
       if (next.kind === 'truncate') partition.cutTo(next.endOffset)
-      else if (next.kind === 'begin-anew') partition.cut({ beginAt: next.offset })
+      else if (next.kind === 'restart') partition.cut({ beginAt: next.offset })
     })
   }
 
@@ -233,7 +233,7 @@ export class LeaderFetcher {
     followed.readyUs = world.clock.monotonicUs() + pauseMs * 1000
     if (problem === undefined) return
     observer.error(
-      `${followed.partition.log.directory} does not follow broker ${this.#leaderId}: ${problem}; tried again in ${pauseMs} ms`,
+      `${followed.partition.log.directory} cannot replicate from broker ${this.#leaderId}: ${problem}; retrying in ${pauseMs} ms`,
     )
   }
 
@@ -279,7 +279,7 @@ export class LeaderFetcher {
   }
 }
 
-/** Groups partitions by their topics, in the order in which these come. */
+/** Groups partitions by topic, in order of first appearance. */
 function byTopic<T>(targets: readonly SessionTarget[], tell: (target: SessionTarget) => T) {
   const topics = new Map<string, { topic: string; topicId: SessionTarget['topicId']; partitions: T[] }>()
   for (const target of targets) {

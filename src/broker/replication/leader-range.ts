@@ -1,4 +1,4 @@
-/** Asks the leader of a partition where its log begins and ends, as a follower whose next offset it does not have. */
+/** Requests the leader's log start and end offsets, for a follower whose fetch offset is out of range. */
 
 import { apis } from '../../protocol/apis.ts'
 import { errorCode } from '../../protocol/errors.ts'
@@ -17,7 +17,7 @@ export interface RangeQuestion {
   readonly timeoutMs: number
 }
 
-/** `done` gets the range; undefined where the leader does not tell. */
+/** `done` gets the range, or undefined if the request fails. */
 export function askRange(
   question: RangeQuestion,
   partition: Partition,

@@ -1,36 +1,36 @@
 /**
- * What a broker keeps of a partition while it leads it: since when, the in-sync replicas, and how far each follower is.
+ * The state of a partition while this broker leads it: the epoch, the ISR and each follower's progress.
  *
- * Transitions: `beginEpoch`, when the image names this broker again, in a newer epoch; `learn`, when it has another state in
- * the same epoch; `ask`, when a change of the ISR is asked for, and `isrCommitted` or `isrChangeRefused` with the answer. Not here: the log,
- * the high watermark, who is told (`partition.ts`). Source: Kafka's `Partition`, KIP-497, KIP-841, KIP-966.
+ * `beginEpoch` handles a newer leader epoch with the same leader, and `learn` a new state in the same epoch. `ask`
+ * starts an ISR change, and `isrCommitted` or `isrChangeRefused` ends it. The log and the high watermark are in
+ * `partition.ts`. Source: Kafka's `Partition`, KIP-497, KIP-841, KIP-966.
  */
 
 import { assert } from '../../world/assert.ts'
 import { FollowerProgress } from './follower-progress.ts'
 import { committedIsr, type Isr, maximal } from './isr.ts'
 
-/** What the image has of a partition, as far as its replicas need it. */
+/** The part of a partition's metadata that its replicas need. */
 export interface Assignment {
-  /** −1: none. */
+  /** −1 if there is no leader. */
   readonly leader: number
   readonly replicas: readonly number[]
   readonly isr: readonly number[]
   readonly leaderEpoch: number
-  /** Of every change; that of an answer of the controller may be ahead of the image's. */
+  /** Rises with every change. A controller response may have a newer one than the image. */
   readonly partitionEpoch: number
 }
 
 export interface Term {
   readonly nodeId: number
-  /** Where the log ends as the epoch begins. */
+  /** The log end offset at the start of the epoch. */
   readonly epochStart: number
   readonly nowUs: number
 }
 
 export class LeaderRole {
   readonly kind = 'leader'
-  /** The epoch in which this broker began to lead without interruption: nothing was truncated since. */
+  /** The first epoch of this uninterrupted leadership. The log has not been truncated since. */
   readonly since: number
   readonly #nodeId: number
   #epoch: number
@@ -52,7 +52,7 @@ export class LeaderRole {
     return this.#epoch
   }
 
-  /** Where the log ended when the epoch began. */
+  /** The log end offset at the start of the epoch. */
   get epochStart(): number {
     return this.#epochStart
   }
@@ -66,41 +66,41 @@ export class LeaderRole {
     return this.#followers
   }
 
-  /** The same leader begins another epoch, as when replicas were removed. */
+  /** Starts a new epoch with the same leader, for example after replicas were removed. */
   beginEpoch(assignment: Assignment, term: Term): void {
     assert(assignment.leaderEpoch > this.#epoch, 'leader epochs rise')
-    assert(term.epochStart >= this.#epochStart, 'epochs begin in their order')
+    assert(term.epochStart >= this.#epochStart, 'epochs begin in order')
     this.#epoch = assignment.leaderEpoch
     this.#epochStart = term.epochStart
     this.learn(assignment)
     this.#beginFor(term)
   }
 
-  /** The image has another state: a change that was under way is over, whatever was asked. */
+  /** Adopts newer metadata, which ends any pending ISR change. */
   learn(assignment: Assignment): void {
     this.isrCommitted(assignment.isr)
     this.#assign(assignment)
   }
 
-  /** The controller has answered what the ISR is now. */
+  /** Adopts the ISR from the controller's response. */
   isrCommitted(isr: readonly number[]): void {
     this.#isr = committedIsr(isr)
   }
 
-  /** A change of the ISR is asked for. */
+  /** Records a pending ISR change. */
   ask(isr: Isr): void {
-    assert(this.#isr.state === 'committed' && isr.state !== 'committed', 'a change begins from what is committed')
+    assert(this.#isr.state === 'committed' && isr.state !== 'committed', 'an ISR change starts from the committed ISR')
     this.#isr = isr
   }
 
-  /** The controller has refused it, and said that nothing has changed. */
+  /** The controller rejected the change and left the ISR as it was. */
   isrChangeRefused(): void {
     this.#isr = committedIsr(this.#isr.committed)
   }
 
   /**
-   * The end up to which everybody has the log who must: this leader, up to `ownEnd`, all who may be in the ISR, and
-   * followers that `mayJoin` says are about to join it, lest the high watermark run away from them.
+   * The lowest log end among this leader (`ownEnd`), the maximal ISR, and the followers that `mayJoin` accepts.
+   * Counting those keeps the high watermark from outrunning a follower that is about to join.
    */
   replicatedEnd(ownEnd: number, mayJoin: (follower: number, progress: FollowerProgress) => boolean): number {
     let end = ownEnd
@@ -111,14 +111,14 @@ export class LeaderRole {
     return end
   }
 
-  /** Where the log of every follower that counts has begun, and this leader's at `ownStart`. */
+  /** The lowest log start offset among this leader (`ownStart`) and the followers that `counts` accepts. */
   lowestStart(ownStart: number, counts: (follower: number) => boolean): number {
     let lowest = ownStart
     for (const [id, { logStartOffset }] of this.#followers) if (counts(id)) lowest = Math.min(lowest, logStartOffset)
     return lowest
   }
 
-  /** The follower in sync that counts and is furthest, of those that have the record at an offset, or end there. */
+  /** The most advanced in-sync follower that `counts` accepts and whose log range includes the offset. */
   furthestInSync(offset: number, counts: (follower: number) => boolean): number | undefined {
     let best: { readonly id: number; readonly endOffset: number } | undefined
     for (const [id, { endOffset, logStartOffset }] of this.#followers) {

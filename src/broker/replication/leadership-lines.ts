@@ -1,6 +1,6 @@
 /**
- * Tells people which partitions this broker leads: one line for all that changed within some seconds, for a broker that
- * stops or comes back moves thousands. Where there is one broker only, nobody asks.
+ * Logs which partitions this broker leads. Changes within a few seconds share one line, because a broker restart moves
+ * thousands of partitions. A single-broker cluster logs nothing.
  */
 
 import type { Clock } from '../../world/clock.ts'
@@ -11,17 +11,17 @@ export interface LeadershipLinesOptions {
   readonly clock: Clock
   readonly observer: Observer
   readonly partitions: () => Iterable<Partition>
-  /** Brokers that are registered. */
+  /** The registered brokers. */
   readonly brokers: () => Iterable<unknown>
 }
 
-/** From the first change to the line. */
+/** The delay from the first change to the log line. */
 const PAUSE_US = 3_000_000
 const NAMES_MAX = 5
 
 export class LeadershipLines {
   readonly #options: LeadershipLinesOptions
-  /** Names of those that it led when the last line was said. */
+  /** The partitions that this broker led at the last log line. */
   #led: ReadonlySet<string> = new Set()
   #isWaiting = false
 
@@ -29,7 +29,7 @@ export class LeadershipLines {
     this.#options = options
   }
 
-  /** Who leads some partition may have changed. */
+  /** Called when a partition's leader may have changed. */
   changed(): void {
     if (this.#isWaiting) return
     this.#isWaiting = true
@@ -50,7 +50,7 @@ export class LeadershipLines {
     if (gained.length + lost.length === 0) return
     const changes = [
       ...(gained.length === 0 ? [] : [`now leads ${namesOf(gained)}`]),
-      ...(lost.length === 0 ? [] : [`leads ${namesOf(lost)} no longer`]),
+      ...(lost.length === 0 ? [] : [`no longer leads ${namesOf(lost)}`]),
     ]
     observer.info(`this broker ${changes.join(', and ')}: ${led.size} of its ${here.length} partitions`)
   }

@@ -1,4 +1,4 @@
-/** What a partition needs of the broker it lies on, and tells it. */
+/** The services and callbacks that a broker gives to its partitions. */
 
 import type { Clock } from '../../world/clock.ts'
 import type { Promises } from '../../world/promises.ts'
@@ -16,13 +16,13 @@ export interface PartitionSurroundings {
   readonly observer: Observer
   /** How long a follower may lag, in microseconds. */
   readonly lagMaxUs: () => number
-  /** Of this broker's registration. */
+  /** This broker's epoch. */
   readonly brokerEpoch: () => number
   readonly broker: (id: number) => BrokerImage | undefined
-  /** Asks the controller for another ISR; `done` once, with its answer. */
+  /** Proposes an ISR to the controller and calls `done` once with the result. */
   readonly askForIsr: (change: IsrChange, done: (answer: IsrAnswer) => void) => void
-  /** What waits for this partition may be able to go on. */
+  /** Called when delayed operations on this partition may be able to complete. */
   readonly changed: (partition: Partition) => void
-  /** The partition follows another leader, or none, or can fetch again. */
-  readonly followsAnew: (partition: Partition) => void
+  /** Called when the partition's leader has changed or it can fetch again. */
+  readonly followingChanged: (partition: Partition) => void
 }

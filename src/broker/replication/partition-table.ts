@@ -1,4 +1,4 @@
-/** The partitions of which this broker has made the log, by topic and index. Not here: when one comes or goes. */
+/** The partitions that have a log on this broker, by topic and index. */
 
 import type { Partition } from './partition.ts'
 
@@ -9,12 +9,12 @@ export class PartitionTable {
     return this.#byTopic.get(topic)?.get(index)
   }
 
-  /** Those of a topic as they are now; the table may change while the list is gone through. */
+  /** A copy of a topic's partitions, so the table may change during iteration. */
   of(topic: string): readonly Partition[] {
     return [...(this.#byTopic.get(topic)?.values() ?? [])]
   }
 
-  /** Names of the topics of which there is one at least. */
+  /** The topics that have at least one partition here. */
   topics(): IterableIterator<string> {
     return this.#byTopic.keys()
   }

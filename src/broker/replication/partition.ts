@@ -1,15 +1,14 @@
 /**
- * One partition of which this broker has a replica: its log, its part in the partition's replication, its high watermark.
+ * One replica of a partition on this broker: its log, its replication role and its high watermark.
  *
- * It is a leader (`leader-role.ts`) or a follower, of a leader or of nobody. Events come from outside and are taken in order:
- * `follow` (the image has another state), `remove`, an append, a flush, the fetch of a follower, the answer of the leader.
- * While the log is being cut, which takes time, everything but reads waits: a change of leadership, a removal.
+ * It is a leader (`leader-role.ts`) or a follower, possibly without a leader. It handles events in order: new metadata
+ * (`follow`), `remove`, appends, flushes, follower fetches and leader responses. Truncation is asynchronous, and
+ * everything except reads waits for it.
  *
- * The high watermark is what every replica that counts vouches for; as a follower, what the leader says it is, as far as the
- * log goes. It rises only, but for a truncation below it, which only an unclean election can bring about.
+ * A leader's high watermark is the offset that all counted replicas have reached. A follower takes the leader's, capped
+ * at its own log end. It decreases only at a truncation below it, which requires an unclean election.
  *
- * What waits for a partition is told by `changed` and looks at it after the step, never within it. Source: Kafka's
- * `Partition`.
+ * `changed` notifies delayed operations. They run after the current step, never inside it. Source: Kafka's `Partition`.
  */
 
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
@@ -24,13 +23,13 @@ import { type Assignment, LeaderRole } from './leader-role.ts'
 import type { PartitionSurroundings } from './partition-surroundings.ts'
 import type { EpochEnd, FetchPosition } from './rules.ts'
 
-/** Named by who has no records, or knows no leader. */
+/** Sent by a replica that has no records or knows no leader. */
 const NO_EPOCH = -1
 
-/** The pause after a cut that failed, in microseconds. */
+/** The retry delay after a failed truncation, in microseconds. */
 const CUT_AGAIN_US = 1_000_000
 
-/** Acknowledged by every replica in sync. */
+/** `acks=all`. */
 export const ACKS_ALL = -1
 
 export interface PartitionOptions extends PartitionSurroundings {
@@ -38,34 +37,34 @@ export interface PartitionOptions extends PartitionSurroundings {
   readonly topicId: Uuid
   readonly index: number
   readonly log: PartitionLog
-  /** As the life before left it on record; 0 where it did not. */
+  /** The checkpointed high watermark, or 0 if there is none. */
   readonly highWatermark: number
   readonly assignment: Assignment
 }
 
 interface FollowerRole {
   readonly kind: 'follower'
-  /** −1: nobody leads. */
+  /** −1 if there is no leader. */
   readonly leaderId: number
   readonly epoch: number
   /** Whether this leader has found the log to match its own. */
   readonly isMatched?: boolean
 }
 
-/** Who reads, and so up to where: another replica, or a consumer that takes open transactions for what they are or not. */
+/** The kind of reader, which determines how far it may read: a replica, or a consumer with its isolation level. */
 export type Reader = 'replica' | 'uncommitted' | 'committed'
 
-/** Where a fetch goes on, and what whoever sends it believes in; −1 where it knows no epoch. */
+/** The offset and epochs of a fetch. An unknown epoch is −1. */
 export interface AskedPosition {
   readonly currentLeaderEpoch: number
   readonly lastFetchedEpoch: number
   readonly fetchOffset: number
 }
 
-/** An error, or where the logs of both part: the last epoch that both can have, and where it ends here. */
+/** An error, or the point of divergence: the last epoch that both logs can share and its end offset here. */
 export type FetchProblem = { readonly errorCode: ErrorCode } | { readonly divergingEpoch: EpochEnd }
 
-/** Whether appended records are acknowledged, what for they wait, or why they never will be. */
+/** The result for appended records: NONE, an error, or what they are waiting for. */
 export type Acknowledgement = ErrorCode | 'unflushed' | 'unreplicated'
 
 export class Partition {
@@ -80,7 +79,7 @@ export class Partition {
   #highWatermark: number
   #isRemoved = false
   #isCutting = false
-  /** What the image has become while the log was being cut. */
+  /** Metadata that arrived during a truncation. */
   #postponed: Assignment | undefined
   #whenAtRest: (() => void) | undefined
 
@@ -105,12 +104,12 @@ export class Partition {
     this.follow(assignment)
   }
 
-  /** Whether this broker leads it, as far as the image knows. */
+  /** Whether this broker is the leader according to the image. */
   get isLeader(): boolean {
     return this.#role.kind === 'leader' && !this.#isRemoved
   }
 
-  /** The epoch in which this broker began to lead it without interruption; −1 where it does not lead. */
+  /** The first epoch of this uninterrupted leadership, or −1 if this broker does not lead. */
   get ledSince(): number {
     return this.#role.kind === 'leader' && !this.#isRemoved ? this.#role.since : -1
   }
@@ -119,7 +118,7 @@ export class Partition {
     return this.#role.epoch
   }
 
-  /** The broker that is followed; undefined where this one leads, or nobody does. */
+  /** The leader to fetch from. Undefined if this broker leads or there is no leader. */
   get leaderToFollow(): number | undefined {
     const role = this.#role
     return role.kind === 'follower' && role.leaderId >= 0 && !this.#isRemoved ? role.leaderId : undefined
@@ -129,19 +128,19 @@ export class Partition {
     return this.#isRemoved
   }
 
-  /** Whether the log is being cut: until that is over it takes nothing. */
+  /** Whether the log is being truncated. It accepts no appends meanwhile. */
   get isCutting(): boolean {
     return this.#isCutting
   }
 
-  /** Records below are shown to consumers and may be acknowledged. */
+  /** Records below this offset are visible to consumers and may be acknowledged. */
   get highWatermark(): number {
     return this.#highWatermark
   }
 
-  /** The image has the partition like this; what is older than what is known is passed over. */
+  /** Applies the partition's metadata, unless it is older than the known state. */
   follow(assignment: Assignment): void {
-    // An answer of the controller may have told it before, and a further change may be asked for since.
+    // A controller response may have delivered this state already, and another change may be pending.
     if (this.#isRemoved || assignment.partitionEpoch <= this.#partitionEpoch) return
     if (this.#isCutting) {
       this.#postponed = assignment
@@ -154,40 +153,40 @@ export class Partition {
     this.#around.changed(this)
   }
 
-  /** The topic or the replica is gone: nothing is done with the partition any more. `atRest` when its log may be removed. */
+  /** Deactivates the partition after its topic or replica is deleted. Calls `atRest` when the log may be removed. */
   remove(atRest: () => void): void {
     this.#isRemoved = true
     this.#tellRole()
     this.#around.changed(this)
-    this.#around.followsAnew(this)
+    this.#around.followingChanged(this)
     if (this.#isCutting) this.#whenAtRest = atRest
     else atRest()
   }
 
-  /** Why nothing may be appended with these acks; undefined where it may. */
+  /** The error for an append with these acks, or undefined if it is allowed. */
   appendProblem(acks: number): ErrorCode | undefined {
     if (!this.isLeader) return errorCode.NOT_LEADER_OR_FOLLOWER
     return acks === ACKS_ALL && !this.#hasEnoughInSync ? errorCode.NOT_ENOUGH_REPLICAS : undefined
   }
 
-  /** Appends a batch that was validated, after `appendProblem` found none. */
+  /** Appends a validated batch. Check `appendProblem` first. */
   appendAsLeader(batch: Uint8Array): AppendResult {
     const role = this.#role
-    assert(role.kind === 'leader' && !this.#isRemoved, 'only the leader appends what producers send')
+    assert(role.kind === 'leader' && !this.#isRemoved, 'only the leader appends produced batches')
     const result = this.log.append(batch, role.epoch)
     if (result.kind === 'appended') this.#logMoved()
     return result
   }
 
-  /** What is in the log was flushed up to a later offset. */
+  /** Called when the log's flushed offset has advanced. */
   flushed(): void {
     this.#logMoved()
-    if (this.#role.kind === 'follower') this.#around.followsAnew(this)
+    if (this.#role.kind === 'follower') this.#around.followingChanged(this)
   }
 
   /**
-   * Whether the records below `endOffset`, that were appended here in `epoch`, are acknowledged as `acks` asks. A leader that
-   * was replaced may have lost them, though it leads again.
+   * Whether the records below `endOffset`, appended here in `epoch`, satisfy `acks`. A leader that was replaced in
+   * between may have lost them, even if it leads again.
    */
   acknowledgement(epoch: number, endOffset: number, acks: number): Acknowledgement {
     const role = this.#role
@@ -201,15 +200,15 @@ export class Partition {
     return isSafe ? errorCode.NONE : errorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND
   }
 
-  /** Up to where that reader may read. */
+  /** The offset up to which this reader may read. */
   readableEnd(reader: Reader): number {
     if (reader === 'replica') return this.log.endOffset
     return reader === 'committed' ? this.log.lastStableOffset(this.#highWatermark) : this.#highWatermark
   }
 
-  /** Why nothing is read from here for a fetch, in Kafka's order of checks; undefined where it may be. */
+  /** The reason why a fetch cannot be served, checked in Kafka's order, or undefined. */
   fetchProblem({ currentLeaderEpoch, lastFetchedEpoch, fetchOffset }: AskedPosition): FetchProblem | undefined {
-    // Any negative epoch of a fetch says that it knows none.
+    // Any negative epoch in a fetch means unknown.
     const epochProblem = this.epochProblem(Math.max(currentLeaderEpoch, NO_EPOCH))
     if (epochProblem !== undefined) return { errorCode: epochProblem }
     const { startOffset, endOffset } = this.log
@@ -223,26 +222,26 @@ export class Partition {
     return isInLog ? undefined : { errorCode: errorCode.OFFSET_OUT_OF_RANGE }
   }
 
-  /** Why a request that believes in that leader epoch is refused; undefined where it is not. −1: it knows none. */
+  /** The error for a request with this leader epoch, or undefined. −1 means unknown. */
   epochProblem(leaderEpoch: number): ErrorCode | undefined {
     return this.#around.rules.epochProblem(leaderEpoch, this.#role.epoch)
   }
 
   /**
-   * Whether the high watermark has not reached the records of the leader epoch yet: what an earlier leader may have shown
-   * above it is not known here then, so that it must not be told as the end (KIP-207).
+   * Whether the high watermark is still below the start of the leader epoch. An earlier leader may have exposed a
+   * higher offset, so this one must not be reported as the latest (KIP-207).
    */
   get isHighWatermarkLagging(): boolean {
     const role = this.#role
     return role.kind === 'leader' && role.epochStart > this.#highWatermark
   }
 
-  /** The largest epoch not above `epoch` that the log knows, and the offset after its last record; undefined for none. */
+  /** The largest epoch in the log that is not above `epoch`, with its end offset, or undefined. */
   endOfEpoch(epoch: number): EpochEnd | undefined {
     return epoch === NO_EPOCH ? undefined : this.log.epochs.endOf(epoch, this.log.endOffset)
   }
 
-  /** The leader epoch at the log's start; −1 where it is not known. */
+  /** The leader epoch at the log start offset, or −1 if it is unknown. */
   get startEpoch(): number {
     const { epochs, startOffset, endOffset } = this.log
     const [first] = epochs.entries
@@ -250,7 +249,7 @@ export class Partition {
     return epochs.epochAt(startOffset)
   }
 
-  /** The smallest start of the logs of all replicas that live: records below are deleted everywhere. */
+  /** The lowest log start offset among the live replicas. Records below it are deleted on all of them. */
   get lowWatermark(): number {
     const role = this.#role
     const { startOffset } = this.log
@@ -258,14 +257,14 @@ export class Partition {
     return role.lowestStart(startOffset, (id) => this.#around.broker(id)?.fenced === false)
   }
 
-  /** Whether a replica is in sync, as far as the controller has committed it. */
+  /** Whether a replica is in the committed ISR. */
   isInSync(replica: number): boolean {
     return this.#role.kind === 'leader' && this.#role.isr.committed.includes(replica)
   }
 
   /**
-   * The replica in a consumer's rack that it is to read an offset from: in sync, and furthest among those that have it.
-   * Undefined where this broker is in the rack itself, does not lead, or nobody else has it there. KIP-392.
+   * The preferred read replica for a consumer in this rack: the most advanced in-sync replica there that has the
+   * offset. Undefined if there is none, or if this broker is in that rack or does not lead. KIP-392.
    */
   replicaInRack(rack: string, offset: number): number | undefined {
     const role = this.#role
@@ -277,12 +276,12 @@ export class Partition {
     })
   }
 
-  /** Takes note of the fetch of a follower, which this broker leads; or why the follower is not answered. */
+  /** As the leader: records a follower's fetch, or returns the error for it. */
   noteFetch(follower: number, fetch: FollowerFetch): ErrorCode | undefined {
     const role = this.#role
     if (role.kind !== 'leader' || this.#isRemoved) return errorCode.NOT_LEADER_OR_FOLLOWER
     const progress = role.followers.get(follower)
-    // The follower may know of a reassignment that is not known here yet.
+    // The follower may have seen a reassignment that this broker has not seen yet.
     if (progress === undefined) return errorCode.UNKNOWN_LEADER_EPOCH
     const registered = this.#around.broker(follower)
     const isOld = fetch.brokerEpoch >= 0 && registered?.fenced === false && registered.brokerEpoch > fetch.brokerEpoch
@@ -295,17 +294,17 @@ export class Partition {
     return undefined
   }
 
-  /** Has followers leave the ISR that have lagged for too long. */
+  /** Proposes to remove lagging followers from the ISR. */
   shrinkIsr(): void {
     const role = this.#role
     if (role.kind === 'leader' && !this.#isRemoved) this.#proposals.shrink(role)
   }
 
-  /** What to ask the leader for next; undefined while there is none, or the log is not ready to go on. */
+  /** The position of the next fetch. Undefined if there is no leader or the log is not ready. */
   get fetchPosition(): FetchPosition | undefined {
     const { log } = this
     if (this.leaderToFollow === undefined || this.#isCutting) return undefined
-    // An offset that is asked for says that everything below it is vouched for.
+    // Fetching at an offset confirms all earlier records, so any required flush must come first.
     if (this.#around.rules.vouchedEnd(log) < log.endOffset) return undefined
     return { leaderEpoch: this.#role.epoch, offset: log.endOffset, lastFetchedEpoch: log.epochs.latest ?? NO_EPOCH }
   }
@@ -315,16 +314,16 @@ export class Partition {
     return this.#role.kind === 'follower' && !this.#role.isMatched && this.#highWatermark < this.log.endOffset
   }
 
-  /** As a follower: appends a batch as the leader has it, which goes on where the log ends. */
+  /** As a follower: appends one of the leader's batches unchanged at the log end. */
   appendAsFollower(batch: Uint8Array): DiskError | undefined {
-    assert(this.#role.kind === 'follower' && !this.#isCutting, 'only a follower appends what its leader has')
+    assert(this.#role.kind === 'follower' && !this.#isCutting, 'only a follower appends replicated batches')
     const result = this.log.appendReplicated(batch)
     if (result.kind === 'failed') return result.error
     this.#around.changed(this)
     return undefined
   }
 
-  /** As a follower: the leader has told its high watermark, and where its log begins. */
+  /** As a follower: adopts the leader's high watermark and log start offset. */
   learnFromLeader(highWatermark: number, logStartOffset: number): void {
     assert(this.#role.kind === 'follower' && !this.#isCutting, 'only a follower learns from its leader')
     if (!this.#role.isMatched) this.#role = { ...this.#role, isMatched: true }
@@ -334,17 +333,20 @@ export class Partition {
     }
   }
 
-  /** As a follower: cuts the log so that it ends at an offset. A log that begins above it begins anew there. */
+  /** As a follower: truncates the log to an offset. If that is below the start offset, the log restarts empty there. */
   cutTo(endOffset: number): void {
     this.cut(endOffset >= this.log.startOffset ? { endOffset } : { beginAt: endOffset })
   }
 
   /**
-   * As a follower: cuts the log to an end, or has it begin anew at an offset, with a first batch where one is given; until that
-   * is over it takes nothing.
+   * As a follower: truncates the log, or restarts it at an offset with an optional first batch. It accepts no appends
+   * until that is done.
    */
   cut(how: { readonly endOffset: number } | { readonly beginAt: number; readonly first?: Uint8Array }): void {
-    assert(this.#role.kind === 'follower' && !this.#isCutting, 'only a follower cuts its log, once at a time')
+    assert(
+      this.#role.kind === 'follower' && !this.#isCutting,
+      'only a follower truncates, and only one truncation runs at a time',
+    )
     this.#isCutting = true
     const { log } = this
     const isOver = (): void => {
@@ -354,25 +356,25 @@ export class Partition {
     }
     const cutting = 'beginAt' in how ? log.beginAt(how.beginAt) : log.truncate(how.endOffset)
     const hasCut = (): void => {
-      // The leader's log begins within this batch: it would not be given again for an offset below that.
+      // The leader's log starts inside this batch, so it could not be fetched again from its base offset.
       if ('first' in how && !this.#isRemoved && this.#postponed === undefined) log.appendReplicated(how.first)
       isOver()
     }
-    // Where the disk is full nothing has changed, and the next try comes later; after any other failure this life is over.
+    // If the disk is full, nothing has changed and the truncation is retried. Any other failure halts the broker.
     this.#around.promises.whenSettled(cutting, hasCut, (error) => {
       if (!(error instanceof DiskError)) throw error
       this.#around.clock.setTimer(CUT_AGAIN_US, isOver)
     })
   }
 
-  /** What came while the log was being cut. */
+  /** Handles the events that arrived during the truncation. */
   #goOn(): void {
     const [atRest, postponed] = [this.#whenAtRest, this.#postponed]
     this.#postponed = undefined
     if (this.#isRemoved) return atRest?.()
     if (postponed !== undefined) this.follow(postponed)
-    // Also where that changed only the ISR: nothing was fetched while the log was being cut.
-    this.#around.followsAnew(this)
+    // Needed even if only the ISR changed, because fetching paused during the truncation.
+    this.#around.followingChanged(this)
   }
 
   #lead(assignment: Assignment): void {
@@ -388,11 +390,11 @@ export class Partition {
         this.#tellRole()
       }
     } else {
-      // Followers that have records of an epoch which this log does not know must find out where it ends. KIP-101.
+      // Followers with records from an epoch that this log lacks must be able to find where it ends. KIP-101.
       this.log.beginEpoch(assignment.leaderEpoch)
       this.#role = new LeaderRole(assignment, term())
       this.#tellRole()
-      this.#around.followsAnew(this)
+      this.#around.followingChanged(this)
     }
     this.#advance()
   }
@@ -403,7 +405,7 @@ export class Partition {
     if (role.kind === 'follower' && !this.#around.rules.isNewLeader(role, told)) return
     this.#role = { kind: 'follower', leaderId: leader, epoch: leaderEpoch }
     this.#tellRole()
-    this.#around.followsAnew(this)
+    this.#around.followingChanged(this)
   }
 
   #tellRole(): void {
@@ -426,16 +428,16 @@ export class Partition {
     return role.kind === 'leader' && hasEnoughInSync(role.isr.committed.length, this.#minInSync(role))
   }
 
-  /** Records were appended, or flushed. */
+  /** Called after an append or a flush. */
   #logMoved(): void {
     const role = this.#role
     if (role.kind !== 'leader') return
     this.#advance()
-    // Followers wait for records, wherever the high watermark is.
+    // Follower fetches wait for new records, regardless of the high watermark.
     if (role.followers.size > 0) this.#around.changed(this)
   }
 
-  /** Moves the high watermark of a leader to what everybody who counts vouches for. */
+  /** Advances a leader's high watermark to the offset that all counted replicas have reached. */
   #advance(): void {
     const role = this.#role
     if (role.kind !== 'leader' || !this.#hasEnoughInSync) return
@@ -447,7 +449,7 @@ export class Partition {
   }
 
   #raise(highWatermark: number): void {
-    // A topic that begins to vouch for flushed records only may have shown more, and a new leader lag behind the one before.
+    // The result can be lower after a topic switches to `flush.messages=1`, or after a leader change.
     if (highWatermark <= this.#highWatermark) return
     assert(highWatermark <= this.log.endOffset, 'the high watermark lies within the log')
     this.#highWatermark = highWatermark

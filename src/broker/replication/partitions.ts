@@ -1,12 +1,11 @@
 /**
- * The partitions of which this broker has a replica, as the metadata image has them, and the operations that wait.
+ * All partitions that have a replica on this broker, and the delayed operations that wait for them.
  *
- * `load` makes what the image has at a start; from then on each step of the image is followed, in events of its own where
- * it is large: logs are made, kept differently, or removed with their files. Partitions that are led elsewhere are copied
- * (`followers.ts`).
+ * `load` opens the partitions in the image at startup. After that, each metadata delta creates, reconfigures or deletes
+ * logs, over several events if it is large. `followers.ts` replicates the partitions that other brokers lead.
  *
- * A partition says when something about it has changed. `completeWaiting`, after the step in which it did, lets waiting
- * operations look: never inside an append. What timers do is in `housekeeping.ts`.
+ * A partition reports its changes. `completeWaiting` then checks the delayed operations after the current step, never
+ * inside an append. Periodic tasks are in `housekeeping.ts`.
  */
 
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
@@ -51,17 +50,17 @@ export interface PartitionsOptions {
   readonly rules: ReplicationRules
   readonly directory: LogDirectory
   readonly image: MetadataImage
-  /** Of this broker's registration; −1 before there is one. */
+  /** This broker's epoch, or −1 before it has registered. */
   readonly brokerEpoch: () => number
   readonly askController: AskController
-  /** Connections to other brokers, for the fetches of followers. */
+  /** Connections to other brokers, for follower fetches. */
   readonly peers: FetcherOptions['peers']
   readonly peersBeside: FetcherOptions['peersBeside']
-  /** The listener at which followers reach leaders. Default: Kafka's, `PLAINTEXT`. */
+  /** The listener that followers connect to. Default: `PLAINTEXT`, as in Kafka. */
   readonly interBrokerListener?: string
 }
 
-/** Logs made in one event at a start. */
+/** Logs created per event at startup. */
 const EVENT_LOGS = 40
 
 export class Partitions {
@@ -69,14 +68,14 @@ export class Partitions {
   readonly produces: Purgatory<Partition>
   /** Fetch requests waiting for records. */
   readonly fetches: Purgatory<Partition>
-  /** Deletions of records, waiting for other replicas to have made them. */
+  /** DeleteRecords requests waiting for the other replicas. */
   readonly deletions: Purgatory<Partition>
-  /** What this broker sends to followers of throttled replicas. */
+  /** Limits the bytes that this broker sends for throttled replicas. */
   readonly leaderThrottle: Throttle
   readonly #options: PartitionsOptions
   readonly #around: PartitionSurroundings
   readonly #made = new PartitionTable()
-  /** Something about them has changed since `completeWaiting`. */
+  /** The partitions that have changed since the last `completeWaiting`. */
   readonly #changed = new Set<Partition>()
   readonly #isrChanges: IsrChanges
   readonly #directoryReport: DirectoryReport
@@ -86,8 +85,8 @@ export class Partitions {
   readonly #follower: ImageFollower
   readonly #leadershipLines: LeadershipLines
   /**
-   * Partitions whose log could not be made, by directory: the disk was full, or an older one of the name is still
-   * leaving.
+   * Partitions whose log could not be created, by directory name. Either the disk was full or an older directory of
+   * that name is still being deleted.
    */
   readonly #unmade = new Map<string, { readonly topicId: Uuid; readonly index: number }>()
   #lagTimer: Timer | undefined
@@ -134,7 +133,7 @@ export class Partitions {
           this.completeWaiting()
         }),
       changed: (partition) => this.#changed.add(partition),
-      followsAnew: (partition) => this.#followers.follow(partition),
+      followingChanged: (partition) => this.#followers.follow(partition),
     }
     this.#housekeeping = new Housekeeping({ ...options, partitions: this })
     this.#cleaner = options.directory.newCleaner(settings, () => committedLogs(this.all(), image))
@@ -151,13 +150,13 @@ export class Partitions {
     })
   }
 
-  /** The partition, where its log is made; never that of a topic that is gone and whose name another has now. */
+  /** The partition, if its log exists. Never returns a partition of a deleted topic that had the same name. */
   get(topic: string, index: number): Partition | undefined {
     const partition = this.#made.get(topic, index)
     return partition?.topicId === this.#options.image.topic(topic)?.id ? partition : undefined
   }
 
-  /** The partition where this broker leads it, else why it does not. */
+  /** The partition if this broker leads it, otherwise the error code. */
   led(topic: string, index: number): Partition | ErrorCode {
     const partition = this.get(topic, index)
     if (partition?.isLeader === true) return partition
@@ -169,12 +168,9 @@ export class Partitions {
     return this.#made.all()
   }
 
-  /**
-   * Loads the logs of the image's partitions at a start, and follows the image from then on; directories that belong to
-   * no partition are put aside.
-   */
+  /** Loads the logs of the image's partitions at startup, then follows the image. Stray directories are renamed. */
   async load(): Promise<void> {
-    // What the image becomes while logs are being read is followed once they are.
+    // Deltas that arrive while the logs load are applied afterwards.
     this.#options.image.onPublished((delta) => this.#follower.add(delta))
     await this.#loadLogs()
     this.#follower.start()
@@ -185,14 +181,14 @@ export class Partitions {
   }
 
   /**
-   * Calls `changed` after each step in which something about a partition of that topic has changed: who leads it, its high
-   * watermark, whether it is here. One watcher a topic, named before `load`.
+   * Calls `changed` after each step that changed a partition of this topic: its leader, its high watermark or its
+   * presence. Each topic can have one watcher, registered before `load`.
    */
   watch(topic: string, changed: (partition: Partition) => void): void {
     this.#watchers.set(topic, changed)
   }
 
-  /** Ends a step: what waits for partitions that have changed in it looks at them again. */
+  /** Ends a step by checking the delayed operations of the partitions that changed in it. */
   completeWaiting(): void {
     for (const partition of this.#changed) {
       this.#changed.delete(partition)
@@ -204,8 +200,8 @@ export class Partitions {
   }
 
   /**
-   * Deletes the records of a partition that is led here below `offset`, at most the high watermark; `done` when they are
-   * deleted for good, or why they are not.
+   * As the leader: deletes the records below `offset`, which must not exceed the high watermark. Calls `done` when the
+   * deletion is durable or has failed.
    */
   deleteRecords(partition: Partition, offset: number, done: DeletionDone): void {
     const { rules, directory } = this.#options
@@ -219,7 +215,7 @@ export class Partitions {
     this.#watchFollowers()
   }
 
-  /** Before a clean stop: what timers do ends, and the image is followed no longer. */
+  /** Stops the periodic tasks and the metadata updates before a clean shutdown. */
   stop(): void {
     this.#housekeeping.stop()
     this.#cleaner.stop()
@@ -236,13 +232,13 @@ export class Partitions {
     this.#housekeeping.retainNow(() => this.#cleaner.cleanNow(done))
   }
 
-  /** Puts the high watermarks on record before a clean stop. */
+  /** Writes the high watermark checkpoint before a clean shutdown. */
   checkpointHighWatermarks(done: (error: Error | undefined) => void): void {
     this.#housekeeping.checkpointHighWatermarks(done)
   }
 
-  /** Tries again to make the partitions whose log could not be made. */
-  makeUnmade(): void {
+  /** Retries creating the logs that could not be created. */
+  retryFailedLogs(): void {
     for (const directory of [...this.#unmade.keys()]) this.#makeAgain(directory)
   }
 
@@ -260,13 +256,13 @@ export class Partitions {
     }
     const there = wanted.filter(({ name }) => present.has(name))
     const load = ({ name, topic }: (typeof there)[number]) => directory.load(name, this.#configOf(topic))
-    const highWatermarks = await this.#housekeeping.highWatermarksOnRecord()
+    const highWatermarks = await this.#housekeeping.readHighWatermarks()
     await loadManyAtOnce(there, load, ({ name, topic, index }, log) =>
       this.#add(topic, index, log, highWatermarks.get(name) ?? 0),
     )
   }
 
-  /** Does what a step of the image asks of this broker, a partition a step; the image may have gone on since. */
+  /** Applies a metadata delta, yielding after each partition. The image may already be newer. */
   *#follow(delta: MetadataDelta): Generator<void, void> {
     if (delta.removedTopics.length + delta.createdTopics.length + delta.changedPartitions.length > 0) {
       this.#leadershipLines.changed()
@@ -289,7 +285,7 @@ export class Partitions {
     }
   }
 
-  /** Dynamic settings of this broker, or of all, changed: the defaults of its topics among them. */
+  /** Reconfigures every log after a dynamic broker config has changed, because it may be a topic default. */
   #configureAll(): void {
     this.#adoptSettings()
     for (const name of this.#made.topics()) this.#configure(name)
@@ -333,7 +329,7 @@ export class Partitions {
     for (const { log } of this.#made.of(name)) log.configure(this.#configOf(topic))
   }
 
-  /** Takes a partition away, with its log; what waits for it is answered. */
+  /** Removes a partition and its log, and completes its delayed operations. */
   #remove(partition: Partition): void {
     const { log } = partition
     this.#made.remove(partition)
@@ -344,7 +340,7 @@ export class Partitions {
     this.completeWaiting()
   }
 
-  /** Has followers leave the ISR that lag, often enough that none lags for half as long again as it may. */
+  /** Checks for lagging followers often enough that none stays in the ISR for more than 1.5 times the allowed lag. */
   #watchFollowers(): void {
     const { world, settings } = this.#options
     const pauseUs = Math.max(1, Math.floor(settings.value('replica.lag.time.max.ms') / 2)) * 1000
@@ -363,17 +359,17 @@ export class Partitions {
       this.#add(topic, index, directory.create(name, topic.id, this.#configOf(topic)))
       this.#unmade.delete(name)
     } catch (error) {
-      directory.tolerate(asDiskError(error))
+      directory.haltUnlessFull(asDiskError(error))
     }
   }
 
-  /** Makes what could not be made in that directory, where it is still wanted. */
+  /** Retries creating the log in this directory, if it is still needed. */
   #makeAgain(directory: string): void {
     const unmade = this.#unmade.get(directory)
     if (unmade === undefined) return
     this.#unmade.delete(directory)
     const topic = this.#options.image.topicById(unmade.topicId)
-    // It may have been asked for again meanwhile: by its creation and by each change since.
+    // A later change of the partition may have created the log meanwhile.
     if (topic === undefined || !this.#isHere(topic, unmade.index)) return
     if (this.#made.get(topic.name, unmade.index) === undefined) this.#make(topic, unmade.index)
     this.completeWaiting()
@@ -389,7 +385,7 @@ export class Partitions {
     })
   }
 
-  /** Indexes of the topic's partitions of which this broker has a replica. */
+  /** The indexes of the topic's partitions that have a replica on this broker. */
   #indexesHere(topic: TopicImage): number[] {
     return topic.partitions.map(({ index }) => index).filter((index) => this.#isHere(topic, index))
   }

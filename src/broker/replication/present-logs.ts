@@ -1,13 +1,13 @@
-/** What a start finds in the log directory: logs of the partitions that are wanted, and others, which are put aside. */
+/** Finds and loads the partition logs at startup, and sets stray directories aside. */
 
 import type { Uuid } from '../../protocol/uuid.ts'
 import type { LogDirectory } from '../log/log-directory.ts'
 import type { PartitionLog } from '../log/partition-log.ts'
 
-/** Logs that are loaded at the same time at a start; each holds a few files open and reads a chunk at a time. */
+/** Logs loaded concurrently at startup. Each holds a few open files and one chunk in memory. */
 const LOADS_AT_ONCE = 16
 
-/** The directories that hold a wanted partition of the wanted topic; any other is renamed, and nothing is deleted. */
+/** The directories that match an expected partition and topic id. Others are renamed, never deleted. */
 export async function presentLogs(
   directory: LogDirectory,
   wanted: ReadonlyMap<string, Uuid>,
@@ -20,7 +20,7 @@ export async function presentLogs(
   return present
 }
 
-/** Loads logs, some at a time: one after the other they would mostly wait for the disk. Each is handed over, in order. */
+/** Loads several logs at a time, because a single load mostly waits for the disk. Passes each to `loaded`, in order. */
 export async function loadManyAtOnce<Wanted>(
   wanted: readonly Wanted[],
   load: (one: Wanted) => Promise<PartitionLog>,

@@ -1,12 +1,11 @@
 /**
- * One deletion of a partition's records below an offset, as a client asked for it (KIP-107).
+ * Runs DeleteRecords for one partition (KIP-107).
  *
- * The steps of the rules, one after the other: what goes is flushed, the log's start moves up, and the start is put on
- * record. Files are not removed here: retention does that, for starts that are on record. The high watermark only rises, so
- * that an offset which was not above it when this began never is.
+ * It flushes the records to delete, advances the log start offset, and checkpoints it. Retention removes the files
+ * later. The high watermark only rises, so an offset that was valid at the start stays valid.
  *
- * Ends with the start on record, or with an error: the partition is not led here any more, or the disk is full; then the
- * start may have moved and may go back in a crash. After any other failure of the disk this life is over.
+ * It fails if this broker loses the leadership or the disk is full. The start offset may then have moved, and a crash
+ * may move it back. Any other disk failure halts the broker.
  */
 
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
@@ -18,21 +17,21 @@ import type { DeletionStep } from './rules.ts'
 
 export interface RecordDeletion {
   readonly partition: Partition
-  /** The first offset that stays. */
+  /** The first offset to keep. */
   readonly offset: number
   readonly directory: LogDirectory
   readonly steps: readonly DeletionStep[]
 }
 
-/** How a deletion ended: with the partition's low watermark, or with an error. */
+/** Gets the partition's low watermark, or an error. */
 export type DeletionDone = (
   outcome: { readonly lowWatermark: number } | { readonly errorCode: ErrorCode; readonly error?: DiskError },
 ) => void
 
-/** Does what the head of this file says. `done` may be called at once, where nothing has to be waited for. */
+/** Runs the deletion. `done` may be called synchronously. */
 export function deleteRecords(deletion: RecordDeletion, done: DeletionDone): void {
   const { partition, offset } = deletion
-  assert(offset >= 0 && offset <= partition.highWatermark, 'only what is shown to consumers is deleted')
+  assert(offset >= 0 && offset <= partition.highWatermark, 'only records below the high watermark are deleted')
   takeStep(deletion, 0, done)
 }
 
@@ -43,7 +42,7 @@ function takeStep(deletion: RecordDeletion, index: number, done: DeletionDone): 
   const next = (): void => takeStep(deletion, index + 1, done)
   switch (steps[index]) {
     case 'flush':
-      // A segment that was finished meanwhile has a snapshot of its producers that another flush makes durable.
+      // A segment that rolled meanwhile has a producer snapshot that needs another flush.
       return log.recoveryPoint >= offset ? next() : log.flush(() => takeStep(deletion, index, done))
     case 'move-start':
       if (!partition.isLeader) return done({ errorCode: errorCode.NOT_LEADER_OR_FOLLOWER })
@@ -52,12 +51,12 @@ function takeStep(deletion: RecordDeletion, index: number, done: DeletionDone): 
     case 'checkpoint-start':
       return directory.checkpointStarts((error) => {
         if (error === undefined) return next()
-        directory.tolerate(error)
+        directory.haltUnlessFull(error)
         done({ errorCode: errorCode.KAFKA_STORAGE_ERROR, error })
       })
     case undefined: {
-      const isOnRecord = steps.includes('checkpoint-start')
-      return done({ lowWatermark: isOnRecord ? directory.startOnRecord(log) : log.startOffset })
+      const isCheckpointed = steps.includes('checkpoint-start')
+      return done({ lowWatermark: isCheckpointed ? directory.checkpointedStart(log) : log.startOffset })
     }
   }
 }

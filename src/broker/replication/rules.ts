@@ -1,73 +1,72 @@
-/** The rules of replication. `replicationRules` is the correct book; a mutant replaces one. */
+/** The safety rules of replication. `replicationRules` is the correct set, and a mutant replaces one rule. */
 
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
 import type { PartitionLog } from '../log/partition-log.ts'
 
-/** The durable steps of a deletion of records that a client asked for, in their order. */
+/** The steps of DeleteRecords. */
 export type DeletionStep = 'flush' | 'move-start' | 'checkpoint-start'
 
-/** Where an epoch ends: the largest epoch not above the one asked for, and the offset after its last record. */
+/** The largest epoch that is not above the requested one, and its end offset. */
 export interface EpochEnd {
   readonly epoch: number
   readonly endOffset: number
 }
 
-/** What a follower asked its leader for, or would ask for now. */
+/** The position of a follower's fetch. */
 export interface FetchPosition {
   readonly leaderEpoch: number
   readonly offset: number
-  /** The latest leader epoch in the follower's log; −1 where it has none. */
+  /** The latest leader epoch in the follower's log, or −1. */
   readonly lastFetchedEpoch: number
 }
 
-/** Who leads a partition, and in which epoch. */
+/** A partition's leader and leader epoch. */
 export interface LeaderInEpoch {
   readonly leaderId: number
   readonly epoch: number
 }
 
-/** Where a log begins and ends. */
+/** The start and end offsets of a log. */
 export interface LogRange {
   readonly startOffset: number
   readonly endOffset: number
 }
 
-/** What a follower does whose next offset its leader does not have. */
+/** A follower's reaction to OFFSET_OUT_OF_RANGE. */
 export type OutOfRange =
   | { readonly kind: 'truncate'; readonly endOffset: number }
-  | { readonly kind: 'begin-anew'; readonly offset: number }
+  | { readonly kind: 'restart'; readonly offset: number }
   | { readonly kind: 'go-on' }
 
-/** Named by who knows no leader epoch. */
+/** Sent by a client that does not know the leader epoch. */
 const NO_EPOCH = -1
 
 export interface ReplicationRules {
   /**
-   * Why a request that names a leader epoch is refused: with an older one its sender follows a leader that was replaced, a
-   * newer one is not known here yet. KIP-320.
+   * The error for a request with the wrong leader epoch. An older epoch means that the sender's metadata is stale, and
+   * a newer one that this broker's is. KIP-320.
    */
   epochProblem(asked: number, leaderEpoch: number): ErrorCode | undefined
   /**
-   * What this replica vouches for: the records below this offset may be acknowledged, shown to consumers, and counted
-   * towards the high watermark. Its log end, or its flushed end where `flush.messages=1` promises that a power loss
-   * takes nothing that was acknowledged.
+   * The offset below which this replica's records count towards acknowledgements and the high watermark. It is the log
+   * end offset, or the flushed offset with `flush.messages=1`, which promises that acknowledged records survive a power
+   * loss.
    */
   vouchedEnd(log: PartitionLog): number
   /**
-   * What happens before a deletion of records is answered. What is deleted is flushed, for a start on record above what a
-   * power loss leaves would make the log begin without a trace of its producers; then the start moves; and what was
-   * answered is deleted for good, so it must be on record. KIP-107.
+   * The steps before DeleteRecords responds. The flush comes first: if a power loss cut the log below its checkpointed
+   * start offset, the producer state would be lost. Then the start offset moves. It is checkpointed last, so that an
+   * acknowledged deletion is permanent. KIP-107.
    */
   readonly deletionSteps: readonly DeletionStep[]
   /**
-   * Whether so many replicas in sync are enough to acknowledge records that all of them must have: asked before an append,
-   * and again before the high watermark moves. With fewer, the last ones could take acknowledged records with them.
+   * Whether the ISR is large enough for `acks=all`. Checked before an append and again before the high watermark
+   * advances. With fewer replicas, losing them could lose acknowledged records.
    */
   hasEnoughInSync(inSync: number, minInSync: number): boolean
   /**
-   * Whether a follower has what it must have to join the ISR: everything that is committed, and everything up to where the
-   * leader's epoch begins, for the high watermark of a new leader may lag behind what the one before had committed.
-   * KAFKA-7128.
+   * Whether a follower may join the ISR. It must have reached both the high watermark and the start of the leader's
+   * epoch, because a new leader's high watermark may be behind what its predecessor committed. KAFKA-7128.
    */
   mayJoinIsr(followerEnd: number, highWatermark: number, epochStart: number): boolean
   /**
@@ -86,33 +85,33 @@ export interface ReplicationRules {
    */
   isRefusalFinal(wasRetried: boolean): boolean
   /**
-   * Whether a fetch comes from the registered life of its broker: one of an earlier life tells of a log that a restart may
-   * have shortened since. KIP-903.
+   * Whether a fetch has its broker's registered epoch. A fetch from an earlier incarnation describes a log that may
+   * have lost records in the restart. KIP-903.
    */
   isBrokerEpochCurrent(fetched: number, registered: number): boolean
   /**
-   * Whether the log of a follower, which ends so, has records that its leader does not have; `leader` is where the follower's last
-   * epoch ends there. Records that both have at an offset are the same only up to there. KIP-101, KIP-595.
+   * Whether the follower's log has diverged from the leader's. `leader` is where the follower's last epoch ends on the
+   * leader, and the logs are known to match only up to there. KIP-101, KIP-595.
    */
   haveParted(follower: EpochEnd, leader: EpochEnd): boolean
   /**
-   * Whether a follower goes over to a leader that it is told of: in every new epoch, though the same broker leads, for it may have
-   * lost records in between. KAFKA-7164.
+   * Whether a follower treats this as a leader change. Every new epoch is one, even with the same broker, because that
+   * broker may have lost records in between. KAFKA-7164.
    */
   isNewLeader(known: LeaderInEpoch, told: LeaderInEpoch): boolean
   /**
-   * Whether a follower takes over the high watermark from an answer that says that the logs have parted: what it has there was
-   * never committed. KAFKA-14704.
+   * Whether a follower adopts the high watermark from a response that reports divergence. It must not, because its own
+   * records at those offsets were never committed. KAFKA-14704.
    */
   readonly learnsWhileParted: boolean
   /**
-   * Whether an answer is to what the follower would ask for now. It may follow another leader, or have cut its log and filled it
-   * up to the same offset with other records.
+   * Whether a response matches the follower's current fetch position. The follower may have changed leaders, or
+   * truncated and refilled its log to the same offset with other records.
    */
   isAnswerTo(asked: FetchPosition, now: FetchPosition): boolean
   /**
-   * Where a follower cuts its log after its leader said how far an epoch reaches that both know: at the smaller end of that
-   * epoch in both logs, never at its own high watermark, which may lag. KIP-101, KIP-279.
+   * The offset to which a follower truncates: the lower end of the common epoch in the two logs. It is never the
+   * follower's high watermark, which may lag. KIP-101, KIP-279.
    */
   truncationEnd(
     leader: EpochEnd,
@@ -120,8 +119,8 @@ export interface ReplicationRules {
     follower: { readonly endOffset: number; readonly highWatermark: number },
   ): number
   /**
-   * What a follower does when its leader does not have the offset it asks for. Only a log that ends before the leader's
-   * begins is of no more use. KAFKA-2143.
+   * What a follower does after OFFSET_OUT_OF_RANGE. It discards its log only if that ends before the leader's starts.
+   * KAFKA-2143.
    */
   outOfRange(leader: LogRange, ownEnd: number): OutOfRange
 }
@@ -149,13 +148,13 @@ export const replicationRules: ReplicationRules = {
     asked.lastFetchedEpoch === now.lastFetchedEpoch,
   truncationEnd: (leader, own, { endOffset }) => {
     const ownEnd = own?.endOffset ?? endOffset
-    // A leader's epoch that is not known here says nothing of where this log's own smaller one ends there: that is asked next.
+    // If this log lacks the leader's epoch, the next fetch finds out where its own earlier epoch ends on the leader.
     const isShared = own === undefined || own.epoch === leader.epoch
     return Math.min(ownEnd, endOffset, isShared ? leader.endOffset : endOffset)
   },
   outOfRange: (leader, ownEnd) => {
     if (leader.endOffset < ownEnd) return { kind: 'truncate', endOffset: leader.endOffset }
-    if (leader.startOffset > ownEnd) return { kind: 'begin-anew', offset: leader.startOffset }
+    if (leader.startOffset > ownEnd) return { kind: 'restart', offset: leader.startOffset }
     return { kind: 'go-on' }
   },
 }

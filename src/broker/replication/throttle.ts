@@ -1,8 +1,8 @@
 /**
- * Bounds the rate at which partitions are copied that an administrator has named, so that a reassignment leaves something of
- * the network to everybody else (KIP-73). One for what this broker sends as a leader, one for what it takes as a follower.
+ * Limits the replication rate of throttled replicas, so that a reassignment does not saturate the network (KIP-73). A
+ * broker has one throttle for the leader side and one for the follower side.
  *
- * The rate is that of the last eleven seconds, by monotonic time. A follower that is in sync is never held back.
+ * The rate is measured over the last eleven seconds of monotonic time. An in-sync follower is never throttled.
  */
 
 import type { Clock } from '../../world/clock.ts'
@@ -11,16 +11,16 @@ import type { Partition } from './partition.ts'
 const SAMPLE_US = 1_000_000
 const SAMPLES = 11
 
-/** The part that this broker plays in what is throttled. */
+/** This broker's role in the throttled traffic. */
 export type ThrottledSide = 'leader' | 'follower'
 
 export class Throttle {
   readonly #clock: Clock
   readonly #side: ThrottledSide
   readonly #nodeId: number
-  /** In bytes a second. */
+  /** In bytes per second. */
   readonly #rateMax: () => number
-  /** Bytes by second, the latest last. */
+  /** Bytes per second, oldest first. */
   #samples: { readonly second: number; bytes: number }[] = []
 
   constructor(clock: Clock, side: ThrottledSide, nodeId: number, rateMax: () => number) {
@@ -30,12 +30,12 @@ export class Throttle {
     this.#rateMax = rateMax
   }
 
-  /** Whether nothing of that partition is copied for now. */
+  /** Whether replication of this partition must pause. */
   holdsBack(partition: Partition): boolean {
     return this.#isNamed(partition) && this.#rate > this.#rateMax()
   }
 
-  /** So many bytes of a partition were copied. */
+  /** Records replicated bytes. */
   copied(partition: Partition, bytes: number): void {
     if (bytes === 0 || !this.#isNamed(partition)) return
     const second = this.#second

@@ -129,7 +129,7 @@ describe('a node that starts on a formatted directory', () => {
       ],
       /no\.such\.feature is set to level 1/,
     ],
-    ['no metadata.version', [], /says nothing of metadata\.version/],
+    ['no metadata.version', [], /does not set metadata\.version/],
   ] as const)('is refused, with nothing written, where the file has %s', async (_what, levels, message) => {
     await format()
     await place(levels.map(([name, level]) => feature(name, level)))

@@ -1,9 +1,9 @@
 /**
- * Elections that somebody asks for: of the preferred leader, the first of a partition's replicas, or an unclean one, which
- * puts any live replica in charge where none that is in sync lives, and may lose records (KIP-183, KIP-460).
+ * Handles ElectLeaders (KIP-183, KIP-460). A preferred election picks a partition's first replica. An unclean election
+ * picks any live replica if no in-sync replica is alive, and may lose records.
  *
- * One outcome per partition asked for; where all are meant, those that need no election are left out. Who is elected is decided
- * in `partition-change.ts`. Messages and codes are Kafka's (`ReplicationControlManager.electLeaders`).
+ * Each requested partition gets an outcome. A request for all partitions omits those that need no election.
+ * `partition-change.ts` chooses the leader. Messages and codes match Kafka's `ReplicationControlManager.electLeaders`.
  */
 
 import { type ErrorCode, errorCode } from '../../../protocol/errors.ts'
@@ -17,20 +17,20 @@ import { Refusal } from '../refusal.ts'
 import { RECORDS_MAX, tooLarge } from '../topic-creation.ts'
 import { changesOfTopic } from './surroundings.ts'
 
-/** The types of elections, as Kafka numbers them. */
+/** Kafka's election type numbers. */
 const PREFERRED = 0
 const UNCLEAN = 1
 
-/** What an election was asked for. */
+/** The partitions of one topic in the request. */
 export interface ElectionTarget {
   readonly topic: string
   readonly partitions: readonly number[]
 }
 
-/** A request for elections; without a deadline they are held whenever their turn comes. */
+/** An ElectLeaders request. Without a deadline it never times out. */
 export interface Elections {
   readonly electionType: number
-  /** Null stands for all partitions. */
+  /** Null means all partitions. */
   readonly targets: readonly ElectionTarget[] | null
   readonly deadline?: Deadline
 }
@@ -58,7 +58,7 @@ function electNow(
   { electionType, targets, deadline }: Elections,
   done: (outcomes: readonly ElectionOutcome[] | Refusal) => void,
 ): void {
-  // For nothing nobody need be asked.
+  // An empty request cannot time out.
   const notBegun = whyNotBegin(controller, targets?.length === 0 ? undefined : deadline)
   if (notBegun !== undefined) return done(notBegun)
   if (electionType !== PREFERRED && electionType !== UNCLEAN) {
@@ -74,8 +74,8 @@ function electNow(
       records.push(change)
       return { partitionId, errorCode: errorCode.NONE, errorMessage: null }
     })
-    const isTold = (code: ErrorCode): boolean => targets !== null || code !== errorCode.ELECTION_NOT_NEEDED
-    return { topic, partitionResult: results.filter((result) => isTold(result.errorCode)) }
+    const isReported = (code: ErrorCode): boolean => targets !== null || code !== errorCode.ELECTION_NOT_NEEDED
+    return { topic, partitionResult: results.filter((result) => isReported(result.errorCode)) }
   })
   if (records.length > RECORDS_MAX) return done(tooLarge())
   controller.decide(records, (refusal) => done(refusal ?? outcomes))

@@ -1,10 +1,10 @@
 /**
- * Changes of ISRs, as the leaders of partitions ask for them (AlterPartition, KIP-497): each is made only if the partition is
- * still as its leader knows it, and if every replica that is to be in sync is served by a broker that may be.
+ * Handles AlterPartition, by which leaders change their ISRs (KIP-497). A change is accepted only if the leader's
+ * epochs are current and every replica in the new ISR is on an eligible broker.
  *
- * The checks, their order and their codes are Kafka's (`ReplicationControlManager.alterPartition`); what follows from the ISR is
- * decided in `partition-change.ts`. Unlike in Kafka, INELIGIBLE_REPLICA raises the partition epoch, which voids delayed copies of
- * the request.
+ * The checks, their order and their codes match Kafka's `ReplicationControlManager.alterPartition`.
+ * `partition-change.ts` computes the resulting state. Unlike in Kafka, INELIGIBLE_REPLICA raises the partition epoch,
+ * which voids delayed copies of the request.
  */
 
 import { type ErrorCode, errorCode } from '../../../protocol/errors.ts'
@@ -25,7 +25,7 @@ import { changesOfTopic } from './surroundings.ts'
 type Asked = AlterPartitionRequest['topics'][number]['partitions'][number]
 type Answered = AlterPartitionResponseInput['topics'][number]['partitions'][number]
 
-/** Makes the changes that can be made; `done` once they are committed. */
+/** Applies the valid changes and calls `done` after the commit. */
 export function alterIsrs(
   controller: Controller,
   request: AlterPartitionRequest,
@@ -47,7 +47,7 @@ export function alterIsrs(
   })
 }
 
-/** The partition as it is once `records` are committed, to which this adds; or why its leader has to look again. */
+/** Adds the change to `records` and returns the resulting partition state, or an error. */
 function alter(
   controller: Controller,
   brokerId: number,
@@ -75,13 +75,14 @@ function alter(
   if (change === undefined) return answerOf(partition)
   records.push(change)
   const next = changedPartition(partition, change)
-  // The ISR has ended a move of replicas, after which somebody else leads: done as asked, and the leader must learn of it.
+  // The new ISR completed a reassignment that moves the leadership. The change was made, and the old leader must be
+  // told.
   return next.leader === brokerId ? answerOf(next) : refused(partitionIndex, errorCode.NEW_LEADER_ELECTED)
 }
 
 /**
- * Whether a leader knows how many replicas must be in sync. One that does not may commit with fewer than the controller takes to
- * be needed, and whoever leaves the ISR then has not everything.
+ * Whether the leader has applied the latest `min.insync.replicas`. If not, it may commit with fewer replicas than the
+ * controller assumes, so a replica that leaves the ISR may miss committed records.
  */
 function isInformed({ sessions, state }: Controller, brokerId: number): boolean {
   return sessions.metadataOffset(brokerId) >= state.minInSyncChangedAt
@@ -104,7 +105,7 @@ function problemOf(
   asked: Asked,
 ): ErrorCode | undefined {
   const { rules } = controller.options
-  // Its leader knows more: somebody else is the controller now, and has decided since.
+  // The leader has newer metadata, so another node must be the active controller by now.
   if (asked.leaderEpoch > partition.leaderEpoch || asked.partitionEpoch > partition.partitionEpoch) {
     return errorCode.NOT_CONTROLLER
   }
@@ -124,7 +125,7 @@ function problemOf(
   )
 }
 
-/** A leader that recovers does so alone, and only an election makes it one. KIP-704. */
+/** Only an election starts leader recovery, and a recovering leader is alone in the ISR. KIP-704. */
 function recoveryProblem(partition: PartitionImage, { leaderRecoveryState, newIsrWithEpochs }: Asked) {
   if (leaderRecoveryState === RECOVERED) return undefined
   const mayRecover =
@@ -132,7 +133,7 @@ function recoveryProblem(partition: PartitionImage, { leaderRecoveryState, newIs
   return mayRecover ? undefined : errorCode.INVALID_REQUEST
 }
 
-/** Whether the broker of a replica serves, in the life that its leader has heard of. */
+/** Whether the replica's broker is active and has the broker epoch that the leader saw. */
 function mayBeInSync(
   { state, options }: Controller,
   { brokerId, brokerEpoch }: Asked['newIsrWithEpochs'][number],

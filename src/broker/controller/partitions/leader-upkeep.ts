@@ -1,9 +1,10 @@
 /**
- * During one term: elections that nobody asks for. At its beginning, and from time to time, of partitions that nobody leads
- * and somebody could: a controller may have died between the return of a broker and the elections that follow from it, or
- * a topic allows unclean leaders by now. And from time to time of the preferred leaders, which a restart of their brokers
- * has taken their partitions from (`auto.leader.rebalance.enable`). Source: Kafka's `QuorumController`, tasks `electPreferred` and
- * `electUnclean`.
+ * Runs the automatic elections of one term.
+ *
+ * Leaderless partitions are checked when the term starts and then periodically. The previous controller may have failed
+ * between unfencing a broker and electing it, or the topic may now allow unclean elections. With
+ * `auto.leader.rebalance.enable`, leadership also moves back to the preferred replicas periodically. Source: the
+ * `electPreferred` and `electUnclean` tasks of Kafka's `QuorumController`.
  */
 
 import type { Timer } from '../../../world/clock.ts'
@@ -26,7 +27,7 @@ export class LeaderUpkeep {
     this.#controller = controller
   }
 
-  /** The term begins. */
+  /** Called when the term starts. */
   start(): void {
     const { settings } = this.#controller.options
     pursue(this.#controller, ledBySomebody, () => undefined)
@@ -35,7 +36,7 @@ export class LeaderUpkeep {
     this.#repeat(ledByPreferred, settings.value('leader.imbalance.check.interval.seconds') * 1_000_000)
   }
 
-  /** The term is over. */
+  /** Called when the term ends. */
   stop(): void {
     for (const timer of this.#timers.values()) timer.cancel()
     this.#timers.clear()
@@ -44,7 +45,7 @@ export class LeaderUpkeep {
   #repeat(goalOf: GoalOf, intervalUs: number): void {
     const act = (): void => {
       this.#repeat(goalOf, intervalUs)
-      // What cannot be decided now, for the disk is full, is looked for again the next time.
+      // If the disk is full, the next run tries again.
       pursue(this.#controller, goalOf, () => undefined)
     }
     this.#timers.set(goalOf, this.#controller.options.world.clock.setTimer(intervalUs, act))

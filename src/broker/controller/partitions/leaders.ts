@@ -1,10 +1,10 @@
 /**
- * Who leads when brokers come and go: the PartitionChange records of a fencing, an unfencing, a controlled shutdown, a
- * removal, a lost directory. What becomes of each partition is decided in `partition-change.ts`: a broker that goes leaves its
- * ISR, one that comes back may lead what nobody leads.
+ * Writes the PartitionChange records for a broker that is fenced, unfenced, shut down or unregistered, or that loses a
+ * directory. A departing broker leaves its ISRs, and a returning one may lead leaderless partitions.
+ * `partition-change.ts` computes each change.
  *
- * Changes of many partitions are decided in slices, an event of its own each, so that nothing else waits long; the
- * record that says why comes with the last slice, so that a new controller begins again where one died between.
+ * Many partitions are changed in slices, one per event, so that other work does not wait long. The broker's own record
+ * is in the last slice, so that a new controller redoes the operation if the old one failed halfway.
  */
 
 import type { MetadataRecord } from '../../../protocol/metadata-records/table.ts'
@@ -19,24 +19,24 @@ import { type Decided, notController } from '../refusal.ts'
 import type { PartitionGoal } from './partition-change.ts'
 import { changesOfTopic, type Serves } from './surroundings.ts'
 
-/** Changes of partitions in one batch. */
+/** Partition changes per batch. */
 const SLICE = 400
 
 /**
- * Fences brokers: they lead nothing any more. Those that are missed together are fenced together, or the first of them would leave its
- * partitions to the others ([0019](../../../../docs/decisions/0019-silent-brokers-together.md)).
+ * Fences brokers and moves their leaderships away. Brokers that expire together are fenced together, so that one does
+ * not hand its partitions to another ([0019](../../../../docs/decisions/0019-silent-brokers-together.md)).
  */
 export function fenceBrokers(controller: Controller, brokerIds: readonly number[], done: Decided): void {
   const finish = () => brokerIds.flatMap((brokerId) => changeOf(controller, brokerId, { fenced: FENCE }))
   leave(controller, brokerIds, { finish }, done)
 }
 
-/** Moves leadership away from a broker that wants to stop. It serves its partitions as a follower until it may. */
+/** Moves leaderships away from a broker that wants to stop. It stays a follower until it may stop. */
 export function beginControlledShutdown(controller: Controller, brokerId: number, done: Decided): void {
   leave(controller, [brokerId], { finish: () => changeOf(controller, brokerId, { inControlledShutdown: 1 }) }, done)
 }
 
-/** Unfences a broker: it may lead again. */
+/** Unfences a broker, so that it may lead again. */
 export function unfenceBroker(controller: Controller, brokerId: number, done: Decided): void {
   let records = changeOf(controller, brokerId, { fenced: UNFENCE })
   inSlices(
@@ -53,15 +53,15 @@ export function unfenceBroker(controller: Controller, brokerId: number, done: De
 
 /** How brokers leave their partitions. */
 export interface Departure {
-  /** Records that say why, written with the last slice, before its changes. */
+  /** The records that describe the cause. They start the last slice. */
   readonly finish: () => readonly MetadataRecord[]
-  /** Whether they may have lost records: then they may not even lead later. Default: false. */
+  /** Whether the brokers may have lost records, which also removes them from the ELR. Default: false. */
   readonly isUnsafe?: boolean
   /** Which partitions they leave. Default: all. */
   readonly isMeant?: (partition: PartitionImage) => boolean
 }
 
-/** Takes brokers out of every ISR that they may leave. */
+/** Removes brokers from every ISR that they may leave. */
 export function leave(controller: Controller, brokerIds: readonly number[], departure: Departure, done: Decided): void {
   inSlices(
     controller,
@@ -74,7 +74,7 @@ export function leave(controller: Controller, brokerIds: readonly number[], depa
   )
 }
 
-/** Takes every partition of which `goalOf` says what it should be as near to that as it gets now. */
+/** Moves each partition for which `goalOf` returns a goal as close to that goal as currently possible. */
 export function pursue(
   controller: Controller,
   goalOf: (partition: PartitionImage) => PartitionGoal | undefined,
@@ -88,13 +88,13 @@ export function pursue(
   inSlices(controller, next, done)
 }
 
-/** Whether some partition is led by the broker. */
+/** Whether the broker leads any partition. */
 export function leadsSomething(state: ClusterState, brokerId: number): boolean {
   for (const { leader } of state.partitions()) if (leader === brokerId) return true
   return false
 }
 
-/** Whether a replica of the broker lies in one of its directories. */
+/** Whether the broker's replica is in one of these directories. */
 export function liesIn(partition: PartitionImage, brokerId: number, directories: readonly Uuid[]): boolean {
   const directory = partition.directories[partition.replicas.indexOf(brokerId)]
   return directory !== undefined && directories.includes(directory)
@@ -106,11 +106,11 @@ function changeOf(
   change: Parameters<typeof registrationChange>[1],
 ): readonly MetadataRecord[] {
   const registration = state.broker(brokerId)
-  // Somebody may have unregistered the broker between two slices.
+  // The broker may have been unregistered between two slices.
   return registration === undefined ? [] : [registrationChange(registration, change)]
 }
 
-/** Decides slice after slice, each as an event of its own; `done` gets the fate of the last, or the first refusal. */
+/** Decides one slice per event. `done` gets the result of the last slice, or the first refusal. */
 function inSlices(
   controller: Controller,
   next: () => { readonly slice: readonly MetadataRecord[]; readonly isLast: boolean },
@@ -151,7 +151,7 @@ function changesOnLeave(
     const leaves = [...isr, ...(isUnsafe ? eligibleLeaderReplicas : [])].some((id) => !stays(id))
     if (!leaves || !isMeant(partition)) return undefined
     const left = isr.filter(stays)
-    // Without eligible replicas one must stay in sync: the leader, for nobody has more.
+    // Without an ELR the ISR must keep one member. That is the leader, because it has the longest log.
     const last =
       tracksEligible || left.length > 0 ? [] : isr.filter((id, _, { length }) => length === 1 || id === leader)
     return { isr: [...left, ...last], ...unsafe }
@@ -163,7 +163,7 @@ function changesOnReturn(controller: Controller, brokerId: number, max: number):
   return changesWhere(controller, max, serves, ({ leader }) => (leader === NO_LEADER ? {} : undefined))
 }
 
-/** Changes of the first partitions that have a goal and are not there yet. */
+/** Up to `max` changes for partitions that have not reached their goal. */
 function changesWhere(
   controller: Controller,
   max: number,

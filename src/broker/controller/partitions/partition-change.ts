@@ -1,20 +1,21 @@
 /**
- * The one place where it is decided what a partition becomes: who is in sync, who leads, who may lead later.
+ * Computes every change of a partition's leader, ISR and eligible leader replicas (ELR).
  *
- * Whoever wants a change says what it is after (`PartitionGoal`): another ISR, other replicas, an election. What follows from it
- * is the same for all, in this order:
+ * The caller states a `PartitionGoal`: another ISR, other replicas or an election. These steps follow, in order:
  *
- * 1. A move of replicas that the ISR has completed ends: who was to be removed is.
- * 2. Where fewer are in sync than records need to be acknowledged, whoever leaves the ISR stays an _eligible leader replica_
- *    (ELR), for nothing can be committed without it (KIP-966). With enough in sync there is none.
- * 3. A leader is elected: from the ISR, or, where that is empty, from the ELR. Where both are empty the last known leader is, and
- *    where losing records is allowed any replica that lives: alone in the ISR, and _recovering_.
- * 4. The leader epoch rises where another leader is named, or a replica is removed, whose fetches must count no more.
+ *   1. If the ISR completes a reassignment, the old replicas are removed.
+ *   2. If the ISR is below `min.insync.replicas`, replicas that leave it join the ELR, because nothing can be
+ *      committed without them (KIP-966). Otherwise the ELR is empty.
+ *   3. A leader is elected from the ISR, else from the ELR. If both are empty, the last known leader is elected or,
+ *      if unclean elections are allowed, any live replica. Such a leader is alone in the ISR and is recovering.
+ *   4. The leader epoch rises if the leader changes, or if a replica is removed whose fetches must stop counting.
  *
- * Without ELR the last member of an ISR stays in it when it goes: an empty ISR would say that anybody may lead. A partition whose
- * ISR is empty already goes on by the rules of ELR until it is led, though the cluster has turned them off since: nobody could
- * ever lead it without loss else. Pure: the same partition, goal and surroundings give the same change. Source: Kafka's `PartitionChangeBuilder`,
- * `PartitionReassignmentReplicas`; KIP-455, KIP-841, KIP-858, KIP-966.
+ * Without the ELR feature, the last member of an ISR stays in it, because an empty ISR would let any replica lead. A
+ * partition whose ISR is already empty follows the ELR rules until it has a leader, even if the feature has been
+ * disabled. Otherwise it could never get a leader without data loss.
+ *
+ * The functions are pure. Source: Kafka's `PartitionChangeBuilder` and `PartitionReassignmentReplicas`; KIP-455,
+ * KIP-841, KIP-858, KIP-966.
  */
 
 import type { Uuid } from '../../../protocol/uuid.ts'
@@ -23,20 +24,20 @@ import { NO_LEADER, type PartitionImage } from '../../metadata/partition-image.t
 import { type PartitionChange, partitionChange } from '../records.ts'
 import type { ControllerRules } from '../rules.ts'
 
-/** In `leaderRecoveryState`: the leader has, or may lack, records that were committed. */
+/** Values of `leaderRecoveryState`. A recovering leader may be missing committed records. */
 export const RECOVERED = 0
 export const RECOVERING = 1
 
 /**
- * How a leader is found where the present one cannot stay. `preferred`: the first replica is taken also where it could.
- * `unclean`: any replica that lives is taken rather than none, whatever records it lacks.
+ * `online` replaces the leader only if it cannot stay. `preferred` picks the first replica even if the leader could
+ * stay. `unclean` falls back to any live replica, even one that is missing records.
  */
 export type Election = 'online' | 'preferred' | 'unclean'
 
-/** What somebody wants of a partition; what is left out stays, as far as the rest allows. */
+/** The desired state of a partition. Omitted fields stay unchanged where possible. */
 export interface PartitionGoal {
   readonly isr?: readonly number[]
-  /** All replicas, those that are being added and removed included. */
+  /** All replicas, including those being added or removed. */
   readonly replicas?: readonly number[]
   readonly addingReplicas?: readonly number[]
   readonly removingReplicas?: readonly number[]
@@ -45,16 +46,16 @@ export interface PartitionGoal {
   readonly directories?: ReadonlyMap<number, Uuid>
   /** Default: `online`. */
   readonly election?: Election
-  /** Replicas that may have lost records: they are eligible no more. */
+  /** Replicas that may have lost records. They are removed from the ELR. */
   readonly unsafeReplicas?: readonly number[]
 }
 
-/** What a change depends on besides the partition. */
+/** The inputs of a change besides the partition. */
 export interface PartitionSurroundings {
   readonly rules: Pick<ControllerRules, 'mayEmptyIsr' | 'mayElectUncleanly'>
-  /** Whether the broker of a replica, and the directory in which it lies, can serve. */
+  /** Whether the replica's broker and log directory are both available. */
   readonly mayLead: (replica: number) => boolean
-  /** Where a new replica of a broker lies. */
+  /** The log directory for a new replica on this broker. */
   readonly directoryOf: (brokerId: number) => Uuid
   /** The topic's `min.insync.replicas`. */
   readonly minInSync: number
@@ -66,11 +67,11 @@ type Assignment = Pick<PartitionImage, 'replicas' | 'addingReplicas' | 'removing
 
 interface Elected {
   readonly leader: number
-  /** Whether it may lack records that were committed. */
+  /** Whether the leader may be missing committed records. */
   readonly isUnclean: boolean
 }
 
-/** The record that takes the partition there; undefined where it is there already, or cannot get any closer. */
+/** The record that moves the partition towards the goal, or undefined if nothing can or needs to change. */
 export function changeTowards(
   partition: PartitionImage,
   goal: PartitionGoal,
@@ -105,16 +106,16 @@ export function changeTowards(
       isUnclean || isKept || isEnough(inSync, replicas, around) ? [] : eligible.filter((id) => id !== leader),
     lastKnownElr: lastKnownLeader(partition, leader, around),
   }
-  assert(leader === NO_LEADER || next.isr.includes(leader), 'who leads is in sync')
+  assert(leader === NO_LEADER || next.isr.includes(leader), 'the leader is in the ISR')
   assert(
     next.isr.every((id) => replicas.includes(id)),
-    'only replicas are in sync',
+    'the ISR is a subset of the replicas',
   )
   const losesReplica = partition.replicas.some((id) => !replicas.includes(id))
   return difference(partition, next, isUnclean || losesReplica || leader !== partition.leader)
 }
 
-/** The assignment once a move that the ISR allows to end has ended: with everybody in it who is to stay. */
+/** Completes the reassignment if all target replicas are in the ISR. */
 function completed(assignment: Assignment): Assignment {
   const { replicas, addingReplicas, removingReplicas, isr } = assignment
   if (addingReplicas.length + removingReplicas.length === 0) return assignment
@@ -124,7 +125,7 @@ function completed(assignment: Assignment): Assignment {
   return { replicas: staying, addingReplicas: [], removingReplicas: [], isr: inSync }
 }
 
-/** Who may lead besides the ISR, for it has everything that can have been committed. */
+/** The replicas outside the ISR that have every record that can have been committed. */
 function eligibleReplicas(
   { isr: before, eligibleLeaderReplicas }: PartitionImage,
   { replicas, isr }: Assignment,
@@ -138,7 +139,7 @@ function eligibleReplicas(
   )
 }
 
-/** Whether records can be committed with that ISR, which others then lack. */
+/** Whether this ISR is large enough to commit records, which other replicas would then be missing. */
 function isEnough(isr: readonly number[], replicas: readonly number[], { minInSync }: PartitionSurroundings): boolean {
   return isr.length >= Math.min(minInSync, replicas.length)
 }
@@ -166,7 +167,7 @@ function elect(
   return unclean === undefined ? { leader: NO_LEADER, isUnclean: false } : { leader: unclean, isUnclean: true }
 }
 
-/** Remembered from when the partition loses its leader until it has one again. */
+/** Kept from when the partition loses its leader until it has one again. */
 function lastKnownLeader(
   { leader: before, lastKnownElr }: PartitionImage,
   leader: number,
@@ -181,7 +182,7 @@ function directoryIn({ replicas, directories }: PartitionImage, brokerId: number
   return at < 0 ? undefined : directories[at]
 }
 
-/** What a record must say for the partition to become the next one; undefined where that is nothing. */
+/** The record that turns the partition into the next state, or undefined if they are equal. */
 function difference(
   partition: PartitionImage,
   next: PartitionImage,
@@ -205,7 +206,7 @@ function difference(
   return Object.keys(change).length === 0 ? undefined : partitionChange(partition, change)
 }
 
-/** Whether two lists without repetitions have the same members. */
+/** Whether two lists without duplicates have the same members. */
 function hasSame(a: readonly number[], b: readonly number[]): boolean {
   return a === b || (a.length === b.length && a.every((id) => b.includes(id)))
 }

@@ -1,10 +1,10 @@
 /**
- * Moving partitions to other replicas (KIP-455): what goes on, and requests to begin, change or cancel it.
+ * Starts, changes, cancels and lists partition reassignments (KIP-455).
  *
- * A move first adds the new replicas, and removes the old ones when all who are to stay are in sync; that is seen to wherever
- * the ISR changes (`partition-change.ts`). Until then `addingReplicas` are those that were not there before the move: whatever it
- * is changed to meanwhile, cancelling it brings the partition back to what it was. Messages and codes are Kafka's
- * (`ReplicationControlManager`).
+ * A reassignment first adds the new replicas. `partition-change.ts` removes the old ones when all target replicas are
+ * in sync. Until then `addingReplicas` holds the replicas that the partition did not have originally, so cancelling
+ * restores the original assignment even after the target has changed. Messages and codes match Kafka's
+ * `ReplicationControlManager`.
  */
 
 import { type ErrorCode, errorCode } from '../../../protocol/errors.ts'
@@ -22,16 +22,16 @@ import { mayBeUnclean } from '../topic-defaults.ts'
 import { type PartitionGoal, RECOVERING } from './partition-change.ts'
 import { changesOfTopic } from './surroundings.ts'
 
-/** What shall become of partitions of a topic; `replicas` null cancels what is going on. */
+/** The target replicas for partitions of one topic. Null `replicas` cancels a reassignment. */
 export interface Reassignment {
   readonly name: string
   readonly partitions: readonly { readonly partitionIndex: number; readonly replicas: readonly number[] | null }[]
 }
 
-/** A request to move partitions; without a deadline it is carried out whenever its turn comes. */
+/** An AlterPartitionReassignments request. Without a deadline it never times out. */
 export interface Reassignments {
   readonly topics: readonly Reassignment[]
-  /** Whether a partition may get more replicas, or fewer. */
+  /** Whether the replication factor may change. */
   readonly mayChangeFactor: boolean
   readonly deadline?: Deadline
 }
@@ -45,19 +45,19 @@ export interface ReassignmentOutcome {
   }[]
 }
 
-/** A reassignment that is going on; `replicas` are old and new ones together. */
+/** A reassignment in progress. `replicas` has both the old and the new ones. */
 export type OngoingReassignment = Pick<PartitionImage, 'replicas' | 'addingReplicas' | 'removingReplicas'> & {
   readonly partitionIndex: number
 }
 
-/** Changes what can be changed; `done` gets one outcome per partition, in the order asked, once all is committed. */
+/** Applies the valid reassignments. `done` gets one outcome per partition, in request order, after the commit. */
 export function alterReassignments(
   controller: Controller,
   { topics, mayChangeFactor, deadline }: Reassignments,
   done: (outcomes: readonly ReassignmentOutcome[] | Refusal) => void,
 ): void {
   controller.perform(() => {
-    // For nothing nobody need be asked.
+    // An empty request cannot time out.
     const notBegun = whyNotBegin(controller, topics.length === 0 ? undefined : deadline)
     if (notBegun !== undefined) return done(notBegun)
     const records: MetadataRecord[] = []
@@ -76,7 +76,7 @@ export function alterReassignments(
   })
 }
 
-/** Reassignments that are going on, of the partitions asked for; null stands for all. Topics without one are left out. */
+/** The reassignments in progress for these partitions, or for all if null. Topics without one are omitted. */
 export function ongoingReassignments(
   state: ClusterState,
   asked: readonly { readonly name: string; readonly partitionIndexes: readonly number[] }[] | null,
@@ -122,11 +122,11 @@ function alter(
     const why = `The replication factor is changed from ${factor} to ${target.length}`
     return new Refusal(errorCode.INVALID_REPLICATION_FACTOR, why)
   }
-  // A replica that is new has no records: it must not lead, even where the topic allows a leader that lacks some.
+  // A new replica has no records, so it must not lead even if the topic allows unclean elections.
   return changesOfTopic(controller, name)(partition, { ...moveTo(partition, target), election: 'online' })
 }
 
-/** The old replicas stay, behind the new ones, until these are in sync. */
+/** The old replicas stay, listed after the new ones, until those are in sync. */
 function moveTo({ replicas, addingReplicas }: PartitionImage, target: readonly number[]): PartitionGoal {
   const removingReplicas = replicas.filter((id) => !target.includes(id))
   const all = [...target, ...removingReplicas]
@@ -134,7 +134,7 @@ function moveTo({ replicas, addingReplicas }: PartitionImage, target: readonly n
   return { replicas: all, addingReplicas: all.filter((id) => !wasThere(id)), removingReplicas }
 }
 
-/** Takes the partition back to the replicas that it had before the move. */
+/** Restores the replicas that the partition had before the reassignment. */
 function cancel(
   controller: Controller,
   name: string,
@@ -148,7 +148,7 @@ function cancel(
   const changeTo = changesOfTopic(controller, name)
   const complete = [...isr, ...eligibleLeaderReplicas]
   if ((complete.length > 0 ? complete : lastKnownElr).some(wasThere)) return changeTo(partition, goal)
-  // Only replicas that go again have everything.
+  // Only the replicas being dropped are in sync.
   if (!mayBeUnclean(controller, name)) {
     const why = `Unable to revert partition assignment for ${name}:${index} because it would require an unclean leader election.`
     return new Refusal(errorCode.INVALID_REPLICA_ASSIGNMENT, why)

@@ -1,6 +1,7 @@
 /**
- * Records in which log directory a broker's replicas lie. A replica may lead only from a directory that its broker has
- * registered, so one in a new directory may lead again, and one in a lost directory leaves the ISR. KIP-858.
+ * Records which log directory holds each of a broker's replicas. A replica may lead only from a directory that its
+ * broker has registered. So a replica in a new directory may lead again, and one in a lost directory leaves the ISR.
+ * KIP-858.
  */
 
 import { errorCode } from '../../../protocol/errors.ts'
@@ -39,7 +40,7 @@ export function assignDirectories(
     }))
     const goalOf = ({ topicId, index, replicas, isr }: PartitionImage): PartitionGoal | undefined => {
       const directory = wanted.get(`${topicId}/${index}`)
-      // The broker may register anew between two slices.
+      // The broker may register again between two slices.
       const broker = controller.state.broker(brokerId)
       if (directory === undefined || broker?.brokerEpoch !== brokerEpoch || !replicas.includes(brokerId))
         return undefined

@@ -1,4 +1,4 @@
-/** What the changes of partitions depend on, as the controller knows it now. */
+/** Builds the inputs of partition changes from the current cluster state. */
 
 import { isActive } from '../../metadata/broker-image.ts'
 import { ELIGIBLE_LEADER_REPLICAS } from '../../metadata/features.ts'
@@ -9,12 +9,12 @@ import type { PartitionChange } from '../records.ts'
 import { mayBeUnclean, minInSyncOf } from '../topic-defaults.ts'
 import { changeTowards, type PartitionGoal } from './partition-change.ts'
 
-/** Whether a broker serves; the one that comes or goes is not on record yet as it will be. */
+/** Whether a broker is active. This can differ from the state for a broker that is being fenced or unfenced. */
 export type Serves = (brokerId: number) => boolean
 
 /**
- * Takes partitions of one topic to goals. Where the topic allows it, an election that a change brings about may be unclean.
- * `serves` says which brokers may lead. Default: those that are unfenced and do not want to stop.
+ * Returns a function that computes changes for one topic's partitions. Elections may be unclean if the topic allows it.
+ * `serves` says which brokers may lead. Default: those that are unfenced and not shutting down.
  */
 export function changesOfTopic(
   controller: Controller,
@@ -35,7 +35,7 @@ export function changesOfTopic(
   }
 }
 
-/** Whether the directory in which a replica lies can be used; a new replica has none yet. */
+/** Whether the replica's directory is usable. A new replica has none yet. */
 function isOnline(
   { state }: Controller,
   { replicas, directories }: PartitionImage,

@@ -123,7 +123,7 @@ export class Room {
     if (observer.watching) observer.tell({ type: 'DiskHasRoom' })
     if (this.#isSaid) {
       observer.info(
-        `the disk has room again, and records are taken; it was full for ${seconds} s, ${this.#refusedText}`,
+        `the disk has room again and writes are accepted; it was full for ${seconds} s, ${this.#refusedText}`,
       )
     }
   }
@@ -136,7 +136,7 @@ export class Room {
     const what = this.#isSaid ? `the disk is still full, ${this.#refusedText}` : 'the disk is full'
     const needed = `${Math.ceil((2 * this.#reserveBytes) / 1024)} KiB`
     observer.error(
-      `${what}: records are refused until ${needed} are free. Retention goes on; deleting topics or records makes room too`,
+      `${what}: records are refused until ${needed} are free. Retention continues; deleting topics or records also frees space`,
     )
     this.#saidUs = nowUs
     this.#isSaid = true

@@ -68,12 +68,12 @@ describe('recovery of a compacted log', () => {
     ['beginning nobody put on record', [0, 9], ['2 1', '3 5'], ['0 0', '2 1', '3 5']],
     // That is of another log.
     ['checkpoint the records contradict', [0, 9], ['0 0', '4 5'], ['0 0', '3 9']],
-  ])('knows where epochs began whose %s', async (_what, offsets, onRecord, expected) => {
+  ])('knows where epochs began whose %s', async (_what, offsets, persisted, expected) => {
     machine = new SimulatedMachine()
     const later = createLog(machine, settings)
     for (const baseOffset of offsets) replicate(later, [{ baseOffset }], baseOffset / 3)
     await flush(machine, later)
-    const text = `0\n${onRecord.length}\n${onRecord.join('\n')}\n`
+    const text = `0\n${persisted.length}\n${persisted.join('\n')}\n`
     const loaded = await reloadAfter(machine, () => machine.place(file('leader-epoch-checkpoint'), bytesOf(text)), {
       settings,
     })

@@ -144,7 +144,7 @@ describe('checkpoints', () => {
     )
     next.checkpointStarts(() => undefined)
     await machine.runAll()
-    expect(next.startOnRecord(loaded!)).toBe(2)
+    expect(next.checkpointedStart(loaded!)).toBe(2)
   })
 
   it('say that there is no log yet, from the first start on', async () => {

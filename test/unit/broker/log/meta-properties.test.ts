@@ -26,8 +26,8 @@ describe('meta.properties', () => {
   })
 
   it.each([
-    ['version=0\nbroker.id=1\n', 'has version 0, and 1 is known'],
-    ['', 'has version (none), and 1 is known'],
+    ['version=0\nbroker.id=1\n', 'has version 0, but only version 1 is supported'],
+    ['', 'has version (none), but only version 1 is supported'],
     ['version=1\nnode.id=1\n', 'has no cluster.id'],
     ['version=1\ncluster.id=a\n', 'has no valid node.id'],
     ['version=1\ncluster.id=a\nnode.id=-1\n', 'has no valid node.id'],

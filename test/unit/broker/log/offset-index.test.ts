@@ -43,9 +43,9 @@ describe('the offset index', () => {
       const index = offsetIndex(machine.world.disk.open('a.index', { create: true }), 0)
       for (const [offset, position] of inFile) index.append(offset, position)
       machine.node.disk.capacityBytes = capacityBytes
-      index.deriveAnew(parseOffsetIndex(machine.peek('a.index'), 0, 1000))
+      index.beginRebuild(parseOffsetIndex(machine.peek('a.index'), 0, 1000))
       for (const [offset, position] of entries) index.append(offset, position)
-      index.derived()
+      index.finishRebuild()
       expect(index.bytes).toBe(index.entries * 8)
       const { keys, values } = parseOffsetIndex(machine.peek('a.index'), 0, 1000)!
       return keys.map((key, at) => [key, values[at]!])

@@ -167,7 +167,7 @@ describe('a truncation', () => {
   it('admits no append and no second truncation meanwhile, and holds retention off', async () => {
     const truncated = log.truncate(4)
     expect(() => log.append(batchOf(), 1)).toThrow('nothing is appended to a log while it is truncated or removed')
-    await expect(log.truncate(3)).rejects.toThrow('one truncation is under way at a time')
+    await expect(log.truncate(3)).rejects.toThrow('only one truncation runs at a time')
     expect(log.retainedStart(2 ** 50, 10)).toBe(0)
     await machine.run(truncated)
     appendAll(log, [{}], 1)

@@ -25,7 +25,7 @@ beforeEach(() => {
       observer: new Observer(world.trace),
     },
     ...{ lagMaxUs: () => 1_000_000, brokerEpoch: () => 10, broker: () => undefined, askForIsr: () => undefined },
-    ...{ changed: () => undefined, followsAnew: () => undefined },
+    ...{ changed: () => undefined, followingChanged: () => undefined },
     ...{ topic: 'orders', topicId: topicIdOf(1), index: 0, log: createLog(machine), highWatermark: 0 },
     assignment: { leader: 2, leaderEpoch: 4, partitionEpoch: 0, replicas: [1, 2], isr: [1, 2] },
   })
@@ -60,7 +60,7 @@ describe('a follower', () => {
     const records = joined([{ baseOffset: 0 }, { baseOffset: 1 }, { baseOffset: 2 }])
     records[records.length / 3 + 65]! ^= 1
     const taken = take({ records, highWatermark: 3 })
-    expect(taken).toMatchObject({ kind: 'failed', problem: expect.stringContaining('damaged batch behind offset 1') })
+    expect(taken).toMatchObject({ kind: 'failed', problem: expect.stringContaining('corrupt batch at offset 1') })
     expect(partition).toMatchObject({ highWatermark: 0, log: { endOffset: 1 } })
   })
 
@@ -185,7 +185,7 @@ describe('the end of a truncation', () => {
 
   it.each([
     ['that ends earlier', { startOffset: 0, endOffset: 10 }, { kind: 'truncate', endOffset: 10 }],
-    ['that begins later', { startOffset: 30, endOffset: 40 }, { kind: 'begin-anew', offset: 30 }],
+    ['that begins later', { startOffset: 30, endOffset: 40 }, { kind: 'restart', offset: 30 }],
     ['that has the offset after all', { startOffset: 10, endOffset: 40 }, { kind: 'go-on' }],
   ])('out of the range of a leader %s', (_what, range, expected) => {
     expect(outOfRange(range, 20)).toEqual(expected)

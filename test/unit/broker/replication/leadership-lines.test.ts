@@ -36,7 +36,7 @@ it('a thousand partitions that change their leader are one line', () => {
   clock.advanceMs(3000)
   expect(lines).toEqual([
     'info this broker now leads t-0, t-1, t-2, t-3, t-4 and 995 others: 1000 of its 1000 partitions',
-    'info this broker leads t-0, t-1 no longer: 998 of its 1000 partitions',
+    'info this broker no longer leads t-0, t-1: 998 of its 1000 partitions',
   ])
 })
 

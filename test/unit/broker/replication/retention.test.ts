@@ -93,14 +93,14 @@ describe('retention says what it deletes, and why:', () => {
   it('records with times in seconds, which are of January 1970', async () => {
     const said = await deleted({ 'retention.ms': '604800000' }, 1_700_000_000)
     expect(said).toEqual([
-      'info retention deletes of orders-0 2 segments, 0 to 1, with offsets up to 1: the newest record is of 1970-01-20 16:13:20 UTC (Kafka counts milliseconds; is this a time in seconds?), older than retention.ms=604800000',
+      'info retention in orders-0 deletes 2 segments, 0 to 1, with offsets up to 1: the newest record is from 1970-01-20 16:13:20 UTC (Kafka counts milliseconds; is this a time in seconds?), older than retention.ms=604800000',
     ])
   })
 
   it('more than the topic keeps', async () => {
     const said = await deleted({ 'retention.bytes': '80', 'retention.ms': '-1' })
     expect(said).toEqual([
-      'info retention deletes of orders-0 segment 0 with offsets up to 0: what comes after is retention.bytes=80 or more',
+      'info retention in orders-0 deletes segment 0 with offsets up to 0: the remaining segments hold retention.bytes=80 or more',
     ])
   })
 })

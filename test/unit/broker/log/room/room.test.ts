@@ -87,7 +87,7 @@ describe('on a full disk', () => {
     append('orders-0/0.log', RESERVE)
     expect(lines).toEqual([
       expect.stringMatching(/^error the disk is full: records are refused until 2 KiB are free/),
-      expect.stringMatching(/^info the disk has room again, .* full for 5 s, 1 write was refused$/),
+      expect.stringMatching(/^info the disk has room again .* full for 5 s, 1 write was refused$/),
     ])
   })
 

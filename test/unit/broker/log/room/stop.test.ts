@@ -25,6 +25,6 @@ it('a stop ends on a full disk whose reserve is gone, and leaves no marker that 
     expect(() => world.disk.open('quorum-state', { create: true }).append([new Uint8Array(1001)])).toThrow(/no space/)
   }
   await machine.run(directory.stop())
-  expect(lines.at(-1)).toMatch(/^warn the disk has no room for the marker of a clean stop/)
+  expect(lines.at(-1)).toMatch(/^warn the disk is too full to write the clean shutdown marker/)
   expect(disk.files()).not.toContain('.kafka_cleanshutdown')
 })
