@@ -1,9 +1,4 @@
-/**
- * The records of a producer that are not settled: in batches, by partition, within a bound of bytes.
- *
- * Not here: which partition a record goes to (`partitioner.ts`), when a batch is sent and what becomes of it
- * (`sender.ts`), the order within a partition (`partition-queue.ts`).
- */
+/** Holds a producer's pending records in batches, by partition, within `bufferBytes`. */
 
 import type { RecordInput } from '../protocol/record-batch-encode.ts'
 import { FlushEras } from './flush-eras.ts'
@@ -25,7 +20,6 @@ export interface Incoming {
   readonly settle: Settle
 }
 
-/** See the head of this file. */
 export class Accumulator {
   readonly eras = new FlushEras()
   readonly #settings: ProducerSettings

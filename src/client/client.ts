@@ -1,9 +1,9 @@
 /**
- * A Kafka client: the parts list, and what people program against.
+ * The public Kafka client.
  *
- * Promises are made only here and in the façades of producer, consumer and administration; everything beneath is
- * callbacks. No promise is ever rejected: failures are values that say whether they are definite. Clock, timers, chance and
- * network are the world's, so the same client runs on real sockets and in a simulation.
+ * Only this file and the public producer, consumer and admin calls create promises; the rest uses callbacks. No promise
+ * rejects. A failure is a value that says whether it is definite. Time, randomness and the network come from the
+ * `World`, so the same client runs on real sockets and in a simulation.
  */
 
 import { checkedOptions } from '../world/checked-options.ts'
@@ -60,7 +60,6 @@ import {
   type TopicConfigs,
 } from './topic-changes.ts'
 
-/** See the head of this file. */
 export class Client {
   readonly #world: World
   readonly #settings: ClientSettings
@@ -71,8 +70,8 @@ export class Client {
   #parts: (Producer | Consumer | GroupConsumer)[] = []
 
   /**
-   * Connects to nothing yet. `rules` are others in simulations of clients with bugs. @throws {TypeError} on an option that does not
-   * exist, or of another type; so do producers and consumers.
+   * Does not connect yet. A simulation can pass other `rules` to inject a bug. @throws {TypeError} for an unknown
+   * option or a wrong type, as producers and consumers do.
    */
   constructor(world: World, given: ClientOptions, rules: ClientRules = clientRules) {
     const options = checkedOptions(given, 'the options object of a client', clientFields)
@@ -114,19 +113,19 @@ export class Client {
   }
 
   /**
-   * Where partitions begin or end, or the first record at or after a time is (−1 where none is), in the order asked for; fails
-   * if one of them cannot be told.
+   * The start offsets, the end offsets, or the first offsets at or after a time (−1 if none), in request order. Fails
+   * if any lookup fails.
    */
   offsets(partitions: readonly TopicPartition[], at: OffsetTarget['point']): Promise<Outcome<readonly EndOffset[]>> {
     return lookUpOffsets(this.#services, partitions, at)
   }
 
-  /** All consumer groups, by name; fails where one of the brokers does not tell its own. */
+  /** All consumer groups, sorted by name. Fails if any broker does not respond. */
   groups(): Promise<Outcome<readonly GroupListing[]>> {
     return listGroups(this.#services)
   }
 
-  /** Who is in a group; one that is not there has the state `Dead` and nobody in it. */
+  /** A group's members. An unknown group has the state `Dead` and no members. */
   describeGroup(groupId: string): Promise<Outcome<GroupDescription>> {
     return describeGroup(this.#services, groupId)
   }
@@ -150,8 +149,8 @@ export class Client {
   }
 
   /**
-   * Creates topics; the outcomes are in the order of the topics. That a topic was created, all brokers learn later.
-   * @throws {TypeError} on an option that does not exist, or of another type
+   * Creates topics, with one outcome each, in order. Brokers may learn of a new topic slightly later.
+   * @throws {TypeError} for an unknown option or a wrong type
    */
   createTopics(topics: readonly NewTopic[], options: CreateTopicsOptions = {}): Promise<TopicOutcome[]> {
     const checked = topics.map((topic) => checkedOptions(topic, 'a new topic', newTopicFields))
@@ -169,7 +168,7 @@ export class Client {
     return describeTopics(this.#services, names)
   }
 
-  /** Deletes topics; the outcomes are in the order of the names. That a topic is gone, all brokers learn later. */
+  /** Deletes topics, with one outcome each, in order. Brokers may learn of the deletion slightly later. */
   deleteTopics(names: readonly string[]): Promise<ChangeOutcome[]> {
     return deleteTopics(this.#services, names)
   }
@@ -190,8 +189,8 @@ export class Client {
   }
 
   /**
-   * Deletes the records of a partition below an offset; the value is where the partition begins then.
-   * @throws {TypeError} on a field that does not exist: with a misspelt `below` all records would go
+   * Deletes a partition's records below an offset, and returns the new log start offset.
+   * @throws {TypeError} for an unknown field, because a misspelt `below` would delete all records
    */
   deleteRecords(records: RecordsToDelete): Promise<Outcome<number>> {
     return deleteRecords(
@@ -200,7 +199,7 @@ export class Client {
     )
   }
 
-  /** Closes every producer and consumer, and all connections. What is under way fails as `CLOSED`. */
+  /** Closes all producers, consumers and connections. Pending calls fail with `CLOSED`. */
   close(): void {
     for (const part of this.#parts) part.close()
     this.#services.connections.close()

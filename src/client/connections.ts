@@ -45,7 +45,6 @@ interface Node {
   waiting: Opened[]
 }
 
-/** See the head of this file. */
 export class Connections {
   readonly #world: World
   readonly #settings: ClientSettings
@@ -173,7 +172,7 @@ export class Connections {
   }
 
   #ended(node: Node, error: WireError): void {
-    // Who began to wait while an open connection was ending has not had an attempt yet.
+    // A caller that started waiting while an open connection was closing has not had an attempt yet.
     const hasAttemptFailed = node.state === 'opening'
     node.connection = undefined
     node.state = 'paused'

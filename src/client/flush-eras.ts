@@ -1,11 +1,8 @@
 /**
- * When everything that was sent before a flush is settled.
- *
- * A flush begins an era. What is unsettled is counted by the era it was begun in, so that a flush waits for what came
- * before it and not for what came after.
+ * Tracks when everything sent before a flush has completed. Each flush starts an era, and pending work is counted per
+ * era, so a flush does not wait for later records.
  */
 
-/** See the head of this file. */
 export class FlushEras {
   #current = 0
   /** Unsettled things by the era they began in; eras in order. */

@@ -1,10 +1,9 @@
 /**
- * Asking the cluster for metadata: one round at a time, for whoever wants it.
+ * Refreshes the metadata, one round at a time.
  *
- * States: idle → pausing (a round has just ended) → asking → idle. A round asks one broker after another until one
- * answers, at most `triesMax` of them; whoever joins while a round is under way gets the next one, for that may know more.
- * Rounds that fail are further and further apart. Nothing runs while nobody waits: a caller that still misses something
- * after a round asks again, for as long as its own deadline allows.
+ * A round tries up to `triesMax` brokers until one responds. A caller that arrives during a round waits for the next,
+ * which may have newer data. Failed rounds back off. Nothing runs unless a caller waits, and each caller retries until
+ * its own deadline.
  */
 
 import { apis } from '../protocol/apis.ts'
@@ -17,7 +16,6 @@ import type { ClientSettings } from './options.ts'
 /** Brokers asked in one round. */
 const triesMax = 8
 
-/** See the head of this file. */
 export class MetadataRefresher {
   readonly #world: World
   readonly #settings: ClientSettings

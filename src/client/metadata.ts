@@ -52,7 +52,6 @@ export interface NodeEndpoint {
 type MetadataAnswer = Decoded<typeof metadataResponse>
 type TopicAnswer = MetadataAnswer['topics'][number]
 
-/** See the head of this file. */
 export class Metadata {
   readonly #topics = new Map<string, TopicMetadata>()
   readonly #nodes = new Map<number, Address>()
@@ -78,12 +77,12 @@ export class Metadata {
     return [...this.#wanted.keys()]
   }
 
-  /** From now on refreshes ask about this topic, until that moment of monotonic time at least; by default for good. */
+  /** Includes this topic in refreshes until that monotonic time, or indefinitely by default. */
   want(topic: string, untilUs: number = Number.MAX_SAFE_INTEGER): void {
     if (untilUs > (this.#wanted.get(topic) ?? -1)) this.#wanted.set(topic, untilUs)
   }
 
-  /** Who wanted the topic for good does so no more: from now on it is wanted until that moment. */
+  /** Ends an indefinite `want`. The topic is now included until that time. */
   release(topic: string, untilUs: number): void {
     this.#wanted.set(topic, untilUs)
   }

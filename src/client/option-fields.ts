@@ -1,4 +1,4 @@
-/** What each option of the client may be, for callers that nobody compiles. */
+/** The type of each client option, checked at run time for JavaScript callers. */
 
 import { COMPRESSIONS } from '../protocol/record-batch.ts'
 import type { FieldKinds } from '../world/field-problem.ts'

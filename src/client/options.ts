@@ -1,6 +1,6 @@
 /**
- * Every setting of the client, with its meaning, unit and default, in one place. Names are Kafka's, in camel case; a
- * default that differs from Kafka's says so.
+ * All client options, with their units and defaults. The names are Kafka's, in camel case. A default that differs from
+ * Kafka's says so.
  */
 
 import { type Compression, REMEMBERED_BATCHES } from '../protocol/record-batch.ts'

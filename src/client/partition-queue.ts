@@ -1,22 +1,19 @@
 /**
- * The batches of one partition that are not settled, and the rules of the order in which they may be sent.
+ * The pending batches of one partition, and the rules for the order of sending.
  *
- * Batches wait (closed ones, then at most one open), fly (sent, unanswered), and leave when their fate is settled. A batch
- * that is to be sent again goes back to its old place among the waiting. With idempotence each holds a range of sequence
- * numbers under a producer id and epoch (KIP-98), and these rules hold (KIP-360):
+ * A batch waits, is in flight, and leaves when it has an outcome. A retried batch returns to its old place. With
+ * idempotence each batch holds a range of sequence numbers under a producer id and epoch (KIP-98, KIP-360):
  *
- * - A batch keeps its id, epoch and sequence through all retries, for only so does the broker recognise it.
- * - A batch that is sent again goes out only as the oldest of all that hold sequence numbers.
- * - The first of an id and epoch flies alone until it is in the log: a leader that knows nothing of a producer takes any
- *   number, so that a later one, sent behind one that came too early for the leader, would lie before it.
- * - No batch is numbered that would push an unsettled one out of the five that a broker remembers. A new leader may acknowledge
- *   later batches while an earlier one still waits for the old leader's answer.
- * - A batch that is too large for the topic is split; its parts share its numbers, and so keep its place.
- * - Sequence numbers are given up only by a batch that certainly is not in the log. If it was the youngest, they are used
- *   again; otherwise, and whenever the fate of a failed batch is unknown, there is a *gap*: nothing new is sent until every
- *   batch that holds numbers has its answer, and then numbering begins anew, at 0, under a new epoch.
- *
- * Not here: which error means what (`sender.ts`), and where ids and epochs come from (`producer-identity.ts`).
+ *   - A batch keeps its id, epoch and sequence across retries, so that the broker can detect duplicates.
+ *   - A batch is retried only when it is the oldest one with sequence numbers.
+ *   - The first batch of an epoch is sent alone until it is acknowledged. A leader accepts any sequence from an unknown
+ *     producer, so a later batch could otherwise overtake it.
+ *   - No batch is numbered if it would push a pending one out of the five that a broker remembers. A new leader may
+ *     acknowledge later batches while an earlier one still waits for the old leader.
+ *   - A batch that is too large for the topic is split. The parts share its sequence numbers and its place.
+ *   - Only a batch that is certainly not in the log gives up its numbers. They are reused if it was the newest.
+ *     Otherwise, or if a failed batch has an unknown outcome, there is a gap. Nothing new is sent until all numbered
+ *     batches have completed, and then numbering restarts at 0 under a new epoch.
  */
 
 import { nextSequence, REMEMBERED_BATCHES } from '../protocol/record-batch.ts'
@@ -38,7 +35,6 @@ export type Readiness =
   /** All numbered batches are settled after a gap: a new epoch is needed first. */
   | 'needs-new-epoch'
 
-/** See the head of this file. */
 export class PartitionQueue {
   readonly topic: string
   readonly partition: number
@@ -136,7 +132,7 @@ export class PartitionQueue {
     return batch
   }
 
-  /** The batch in flight has its answer, and it is in the log for good. */
+  /** The batch in flight was acknowledged. */
   acknowledged(batch: ProducerBatch): void {
     this.#land(batch)
     if (!batch.isSequenced) return

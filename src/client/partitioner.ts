@@ -49,8 +49,8 @@ export class StickyPartitions {
   }
 
   /**
-   * The partition a keyless record of the topic goes to now. Drawn anew after `release`: from the partitions with a
-   * leader where there are any, else from all. `partitions` are by number; there is at least one.
+   * The current partition for the topic's keyless records. After `release` a new one is drawn, preferring partitions
+   * with a leader. `partitions` is indexed by number and not empty.
    */
   choose(topic: string, partitions: readonly { readonly leader: number }[]): number {
     const kept = this.#chosen.get(topic)

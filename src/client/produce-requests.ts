@@ -63,7 +63,6 @@ const unacknowledged = {
   leaderIsNews: false,
 } as const
 
-/** See the head of this file. */
 export class ProduceRequests {
   readonly #services: Services
   readonly #settings: ProducerSettings

@@ -1,9 +1,8 @@
 /**
- * Records on their way to one partition, which are sent, appended, refused and settled as one.
+ * Records for one partition that are sent and completed together.
  *
- * Life: open → closed → in flight → settled, with any number of returns from in flight to closed (a retry). The fate of
- * an attempt that got no answer, or an answer that proves nothing, is unknown for good, unless a later attempt under the
- * same sequence is acknowledged.
+ * A batch is open, closed, in flight, then complete. A retry returns it to closed. An attempt without a conclusive
+ * response leaves the outcome unknown, unless a later attempt with the same sequence is acknowledged.
  */
 
 import { BATCH_HEADER_BYTES, nextSequence } from '../protocol/record-batch.ts'
@@ -37,7 +36,6 @@ export function recordSizeBound(record: RecordInput): number {
   return size
 }
 
-/** See the head of this file. */
 export class ProducerBatch {
   readonly partition: number
   /** Monotonic time. */

@@ -27,7 +27,6 @@ export interface IdentityOwner {
   identityRefused(failure: Failure): void
 }
 
-/** See the head of this file. */
 export class ProducerIdentity {
   readonly #services: Services
   readonly #owner: IdentityOwner

@@ -1,8 +1,8 @@
 /**
- * The producer that people program against: `send` gives a promise of how the record's journey ended.
+ * The public producer. `send` returns a promise of the record's outcome and never rejects.
  *
- * A record goes to its topic's partition as soon as the topic's partitions are known, in the order of the sends, and then
- * into a batch. Everything about batches and retries is in `sender.ts`. Every outcome is a value; no promise is rejected.
+ * Records are assigned to partitions in send order once the topic's metadata is known, and then batched. `sender.ts`
+ * sends and retries the batches.
  */
 
 import { promised } from '../world/promises.ts'
@@ -29,7 +29,6 @@ export interface ProducerRecord<Json = never> {
   readonly timestampMs?: number
 }
 
-/** See the head of this file. */
 export class Producer {
   readonly #services: Services
   readonly #settings: ProducerSettings
@@ -63,7 +62,7 @@ export class Producer {
     )
   }
 
-  /** Sends without waiting for company, until everything sent before this call is settled. */
+  /** Sends without lingering, and resolves when all earlier records have an outcome. */
   flush(): Promise<void> {
     return promised(this.#services.world.promises, (done) => {
       this.#accumulator.flush(() => done(undefined, undefined))
@@ -106,7 +105,7 @@ export class Producer {
     }
   }
 
-  /** The topic's partitions are known: puts the record into a batch, and sees to it that it leaves in time. */
+  /** Adds the record to a batch and schedules the send. The topic's partitions must be known. */
   #place({ topic, partition }: Target, incoming: Incoming): void {
     const chosen = partition ?? this.#choose(topic, incoming.record.key)
     const nowUs = this.#services.world.clock.monotonicUs()

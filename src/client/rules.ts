@@ -1,4 +1,4 @@
-/** The rules of the client. `clientRules` is the correct book; a mutant replaces one. */
+/** The client's safety rules. `clientRules` is the correct set, and a mutant replaces one rule. */
 
 export interface ClientRules {
   /**
@@ -8,5 +8,5 @@ export interface ClientRules {
   readonly beginsNewEpoch: boolean
 }
 
-/** The correct book. */
+/** The correct rules. */
 export const clientRules: ClientRules = { beginsNewEpoch: true }

@@ -22,7 +22,6 @@ import { type Services, wantedUntilUs } from './services.ts'
 /** A moment that does not come: something other than time is waited for. */
 const never = Number.MAX_SAFE_INTEGER
 
-/** See the head of this file. */
 export class Sender {
   readonly #services: Services
   readonly #settings: ProducerSettings

@@ -45,7 +45,6 @@ const finalErrors: ReadonlySet<number> = new Set([
   errorCode.CLUSTER_AUTHORIZATION_FAILED,
 ])
 
-/** See the head of this file. */
 export class TopicArrivals {
   readonly #services: Services
   readonly #settings: ProducerSettings
