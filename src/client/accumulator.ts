@@ -39,7 +39,7 @@ export class Accumulator {
     return this.#active
   }
 
-  /** Takes room for a record; false where `bufferBytes` are taken. Released when its batch is settled. */
+  /** Reserves buffer space for a record until its batch completes. Returns false if `bufferBytes` are in use. */
   reserve(size: number): boolean {
     if (this.#reservedBytes + size > this.#settings.bufferBytes) return false
     this.#reservedBytes += size

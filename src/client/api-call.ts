@@ -69,7 +69,7 @@ export function callApi<Request extends Message, Response extends Message>(
         if (response !== undefined && call.isFinal(response)) done(undefined, response, isUnknown)
         else if (error?.code === 'UNSUPPORTED_VERSION') done(failureOfWire(error, api.name), undefined, isUnknown)
         else {
-          // Who asks to be tried elsewhere may have begun (`outcomes.ts`).
+          // A broker that asks for a retry may already have started the operation (`outcomes.ts`).
           if (response !== undefined) isUnknown = true
           tryAgain(error?.message ?? 'the broker asked to be tried again')
         }

@@ -63,7 +63,7 @@ export class Connections {
     return this.#isClosed
   }
 
-  /** True where a request would leave at once. */
+  /** Whether a request would be sent immediately. */
   isOpen(id: number): boolean {
     return this.#nodes.get(id)?.connection?.isReady === true
   }

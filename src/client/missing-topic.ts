@@ -21,7 +21,7 @@ export type Absence =
 /** Kafka's number of brokers among resources. */
 const BROKER = 4
 const SETTING = 'auto.create.topics.enable'
-/** Whoever waits for a topic has a deadline of its own; this only bounds one look. */
+/** The timeout of one check. The caller has its own deadline. */
 const LOOK_MS = 5000
 
 /** Finds out. `done` is called once, never within this call. */

@@ -218,7 +218,7 @@ function isSame(left: ProducerIdAndEpoch | undefined, right: ProducerIdAndEpoch)
   return left !== undefined && left.producerId === right.producerId && left.epoch === right.epoch
 }
 
-/** True where `other` is not there, holds no sequence numbers, or was first sent later. */
+/** Whether `other` is absent, has no sequence numbers, or was first sent later. */
 function isBefore(batch: ProducerBatch, other: ProducerBatch | undefined): boolean {
   return other === undefined || other === batch || !other.isSequenced || other.ordinal > batch.ordinal
 }

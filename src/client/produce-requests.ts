@@ -42,7 +42,7 @@ export type AttemptAnswer =
       readonly leaderIsNews: boolean
     }
 
-/** Who deals with the answers. */
+/** Receives the responses. */
 export interface ProduceOwner {
   /** How one batch was answered; for those of one request in the order of boarding. */
   answered(departure: Departure, answer: AttemptAnswer): void
@@ -78,7 +78,7 @@ export class ProduceRequests {
     this.#owner = owner
   }
 
-  /** True where the broker may be sent another request, and the batch fits the one that is being gathered. */
+  /** Whether the broker may get another request, and the batch fits into the one being gathered. */
   hasRoom(node: number, batch: ProducerBatch): boolean {
     if ((this.#inFlight.get(node) ?? 0) >= this.#settings.maxInFlight) return false
     const request = this.#boarding.get(node)
@@ -97,7 +97,7 @@ export class ProduceRequests {
     }
   }
 
-  /** Sends what was gathered; false where nothing was. */
+  /** Sends the gathered requests. Returns false if there were none. */
   depart(): boolean {
     if (this.#boarding.size === 0) return false
     const gathered = [...this.#boarding]

@@ -21,7 +21,7 @@ import type { ProducerBatch } from './producer-batch.ts'
 /** How the attempt's batch goes on; see `PartitionQueue`. */
 export type Verdict = 'acknowledged' | 'retry' | 'renumber' | 'split' | 'fail'
 
-/** True where the answer leaves open whether this attempt has appended, or will yet append, the batch. */
+/** Whether this attempt may have appended the batch, or may still do so. */
 export function leavesFateUnknown(code: number): boolean {
   const isAcknowledged = code === errorCode.NONE || code === errorCode.DUPLICATE_SEQUENCE_NUMBER
   return !isAcknowledged && certaintyOf(code) === 'indefinite'
@@ -41,7 +41,7 @@ export function verdictOn(batch: ProducerBatch, queue: PartitionQueue, code: num
   return isRetriable(code) ? 'retry' : 'fail'
 }
 
-/** True where the broker takes nothing more under this producer epoch: another producer id is needed. */
+/** Whether the broker rejects this producer epoch, so that a new producer id is needed. */
 export function refusesEpoch(code: number): boolean {
   return code === errorCode.INVALID_PRODUCER_EPOCH || code === errorCode.PRODUCER_FENCED
 }

@@ -22,7 +22,7 @@ interface Acknowledged {
   readonly timestampMs: number
 }
 
-/** Who wants to know how one record's send ended. */
+/** Receives the outcome of one record. */
 export type Settle = (outcome: SendOutcome) => void
 
 /** The most that the lengths, the attributes and the deltas of one record take. */

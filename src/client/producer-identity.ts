@@ -19,7 +19,7 @@ import type { Services } from './services.ts'
 /** The largest int16. */
 const epochMax = 32_767
 
-/** What the producer is told. Each call is an event of its own. */
+/** The producer's callbacks. Each runs in its own event. */
 export interface IdentityOwner {
   /** An id is known now. */
   identityKnown(): void

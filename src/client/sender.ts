@@ -255,7 +255,7 @@ export class Sender {
       this.#fail(queue, batch, clientFailure('definite', 'EARLIER_RECORD_FAILED', message))
   }
 
-  /** No producer id is to be had: what holds none, and so was never sent, fails. */
+  /** Fails the batches that were never sent, because no producer id is available. */
   #failWaiting(failure: Failure): void {
     for (const queue of [...this.#accumulator.active]) {
       for (const batch of [...queue.waiting]) if (!batch.isSequenced) this.#fail(queue, batch, failure)

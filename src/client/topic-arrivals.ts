@@ -14,7 +14,7 @@ import type { ProducerSettings } from './options.ts'
 import { clientFailure, type Failure, failureOfCode } from './outcomes.ts'
 import { type Services, wantedUntilUs } from './services.ts'
 
-/** Where a record is to go; the partition is undefined where the producer is to choose. */
+/** A record's destination. The partition is undefined if the producer chooses it. */
 export interface Target {
   readonly topic: string
   readonly partition: number | undefined

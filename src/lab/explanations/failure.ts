@@ -7,7 +7,7 @@ import type { RecordedRun } from '../recording/record-run.ts'
 import { METADATA_LOG } from '../recording/recorder.ts'
 import type { Recording } from '../recording/recording.ts'
 
-/** The partition that the violation names, else the one of users in which most happened; undefined where there is none. */
+/** The partition that the violation names, else the user partition with the most events, else undefined. */
 export function partitionConcerned({
   violation,
   partitions,
@@ -25,7 +25,7 @@ function mentions(message: string, name: string): boolean {
   return message.split(/[\s,:;]+/).some((word) => word.replace(/\.$/, '') === name)
 }
 
-/** The offset that the violation names, else the first at which two replicas differ; undefined where neither is so. */
+/** The offset that the violation names, else the first at which two replicas differ, else undefined. */
 export function offsetConcerned(violation: Violation, partition: string, picture: Picture): number | undefined {
   if (violation.offset !== undefined && (violation.partition ?? partition) === partition) return violation.offset
   return firstDifference([...picture.replicas.values()])

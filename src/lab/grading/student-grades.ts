@@ -14,7 +14,7 @@ import { seedOf } from '../sharing/student.ts'
 import { type Challenge, judgeAttempt, type Prediction, type Question, type Task, type Verdict } from '../tasks/task.ts'
 
 interface Judged extends Verdict {
-  /** The attempt that shows it; undefined where the task was not tried. */
+  /** The attempt that shows it, or undefined if the task was not tried. */
   readonly line: string | undefined
 }
 

@@ -1,4 +1,4 @@
-/** Who decides: the controllers elect one of them, and only a majority can commit a change. */
+/** The quorum: the controllers elect a leader, and only a majority can commit a change. */
 
 import { inBoth } from '../bilingual.ts'
 import { metrics } from '../metrics/table.ts'

@@ -8,7 +8,7 @@ export interface Message {
   readonly api: string
   readonly isResponse: boolean
   readonly sentUs: number
-  /** Undefined where it never arrived. */
+  /** Undefined if it never arrived. */
   readonly arrivedUs: number | undefined
   /** The numbers of the events in which it was sent and arrived. */
   readonly sentIn?: number

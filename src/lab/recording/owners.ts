@@ -36,7 +36,7 @@ export function ownedBy(ownerships: readonly Ownership[], member: string, atUs: 
   return [...ownersAt(own, atUs).keys()].sort()
 }
 
-/** Who reads each partition at that time; those that nobody reads are left out. */
+/** The reader of each partition at that time. Partitions without a reader are omitted. */
 export function ownersAt(ownerships: readonly Ownership[], atUs: number): ReadonlyMap<string, string> {
   return new Map(
     ownerships.flatMap(({ partition, client, fromUs, untilUs }): [string, string][] =>

@@ -48,7 +48,7 @@ export interface Picture {
   readonly consumedEnd: number
   /** By the client's name. */
   readonly members: ReadonlyMap<string, Member>
-  /** Where the group goes on; undefined where nothing was committed. */
+  /** The offset at which the group continues, or undefined if nothing was committed. */
   readonly committedOffset: number | undefined
   /** The committed offset of each group. */
   readonly positions: ReadonlyMap<string, number>

@@ -1,4 +1,4 @@
-/** Whoever works on a lesson has a scene with numbers of their own, so that answers cannot be copied. */
+/** Each student gets a scene with their own numbers, so that answers cannot be copied. */
 
 import { hashText } from '../../sim/draws/mixing.ts'
 
