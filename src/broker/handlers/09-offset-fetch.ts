@@ -7,7 +7,7 @@
  * Every returned offset survives a failover. Without `requireStable`, the response has the offsets as of the high
  * watermark and does not wait for commits in progress. With it (version 7, KIP-447), the response waits for them, and a
  * partition with an offset in an open transaction gets UNSTABLE_OFFSET_COMMIT. A group or partition that is requested
- * twice is returned once.
+ * twice is returned twice, up to the limit of `limitRepeats`.
  */
 
 import { apis } from '../../protocol/apis.ts'
@@ -17,6 +17,7 @@ import { type Uuid, ZERO_UUID } from '../../protocol/uuid.ts'
 import type { GroupShard } from '../groups/group-shard.ts'
 import { isOfEarlierTopic, type OffsetKey } from '../groups/offsets/offset-records.ts'
 import type { MetadataImage } from '../metadata/image.ts'
+import { limitRepeats } from './repeats.ts'
 import { handler, type Services } from './services.ts'
 
 /** The first version that asks for several groups. */
@@ -74,8 +75,9 @@ function groupsAsked({ image }: Services, apiVersion: number, request: OffsetFet
     const topics = request.topics?.map((topic) => ({ ...topic, topicId: ZERO_UUID })) ?? null
     return [{ groupId: request.groupId, topics, memberId: null, memberEpoch: -1 }]
   }
-  const distinct = new Map(request.groups.map((group) => [group.groupId, group]))
-  return [...distinct.values()].map(({ groupId, topics, memberId, memberEpoch }) => ({
+  const accepts = limitRepeats()
+  const accepted = request.groups.filter(({ groupId }) => accepts(groupId))
+  return accepted.map(({ groupId, topics, memberId, memberEpoch }) => ({
     groupId,
     memberId,
     memberEpoch,
@@ -121,16 +123,14 @@ interface Source {
 }
 
 function requestedOffsets(source: Source, topics: readonly AskedTopic[]): TopicAnswer[] {
-  const returned = new Map<string, Set<number>>()
+  const accepts = limitRepeats()
   return topics.map(({ name: topic, topicId, partitionIndexes }) => {
     if (topic === undefined) {
       const partitions = partitionIndexes.map((index) => nothing(index, errorCode.UNKNOWN_TOPIC_ID))
       return { name: '', topicId, partitions }
     }
-    const seen = returned.get(topic) ?? new Set()
-    returned.set(topic, seen)
     const partitions = partitionIndexes
-      .filter((partition) => !seen.has(partition) && seen.add(partition))
+      .filter((partition) => accepts(`${partition} ${topic}`))
       .map((partition) => partitionAnswer(source, { group: source.groupId, topic, partition }) ?? nothing(partition))
     return { name: topic, topicId, partitions }
   })

@@ -22,7 +22,7 @@ const SEVERAL_SINCE = 4
 
 interface Coordinator {
   readonly errorCode: ErrorCode
-  readonly errorMessage: string | null
+  readonly errorMessage: string
   readonly nodeId: number
   readonly host: string
   readonly port: number
@@ -32,7 +32,11 @@ export const handleFindCoordinator = handler(apis.findCoordinator, (services, co
   const { key, keyType, coordinatorKeys } = request
   if (keyType === TRANSACTION) services.unserved.asked(context.clientId, 'transactions')
   const find = (id: string): Coordinator => coordinatorOf(services, context.listener, keyType, id)
-  if (context.apiVersion < SEVERAL_SINCE) return answer(find(key))
+  if (context.apiVersion < SEVERAL_SINCE) {
+    const found = find(key)
+    // In these versions Kafka reports success with the name of the error code.
+    return answer(found.errorCode === errorCode.NONE ? { ...found, errorMessage: 'NONE' } : found)
+  }
   answer({ coordinators: coordinatorKeys.map((each) => ({ key: each, ...find(each) })) })
 })
 
@@ -47,7 +51,7 @@ function coordinatorOf({ image, groups }: Services, listener: string, keyType: n
   const broker = image.broker(leader)
   const endpoint = broker?.fenced === false ? endpointAt(broker, listener) : undefined
   if (endpoint === undefined) return nobody(errorCode.COORDINATOR_NOT_AVAILABLE)
-  return { errorCode: errorCode.NONE, errorMessage: null, nodeId: leader, host: endpoint.host, port: endpoint.port }
+  return { errorCode: errorCode.NONE, errorMessage: '', nodeId: leader, host: endpoint.host, port: endpoint.port }
 }
 
 function nobody(code: ErrorCode): Coordinator {

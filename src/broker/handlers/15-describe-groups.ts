@@ -11,6 +11,7 @@ import { errorCode } from '../../protocol/errors.ts'
 import type { DescribeGroupsResponseInput } from '../../protocol/messages/15-describe-groups.ts'
 import { describeGroup } from '../groups/classic/group-description.ts'
 import { shortened } from '../groups/shortened.ts'
+import { limitRepeats } from './repeats.ts'
 import { handler, type Services } from './services.ts'
 
 /** The first version that returns GROUP_ID_NOT_FOUND. */
@@ -19,7 +20,7 @@ const NOT_FOUND_SINCE = 6
 type Described = DescribeGroupsResponseInput['groups'][number]
 
 export const handleDescribeGroups = handler(apis.describeGroups, (services, { apiVersion }, request, answer) => {
-  const groups = [...new Set(request.groups)].map((groupId) => {
+  const groups = request.groups.filter(limitRepeats()).map((groupId) => {
     const group = describe(services, groupId, apiVersion)
     const isAsked = request.includeAuthorizedOperations && group.errorCode === errorCode.NONE
     return { ...group, authorizedOperations: isAsked ? ALL_GROUP_OPERATIONS : NO_AUTHORIZED_OPERATIONS }

@@ -15,6 +15,7 @@ import { assignorOf } from '../groups/consumer/target.ts'
 import { shortened } from '../groups/shortened.ts'
 import { GROUP_VERSION } from '../metadata/features.ts'
 import type { MetadataImage } from '../metadata/image.ts'
+import { limitRepeats } from './repeats.ts'
 import { handler, type Services } from './services.ts'
 
 /** Kafka's codes for the protocol of a member. */
@@ -25,7 +26,7 @@ type Described = ConsumerGroupDescribeResponseInput['groups'][number]
 export const handleConsumerGroupDescribe = handler(
   apis.consumerGroupDescribe,
   (services, _context, { groupIds, includeAuthorizedOperations }, answer) => {
-    const groups = [...new Set(groupIds)].map((groupId) => {
+    const groups = groupIds.filter(limitRepeats()).map((groupId) => {
       const group = describe(services, groupId)
       const isAsked = includeAuthorizedOperations && group.errorCode === errorCode.NONE
       return { ...group, authorizedOperations: isAsked ? ALL_GROUP_OPERATIONS : NO_AUTHORIZED_OPERATIONS }

@@ -54,10 +54,10 @@ describe('the coordinator of a group', () => {
     expect(found!.at).not.toBe(`${before} node-${before}:9092`)
   })
 
-  it('is found without an error message', async () => {
+  it('is found with an empty error message, as in Kafka', async () => {
     const cluster = await started({ brokers: 1, settings: { 'controller.quorum.voters': '' } })
     const { coordinators } = await cluster.ask(1, apis.findCoordinator, { coordinatorKeys: ['group'] })
-    expect(coordinators).toMatchObject([{ errorCode: 0, errorMessage: null }])
+    expect(coordinators).toMatchObject([{ errorCode: 0, errorMessage: '' }])
   })
 
   it('is not there for transactions, and of no other kind', async () => {

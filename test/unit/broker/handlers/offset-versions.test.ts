@@ -70,6 +70,27 @@ it('one group is asked for until version 7, several after that', async () => {
   expect(several.groups[1]!.topics[0]!.partitions[0]!.committedOffset).toBe(-1)
 })
 
+it.each([
+  [2, 2],
+  [1000, 17],
+])('a group or partition that is requested %i times is returned %i times', async (requested, returned) => {
+  await commit(2, 5)
+  const topics = [{ name: 'orders', partitionIndexes: [...new Array<number>(requested).fill(0), 1] }]
+  const one = await ask(apis.offsetFetch, 2, { groupId: 'group', topics })
+  const offsets = one.topics[0]!.partitions.map(({ committedOffset }) => committedOffset)
+  expect(offsets).toEqual([...new Array<number>(returned).fill(5), -1])
+
+  const ids = [...new Array<string>(requested).fill('group'), 'other']
+  const responses = [
+    await ask(apis.offsetFetch, 8, { groups: ids.map((groupId) => ({ groupId, topics: null })) }),
+    await ask(apis.describeGroups, 5, { groups: ids, includeAuthorizedOperations: false }),
+    await ask(apis.consumerGroupDescribe, 0, { groupIds: ids, includeAuthorizedOperations: false }),
+  ]
+  for (const response of responses) {
+    expect(response.groups.map(({ groupId }) => groupId)).toEqual(ids.slice(requested - returned))
+  }
+})
+
 it('version 1 has the error of a group with each partition', async () => {
   broker.elect(2)
   const topics = [{ name: 'orders', partitionIndexes: [0] }]
