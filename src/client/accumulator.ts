@@ -7,13 +7,13 @@ import { PartitionQueue } from './partition-queue.ts'
 import { ProducerBatch, type Settle } from './producer-batch.ts'
 import type { ClientRules } from './rules.ts'
 
-/** What adding a record has changed: a batch was begun, the one before was closed because it was full. */
+/** The effect of adding a record: it joined the open batch, started a batch, or closed a full batch and started one. */
 export type Added = 'to-open' | 'began' | 'closed-and-began'
 
-/** A record on its way in. */
+/** A record that is not in a batch yet. */
 export interface Incoming {
   readonly record: RecordInput
-  /** An upper bound of its size, in bytes; reserved. */
+  /** An upper bound of its size in bytes. This much buffer space is reserved for it. */
   readonly size: number
   /** The flush era it was sent in. */
   readonly era: number
@@ -25,7 +25,7 @@ export class Accumulator {
   readonly #settings: ProducerSettings
   readonly #rules: ClientRules
   readonly #queues = new Map<string, Map<number, PartitionQueue>>()
-  /** Queues that are not empty; those served last are at the end. */
+  /** The non-empty queues. The most recently served are last. */
   readonly #active = new Set<PartitionQueue>()
   #reservedBytes = 0
 
@@ -34,7 +34,7 @@ export class Accumulator {
     this.#rules = rules
   }
 
-  /** Queues that are not empty. `retire` may be called while this is walked. */
+  /** The non-empty queues. `retire` may be called during iteration. */
   get active(): ReadonlySet<PartitionQueue> {
     return this.#active
   }
@@ -46,7 +46,7 @@ export class Accumulator {
     return true
   }
 
-  /** Gives room back. */
+  /** Frees reserved buffer space. */
   release(size: number): void {
     this.#reservedBytes -= size
   }
@@ -66,7 +66,7 @@ export class Accumulator {
     return open === undefined ? 'began' : 'closed-and-began'
   }
 
-  /** Closes all open batches and calls `done` when everything that is here now is settled. */
+  /** Closes all open batches and calls `done` when all currently pending records have completed. */
   flush(done: () => void): void {
     for (const queue of this.#active) {
       const open = queue.open
@@ -75,14 +75,14 @@ export class Accumulator {
     this.eras.flush(done)
   }
 
-  /** The batch is settled and has left its queue. */
+  /** Called when a batch has completed and left its queue. */
   settled(queue: PartitionQueue, batch: ProducerBatch): void {
     this.release(batch.sizeBytes)
     if (queue.isEmpty) this.#active.delete(queue)
     this.eras.end(batch.era)
   }
 
-  /** The batch in flight is to be sent again as two. */
+  /** Splits an in-flight batch in two, to be sent again. */
   split(queue: PartitionQueue, batch: ProducerBatch): void {
     queue.split(batch)
     this.eras.begin(batch.era)

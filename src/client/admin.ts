@@ -1,7 +1,8 @@
 /**
- * Creating topics, and listing them: what a workload needs to prepare a cluster and to look at it.
+ * Creates and describes topics.
  *
- * Topics are created through any broker, which forwards to the controller. An answer names each topic's own outcome.
+ * Topics are created through any broker, which forwards the request to the controller. The response has a separate
+ * outcome for each topic.
  */
 
 import { apis } from '../protocol/apis.ts'
@@ -21,20 +22,20 @@ export interface NewTopic {
   readonly numPartitions?: number
   /** Default -1: the broker's `default.replication.factor`. */
   readonly replicationFactor?: number
-  /** Brokers for each partition by number, in place of the two counts; the first of each is its preferred leader. */
+  /** The replicas of each partition, instead of the two counts. The first replica is the preferred leader. */
   readonly assignments?: readonly (readonly number[])[]
-  /** Configurations by Kafka's names. */
+  /** Topic configuration, with Kafka's names. */
   readonly configs?: Readonly<Record<string, string>>
 }
 
-/** How one topic's creation ended. */
+/** The outcome of creating one topic. */
 export type TopicOutcome =
   | {
       readonly kind: 'created'
       readonly name: string
-      /** The zero UUID where the broker does not tell. */
+      /** The zero UUID if the broker does not return it. */
       readonly topicId: Uuid
-      /** -1 where the broker does not tell. */
+      /** -1 if the broker does not return it. */
       readonly numPartitions: number
     }
   | (Failure & { readonly name: string })
@@ -51,7 +52,7 @@ export interface CreateTopicsOptions {
   readonly timeoutMs?: number
 }
 
-/** Errors that say: nothing was done, another broker or another moment may do it. */
+/** Errors that a retry may cure, later or at another broker. */
 const passing: ReadonlySet<number> = new Set([errorCode.NOT_CONTROLLER])
 
 /** See `Client.createTopics`. */
@@ -65,7 +66,7 @@ export function createTopics(
   const body = {
     topics: topics.map(({ name, numPartitions = -1, replicationFactor = -1, assignments = [], configs = {} }) => ({
       name,
-      // With an assignment there are as many as it has, and the counts must be -1.
+      // An assignment determines both counts, so they must be -1.
       numPartitions: assignments.length > 0 ? -1 : numPartitions,
       replicationFactor: assignments.length > 0 ? -1 : replicationFactor,
       assignments: assignments.map((brokerIds, partitionIndex) => ({ partitionIndex, brokerIds })),

@@ -1,7 +1,7 @@
 /**
- * One request that any broker can answer, or a coordinator, tried at one after another until an answer is final or the time is up.
+ * Sends a request to any broker or to a coordinator, and retries until the response is final or the deadline passes.
  *
- * It is indefinite as soon as an attempt may have been carried out without telling: then a later refusal proves nothing.
+ * Once an attempt may have taken effect unconfirmed, a failure of the call is indefinite: a later error proves nothing.
  */
 
 import type { Api } from '../protocol/apis.ts'
@@ -10,31 +10,31 @@ import { backoffMs } from './backoff.ts'
 import { afterIndefinite, clientFailure, type Failure, failureOfWire } from './outcomes.ts'
 import type { Services } from './services.ts'
 
-/** What to ask, whom, and what counts as an answer. */
+/** The request, where to send it, and which responses are final. */
 export interface ApiCall<Request extends Message, Response extends Message> {
   readonly api: Api<Request, Response>
   readonly body: Encodable<Request> | ((version: number) => Encodable<Request>)
-  /** The highest version to use. Default: the highest that both sides have. */
+  /** The highest version to use. Default: the highest that both sides support. */
   readonly versionMax?: number
-  /** Called before each attempt, where the broker to ask must be looked up; tells why there is none, or nothing. */
+  /** Looks up the target broker before each attempt, if that is needed. Passes `found` the reason if there is none. */
   readonly findNode?: (found: (problem: string | undefined) => void) => void
-  /** Which broker to ask; called for each attempt. */
+  /** Chooses the broker for each attempt. */
   readonly pickNode: () => number
-  /** False for an answer that says that another attempt may succeed. */
+  /** Returns false if the response indicates that a retry may succeed. */
   readonly isFinal: (response: Decoded<Response>) => boolean
   readonly timeoutMs: number
   /** How long one attempt may take. Default: the client's `requestTimeoutMs`. */
   readonly attemptMs?: number
 }
 
-/** Gets the final answer and whether an earlier attempt was indefinite, or why there is no answer. */
+/** Receives the final response and whether an earlier attempt was indefinite, or the failure. */
 export type ApiCallDone<Response extends Message> = (
   failure: Failure | undefined,
   response: Decoded<Response> | undefined,
   isUnknown: boolean,
 ) => void
 
-/** Makes the call. `done` is called once, never within this call. */
+/** Makes the call. `done` is called once, and never synchronously. */
 export function callApi<Request extends Message, Response extends Message>(
   services: Services,
   call: ApiCall<Request, Response>,

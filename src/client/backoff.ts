@@ -1,6 +1,6 @@
 /**
- * How long to wait before trying again: twice as long after each failure, up to a fifth more or less by chance, so that many
- * clients do not return together, and never longer than a bound.
+ * Exponential backoff. The delay doubles after each failure, up to a maximum. A jitter of ±20% keeps clients from
+ * retrying at the same time.
  *
  * Source: KIP-580; Kafka's `ExponentialBackoff`.
  */
@@ -8,7 +8,7 @@
 import type { Random } from '../world/random.ts'
 import { drawBelow } from '../world/random.ts'
 
-/** Beyond this many doublings the bound has long been reached; it keeps the power within 32 bits. */
+/** Keeps the power within 32 bits. The maximum delay is reached long before this many doublings. */
 const doublingsMax = 20
 
 /** The wait before attempt number `failures + 1`, in milliseconds, at most `maxMs`; `failures` >= 1. */

@@ -65,7 +65,7 @@ export class Client {
   readonly #settings: ClientSettings
   readonly #producerSettings: ClientSettings
   readonly #rules: ClientRules
-  /** Of the administrative calls. */
+  /** Used for admin calls. */
   readonly #services: Services
   #parts: (Producer | Consumer | GroupConsumer)[] = []
 
@@ -87,7 +87,7 @@ export class Client {
     return openServices(client.#world, client.#settings, client.#rules)
   }
 
-  /** A producer with connections of its own. */
+  /** Creates a producer with its own connections. */
   producer(options: ProducerOptions = {}): Producer {
     const checked = checkedOptions(options, 'the options object of a producer', producerFields)
     const producer = new Producer(openServices(this.#world, this.#producerSettings, this.#rules), checked)
@@ -95,7 +95,7 @@ export class Client {
     return producer
   }
 
-  /** A consumer with connections of its own. */
+  /** Creates a consumer with its own connections. */
   consumer(options: ConsumerOptions = {}): Consumer {
     const checked = checkedOptions(options, 'the options object of a consumer', consumerFields)
     const consumer = new Consumer(openServices(this.#world, this.#settings, this.#rules), checked)
@@ -103,7 +103,7 @@ export class Client {
     return consumer
   }
 
-  /** A consumer that shares topics with the others of its group, with connections of its own. */
+  /** Creates a consumer that shares topics with the other members of its group. It has its own connections. */
   groupConsumer(given: GroupConsumerOptions): GroupConsumer {
     const options = checkedOptions(given, 'the options object of a group consumer', groupConsumerFields)
     const consumer = new Consumer(openServices(this.#world, this.#settings, this.#rules), options)
@@ -130,7 +130,7 @@ export class Client {
     return describeGroup(this.#services, groupId)
   }
 
-  /** Everything that a group has committed. */
+  /** All offsets that a group has committed. */
   committedOffsets(groupId: string): Promise<Outcome<readonly CommittedOffset[]>> {
     return committedOffsets(this.#services, groupId)
   }
@@ -143,7 +143,7 @@ export class Client {
     return setCommittedOffsets(this.#services, groupId, offsets)
   }
 
-  /** Deletes a group that has no members, with all it has committed. */
+  /** Deletes a group that has no members, and its committed offsets. */
   deleteGroup(groupId: string): Promise<Outcome<undefined>> {
     return deleteGroup(this.#services, groupId)
   }
@@ -162,7 +162,8 @@ export class Client {
   }
 
   /**
-   * Topics as one broker knows them: all, or those named; fails if one of those is not known. Never creates a topic.
+   * Describes all topics, or the named ones, from one broker's metadata. Fails if a named topic is unknown. Never
+   * creates a topic.
    */
   describeTopics(names?: readonly string[]): Promise<Outcome<TopicDescription[]>> {
     return describeTopics(this.#services, names)
@@ -178,12 +179,12 @@ export class Client {
     return createPartitions(this.#services, name, count)
   }
 
-  /** Sets configurations of a topic by Kafka's names, all or none of them; null goes back to the default. */
+  /** Atomically changes a topic's configuration, with Kafka's names. A null value restores the default. */
   setTopicConfigs(name: string, configs: Readonly<Record<string, string | null>>): Promise<ChangeOutcome> {
     return setTopicConfigs(this.#services, name, configs)
   }
 
-  /** Configurations of topics as one broker knows them; fails if one of the topics is not known. */
+  /** The configuration of each topic, from one broker's metadata. Fails if a topic is unknown. */
   describeTopicConfigs(names: readonly string[]): Promise<Outcome<TopicConfigs[]>> {
     return describeTopicConfigs(this.#services, names)
   }
@@ -205,7 +206,7 @@ export class Client {
     this.#services.connections.close()
   }
 
-  /** Those that were closed by themselves are forgotten. */
+  /** Keeps the part so that `close` can close it, and drops the parts that are already closed. */
   #keep(part: Producer | Consumer | GroupConsumer): void {
     this.#parts = this.#parts.filter((each) => !each.isClosed)
     this.#parts.push(part)

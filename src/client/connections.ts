@@ -1,13 +1,14 @@
 /**
- * One connection per broker, opened when first needed and again when next needed after it has ended.
+ * Keeps one connection per broker. It is opened on first use, and reopened on the next use after it has closed.
  *
- * Per node: closed → opening → open → closed; after a failed attempt or an early end a node is left alone for a while that
- * doubles each time, within bounds, and is forgotten once a connection has opened. Bootstrap addresses are nodes with
- * negative ids; they are asked only while no known broker can be. Requests to a node that is not open wait for the attempt
- * under way, or the next one, and fail with it: each caller bounds how many it has.
- * Not here: frames and versions (`wire`), and which node to ask for what.
+ * A node goes from closed to opening, open and closed again. After a failed attempt or a disconnect it is paused for a
+ * bounded exponential backoff, which a successful connection resets. Bootstrap addresses are nodes with negative ids,
+ * and are used only while no known broker is available. A request to a node that is not open waits for the current or
+ * next connection attempt, and fails if that fails. Each caller limits its own pending requests.
  *
- * Source: KIP-144 (reconnect back-off), KIP-899 (back to the bootstrap servers).
+ * Framing and version negotiation are in `wire`. Callers decide which node gets a request.
+ *
+ * Source: KIP-144 (reconnect backoff), KIP-899 (rebootstrap).
  */
 
 import type { Api } from '../protocol/apis.ts'
@@ -21,20 +22,20 @@ import { backoffMs } from './backoff.ts'
 import type { Metadata } from './metadata.ts'
 import type { ClientSettings } from './options.ts'
 
-/** How a request differs from the usual. */
+/** Options for one request. */
 export interface RequestOptions {
   /** Default: `requestTimeoutMs`. */
   readonly timeoutMs?: number
-  /** Default true; false for acks=0, which is done when it is handed over. */
+  /** Default true. False for acks=0, where a request is complete once it is handed to the network. */
   readonly expectsResponse?: boolean
-  /** The highest version to use. Default: the highest that both sides have. */
+  /** The highest version to use. Default: the highest that both sides support. */
   readonly versionMax?: number
 }
 
-/** Callers bound what they have under way; this is only a backstop for the sum of them. */
+/** A backstop for the total. Each caller limits its own pending requests. */
 const requestsPerNodeMax = 100
 
-/** Told when an attempt to connect has ended; without an error the node is open. */
+/** Called when a connection attempt ends. If there is no error, the connection is open. */
 type Opened = (error: WireError | undefined) => void
 
 interface Node {
@@ -68,7 +69,7 @@ export class Connections {
     return this.#nodes.get(id)?.connection?.isReady === true
   }
 
-  /** Opens the node's connection, after its back-off. `opened` is never called within this call. */
+  /** Opens the node's connection after its backoff. `opened` is never called synchronously. */
   whenOpen(id: number, opened: Opened): void {
     const node = this.#node(id)
     if (this.isOpen(id) || this.#isClosed) {
@@ -81,8 +82,8 @@ export class Connections {
   }
 
   /**
-   * Sends a request as soon as the node is open. `body` is asked for when the version is known. `done` gets an error or a
-   * response, or neither for a request that has none. Never within this call.
+   * Sends a request as soon as the connection is open. `body` is called once the version is known. `done` receives an
+   * error or a response, or neither if no response is expected. It is never called synchronously.
    */
   request<Request extends Message, Response extends Message>(
     id: number,
@@ -102,8 +103,9 @@ export class Connections {
   }
 
   /**
-   * A node for a request that any broker can answer, by chance, so that one whose knowledge is old is not asked for ever:
-   * a known broker that is open or has not failed; else a bootstrap address that has not; else any.
+   * Picks a node for a request that any broker can handle. The choice is random, so that a broker with stale metadata
+   * is not always the one asked. It prefers known brokers that are connected or have not failed, then bootstrap
+   * addresses that have not failed, then any node.
    */
   pickNode(): number {
     const known = [...this.#metadata.nodes.keys()]
@@ -114,7 +116,7 @@ export class Connections {
     return this.#oneOf(untried.length > 0 ? untried : [...known, ...bootstrap])
   }
 
-  /** Ends every connection; what is unanswered fails. */
+  /** Closes all connections and fails the pending requests. */
   close(): void {
     this.#isClosed = true
     for (const node of this.#nodes.values()) {

@@ -5,22 +5,22 @@
 
 export class FlushEras {
   #current = 0
-  /** Unsettled things by the era they began in; eras in order. */
+  /** The number of pending items per era, in era order. */
   readonly #unsettled = new Map<number, number>()
-  /** Flushes under way, in order; each waits for all eras before its own. */
+  /** Pending flushes, in order. Each waits for all eras before its own. */
   readonly #flushes: { readonly before: number; readonly done: () => void }[] = []
 
-  /** The era of what begins now. What is of an earlier era need not wait for company. */
+  /** The era of new items. Items of earlier eras are sent without lingering. */
   get current(): number {
     return this.#current
   }
 
-  /** Something unsettled begins in this era. */
+  /** Counts a new pending item in this era. */
   begin(era: number): void {
     this.#unsettled.set(era, (this.#unsettled.get(era) ?? 0) + 1)
   }
 
-  /** Something of this era is settled. */
+  /** Marks one item of this era as complete. */
   end(era: number): void {
     const left = this.#unsettled.get(era)! - 1
     if (left > 0) this.#unsettled.set(era, left)
@@ -28,7 +28,7 @@ export class FlushEras {
     if (left === 0 && this.#flushes.length > 0) this.#complete()
   }
 
-  /** Begins an era; `done` is called when nothing of an earlier one is unsettled, perhaps at once. */
+  /** Starts a new era. `done` is called, possibly synchronously, when all items of earlier eras are complete. */
   flush(done: () => void): void {
     this.#current++
     this.#flushes.push({ before: this.#current, done })

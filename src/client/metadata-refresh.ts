@@ -13,7 +13,7 @@ import type { Connections } from './connections.ts'
 import type { Metadata } from './metadata.ts'
 import type { ClientSettings } from './options.ts'
 
-/** Brokers asked in one round. */
+/** The maximum number of brokers tried in one round. */
 const triesMax = 8
 
 export class MetadataRefresher {
@@ -21,13 +21,13 @@ export class MetadataRefresher {
   readonly #settings: ClientSettings
   readonly #connections: Connections
   readonly #metadata: Metadata
-  /** One for each caller that waits; a caller waits at most once. */
+  /** One callback per waiting caller. A caller is in the list at most once. */
   #waiting: (() => void)[] = []
   #round: (() => void)[] = []
   #isBusy = false
   #failures = 0
   #tries = 0
-  /** Monotonic times in microseconds; undefined before the first. */
+  /** Monotonic times in microseconds, or undefined until such a round has ended. */
   #lastEndUs: number | undefined
   #lastLearntUs: number | undefined
 
@@ -38,13 +38,13 @@ export class MetadataRefresher {
     this.#metadata = metadata
   }
 
-  /** Calls `done` when a round that starts from now on has ended, whatever came of it. Never within this call. */
+  /** Calls `done` when the next round to start has ended, even if it failed. Never calls it synchronously. */
   refresh(done: () => void): void {
     this.#waiting.push(done)
     if (!this.#isBusy) this.#pause()
   }
 
-  /** Starts a round for nobody in particular where the last good one is older than `metadataMaxAgeMs`. */
+  /** Starts a background round if the last successful one is older than `metadataMaxAgeMs`. */
   refreshIfOld(nowUs: number): void {
     const isOld =
       this.#lastLearntUs === undefined || nowUs - this.#lastLearntUs > this.#settings.metadataMaxAgeMs * 1000
@@ -57,7 +57,7 @@ export class MetadataRefresher {
     const { retryBackoffMs, retryBackoffMaxMs } = this.#settings
     const pauseMs = backoffMs(random, retryBackoffMs, retryBackoffMaxMs, Math.max(1, this.#failures))
     const dueUs = this.#lastEndUs === undefined ? 0 : this.#lastEndUs + pauseMs * 1000
-    // An event of its own even without a delay: whoever asks within the present event shares the round.
+    // Uses a timer even if there is no delay, so that all callers in the current event share the round.
     clock.setTimer(Math.max(0, dueUs - clock.monotonicUs()), () => this.#startRound())
   }
 

@@ -1,12 +1,12 @@
 /**
- * What the client knows of the cluster: brokers, topics, partitions and their leaders.
+ * The client's cache of brokers, topics, partitions and leaders. `metadata-refresh.ts` sends the requests that fill it.
  *
- * A cache that may be stale: acting on it wrongly costs a refused request, which causes a refresh. It never goes back: of
- * the same topic id an answer with an older leader epoch than the one known is ignored, whichever broker gave it. A
- * topic that a broker does not know (yet) keeps what was known of it. A topic that nobody uses any more is forgotten: to ask
- * about it for ever would have brokers create it again after its deletion. Not here: asking; see `metadata-refresh.ts`.
+ * The cache may be stale. A request based on stale data is rejected, which triggers a refresh. The cache never moves
+ * backwards: for the same topic id, a response with an older leader epoch is ignored, whichever broker sent it. If a
+ * broker does not know a topic (yet), the cached entry is kept. Unused topics are dropped, because asking about them
+ * indefinitely would make brokers auto-create them again after deletion.
  *
- * Source: KIP-320 (leader epochs), KIP-516 (topic ids), KIP-951 (leaders named by answers).
+ * Source: KIP-320 (leader epochs), KIP-516 (topic ids), KIP-951 (leader hints in responses).
  */
 
 import type { metadataResponse } from '../protocol/messages/03-metadata.ts'
@@ -16,10 +16,10 @@ import type { Address } from '../world/network.ts'
 
 export interface TopicMetadata {
   readonly name: string
-  /** The zero UUID where the broker speaks a version without topic ids. */
+  /** The zero UUID if the broker's version has no topic ids. */
   readonly id: Uuid
   readonly isInternal: boolean
-  /** The error of the last answer about this topic; 0 is none. `partitions` may be known from an earlier one. */
+  /** The topic's error code in the last response, or 0. `partitions` may come from an earlier response. */
   readonly errorCode: number
   /** By partition number. */
   readonly partitions: readonly PartitionMetadata[]
@@ -27,22 +27,22 @@ export interface TopicMetadata {
 
 export interface PartitionMetadata {
   readonly partition: number
-  /** A node id, or -1 where there is no leader. */
+  /** A node id, or -1 if there is no leader. */
   readonly leader: number
-  /** -1 where the broker did not tell. */
+  /** -1 if the broker did not return it. */
   readonly leaderEpoch: number
   readonly replicas: readonly number[]
   readonly isr: readonly number[]
   readonly offlineReplicas: readonly number[]
 }
 
-/** A leader as an answer to Produce or Fetch names it (KIP-951). */
+/** The current leader, as given in a Produce or Fetch response (KIP-951). */
 export interface NamedLeader {
   readonly leaderId: number
   readonly leaderEpoch: number
 }
 
-/** A broker's place as an answer to Produce or Fetch names it (KIP-951). */
+/** A broker's address, as given in a Produce or Fetch response (KIP-951). */
 export interface NodeEndpoint {
   readonly nodeId: number
   readonly host: string
@@ -56,7 +56,7 @@ export class Metadata {
   readonly #topics = new Map<string, TopicMetadata>()
   readonly #nodes = new Map<number, Address>()
   readonly #names = new Map<Uuid, string>()
-  /** Until when each is wanted, in monotonic microseconds. */
+  /** Until when each topic is included in refreshes, in monotonic microseconds. */
   readonly #wanted = new Map<string, number>()
   #wantsAll = false
   #listed: readonly string[] = []
@@ -67,7 +67,7 @@ export class Metadata {
     return this.#nodes
   }
 
-  /** The broker to send administrative requests to; -1 where unknown. */
+  /** The broker to send admin requests to, or -1 if unknown. */
   get controllerId(): number {
     return this.#controllerId
   }
@@ -87,7 +87,7 @@ export class Metadata {
     this.#wanted.set(topic, untilUs)
   }
 
-  /** Forgets the topics that nobody has wanted since. */
+  /** Drops the topics whose `want` has expired. */
   forgetUnwanted(nowUs: number): void {
     for (const [topic, untilUs] of this.#wanted) {
       if (untilUs > nowUs) continue
@@ -98,7 +98,7 @@ export class Metadata {
     }
   }
 
-  /** From now on refreshes ask about every topic: somebody reads by pattern. */
+  /** Includes all topics in every later refresh, which a pattern subscription needs. */
   wantAll(): void {
     this.#wantsAll = true
   }
@@ -107,39 +107,42 @@ export class Metadata {
     return this.#wantsAll
   }
 
-  /** Names of all topics that are not internal, sorted, as the last answer had them that was about all. Another list after each such answer. */
+  /**
+   * The sorted names of all non-internal topics in the last response to a request for all topics. Each such response
+   * creates a new array.
+   */
   get listed(): readonly string[] {
     return this.#listed
   }
 
-  /** The name of the topic with that id, where it is known. */
+  /** The name of the topic with this id, if known. */
   nameOf(id: Uuid): string | undefined {
     const name = this.#names.get(id)
     return name !== undefined && this.#topics.get(name)?.id === id ? name : undefined
   }
 
-  /** What is known of the topic; undefined before the first answer that named it. */
+  /** The topic's metadata, or undefined if no response has included it yet. */
   topic(name: string): TopicMetadata | undefined {
     return this.#topics.get(name)
   }
 
-  /** The partition, where the topic is known and has it. */
+  /** The partition's metadata, if the topic is known and has this partition. */
   partition(topic: string, partition: number): PartitionMetadata | undefined {
     return this.#topics.get(topic)?.partitions[partition]
   }
 
-  /** The id of the node that leads the partition; -1 where there is none or its place is unknown. */
+  /** The node id of the partition's leader, or -1 if there is none or its address is unknown. */
   leaderOf(topic: string, partition: number): number {
     const leader = this.partition(topic, partition)?.leader ?? -1
     return this.#nodes.has(leader) ? leader : -1
   }
 
-  /** Takes in where a broker is, as an answer that named it says. */
+  /** Stores a broker's address from a response. */
   learnNode({ nodeId, host, port }: NodeEndpoint): void {
     this.#nodes.set(nodeId, { host, port })
   }
 
-  /** Takes in an answer. `isOfAll`: it was asked about every topic. */
+  /** Applies a Metadata response. `isOfAll` is true if the request was for all topics. */
   learn(answer: MetadataAnswer, isOfAll = false): void {
     if (answer.brokers.length > 0) {
       this.#nodes.clear()
@@ -155,8 +158,8 @@ export class Metadata {
   }
 
   /**
-   * Takes in a leader that an answer to Produce or Fetch named. True if it is news: then the request may be tried again
-   * at once, for the epoch has grown.
+   * Applies the leader given in a Produce or Fetch response. Returns true if its epoch is newer, in which case the
+   * request can be retried immediately.
    */
   learnLeader(topic: string, partition: number, named: NamedLeader, endpoints: readonly NodeEndpoint[]): boolean {
     const known = this.#topics.get(topic)
@@ -172,12 +175,12 @@ export class Metadata {
   }
 }
 
-/** A topic as an answer describes it, without regard to what was known. */
+/** Converts a topic in a response, without merging it with the cache. */
 export function topicOfAnswer(answer: TopicAnswer, name: string): TopicMetadata {
   const partitions: PartitionMetadata[] = []
   const ordered = [...answer.partitions].sort((left, right) => left.partitionIndex - right.partitionIndex)
   for (const partition of ordered) {
-    // A number left out would shift all behind it: the dense part is what can be used.
+    // A missing partition number would shift all later indexes, so only the contiguous prefix is used.
     if (partition.partitionIndex !== partitions.length) break
     partitions.push({
       partition: partition.partitionIndex,
@@ -205,10 +208,10 @@ function mergeTopic(known: TopicMetadata | undefined, answer: TopicAnswer, name:
   return { ...fresh, partitions }
 }
 
-/** One of the two is there: partitions are never taken away from a topic. */
+/** At least one of the two is defined, because a topic never loses partitions. */
 function newer(known: PartitionMetadata | undefined, fresh: PartitionMetadata | undefined): PartitionMetadata {
   if (fresh === undefined) return known!
   if (known === undefined) return fresh
-  // Without an epoch (-1) there is no telling, and the answer is believed.
+  // Without an epoch (-1) the two cannot be compared, so the response wins.
   return fresh.leaderEpoch >= 0 && fresh.leaderEpoch < known.leaderEpoch ? known : fresh
 }

@@ -1,9 +1,9 @@
 /**
- * Why a topic is not there, and whether it is worth waiting for.
+ * Finds out why a topic is missing, and whether it is worth waiting for.
  *
- * A broker that does not know a topic may lag behind, so the controller is asked: to create the topic as a trial only, which
- * changes nothing. Where the topic is missing there too, a broker tells whether the cluster creates topics by itself. The answer
- * is final only where both are certain; whatever cannot be found out leaves the question open.
+ * A broker that does not know a topic may be lagging, so the controller is asked with a validate-only CreateTopics,
+ * which changes nothing. If the topic is missing there too, a broker is asked whether the cluster auto-creates topics.
+ * The result is final only if both facts are certain. Otherwise it is open.
  */
 
 import { apis } from '../protocol/apis.ts'
@@ -13,18 +13,21 @@ import { callApi } from './api-call.ts'
 import { clientFailure, type Failure } from './outcomes.ts'
 import type { Services } from './services.ts'
 
-/** `final`: the topic will not come by itself. `open`: it may; `reason` says what stands in the way, if that is known. */
+/**
+ * `final`: the topic will not be auto-created. `open`: it may still appear, and `reason` says what prevents that, if
+ * known.
+ */
 export type Absence =
   | { readonly kind: 'final'; readonly failure: Failure }
   | { readonly kind: 'open'; readonly reason: string | undefined }
 
-/** Kafka's number of brokers among resources. */
+/** Kafka's resource type for brokers. */
 const BROKER = 4
 const SETTING = 'auto.create.topics.enable'
 /** The timeout of one check. The caller has its own deadline. */
 const LOOK_MS = 5000
 
-/** Finds out. `done` is called once, never within this call. */
+/** Runs the check. `done` is called once, and never synchronously. */
 export function whyMissing(services: Services, topic: string, done: (absence: Absence) => void): void {
   const { connections, settings } = services
   const trial = { name: topic, numPartitions: -1, replicationFactor: -1 }

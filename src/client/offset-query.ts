@@ -115,7 +115,7 @@ export class OffsetQuery {
     if (this.#open.size === 0) return
     const { settings, world, refresher } = this.#services
     const { retryBackoffMs, retryBackoffMaxMs } = settings
-    // After the first round the pause that a refresh makes anyway is enough.
+    // After the first round, the refresh's own pause is enough.
     const pauseMs =
       this.#rounds === 1 ? 0 : backoffMs(world.random, retryBackoffMs, retryBackoffMaxMs, this.#rounds - 1)
     const leftUs = this.#deadlineUs - world.clock.monotonicUs()

@@ -39,7 +39,7 @@ export const recordsToDeleteFields: FieldKinds<RecordsToDelete> = {
 }
 
 export const producerFields: FieldKinds<ProducerOptions> = {
-  // As Kafka's protocol has it, -1 is all.
+  // -1 means 'all', as in Kafka's protocol.
   acks: ['all', 0, 1, -1],
   idempotent: 'true or false',
   lingerMs: 'a number',

@@ -1,13 +1,15 @@
 /**
- * How calls end, and what a failure proves.
+ * The outcomes of calls, and what a failure proves.
  *
- * A *definite* failure means the call had no effect and never will. An *indefinite* one means it may have had, or may yet
- * have. Checkers rely on it, so where nothing is known the answer is indefinite. One attempt is judged here; a call of
- * several attempts is indefinite as soon as one of them was, unless a later answer proves what became of it.
+ * A *definite* failure means that the call had no effect and never will. After an *indefinite* failure it may have had
+ * an effect, or may still have one. Checkers rely on this, so a failure is indefinite when in doubt. This file
+ * classifies one attempt. A call with several attempts is indefinite if any attempt was, unless a later response proves
+ * its result.
  *
- * Source: the classification of Jepsen's Kafka tests; KAFKA-13574 for NOT_LEADER_OR_FOLLOWER, which a leader also
- * answers after it has appended; NOT_CONTROLLER is
- * answered too by a controller that appended a change and then lost its leadership, which may be committed all the same.
+ * A leader may return NOT_LEADER_OR_FOLLOWER after it has appended the batch (KAFKA-13574). Likewise, a controller
+ * returns NOT_CONTROLLER if it appended a change and then lost leadership, and that change may still be committed.
+ *
+ * Source: the classification in Jepsen's Kafka tests.
  */
 
 import { type ErrorName, errorCode, errorName } from '../protocol/errors.ts'
@@ -20,29 +22,29 @@ export type Certainty = 'definite' | 'indefinite'
 export interface Failure {
   readonly kind: 'failed'
   readonly certainty: Certainty
-  /** Kafka's name of the error, or one of the client's own: see `ClientErrorName`. For decisions. */
+  /** Kafka's name of the error, or a `ClientErrorName`. Code should branch on this field. */
   readonly error: string
-  /** What happened, why, and what can be done. For people. */
+  /** A human-readable description of what happened, why, and what to do. */
   readonly message: string
 }
 
-/** A value, or why there is none. */
+/** A value or a failure. */
 export type Outcome<T> = { readonly kind: 'ok'; readonly value: T } | Failure
 
 /**
- * Failures that no broker answered:
- * - `DELIVERY_TIMED_OUT`: no acknowledgement came in `deliveryTimeoutMs`.
+ * Errors that the client raises itself:
+ * - `DELIVERY_TIMED_OUT`: no acknowledgement arrived within `deliveryTimeoutMs`.
  * - `METADATA_TIMED_OUT`: the topic's partitions, or a broker to ask, were not found in time.
- * - `API_TIMED_OUT`: a call found no final answer in `defaultApiTimeoutMs`.
- * - `MESSAGE_TOO_LARGE`: the record is larger than `maxRequestBytes`; Kafka's name, for brokers answer it too.
- * - `INVALID_RECORD`: the record has content that cannot be sent; Kafka's name, for brokers answer it too.
- * - `BUFFER_EXHAUSTED`: the producer holds `bufferBytes` of unsettled records already.
+ * - `API_TIMED_OUT`: a call got no final response within `defaultApiTimeoutMs`.
+ * - `MESSAGE_TOO_LARGE`: the record is larger than `maxRequestBytes`. Brokers return this error too.
+ * - `INVALID_RECORD`: the record has content that cannot be sent. Brokers return this error too.
+ * - `BUFFER_EXHAUSTED`: the producer already holds `bufferBytes` of pending records.
  * - `INVALID_PARTITION`: the topic has no such partition.
- * - `UNKNOWN_TOPIC_OR_PARTITION`: there is no such topic, and none will come by itself; Kafka's name, for brokers answer it too.
- * - `LOG_TRUNCATED`: records that this consumer has read, or stands behind, are gone from the log (KIP-320).
- * - `NOT_A_MEMBER`: offsets are committed by a consumer that its group does not know, or not yet.
- * - `EARLIER_RECORD_FAILED`: with `failsInOrder`, a record before this one in its partition failed.
- * - `CLOSED`: the client was closed first.
+ * - `UNKNOWN_TOPIC_OR_PARTITION`: the topic does not exist and will not be auto-created. Brokers return this error too.
+ * - `LOG_TRUNCATED`: records before this consumer's position were truncated from the log (KIP-320).
+ * - `NOT_A_MEMBER`: a consumer committed offsets while it was not, or not yet, a member of its group.
+ * - `EARLIER_RECORD_FAILED`: with `failsInOrder`, an earlier record for the same partition failed.
+ * - `CLOSED`: the client was closed before the call completed.
  */
 export type ClientErrorName =
   | 'DELIVERY_TIMED_OUT'
@@ -58,7 +60,7 @@ export type ClientErrorName =
   | 'EARLIER_RECORD_FAILED'
   | 'CLOSED'
 
-/** Errors after which nothing was done, and nothing of this attempt will be. Every other one is indefinite. */
+/** Errors that prove that the attempt had no effect and never will. All others are indefinite. */
 const definiteCodes: ReadonlySet<number> = new Set([
   errorCode.OFFSET_OUT_OF_RANGE,
   errorCode.CORRUPT_MESSAGE,
@@ -112,12 +114,12 @@ const definiteCodes: ReadonlySet<number> = new Set([
   errorCode.UNSUPPORTED_ASSIGNOR,
 ])
 
-/** What an attempt that was answered with this error code proves. */
+/** Whether an attempt that got this error code failed definitely. */
 export function certaintyOf(code: number): Certainty {
   return definiteCodes.has(code) ? 'definite' : 'indefinite'
 }
 
-/** The failure of a call whose one attempt was answered with this error code. */
+/** The failure of a call whose only attempt got this error code. */
 export function failureOfCode(code: number, context: string, detail: string | null): Failure {
   const name = errorName(code)
   return failure(
@@ -127,23 +129,26 @@ export function failureOfCode(code: number, context: string, detail: string | nu
   )
 }
 
-/** The failure of a call whose one attempt got no answer: definite where no byte of it can have left. */
+/**
+ * The failure of a call whose only attempt got no response. It is definite if no byte of the request can have been
+ * sent.
+ */
 export function failureOfWire(error: WireError, context: string): Failure {
   return failure(error.sent ? 'indefinite' : 'definite', nameOfWire(error), `${context}: ${error.message}`)
 }
 
-/** Kafka's names for what its own clients meet. */
+/** The name that Kafka's own clients use for this network error. */
 function nameOfWire({ code }: WireError): ErrorName {
   if (code === 'TIMED_OUT') return 'REQUEST_TIMED_OUT'
   return code === 'UNSUPPORTED_VERSION' ? code : 'NETWORK_EXCEPTION'
 }
 
-/** A failure of this client's own making. */
+/** A failure that the client raises itself. */
 export function clientFailure(certainty: Certainty, name: ClientErrorName, message: string): Failure {
   return failure(certainty, name, message)
 }
 
-/** The same failure as the end of a call that had an indefinite attempt before. */
+/** Makes a call's last failure indefinite, because an earlier attempt was indefinite. */
 export function afterIndefinite(last: Failure): Failure {
   if (last.certainty === 'indefinite') return last
   return failure('indefinite', last.error, `${last.message}; what became of an earlier attempt is unknown`)

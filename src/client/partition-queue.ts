@@ -27,22 +27,22 @@ export interface ProducerIdAndEpoch {
   readonly epoch: number
 }
 
-/** What stands in the way of sending the head of a queue, if anything. */
+/** Whether the head of a queue can be sent, and if not, why. */
 export type Readiness =
   | 'sendable'
-  /** A response will change it. */
+  /** The queue must wait for a response. */
   | 'blocked'
-  /** All numbered batches are settled after a gap: a new epoch is needed first. */
+  /** There is a gap and all numbered batches have completed, so a new epoch is needed. */
   | 'needs-new-epoch'
 
 export class PartitionQueue {
   readonly topic: string
   readonly partition: number
-  /** In the order of sending; the last may be open. Bounded by the producer's `bufferBytes`. */
+  /** In send order. The last batch may be open. Bounded by the producer's `bufferBytes`. */
   readonly waiting: ProducerBatch[] = []
-  /** In the order of their first sending. Bounded by `maxInFlight`. */
+  /** In the order in which they were first sent. Bounded by `maxInFlight`. */
   readonly inFlight: ProducerBatch[] = []
-  /** Under which numbers were last given out; undefined before the first. */
+  /** The id and epoch under which sequence numbers were last assigned, if any. */
   #identity: ProducerIdAndEpoch | undefined
   readonly #firstSequence: number
   readonly #rules: ClientRules
@@ -52,10 +52,10 @@ export class PartitionQueue {
   #sequenced = 0
   #gap = false
   #mayGapClose = false
-  /** A batch of the present id and epoch is in the log. */
+  /** Whether a batch with the current id and epoch is in the log. */
   #isEstablished = false
 
-  /** `firstSequence`: of the first identity under which numbers are given out; every later one begins at 0. */
+  /** `firstSequence` applies to the first id and epoch only. Later ones start at 0. */
   constructor(topic: string, partition: number, firstSequence = 0, rules: ClientRules = clientRules) {
     this.topic = topic
     this.partition = partition
@@ -63,12 +63,15 @@ export class PartitionQueue {
     this.#rules = rules
   }
 
-  /** Under which id and epoch numbers were last given out here. */
+  /** The id and epoch under which this queue last assigned sequence numbers. */
   get identity(): ProducerIdAndEpoch | undefined {
     return this.#identity
   }
 
-  /** A batch failed whose numbers may not be used again: whatever follows it in the same epoch will be refused. */
+  /**
+   * Whether a batch has failed whose sequence numbers cannot be reused. The broker will reject later batches of this
+   * epoch.
+   */
   get hasGap(): boolean {
     return this.#gap
   }
@@ -78,7 +81,7 @@ export class PartitionQueue {
     return this.#mayGapClose
   }
 
-  /** Nothing waits and nothing flies. */
+  /** Whether no batch is waiting or in flight. */
   get isEmpty(): boolean {
     return this.waiting.length === 0 && this.inFlight.length === 0
   }
@@ -90,19 +93,19 @@ export class PartitionQueue {
   }
 
   /**
-   * The batch to send next, if any: the first that waits; behind a gap first those that still hold numbers, so that
-   * their fate is settled.
+   * The next batch to send, if any. Normally this is the first waiting batch. After a gap, batches that still hold
+   * sequence numbers go first, so that their outcomes are resolved.
    */
   get head(): ProducerBatch | undefined {
     return this.#gap ? (this.#firstSequencedWaiting() ?? this.waiting[0]) : this.waiting[0]
   }
 
-  /** No batch that holds sequence numbers is older than this one. */
+  /** Whether no older batch holds sequence numbers. */
   isOldestSequenced(batch: ProducerBatch): boolean {
     return isBefore(batch, this.inFlight[0]) && isBefore(batch, this.#firstSequencedWaiting())
   }
 
-  /** Whether the head, which must be there, may be sent now. `identity` is undefined without idempotence. */
+  /** Whether the head, which must exist, may be sent now. `identity` is undefined without idempotence. */
   readiness(identity: ProducerIdAndEpoch | undefined, maxInFlight: number): Readiness {
     const batch = this.head
     assert(batch !== undefined, 'a queue is asked about a batch that waits')
@@ -117,7 +120,7 @@ export class PartitionQueue {
     return isSpent && this.#rules.beginsNewEpoch ? 'needs-new-epoch' : 'sendable'
   }
 
-  /** Takes the head to send it, and numbers it unless it is numbered. Only where `readiness` allows it. */
+  /** Takes the head for sending, and assigns sequence numbers if it has none. Call it only if `readiness` allows it. */
   take(identity: ProducerIdAndEpoch | undefined): ProducerBatch {
     const batch = this.head
     assert(batch !== undefined, 'a batch is taken where one waits')
@@ -132,7 +135,7 @@ export class PartitionQueue {
     return batch
   }
 
-  /** The batch in flight was acknowledged. */
+  /** Removes an in-flight batch that was acknowledged. */
   acknowledged(batch: ProducerBatch): void {
     this.#land(batch)
     if (!batch.isSequenced) return
@@ -142,20 +145,20 @@ export class PartitionQueue {
     countOvertaking(this.waiting, batch)
   }
 
-  /** The batch in flight is to be sent again, as it is. */
+  /** Requeues an in-flight batch unchanged. */
   retry(batch: ProducerBatch): void {
     this.#land(batch)
     insertInOrder(this.waiting, batch)
   }
 
-  /** The batch in flight is certainly not in the log, and is to be sent again as two, each with its part of the numbers. */
+  /** Requeues an in-flight batch as two that share its sequence numbers. The batch must be known not to be in the log. */
   split(batch: ProducerBatch): void {
     this.#land(batch)
     for (const half of batch.split()) insertInOrder(this.waiting, half)
     if (batch.isSequenced) this.#sequenced++
   }
 
-  /** The broker has refused the sequence numbers of the batch in flight. It is sent again under a new epoch. */
+  /** Requeues an in-flight batch whose sequence numbers the broker rejected. It is sent again under a new epoch. */
   renumber(batch: ProducerBatch): void {
     assert(!(batch.isUnknown && this.#mayGapClose), 'a batch that may still be appended keeps its sequence numbers')
     this.#land(batch)
@@ -164,7 +167,7 @@ export class PartitionQueue {
     insertInOrder(this.waiting, batch)
   }
 
-  /** The batch, in flight or waiting, will not be sent again. */
+  /** Removes an in-flight or waiting batch that will not be sent again. */
   failed(batch: ProducerBatch): void {
     const at = this.inFlight.indexOf(batch)
     if (at >= 0) this.inFlight.splice(at, 1)
@@ -173,7 +176,7 @@ export class PartitionQueue {
     this.#giveUpNumbers(batch)
   }
 
-  /** Those sent before are at the front, in the order of their ordinals. */
+  /** Batches that were already sent are at the front, ordered by ordinal. */
   #firstSequencedWaiting(): ProducerBatch | undefined {
     for (const batch of this.waiting) {
       if (batch.isSequenced) return batch
@@ -223,14 +226,14 @@ function isBefore(batch: ProducerBatch, other: ProducerBatch | undefined): boole
   return other === undefined || other === batch || !other.isSequenced || other.ordinal > batch.ordinal
 }
 
-/** Puts the batch behind those that were first sent before it, and before those never sent. */
+/** Inserts the batch after those that were first sent before it, and before those that were never sent. */
 function insertInOrder(batches: ProducerBatch[], batch: ProducerBatch): void {
   let at = batches.length
   while (at > 0 && (batches[at - 1]!.ordinal < 0 || batches[at - 1]!.ordinal > batch.ordinal)) at--
   batches.splice(at, 0, batch)
 }
 
-/** Batches that were first sent before the acknowledged one are overtaken once more. Those never sent come last. */
+/** Increments `overtakenBy` of the batches that were first sent before the acknowledged one. Unsent batches come last. */
 function countOvertaking(batches: readonly ProducerBatch[], acknowledged: ProducerBatch): void {
   for (const batch of batches) {
     if (batch.ordinal < 0) return

@@ -1,9 +1,9 @@
 /**
- * Which partition a record goes to.
+ * Chooses the partition of a record.
  *
- * A record with a key goes to `murmur2(key) mod partitions`, so that equal keys share a partition whichever client wrote
- * them. A record without one goes where the topic presently sticks: a partition drawn at random and kept until its batch
- * is closed, so that batches fill. Not here: partitions without a leader are not avoided for keyed records.
+ * A record with a key goes to `murmur2(key) mod partitions`, so equal keys share a partition whichever client wrote
+ * them. This holds even if that partition has no leader. A record without a key goes to the topic's sticky partition,
+ * which is chosen at random and kept until its batch is closed, so that batches fill up.
  *
  * Source: MurmurHash 2 (32 bits, seed 0x9747b28c) as in Kafka's default partitioner; KIP-480, KIP-794 (sticky).
  */
@@ -39,7 +39,7 @@ export function partitionOfKey(key: Uint8Array, partitionCount: number): number 
   return (murmur2(key) & 0x7fffffff) % partitionCount
 }
 
-/** Where keyless records of each topic presently go. Owns nothing else. */
+/** The current sticky partition of each topic. */
 export class StickyPartitions {
   readonly #random: Random
   readonly #chosen = new Map<string, number>()
@@ -49,8 +49,8 @@ export class StickyPartitions {
   }
 
   /**
-   * The current partition for the topic's keyless records. After `release` a new one is drawn, preferring partitions
-   * with a leader. `partitions` is indexed by number and not empty.
+   * The current partition for the topic's keyless records. After `release` a new one is chosen at random, preferring
+   * partitions with a leader. `partitions` is indexed by number and not empty.
    */
   choose(topic: string, partitions: readonly { readonly leader: number }[]): number {
     const kept = this.#chosen.get(topic)
@@ -62,7 +62,7 @@ export class StickyPartitions {
     return drawn
   }
 
-  /** The batch of this partition is closed: the topic's next keyless record may go elsewhere. */
+  /** Called when this partition's batch is closed, so that the topic's next keyless record may go to another partition. */
   release(topic: string, partition: number): void {
     if (this.#chosen.get(topic) === partition) this.#chosen.delete(topic)
   }

@@ -1,7 +1,8 @@
 /**
- * Produce requests: gathers batches by broker, sends one request per broker, and tells of each batch how it was answered.
+ * Groups batches into one Produce request per broker, sends the requests, and reports the result of each batch.
  *
- * Bounds: `maxInFlight` unanswered requests per broker; `maxRequestBytes` per request, but for a single batch.
+ * A broker has at most `maxInFlight` requests in flight. A request has at most `maxRequestBytes`, unless it has only
+ * one batch.
  */
 
 import { apis } from '../protocol/apis.ts'
@@ -16,43 +17,43 @@ import type { PartitionQueue } from './partition-queue.ts'
 import type { ProducerBatch } from './producer-batch.ts'
 import type { Services } from './services.ts'
 
-/** A batch on its way. */
+/** A batch in a request. */
 export interface Departure {
   readonly queue: PartitionQueue
   readonly batch: ProducerBatch
   readonly topicId: Uuid
-  /** When nobody waits for its answer any more, in monotonic microseconds. */
+  /** When its delivery timeout expires, in monotonic microseconds. */
   readonly expiryUs: number
 }
 
-/** How one attempt of one batch was answered. */
+/** The result of one attempt to send a batch. */
 export type AttemptAnswer =
   | { readonly kind: 'no-answer'; readonly error: WireError }
   | {
       readonly kind: 'answer'
       readonly code: number
-      /** -1 where unknown. */
+      /** -1 if unknown. */
       readonly baseOffset: number
-      /** -1 where the records keep their own time. */
+      /** -1 if the records keep their create time. */
       readonly logAppendTimeMs: number
       readonly message: string | null
-      /** The metadata that led to this broker is out of date. */
+      /** Whether the metadata that pointed to this broker is stale. */
       readonly isStale: boolean
-      /** The answer named a leader that was not known, so that there is no need to wait. */
+      /** Whether the response named a new leader, so that the retry needs no backoff. */
       readonly leaderIsNews: boolean
     }
 
 /** Receives the responses. */
 export interface ProduceOwner {
-  /** How one batch was answered; for those of one request in the order of boarding. */
+  /** Called for each batch of a request, in the order in which they were added. */
   answered(departure: Departure, answer: AttemptAnswer): void
-  /** All batches of a request were answered, and there is room for another. */
+  /** Called after all batches of a request were reported. The broker can now take another request. */
   landed(): void
 }
 
 type PartitionAnswer = ProduceResponse['responses'][number]['partitionResponses'][number]
 
-/** An acks=0 request has no answer; handing it over is all there is. */
+/** An acks=0 request has no response. It is complete once it is handed to the network. */
 const unacknowledged = {
   kind: 'answer',
   code: errorCode.NONE,
@@ -78,14 +79,14 @@ export class ProduceRequests {
     this.#owner = owner
   }
 
-  /** Whether the broker may get another request, and the batch fits into the one being gathered. */
+  /** Whether the broker can take another request, and the batch fits into the one being built. */
   hasRoom(node: number, batch: ProducerBatch): boolean {
     if ((this.#inFlight.get(node) ?? 0) >= this.#settings.maxInFlight) return false
     const request = this.#boarding.get(node)
     return request === undefined || request.bytes + batch.sizeBytes <= this.#settings.maxRequestBytes
   }
 
-  /** Adds a batch to the request that is being gathered for the broker. */
+  /** Adds a batch to the request that is being built for the broker. */
   board(node: number, queue: PartitionQueue, batch: ProducerBatch, expiryUs: number): void {
     const topicId = this.#services.metadata.topic(queue.topic)?.id ?? ZERO_UUID
     const departure = { queue, batch, topicId, expiryUs }
@@ -97,7 +98,7 @@ export class ProduceRequests {
     }
   }
 
-  /** Sends the gathered requests. Returns false if there were none. */
+  /** Sends the requests that were built. Returns false if there were none. */
   depart(): boolean {
     if (this.#boarding.size === 0) return false
     const gathered = [...this.#boarding]
@@ -119,7 +120,7 @@ export class ProduceRequests {
     const options = {
       timeoutMs: Math.max(1, Math.min(settings.requestTimeoutMs, leftMs)),
       expectsResponse: this.#settings.acks !== 0,
-      // From version 13 on topics go by id, which an old broker may not have told.
+      // Version 13 and later identify topics by id, which an old broker may not have provided.
       ...(hasIds ? {} : { versionMax: 12 }),
     }
     connections.request(
@@ -180,7 +181,7 @@ export class ProduceRequests {
     const answers = new Map<string, PartitionAnswer>()
     for (const topic of response.responses) {
       for (const partition of topic.partitionResponses) {
-        // Either the name or the id is there, as the version has it; the other is empty or zero.
+        // Depending on the version, either the name or the id is set. The other is empty or zero.
         answers.set(`${topic.name === '' ? topic.topicId : topic.name}/${partition.index}`, partition)
       }
     }
@@ -211,7 +212,7 @@ export class ProduceRequests {
   }
 }
 
-/** The answer of a request with a single batch, without building a table. */
+/** Finds the partition's response if the request had a single batch, without building a map. */
 function onlyAnswer({ queue, topicId }: Departure, response: ProduceResponse): PartitionAnswer | undefined {
   const topic = response.responses[0]
   const answer = topic?.partitionResponses[0]

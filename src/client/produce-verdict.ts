@@ -18,7 +18,7 @@ import { certaintyOf } from './outcomes.ts'
 import type { PartitionQueue } from './partition-queue.ts'
 import type { ProducerBatch } from './producer-batch.ts'
 
-/** How the attempt's batch goes on; see `PartitionQueue`. */
+/** What to do with the batch after an attempt. See `PartitionQueue`. */
 export type Verdict = 'acknowledged' | 'retry' | 'renumber' | 'split' | 'fail'
 
 /** Whether this attempt may have appended the batch, or may still do so. */
@@ -27,10 +27,13 @@ export function leavesFateUnknown(code: number): boolean {
   return !isAcknowledged && certaintyOf(code) === 'indefinite'
 }
 
-/** The verdict on a batch in flight that was answered with this code. `batch.isUnknown` has taken the answer in. */
+/**
+ * Decides what to do with an in-flight batch that got this error code. `batch.isUnknown` must already reflect the
+ * response.
+ */
 export function verdictOn(batch: ProducerBatch, queue: PartitionQueue, code: number): Verdict {
   if (code === errorCode.NONE) return 'acknowledged'
-  // The broker has it, from an attempt of which we had no answer, and has forgotten at which offset.
+  // An earlier attempt, whose response was lost, appended the batch. The broker no longer knows its offset.
   if (code === errorCode.DUPLICATE_SEQUENCE_NUMBER) return 'acknowledged'
   if (batch.isSequenced && refusesSequence(code)) {
     if (code === errorCode.OUT_OF_ORDER_SEQUENCE_NUMBER && !queue.isOldestSequenced(batch)) return 'retry'

@@ -10,28 +10,28 @@ import type { RecordInput } from '../protocol/record-batch-encode.ts'
 import { assert } from '../world/assert.ts'
 import type { Failure } from './outcomes.ts'
 
-/** How a send ends. */
+/** The outcome of a send. */
 export type SendOutcome = Acknowledged | Failure
 
 interface Acknowledged {
   readonly kind: 'acknowledged'
   readonly partition: number
-  /** Undefined with acks 0, and where the broker knows only that it has the batch already. */
+  /** Undefined with acks=0, or if the broker recognised a duplicate but no longer knows its offset. */
   readonly offset: number | undefined
-  /** The record's own time, or the broker's where the topic keeps that of appending; ms since the Unix epoch. */
+  /** The record's create time, or the broker's time if the topic uses LogAppendTime. In ms since the Unix epoch. */
   readonly timestampMs: number
 }
 
 /** Receives the outcome of one record. */
 export type Settle = (outcome: SendOutcome) => void
 
-/** The most that the lengths, the attributes and the deltas of one record take. */
+/** The maximum size of one record's lengths, attributes and deltas. */
 const recordOverheadBytes = 21
 
-/** An upper bound of what the record takes in a batch of its own, in bytes. */
+/** An upper bound of the record's encoded size if it is alone in a batch, in bytes. */
 export function recordSizeBound(record: RecordInput): number {
   let size = BATCH_HEADER_BYTES + recordOverheadBytes + (record.key?.length ?? 0) + (record.value?.length ?? 0)
-  // A header's key has at most three bytes of UTF-8 per unit, its two lengths at most five bytes each.
+  // A header's key takes at most three UTF-8 bytes per code unit, and its two lengths at most five bytes each.
   for (const header of record.headers ?? []) size += 10 + 3 * header.key.length + (header.value?.length ?? 0)
   return size
 }
@@ -46,23 +46,23 @@ export class ProducerBatch {
   readonly #settlers: Settle[] = []
   /** An upper bound of the encoded size. */
   sizeBytes = 0
-  /** No record may be added any more. */
+  /** Whether the batch accepts no more records. */
   isClosed = false
-  /** An attempt may have appended it. Never taken back. */
+  /** Whether an attempt may have appended the batch. It is never reset. */
   isUnknown = false
-  /** Attempts that have ended. */
+  /** The number of finished attempts. */
   attempts = 0
-  /** Not sent again before this moment of monotonic time. */
+  /** The earliest monotonic time of the next attempt. */
   retryAtUs = 0
   /** How many records of the partition were first sent before it; -1 until it is sent. */
   ordinal = -1
   /** How many later batches of its partition were acknowledged before it. */
   overtakenBy = 0
-  /** The producer id, epoch and first sequence it was last encoded under; -1 where it has none. */
+  /** The producer id, epoch and base sequence that it was last encoded with, or -1 if it has none. */
   producerId = -1
   producerEpoch = -1
   baseSequence = -1
-  /** The batch as it is sent, kept for the retries. */
+  /** The encoded batch, kept for retries. */
   encoded: Uint8Array | undefined = undefined
 
   constructor(partition: number, createdUs: number, era: number) {
@@ -71,7 +71,7 @@ export class ProducerBatch {
     this.era = era
   }
 
-  /** It holds sequence numbers that no other batch may use until its fate is known. */
+  /** Whether it holds sequence numbers. No other batch may use them until its outcome is known. */
   get isSequenced(): boolean {
     return this.baseSequence >= 0
   }
@@ -87,8 +87,8 @@ export class ProducerBatch {
   }
 
   /**
-   * The records as two batches, each with about half of the bytes and its part of the numbers; this one is used no more. Only
-   * for a batch of several records that certainly is not in the log.
+   * Returns two batches that replace this one, each with about half of the bytes and its share of the sequence numbers.
+   * The batch must have several records and be known not to be in the log.
    */
   split(): readonly [ProducerBatch, ProducerBatch] {
     assert(
@@ -102,7 +102,7 @@ export class ProducerBatch {
     return [this.#part(0, cut), this.#part(cut, this.records.length)]
   }
 
-  /** Gives up its sequence numbers: nothing of it is, or will be, in the log under them. */
+  /** Releases its sequence numbers. No attempt with them may have been appended, or be appended later. */
   unsequence(): void {
     this.baseSequence = -1
     this.producerId = -1
@@ -110,7 +110,10 @@ export class ProducerBatch {
     this.encoded = undefined
   }
 
-  /** Tells every sender of a record; `baseOffset` -1 is an offset unknown, `appendTimeMs` -1 the record's own time. */
+  /**
+   * Completes every record successfully. `baseOffset` is -1 if unknown. `appendTimeMs` is -1 if records keep their
+   * create time.
+   */
   acknowledge(baseOffset: number, appendTimeMs: number): void {
     const { partition, records } = this
     for (let index = 0; index < records.length; index++) {
@@ -123,11 +126,11 @@ export class ProducerBatch {
     }
   }
 
-  /** Tells every sender of a record. */
+  /** Completes every record with this failure. */
   fail(outcome: Failure): void {
     for (const settle of this.#settlers) settle(outcome)
   }
-  /** The records `[start, end)` as a batch that is sent again in this one's place. */
+  /** A new batch with the records `[start, end)`, which is sent in place of this one. */
   #part(start: number, end: number): ProducerBatch {
     const part = new ProducerBatch(this.partition, this.createdUs, this.era)
     for (let index = start; index < end; index++) {

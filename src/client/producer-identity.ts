@@ -1,10 +1,11 @@
 /**
- * The producer id and epoch of an idempotent producer: asked of any broker, bumped here.
+ * The producer id and epoch of an idempotent producer. Any broker can allocate the id, and the epoch is bumped locally.
  *
- * States: none → asking (an InitProducerId is under way) → known; known → known with the next epoch, when sequence
- * numbers of a partition can be used no further; known → none, when the broker refuses the epoch, or after epoch 32767.
- * An idempotent producer without a transactional id may bump its epoch on its own: a broker takes any higher one that
- * begins at sequence 0. Asking is tried again for as long as the producer wants an id; how long is the producer's to say.
+ * The state goes from *none* to *asking* (InitProducerId is in flight) to *known*. The epoch is bumped when a
+ * partition's sequence cannot continue. The state returns to *none* if the broker rejects the epoch, or after epoch
+ * 32767. A producer without a transactional id may bump its own epoch, because a broker accepts any higher epoch that
+ * starts at sequence 0. InitProducerId is retried for as long as the producer needs an id, so the producer sets the
+ * deadline.
  *
  * Source: KIP-98, KIP-360.
  */
@@ -21,9 +22,9 @@ const epochMax = 32_767
 
 /** The producer's callbacks. Each runs in its own event. */
 export interface IdentityOwner {
-  /** An id is known now. */
+  /** An id is now known, or it is time to ask for one again. */
   identityKnown(): void
-  /** No broker will give one: what waits for it fails. Asking again is allowed. */
+  /** The request failed with a non-retriable error, so waiting batches must fail. The producer may ask again. */
   identityRefused(failure: Failure): void
 }
 
@@ -39,13 +40,13 @@ export class ProducerIdentity {
     this.#owner = owner
   }
 
-  /** The id and epoch to number batches under; where undefined, one is being asked for. */
+  /** The id and epoch for new batches. If there is none, requests one and returns undefined. */
   current(): ProducerIdAndEpoch | undefined {
     if (this.#current === undefined) this.#ask()
     return this.#current
   }
 
-  /** The next epoch, unless the producer has gone beyond `used` already. */
+  /** Bumps the epoch, unless the producer has already moved past `used`. */
   renew(used: ProducerIdAndEpoch | undefined): void {
     const present = this.#current
     if (present === undefined || used === undefined) return
@@ -53,7 +54,7 @@ export class ProducerIdentity {
     this.#current = present.epoch < epochMax ? { ...present, epoch: present.epoch + 1 } : undefined
   }
 
-  /** A broker refused the epoch: another producer id is needed, unless there is one already. */
+  /** Drops a producer id whose epoch a broker rejected, unless it was already replaced. */
   discard(producerId: number): void {
     if (this.#current?.producerId === producerId) this.#current = undefined
   }
@@ -73,7 +74,7 @@ export class ProducerIdentity {
         else if (response.errorCode === 0) this.#known(response.producerId, response.producerEpoch)
         else if (isRetriable(response.errorCode)) this.#askLater()
         else this.#refused(failureOfCode(response.errorCode, 'a producer id was asked for', null))
-        // Why an attempt got no answer does not matter: the next broker is asked.
+        // The cause does not matter, because the retry goes to the next broker.
         void error
       },
     )
@@ -97,7 +98,7 @@ export class ProducerIdentity {
     const delayMs = backoffMs(world.random, settings.retryBackoffMs, settings.retryBackoffMaxMs, this.#failures)
     world.clock.setTimer(delayMs * 1000, () => {
       this.#isAsking = false
-      // Tells the producer to look again; it asks through `current` if it still has something to send.
+      // Wakes the producer, which calls `current` again if it still has something to send.
       this.#owner.identityKnown()
     })
   }

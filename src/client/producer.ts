@@ -19,7 +19,7 @@ import { type Target, TopicArrivals } from './topic-arrivals.ts'
 /** A record to send. */
 export interface ProducerRecord<Json = never> {
   readonly topic: string
-  /** Default: by the key, or where there is none the partition that the topic presently sticks to. */
+  /** Default: chosen by the key, or the topic's sticky partition if there is no key. */
   readonly partition?: number
   /** Text is written as UTF-8 and an object as JSON, here and in the value and the headers. Default null. */
   readonly key?: Uint8Array | string | null | Json
@@ -52,9 +52,11 @@ export class Producer {
   }
 
   /**
-   * Sends a record; the value, key and headers belong to the producer until the outcome. Records of one partition are
-   * appended in the order of the sends (with `maxInFlight` 1, or idempotence). At once a definite failure: `INVALID_RECORD` for
-   * content that is neither text nor bytes, `MESSAGE_TOO_LARGE` beyond `maxRequestBytes`, `BUFFER_EXHAUSTED` beyond `bufferBytes`.
+   * Sends a record. The caller must not modify the key, value or headers until the send completes. Records for one
+   * partition are appended in send order, given idempotence or `maxInFlight` 1.
+   *
+   * The send fails immediately and definitely with `INVALID_RECORD` if the content cannot be sent, `MESSAGE_TOO_LARGE`
+   * if the record exceeds `maxRequestBytes`, or `BUFFER_EXHAUSTED` if pending records would exceed `bufferBytes`.
    */
   send(record: ProducerRecord<object>): Promise<SendOutcome> {
     return promised(this.#services.world.promises, (done) =>
@@ -75,7 +77,10 @@ export class Producer {
     return this.#isClosed
   }
 
-  /** Fails everything unsettled, at once, as `CLOSED`: indefinitely what may have been appended. */
+  /**
+   * Immediately fails all pending records with `CLOSED`. The failure is indefinite for records that may have been
+   * appended.
+   */
   close(): void {
     if (this.#isClosed) return
     this.#isClosed = true
@@ -113,7 +118,7 @@ export class Producer {
     if (added === 'to-open') return
     this.#services.metadata.want(topic, wantedUntilUs(this.#services, nowUs))
     if (added === 'closed-and-began') this.#sender.drain()
-    // A flush that began while the record waited for its topic asks for it to leave at once.
+    // If a flush started while the record waited for metadata, the record is sent without lingering.
     const isFlushed = incoming.era < this.#accumulator.eras.current
     this.#sender.wakeAt(isFlushed ? nowUs : nowUs + this.#settings.lingerMs * 1000)
   }

@@ -1,9 +1,9 @@
 /**
- * Deleting the records of one partition below an offset, at its leader (KIP-107).
+ * Deletes the records of one partition below an offset, with a request to its leader (KIP-107).
  *
- * One operation with one deadline: metadata is refreshed, the leader is asked, and again after a pause where another leader
- * or another moment may do it. It may be repeated, for what is deleted stays so. Indefinite as soon as an attempt may have
- * been carried out without telling: then a later refusal proves nothing.
+ * The operation has one deadline. It refreshes the metadata, sends the request, and retries after a backoff if the
+ * error is retriable. Retries are safe because deletion is idempotent. Once an attempt may have taken effect
+ * unconfirmed, a failure is indefinite: a later error proves nothing.
  */
 
 import { apis } from '../protocol/apis.ts'
@@ -14,15 +14,15 @@ import { backoffMs } from './backoff.ts'
 import { afterIndefinite, clientFailure, type Failure, failureOfCode, failureOfWire, type Outcome } from './outcomes.ts'
 import { type Services, wantedUntilUs } from './services.ts'
 
-/** Which records are to be deleted. */
+/** The records to delete. */
 export interface RecordsToDelete {
   readonly topic: string
   readonly partition: number
-  /** The first offset that stays. Default: the high watermark, so that everything goes that consumers are shown. */
+  /** The first offset to keep. Default: the high watermark, which deletes everything that consumers can read. */
   readonly below?: number
 }
 
-/** In place of an offset: the high watermark. */
+/** The special offset that stands for the high watermark. */
 const HIGH_WATERMARK = -1
 
 /** See `Client.deleteRecords`. */

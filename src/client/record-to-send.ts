@@ -4,7 +4,7 @@ import type { RecordInput } from '../protocol/record-batch-encode.ts'
 import { utf8Length, writeUtf8 } from '../protocol/utf8.ts'
 import type { ProducerRecord } from './producer.ts'
 
-/** The record, or why it cannot be sent: not every caller is compiled. */
+/** Returns the converted record, or the reason why it cannot be sent. JavaScript callers can pass anything. */
 export function recordToSend(record: ProducerRecord<object>, timestamp: number): RecordInput | string {
   const key = bytesOf(record.key ?? null)
   const value = bytesOf(record.value ?? null)

@@ -2,8 +2,8 @@
 
 export interface ClientRules {
   /**
-   * Whether a producer that numbers its batches from 0 again does so under a new epoch. Else the broker refuses them as out of
-   * order, or takes one for an earlier batch of the same numbers: it is acknowledged, and not in the log. KIP-360.
+   * Whether a producer bumps its epoch when it restarts its sequence at 0. Otherwise the broker rejects a batch as out
+   * of order, or mistakes it for a duplicate and acknowledges it without appending it. KIP-360.
    */
   readonly beginsNewEpoch: boolean
 }

@@ -1,10 +1,10 @@
 /**
- * Sends batches to the leaders of their partitions, and deals with what comes back.
+ * Sends batches to the leaders of their partitions, and handles the responses.
  *
- * One pass looks at every queue that is not empty and makes at most one request per broker, with at most one batch per
- * partition; passes are repeated until nothing more can go. What hinders a batch also says what wakes the sender again: a
- * time (linger, back-off, delivery timeout: one timer for all), an answer, a connection, a refresh of metadata, a producer
- * id. Attempts are bounded by `deliveryTimeoutMs`; no request waits longer than its batches may.
+ * A pass visits every non-empty queue and builds at most one request per broker, with at most one batch per partition.
+ * Passes repeat until nothing more can be sent. The sender is woken by whatever a blocked batch waits for: a timer (one
+ * for linger, backoff and delivery timeout), a response, a connection, a metadata refresh or a producer id. Retries are
+ * bounded by `deliveryTimeoutMs`, and no request outlasts the deadlines of its batches.
  */
 
 import type { Timer } from '../world/clock.ts'
@@ -19,7 +19,7 @@ import type { ProducerBatch } from './producer-batch.ts'
 import { ProducerIdentity } from './producer-identity.ts'
 import { type Services, wantedUntilUs } from './services.ts'
 
-/** A moment that does not come: something other than time is waited for. */
+/** The due time of a batch that waits for something other than a timer. */
 const never = Number.MAX_SAFE_INTEGER
 
 export class Sender {
@@ -28,11 +28,11 @@ export class Sender {
   readonly #accumulator: Accumulator
   readonly #requests: ProduceRequests
   readonly #identity: ProducerIdentity | undefined
-  /** Told when a queue's batch was closed by sending it. */
+  /** Called when sending a batch closes it. */
   readonly #batchClosed: (topic: string, partition: number) => void
-  /** Brokers whose connections are being opened for us. */
+  /** The brokers whose connections the sender is waiting for. */
   readonly #awaited = new Set<number>()
-  /** With `failsInOrder`: queues in which a batch has failed, and that still hold later ones. */
+  /** With `failsInOrder`: the queues that still hold batches behind a failed one. */
   readonly #failing = new Set<PartitionQueue>()
   #timer: Timer | undefined
   #timerUs = never
@@ -63,7 +63,7 @@ export class Sender {
       : undefined
   }
 
-  /** Makes sure of a drain at this monotonic time, in microseconds, at the latest. */
+  /** Schedules a drain no later than this monotonic time, in microseconds. */
   wakeAt(dueUs: number): void {
     if (dueUs >= this.#timerUs || this.#isClosed) return
     this.#timer?.cancel()
@@ -76,7 +76,7 @@ export class Sender {
     })
   }
 
-  /** Sends what can be sent now. Within a drain: has it go on until nothing more can. */
+  /** Sends everything that is ready. A call during a drain adds another pass to that drain. */
   drain(): void {
     this.#drainAgain = true
     if (this.#isDraining || this.#isClosed) return
@@ -90,7 +90,7 @@ export class Sender {
     if (dueUs < never) this.wakeAt(dueUs)
   }
 
-  /** Fails everything unsettled: indefinitely what may have been appended. Nothing is sent any more. */
+  /** Stops sending and fails all pending batches. The failure is indefinite for batches that may have been appended. */
   close(): void {
     this.#isClosed = true
     this.#timer?.cancel()
@@ -103,7 +103,7 @@ export class Sender {
     }
   }
 
-  /** One look at every queue. Returns when to look again, in monotonic microseconds, or `never`. */
+  /** Visits every queue once. Returns when the next pass is due, in monotonic microseconds, or `never`. */
   #pass(nowUs: number): number {
     this.#services.refresher.refreshIfOld(nowUs)
     let dueUs = never
@@ -115,7 +115,7 @@ export class Sender {
     return dueUs
   }
 
-  /** Puts the queue's head on its way if it may go. Returns when to look again if time is what it waits for. */
+  /** Adds the queue's head to a request if it is ready. If it waits for a timer, returns when that is due. */
   #consider(queue: PartitionQueue, nowUs: number): number {
     this.#expire(queue, nowUs)
     if (this.#failing.has(queue)) this.#failRest(queue)
@@ -140,7 +140,7 @@ export class Sender {
     return queue.head === undefined ? never : expiryUs
   }
 
-  /** When the batch need not, and must not, wait any longer for company or for its back-off to end. */
+  /** The time at which the batch's linger or backoff ends. */
   #readyUs(batch: ProducerBatch): number {
     if (batch.ordinal >= 0) return batch.retryAtUs
     if (batch.isClosed || batch.era < this.#accumulator.eras.current) return 0
@@ -172,7 +172,7 @@ export class Sender {
     this.#accumulator.rotate(queue)
   }
 
-  /** Fails what has waited for too long. Older batches are in front, so the first that has not ends the search. */
+  /** Fails the expired batches. Older batches come first, so the search stops at the first one that has not expired. */
   #expire(queue: PartitionQueue, nowUs: number): void {
     for (let batch = queue.waiting[0]; batch !== undefined; batch = queue.waiting[0]) {
       if (this.#expiryUs(batch) > nowUs) return
@@ -206,7 +206,7 @@ export class Sender {
         batch.acknowledge(answer.baseOffset, answer.logAppendTimeMs)
         return
       case 'renumber':
-        // The first of a new epoch is sent at once; who is refused there too waits longer each time.
+        // The first batch of a new epoch is sent immediately. If that is rejected too, it backs off exponentially.
         batch.retryAtUs = queue.hasGap ? 0 : this.#retryAtUs(batch)
         queue.renumber(batch)
         return
@@ -222,7 +222,7 @@ export class Sender {
     }
   }
 
-  /** Sends the batch again, after a back-off unless there is a new leader to send it to, or gives it up. */
+  /** Fails the batch if it has expired. Otherwise retries it, after a backoff unless there is a new leader. */
   #retry({ queue, batch }: Departure, last: Failure, atOnce: boolean): void {
     if (this.#services.world.clock.monotonicUs() >= this.#expiryUs(batch)) {
       this.#fail(queue, batch, this.#expired(batch, last.message))
@@ -248,7 +248,10 @@ export class Sender {
     batch.fail(outcome)
   }
 
-  /** Batches in flight come back here: the broker refuses their sequence numbers, unless it has the failed batch after all. */
+  /**
+   * In-flight batches fail here later, when the broker rejects their sequence numbers. It accepts them only if it has
+   * the failed batch after all.
+   */
   #failRest(queue: PartitionQueue): void {
     const message = `${this.#about(queue)}: an earlier record failed, so this one was given up`
     for (const batch of [...queue.waiting])

@@ -1,6 +1,6 @@
 /**
- * What the parts of one producer, one consumer or the administrative calls share: connections and metadata of their own,
- * because a broker answers a connection's requests in order, and a fetch that waits for records must hold up nobody else.
+ * The connections and metadata of one producer, one consumer or the admin calls. Each has its own set, because a broker
+ * responds in order on a connection, and a long-polling fetch must not delay the requests of others.
  */
 
 import type { World } from '../world/world.ts'
@@ -17,16 +17,16 @@ export interface Services {
   readonly metadata: Metadata
   readonly refresher: MetadataRefresher
   readonly rules: ClientRules
-  /** Closed by their owner: nothing may be started any more. */
+  /** Whether the owner has closed them. Nothing may be started after that. */
   isClosed(): boolean
 }
 
-/** Until when a topic is asked about that is used at this moment, both in monotonic microseconds. */
+/** Until when a topic that is used now stays in metadata requests. Both times are monotonic microseconds. */
 export function wantedUntilUs({ settings }: Services, nowUs: number): number {
   return nowUs + settings.metadataMaxIdleMs * 1000
 }
 
-/** Makes the parts; nothing is connected before it is needed. They end with `connections.close()`. */
+/** Creates the services. Connections are opened on demand. `connections.close()` shuts the services down. */
 export function openServices(world: World, settings: ClientSettings, rules: ClientRules): Services {
   const metadata = new Metadata()
   const connections = new Connections(world, settings, metadata)

@@ -1,9 +1,10 @@
 /**
- * Records whose topic's partitions are not known yet: they wait here, in order, at most `maxBlockMs`.
+ * Holds records in order until their topic's metadata is known, for at most `maxBlockMs`.
  *
- * As soon as the partitions are known, all records of the topic go on in the order in which they came, and later ones pass
- * through. Where the topic is missing and will not come by itself, they fail as soon as that is certain (`missing-topic.ts`).
- * Records that wait are bounded by the producer's `bufferBytes`. What fails here was never sent, so definitely.
+ * Once the partitions are known, the topic's records are released in arrival order, and later ones pass straight
+ * through. If the topic is missing and will not be auto-created, they fail as soon as that is certain
+ * (`missing-topic.ts`). The producer's `bufferBytes` bounds the waiting records. They were never sent, so all failures
+ * here are definite.
  */
 
 import { errorCode } from '../protocol/errors.ts'
@@ -26,19 +27,19 @@ interface Arrival {
   readonly deadlineUs: number
 }
 
-/** How long a topic is unknown before somebody asks why, and until that is asked again, in microseconds. */
+/** How long a topic is unknown before the cause is checked, and the interval between checks, in microseconds. */
 const unknownUs = 300_000
 const askAgainUs = 2_000_000
 
-/** What is known of a topic that is not there. */
+/** The state of a missing topic. */
 interface Missing {
-  /** When to ask why, in monotonic microseconds; never while somebody does. */
+  /** When to check the cause, in monotonic microseconds. It is the largest integer while a check is running. */
   askAtUs: number
-  /** Why it has not been created yet, if anybody said so. */
+  /** Why the topic has not been created yet, if known. */
   reason: string | undefined
 }
 
-/** Errors about a topic that asking again does not cure. */
+/** Topic errors that are not retriable. */
 const finalErrors: ReadonlySet<number> = new Set([
   errorCode.INVALID_TOPIC_EXCEPTION,
   errorCode.TOPIC_AUTHORIZATION_FAILED,
@@ -50,14 +51,17 @@ export class TopicArrivals {
   readonly #settings: ProducerSettings
   readonly #accumulator: Accumulator
   readonly #place: (target: Target, incoming: Incoming) => void
-  /** Topics with at least one record that waits. */
+  /** The topics that have waiting records. */
   readonly #waiting = new Map<string, Arrival[]>()
-  /** Of the topics with records that wait, those that a broker did not know. */
+  /** The topics with waiting records that a broker reported as unknown. */
   readonly #missing = new Map<string, Missing>()
   #timer: Timer | undefined
   #isRefreshing = false
 
-  /** `place` gets each record whose partitions are known; one that names a partition names one that is there. */
+  /**
+   * `place` receives each record once its topic's partitions are known. If the record names a partition, that partition
+   * exists.
+   */
   constructor(
     services: Services,
     settings: ProducerSettings,
@@ -70,7 +74,7 @@ export class TopicArrivals {
     this.#place = place
   }
 
-  /** A record comes in; room for it is reserved. */
+  /** Accepts a record. Its buffer space is already reserved. */
   arrive(target: Target, incoming: Incoming): void {
     const { metadata, world } = this.#services
     const waiting = this.#waiting.get(target.topic)
@@ -88,7 +92,7 @@ export class TopicArrivals {
     this.#timer ??= world.clock.setTimer(this.#settings.maxBlockMs * 1000, () => this.#expire())
   }
 
-  /** Fails all that wait. */
+  /** Fails all waiting records. */
   close(): void {
     this.#timer?.cancel()
     for (const topic of [...this.#waiting.keys()]) {
@@ -106,7 +110,7 @@ export class TopicArrivals {
     })
   }
 
-  /** Lets the topic's records go on if its partitions are known now, or fails them if they never will be. */
+  /** Releases the topic's records if its partitions are now known, or fails them if they never will be. */
   #review(topic: string): void {
     const code = this.#services.metadata.topic(topic)?.errorCode ?? errorCode.NONE
     if (this.#partitionCount(topic) > 0) {
@@ -120,7 +124,7 @@ export class TopicArrivals {
     } else if (code === errorCode.UNKNOWN_TOPIC_OR_PARTITION) this.#askWhy(topic)
   }
 
-  /** Asks why the topic is not there, once it has been unknown for a moment: most topics are on their way then. */
+  /** Checks why the topic is missing, but only after a short delay, because most unknown topics are just being created. */
   #askWhy(topic: string): void {
     const nowUs = this.#services.world.clock.monotonicUs()
     const missing = this.#missing.get(topic)
@@ -131,7 +135,7 @@ export class TopicArrivals {
   }
 
   #explained(topic: string, missing: Missing, absence: Absence): void {
-    // The records may have gone on, or failed, and others may wait that have just come.
+    // The records may have been released or failed meanwhile, and new ones may be waiting.
     if (this.#missing.get(topic) !== missing) return
     if (absence.kind === 'final') this.#failTopic(topic, absence.failure)
     else {
@@ -148,14 +152,14 @@ export class TopicArrivals {
       const message = `a record was not sent: ${topic} has partitions 0 to ${count - 1}, not ${partition}`
       this.#accumulator.release(incoming.size)
       incoming.settle(clientFailure('definite', 'INVALID_PARTITION', message))
-      // The topic may have grown: the next attempt should know.
+      // Partitions may have been added, so the metadata is refreshed for the next send.
       const { metadata, world } = this.#services
       metadata.want(topic, wantedUntilUs(this.#services, world.clock.monotonicUs()))
       this.#refresh()
     }
   }
 
-  /** Fails what has waited too long, and comes back for what has not. */
+  /** Fails the records that have waited too long, and sets a timer for the rest. */
   #expire(): void {
     const { clock } = this.#services.world
     const nowUs = clock.monotonicUs()
@@ -181,7 +185,7 @@ export class TopicArrivals {
     for (const arrival of this.#forget(topic)) this.#fail(arrival, failure)
   }
 
-  /** Nothing waits for the topic any more; what did. */
+  /** Removes and returns the records that wait for the topic. */
   #forget(topic: string): readonly Arrival[] {
     const arrivals = this.#waiting.get(topic) ?? []
     this.#waiting.delete(topic)

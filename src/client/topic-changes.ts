@@ -1,6 +1,8 @@
 /**
- * Changing topics that exist: deleting them, adding partitions, setting their configurations, and reading those. Asked of any broker, which
- * forwards changes to the controller. An answer names each topic's own outcome.
+ * Admin calls for existing topics: deleting them, adding partitions, and changing or reading their configuration.
+ *
+ * Requests go to any broker, which forwards changes to the controller. The response has a separate outcome for each
+ * topic.
  */
 
 import { apis } from '../protocol/apis.ts'
@@ -14,22 +16,22 @@ import { callApi } from './api-call.ts'
 import { afterIndefinite, type Failure, failureOfCode, type Outcome } from './outcomes.ts'
 import type { Services } from './services.ts'
 
-/** How the change of one topic ended. */
+/** The outcome of changing one topic. */
 export type ChangeOutcome = { readonly kind: 'changed'; readonly name: string } | (Failure & { readonly name: string })
 
-/** What a topic's configurations are, by Kafka's names, defaults included. */
+/** A topic's configuration, with Kafka's names, including defaults. */
 export interface TopicConfigs {
   readonly name: string
   readonly configs: ReadonlyMap<string, string | null>
-  /** Names of those that were set for the topic itself. */
+  /** The names of the settings that the topic overrides. */
   readonly own: readonly string[]
 }
 
-/** Kafka's number of topics among resources, and of setting and going back to the default among their changes. */
+/** Kafka's resource type for topics, and its operation codes for setting a value and restoring the default. */
 const TOPIC = 2
 const SET = 0
 const DELETE = 1
-/** Kafka's number of the source of a topic's own configuration. */
+/** Kafka's config source for a topic-level override. */
 const OWN = 1
 
 /** See `Client.deleteTopics`. */
@@ -125,7 +127,7 @@ export function describeTopicConfigs(services: Services, names: readonly string[
   )
 }
 
-/** False for an answer that says that nothing was done, and that another broker or another moment may do it. */
+/** Returns false if a response has an error that a retry may cure, later or at another broker. */
 function areFinal(answers: readonly { readonly errorCode: number }[]): boolean {
   return answers.length === 0 || answers.some(({ errorCode: code }) => code !== errorCode.NOT_CONTROLLER)
 }
