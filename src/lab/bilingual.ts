@@ -1,4 +1,4 @@
-/** The languages of the lab. A text stands in both beside what it is about, so that none is forgotten. */
+/** The lab's languages. Each text is written in both where it is used, so that no translation is forgotten. */
 
 export type Language = 'en' | 'ko'
 

@@ -1,9 +1,9 @@
-/** Where the source implements the rules that the page explains. `build/lab.mjs` fails if one of them is not there. */
+/** The source locations of the rules that the page explains. `build/lab.mjs` fails if one of them does not exist. */
 
 export interface CodePlace {
-  /** From the folder of the project on. */
+  /** Relative to the project root. */
   readonly file: string
-  /** A function or method in it. */
+  /** A function or method in that file. */
   readonly name: string
 }
 

@@ -1,4 +1,4 @@
-/** The acts of a script and the causes of events, in words. */
+/** Describes the acts of a script and the causes of events in words. */
 
 import { type Bilingual, inBoth } from '../bilingual.ts'
 import type { Cause } from '../recording/causes.ts'

@@ -1,4 +1,4 @@
-/** Each change of a recording in words. */
+/** Describes each change of a recording in words. */
 
 import { type Bilingual, inBoth } from '../bilingual.ts'
 import type { Batch, Change } from '../recording/change.ts'
@@ -21,7 +21,7 @@ type Explainer<Kind extends Change['kind']> = (
   context: Context,
 ) => Explanation | undefined
 
-/** Undefined for a change that only follows from another one. `before` is the picture before it. */
+/** Returns undefined for a change that merely follows from another. `before` is the picture before the change. */
 export function explain(change: Change, before: Picture, scene: Scene): Explanation | undefined {
   const who = 'node' in change ? change.node : 'client' in change ? change.client : ''
   const explainer = explainers[change.kind] as Explainer<Change['kind']>

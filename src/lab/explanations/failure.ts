@@ -1,4 +1,4 @@
-/** What a run with a broken promise is about: which partition, which offset, which nodes. From the recording alone. */
+/** Finds the partition, offset and nodes that an invariant violation concerns, using only the recording. */
 
 import type { Violation } from '../../sim/run/verdict.ts'
 import type { Influenced } from '../recording/influence.ts'
@@ -46,8 +46,8 @@ export function firstDifference(replicas: readonly Replica[]): number | undefine
 }
 
 /**
- * What the messages before a moment are held against. Just before the violation that is the violation, at the nodes that it names; else
- * the last thing that is seen to have happened, at whoever did it.
+ * The machines and the time from which to trace messages back. Just before the violation, these are the nodes that it
+ * names and its time. Otherwise it is the machine of the last visible event.
  */
 export function influencedAt(run: RecordedRun, recording: Recording, atUs: number): Influenced {
   const { violation, plan, clients } = run

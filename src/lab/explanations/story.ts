@@ -7,7 +7,7 @@ import type { Explanation } from './explanation.ts'
 
 export interface StoryEntry extends Explanation, Step {}
 
-/** In time order. Of the cluster's start only the first leaders remain, at time 0. */
+/** In time order. The cluster's startup is omitted, except for the first leaders, which appear at time 0. */
 export function storyOf({ steps, partitions, recording, scene }: RecordedScene): readonly StoryEntry[] {
   return steps.flatMap((step) => {
     if (step.atUs < 0 && step.change.kind !== 'committed') return []

@@ -1,6 +1,6 @@
 /**
- * Grades what a student has handed in: every attempt is run again, by the brokers of this version. Nothing that the text says of
- * itself counts; the hash in it only tells whether the student's page had other brokers.
+ * Grades a student's submission by running every attempt again on this version's brokers. Claims in the text are not
+ * trusted. Its hash only shows whether the student's page had different brokers.
  */
 
 import type { Host } from '../../sim/loop/host.ts'
@@ -14,13 +14,13 @@ import { seedOf } from '../sharing/student.ts'
 import { type Challenge, judgeAttempt, type Prediction, type Question, type Task, type Verdict } from '../tasks/task.ts'
 
 interface Judged extends Verdict {
-  /** The attempt that shows it, or undefined if the task was not tried. */
+  /** The attempt that the grade is based on, or undefined if the task was not attempted. */
   readonly line: string | undefined
 }
 
-/** How one task went, as plain data, which can come from another thread. */
+/** The grade of one task. It is plain data, so that it can be passed between threads. */
 export interface TaskGrade extends Judged {
-  /** Its id, and that of its lesson. */
+  /** The task's id. The next field has its lesson's id. */
   readonly task: string
   readonly lesson: string
 }
@@ -32,22 +32,23 @@ const otherVersion = inBoth(
   '다른 버전의 samsa 페이지에서 한 것이며, 그 브로커들은 여기서 다르게 동작합니다.',
 )
 
-/** The grades of somebody who has tried nothing. */
+/** The grades of a student who attempted nothing. */
 export function gradesOfNobody(lessons: readonly Lesson[]): readonly TaskGrade[] {
   return lessons.flatMap(({ id, tasks }) =>
     tasks.map((task) => ({ lesson: id, task: task.id, isSolved: false, says: notTried, line: undefined })),
   )
 }
 
-/** An attempt, as it was written. */
+/** An attempt as submitted. */
 interface Handed {
   readonly line: string
   readonly address: Address
 }
 
 /**
- * A grade for every task of the lessons, in their order. The first attempt that solves a task counts; where none does, the last one
- * is explained. An attempt at something to bring about takes one run; a question takes two, however often it was answered.
+ * Returns a grade for every task of the lessons, in order. The first attempt that solves a task counts. If none does,
+ * the last one is explained. A challenge takes one run per attempt. A question takes two runs, however often it was
+ * answered.
  */
 export async function gradeStudent(
   lines: readonly string[],

@@ -1,4 +1,7 @@
-/** Batch size, linger and compression, in requests, bytes and waiting time. Virtual time has no processor cost, so no MB/s. */
+/**
+ * How batch size, linger and compression affect requests, bytes and latency. Virtual time has no CPU cost, so MB/s is
+ * not shown.
+ */
 
 import { COMPRESSIONS } from '../../protocol/record-batch.ts'
 import { inBoth } from '../bilingual.ts'
@@ -13,7 +16,7 @@ import { type Challenge, missed, mistake, type Prediction, solved } from '../tas
 import type { Lesson } from './lesson.ts'
 
 const END_MS = 15_000
-/** None divides the linger of the question, so no record arrives just as its batch leaves. */
+/** None of these divides the question's linger, so no record arrives just as its batch is sent. */
 const INTERVALS_MS = [21, 22, 23, 24, 26, 27, 28, 30]
 const intervalMsOf = (seed: number): number => INTERVALS_MS[seed % INTERVALS_MS.length]!
 

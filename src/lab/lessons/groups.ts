@@ -29,7 +29,7 @@ function noRebalance(run: RecordedScene, absences: readonly Act[]): Verdict | un
   )
 }
 
-/** The ownerships of the other members that ended after one went down. */
+/** The partition ownerships that the other members lost after one went down. */
 function revokedAfter({ ownerships }: RecordedScene, { who, atMs }: Act) {
   return ownerships.filter(({ client, untilUs }) => client !== who && untilUs > atMs * 1000 && Number.isFinite(untilUs))
 }

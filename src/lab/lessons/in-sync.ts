@@ -1,4 +1,4 @@
-/** Who must have a record: the ISR, min.insync.replicas, acks, and who may lead. */
+/** Which replicas must have a record, and which may become leader: the ISR, min.insync.replicas and acks. */
 
 import { inBoth } from '../bilingual.ts'
 import { lostRecords } from '../metrics/measures.ts'

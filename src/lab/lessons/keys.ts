@@ -25,7 +25,7 @@ function balancedKeys(): readonly string[] {
   return [0, 1, 2].flatMap((partition) => lettersOf(partition).slice(0, 2))
 }
 
-/** A key of the student's own that changes its partition when the topic grows. */
+/** A key, specific to the student, that moves to another partition when partitions are added. */
 function movingKey(number: number): string {
   const key = `X${number}`
   return partitionOfKey(bytesOf(key), PARTITIONS) === partitionOfKey(bytesOf(key), GROWN) ? movingKey(number + 1) : key

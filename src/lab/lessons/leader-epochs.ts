@@ -1,4 +1,4 @@
-/** Why every batch carries the epoch of its leader: a follower finds by it where its log has diverged. */
+/** Why every batch carries its leader's epoch: a follower uses it to find where its log has diverged. */
 
 import { inBoth } from '../bilingual.ts'
 import { firstDifference } from '../explanations/failure.ts'

@@ -10,7 +10,7 @@ export interface Lesson {
   readonly id: string
   readonly title: Bilingual
   readonly intro: Bilingual
-  /** Each student has a seed of their own. */
+  /** Each student has their own seed. */
   readonly sceneOf: (seed: number) => Scene
   readonly metrics: readonly Metric[]
   readonly tasks: readonly Task[]

@@ -1,4 +1,7 @@
-/** The log: batches with consecutive offsets in segment files, what a power loss takes, and what a retry adds. */
+/**
+ * The log: batches with consecutive offsets in segment files, records lost in a power loss, and duplicates from
+ * retries.
+ */
 
 import { inBoth } from '../bilingual.ts'
 import { duplicateRecords, lostRecords } from '../metrics/measures.ts'
@@ -134,7 +137,7 @@ export const log: Lesson = {
   ),
   sceneOf: (seed) => ({
     ...oneBroker(seed, { everyMs: 1000, counts: [2, 4] }),
-    // Slow enough to click a request and its response apart.
+    // Slow enough that a request and its response can be clicked separately.
     network: { latencyMinUs: 50_000, latencyMeanUs: 52_000 },
     topicSettings: { 'segment.ms': '9500' },
     view: { kind: 'replicas', showsFiles: true },

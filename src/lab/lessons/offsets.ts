@@ -1,4 +1,4 @@
-/** Where a consumer resumes, and what follows from committing before or after processing. */
+/** Where a consumer resumes, and the consequences of committing before or after processing. */
 
 import { inBoth } from '../bilingual.ts'
 import { groupLag, metrics } from '../metrics/table.ts'

@@ -9,7 +9,7 @@ import { type Challenge, missed, mistake, type Prediction, solved } from '../tas
 import type { Lesson } from './lesson.ts'
 
 const CONTROLLERS: readonly number[] = [4, 5, 6]
-/** Longer than an election of a controller followed by the session of a broker. */
+/** Longer than a controller election plus a broker's session timeout. */
 const ORPHANED_US = 10_000_000
 
 /** Whether the leader was down for that long without a successor, although both followers were up. */

@@ -14,7 +14,7 @@ import { offsets } from './offsets.ts'
 import { quorum } from './quorum.ts'
 import { retention } from './retention.ts'
 
-/** Those that are graded. */
+/** The graded lessons. */
 export const lessons: readonly Lesson[] = [
   log,
   batching,

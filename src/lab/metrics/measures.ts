@@ -63,13 +63,13 @@ export interface ProducerCost {
   readonly records: number
   readonly requestsPerSecond: number
   readonly recordsPerRequest: number
-  /** Of whole Produce requests, without TCP and IP headers. */
+  /** Counts whole Produce requests, without TCP and IP headers. */
   readonly bytesPerRecord: number
   /** Mean time from `send` to the acknowledgement. */
   readonly waitMs: number
 }
 
-/** Over the window that ends at that time. */
+/** The cost over the window that ends at that time. */
 export function producerCost({ messages, deliveries }: RecordedScene, atUs: number): ProducerCost {
   const isRecent = (us: number): boolean => us > atUs - WINDOW_US && us <= atUs
   const requests = messages.flatMap(({ produced, sentUs }) => (produced && isRecent(sentUs) ? [produced] : []))

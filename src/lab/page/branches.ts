@@ -33,12 +33,12 @@ export class Branches {
     return this.#done
   }
 
-  /** While a fork runs, this is the previous run and then the fork up to the cursor. */
+  /** While a fork is running, this is first the previous run, and then the fork up to the cursor. */
   get shown(): RecordedScene | undefined {
     return this.#shown
   }
 
-  /** Undefined while the brokers run. */
+  /** Undefined while the simulation is running. */
   get complete(): Branch | undefined {
     return this.#complete
   }

@@ -1,11 +1,12 @@
 /**
- * A page as the surroundings of a simulated run. A message to oneself is a task, and no microtask is left when it runs; now
- * and then the page gets its turn, so that it can draw and be used while the brokers run.
+ * Hosts a simulated run in a browser page. It yields by posting a message to itself, because all microtasks have run by
+ * the time that task starts. It also yields to the page regularly, so that the page stays responsive while the brokers
+ * run.
  */
 
 import type { Host } from '../../sim/loop/host.ts'
 
-/** How long the simulation holds the page at a time, in ms. */
+/** How long the simulation may block the page at a time, in ms. */
 const TURN_MS = 8
 
 export function browserHost(): Host {

@@ -1,4 +1,4 @@
-/** Finds, makes and updates elements. Text always goes in as text, never as markup. */
+/** Finds, creates and updates elements. Text is always inserted as text, never as markup. */
 
 export function elementOf<T extends HTMLElement = HTMLElement>(id: string): T {
   const element = document.getElementById(id)
@@ -16,7 +16,7 @@ export function element<Tag extends keyof HTMLElementTagNameMap>(
   return Object.assign(made, properties)
 }
 
-/** A button that submits nothing. */
+/** A button that does not submit a form. */
 export function button(
   text: string,
   onClick: (button: HTMLButtonElement) => void,
@@ -27,7 +27,7 @@ export function button(
   return made
 }
 
-/** Writes only a change, because a screen reader announces every write to a live region. */
+/** Writes only if the text has changed, because a screen reader announces every write to a live region. */
 export function write(place: Element, text: string): void {
   if (place.textContent !== text) place.textContent = text
 }

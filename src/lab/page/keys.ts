@@ -33,12 +33,12 @@ export function connectKeys(lab: Lab): void {
     event.preventDefault()
     action()
   })
-  // A control that was used with the mouse gives the focus back, so that the space bar plays again.
+  // A control that was used with the mouse gives up the focus, so that the space bar controls playback again.
   const release = (controls: string) => () => {
     const focused = document.activeElement as HTMLElement | null
     if (isPointing && focused?.matches(controls) && focused.closest('dialog') === null) focused.blur()
   }
-  // Before the button acts: a dialog that it opens would return the focus to it.
+  // This runs before the button's action, because a dialog that the button opens would return the focus to it.
   document.addEventListener('click', release('button'), { capture: true })
   document.addEventListener('change', release('select, [type="checkbox"]'))
 }
@@ -47,7 +47,7 @@ export function connectKeys(lab: Lab): void {
 function keyAction(event: KeyboardEvent, lab: Lab): (() => void) | undefined {
   if (isForControl(event) || event.ctrlKey || event.metaKey || event.altKey) return undefined
   const { player, scene } = lab
-  // With a Korean layout the letter keys give jamo.
+  // With a Korean layout, the letter keys produce jamo.
   const isJamo = /^([ㄱ-ㅣ]|Process)$/.test(event.key)
   const key = (isJamo ? event.code.replace('Key', '') : event.key).toLowerCase()
   const id = buttons.get(key)

@@ -1,4 +1,4 @@
-/** The state of the lesson page, and everything that a person can do to it. It draws nothing. */
+/** The state of the lesson page and all user actions on it. It draws nothing. */
 
 import type { Host } from '../../sim/loop/host.ts'
 import { type Bilingual, inBoth, type Language } from '../bilingual.ts'
@@ -32,11 +32,11 @@ const FIRST_MS = 5400
 export interface Display {
   readonly language: Language
   readonly taskId: string | undefined
-  /** The number that was predicted last. */
+  /** The most recent prediction. */
   readonly answer: number | undefined
   /** The index of the partition whose replicas are shown. */
   readonly partition: number
-  /** Why the last thing that was asked for was not done. */
+  /** Why the user's last request was refused. */
   readonly notice: Bilingual | undefined
 }
 
@@ -105,7 +105,7 @@ export class Lab {
     return this.#stories.get(run)!
   }
 
-  /** The build that made the opened scene, if its run had another hash there. */
+  /** The build that created the opened scene, if the run had a different hash there. */
   get otherBuild(): string | undefined {
     const { hash, build = '?', done } = this.#opened
     const { complete } = this.#branches
@@ -133,7 +133,7 @@ export class Lab {
     this.#onChanged()
   }
 
-  /** Opens a scene. If the text is none, the page says so and keeps what it shows. */
+  /** Opens a scene. If the text is not a scene, the page reports that and keeps the current one. */
   open(text: string): void {
     const address = addressOfText(text)
     if (address === undefined) {

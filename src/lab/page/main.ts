@@ -1,4 +1,4 @@
-/** Where the script of the page begins: with the lessons, or with a run, where somebody has put a plan into the page. */
+/** The page's entry point. It shows the lessons, or one run if a plan is embedded in the page. */
 
 import { parsePlan } from '../../sim/plan/parse.ts'
 import { elementOf } from './elements.ts'

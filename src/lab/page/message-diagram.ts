@@ -9,7 +9,7 @@ import { elementOf } from './elements.ts'
 
 /** A message that was sent this shortly before the end of the recording may still arrive. */
 const IN_FLIGHT_US = 200_000
-/** How far from a line a click still hits it, in pixels. */
+/** The maximum distance of a click from the line that it selects, in pixels. */
 const REACH = 8
 
 export interface Lane {
@@ -18,7 +18,7 @@ export interface Lane {
   readonly isClient: boolean
 }
 
-/** A time in which a machine does not run, or runs with a faulty link or disk. */
+/** A period in which a machine is not running, or has a faulty link or disk. */
 export interface FaultSpan {
   readonly machine: number
   readonly fromUs: number
@@ -36,7 +36,7 @@ export interface DiagramMoment {
   readonly windowUs: number
   /** Fades all other messages. */
   readonly highlighted?: ReadonlySet<Message> | undefined
-  /** Labels requests where there is room. */
+  /** Whether requests are labelled, if there is room. */
   readonly isNamed?: boolean
 }
 
@@ -104,7 +104,7 @@ export class MessageDiagram {
   }
 
   #drawMessages({ lanes, highlighted, endUs, windowUs }: DiagramMoment, em: number, faultColour: string): void {
-    // The legend has the colours, so that both follow the theme.
+    // The colours are read from the legend, so that both follow the theme.
     const colours = new Map(
       ['produce', 'copy', 'read', 'other'].map((kind) => [
         kind,
@@ -141,7 +141,7 @@ export class MessageDiagram {
       lineWidth: 4,
       lineJoin: 'round',
     })
-    // The latest first. ApiVersions only opens a connection.
+    // Newest first. ApiVersions is skipped because it only opens a connection.
     for (const { message, from, to } of this.#drawn.toReversed()) {
       if (message.isResponse || message.api === 'ApiVersions' || highlighted?.has(message) === false) continue
       const [end, y] = [(from[0] + to[0]) / 2 - 5, (from[1] + to[1]) / 2]
@@ -175,7 +175,7 @@ export function messagesInView({ messages, lanes, atUs, windowUs }: DiagramMomen
   })
 }
 
-/** The times in which nodes were down. */
+/** The periods in which nodes were down. */
 export function downTimes(steps: readonly Step[]): readonly FaultSpan[] {
   const changes = steps.flatMap(({ atUs, change }) => (change.kind === 'node' ? [{ ...change, atUs }] : []))
   return changes.flatMap(({ node, state, atUs }, index) => {

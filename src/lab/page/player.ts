@@ -1,4 +1,4 @@
-/** The moment that the page shows, and its way through the run: playing, stepping, jumping. */
+/** The cursor, which is the moment that the page shows, and the ways to move it: playing, stepping and jumping. */
 
 /** Virtual seconds in one real second. */
 export const SPEEDS = [0.1, 0.25, 0.5, 1, 2, 5] as const
@@ -11,7 +11,7 @@ export class Player {
   #isPlaying = false
   #drawnMs = 0
 
-  /** `onMoved` is called when the moment, or whether it moves by itself, is another. */
+  /** `onMoved` is called when the cursor moves, and when playback starts or stops. */
   constructor(endUs: number, onMoved: () => void) {
     this.#endUs = endUs
     this.#onMoved = onMoved
@@ -25,7 +25,7 @@ export class Player {
     return this.#endUs
   }
 
-  /** Another run may be longer, or shorter. */
+  /** The end changes when a longer or shorter run is shown. */
   set endUs(endUs: number) {
     this.#endUs = endUs
     this.#atUs = Math.min(endUs, this.#atUs)
@@ -58,7 +58,7 @@ export class Player {
     this.#onMoved()
   }
 
-  /** Stops there. */
+  /** Moves the cursor and pauses. */
   goTo(atUs: number): void {
     this.#atUs = Math.min(this.#endUs, Math.max(0, atUs))
     this.pause()

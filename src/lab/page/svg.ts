@@ -1,4 +1,4 @@
-/** SVG drawn from data: elements stay as long as their key does, and only what differs is written to the document. */
+/** Draws SVG from data. Elements are reused by key, and only differences are written to the document. */
 
 export interface Shape {
   /** Unique among its siblings. */
@@ -14,7 +14,7 @@ export function newSvg(): SVGSVGElement {
   return Object.assign(document.createElementNS(NAMESPACE, 'svg'), { role: 'img' })
 }
 
-/** Makes the children of an element these shapes, in this order. */
+/** Updates an element's children to match these shapes, in this order. */
 export function drawShapes(parent: SVGElement, shapes: readonly Shape[]): void {
   const present = new Map(Array.from(parent.children, (child) => [(child as SVGElement).dataset['key'], child]))
   let before: Element | null = parent.firstElementChild

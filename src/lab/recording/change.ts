@@ -1,4 +1,4 @@
-/** What a recording is made of: everything that changes the picture of a cluster, each with its moment. */
+/** The steps of a recording: every change to the picture of a cluster, with its time. */
 
 import type { QuorumRole, ReplicaRole } from '../../broker/observe/events.ts'
 import type { Strike } from '../../sim/plan/plan.ts'
@@ -6,14 +6,14 @@ import type { Moment } from '../../sim/run/onlooker.ts'
 import type { Act } from '../script/act.ts'
 import type { BatchContent } from './batch-content.ts'
 
-/** Records as one batch in a log. */
+/** A record batch in a log. */
 export interface Batch {
   readonly baseOffset: number
   /** Exclusive. */
   readonly endOffset: number
-  /** Of the leader that wrote it. */
+  /** The epoch of the leader that wrote it. */
   readonly epoch: number
-  /** Only in scenes. */
+  /** Recorded only in scenes. */
   readonly content?: BatchContent
 }
 
@@ -21,29 +21,29 @@ export type NodeState = 'down' | 'starting' | 'ready'
 
 export type MemberState = 'joining' | 'reading' | 'idle' | 'gone'
 
-/** In the quorum a replica of the metadata log has more parts to play than one of a topic. */
+/** A replica of the metadata log has more possible roles than a replica of a topic. */
 export type Role = ReplicaRole | QuorumRole
 
 export type Change =
   | { readonly kind: 'node'; readonly node: number; readonly state: NodeState }
-  /** The controller of this node decides from now on, or no longer. */
+  /** This node's controller became active or inactive. */
   | { readonly kind: 'controller'; readonly node: number; readonly isActive: boolean; readonly epoch: number }
   | { readonly kind: 'fenced'; readonly node: number }
   | { readonly kind: 'role'; readonly node: number; readonly role: Role; readonly epoch: number }
   | { readonly kind: 'appended'; readonly node: number; readonly batch: Batch }
-  /** Nothing at or above `endOffset` is in the log any more. */
+  /** The log was truncated to `endOffset`. */
   | { readonly kind: 'truncated'; readonly node: number; readonly endOffset: number }
   | { readonly kind: 'start-moved'; readonly node: number; readonly startOffset: number }
   | { readonly kind: 'flushed'; readonly node: number; readonly endOffset: number }
   | { readonly kind: 'rolled'; readonly node: number; readonly baseOffset: number }
   | { readonly kind: 'watermark'; readonly node: number; readonly offset: number }
-  /** The committed metadata says who leads and who is in sync; a leader of −1 is nobody. */
+  /** The leader and ISR in the committed metadata. The leader is −1 if there is none. */
   | { readonly kind: 'committed'; readonly leader: number; readonly epoch: number; readonly isr: readonly number[] }
   /** A producer received an acknowledgement. */
   | { readonly kind: 'acknowledged'; readonly node: number; readonly endOffset: number }
   /** A producer received an error. */
   | { readonly kind: 'refused'; readonly node: number; readonly error: string }
-  /** A consumer was given records. */
+  /** A consumer received records. */
   | { readonly kind: 'consumed'; readonly node: number; readonly endOffset: number }
   | { readonly kind: 'fault'; readonly node: number; readonly strike: Strike; readonly isDeclined: boolean }
   /** A line of the script begins or ends. */
@@ -52,27 +52,27 @@ export type Change =
   /** A producer gave up on a record. */
   | { readonly kind: 'send-failed'; readonly error: string }
   | { readonly kind: 'commit-failed'; readonly client: string; readonly error: string }
-  /** What the member of a group does: it joins, reads the partition, reads it no longer, or is gone. */
+  /** A group member joined, was assigned the partition, gave it up, or is gone. */
   | {
       readonly kind: 'member'
       readonly client: string
       readonly state: MemberState
-      /** Those that it was given, or gives up. */
+      /** The partitions that were assigned or revoked. */
       readonly partitions?: readonly string[]
       /** The group that it joins. */
       readonly group?: string
-      /** It is gone after a clean shutdown. */
+      /** Whether it left with a clean shutdown. */
       readonly hasLeft?: boolean
     }
-  /** A member works on records of the partition. */
+  /** A member started to process records of the partition. */
   | { readonly kind: 'processing'; readonly client: string; readonly baseOffset: number; readonly endOffset: number }
-  /** It has finished, or was killed first. */
+  /** The member finished processing, or was killed before it finished. */
   | { readonly kind: 'processed'; readonly client: string; readonly isWhole: boolean }
-  /** The group goes on from here, whoever of it reads the partition next. */
+  /** The group's committed offset, where the next reader of the partition resumes. */
   | { readonly kind: 'position'; readonly client: string; readonly offset: number; readonly group?: string }
 
 export interface Step extends Moment {
   readonly change: Change
-  /** The name of the directory of the partition that it is about; absent for what concerns whole nodes and clients. */
+  /** The partition's directory name. Absent for changes that concern a whole node or client. */
   readonly partition?: string
 }

@@ -18,7 +18,7 @@ export class CommittedMetadata {
     return [...this.#state.brokers].flatMap(([id, { isFenced }]) => (isFenced ? [] : id))
   }
 
-  /** The partitions that this event commits a change to. */
+  /** Returns the partitions for which this event commits a change. */
   onEvent(node: number, event: BrokerEvent): readonly NamedPartition[] {
     if (event.type === 'BatchAppended' && event.partition === METADATA_DIRECTORY) {
       this.#appended.set(`${node}/${event.baseOffset}`, event.batch.slice())

@@ -1,22 +1,24 @@
 /**
- * Which messages can have influenced what a machine did at a moment: those that had reached it by then, those that had reached their
- * senders before they sent these, and so on. Nothing else can have: machines share nothing but messages. Lamport, 1978.
+ * Finds the messages that may have influenced a machine at a given moment (happened-before, Lamport 1978).
+ *
+ * These are the messages that it had received by then, those that their senders had received before sending them, and
+ * so on. Machines share nothing but messages, so there is no other influence.
  */
 
 import type { Message } from './message.ts'
 
 export interface Influenced {
-  /** Numbers of machines: one, or several whose states are held against one another. */
+  /** One machine number, or several if their states are compared. */
   readonly machines: readonly number[]
   readonly atUs: number
 }
 
-/** Sorts the messages once, so it takes some milliseconds for a run with many. */
+/** Sorts the messages once, which takes a few milliseconds for a large run. */
 export function messagesInfluencing(messages: readonly Message[], influenced: Influenced): ReadonlySet<Message> {
-  /** What a machine did until then counts. */
+  /** For each machine, the time up to which its actions are relevant. */
   const countsUntilUs = new Map(influenced.machines.map((machine) => [machine, influenced.atUs]))
   const influencing = new Set<Message>()
-  // A message arrives after it was sent: from the last arrival back, everything that makes an earlier one count has been seen.
+  // A message arrives after it was sent, so a single pass from the last arrival backwards finds all relevant messages.
   const arrivals = messages.flatMap((message) =>
     message.arrivedUs === undefined ? [] : ([[message, message.arrivedUs]] as const),
   )

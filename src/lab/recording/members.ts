@@ -1,13 +1,16 @@
-/** What the members of a consumer group did with one partition: steps from the history of a run, for none of it is on the wire. */
+/**
+ * What the members of a consumer group did with one partition. The steps come from the run's history, because they are
+ * not visible on the wire.
+ */
 
 import type { GroupNews, Operation } from '../../workloads/history/operation.ts'
 import type { Change, Step } from './change.ts'
 import { countUntil } from './recording.ts'
 
 export interface MembersOptions {
-  /** As the history names it: `orders-0`. */
+  /** The partition's name in the history, such as `orders-0`. */
   readonly partition: string
-  /** The name of the client whose process of the history it is; undefined for those that set up and read at the end. */
+  /** The client name for a process of the history. Undefined for the setup and final-read processes. */
   readonly clientOf: (process: number) => string | undefined
 }
 
@@ -23,7 +26,7 @@ export function stepsOfMembers(history: readonly Operation[], options: MembersOp
   })
 }
 
-/** What members did follows what else happened at the same time. */
+/** Merges by time. At equal times, the members' steps come last. */
 export function mergedSteps(steps: readonly Step[], ofMembers: readonly Step[]): readonly Step[] {
   if (ofMembers.length === 0) return steps
   const all: Step[] = []

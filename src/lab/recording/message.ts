@@ -1,10 +1,10 @@
-/** What went over the network: for the diagram of who said what to whom, and when. */
+/** A request or response on the network, as the message diagram shows it. */
 
 export interface Message {
-  /** Numbers of machines: nodes of the cluster, or clients. */
+  /** The machine numbers of the sender and the receiver, which are nodes or clients. */
   readonly from: number
   readonly to: number
-  /** The name of the request, which its response has too: `Fetch`. */
+  /** The API name, such as `Fetch`, for both the request and its response. */
   readonly api: string
   readonly isResponse: boolean
   readonly sentUs: number
@@ -13,7 +13,7 @@ export interface Message {
   /** The numbers of the events in which it was sent and arrived. */
   readonly sentIn?: number
   readonly arrivedIn?: number
-  /** Of a Produce request: its records, and its size on the wire. */
+  /** For a Produce request: its record count and its size on the wire. */
   readonly produced?: { readonly records: number; readonly bytes: number }
   /** A Fetch of the metadata log, or its response. */
   readonly isOfMetadata?: boolean

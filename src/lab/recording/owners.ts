@@ -7,11 +7,11 @@ export interface Ownership {
   readonly partition: string
   readonly client: string
   readonly fromUs: number
-  /** Infinite where the run ended before it did. */
+  /** Infinity if the member still owned the partition at the end of the run. */
   readonly untilUs: number
 }
 
-/** In the order in which they began. */
+/** Ordered by start time. */
 export function ownershipsIn(steps: readonly Step[]): readonly Ownership[] {
   const all: { -readonly [Field in keyof Ownership]: Ownership[Field] }[] = []
   for (const { atUs, change } of steps) {

@@ -1,20 +1,20 @@
 /**
- * A cluster at one moment, as far as the page shows it: the nodes, the replicas of one partition with their logs, who leads
- * and who is in sync. A change gives the next picture and leaves the one before as it was.
+ * A cluster at one moment, as the page shows it: the nodes, one partition's replicas and their logs, the leader and the
+ * ISR. Pictures are immutable: applying a change returns a new one.
  */
 
 import type { StoredRecord } from './batch-content.ts'
 import type { Batch, Change, MemberState, NodeState, Role } from './change.ts'
 
-/** What is on the disk of a node stays while the node is down. */
+/** A replica. Its on-disk state is kept while the node is down. */
 export interface Replica {
   readonly node: number
   readonly role: Role
-  /** Of the leader that it knows; −1 before it knows one. */
+  /** The leader epoch that it knows, or −1 if it knows none yet. */
   readonly epoch: number
   readonly batches: readonly Batch[]
   readonly startOffset: number
-  /** The log end offset: the next record gets it. */
+  /** The log end offset, which the next record gets. */
   readonly endOffset: number
   readonly highWatermark: number
   /** Records from here on are only in the page cache. */
@@ -28,23 +28,23 @@ export interface Member {
   readonly client: string
   readonly state: MemberState
   readonly group?: string | undefined
-  /** What it works on, while it does. */
+  /** The records that it is processing, if any. */
   readonly work: { readonly baseOffset: number; readonly endOffset: number } | undefined
 }
 
 export interface Picture {
   readonly nodes: ReadonlyMap<number, NodeState>
-  /** The node whose controller decides; −1 where none does. */
+  /** The node of the active controller, or −1 if there is none. */
   readonly controller: number
   /** By node. */
   readonly replicas: ReadonlyMap<number, Replica>
-  /** As the committed metadata has it; −1 is nobody. */
+  /** The leader in the committed metadata, or −1 if there is none. */
   readonly leader: number
   readonly leaderEpoch: number
   readonly isr: readonly number[]
-  /** Everything below was acknowledged to producers. */
+  /** All records below this offset were acknowledged to producers. */
   readonly acknowledgedEnd: number
-  /** Everything below was given to consumers. */
+  /** All records below this offset were delivered to consumers. */
   readonly consumedEnd: number
   /** By the client's name. */
   readonly members: ReadonlyMap<string, Member>
@@ -55,7 +55,7 @@ export interface Picture {
   /** How often members began to process each record, and how often they finished, by its offset. */
   readonly begun: readonly number[]
   readonly finished: readonly number[]
-  /** How often the ISR has shrunk, and a producer was refused, so far. */
+  /** How often the ISR has shrunk so far. The next field counts the errors that producers received. */
   readonly isrShrinks: number
   readonly refusals: number
 }
@@ -159,7 +159,7 @@ export function changed(picture: Picture, change: Change): Picture {
   }
 }
 
-/** The log of the leader. A partition with one replica keeps showing it while nobody leads. */
+/** The leader's replica. If a partition has only one replica, that is returned even without a leader. */
 export function leadingReplica({ leader, replicas }: Picture): Replica | undefined {
   return replicas.size === 1 ? [...replicas.values()][0] : replicas.get(leader)
 }
@@ -181,7 +181,7 @@ function changedLog({ batches, highWatermark, flushedEnd, segments }: Replica, c
   switch (change.kind) {
     case 'appended':
       return {
-        // A disk that was replaced had another log.
+        // A replaced disk held a different log, so overlapping batches are dropped.
         batches: [...batches.filter(({ endOffset }) => endOffset <= change.batch.baseOffset), change.batch],
         endOffset: change.batch.endOffset,
       }
@@ -206,7 +206,7 @@ function changedLog({ batches, highWatermark, flushedEnd, segments }: Replica, c
   }
 }
 
-/** One more for each offset of the range. */
+/** Increments the count of each offset in the range. */
 function raised(counts: readonly number[], range: Member['work']): readonly number[] {
   if (range === undefined) return counts
   const { baseOffset, endOffset } = range

@@ -1,4 +1,4 @@
-/** Runs a plan to its end, which is where a promise breaks, and records all of its partitions. */
+/** Runs a plan until it ends or violates an invariant, and records all of its partitions. */
 
 import type { Host } from '../../sim/loop/host.ts'
 import type { Plan } from '../../sim/plan/plan.ts'
@@ -12,32 +12,32 @@ import { Recording } from './recording.ts'
 
 export interface RecordedRun {
   readonly plan: Plan
-  /** Of all events of the run: the same on every machine. */
+  /** The hash of all events of the run. It is the same on every machine. */
   readonly hash: string
-  /** Virtual time at which it was over. */
+  /** The virtual time at which the run ended. */
   readonly endUs: number
-  /** The promise that was broken, which ended the run. */
+  /** The invariant violation that ended the run, if any. */
   readonly violation: Violation | undefined
   /** What happened, in plain words, without the verdict. */
   readonly timeline: readonly TimelineEntry[]
-  /** The names of clients, by their machines. */
+  /** Client names by machine number. */
   readonly clients: ReadonlyMap<number, string>
-  /** The names of their directories, those first in which most happened. */
+  /** The partitions' directory names, with the most active first. */
   readonly partitions: readonly string[]
   /** Which member of a group read which partition, and when. */
   readonly ownerships: readonly Ownership[]
-  /** What happened to one of them, and to nodes and clients. */
+  /** The recording of one partition, including the events of nodes and clients. */
   readonly recordingOf: (partition: string) => Recording
 }
 
-/** Ends earlier where a time is given: to be compared with a run that was over then. */
+/** `untilUs` ends the run early, for comparison with a run that ended at that time. */
 export async function recordRun(plan: Plan, host: Host, untilUs = Number.MAX_SAFE_INTEGER): Promise<RecordedRun> {
   const recorder = new Recorder({ nodes: new Set(plan.nodes.map(({ id }) => id)) })
   const result = await simulate(plan, host, { record: true, onlooker: recorder, untilUs })
   const { hash, violations, virtualUs, timeline, history } = result
   const { steps, messages, begunUs } = recorder
   const actors = actorsOf(plan.operations)
-  // One more made the topics before the plan began.
+  // Leaves out the client that only created the topics before the plan began.
   const active = new Set(messages.flatMap(({ from, sentUs }) => (sentUs > begunUs ? [from] : [])))
   const clients = new Map([...recorder.clients].filter(([machine]) => active.has(machine)))
   const counts = new Map<string, number>()

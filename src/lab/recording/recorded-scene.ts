@@ -1,4 +1,4 @@
-/** Everything that happened in a scene. Times are scene times: the start of the cluster lies before 0. */
+/** Everything that happened in a scene. Times are scene times, so the cluster starts before 0. */
 
 import type { Scene } from '../scenes/scene.ts'
 import type { PastEvent } from './causes.ts'
@@ -8,7 +8,7 @@ import { type Ownership, ownershipsIn } from './owners.ts'
 import type { Picture } from './picture.ts'
 import type { Recording } from './recording.ts'
 
-/** A record that its producer counts as stored. */
+/** A record that its producer considers stored. */
 export interface Delivery {
   readonly value: string
   readonly key: string | undefined
@@ -25,7 +25,7 @@ export interface RecordedScene {
   readonly scene: Scene
   /** How far it ran. */
   readonly endUs: number
-  /** Of all events so far: the same on every machine. */
+  /** The hash of all events so far. It is the same on every machine. */
   readonly hash: string
   /** Why it ended early, such as settings that a broker cannot start with. */
   readonly problem: string | undefined
@@ -37,11 +37,11 @@ export interface RecordedScene {
   readonly ownerships: readonly Ownership[]
   /** By name, including those that are added later. */
   readonly partitions: ReadonlyMap<string, Recording>
-  /** Of the first partition. */
+  /** The recording of the first partition. */
   readonly recording: Recording
 }
 
-/** The run as far as it was known at that time. */
+/** The run, cut off at that time. */
 export function recordedUntil(run: RecordedScene, endUs: number): RecordedScene {
   const steps = run.steps.filter(({ atUs }) => atUs <= endUs)
   const cut = (recording: Recording): Recording => recording.until(recording.countAt(endUs))

@@ -1,4 +1,4 @@
-/** Looks on at a simulated run and notes what changes the picture of its nodes and partitions. */
+/** Observes a simulated run and records the changes to the picture of its nodes and partitions. */
 
 import type { BrokerEvent } from '../../broker/observe/events.ts'
 import { apis } from '../../protocol/apis.ts'
@@ -25,11 +25,11 @@ import type { Message } from './message.ts'
 export interface RecorderOptions {
   /** Records only this topic, and the content of its batches too. Default: all logs, without content. */
   readonly topic?: string
-  /** Nodes of the cluster; others are clients. */
+  /** The cluster's nodes. All other machines are clients. */
   readonly nodes: ReadonlySet<number>
 }
 
-/** The metadata log, as brokers tell of it. */
+/** The name of the metadata log in broker events. */
 export const METADATA_LOG = '__cluster_metadata-0'
 
 /** What a client learns about a partition when a response arrives. */
@@ -39,12 +39,12 @@ export class Recorder implements Onlooker {
   readonly steps: Step[] = []
   /** In the order in which they were sent. */
   readonly messages: Message[] = []
-  /** The names of clients, by their machines. */
+  /** Client names by machine number. */
   readonly clients = new Map<number, string>()
-  /** From this time on the plan counts its own. */
+  /** The time at which the plan began. The plan's own times are relative to it. */
   begunUs = 0
   readonly #options: RecorderOptions
-  /** Where those that have not arrived stand in `messages`. */
+  /** The messages in transit, with their indexes in `messages`. */
   readonly #onTheirWay = new Map<SeenMessage, { readonly index: number; readonly news: readonly News[] }>()
   readonly #topics = new Map<Uuid, string>()
 
@@ -130,12 +130,12 @@ export class Recorder implements Onlooker {
     }
   }
 
-  /** Newer versions of requests have the ids of topics in place of their names. */
+  /** Newer request versions identify topics by id instead of by name. */
   #nameOf(topic: string, topicId: Uuid, index: number): string {
     return `${topic === '' ? this.#topics.get(topicId) : topic}-${index}`
   }
 
-  /** How many records it has for each partition: producers send one batch to each at a time. */
+  /** The request's record count per partition. Producers send one batch per partition in a request. */
   #recordsIn({ topicData }: ProduceRequest): ReadonlyMap<string, number> {
     return new Map(
       topicData.flatMap(({ name, topicId, partitionData }) =>
@@ -216,7 +216,7 @@ function recordCountOf(batch: Uint8Array | null): number {
   return batch === null || batch.length < BATCH_HEADER_BYTES ? 0 : batchRecordCount(batch, 0)
 }
 
-/** The offset behind the last whole batch; −1 where there is none. */
+/** The offset after the last complete batch, or −1 if there is none. */
 function endOfBatches(records: Uint8Array): number {
   let end = -1
   for (let at = 0; at + BATCH_HEADER_BYTES <= records.length; at += batchBytes(records, at)) {

@@ -1,6 +1,6 @@
 /**
- * A run as the page keeps it: its steps in the order of time, the picture after each, and the messages. Pictures share what did not
- * change, so any moment is found at once and none is made twice.
+ * A run as the page stores it: the steps in time order, the picture after each step, and the messages. Pictures share
+ * their unchanged parts, so each is computed once and any moment can be looked up immediately.
  */
 
 import type { Step } from './change.ts'
@@ -19,7 +19,7 @@ export class Recording {
     this.#pictures = pictures ?? picturesOf(steps)
   }
 
-  /** The run as it was after so many steps. */
+  /** The recording of the first `count` steps. */
   until(count: number): Recording {
     return new Recording(this.steps.slice(0, count), this.messages, this.#pictures.slice(0, count))
   }
@@ -29,7 +29,7 @@ export class Recording {
     return countUntil(this.steps, (step) => step.atUs <= atUs)
   }
 
-  /** The picture after so many steps. */
+  /** The picture after `count` steps. */
   pictureAfter(count: number): Picture {
     return this.#pictures[count - 1] ?? emptyPicture
   }
@@ -45,7 +45,7 @@ export class Recording {
   }
 }
 
-/** How many of the first items pass, where all behind the first that does not fail too. */
+/** Counts the leading items that pass, by binary search. All items that pass must come before all that fail. */
 export function countUntil<T>(items: readonly T[], passes: (item: T) => boolean): number {
   let [low, high] = [0, items.length]
   while (low < high) {

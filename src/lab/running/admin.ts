@@ -15,7 +15,7 @@ import { ADMIN, type Scene, TOPIC } from '../scenes/scene.ts'
 import { clientOptionsOf, type Surroundings } from './surroundings.ts'
 
 const TIMEOUT_MS = 10_000
-/** Kafka's numbers of the resource types and of the operation. */
+/** Kafka's codes for the two resource types and for the SET operation. */
 const [TOPIC_RESOURCE, BROKER_RESOURCE, SET] = [2, 4, 0]
 
 export class Admin {

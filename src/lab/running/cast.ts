@@ -21,7 +21,7 @@ export class Cast {
   readonly #producers: ReadonlyMap<string, ProducerProgram>
   readonly #consumers: ReadonlyMap<string, ConsumerProgram>
   readonly #admin: Admin
-  /** Rolling restarts follow one another. */
+  /** Rolling restarts run one after another. */
   #rolling = Promise.resolve()
 
   constructor(machines: SimulatedMachines, around: Surroundings) {
@@ -99,7 +99,7 @@ export class Cast {
     for (const { id } of this.#around.scene.nodes) await this.#process(String(id)).restart()
   }
 
-  /** The other brokers of a broker, the other controllers of a controller. */
+  /** The other brokers if the node is a broker, or the other controllers if it is a controller. */
   #peersOf(node: number): readonly number[] {
     const { scene } = this.#around
     const brokers = nodesIn(scene, 'broker')

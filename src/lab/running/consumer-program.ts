@@ -1,4 +1,7 @@
-/** An application that polls, processes and commits, and reports each of these: none of it is visible on the wire. */
+/**
+ * An application that polls, processes and commits. It reports each step, because the recorder cannot see them on the
+ * wire.
+ */
 
 import { Client } from '../../client/client.ts'
 import type { Consumer } from '../../client/consumer.ts'
@@ -13,7 +16,7 @@ import { clientOptionsOf, type Surroundings, sleep } from './surroundings.ts'
 const POLL_MS = 500
 const RETRY_MS = 200
 
-/** One life in a group. */
+/** One incarnation of a group member. */
 interface Member {
   readonly world: World
   readonly consumer: GroupConsumer

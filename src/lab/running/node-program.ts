@@ -1,4 +1,4 @@
-/** The unchanged broker or controller as a program of a scene, with the scene's historical bugs put back. */
+/** Runs the unchanged broker or controller in a scene, with the scene's historical bugs enabled. */
 
 import { Broker } from '../../broker/broker.ts'
 import { allRules } from '../../sim/mutants/rules.ts'

@@ -1,12 +1,12 @@
 /**
- * A program on a simulated machine, with the supervisor that restarts it. It runs whenever no act holds it down. Acts may
- * overlap: the process starts again when the last of them ends.
+ * A program on a simulated machine, with a supervisor that restarts it. It runs unless an act keeps it down. Acts may
+ * overlap, and the process restarts when the last of them ends.
  */
 
 import type { SimNode, SimWorld } from '../../sim/devices/sim-node.ts'
 
 export interface Program {
-  /** Starts a life. Resolves once it serves, with the function that shuts it down cleanly. */
+  /** Starts an incarnation. Resolves once it is serving, with a function that shuts it down cleanly. */
   start(world: SimWorld): Promise<() => Promise<void>>
   onEnded?(isClean: boolean): void
 }
@@ -25,7 +25,10 @@ export class Process {
     this.#onError = onError
   }
 
-  /** Starts the process, after a clean stop if it runs. Resolves when it serves, or as soon as an act holds it down. */
+  /**
+   * Starts the process, after a clean stop if it is running. Resolves when it is serving, or as soon as an act takes it
+   * down.
+   */
   restart(): Promise<void> {
     if (this.#holds > 0) return Promise.resolve()
     const started = new Promise<void>((resolve) => this.#waitingForStart.push(resolve))

@@ -1,4 +1,4 @@
-/** The runs that questions are worked out with. */
+/** The runs that compute the answers to questions. */
 
 import type { Host } from '../../sim/loop/host.ts'
 import type { RecordedScene } from '../recording/recorded-scene.ts'

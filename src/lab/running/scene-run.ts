@@ -1,8 +1,8 @@
 /**
- * A scene on the simulator's machines. It advances to a given time and stops there; stopping does not change the run.
+ * Runs a scene on the simulator's machines, up to a given time. Stopping and resuming does not change the run.
  *
- * Unlike `simulate`, it neither heals, nor declines a fault, nor judges. The invariants assume fixed settings and a loss
- * budget, and a student may break both. The page shows what is lost instead.
+ * Unlike `simulate`, it does not heal faults, decline faults or check invariants. The invariants assume fixed settings
+ * and a loss budget, and a student may break both. The page shows the lost data instead.
  */
 
 import type { BrokerEvent } from '../../broker/observe/events.ts'
@@ -17,7 +17,7 @@ import type { Act, Interventions } from '../script/act.ts'
 import { effectOf, settingsAfter } from '../script/settings.ts'
 import { Cast } from './cast.ts'
 
-/** Several times what the busiest lesson needs. A script from a stranger cannot cost more. */
+/** Several times what the busiest lesson needs. This limits the cost of an untrusted script. */
 const EVENTS_MAX = 60_000
 
 export class SceneRun {
@@ -93,7 +93,7 @@ export class SceneRun {
     this.#cast.startClients()
   }
 
-  /** The changes so far that a process reads at its start. Dynamic settings live in the metadata log. */
+  /** The changes so far to settings that a process reads at startup. Dynamic settings are stored in the metadata log. */
   #staticChanges(): readonly Act[] {
     const { nowUs } = this.#recorder
     return this.#acts.filter((act) => act.kind === 'set' && act.atMs * 1000 <= nowUs && effectOf(act) !== 'dynamic')

@@ -1,4 +1,7 @@
-/** What the programs of a running scene share: where the cluster is, the current settings, and where they report. */
+/**
+ * What the programs of a running scene share: the cluster's addresses, the current settings, and where to report
+ * events.
+ */
 
 import type { ClientOptions } from '../../client/options.ts'
 import { BROKER_PORT } from '../../sim/plan/topology.ts'
@@ -13,7 +16,7 @@ export interface Surroundings {
   readonly scene: Scene
   /** Scene time. */
   nowUs(): number
-  /** What the cluster or a client would be started with now. */
+  /** The settings that the cluster or a client would be started with now. */
   settingsOf(target: string): Settings
   note(change: Change, partition?: string): void
   noteDelivery(delivery: Delivery): void

@@ -1,4 +1,7 @@
-/** The clusters and clients that lessons build their scenes from. The seed draws the record counts and network delays. */
+/**
+ * The clusters and clients that lessons build their scenes from. The seed determines the record counts and network
+ * delays.
+ */
 
 import { KeyedDraws } from '../../sim/draws/keyed-draws.ts'
 import type { Scene, SceneConsumer, Send } from './scene.ts'
@@ -23,7 +26,7 @@ export interface Traffic {
   readonly everyMs: number
   /** Records per send, both inclusive. Default: one. */
   readonly counts?: readonly [min: number, max: number]
-  /** Each send draws one of these. Default: no key. */
+  /** Each send picks one of these at random. Default: no key. */
   readonly keys?: readonly string[]
   /** Exclusive. Default: 30 s. */
   readonly untilMs?: number
@@ -52,7 +55,7 @@ export function oneBroker(seed: number, traffic: Traffic): Scene {
     nodes: [{ id: 1, roles: ['broker', 'controller'] }],
     settings: { ...shortTimeouts, 'offsets.topic.num.partitions': '1', 'offsets.topic.replication.factor': '1' },
     network: { latencyMinUs: 10_000, latencyMeanUs: 12_000 },
-    // Most power losses take everything that was not flushed.
+    // Most power losses discard everything that was not flushed.
     disk: { pageKeptPerMillion: 0, pageTornPerMillion: 0 },
     mutants: [],
     partitions: 1,

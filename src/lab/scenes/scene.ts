@@ -50,7 +50,7 @@ export interface Switch {
   readonly change: (scene: Scene) => Scene
 }
 
-/** A setting that has a control of its own on the stage. */
+/** A setting that has its own control on the stage. */
 export interface Knob {
   readonly target: string
   readonly name: string
@@ -58,7 +58,10 @@ export interface Knob {
 }
 
 export type View =
-  /** One strip per replica of a partition. `offsets` packs that many into view, in place of as many as can be labelled. */
+  /**
+   * One strip per replica of a partition. `offsets` sets how many offsets are visible. Default: as many as can be
+   * labelled.
+   */
   | { readonly kind: 'replicas'; readonly showsFiles?: boolean; readonly offsets?: number }
   /** One strip per partition, with a cell per record. */
   | { readonly kind: 'partitions'; readonly colourBy: 'key' | 'producer' }
@@ -69,7 +72,7 @@ export interface Scene {
   readonly seed: number
   readonly endMs: number
   readonly nodes: readonly SceneNode[]
-  /** Of all nodes. */
+  /** The settings of all nodes. */
   readonly settings: Settings
   readonly network: Partial<NetworkProfile>
   readonly disk: Partial<DiskProfile>

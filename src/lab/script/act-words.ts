@@ -1,6 +1,6 @@
 /**
- * An action as words, and back: `delay 1 2 500`. The script and the address of a scene both use this grammar. The words
- * come from anywhere, so each is checked against the scene and bounded.
+ * Converts an action to and from words, such as `delay 1 2 500`. The script and the scene's address both use this
+ * grammar. The words are untrusted input, so each is bounded and checked against the scene.
  */
 
 import { apis } from '../../protocol/apis.ts'
@@ -11,7 +11,7 @@ import { settingProblem } from './settings.ts'
 
 interface Parameter {
   readonly field: string
-  /** What it takes, for messages. */
+  /** Describes the accepted values, for error messages. */
   readonly takes: (scene: Scene) => string
   readonly read: (word: string, scene: Scene) => string | number | undefined
   readonly isOptional?: boolean
@@ -78,7 +78,7 @@ export function wordsOf(action: Action): readonly string[] {
   return [action.kind, ...grammar[action.kind].flatMap(({ field }) => fields[field]?.toString() ?? [])]
 }
 
-/** How each action that the scene allows is written. */
+/** The syntax of each action that the scene allows. */
 export function usagesIn(scene: Scene): readonly string[] {
   return Object.keys(grammar)
     .filter(isActKind)

@@ -15,7 +15,7 @@ export type Action =
   | { readonly kind: 'set'; readonly who: string; readonly name: string; readonly value: string }
   | { readonly kind: 'partitions'; readonly who: string; readonly count: number }
 
-/** An action with its time. One that lasts and has no `untilMs` lasts to the end. */
+/** An action with its time. An action that has a duration lasts to the end of the run if `untilMs` is absent. */
 export type Act = Action & { readonly atMs: number; readonly untilMs?: number }
 
 /** Everything that was done to a scene. */
@@ -28,7 +28,7 @@ export interface Interventions {
 
 export const untouched: Interventions = { acts: [], switches: [] }
 
-/** More than anybody does by hand. */
+/** More acts than anyone enters by hand. */
 export const ACTS_MAX = 50
 /** As many as the stage can show. */
 export const PARTITIONS_MAX = 5

@@ -11,7 +11,7 @@ import { consumerSettings, producerSettings } from '../scenes/client-settings.ts
 import { CLUSTER, type Scene, type Settings, TOPIC } from '../scenes/scene.ts'
 import { type Act, PARTITIONS_MAX } from './act.ts'
 
-/** These say which node is which and where its files are; the scene decides that. */
+/** These settings identify nodes and their directories. The scene sets them, and a script cannot. */
 const OF_TOPOLOGY = /^(internal\..*|node\.id|process\.roles|controller\.quorum\.voters|.*\.dirs?)$/
 
 /** The settings of the cluster, the topic or a client. */
@@ -25,7 +25,7 @@ export function settingsFor(scene: Scene, target: string): readonly Setting[] {
     .map((name) => ({ ...brokerSetting(name)!, ...(name.endsWith('num.partitions') ? { max: PARTITIONS_MAX } : {}) }))
 }
 
-/** Undefined if the target has this setting and it takes this value. */
+/** Returns undefined if the target has this setting and the value is valid. */
 export function settingProblem(scene: Scene, target: string, name: string, value: string): Bilingual | undefined {
   const known = new Map(settingsFor(scene, target).map((setting) => [setting.name, setting]))
   const setting = known.get(name)

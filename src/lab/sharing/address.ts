@@ -1,9 +1,11 @@
 /**
- * A scene as one line of text: `lesson=high-watermark&kill=2@8000-14000&at=12500&build=0.1.0-1f0c2a9e&run=0b25136bfa361de3`.
- * It follows the `#` in the page's address, and students hand it in. With the hash of the run, whoever opens it either
- * sees the same picture or learns which build made it.
+ * A scene as one line of text:
+ * `lesson=high-watermark&kill=2@8000-14000&at=12500&build=0.1.0-1f0c2a9e&run=0b25136bfa361de3`.
  *
- * The text comes from anywhere: everything in it is checked and bounded, and invalid acts are counted and left out.
+ * It follows the `#` in the page's address, and students submit it. It includes the run's hash, so a reader either sees
+ * the same picture or learns which build created it.
+ *
+ * The text is untrusted input. Every part is checked and bounded, and invalid acts are counted and left out.
  */
 
 import type { Lesson } from '../lessons/lesson.ts'
@@ -15,7 +17,7 @@ import { seedOf } from './student.ts'
 
 export interface Address {
   readonly lesson: Lesson
-  /** Decides the seed. Empty for the scene of a whole class. */
+  /** Determines the seed. Empty for the scene of a whole class. */
   readonly student: string
   /** The id of one of the lesson's tasks. */
   readonly task: string | undefined
@@ -26,7 +28,7 @@ export interface Address {
   readonly atMs: number | undefined
   /** The version of the page that made it. */
   readonly build: string | undefined
-  /** Of the run, 16 hexadecimal digits. */
+  /** The run's hash, as 16 hexadecimal digits. */
   readonly hash: string | undefined
 }
 
@@ -105,7 +107,7 @@ function decoded(text: string): string {
   try {
     return decodeURIComponent(text)
   } catch {
-    // Somebody has typed a per cent sign.
+    // The text has a literal per cent sign, so it is used as it is.
     return text
   }
 }

@@ -2,10 +2,10 @@
 
 import { hashText } from '../../sim/draws/mixing.ts'
 
-/** Of the scene that is shown to a whole class. */
+/** The seed of the scene that is shown to a whole class. */
 const EVERYBODYS = 1
 
-/** The same for every way to write the name: capitals, spaces around it, composed letters. */
+/** The seed ignores case, surrounding spaces and Unicode composition. */
 export function seedOf(student: string): number {
   const name = student.normalize('NFC').trim().toLowerCase()
   return name === '' ? EVERYBODYS : 2 + hashText(name)

@@ -1,4 +1,4 @@
-/** What several tasks look for in a run. */
+/** Queries on a run that several tasks share. */
 
 import type { Change } from '../recording/change.ts'
 import type { Picture } from '../recording/picture.ts'

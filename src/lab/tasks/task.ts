@@ -1,6 +1,6 @@
 /**
- * A task: a number to predict, or a state to bring about. The run decides whether it is solved, and every way to miss it
- * has an explanation in both languages.
+ * A task is a number to predict or a state to reach. The run decides whether it is solved, and every way to fail it has
+ * an explanation in both languages.
  */
 
 import { type Bilingual, inBoth } from '../bilingual.ts'
@@ -10,14 +10,14 @@ import type { Act, Interventions } from '../script/act.ts'
 
 export interface Verdict {
   readonly isSolved: boolean
-  /** Why it counts, or what is missing. */
+  /** Why the attempt succeeded, or what is missing. */
   readonly says: Bilingual
 }
 
 export const solved = (en: string, ko: string): Verdict => ({ isSolved: true, says: inBoth(en, ko) })
 export const missed = (en: string, ko: string): Verdict => ({ isSolved: false, says: inBoth(en, ko) })
 
-/** A state to bring about. */
+/** A state to reach. */
 export interface Challenge {
   readonly kind: 'challenge'
   /** Unique in its lesson, and part of addresses. */
@@ -37,12 +37,12 @@ export interface Mistake {
 
 export const mistake = (value: number, en: string, ko: string): Mistake => ({ value, says: inBoth(en, ko) })
 
-/** A question with the answer that the brokers gave. */
+/** A question, with the answer that the simulation produced. */
 export interface Question {
   readonly text: Bilingual
   readonly answer: number
   readonly why: Bilingual
-  /** One whose value is the answer is ignored. */
+  /** A mistake whose value equals the answer is ignored. */
   readonly mistakes: readonly Mistake[]
   /** The script that the question describes, and the moment that shows the answer. */
   readonly acts: readonly Act[]
@@ -65,7 +65,7 @@ export type Attempt =
   | { readonly task: Challenge; readonly run: RecordedScene; readonly done: Interventions }
   | { readonly task: Prediction; readonly question: Question; readonly answer: number }
 
-/** The one grader, of the page and of `samsa grade`. */
+/** Grades an attempt. The page and `samsa grade` both use this function. */
 export function judgeAttempt(attempt: Attempt): Verdict {
   if (!('run' in attempt)) return judgeAnswer(attempt.question, attempt.answer)
   const { task, run, done } = attempt
@@ -91,7 +91,7 @@ export function judgeAnswer({ answer, why, mistakes }: Question, given: number):
   return { isSolved: false, says: mistakes.find(({ value }) => value === given)?.says ?? wrongNumber }
 }
 
-/** When the run reaches the goal, so that the page does not tell the result before it shows it. Undefined if it never does. */
+/** When the run reaches the goal, or undefined if it never does. The page uses this to avoid revealing the result early. */
 export function solvedAtUs(task: Challenge, run: RecordedScene, done: Interventions): number | undefined {
   if (!judgeAttempt({ task, run, done }).isSolved) return undefined
   const firstUs = done.acts[0]!.atMs * 1000

@@ -1,4 +1,4 @@
-/** What a click on a node, a client or a message offers. Each choice writes a line of the script. */
+/** The menus that open on a click on a node, a client or a message. Each choice adds a line to the script. */
 
 import { messageName } from '../../explanations/explain-act.ts'
 import { machineName } from '../../explanations/explanation.ts'
@@ -62,7 +62,7 @@ function clientItems(lab: Lab, who: string): readonly MenuItem[] {
   ]
 }
 
-/** The faults start when the message is sent, which forks the past. */
+/** The faults start at the time when the message was sent, so the run forks in the past. */
 export function openMessageMenu(lab: Lab, message: Message, anchor?: DOMRect): void {
   const { t, scene } = lab
   const nameOf = (machine: number): string => [...machinesOf(scene)].find(([, each]) => each === machine)![0]
@@ -82,7 +82,7 @@ export function openMessageMenu(lab: Lab, message: Message, anchor?: DOMRect): v
   openMenu(lab, lab.say(messageName(message, scene)), items, anchor)
 }
 
-/** The diagram for the keyboard and for screen readers: its messages, newest first. */
+/** The diagram's messages as a list, newest first, for keyboard and screen reader users. */
 export function openMessageList(lab: Lab, messages: readonly Message[]): void {
   const itemOf = (message: Message): MenuItem => [
     message.api,

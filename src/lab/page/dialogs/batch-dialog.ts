@@ -1,4 +1,7 @@
-/** A batch as the broker wrote it to its segment file: the header under the names of `kafka-dump-log`, and the records. */
+/**
+ * Shows a batch as the broker wrote it to its segment file: the header, with the field names of `kafka-dump-log`, and
+ * the records.
+ */
 
 import type { Batch } from '../../recording/change.ts'
 import { button, element } from '../elements.ts'

@@ -4,7 +4,7 @@ import type { Bilingual } from '../../bilingual.ts'
 import { button, element, write } from '../elements.ts'
 import type { Lab } from '../lab.ts'
 
-/** Escape, the cross and a click outside close it. */
+/** Escape, the close button or a click outside closes the dialog. */
 export function openDialog(lab: Lab, title: string, ...children: readonly Node[]): HTMLDialogElement {
   lab.player.pause()
   closeDialog()
@@ -52,7 +52,7 @@ export function openMenu(lab: Lab, title: string, items: readonly MenuItem[], an
   dialog.style.margin = `${top}px 0 0 ${left}px`
 }
 
-/** `submit` returns what is wrong with the input. The form then stays open and shows that. */
+/** If `submit` returns a problem with the input, the form stays open and shows it. */
 export function openForm(lab: Lab, title: string, fields: readonly Node[], submit: () => Bilingual | undefined): void {
   const alert = element('p', { role: 'alert' })
   const form = element(

@@ -1,11 +1,11 @@
-/** Scenes out of the page and into it. Nothing here needs the clipboard API, which pages served over plain HTTP lack. */
+/** Exports and imports scenes. Nothing here needs the clipboard API, which pages served over plain HTTP lack. */
 
 import { attemptLinesIn } from '../../grading/hand-in-text.ts'
 import { element } from '../elements.ts'
 import type { Lab } from '../lab.ts'
 import { closeDialog, openDialog } from './dialog.ts'
 
-/** Of a dropped file or a pasted text only this much is searched for a scene. */
+/** Only this much of a dropped file or pasted text is searched for a scene. */
 const TEXT_MAX = 100_000
 
 export function openShare(lab: Lab): void {

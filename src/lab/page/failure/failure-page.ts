@@ -1,6 +1,9 @@
 /**
- * The page with one run in it: what was promised, what was seen instead, how it came about, and the logs and messages at any moment.
- * The brokers run here, so the run is the one that the simulator judged, and the same plan can be given to the correct broker.
+ * The page that shows one run: the invariant, how it was violated, the events that led there, and the logs and messages
+ * at any moment.
+ *
+ * The brokers run in the page, so this is the same run that the simulator checked, and the same plan can be run on the
+ * correct broker.
  */
 
 import { asClause, sentence, storyEntries, violationHeadline, whatIsWrong } from '../../../reporters/story.ts'
@@ -26,15 +29,15 @@ import { drawEntries, drawSteps } from './run-lists.ts'
 const SPEEDS = [0.001, 0.01, 0.1, 1, 5] as const
 /** In milliseconds. */
 const WINDOWS = [1, 5, 20, 100, 500, 2000, 10_000] as const
-/** So many messages can be told apart. */
+/** The most messages that the diagram can show legibly. */
 const MESSAGES_SEEN_MAX = 60
-/** Messages in the same one of so many columns look like one. */
+/** The diagram's resolution: messages in the same column look like one. */
 const COLUMNS = 100
-/** Clients that have a lane. */
+/** The maximum number of clients that get a lane. */
 const CLIENTS_MAX = 6
 const EPOCHS_NAMED_MAX = 6
 
-/** A run, and what is shown of it. */
+/** A run, and the part of it that is shown. */
 interface Shown {
   readonly run: RecordedRun
   readonly partition: string | undefined
@@ -95,7 +98,7 @@ export class FailurePage {
     }
   }
 
-  /** To the correct broker, or back to the one with the bug; the moment stays. */
+  /** Switches between the correct broker and the one with the bug, and keeps the cursor. */
   async #changeBroker(): Promise<void> {
     const runs = this.#runs
     if (runs === undefined) return
@@ -104,7 +107,7 @@ export class FailurePage {
       elementOf('run').textContent = 'The brokers are running …'
       runs.correct = await recordRun({ ...this.#plan, mutant: null }, this.#host, runs.failing.endUs)
     }
-    // Somebody may have changed back meanwhile.
+    // The user may have switched back meanwhile.
     const run = elementOf<HTMLInputElement>('correct').checked ? runs.correct! : runs.failing
     this.#player.endUs = run.endUs
     this.#show(run, this.#shown?.partition)
@@ -135,7 +138,7 @@ export class FailurePage {
     this.#draw()
   }
 
-  /** What stays as it is while time goes on. */
+  /** Writes the parts of the page that do not depend on the cursor. */
   #write(run: RecordedRun, partition: string | undefined): void {
     const expected = this.#runs?.failing.violation
     const { violation } = run
@@ -201,7 +204,7 @@ export class FailurePage {
     drawSteps(elementOf('steps'), { entries: run.timeline, atUs, goTo })
   }
 
-  /** The window in which the most messages can be told apart. */
+  /** Chooses the time window that shows the most distinguishable messages. */
   #chooseWindow(atUs: number): void {
     const { messages } = this.#shown!.recording
     const scores = WINDOWS.map((ms) => {
@@ -213,7 +216,7 @@ export class FailurePage {
     elementOf<HTMLSelectElement>('window').selectedIndex = scores.indexOf(Math.max(...scores))
   }
 
-  /** To the next thing that happened, or the one before. */
+  /** Moves to the next or the previous event. */
   #step(by: 1 | -1): void {
     const { atUs, endUs } = this.#player
     const { timeline } = this.#shown!.run
@@ -238,7 +241,7 @@ export class FailurePage {
   }
 }
 
-/** Which colour is which epoch. */
+/** Draws the legend of epoch colours. */
 function drawEpochs(place: HTMLElement, { replicas }: Picture): void {
   const epochs = new Set([...replicas.values()].flatMap(({ batches }) => batches.map(({ epoch }) => epoch)))
   const names = [...epochs].sort((one, other) => one - other).slice(-EPOCHS_NAMED_MAX)
@@ -253,7 +256,7 @@ function drawEpochs(place: HTMLElement, { replicas }: Picture): void {
   place.replaceChildren('Written in epoch ', ...chips, open, ' not known to be committed')
 }
 
-/** Of the correct broker what it did until then. */
+/** The events that led to the violation. For the correct broker, its events up to the same time. */
 function storyOf({ timeline }: RecordedRun, violation: Violation | undefined): readonly TimelineEntry[] {
   const about = violation ?? { kind: 'safety', invariant: '', message: '', atUs: Number.POSITIVE_INFINITY, event: 0 }
   const event = timeline.findLast(({ atUs }) => atUs <= about.atUs)?.event ?? 0

@@ -1,4 +1,7 @@
-/** The faults that struck, on the timeline: from the recording, for many have a trigger and no time. */
+/**
+ * Marks the injected faults on the timeline. They are read from the recording, because many have a trigger instead of a
+ * time.
+ */
 
 import type { Strike } from '../../../sim/plan/plan.ts'
 import type { TimelineEntry } from '../../../sim/run/verdict.ts'
@@ -12,7 +15,7 @@ export interface MarkedRun {
   readonly goTo: (atUs: number) => void
 }
 
-/** Where two begin at one place, one sees the later one. */
+/** If two faults start at the same position, the later one is drawn on top. */
 export function drawFaultMarks(place: HTMLElement, { recording, timeline, endUs, goTo }: MarkedRun): void {
   const marks = recording.steps.flatMap(({ atUs, event, change }) => {
     if (change.kind !== 'fault' || change.isDeclined) return []
@@ -27,7 +30,7 @@ export function drawFaultMarks(place: HTMLElement, { recording, timeline, endUs,
   place.replaceChildren(...marks)
 }
 
-/** The faults that leave a process alive, for the lanes of the diagram. A split marks its smaller side. */
+/** The faults that leave a process running, for the diagram's lanes. A network partition is marked on its smaller side. */
 export function lastingFaults({ steps }: Recording): readonly FaultSpan[] {
   return steps.flatMap(({ atUs, change }) => {
     if (change.kind !== 'fault' || change.isDeclined || !('forMs' in change.strike)) return []
@@ -38,7 +41,7 @@ export function lastingFaults({ steps }: Recording): readonly FaultSpan[] {
   })
 }
 
-/** How long it lasts; 0 for what is over at once. */
+/** The fault's duration, or 0 if it is instantaneous. */
 function lengthUs(strike: Strike): number {
   if ('forMs' in strike) return strike.forMs * 1000
   return 'downMs' in strike ? strike.downMs * 1000 : 0

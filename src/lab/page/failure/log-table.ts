@@ -1,14 +1,14 @@
 /**
- * The logs of one partition at a moment, a line for each replica, and below them what members of a group have processed. All have one
- * axis of offsets, and the offset that the broken promise is about is marked in all of them.
+ * The logs of one partition at a moment: a line for each replica, and below them the records that group members have
+ * processed. All lines share one offset axis, and each marks the offset that the violation concerns.
  *
- * Lines are low, so that nine nodes fit; what a lesson writes beside its strips stands in columns here.
+ * The lines are thin, so that nine nodes fit. The details that a lesson shows beside its strips are in columns here.
  */
 
 import type { Member, Picture, Replica } from '../../recording/picture.ts'
 import type { Shape } from '../svg.ts'
 
-/** Whose line it is: a node, or a client that is a member of a group. */
+/** The subject of a line: a node, or a client that is a group member. */
 export interface TableLine {
   readonly name: string
   readonly node?: number
@@ -18,17 +18,17 @@ export interface TableLine {
 export interface TableMoment {
   readonly picture: Picture
   readonly lines: readonly TableLine[]
-  /** The offset that the broken promise is about. */
+  /** The offset that the violation concerns. */
   readonly marked: number | undefined
   /** In pixels. */
   readonly width: number
 }
 
-/** Offsets that are seen at once. */
+/** The most offsets that are visible at once. */
 const OFFSETS_MAX = 40
 const HEAD = 22
 const LINE = { few: 40, many: 27 } as const
-/** Columns: who it is and what part it has; the log; how far it is. */
+/** The widths of the columns around the log: the name and the role before it, and the offsets after it. */
 const [NAME_WIDTH, ROLE_WIDTH, NUMBERS_WIDTH] = [90, 146, 160] as const
 
 function lineHeightOf(lines: readonly TableLine[]): number {
@@ -39,7 +39,10 @@ export function tableHeightOf(lines: readonly TableLine[]): number {
   return HEAD + lines.length * lineHeightOf(lines) + 2
 }
 
-/** Offsets `[first, end)`: the ends of the logs, or what lies around the marked offset where that is farther back. */
+/**
+ * The visible offsets `[first, end)`: the ends of the logs, or the range around the marked offset if that is further
+ * back.
+ */
 function offsetsSeen({ replicas }: Picture, marked: number | undefined): readonly [first: number, end: number] {
   const logs = [...replicas.values()]
   const end = Math.max(0, ...logs.map(({ endOffset }) => endOffset), (marked ?? -1) + 1) + 1
@@ -99,7 +102,7 @@ function ofReplica(key: string, node: number, picture: Picture, place: Place, wi
     const look = `batch colour-${Math.max(0, epoch) % 4}${behind <= highWatermark ? '' : ' uncommitted'}`
     const box = { x: from + 1, y: top + 4, width: Math.max(1, to - from - 2), height: height - 8, rx: 3 }
     shapes.push({ key: `${key} ${baseOffset}`, tag: 'rect', attributes: { ...box, class: look } })
-    // Numbers stand where there is room for them.
+    // A number is shown only if it fits.
     if (to - from >= 8 * String(baseOffset).length + 6) {
       shapes.push(text(`${key} number ${baseOffset}`, (from + to) / 2, baseline, String(baseOffset), 'count'))
     }
@@ -123,7 +126,7 @@ function partClass(part: string): string {
   return part === 'down' ? 'is-down' : part.startsWith('leads') ? 'leads' : ''
 }
 
-/** A cell for each record: begun once or more often, and finished or not. */
+/** Draws a cell for each record, which shows whether processing started once or several times, and whether it finished. */
 function ofMember(key: string, client: string, picture: Picture, place: Place, width: number): readonly Shape[] {
   const { top, height, x, step, range } = place
   const member = picture.members.get(client)

@@ -1,4 +1,7 @@
-/** Who owned each partition when, as the members saw it: a row for each partition, in it a line for each member. */
+/**
+ * Charts the owners of each partition over time, as the members saw it. Each partition has a row, with a line for each
+ * member.
+ */
 
 import type { RecordedRun } from '../../recording/record-run.ts'
 import { element } from '../elements.ts'

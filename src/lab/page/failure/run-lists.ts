@@ -1,4 +1,4 @@
-/** What happened, as two lists: the few things that led to the broken promise, and everything around the moment that is shown. */
+/** Two lists of events: the few that led to the violation, and all events around the cursor. */
 
 import { instant } from '../../../reporters/figures.ts'
 import { isStrike } from '../../../reporters/story.ts'
@@ -9,21 +9,21 @@ export interface ListedMoment {
   readonly entries: readonly TimelineEntry[]
   readonly atUs: number
   readonly goTo: (atUs: number) => void
-  /** The entry at which the promise was broken. */
+  /** The entry at which the invariant was violated. */
   readonly last?: TimelineEntry | undefined
 }
 
-/** So many are seen before the moment that is shown, and after it. */
+/** How many entries are shown before and after the cursor. */
 const [BEFORE, AFTER] = [7, 3]
 
-/** The entries around the moment, of which the last that has happened is marked. */
+/** Draws the entries around the cursor, and marks the last one that has happened. */
 export function drawSteps(list: HTMLElement, { entries, atUs, ...rest }: ListedMoment): void {
   const next = entries.findIndex((entry) => entry.atUs > atUs)
   const count = next < 0 ? entries.length : next
   drawEntries(list, { ...rest, atUs, entries: entries.slice(Math.max(0, count - BEFORE), count + AFTER) })
 }
 
-/** Each with its moment, which a click shows. Redrawn only after a change. */
+/** Draws each entry with its time, and a click moves the cursor there. The list is redrawn only after a change. */
 export function drawEntries(list: HTMLElement, { entries, atUs, goTo, last }: ListedMoment): void {
   const current = entries.findLast((entry) => entry.atUs <= atUs)
   const all = last === undefined ? entries : [...entries, last]

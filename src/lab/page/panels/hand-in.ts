@@ -1,4 +1,7 @@
-/** The button "Hand in": what the student has tried, as a text file, and in the clipboard where the browser allows that. */
+/**
+ * The "Hand in" button. It saves the student's attempts as a text file, and copies them to the clipboard if the browser
+ * allows that.
+ */
 
 import { handInText } from '../../grading/hand-in-text.ts'
 import { lessons } from '../../lessons/table.ts'
@@ -6,7 +9,7 @@ import { elementOf, write } from '../elements.ts'
 import type { Lab } from '../lab.ts'
 import type { KeptAttempts } from './kept-attempts.ts'
 
-/** What was handed in last. */
+/** The most recent submission. */
 interface HandedIn {
   readonly text: string
   readonly file: string
@@ -61,7 +64,7 @@ export class HandIn {
     const file = `samsa-lab-${name}.txt`
     download(file, text)
     this.#note({ text, file, isCopied: false })
-    // Browsers may ask the student first.
+    // The browser may ask for permission first.
     if (await isCopied(text)) this.#note({ text, file, isCopied: true })
   }
 
@@ -76,11 +79,11 @@ function download(file: string, text: string): void {
   link.href = URL.createObjectURL(new Blob([text], { type: 'text/plain' }))
   link.download = file
   link.click()
-  // The browser has taken hold of it by the next task.
+  // The browser has started the download by the next task.
   setTimeout(() => URL.revokeObjectURL(link.href))
 }
 
-/** Browsers give no clipboard to pages that came over plain HTTP. */
+/** Pages served over plain HTTP have no clipboard access. */
 async function isCopied(text: string): Promise<boolean> {
   try {
     await navigator.clipboard.writeText(text)

@@ -1,6 +1,8 @@
 /**
- * The best attempt of each student at each task, so that all of them can be handed in together. They are kept in the browser's
- * storage; where there is none, as with some browsers for pages from files, they last as long as the page.
+ * Keeps each student's best attempt at each task, so that all can be submitted together.
+ *
+ * Attempts are saved in the browser's storage. If that is unavailable, as in some browsers for pages opened from a
+ * file, they last until the page is closed.
  */
 
 import type { Lesson } from '../../lessons/lesson.ts'
@@ -13,7 +15,7 @@ export interface KeptAttempt {
   readonly line: string
 }
 
-/** Whose attempt, and at what. */
+/** Identifies a student and a task. */
 export interface TriedTask {
   readonly student: string
   readonly lesson: Lesson
@@ -26,7 +28,7 @@ const TRIED = 'tried '
 export class KeptAttempts {
   readonly #here = new Map<string, KeptAttempt>()
 
-  /** A solution stays; anything else gives way to what was tried last. */
+  /** Keeps the attempt in place of the previous one, unless that solved the task. */
   keep(tried: TriedTask, attempt: KeptAttempt): void {
     if (this.#best(tried)?.isSolved) return
     this.#here.set(keyOf(tried), attempt)
@@ -41,21 +43,21 @@ export class KeptAttempts {
     return this.#best(tried)?.isSolved ?? false
   }
 
-  /** Of one student, in the order of lessons and tasks. */
+  /** One student's attempts, in the order of lessons and tasks. */
   of(student: string): readonly KeptAttempt[] {
     return lessons.flatMap((lesson) => {
       return lesson.tasks.flatMap(({ id }) => this.#best({ student, lesson, taskId: id }) ?? [])
     })
   }
 
-  /** Another window may have solved what was only tried here. */
+  /** A task that was only attempted here may have been solved in another window. */
   #best(tried: TriedTask): KeptAttempt | undefined {
     const here = this.#here.get(keyOf(tried))
     return here?.isSolved ? here : (storedAt(keyOf(tried)) ?? here)
   }
 }
 
-/** The same for every way to write a name, as the seed is. */
+/** Like the seed, the key does not depend on how the name is written. */
 function keyOf({ student, lesson, taskId }: TriedTask): string {
   return `samsa lab ${seedOf(student)} ${lesson.id} ${taskId}`
 }

@@ -17,7 +17,7 @@ export function drawStory(lab: Lab): void {
     ({ what, partition }, index) => what.en !== news[index + 1]?.what.en || partition !== news[index + 1]?.partition,
   )
   const now = past.filter((entry) => entry.atUs === atUs && !isPlaying)
-  // Routine events appear only when the cursor stands on them, and after any news of the same instant.
+  // A routine event appears only when the cursor is on it, and after the other events of the same instant.
   const entries = [
     ...distinct.filter((entry) => !now.includes(entry)),
     ...now.filter(({ isRoutine }) => isRoutine).reverse(),

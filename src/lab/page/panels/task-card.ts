@@ -32,7 +32,7 @@ export class TaskCard {
   readonly #attempts: KeptAttempts
   readonly #onChanged: () => void
   readonly #field = elementOf<HTMLInputElement>('answer')
-  /** The questions that the brokers have worked out, by task id. */
+  /** The questions whose answers were already simulated, by task id. */
   readonly #questions = new WeakMap<Scene, Map<string, Question>>()
   #judged: Judged | undefined
   /** What the answer field was last filled for. */
@@ -64,7 +64,7 @@ export class TaskCard {
       elementOf('task-kind'),
       task.kind === 'challenge' ? t('Make it happen', '직접 해 보기') : t('Predict', '예측하기'),
     )
-    // A unit stays on the line of its number.
+    // Keeps a unit on the same line as its number.
     write(elementOf('goal'), this.#goalOf(task).replace(/(?<=\d) (?=m?s\b)/g, '\u00a0'))
     write(elementOf('verdict'), `${{ solved: '✓ ', wrong: '✗ ', '': '' }[look]}${text}`)
     this.#drawTabs()

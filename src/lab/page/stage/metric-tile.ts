@@ -1,4 +1,7 @@
-/** The lesson's metrics: each with its value at the cursor, its history up to there, and the compared branch's. */
+/**
+ * The lesson's metrics. Each shows its value at the cursor, its history up to there, and the same for the compared
+ * branch.
+ */
 
 import type { Metric } from '../../metrics/table.ts'
 import type { RecordedScene } from '../../recording/recorded-scene.ts'

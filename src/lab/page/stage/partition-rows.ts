@@ -30,7 +30,7 @@ export function recordRows(moment: StageMoment, colourBy: 'key' | 'producer'): r
         : { status: `${lab.t('log end', '로그 끝')} ${end}`, look: '' }),
       batches: log?.batches,
       paint: (strip) => {
-        // Partitions count their offsets independently, so each has an axis of its own.
+        // Partitions have independent offsets, so each has its own axis.
         strip.showOffsets([end, ...picture.positions.values()])
         for (const { baseOffset, content } of log?.batches ?? []) {
           for (const record of content?.records ?? []) {

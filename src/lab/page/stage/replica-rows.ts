@@ -1,6 +1,6 @@
 /**
- * The replicas of one partition on one offset axis, so that a difference between logs is a misalignment. The colour of a
- * batch is its leader epoch; a dashed batch is not committed.
+ * The replicas of one partition on a shared offset axis, so that logs that differ are visibly misaligned. A batch's
+ * colour shows its leader epoch. A dashed batch is not committed.
  */
 
 import { machineName } from '../../explanations/explanation.ts'

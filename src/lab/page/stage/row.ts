@@ -1,4 +1,4 @@
-/** One row of the stage: a card that says whose it is, and a strip. */
+/** One row of the stage: a card that names the row's subject, and a strip. */
 
 import type { Batch } from '../../recording/change.ts'
 import type { RecordedScene } from '../../recording/recorded-scene.ts'
@@ -27,7 +27,7 @@ export interface RowContent {
   readonly badge?: { readonly text: string; readonly look: string } | undefined
   /** The batches that can be inspected. */
   readonly batches?: readonly Batch[] | undefined
-  /** Draws the strip, and returns the same in words. */
+  /** Draws the strip, and returns a text description of it. */
   readonly paint: (strip: Strip) => string
 }
 
@@ -82,7 +82,7 @@ export class Row {
     this.#svg.tabIndex = batches === undefined ? -1 : 0
   }
 
-  /** After all cards are drawn, when the strip has its size. */
+  /** Call this after all cards are drawn, when the strip's size is known. */
   drawStrip(): void {
     const strip = new Strip(this.#svg, this.#ruler, this.#lab.scene.view.kind !== 'owners')
     strip.finish(`${this.#content!.name}: ${this.#content!.paint(strip)}`)

@@ -46,7 +46,7 @@ export class Strip {
     this.#end = end
   }
 
-  /** Shows the offsets up to the highest of these, and down to the lowest if it can. */
+  /** Shows the offsets up to the highest of these, and down to the lowest if they fit. */
   showOffsets(offsets: readonly number[], count = Math.floor(this.#width / STEP)): void {
     const end = Math.max(count, ...offsets.map((offset) => offset + 1))
     this.showRange(Math.max(0, end - ZOOM_MAX * count, Math.min(end - count, Math.min(...offsets) - 3)), end)
@@ -81,7 +81,7 @@ export class Strip {
     const name = at < this.#first ? `◀ ${text}` : text
     const width = this.#ruler.measureText(name).width
     const isBeside = [x - 5 - width, x + 5].some((from) => this.#place(from, name, `${look}-name`, side))
-    // Next to the label that is in its way, its colour still says whose it is.
+    // A name that does not fit beside its marker goes next to the label in its way. Its colour still identifies it.
     const starts = this.#labels.filter((other) => other.side === side).map(({ from }) => from)
     if (!isBeside) this.#place(Math.min(x, ...starts) - 14 - width, name, `${look}-name`, side)
     const reach = (toward: string): number => (side === toward && isBeside ? 14 : 2)
