@@ -4,8 +4,8 @@ import type { Api } from '../../protocol/apis.ts'
 import type { Decoded, Encodable, Message } from '../../protocol/schema.ts'
 
 /**
- * Sends a request to the active controller. `done` is called once, with the number of times the request was sent, and without a
- * response after `timeoutMs`.
+ * Sends a request to the active controller. `done` is called once, with the number of times the request was sent. It
+ * gets no response if none arrives within `timeoutMs`.
  */
 export type AskController = <Request extends Message, Response extends Message>(
   api: Api<Request, Response>,

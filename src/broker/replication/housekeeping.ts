@@ -116,7 +116,8 @@ export class Housekeeping {
     const { world, settings, partitions } = this.#options
     const nowMs = world.clock.wallMs()
     for (const { log } of partitions.all()) log.producers.expire(nowMs, settings.value('producer.id.expiration.ms'))
-    // No start offset may move while files wait to be removed, because the removal would take its files too.
+    // Start offsets must not move while a removal is pending, because it would also remove the files below the new
+    // offset.
     if (this.#flushesDue > 0) return done()
     const slices = { clock: world.clock, stepsMax: LOGS_PER_EVENT, goesOn: () => !this.#isStopped }
     inSlices(slices, this.#moveStarts(nowMs), done)
@@ -135,7 +136,7 @@ export class Housekeeping {
       if (hasRemovable) directory.removeDeleted()
       for (const act of this.#removalAwaited.splice(0)) this.#afterRemoval(act)
     }
-    // The pass itself counts as one, so that nothing is removed before it has ended.
+    // The pass itself counts as a pending flush, so that nothing is removed before it has ended.
     this.#flushesDue = 1
     for (const { log, highWatermark } of partitions.all()) {
       const expiredEnd = log.retainedStart(nowMs, highWatermark)

@@ -23,7 +23,7 @@ export interface IsrOwner {
   readonly partitionEpoch: () => number
   /** Whether the broker still leads the partition in this role. */
   readonly leadsIn: (role: LeaderRole) => boolean
-  /** A proposal has ended, and the role has the ISR of this partition epoch. */
+  /** Called when a proposal has ended and the role has the ISR of this partition epoch. */
   readonly isrSettled: (partitionEpoch: number) => void
 }
 
@@ -107,14 +107,14 @@ export class IsrProposals {
     this.#owner.isrSettled(change.partitionEpoch)
   }
 
-  /** Asks the controller to move the partition epoch. The role keeps the larger ISR meanwhile. */
+  /** Asks the controller to bump the partition epoch. The role keeps the larger ISR meanwhile. */
   #voidEarlierCopies(role: LeaderRole, change: IsrChange): void {
     const { askForIsr, clock, lagMaxUs } = this.#around
     const isr = change.isr.filter(({ brokerId }) => role.isr.committed.includes(brokerId)).reverse()
     askForIsr({ ...change, isr }, (answer) => {
       if (!this.#isPending(role, change) || answer.kind === 'unknown') return
       if (answer.kind === 'committed' && answer.partitionEpoch > change.partitionEpoch) return this.#adopt(role, answer)
-      // An ISR of one has no other order. The follower is waited for as long as one that is in sync would be.
+      // An ISR of one cannot be reordered, so the leader waits for the follower as long as it would for an in-sync one.
       clock.setTimer(lagMaxUs(), () => {
         if (this.#isPending(role, change)) this.#withdraw(role, change)
       })

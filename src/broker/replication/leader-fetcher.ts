@@ -46,7 +46,7 @@ interface Followed {
   readonly partition: Partition
   /** The end of the backoff, in monotonic microseconds. */
   readyUs: number
-  /** How many records the leader's high watermark was ahead at the last answer. */
+  /** How many records the leader's high watermark was ahead in the last response. */
   lag: number
 }
 
