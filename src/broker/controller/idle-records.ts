@@ -1,6 +1,6 @@
 /**
  * Appends a NoOp record when the metadata log has been idle for `metadata.max.idle.interval.ms`. The log end then keeps
- * moving, so a stuck follower can be told apart from one that is caught up. KIP-835.
+ * moving, which distinguishes a stuck follower from one that is caught up. KIP-835.
  *
  * Kafka writes one in every interval. samsa writes none while other records are appended. A single node writes none at
  * all, because it has no followers and would flush its disk twice a second for nothing.

@@ -76,7 +76,7 @@ function alter(
   records.push(change)
   const next = changedPartition(partition, change)
   // The new ISR completed a reassignment that moves the leadership. The change was made, and the old leader must be
-  // told.
+  // notified.
   return next.leader === brokerId ? answerOf(next) : refused(partitionIndex, errorCode.NEW_LEADER_ELECTED)
 }
 

@@ -18,7 +18,7 @@ import { notController, type Refusal } from '../refusal.ts'
 import { pursue } from './leaders.ts'
 import type { PartitionGoal } from './partition-change.ts'
 
-/** `done` gets the answer for each partition once the changes are committed. */
+/** `done` gets the result for each partition once the changes are committed. */
 export function assignDirectories(
   controller: Controller,
   { brokerId, brokerEpoch, directories }: AssignReplicasToDirsRequest,
