@@ -341,7 +341,8 @@ class LogLoader {
     }
     // After a kill, the file may exist only in the page cache.
     await syncTopicId(world, directory)
-    // So may producer snapshots, except those below the recovery point, which were flushed with their segments.
+    // The same applies to producer snapshots, except those below the recovery point, which were flushed with their
+    // segments.
     const unsyncedFrom = Math.min(this.#recoveryPoint, this.#segments.at(-1)!.endOffset)
     for (const offset of hasSnapshots ? listSnapshots(world.disk, directory) : []) {
       if (offset >= unsyncedFrom) await syncSnapshot(world, directory, offset)

@@ -34,9 +34,9 @@ export interface LogRead {
   /** Return the first batch even if it is larger than `maxBytes`. */
   readonly atLeastOne: boolean
   /**
-   * If a read finds only batches that compaction has emptied, continue to the next batch that has records. The empty batches
-   * are returned only if no such batch can be. Consumers need this, because some (kafkajs) advance by records alone and
-   * would repeat the same fetch forever. Followers must copy every batch. Default: false.
+   * If a read finds only batches that compaction has emptied, continue to the next batch that has records. The empty
+   * batches are returned only if no batch with records can be returned. Consumers need this, because some (kafkajs)
+   * advance by records alone and would repeat the same fetch forever. Followers must copy every batch. Default: false.
    */
   readonly skipsEmptyBatches?: boolean
   /** The pool for the result's buffer, which the caller may return. Default: a fresh buffer. */
@@ -277,7 +277,7 @@ function maxInBatch(
   return found
 }
 
-/** The segment that holds `offset`, or would; `segments` ascend. */
+/** The segment that holds `offset`, or would hold it. `segments` must be in ascending order. */
 export function segmentOf(segments: readonly Segment[], offset: number): Segment {
   let low = 0
   let high = segments.length - 1

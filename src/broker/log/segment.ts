@@ -115,12 +115,12 @@ export class Segment {
     return this.#closed
   }
 
-  /** Counts truncations. The bytes at a position are unchanged as long as this is. */
+  /** Counts truncations. The bytes at a position do not change unless this count does. */
   get cuts(): number {
     return this.#cuts
   }
 
-  /** Whether batches that were to be sent could not be read. */
+  /** Whether a read of batches for a response has failed. */
   get hasFailedToRead(): boolean {
     return this.#hasFailedToRead
   }

@@ -1,4 +1,4 @@
-/** New ids, as Kafka makes them: random version-4 UUIDs that do not begin with a dash and are not reserved. */
+/** Generates ids as Kafka does: random version-4 UUIDs that do not begin with a dash and are not reserved. */
 
 import { isReservedUuid, type Uuid, uuidFromBytes } from '../../protocol/uuid.ts'
 import { drawBytes, type Random } from '../../world/random.ts'
