@@ -67,6 +67,7 @@ export class PartitionLog {
     this.#config = parts.config
     this.epochs = parts.epochs
     this.producers = parts.producers
+    this.producers.noteActive(parts.world.clock.wallMs())
     this.#startOffset = parts.startOffset
     this.#cleanedTo = parts.cleanedTo
     this.#areEpochsStale = parts.areEpochsStale === true
@@ -404,6 +405,7 @@ export class PartitionLog {
       return { kind: 'failed', error: this.#failedWith(error) }
     }
     this.producers.remember(header, marker)
+    this.producers.noteActive(nowMs, header.producerId)
     this.#appended(header, batch)
     return { kind: 'appended', baseOffset: header.baseOffset, endOffset: header.lastOffset + 1, timestamp }
   }

@@ -51,12 +51,17 @@ interface Kept {
   coordinatorEpoch: number
 }
 
+/** How long a batch may be retried after its append: well above Java's and librdkafka's delivery timeouts of 2 and 5 minutes. */
+const RETRY_WINDOW_MS = 900_000
+
 const append: SequenceVerdict = { kind: 'append' }
 
 export class ProducerState {
   readonly #rules: LogRules
   readonly #entries = new Map<number, Kept>()
   readonly #transactions = new OpenTransactions()
+  /** Wall time of each producer's last append to this replica, or of the load that found it. */
+  readonly #activeMs = new Map<number, number>()
 
   constructor(rules: LogRules) {
     this.#rules = rules
@@ -127,6 +132,7 @@ export class ProducerState {
   /** Replaces the state with these entries, for a log that ends at `endOffset`. */
   restore(entries: readonly ProducerEntry[], endOffset = 0): void {
     this.#entries.clear()
+    this.#activeMs.clear()
     const open: [number, number][] = []
     for (const { currentTransactionFirstOffset, ...entry } of entries) {
       this.#entries.set(entry.producerId, { ...entry, batches: [...entry.batches] })
@@ -135,11 +141,24 @@ export class ProducerState {
     this.#transactions.restore(open, endOffset)
   }
 
-  /** Forgets producers that wrote nothing for `expirationMs`, unless a transaction of theirs is open. */
+  /** Notes that a producer may be retrying as of `nowMs`. Without `producerId`, every producer may be. */
+  noteActive(nowMs: number, producerId?: number): void {
+    if (producerId === undefined) for (const id of this.#entries.keys()) this.#activeMs.set(id, nowMs)
+    else if (this.#entries.has(producerId)) this.#activeMs.set(producerId, nowMs)
+  }
+
+  /**
+   * Forgets producers whose last timestamp is `expirationMs` old, unless they have an open transaction. Producers choose their
+   * timestamps, so one that writes old records stays for as long as it may retry; Kafka forgets it.
+   */
   expire(nowMs: number, expirationMs: number): void {
     for (const { producerId, lastTimestamp } of [...this.#entries.values()]) {
       const isOpen = this.#transactions.firstOffsetOf(producerId) !== undefined
-      if (!isOpen && nowMs - lastTimestamp >= expirationMs) this.#entries.delete(producerId)
+      const activeMs = this.#activeMs.get(producerId)
+      const mayRetry = activeMs !== undefined && nowMs - activeMs < Math.min(expirationMs, RETRY_WINDOW_MS)
+      if (isOpen || mayRetry || nowMs - lastTimestamp < expirationMs) continue
+      this.#entries.delete(producerId)
+      this.#activeMs.delete(producerId)
     }
   }
 

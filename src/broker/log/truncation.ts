@@ -104,6 +104,7 @@ export async function settleCut(truncated: Truncated, { endOffset }: Cut): Promi
     areSnapshotsWhole: true,
   })
   producers.restore(recovered.producers.entries(), endOffset)
+  producers.noteActive(world.clock.wallMs())
   const last = segments.at(-1)!
   await last.transactions.truncate(world, endOffset)
   await syncFile(world, last.file)

@@ -73,8 +73,8 @@ export class ControllerChannel {
     const attempt = (): void => {
       const leftUs = untilUs - clock.monotonicUs()
       if (leftUs <= 0 || this.#isClosed) return finish(undefined)
-      attempts++
-      this.#try(api, body, Math.min(TRY_MS, Math.ceil(leftUs / 1000)), (response) => {
+      this.#try(api, body, Math.min(TRY_MS, Math.ceil(leftUs / 1000)), (response, wasSent = true) => {
+        if (wasSent) attempts++
         if (response !== undefined && !isNotController(response)) finish(response)
         else clock.setTimer(RETRY_US, attempt)
       })
@@ -91,19 +91,19 @@ export class ControllerChannel {
     api: Api<Request, Response>,
     body: Encodable<Request>,
     timeoutMs: number,
-    done: (response: Decoded<Response> | undefined) => void,
+    done: (response: Decoded<Response> | undefined, wasSent?: boolean) => void,
   ): void {
     const { quorum, nodeId, addressOf, peers, callLocally } = this.#options
     const { leaderId } = quorum.leader
     if (leaderId === nodeId) return callLocally(api, body, done)
     const address = addressOf(leaderId)
-    if (address === undefined) return done(undefined)
+    if (address === undefined) return done(undefined, false)
     let isOver = false
-    const end = (response: Decoded<Response> | undefined): void => {
+    const end = (response: Decoded<Response> | undefined, wasSent = true): void => {
       if (isOver) return
       isOver = true
       this.#tries.delete(attempt)
-      done(response)
+      done(response, wasSent)
     }
     const attempt = { at: leaderId, giveUp: () => end(undefined) }
     this.#tries.add(attempt)
@@ -112,7 +112,7 @@ export class ControllerChannel {
       api,
       () => body,
       timeoutMs,
-      (_error, response) => end(response),
+      (error, response) => end(response, error?.sent !== false),
     )
   }
 

@@ -289,15 +289,18 @@ export class Partition {
     const before = { endOffset: progress.endOffset, logStartOffset: progress.logStartOffset }
     progress.fetched(fetch, this.log.endOffset, this.#around.clock.monotonicUs())
     this.#proposals.grow(role, follower, progress)
-    if (progress.endOffset !== before.endOffset) this.#advance()
+    // Also without progress: a follower that held the high watermark back may have stopped counting.
+    if (progress.endOffset > this.#highWatermark || progress.endOffset !== before.endOffset) this.#advance()
     if (progress.logStartOffset > before.logStartOffset) this.#around.changed(this)
     return undefined
   }
 
-  /** Proposes to remove lagging followers from the ISR. */
+  /** Proposes to remove lagging followers from the ISR, and stops waiting for those that were about to join it. */
   shrinkIsr(): void {
     const role = this.#role
-    if (role.kind === 'leader' && !this.#isRemoved) this.#proposals.shrink(role)
+    if (role.kind !== 'leader' || this.#isRemoved) return
+    this.#proposals.shrink(role)
+    this.#advance()
   }
 
   /** The position of the next fetch. Undefined if there is no leader or the log is not ready. */

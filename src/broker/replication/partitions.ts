@@ -90,6 +90,9 @@ export class Partitions {
    */
   readonly #unmade = new Map<string, { readonly topicId: Uuid; readonly index: number }>()
   #lagTimer: Timer | undefined
+  /** From the end of `load` until `stop`. */
+  #isLoaded = false
+  #hasMissedConfigs = false
   readonly #watchers = new Map<string, (partition: Partition) => void>()
 
   constructor(options: PartitionsOptions) {
@@ -170,9 +173,14 @@ export class Partitions {
 
   /** Loads the logs of the image's partitions at startup, then follows the image. Stray directories are renamed. */
   async load(): Promise<void> {
-    // Deltas that arrive while the logs load are applied afterwards.
-    this.#options.image.onPublished((delta) => this.#follower.add(delta))
+    // Partition changes that arrive while the logs load are applied afterwards.
+    this.#options.image.onPublished((delta) => {
+      this.#applyConfigs(delta)
+      this.#follower.add(delta)
+    })
     await this.#loadLogs()
+    this.#isLoaded = true
+    if (this.#hasMissedConfigs) this.#configureAll()
     this.#follower.start()
     this.#followers.start()
     this.#directoryReport.start()
@@ -217,6 +225,7 @@ export class Partitions {
 
   /** Stops the periodic tasks and the metadata updates before a clean shutdown. */
   stop(): void {
+    this.#isLoaded = false
     this.#housekeeping.stop()
     this.#cleaner.stop()
     this.#follower.stop()
@@ -279,7 +288,17 @@ export class Partitions {
       this.completeWaiting()
       yield
     }
-    for (const { type, name } of delta.changedConfigs) {
+  }
+
+  /**
+   * Configs do not wait behind queued partition changes. These use the newest state of each partition, and a leader must not
+   * combine a new ISR with an old `min.insync.replicas`: it would commit records that an eligible replica lacks.
+   */
+  #applyConfigs({ changedConfigs }: MetadataDelta): void {
+    if (changedConfigs.length === 0) return
+    this.#hasMissedConfigs ||= !this.#isLoaded
+    if (!this.#isLoaded) return
+    for (const { type, name } of changedConfigs) {
       if (type === TOPIC_RESOURCE) this.#configure(name)
       else if (type === BROKER_RESOURCE && (name === '' || name === String(this.#nodeId))) this.#configureAll()
     }
@@ -346,6 +365,7 @@ export class Partitions {
     const pauseUs = Math.max(1, Math.floor(settings.value('replica.lag.time.max.ms') / 2)) * 1000
     this.#lagTimer = world.clock.setTimer(pauseUs, () => {
       for (const partition of this.#made.all()) partition.shrinkIsr()
+      this.completeWaiting()
       this.#watchFollowers()
     })
   }

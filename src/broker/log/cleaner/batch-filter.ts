@@ -5,8 +5,8 @@
  *   after the mapped range are all kept. Records without a key are removed.
  * - Records of aborted transactions are removed. A marker is kept until a round finds no batch of its transaction
  *   before it, and then until its delete horizon. No horizon passes while a replica is out of sync.
- * - A batch that loses all its records is kept empty if it is its producer's last, because it holds the sequence and
- *   epoch. So is the last batch of a segment, so that a gap after a segment always means that data was lost.
+ * - A batch that loses all its records is kept empty if it is one of its producer's last five, because it holds the
+ *   sequence and epoch. So is the last batch of a segment, so that a gap after a segment always means that data was lost.
  *
  * Source: KIP-98, KIP-534; Kafka's `Cleaner.cleanInto`.
  */
@@ -99,11 +99,13 @@ export class BatchFilter {
     return offset >= map.get(records, keyStart, keyStart + keyLength)
   }
 
-  #staysEmpty({ producerId, producerEpoch, lastOffset, isControl }: BatchHeader): boolean {
+  #staysEmpty({ producerId, producerEpoch, lastOffset, isControl, isTransactional }: BatchHeader): boolean {
     if (lastOffset + 1 === this.#parts.segmentEnd) return true
     const producer = this.#producers.get(producerId)
     if (producer === undefined) return false
-    const last = producer.batches.at(-1)
-    return last === undefined ? isControl && producerEpoch === producer.epoch : lastOffset === last.lastOffset
+    if (producer.batches.length === 0) return isControl && producerEpoch === producer.epoch
+    // Kafka keeps only the last. A replica that copies this log must recognise the retry of any batch in flight.
+    // A transaction is cleaned only after it has ended, so none of its batches is in flight.
+    return producer.batches.slice(isTransactional ? -1 : 0).some((batch) => batch.lastOffset === lastOffset)
   }
 }

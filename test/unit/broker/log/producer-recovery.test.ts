@@ -102,6 +102,19 @@ describe('producers after a restart', () => {
     )
   })
 
+  it('are not expired by old record timestamps while they may retry', async () => {
+    const [dayMs, nowMs] = [86_400_000, machine.world.clock.wallMs()]
+    const old = { ...from(7, 0), timestamp: nowMs - 2 * dayMs }
+    appendAll(log, [old])
+    log.producers.expire(nowMs + 60_000, dayMs)
+    expect(log.append(batchOf(old), 0)).toMatchObject({ kind: 'duplicate' })
+    const loaded = await killAndLoad(machine, { settings })
+    loaded.producers.expire(nowMs + 60_000, dayMs)
+    expect(loaded.append(batchOf(old), 0)).toMatchObject({ kind: 'duplicate' })
+    loaded.producers.expire(nowMs + 3_600_000, dayMs)
+    expect(loaded.producers.size).toBe(0)
+  })
+
   function powerLoss(): void {
     machine.crash('powerLoss')
     machine.startLife()

@@ -79,6 +79,17 @@ describe('a request to the active controller', () => {
     expect([answers.length, asked.length, channel.pending]).toEqual([1, 2, 0])
   })
 
+  it('counts only the attempts that were sent', async () => {
+    const counts: number[] = []
+    lead(-1, 2)
+    channel.request(apis.allocateProducerIds, { brokerId: 9, brokerEpoch: 1 }, 30_000, (_, sent) => counts.push(sent))
+    await pass(200)
+    lead(2, 3)
+    await pass(5_200)
+    asked[1]!.answer({ errorCode: errorCode.NONE })
+    expect(counts).toEqual([2])
+  })
+
   it('waits for its answer where the same node leads in a later epoch', async () => {
     const answers = ask()
     lead(1, 2)

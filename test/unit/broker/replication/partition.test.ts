@@ -122,6 +122,22 @@ describe('the high watermark', () => {
     expect(partition.highWatermark).toBe(4)
   })
 
+  it.each([
+    ['the next fetch', [1, 2], () => fetch(2, 1)],
+    ['the next check for lagging followers', [1], () => partition.shrinkIsr()],
+  ])('stops waiting for a follower that was about to join and is fenced, at %s', (_, isr, look) => {
+    start({}, { isr })
+    fenced = [3]
+    fetch(3, 0)
+    fenced = []
+    append(1)
+    if (isr.includes(2)) fetch(2, 1)
+    expect(partition.highWatermark).toBe(0)
+    fenced = [3]
+    look()
+    expect(partition.highWatermark).toBe(1)
+  })
+
   it('stands still while there are fewer replicas in sync than there must be', () => {
     start({ 'min.insync.replicas': '2' }, { isr: [1] })
     append(1)

@@ -1,5 +1,6 @@
 import { beforeEach, describe, expect, it } from 'vitest'
 import { BrokerSettings } from '../../../../src/broker/config/broker-settings.ts'
+import { partitionChange } from '../../../../src/broker/controller/records.ts'
 import { LogDirectory } from '../../../../src/broker/log/log-directory.ts'
 import { logRules } from '../../../../src/broker/log/rules.ts'
 import { MetadataImage } from '../../../../src/broker/metadata/image.ts'
@@ -69,6 +70,14 @@ function pass(ms: number): Promise<void> {
 }
 
 describe('the partitions of a broker', () => {
+  it('use a new min.insync.replicas before an ISR that changes in the same step', () => {
+    commit(topicRecord('orders', first), partitionRecord(first, 0, [1, 2]))
+    append()
+    const shrink = partitionChange({ topicId: first, index: 0 }, { isr: [1], eligibleLeaderReplicas: [2] })
+    commit(...configRecords('orders', { 'min.insync.replicas': '2' }), decoded(shrink))
+    expect(partitions.get('orders', 0)!.highWatermark).toBe(0)
+  })
+
   it('are those of which it has a replica', () => {
     commit(topicRecord('orders', first), partitionRecord(first, 0, [1, 2]), partitionRecord(first, 1, [2, 3]))
     expect(directories()).toEqual(['orders-0'])

@@ -36,6 +36,16 @@ describe('a cleaned log', () => {
     expect([log.cleanedTo, log.endOffset]).toEqual([6, 7])
   })
 
+  it('keeps the header of each batch that its producer may retry, for replicas that copy the log', async () => {
+    for (let baseSequence = 0; baseSequence < 7; baseSequence++) {
+      appendKeyed(log, ['a=1'], { producerId: 7, producerEpoch: 0, baseSequence })
+    }
+    appendKeyed(log, ['a=2', 'b=1'])
+    allowLargeSegments()
+    await clean(machine, log)
+    expect(contentOf(machine, log)[0]).toEqual([...[2, 3, 4, 5, 6].map((at) => `${at}–${at} empty`), '7 a=2'])
+  })
+
   it('has one segment in place of several small ones, whose last offset stays known', async () => {
     appendKeyed(log, ['a=1 b=1', 'c=1', 'a=2', 'b=2', 'd=1'])
     allowLargeSegments()
