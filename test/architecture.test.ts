@@ -2,6 +2,7 @@ import { spawnSync } from 'node:child_process'
 import { dirname } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { amount } from './amount.ts'
+import { usesPlainEnglish } from './architecture/banned-phrases.ts'
 import { layerPicture, layerTables } from './architecture/layer-picture.ts'
 import { filesIn, foldersIn, isThere, pathOf, read } from './architecture/source-tree.ts'
 import {
@@ -151,6 +152,52 @@ describe('the tidy rules', () => {
     const [problem] = lock({ 'node_modules/tool': tool })
     expect(problem).toContain('tool-darwin 1.0.0')
     expect(lock({ 'node_modules/tool': tool, 'node_modules/tool-darwin': { version: '1.0.0' } })).toEqual([])
+  })
+})
+
+describe('the banned phrases', () => {
+  test('appear in no document, and in no source file outside the simulator', () => {
+    const paths = [
+      ...['README.md', 'README.ko.md', 'CONTRIBUTING.md', 'CHANGELOG.md', 'reports/README.md'],
+      ...['docs', 'examples', 'build', 'src'].flatMap((folder) => filesIn(folder, '.md')),
+      ...['examples', 'src'].flatMap((folder) => filesIn(folder, '.ts')),
+    ].filter((path) => !path.startsWith('src/sim/'))
+    expect(paths).toContain('docs/architecture.md')
+    expect(paths).toContain('src/broker/broker.ts')
+    expect(paths.flatMap((path) => usesPlainEnglish(read(path)).map((problem) => `${path}: ${problem}`))).toEqual([])
+  })
+
+  test.for([
+    ['The vote is on record.', 'committed'],
+    ['const isOnRecord = true', 'committed'],
+    ['The listeners are told.', 'is notified'],
+    ['No producer ids could be had.', 'is available'],
+    ['Default: the correct book.', 'rules'],
+    ['The log begins anew.', 'again'],
+    ['function beginAnew() {}', 'again'],
+    ['The broker is gone for good.', 'permanently'],
+    ['const askedInVain = false', 'refused'],
+    ['Nothing befell the replica.', 'happens to'],
+    ['Unknown tags are passed over.', 'skipped'],
+    ['/** See the head of this file. */', 'one sentence'],
+    ['/** Undefined where there is no leader. */', '"if"'],
+    ['It stops, for nobody is listening.', '"because"'],
+    ['// Who lags leaves the ISR.', 'name the subject'],
+    ['A cluster of any make.', 'of any implementation'],
+  ] as const)('are reported with their line and a replacement: %s', ([sentence, advice]) => {
+    const problems = usesPlainEnglish({ path: 'docs/a.md', text: `A plain first line.\n${sentence}\n` })
+    expect(problems).toHaveLength(1)
+    expect(problems[0]).toContain('line 2')
+    expect(problems[0]).toContain(advice)
+  })
+
+  test.for([
+    "case 'PartitionRecord':",
+    'Retention works on records, not on batches.',
+    'Returns undefined if there is none.',
+    'The directory where the log is stored.',
+  ])('do not match plain text: %s', (text) => {
+    expect(usesPlainEnglish({ path: 'src/broker/a.ts', text })).toEqual([])
   })
 })
 
