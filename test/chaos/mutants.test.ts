@@ -27,16 +27,14 @@ const sample: readonly string[] = [
  */
 const firstSeeds: Readonly<Record<string, number>> = {
   'kafka-5600-served-before-loaded': 96,
-  'kafka-7164-the-same-leader-again': 27,
-  'kafka-7692-sequences-do-not-wrap': 101,
+  'kafka-7692-sequences-do-not-wrap': 43,
   'kafka-12520-swapped-in-no-order': 420,
   'kafka-12890-a-leader-that-never-syncs': 188,
   'kafka-14275-goes-on-after-a-failed-apply': 192,
-  'kafka-16952-registered-anew-with-every-request': 9,
-  'kafka-7235-a-request-of-an-earlier-life': 85,
-  'kip-279-an-end-without-its-epoch': 158,
-  'kip-903-in-sync-by-an-earlier-life': 347,
-  'raft-takes-answers-to-an-earlier-role': 95,
+  'kafka-7235-a-request-of-an-earlier-life': 43,
+  'kip-101-progress-of-a-skipped-epoch': 148,
+  'kip-903-in-sync-by-an-earlier-life': 76,
+  'raft-takes-answers-to-an-earlier-role': 120,
 }
 const pattern = process.env['SAMSA_MUTANTS']
 const hunted = mutants.filter(({ name }) =>

@@ -77,7 +77,7 @@ test('replay says when a saved failure no longer shows, and --search finds it at
   const invariant = 'S1 acknowledged records survive'
   const failure = { kind: 'safety', invariant, message: 'gone', atUs: 1, hash: '0'.repeat(16), samsaVersion: '0.0.9' }
   // The power fails just before the records are sent.
-  const faults = [{ id: 1, trigger: { on: 'time', atMs: 9300 }, strike: { kind: 'power-loss', downMs: 1 } }]
+  const faults = [{ id: 1, trigger: { on: 'time', atMs: 9425 }, strike: { kind: 'power-loss', downMs: 1 } }]
   const operations = released.operations.slice(1, 2)
   writeFileSync(path('plan.json'), JSON.stringify({ ...released, operations, faults, failure }))
   const missed = await run('replay', 'plan.json')
