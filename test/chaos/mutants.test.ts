@@ -29,7 +29,6 @@ const firstSeeds: Readonly<Record<string, number>> = {
   'kafka-5600-served-before-loaded': 96,
   'kafka-7692-sequences-do-not-wrap': 43,
   'kafka-12520-swapped-in-no-order': 420,
-  'kafka-12890-a-leader-that-never-syncs': 188,
   'kafka-14275-goes-on-after-a-failed-apply': 192,
   'kafka-7235-a-request-of-an-earlier-life': 43,
   'kip-101-progress-of-a-skipped-epoch': 148,
