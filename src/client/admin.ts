@@ -139,7 +139,7 @@ function outcomeOf(
 ): TopicOutcome {
   const answer = response?.topics.find((topic) => topic.name === name)
   if (answer === undefined) {
-    const missing = failureOfCode(errorCode.UNKNOWN_SERVER_ERROR, `creating topic ${name}`, 'the answer leaves it out')
+    const missing = failureOfCode(errorCode.UNKNOWN_SERVER_ERROR, `creating topic ${name}`, 'the response omits it')
     return { ...(failure ?? missing), name }
   }
   if (answer.errorCode === errorCode.NONE) {

@@ -80,7 +80,7 @@ export function callApi<Request extends Message, Response extends Message>(
   const tryAgain = (last: string): void => {
     const leftUs = deadlineUs - world.clock.monotonicUs()
     if (leftUs <= 0 || services.isClosed()) {
-      const message = `${api.name} had no final answer within ${call.timeoutMs} ms: ${last}`
+      const message = `${api.name} got no final response within ${call.timeoutMs} ms: ${last}`
       const failure = clientFailure('definite', services.isClosed() ? 'CLOSED' : 'API_TIMED_OUT', message)
       done(isUnknown ? afterIndefinite(failure) : failure, undefined, isUnknown)
       return

@@ -47,7 +47,7 @@ export function whyMissing(services: Services, topic: string, done: (absence: Ab
       const detail = answer.errorMessage === null ? '' : ` (${answer.errorMessage})`
       done({ kind: 'open', reason: `it cannot be created: ${errorName(answer.errorCode)}${detail}` })
     } else if (!settings.allowAutoCreateTopics) {
-      done(missing(topic, 'this client creates none by itself (allowAutoCreateTopics)'))
+      done(missing(topic, 'this client does not create topics automatically (allowAutoCreateTopics)'))
     } else askWhetherCreated(services, topic, done)
   })
 }
@@ -66,7 +66,11 @@ function askWhetherCreated(services: Services, topic: string, done: (absence: Ab
   }
   callApi(services, call, (_failure, response) => {
     const setting = response?.results[0]?.configs.find(({ name }) => name === SETTING)
-    done(setting?.value === 'false' ? missing(topic, `the cluster creates none by itself (${SETTING}=false)`) : open)
+    done(
+      setting?.value === 'false'
+        ? missing(topic, `the cluster does not create topics automatically (${SETTING}=false)`)
+        : open,
+    )
   })
 }
 

@@ -151,7 +151,7 @@ export function clientFailure(certainty: Certainty, name: ClientErrorName, messa
 /** Makes a call's last failure indefinite, because an earlier attempt was indefinite. */
 export function afterIndefinite(last: Failure): Failure {
   if (last.certainty === 'indefinite') return last
-  return failure('indefinite', last.error, `${last.message}; what became of an earlier attempt is unknown`)
+  return failure('indefinite', last.error, `${last.message}; the outcome of an earlier attempt is unknown`)
 }
 
 function failure(certainty: Certainty, error: string, message: string): Failure {

@@ -194,7 +194,7 @@ export class ProduceRequests {
 
   #answerOf(departure: Departure, answer: PartitionAnswer | undefined, response: ProduceResponse): AttemptAnswer {
     if (answer === undefined) {
-      return { ...unacknowledged, code: errorCode.UNKNOWN_SERVER_ERROR, message: 'the answer leaves the partition out' }
+      return { ...unacknowledged, code: errorCode.UNKNOWN_SERVER_ERROR, message: 'the response omits the partition' }
     }
     const { topic, partition } = departure.queue
     const { metadata } = this.#services

@@ -102,7 +102,7 @@ export class Producer {
       const detail = `${size} bytes are more than maxRequestBytes=${this.#settings.maxRequestBytes}`
       settle(clientFailure('definite', 'MESSAGE_TOO_LARGE', `a record for ${topic} was not sent: ${detail}`))
     } else if (!this.#accumulator.reserve(size)) {
-      const detail = `bufferBytes=${this.#settings.bufferBytes} are taken by records that are not settled yet`
+      const detail = `bufferBytes=${this.#settings.bufferBytes} is used up by unacknowledged records`
       settle(clientFailure('definite', 'BUFFER_EXHAUSTED', `a record for ${topic} was not sent: ${detail}`))
     } else {
       const incoming: Incoming = { record: input, size, era: this.#accumulator.eras.current, settle }

@@ -83,7 +83,7 @@ class RecordDeletion {
       ?.partitions.find(({ partitionIndex }) => partitionIndex === partition)
     if (answer?.errorCode === errorCode.NONE) return this.#done({ kind: 'ok', value: answer.lowWatermark })
     const code = answer?.errorCode ?? errorCode.UNKNOWN_SERVER_ERROR
-    const refused = failureOfCode(code, this.#what, answer === undefined ? 'the answer leaves it out' : null)
+    const refused = failureOfCode(code, this.#what, answer === undefined ? 'the response omits it' : null)
     const isFinal = answer !== undefined && !isRetriable(code) && !impliesStaleMetadata(code)
     if (isFinal) return this.#fail(refused)
     if (refused.certainty === 'indefinite') this.#isUnknown = true

@@ -141,7 +141,7 @@ function outcomeOf(
 ): ChangeOutcome {
   const context = `${what} topic ${name}`
   if (answer === undefined) {
-    const missing = failureOfCode(errorCode.UNKNOWN_SERVER_ERROR, context, 'the answer leaves it out')
+    const missing = failureOfCode(errorCode.UNKNOWN_SERVER_ERROR, context, 'the response omits it')
     return { ...(failure ?? missing), name }
   }
   if (answer.errorCode === errorCode.NONE) return { kind: 'changed', name }

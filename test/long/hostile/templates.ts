@@ -87,6 +87,7 @@ function drawPrimitive(name: string, primitive: Primitive, dice: Dice): unknown 
     case 'uint32':
       return dice.oneOf([0, 1, 2 ** 32 - 1])
     case 'int64':
+    case 'exactInt64':
       return dice.oneOf([...INTEGERS, Number.MAX_SAFE_INTEGER, Number.MIN_SAFE_INTEGER])
     case 'float64':
       return dice.oneOf([0, -1, 1e300])

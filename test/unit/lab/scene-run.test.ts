@@ -101,7 +101,9 @@ test('a static setting restarts the nodes in turn, and applies then', async () =
 })
 
 test('settings that a broker cannot start with, or that cost too much, end the run with the reason', async () => {
-  expect((await run('log', '2 set cluster queued.max.request.bytes 5', 30)).problem).toMatch(/the largest request would not fit/)
+  expect((await run('log', '2 set cluster queued.max.request.bytes 5', 30)).problem).toMatch(
+    /the largest request would not fit/,
+  )
   expect((await run('in-sync', '0 set cluster log.retention.check.interval.ms 1', 30)).problem).toMatch(
     /more than \d+ events/,
   )

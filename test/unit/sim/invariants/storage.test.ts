@@ -127,7 +127,9 @@ describe('S20: the indexes', () => {
       ],
     ]) {
       expect(offsetIndex(...(wrong as [number, number][]))).toEqual([
-        expect.stringMatching(/^S20 storage refinement: orders-0: the offset index of segment 0 maps offset \d to position/),
+        expect.stringMatching(
+          /^S20 storage refinement: orders-0: the offset index of segment 0 maps offset \d to position/,
+        ),
       ])
     }
   })
@@ -144,7 +146,9 @@ describe('S20: the indexes', () => {
       ],
     ]) {
       expect(timeIndex(...(wrong as [number, number][]))).toEqual([
-        expect.stringMatching(/^S20 storage refinement: orders-0: the time index of segment 0 maps timestamp \d+ to offset \d/),
+        expect.stringMatching(
+          /^S20 storage refinement: orders-0: the time index of segment 0 maps timestamp \d+ to offset \d/,
+        ),
       ])
     }
   })
