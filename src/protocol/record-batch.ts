@@ -227,6 +227,11 @@ export function nextSequence(sequence: number, count: number): number {
   return (sequence + count) % 0x8000_0000
 }
 
+/** Whether a batch starts at or before the last sequence of the batch before it, allowing for wrap-around. −1 is no sequence. */
+export function isSequenceRewound(lastSequence: number, firstSequence: number): boolean {
+  return lastSequence >= 0 && firstSequence >= 0 && (lastSequence - firstSequence + 2 ** 31) % 2 ** 31 < 2 ** 30
+}
+
 function readInt16(bytes: Uint8Array, at: number): number {
   return ((bytes[at]! << 24) >> 16) | bytes[at + 1]!
 }

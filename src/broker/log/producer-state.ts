@@ -11,7 +11,7 @@
  */
 
 import type { EndTxnMarker } from '../../protocol/control-records.ts'
-import { type BatchHeader, NONE, REMEMBERED_BATCHES } from '../../protocol/record-batch.ts'
+import { type BatchHeader, isSequenceRewound, NONE, REMEMBERED_BATCHES } from '../../protocol/record-batch.ts'
 import { OpenTransactions } from './open-transactions.ts'
 import type { LogRules, SequenceRange } from './rules.ts'
 import type { TransactionEntry } from './transaction-index.ts'
@@ -118,6 +118,9 @@ export class ProducerState {
       return
     }
     const batch = this.#metadataOf(header)
+    // A leader that did not know the producer has stored old batches again. Their first copies must not answer later retries,
+    // or the producer would get offsets in the wrong order.
+    if (isSequenceRewound(entry.batches.at(-1)?.lastSequence ?? NONE, batch.firstSequence)) entry.batches.length = 0
     if (entry.batches.length >= REMEMBERED_BATCHES) entry.batches.shift()
     entry.batches.push(batch)
     entry.lastTimestamp = batch.timestamp

@@ -1,6 +1,6 @@
 /** What a partition's producers have written, recomputed from its batches. */
 
-import { type BatchHeader, nextSequence } from '../../protocol/record-batch.ts'
+import { type BatchHeader, isSequenceRewound, nextSequence } from '../../protocol/record-batch.ts'
 import type { GhostBatch } from './ghost.ts'
 
 export interface GhostProducer {
@@ -61,6 +61,8 @@ export function addToProducers(producers: Map<number, GhostProducer>, { header }
   const before = producers.get(producerId)
   const lastSequence = lastSequenceOf(header)
   const sequence = { firstSequence: baseSequence, lastSequence, recordCount, baseOffset }
-  const recent = before?.epoch === epoch ? [...before.recent.slice(1 - RECENT), sequence] : [sequence]
+  // A leader that did not know the producer may store its deleted batches again (S10 judges that). The sequence restarts there.
+  const goesOn = before?.epoch === epoch && !isSequenceRewound(before.lastSequence, baseSequence)
+  const recent = goesOn ? [...before.recent.slice(1 - RECENT), sequence] : [sequence]
   producers.set(producerId, { epoch, lastSequence, lastOffset, mayBeForgotten: false, recent })
 }

@@ -1,7 +1,17 @@
 import { beforeEach, describe, expect, it } from 'vitest'
 import type { PartitionLog } from '../../../../src/broker/log/partition-log.ts'
 import { SimulatedMachine } from '../simulated-machine.ts'
-import { appendAll, batchOf, DIRECTORY, flush, killAndLoad, load, logFile, snapshotFile } from './log-fixture.ts'
+import {
+  appendAll,
+  batchOf,
+  DIRECTORY,
+  flush,
+  killAndLoad,
+  load,
+  logFile,
+  replicate,
+  snapshotFile,
+} from './log-fixture.ts'
 import { bases, reloadAfter, settings, tenBatches, value } from './ten-batches.ts'
 
 let machine: SimulatedMachine
@@ -113,6 +123,16 @@ describe('producers after a restart', () => {
     expect(loaded.append(batchOf(old), 0)).toMatchObject({ kind: 'duplicate' })
     loaded.producers.expire(nowMs + 3_600_000, dayMs)
     expect(loaded.producers.size).toBe(0)
+  })
+
+  it('are known as their leader knows them, if it had forgotten one and stored its batches again', () => {
+    const sent = (baseSequence: number) => ({ ...from(7, baseSequence), values: ['x'] })
+    replicate(
+      log,
+      [0, 1, 2, 0, 1].map((sequence, index) => ({ ...sent(sequence), baseOffset: 10 + index })),
+    )
+    expect(log.append(batchOf(sent(1)), 0)).toMatchObject({ kind: 'duplicate', batch: { lastOffset: 14 } })
+    expect(log.append(batchOf(sent(2)), 0)).toMatchObject({ kind: 'appended', baseOffset: 15 })
   })
 
   function powerLoss(): void {
