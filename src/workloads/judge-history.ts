@@ -5,6 +5,7 @@ import { checkHistory } from './checker/check-history.ts'
 import { deletedBelow, type RestoredPrefix } from './checker/deleted-prefix.ts'
 import { type ForsakenRecord, withoutForsaken } from './checker/forsaken-records.ts'
 import type { LostSuffix } from './checker/lost-suffix.ts'
+import { isExplainedBy, type RepeatedBatch } from './checker/repeated-batches.ts'
 import type { Key, Operation } from './history/operation.ts'
 import type { OracleFinding } from './oracle-anomalies.ts'
 import { RequestCopies, type RequestCopy } from './request-copies.ts'
@@ -28,6 +29,8 @@ export interface Excuses {
    * Default: none.
    */
   readonly missedDeletions?: readonly Key[]
+  /** Batches that a leader stored again because it never had their deleted first copy. Default: none. */
+  readonly repeated?: readonly RepeatedBatch[]
 }
 
 /** Returns the findings for a history that ends with the workload's final read. */
@@ -37,7 +40,7 @@ export function judgeHistory(
   excuses: Excuses = {},
 ): readonly (Finding | OracleFinding)[] {
   const operations = withoutForsaken(recorded, excuses.forsaken ?? [])
-  const { lost = [], restored = [], missedDeletions = [] } = excuses
+  const { lost = [], restored = [], missedDeletions = [], repeated = [] } = excuses
   const copies = new RequestCopies(excuses.copies)
   const deleted = workload.keepsEverything ? undefined : deletedBelow(operations, restored)
   const { rowChangeOf } = workload
@@ -47,7 +50,8 @@ export function judgeHistory(
     ...(deleted === undefined ? {} : { deletedBelow: deleted }),
     ...(rowChangeOf === undefined ? {} : { rowChangeOf }),
   }
-  const findings = [...checkHistory(operations, options), ...workload.judge(operations, lost, restored, copies)]
+  const checked = checkHistory(operations, options).filter((finding) => !isExplainedBy(repeated, finding))
+  const findings = [...checked, ...workload.judge(operations, lost, restored, copies)]
   return findings.filter(
     ({ anomaly, key }) => anomaly !== 'row-went-back' || !missedDeletions.some((one) => one === key),
   )

@@ -112,6 +112,7 @@ export class Site {
       forsaken: this.partitions.forsaken(),
       restored: [...ghosts.flatMap(({ restored }) => restored), ...this.partitions.restored],
       copies: this.#copies.copies,
+      repeated: this.partitions.repeated(),
       missedDeletions: this.partitions.missedDeletions(),
     }
   }

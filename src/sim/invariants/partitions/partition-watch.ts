@@ -12,6 +12,7 @@ import type { Uuid } from '../../../protocol/uuid.ts'
 import type { RestoredPrefix } from '../../../workloads/checker/deleted-prefix.ts'
 import type { ForsakenRecord } from '../../../workloads/checker/forsaken-records.ts'
 import type { LostSuffix } from '../../../workloads/checker/lost-suffix.ts'
+import type { RepeatedBatch } from '../../../workloads/checker/repeated-batches.ts'
 import type { SeenRequest, SeenResponse } from '../../run/wire-tap.ts'
 import type { CommittedPartition } from '../cluster/cluster-state.ts'
 import type { GhostPartition, Loss } from '../ghost.ts'
@@ -21,6 +22,7 @@ import { catchUpProblem, type PartitionLag } from './l1-replicas-catch-up.ts'
 import { factorOf, LossWindows, type Taker } from './loss-windows.ts'
 import type { PartitionInvariant, PartitionJudged, Replica, ReplicaEvent } from './partition-invariant.ts'
 import { ProposalsInFlight } from './proposals-in-flight.ts'
+import { repeatedBatches } from './repeated-batches.ts'
 import { ReplicatedLog } from './replicated-log.ts'
 import { newPartitionInvariants } from './table.ts'
 
@@ -52,6 +54,8 @@ export class PartitionWatch {
    * longer and does not know it.
    */
   readonly restored: RestoredPrefix[] = []
+  /** Where each replica last restarted its log, by node and directory: `1/orders-0`. */
+  readonly #restarts = new Map<string, number>()
   readonly #proposals = new ProposalsInFlight()
   readonly #acknowledged = new AcknowledgedAlone()
   readonly #shared: Pick<PartitionJudged, 'logAt' | 'isExcused' | 'victims' | 'proposedFor'>
@@ -156,6 +160,11 @@ export class PartitionWatch {
     return this.#acknowledged.forsaken(this.#options.state)
   }
 
+  /** See `Excuses.repeated`. */
+  repeated(): readonly RepeatedBatch[] {
+    return [...this.#logs.values()].flatMap(repeatedBatches)
+  }
+
   /** See `Excuses.missedDeletions`. */
   missedDeletions(): readonly string[] {
     return [...this.#logs.values()].filter(({ hasMissedDeletion }) => hasMissedDeletion).map(({ name }) => name)
@@ -171,6 +180,9 @@ export class PartitionWatch {
       case 'ReplicaRoleChanged':
         if (event.role === 'none') return
         return this.#onReplica(node, event)
+      case 'LogBegunAnew':
+        this.#restarts.set(`${node}/${event.partition}`, event.offset)
+        return
       case 'BrokerRegistering':
         return this.#windows.registering(node, event.incarnationId)
       case 'BatchAppended':
@@ -220,6 +232,10 @@ export class PartitionWatch {
     if (event.type === 'LogTruncated') log.shortened(node, event.endOffset)
     if (event.type === 'ReplicaRoleChanged' && event.role === 'leader' && ghost.startOffset < log.startOffset) {
       this.restored.push({ key: event.partition, fromOffset: ghost.startOffset, endOffset: log.startOffset })
+    }
+    if (event.type === 'ReplicaRoleChanged' && event.role === 'leader') {
+      const restart = this.#restarts.get(`${node}/${event.partition}`)
+      if (restart !== undefined) log.leaderRestarts.add(restart)
     }
     const mayCover = event.type === 'HighWatermarkMoved' || event.type === 'ReplicaRoleChanged'
     if (mayCover) {

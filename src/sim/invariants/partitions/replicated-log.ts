@@ -30,6 +30,8 @@ export class ReplicatedLog {
   startOffset = 0
   /** Whether a replica missed a tombstone or a marker where the promise allows that. */
   hasMissedDeletion = false
+  /** The offsets at which replicas restarted their logs before they became the leader. They know no producer's batches below. */
+  readonly leaderRestarts = new Set<number>()
   /** By the epoch in which they were committed, ascending. */
   readonly #epochEnds: EpochEnd[] = []
   /** Up to where the log of each node was compared with what is committed. */
