@@ -155,7 +155,9 @@ export class CompactionModel {
       .flatMap(({ records }) => records)
     const left = committed(batches, aborted)
     expect(cleanedTo).toBeLessThanOrEqual(lastStableOffset)
-    for (const upTo of [Math.max(cleanedTo, this.#reachedMax), lastStableOffset]) {
+    // The cleaner's checkpoint is written periodically, so a crash can take `cleanedTo` back below what was cleaned.
+    this.#reachedMax = Math.max(cleanedTo, this.#reachedMax)
+    for (const upTo of [this.#reachedMax, lastStableOffset]) {
       expect(fold(left, upTo), `the table at ${upTo}`).toEqual(fold(written, upTo))
     }
     const stable = written.filter(({ offset }) => offset < lastStableOffset)
