@@ -26,6 +26,11 @@ export interface World {
   readonly trace: Trace
   readonly promises: Promises
   /**
+   * If true, each state owner runs its `check()` after every transition, like the debug assertions of other languages.
+   * The checks cost time and change no behaviour. Default: false.
+   */
+  readonly checksState?: boolean
+  /**
    * Ends this incarnation at once, like a process exit: nothing is flushed, and no more callbacks fire. It is for
    * failures after which continuing would be unsafe, such as a failed sync or an unwritable metadata log.
    */

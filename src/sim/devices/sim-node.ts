@@ -124,6 +124,7 @@ export class SimNode {
       patterns: re2Patterns,
       trace: this.#traceOf(life),
       promises: simPromises(loop, life),
+      checksState: true,
       halt: (reason) => this.#halt(life, reason),
     }
   }
