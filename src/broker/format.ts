@@ -11,7 +11,7 @@ import type { Uuid } from '../protocol/uuid.ts'
 import { promised } from '../world/promises.ts'
 import type { World } from '../world/world.ts'
 import { featureRecords } from './controller/bootstrap.ts'
-import { takeDirectory } from './log/directory-lock.ts'
+import { takeDirectory } from './log/directory/directory-lock.ts'
 import {
   checkBelonging,
   DirectoryError,
@@ -19,8 +19,8 @@ import {
   readMetaProperties,
   refuseForeignFiles,
   writeMetaProperties,
-} from './log/meta-properties.ts'
-import { newUuid } from './log/uuids.ts'
+} from './log/directory/meta-properties.ts'
+import { newUuid } from './log/directory/uuids.ts'
 import {
   INITIAL_LEVELS,
   levelProblem,

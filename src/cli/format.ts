@@ -16,7 +16,7 @@ import {
   formatDirectory,
   randomUuid,
 } from '../broker/format.ts'
-import { DirectoryError } from '../broker/log/meta-properties.ts'
+import { DirectoryError } from '../broker/log/directory/meta-properties.ts'
 import { createRealWorld, type RealWorld } from '../real/world.ts'
 import { DiskError } from '../world/disk.ts'
 import { messageOf, operatingFailure, wrongUsage } from './command-error.ts'

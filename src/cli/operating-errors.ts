@@ -1,6 +1,6 @@
 /** Separates failures of the machine from bugs, for errors that no command has explained. */
 
-import { DirectoryError } from '../broker/log/meta-properties.ts'
+import { DirectoryError } from '../broker/log/directory/meta-properties.ts'
 import { ClusterError } from '../cluster/cluster-error.ts'
 import { DiskError } from '../world/disk.ts'
 import { NetworkError } from '../world/network.ts'

@@ -1,7 +1,7 @@
 /** Chooses what the brokers must agree on before the first one starts: the cluster id and the controllers' addresses. */
 
-import { readMetaProperties } from '../broker/log/meta-properties.ts'
-import { newUuid } from '../broker/log/uuids.ts'
+import { readMetaProperties } from '../broker/log/directory/meta-properties.ts'
+import { newUuid } from '../broker/log/directory/uuids.ts'
 import { createRealWorld, type RealWorld } from '../real/world.ts'
 import type { Address } from '../world/network.ts'
 import { promised } from '../world/promises.ts'

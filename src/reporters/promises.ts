@@ -4,7 +4,7 @@
  */
 
 import { anomalies } from '../workloads/checker/anomalies.ts'
-import { oracleAnomalies } from '../workloads/oracle-anomalies.ts'
+import { oracleAnomalies } from '../workloads/oracles/oracle-anomalies.ts'
 
 /** Invariants by group, in the order in which reports list them. */
 export const promises: Readonly<Record<string, Readonly<Record<string, string>>>> = {

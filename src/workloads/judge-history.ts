@@ -7,8 +7,8 @@ import { type ForsakenRecord, withoutForsaken } from './checker/forsaken-records
 import type { LostSuffix } from './checker/lost-suffix.ts'
 import { isExplainedBy, type RepeatedBatch } from './checker/repeated-batches.ts'
 import type { Key, Operation } from './history/operation.ts'
-import type { OracleFinding } from './oracle-anomalies.ts'
-import { RequestCopies, type RequestCopy } from './request-copies.ts'
+import { RequestCopies, type RequestCopy } from './history/request-copies.ts'
+import type { OracleFinding } from './oracles/oracle-anomalies.ts'
 import type { Workload } from './workload.ts'
 
 /** Facts from outside the history that excuse anomalies. */

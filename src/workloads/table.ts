@@ -1,13 +1,13 @@
 /** All workloads, by name. */
 
-import { activityTracking } from './activity-tracking.ts'
-import { changingTables } from './changing-tables.ts'
-import { expiringEvents } from './expiring-events.ts'
-import { messaging } from './messaging.ts'
+import { activityTracking } from './activity-tracking/activity-tracking.ts'
+import { changingTables } from './changing-tables/changing-tables.ts'
+import { expiringEvents } from './expiring-events/expiring-events.ts'
+import { messaging } from './messaging/messaging.ts'
 import { metricsAndLogs } from './metrics-and-logs/metrics-and-logs.ts'
-import { orderProcessing } from './order-processing.ts'
+import { orderProcessing } from './order-processing/order-processing.ts'
 import { streamProcessing } from './stream-processing/stream-processing.ts'
-import { topicAdministration } from './topic-administration.ts'
+import { topicAdministration } from './topic-administration/topic-administration.ts'
 import type { Workload } from './workload.ts'
 
 /** The workloads that seeds choose from by default. Adding one changes the plans of existing seeds. */

@@ -9,13 +9,13 @@ import type { Client } from '../client/client.ts'
 import type { ProducerOptions } from '../client/options.ts'
 import type { Compression } from '../protocol/record-batch.ts'
 import type { World } from '../world/world.ts'
+import type { RowChange } from './changing-tables/table-rows.ts'
 import type { RestoredPrefix } from './checker/deleted-prefix.ts'
 import type { LostSuffix } from './checker/lost-suffix.ts'
 import type { History } from './history/history.ts'
 import type { MemberProfile, Operation, Value } from './history/operation.ts'
-import type { OracleFinding } from './oracle-anomalies.ts'
-import type { RequestCopies } from './request-copies.ts'
-import type { RowChange } from './table-rows.ts'
+import type { RequestCopies } from './history/request-copies.ts'
+import type { OracleFinding } from './oracles/oracle-anomalies.ts'
 
 /** A topic that exists, or is to be created, before the operations begin. */
 export interface PlannedTopic {

@@ -11,7 +11,7 @@ import { replayCommand } from '../../src/fast-check/plans.ts'
 import { generatePlan } from '../../src/sim/plan/generate.ts'
 import type { Fault, Plan, Strike, Trigger } from '../../src/sim/plan/plan.ts'
 import { optionalSettings } from '../../src/sim/shrink/families.ts'
-import { topicKinds } from '../../src/workloads/topic-choices.ts'
+import { topicKinds } from '../../src/workloads/choices/topic-choices.ts'
 import type { PlannedOperation, PlannedTopic } from '../../src/workloads/workload.ts'
 
 /** Plans of the default profile. */

@@ -4,7 +4,7 @@
  */
 
 import { expect } from 'vitest'
-import type { AbortedTransaction } from '../../src/broker/log/transaction-index.ts'
+import type { AbortedTransaction } from '../../src/broker/log/segments/transaction-index.ts'
 import { type EndTxnMarker, readEndTxnMarker } from '../../src/protocol/control-records.ts'
 import { type BatchHeader, readBatchHeader } from '../../src/protocol/record-batch.ts'
 import { decompressBatch } from '../../src/protocol/record-batch-compression.ts'

@@ -8,7 +8,7 @@
 import { expect } from 'vitest'
 import { isCompacted, type LogConfig } from '../../src/broker/config/topic-settings.ts'
 import type { PartitionLog } from '../../src/broker/log/partition-log.ts'
-import type { AbortedTransaction } from '../../src/broker/log/transaction-index.ts'
+import type { AbortedTransaction } from '../../src/broker/log/segments/transaction-index.ts'
 import { encodeEndTxnMarker } from '../../src/protocol/control-records.ts'
 import { batchBytes, batchLastOffset, readBatchHeader } from '../../src/protocol/record-batch.ts'
 import { encodeBatch } from '../../src/protocol/record-batch-encode.ts'

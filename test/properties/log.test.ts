@@ -7,7 +7,7 @@
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
 import type { LogConfig } from '../../src/broker/config/topic-settings.ts'
-import { DirectoryError } from '../../src/broker/log/meta-properties.ts'
+import { DirectoryError } from '../../src/broker/log/directory/meta-properties.ts'
 import { batchBytes, readBatchHeader } from '../../src/protocol/record-batch.ts'
 import { DiskError } from '../../src/world/disk.ts'
 import { amount } from '../amount.ts'

@@ -4,7 +4,7 @@
  */
 
 import type { LogConfig } from '../../src/broker/config/topic-settings.ts'
-import { LogDirectory } from '../../src/broker/log/log-directory.ts'
+import { LogDirectory } from '../../src/broker/log/directory/log-directory.ts'
 import type { PartitionLog } from '../../src/broker/log/partition-log.ts'
 import { logRules } from '../../src/broker/log/rules.ts'
 import { Observer } from '../../src/broker/observe/observer.ts'

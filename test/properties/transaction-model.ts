@@ -1,7 +1,7 @@
 /** The transactions in a list of batches, found the slow way, and what readers of committed records must be told of them. */
 
 import { expect } from 'vitest'
-import type { AbortedTransaction } from '../../src/broker/log/transaction-index.ts'
+import type { AbortedTransaction } from '../../src/broker/log/segments/transaction-index.ts'
 import { readEndTxnMarker } from '../../src/protocol/control-records.ts'
 import type { ModelBatch } from './log-model.ts'
 

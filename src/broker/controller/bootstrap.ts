@@ -10,7 +10,7 @@
 import type { MetadataRecord } from '../../protocol/metadata-records/table.ts'
 import { promised } from '../../world/promises.ts'
 import type { World } from '../../world/world.ts'
-import { DirectoryError } from '../log/meta-properties.ts'
+import { DirectoryError } from '../log/directory/meta-properties.ts'
 import { ELIGIBLE_LEADER_REPLICAS, INITIAL_LEVELS, METADATA_VERSION } from '../metadata/features.ts'
 import type { MetadataImage } from '../metadata/image.ts'
 import { MetadataError } from '../metadata/metadata-error.ts'

@@ -12,7 +12,7 @@ import type { DiskError, DiskFile } from '../../world/disk.ts'
 import { checkpointEpochs } from './epoch-checkpoint.ts'
 import { type FlushWork, runFlush, syncFiles } from './flush-operation.ts'
 import type { LogParts } from './log-parts.ts'
-import type { Segment } from './segment.ts'
+import type { Segment } from './segments/segment.ts'
 
 /** The retry interval for a step that found the disk full. */
 const RETRY_US = 1_000_000

@@ -5,9 +5,9 @@ import type { World } from '../../world/world.ts'
 import type { LogConfig } from '../config/topic-settings.ts'
 import type { Observer } from '../observe/observer.ts'
 import type { LeaderEpochs } from './leader-epochs.ts'
-import type { ProducerState } from './producer-state.ts'
+import type { ProducerState } from './producers/producer-state.ts'
 import type { LogRules } from './rules.ts'
-import type { Segment } from './segment.ts'
+import type { Segment } from './segments/segment.ts'
 
 /** The constructor arguments of a `PartitionLog`. */
 export interface LogParts {

@@ -19,20 +19,27 @@ import { DiskError } from '../../world/disk.ts'
 import { promised } from '../../world/promises.ts'
 import { isCompacted, type LogConfig } from '../config/topic-settings.ts'
 import type { BrokerEvent } from '../observe/events.ts'
-import { type AbortedDone, findAborted } from './aborted-transactions.ts'
 import { asDiskError } from './files.ts'
 import type { LeaderEpochs } from './leader-epochs.ts'
 import { LogFlusher } from './log-flusher.ts'
 import type { LogParts } from './log-parts.ts'
-import { type FindDone, findByTime, findMaxTimestamp, type LogRead, type ReadDone, readLog } from './log-read.ts'
-import { markerIn } from './log-walk.ts'
-import type { ProducerState, SequenceVerdict } from './producer-state.ts'
-import { retainedStart, whyDeleted } from './retention.ts'
-import { rollOffset, shouldRoll } from './roll.ts'
-import type { Segment } from './segment.ts'
-import { SegmentList } from './segment-list.ts'
-import { swapSegments } from './segment-swap.ts'
-import { type BatchSearch, findBatches, type StoredBatches } from './stored-batches.ts'
+import { type AbortedDone, findAborted } from './producers/aborted-transactions.ts'
+import type { ProducerState, SequenceVerdict } from './producers/producer-state.ts'
+import {
+  type FindDone,
+  findByTime,
+  findMaxTimestamp,
+  type LogRead,
+  type ReadDone,
+  readLog,
+} from './segments/log-read.ts'
+import { markerIn } from './segments/log-walk.ts'
+import { retainedStart, whyDeleted } from './segments/retention.ts'
+import { rollOffset, shouldRoll } from './segments/roll.ts'
+import type { Segment } from './segments/segment.ts'
+import { SegmentList } from './segments/segment-list.ts'
+import { swapSegments } from './segments/segment-swap.ts'
+import { type BatchSearch, findBatches, type StoredBatches } from './segments/stored-batches.ts'
 import { type Cut, cutSegments, findCut, settleCut, type Truncated } from './truncation.ts'
 
 export type AppendResult =

@@ -9,8 +9,8 @@ import { nextSequence, REMEMBERED_BATCHES, type TimestampType } from '../../prot
 import { DELETE_HORIZON_MAX } from '../../protocol/record-batch-selection.ts'
 import { checkBatchFrame } from '../../protocol/record-batch-validation.ts'
 import type { Codecs } from '../../world/codecs.ts'
-import { isWholeSnapshot } from './producer-snapshot.ts'
-import type { BatchMetadata } from './producer-state.ts'
+import { isWholeSnapshot } from './producers/producer-snapshot.ts'
+import type { BatchMetadata } from './producers/producer-state.ts'
 
 /** The startup steps that involve the clean-shutdown marker. */
 export type StartStep = 'remove-marker' | 'sync-log-directory' | 'load-logs'

@@ -19,12 +19,12 @@ import type { LogConfig } from '../config/topic-settings.ts'
 import { writeEpochs } from './epoch-checkpoint.ts'
 import { syncDirectory, syncFile } from './files.ts'
 import type { LeaderEpochs } from './leader-epochs.ts'
-import { walkSegment } from './log-walk.ts'
-import { recoverProducers } from './producer-recovery.ts'
-import type { ProducerState } from './producer-state.ts'
+import type { ProducerState } from './producers/producer-state.ts'
+import { listSnapshots, removeSnapshot } from './producers/snapshot-files.ts'
+import { recoverProducers } from './recovery/producer-recovery.ts'
 import type { LogRules } from './rules.ts'
-import { Segment } from './segment.ts'
-import { listSnapshots, removeSnapshot } from './snapshot-files.ts'
+import { walkSegment } from './segments/log-walk.ts'
+import { Segment } from './segments/segment.ts'
 
 /** The parts of a log that a truncation changes. */
 export interface Truncated {

@@ -9,7 +9,7 @@
 import { assert } from '../../world/assert.ts'
 import type { Clock } from '../../world/clock.ts'
 import type { DiskError } from '../../world/disk.ts'
-import { DirectoryError } from '../log/meta-properties.ts'
+import { DirectoryError } from '../log/directory/meta-properties.ts'
 import type { Observer } from '../observe/observer.ts'
 import { batchesIn, type MetadataLog } from './metadata-log.ts'
 import type { CommittedBatch, QuorumListener, SnapshotReceiver } from './quorum.ts'

@@ -8,8 +8,8 @@
  */
 
 import type { World } from '../../world/world.ts'
+import type { LogDirectory } from '../log/directory/log-directory.ts'
 import { asDiskError } from '../log/files.ts'
-import type { LogDirectory } from '../log/log-directory.ts'
 import type { Observer } from '../observe/observer.ts'
 import type { MetadataLimits, MetadataLog } from './metadata-log.ts'
 import { writeQuorumState } from './quorum-state.ts'

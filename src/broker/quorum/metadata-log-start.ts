@@ -10,9 +10,9 @@
 import { readBatchHeader } from '../../protocol/record-batch.ts'
 import { promised } from '../../world/promises.ts'
 import type { World } from '../../world/world.ts'
+import { METADATA_DIRECTORY } from '../log/directory/log-directory.ts'
 import { joinPath, offsetFileName, parseOffsetFileName } from '../log/files.ts'
-import { METADATA_DIRECTORY } from '../log/log-directory.ts'
-import { scanBatches } from '../log/scan.ts'
+import { scanBatches } from '../log/segments/scan.ts'
 import type { Observer } from '../observe/observer.ts'
 import type { SnapshotId } from './snapshots/snapshot-id.ts'
 

@@ -9,7 +9,7 @@
 import { errorCode } from '../../protocol/errors.ts'
 import type { MetadataRecordInput } from '../../protocol/metadata-records/table.ts'
 import type { World } from '../../world/world.ts'
-import type { LogDirectory } from '../log/log-directory.ts'
+import type { LogDirectory } from '../log/directory/log-directory.ts'
 import type { Observer } from '../observe/observer.ts'
 import { EventQueue } from './event-queue.ts'
 import { Leadership } from './leadership.ts'

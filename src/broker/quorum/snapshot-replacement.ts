@@ -7,7 +7,7 @@
 
 import { DiskError } from '../../world/disk.ts'
 import type { World } from '../../world/world.ts'
-import { type LogDirectory, METADATA_DIRECTORY } from '../log/log-directory.ts'
+import { type LogDirectory, METADATA_DIRECTORY } from '../log/directory/log-directory.ts'
 import type { Observer } from '../observe/observer.ts'
 import type { EventQueue } from './event-queue.ts'
 import type { Effect } from './raft/raft-events.ts'

@@ -7,8 +7,8 @@
  */
 
 import { drawBelow } from '../../world/random.ts'
-import { METADATA_DIRECTORY } from '../log/log-directory.ts'
-import { DirectoryError } from '../log/meta-properties.ts'
+import { METADATA_DIRECTORY } from '../log/directory/log-directory.ts'
+import { DirectoryError } from '../log/directory/meta-properties.ts'
 import { Delivery } from './delivery.ts'
 import type { EventQueue } from './event-queue.ts'
 import type { Delivered, Leadership } from './leadership.ts'

@@ -1,7 +1,7 @@
 /** Finds and loads the partition logs at startup, and sets stray directories aside. */
 
 import type { Uuid } from '../../protocol/uuid.ts'
-import type { LogDirectory } from '../log/log-directory.ts'
+import type { LogDirectory } from '../log/directory/log-directory.ts'
 import type { PartitionLog } from '../log/partition-log.ts'
 
 /** Logs loaded concurrently at startup. Each holds a few open files and one chunk in memory. */

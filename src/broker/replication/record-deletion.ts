@@ -11,7 +11,7 @@
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
 import { assert } from '../../world/assert.ts'
 import type { DiskError } from '../../world/disk.ts'
-import type { LogDirectory } from '../log/log-directory.ts'
+import type { LogDirectory } from '../log/directory/log-directory.ts'
 import type { Partition } from './partition.ts'
 import type { DeletionStep } from './rules.ts'
 

@@ -5,13 +5,13 @@
 
 import { accessSync, constants, existsSync, statfsSync, statSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
-import { takeDirectory } from '../../broker/log/directory-lock.ts'
+import { takeDirectory } from '../../broker/log/directory/directory-lock.ts'
 import {
   DirectoryError,
   type MetaProperties,
   readMetaProperties,
   refuseForeignFiles,
-} from '../../broker/log/meta-properties.ts'
+} from '../../broker/log/directory/meta-properties.ts'
 import { levelProblem, METADATA_VERSION, RELEASES, SUPPORTED_FEATURES } from '../../broker/metadata/features.ts'
 import { readQuorumState } from '../../broker/quorum/quorum-state.ts'
 import { createRealWorld, type RealWorld } from '../../real/world.ts'

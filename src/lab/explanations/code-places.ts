@@ -18,10 +18,10 @@ export const codePlaces = {
   read: { file: 'src/broker/replication/partition.ts', name: 'readableEnd' },
   fence: { file: 'src/broker/controller/fencing.ts', name: '#fence' },
   elect: { file: 'src/broker/quorum/raft/step.ts', name: 'step' },
-  recover: { file: 'src/broker/log/log-loader.ts', name: 'loadLog' },
-  roll: { file: 'src/broker/log/roll.ts', name: 'shouldRoll' },
+  recover: { file: 'src/broker/log/recovery/log-loader.ts', name: 'loadLog' },
+  roll: { file: 'src/broker/log/segments/roll.ts', name: 'shouldRoll' },
   flush: { file: 'src/broker/log/log-flusher.ts', name: 'flushTo' },
-  retain: { file: 'src/broker/log/retention.ts', name: 'retainedStart' },
+  retain: { file: 'src/broker/log/segments/retention.ts', name: 'retainedStart' },
   commit: { file: 'src/broker/handlers/08-offset-commit.ts', name: 'handleOffsetCommit' },
   followGroup: { file: 'src/client/group/group-consumer.ts', name: '#followGroup' },
 } as const satisfies Readonly<Record<string, CodePlace>>

@@ -7,7 +7,7 @@
  * log that does not vouch for flushed records only.
  */
 
-import { METADATA_DIRECTORY } from '../../broker/log/log-directory.ts'
+import { METADATA_DIRECTORY } from '../../broker/log/directory/log-directory.ts'
 import type { BrokerEvent, ReplicaRole } from '../../broker/observe/events.ts'
 import { type BatchHeader, readBatchHeader } from '../../protocol/record-batch.ts'
 import type { Uuid } from '../../protocol/uuid.ts'

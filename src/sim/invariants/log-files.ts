@@ -3,7 +3,7 @@
  * is being judged.
  */
 
-import { METADATA_DIRECTORY } from '../../broker/log/log-directory.ts'
+import { METADATA_DIRECTORY } from '../../broker/log/directory/log-directory.ts'
 import { BATCH_HEADER_BYTES, type BatchHeader, batchBytes, readBatchHeader } from '../../protocol/record-batch.ts'
 import { checkBatchFrame } from '../../protocol/record-batch-validation.ts'
 import { simCodecs } from '../devices/sim-codecs.ts'

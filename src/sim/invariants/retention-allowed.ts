@@ -7,7 +7,7 @@
  * `log-start-offset-checkpoint`.
  */
 
-import { METADATA_DIRECTORY } from '../../broker/log/log-directory.ts'
+import { METADATA_DIRECTORY } from '../../broker/log/directory/log-directory.ts'
 import type { BrokerEvent } from '../../broker/observe/events.ts'
 import { apis } from '../../protocol/apis.ts'
 import type { DeleteRecordsRequest } from '../../protocol/messages/21-delete-records.ts'

@@ -9,7 +9,7 @@
  * allowed to. Sources: design of durability (acks=all, KIP-101), KIP-631, KIP-730.
  */
 
-import { METADATA_DIRECTORY } from '../../broker/log/log-directory.ts'
+import { METADATA_DIRECTORY } from '../../broker/log/directory/log-directory.ts'
 import type { BrokerEvent } from '../../broker/observe/events.ts'
 import { apis } from '../../protocol/apis.ts'
 import { errorCode } from '../../protocol/errors.ts'

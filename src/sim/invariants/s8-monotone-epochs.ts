@@ -3,7 +3,7 @@
  * in a log do not fall, a producer's epoch in a partition does not fall. Sources: Raft §5.1; KIP-101; KIP-98.
  */
 
-import { METADATA_DIRECTORY } from '../../broker/log/log-directory.ts'
+import { METADATA_DIRECTORY } from '../../broker/log/directory/log-directory.ts'
 import { batchLeaderEpoch, batchProducerEpoch, batchProducerId } from '../../protocol/record-batch.ts'
 import type { Invariant } from './invariant.ts'
 

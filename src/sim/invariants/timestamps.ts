@@ -3,7 +3,7 @@
  * batch is marked, its time stands for all its records, and the producer is told that very time. Source: KIP-32.
  */
 
-import { METADATA_DIRECTORY } from '../../broker/log/log-directory.ts'
+import { METADATA_DIRECTORY } from '../../broker/log/directory/log-directory.ts'
 import { apis } from '../../protocol/apis.ts'
 import { errorCode } from '../../protocol/errors.ts'
 import type { ProduceResponse } from '../../protocol/messages/00-produce.ts'

@@ -5,10 +5,10 @@
  */
 
 import { brokerSettings } from '../../broker/config/broker-settings.ts'
-import { changingTables } from '../../workloads/changing-tables.ts'
-import { orderProcessing } from '../../workloads/order-processing.ts'
+import { changingTables } from '../../workloads/changing-tables/changing-tables.ts'
+import { orderProcessing } from '../../workloads/order-processing/order-processing.ts'
 import { workloadNamed } from '../../workloads/table.ts'
-import { topicAdministration } from '../../workloads/topic-administration.ts'
+import { topicAdministration } from '../../workloads/topic-administration/topic-administration.ts'
 import type { Choose, Workload } from '../../workloads/workload.ts'
 import { KeyedDraws } from '../draws/keyed-draws.ts'
 import { oneOf, type PlanDraw } from './draw.ts'

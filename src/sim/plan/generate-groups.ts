@@ -5,7 +5,7 @@
 
 import type { GroupProtocol } from '../../client/group/group-options.ts'
 import { type Api, apis } from '../../protocol/apis.ts'
-import { heartbeatMsOf } from '../../workloads/group-worker.ts'
+import { heartbeatMsOf } from '../../workloads/actor/group-worker.ts'
 import type { MemberProfile } from '../../workloads/history/operation.ts'
 import type { PlannedOperation, PlannedTopic } from '../../workloads/workload.ts'
 import { oneOf, type PlanDraw } from './draw.ts'

@@ -3,7 +3,7 @@
  * is tested is the service, and the cluster only has to fail in all the ways that a client can see.
  */
 
-import { messaging } from '../../workloads/messaging.ts'
+import { messaging } from '../../workloads/messaging/messaging.ts'
 import { serviceNamed } from '../services/table.ts'
 import { oneOf, type PlanDraw } from './draw.ts'
 import { drawLateness, generateDisk, generateNetwork } from './generate.ts'

@@ -5,8 +5,8 @@
  * Every choice is a draw of its own, keyed by what it is for. The generator knows nothing of mutants.
  */
 
-import { changingTables } from '../../workloads/changing-tables.ts'
-import { orderProcessing } from '../../workloads/order-processing.ts'
+import { changingTables } from '../../workloads/changing-tables/changing-tables.ts'
+import { orderProcessing } from '../../workloads/order-processing/order-processing.ts'
 import { defaultWorkloads } from '../../workloads/table.ts'
 import type { Choose, PlannedTopic, Workload } from '../../workloads/workload.ts'
 import { checkedOptions } from '../../world/checked-options.ts'

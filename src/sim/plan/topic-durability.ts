@@ -2,7 +2,7 @@
 
 import { BrokerSettings } from '../../broker/config/broker-settings.ts'
 import { type LogConfig, logConfigOf } from '../../broker/config/topic-settings.ts'
-import { METADATA_DIRECTORY } from '../../broker/log/log-directory.ts'
+import { METADATA_DIRECTORY } from '../../broker/log/directory/log-directory.ts'
 import type { Plan } from './plan.ts'
 
 interface CreatedTopic {

@@ -15,7 +15,7 @@ import type { CreateTopicsRequest } from '../../protocol/messages/19-create-topi
 import type { DeleteTopicsRequest } from '../../protocol/messages/20-delete-topics.ts'
 import type { IncrementalAlterConfigsRequest } from '../../protocol/messages/44-incremental-alter-configs.ts'
 import type { EnvelopeRequest } from '../../protocol/messages/58-envelope.ts'
-import { type ChangeSubject, commitSubject, type RequestCopy } from '../../workloads/request-copies.ts'
+import { type ChangeSubject, commitSubject, type RequestCopy } from '../../workloads/history/request-copies.ts'
 import type { SeenRequest } from './wire-tap.ts'
 
 interface Noted extends ChangeSubject {

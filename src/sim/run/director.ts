@@ -10,7 +10,7 @@
 
 import { History } from '../../workloads/history/history.ts'
 import { judgeHistory } from '../../workloads/judge-history.ts'
-import { longestLingeringMs } from '../../workloads/order-processing.ts'
+import { longestLingeringMs } from '../../workloads/order-processing/order-processing.ts'
 import { workloadNamed } from '../../workloads/table.ts'
 import type { ActorSession, Workload } from '../../workloads/workload.ts'
 import { WorkloadStuck } from '../../workloads/workload-errors.ts'

@@ -1,6 +1,6 @@
 /** What a node of a cluster tells of its part in the quorum and in partitions, in plain words for the timeline. */
 
-import { METADATA_DIRECTORY } from '../../broker/log/log-directory.ts'
+import { METADATA_DIRECTORY } from '../../broker/log/directory/log-directory.ts'
 import type { BrokerEvent } from '../../broker/observe/events.ts'
 
 /** One clause; undefined for what a single node tells too. */

@@ -4,7 +4,7 @@
  */
 
 import { BrokerSettings } from '../../broker/config/broker-settings.ts'
-import { DirectoryError } from '../../broker/log/meta-properties.ts'
+import { DirectoryError } from '../../broker/log/directory/meta-properties.ts'
 import type { BrokerEvent } from '../../broker/observe/events.ts'
 import type { Rules } from '../../broker/rules.ts'
 import { DiskError } from '../../world/disk.ts'

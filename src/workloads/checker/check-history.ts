@@ -10,9 +10,9 @@
  * It does not check stale reads, transactions, group ownership or liveness.
  */
 
+import type { RowChange } from '../changing-tables/table-rows.ts'
 import type { Key, Operation, Value } from '../history/operation.ts'
-import type { RequestCopies } from '../request-copies.ts'
-import type { RowChange } from '../table-rows.ts'
+import type { RequestCopies } from '../history/request-copies.ts'
 import type { Finding } from './anomalies.ts'
 import { duplicates } from './duplicates.ts'
 import { gatherEvidence } from './evidence.ts'

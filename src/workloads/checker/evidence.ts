@@ -10,6 +10,7 @@
  * This file reports no anomalies.
  */
 
+import type { RowChange } from '../changing-tables/table-rows.ts'
 import {
   inTransaction,
   type Key,
@@ -18,7 +19,6 @@ import {
   type Send,
   type Value,
 } from '../history/operation.ts'
-import type { RowChange } from '../table-rows.ts'
 import { followConsumers, type Start, type Step } from './consumers.ts'
 import type { LostSuffix } from './lost-suffix.ts'
 

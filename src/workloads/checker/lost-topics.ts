@@ -13,7 +13,7 @@
  */
 
 import type { Operation, OperationOf } from '../history/operation.ts'
-import { RequestCopies } from '../request-copies.ts'
+import { RequestCopies } from '../history/request-copies.ts'
 import type { Finding } from './anomalies.ts'
 
 export function lostTopics(

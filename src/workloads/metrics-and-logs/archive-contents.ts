@@ -3,11 +3,11 @@
  * a power loss may have removed records, only the part below the loss is compared.
  */
 
-import { finalLogsOf } from '../acknowledged.ts'
 import { ascending } from '../checker/anomalies.ts'
 import type { LostSuffix } from '../checker/lost-suffix.ts'
 import type { Operation } from '../history/operation.ts'
-import type { OracleFinding } from '../oracle-anomalies.ts'
+import { finalLogsOf } from '../oracles/acknowledged.ts'
+import type { OracleFinding } from '../oracles/oracle-anomalies.ts'
 
 /** At most one finding per partition. */
 export function archiveDifferences(

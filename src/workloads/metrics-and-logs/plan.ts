@@ -3,9 +3,9 @@
  * `dashboard` and `archiver`.
  */
 
-import { chooseCompression } from '../compression-choices.ts'
-import { type Draft, numbered } from '../operation-order.ts'
-import { chooseTopics } from '../topic-choices.ts'
+import { chooseCompression } from '../choices/compression-choices.ts'
+import { type Draft, numbered } from '../choices/operation-order.ts'
+import { chooseTopics } from '../choices/topic-choices.ts'
 import type { PlannedTopic, Workload } from '../workload.ts'
 
 const INCIDENT_MS = 300

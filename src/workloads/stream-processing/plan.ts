@@ -3,9 +3,9 @@
  * processor.
  */
 
+import { type Draft, numbered } from '../choices/operation-order.ts'
+import { rushOf } from '../choices/rushes.ts'
 import type { MemberProfile } from '../history/operation.ts'
-import { type Draft, numbered } from '../operation-order.ts'
-import { rushOf } from '../rushes.ts'
 import type { Workload } from '../workload.ts'
 
 export const INPUT = 'ad-clicks'

@@ -5,10 +5,10 @@
  * in it. Duplicates are allowed. A window must be there if the record that closed it was acknowledged.
  */
 
-import { finalLogsOf } from '../acknowledged.ts'
+import { partsOf } from '../actor/record-content.ts'
 import type { Operation, PolledRecord, Value } from '../history/operation.ts'
-import type { OracleFinding } from '../oracle-anomalies.ts'
-import { partsOf } from '../record-content.ts'
+import { finalLogsOf } from '../oracles/acknowledged.ts'
+import type { OracleFinding } from '../oracles/oracle-anomalies.ts'
 import { OUTPUT } from './plan.ts'
 
 export const WINDOW_MS = 1000

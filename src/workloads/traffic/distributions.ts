@@ -1,6 +1,6 @@
 /** The random distributions of generated traffic. The same seed gives the same values. */
 
-import { mix } from '../record-content.ts'
+import { mix } from '../actor/record-content.ts'
 
 export class Distributions {
   #state: number

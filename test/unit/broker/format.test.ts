@@ -7,7 +7,7 @@ import {
   type FormatOptions,
   formatDirectory,
 } from '../../../src/broker/format.ts'
-import { parseMetaProperties } from '../../../src/broker/log/meta-properties.ts'
+import { parseMetaProperties } from '../../../src/broker/log/directory/meta-properties.ts'
 import type { LogLine } from '../../../src/broker/observe/observer.ts'
 import { writeBootstrap } from '../../../src/broker/quorum/snapshots/bootstrap-checkpoint.ts'
 import { snapshotRules } from '../../../src/broker/quorum/snapshots/rules.ts'

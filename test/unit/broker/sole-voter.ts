@@ -1,7 +1,7 @@
 /** A quorum of one, for tests of what stands on it. */
 
 import { BrokerSettings } from '../../../src/broker/config/broker-settings.ts'
-import type { LogDirectory } from '../../../src/broker/log/log-directory.ts'
+import type { LogDirectory } from '../../../src/broker/log/directory/log-directory.ts'
 import type { Observer } from '../../../src/broker/observe/observer.ts'
 import { QuorumNode } from '../../../src/broker/quorum/quorum-node.ts'
 import { quorumRules } from '../../../src/broker/quorum/rules.ts'

@@ -15,7 +15,7 @@ import { newInvariants } from '../../../src/sim/invariants/table.ts'
 import { mutants } from '../../../src/sim/mutants/table.ts'
 import { LIVES_ON, STARTS } from '../../../src/sim/run/server.ts'
 import { anomalies } from '../../../src/workloads/checker/anomalies.ts'
-import { oracleAnomalies } from '../../../src/workloads/oracle-anomalies.ts'
+import { oracleAnomalies } from '../../../src/workloads/oracles/oracle-anomalies.ts'
 
 test('every judge has its promise in plain words', () => {
   const judges = [

@@ -1,6 +1,6 @@
 /** Draws for plans in tests: a function of seed, purpose and ordinal, as a plan's own draws are. */
 
-import { mix } from '../../../src/workloads/record-content.ts'
+import { mix } from '../../../src/workloads/actor/record-content.ts'
 import type { Choose } from '../../../src/workloads/workload.ts'
 
 export function chooseBy(seed: number): Choose {

@@ -15,10 +15,10 @@ import { type BatchHeader, batchDeleteHorizon } from '../../../protocol/record-b
 import { emptiedBatch, selectRecords } from '../../../protocol/record-batch-selection.ts'
 import type { RecordPlace } from '../../../protocol/records.ts'
 import type { Codecs } from '../../../world/codecs.ts'
-import { markerIn } from '../log-walk.ts'
-import type { ProducerEntry } from '../producer-state.ts'
+import type { ProducerEntry } from '../producers/producer-state.ts'
 import type { LogRules } from '../rules.ts'
-import type { TransactionEntry } from '../transaction-index.ts'
+import { markerIn } from '../segments/log-walk.ts'
+import type { TransactionEntry } from '../segments/transaction-index.ts'
 import type { CleanedTransactions } from './cleaned-transactions.ts'
 import type { OffsetMap } from './offset-map.ts'
 

@@ -8,7 +8,7 @@ import { checkBatchFrame } from '../../../protocol/record-batch-validation.ts'
 import type { DiskError } from '../../../world/disk.ts'
 import { promised } from '../../../world/promises.ts'
 import type { World } from '../../../world/world.ts'
-import type { Segment } from '../segment.ts'
+import type { Segment } from '../segments/segment.ts'
 
 /** The log cannot be cleaned and is left unchanged. If a read failed, its error is the cause. */
 export class UncleanableError extends Error {

@@ -6,7 +6,7 @@
  */
 
 import type { BatchHeader } from '../../../protocol/record-batch.ts'
-import type { TransactionEntry } from '../transaction-index.ts'
+import type { TransactionEntry } from '../segments/transaction-index.ts'
 
 /** An aborted transaction whose first offset the cleaner has passed. */
 interface Aborted {

@@ -7,9 +7,9 @@
  */
 
 import type { PartitionLog } from '../partition-log.ts'
-import { timeOf } from '../retention.ts'
 import type { LogRules } from '../rules.ts'
-import type { Segment } from '../segment.ts'
+import { timeOf } from '../segments/retention.ts'
+import type { Segment } from '../segments/segment.ts'
 
 /** A compacted log, and how much of it is committed. */
 export interface CommittedLog {

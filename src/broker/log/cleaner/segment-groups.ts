@@ -5,8 +5,8 @@
  */
 
 import type { LogConfig } from '../../config/topic-settings.ts'
-import { isInReach } from '../roll.ts'
-import type { Segment } from '../segment.ts'
+import { isInReach } from '../segments/roll.ts'
+import type { Segment } from '../segments/segment.ts'
 
 /** Splits ascending segments into groups of at least one. */
 export function groupSegments(

@@ -5,7 +5,7 @@
  * Each event is first shown to the invariants, then taken note of; what it commits for the first time is shown last.
  */
 
-import { METADATA_DIRECTORY } from '../../../broker/log/log-directory.ts'
+import { METADATA_DIRECTORY } from '../../../broker/log/directory/log-directory.ts'
 import type { BrokerEvent } from '../../../broker/observe/events.ts'
 import { apis } from '../../../protocol/apis.ts'
 import type { FetchRequest } from '../../../protocol/messages/01-fetch.ts'

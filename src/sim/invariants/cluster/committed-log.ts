@@ -5,7 +5,7 @@
  * (`cluster-state.ts`).
  */
 
-import { METADATA_DIRECTORY } from '../../../broker/log/log-directory.ts'
+import { METADATA_DIRECTORY } from '../../../broker/log/directory/log-directory.ts'
 import type { Ghost, GhostBatch } from '../ghost.ts'
 
 export class CommittedLog {

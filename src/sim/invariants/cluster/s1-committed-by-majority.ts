@@ -4,7 +4,7 @@
  * and §5.4, KIP-595; KAFKA-10533 for what is not flushed.
  */
 
-import { METADATA_DIRECTORY } from '../../../broker/log/log-directory.ts'
+import { METADATA_DIRECTORY } from '../../../broker/log/directory/log-directory.ts'
 import type { GhostBatch } from '../ghost.ts'
 import { sameBytes } from '../log-files.ts'
 import type { ClusterInvariant, ClusterJudged } from './cluster-invariant.ts'

@@ -8,7 +8,7 @@
  * leader's own where the node led the batch's epoch in an earlier life.
  */
 
-import { METADATA_DIRECTORY } from '../../../broker/log/log-directory.ts'
+import { METADATA_DIRECTORY } from '../../../broker/log/directory/log-directory.ts'
 import { readBatchHeader } from '../../../protocol/record-batch.ts'
 import type { GhostBatch } from '../ghost.ts'
 import type { ClusterInvariant, ClusterJudged } from './cluster-invariant.ts'

@@ -6,7 +6,7 @@
  * of logs finds it; where it does not, committed records are cut off. Sources: KIP-595 (`currentLeaderEpoch`), Raft §5.3.
  */
 
-import { METADATA_DIRECTORY } from '../../../broker/log/log-directory.ts'
+import { METADATA_DIRECTORY } from '../../../broker/log/directory/log-directory.ts'
 import type { FetchRequest, FetchResponse } from '../../../protocol/messages/01-fetch.ts'
 import { BATCH_HEADER_BYTES } from '../../../protocol/record-batch.ts'
 import type { ClusterInvariant } from './cluster-invariant.ts'

@@ -4,7 +4,7 @@
  * it; and no node cuts off what it has told committed. Source: Raft §5.3 (log matching), KIP-595; KIP-101.
  */
 
-import { METADATA_DIRECTORY } from '../../../broker/log/log-directory.ts'
+import { METADATA_DIRECTORY } from '../../../broker/log/directory/log-directory.ts'
 import type { GhostBatch } from '../ghost.ts'
 import { sameBytes } from '../log-files.ts'
 import type { ClusterInvariant, ClusterJudged } from './cluster-invariant.ts'

@@ -6,7 +6,7 @@
  * tell. Source: Kafka's `DelayedOperationPurgatory`.
  */
 
-import { METADATA_DIRECTORY } from '../../../broker/log/log-directory.ts'
+import { METADATA_DIRECTORY } from '../../../broker/log/directory/log-directory.ts'
 import type { BrokerEvent } from '../../../broker/observe/events.ts'
 import { apis } from '../../../protocol/apis.ts'
 import { errorCode } from '../../../protocol/errors.ts'

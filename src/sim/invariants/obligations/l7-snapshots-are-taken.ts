@@ -3,7 +3,7 @@
  * next commits find one begun, whatever befell the last one. Source: KIP-630.
  */
 
-import { METADATA_DIRECTORY } from '../../../broker/log/log-directory.ts'
+import { METADATA_DIRECTORY } from '../../../broker/log/directory/log-directory.ts'
 import { firstBatchFrom } from '../ghost.ts'
 import type { Obligation } from './obligation.ts'
 

@@ -1,6 +1,6 @@
 /** Runs the obligations of one node: hands them what happens, and has them look several times a second while it serves. */
 
-import { METADATA_DIRECTORY } from '../../../broker/log/log-directory.ts'
+import { METADATA_DIRECTORY } from '../../../broker/log/directory/log-directory.ts'
 import type { BrokerEvent } from '../../../broker/observe/events.ts'
 import type { DiskOperation } from '../../devices/sim-disk/disk-judge.ts'
 import type { SeenRequest, SeenResponse } from '../../run/wire-tap.ts'

@@ -6,7 +6,7 @@
  */
 
 import { apis } from '../../../protocol/apis.ts'
-import { numbered } from '../../../workloads/operation-order.ts'
+import { numbered } from '../../../workloads/choices/operation-order.ts'
 import { first, integer, milliseconds, oneOf as mustBeOneOf, wrong } from '../../plan/checks.ts'
 import { oneOf } from '../../plan/draw.ts'
 import type { ServiceKind } from '../service.ts'

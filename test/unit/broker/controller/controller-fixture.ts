@@ -7,7 +7,7 @@ import { type HeartbeatOutcome, heartbeat } from '../../../../src/broker/control
 import type { Refusal } from '../../../../src/broker/controller/refusal.ts'
 import { controllerRules } from '../../../../src/broker/controller/rules.ts'
 import { createTopics, type NewTopic, type TopicOutcome } from '../../../../src/broker/controller/topic-creation.ts'
-import { LogDirectory } from '../../../../src/broker/log/log-directory.ts'
+import { LogDirectory } from '../../../../src/broker/log/directory/log-directory.ts'
 import { logRules } from '../../../../src/broker/log/rules.ts'
 import type { MetadataImage } from '../../../../src/broker/metadata/image.ts'
 import type { PartitionImage } from '../../../../src/broker/metadata/partition-image.ts'

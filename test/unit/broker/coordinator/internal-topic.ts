@@ -1,7 +1,7 @@
 /** A broker's partitions of an internal topic on a simulated machine, led here, for tests of what a coordinator does with them. */
 
 import { BrokerSettings } from '../../../../src/broker/config/broker-settings.ts'
-import { LogDirectory } from '../../../../src/broker/log/log-directory.ts'
+import { LogDirectory } from '../../../../src/broker/log/directory/log-directory.ts'
 import { logRules } from '../../../../src/broker/log/rules.ts'
 import { MetadataImage } from '../../../../src/broker/metadata/image.ts'
 import { Observer } from '../../../../src/broker/observe/observer.ts'

@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, it } from 'vitest'
 import { Broker } from '../../../../src/broker/broker.ts'
-import { METADATA_DIRECTORY } from '../../../../src/broker/log/log-directory.ts'
+import { METADATA_DIRECTORY } from '../../../../src/broker/log/directory/log-directory.ts'
 import { Client } from '../../../../src/client/client.ts'
 import { SimulatedMachine } from '../simulated-machine.ts'
 

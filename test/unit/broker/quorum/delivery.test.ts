@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { LogDirectory } from '../../../../src/broker/log/log-directory.ts'
+import { LogDirectory } from '../../../../src/broker/log/directory/log-directory.ts'
 import { logRules } from '../../../../src/broker/log/rules.ts'
 import { Observer } from '../../../../src/broker/observe/observer.ts'
 import type { QuorumNode } from '../../../../src/broker/quorum/quorum-node.ts'

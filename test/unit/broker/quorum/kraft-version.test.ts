@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { DirectoryError } from '../../../../src/broker/log/meta-properties.ts'
+import { DirectoryError } from '../../../../src/broker/log/directory/meta-properties.ts'
 import { committedIn } from '../../../../src/broker/quorum/committed-records.ts'
 import { snapshotRules } from '../../../../src/broker/quorum/snapshots/rules.ts'
 import { snapshotFileName } from '../../../../src/broker/quorum/snapshots/snapshot-id.ts'

@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, it } from 'vitest'
-import { LogDirectory, METADATA_DIRECTORY } from '../../../../src/broker/log/log-directory.ts'
+import { LogDirectory, METADATA_DIRECTORY } from '../../../../src/broker/log/directory/log-directory.ts'
 import { logRules } from '../../../../src/broker/log/rules.ts'
 import { Observer } from '../../../../src/broker/observe/observer.ts'
 import { LogEffects } from '../../../../src/broker/quorum/log-effects.ts'

@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, it } from 'vitest'
+import { LogDirectory, METADATA_DIRECTORY } from '../../../../src/broker/log/directory/log-directory.ts'
 import { offsetFileName } from '../../../../src/broker/log/files.ts'
-import { LogDirectory, METADATA_DIRECTORY } from '../../../../src/broker/log/log-directory.ts'
 import { logRules } from '../../../../src/broker/log/rules.ts'
 import { Observer } from '../../../../src/broker/observe/observer.ts'
 import { MetadataLog } from '../../../../src/broker/quorum/metadata-log.ts'

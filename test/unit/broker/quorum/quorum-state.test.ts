@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import { METADATA_DIRECTORY } from '../../../../src/broker/log/log-directory.ts'
-import { DirectoryError } from '../../../../src/broker/log/meta-properties.ts'
+import { METADATA_DIRECTORY } from '../../../../src/broker/log/directory/log-directory.ts'
+import { DirectoryError } from '../../../../src/broker/log/directory/meta-properties.ts'
 import { readQuorumState, writeQuorumState } from '../../../../src/broker/quorum/quorum-state.ts'
 import { ZERO_UUID } from '../../../../src/protocol/uuid.ts'
 import { promised } from '../../../../src/world/promises.ts'

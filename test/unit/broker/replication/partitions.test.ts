@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, it } from 'vitest'
 import { BrokerSettings } from '../../../../src/broker/config/broker-settings.ts'
 import { partitionChange } from '../../../../src/broker/controller/records.ts'
-import { LogDirectory } from '../../../../src/broker/log/log-directory.ts'
+import { LogDirectory } from '../../../../src/broker/log/directory/log-directory.ts'
 import { logRules } from '../../../../src/broker/log/rules.ts'
 import { MetadataImage } from '../../../../src/broker/metadata/image.ts'
 import { Observer } from '../../../../src/broker/observe/observer.ts'

@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, it } from 'vitest'
 import { BrokerSettings } from '../../../../src/broker/config/broker-settings.ts'
-import { LogDirectory } from '../../../../src/broker/log/log-directory.ts'
+import { LogDirectory } from '../../../../src/broker/log/directory/log-directory.ts'
 import type { PartitionLog } from '../../../../src/broker/log/partition-log.ts'
 import { logRules } from '../../../../src/broker/log/rules.ts'
 import { MetadataImage } from '../../../../src/broker/metadata/image.ts'

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { BrokerSettings } from '../../../../src/broker/config/broker-settings.ts'
-import { LogDirectory } from '../../../../src/broker/log/log-directory.ts'
+import { LogDirectory } from '../../../../src/broker/log/directory/log-directory.ts'
 import { logRules } from '../../../../src/broker/log/rules.ts'
 import { MetadataImage } from '../../../../src/broker/metadata/image.ts'
 import type { BrokerEvent } from '../../../../src/broker/observe/events.ts'

@@ -23,7 +23,7 @@ import {
   REGISTRATIONS_STAY,
 } from '../../../../src/sim/services/registry/invariants.ts'
 import { anomalies } from '../../../../src/workloads/checker/anomalies.ts'
-import { oracleAnomalies } from '../../../../src/workloads/oracle-anomalies.ts'
+import { oracleAnomalies } from '../../../../src/workloads/oracles/oracle-anomalies.ts'
 
 /** Each rule by its path in the book. */
 function rulesIn(book: object, path = ''): ReadonlyMap<string, unknown> {

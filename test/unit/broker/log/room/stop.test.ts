@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { LogDirectory } from '../../../../../src/broker/log/log-directory.ts'
+import { LogDirectory } from '../../../../../src/broker/log/directory/log-directory.ts'
 import { guardedDisk } from '../../../../../src/broker/log/room/guarded-disk.ts'
 import { Room } from '../../../../../src/broker/log/room/room.ts'
 import { logRules } from '../../../../../src/broker/log/rules.ts'

@@ -1,0 +1,35 @@
+/**
+ * `.kafka_cleanshutdown`, the last file that a clean shutdown writes. It lets the next start skip recovery.
+ *
+ * It contains `{"version":0,"brokerEpoch":N}`. Recovery depends only on its presence. The epoch, or -1, shows the
+ * controller that the broker has lost nothing since that registration (KIP-966).
+ */
+
+import { DiskError } from '../../../world/disk.ts'
+import type { World } from '../../../world/world.ts'
+import { decodeText, textBytes } from '../checkpoint-text.ts'
+import { readWhole, replaceFile } from '../files.ts'
+
+const FILE = '.kafka_cleanshutdown'
+
+/** The broker epoch in the marker, or -1 if it has none. Undefined if there is no marker. */
+export async function readMarker(world: World): Promise<number | undefined> {
+  const bytes = await readWhole(world, FILE)
+  if (bytes === undefined) return undefined
+  const epoch = /^\s*\{[^{}]*"brokerEpoch"\s*:\s*(\d{1,16})\b[^{}]*\}\s*$/.exec(decodeText(bytes) ?? '')?.[1]
+  return epoch !== undefined && Number.isSafeInteger(Number(epoch)) ? Number(epoch) : -1
+}
+
+/** @throws {DiskError} */
+export function removeMarker(world: World): void {
+  try {
+    world.disk.remove(FILE)
+  } catch (error) {
+    if (!(error instanceof DiskError && error.code === 'NOT_FOUND')) throw error
+  }
+}
+
+/** Writes the marker durably. `brokerEpoch` is the current one, or -1. */
+export function writeMarker(world: World, brokerEpoch: number, done: (error: DiskError | undefined) => void): void {
+  replaceFile(world.disk, '', FILE, textBytes(`{"version":0,"brokerEpoch":${brokerEpoch}}`), done)
+}

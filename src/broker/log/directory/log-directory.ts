@@ -1,0 +1,416 @@
+/**
+ * A broker's log directory: its lock, identity, logs and checkpoints, and the startup and shutdown sequences that tell
+ * the next start what it can trust.
+ *
+ * Startup takes the lock, reads `meta.properties`, and runs the rules' start steps. Shutdown flushes every log, writes
+ * the checkpoints, and writes the clean-shutdown marker last. After a disk failure that leaves durability unknown, the
+ * broker stops (`fail`).
+ */
+
+import type { Uuid } from '../../../protocol/uuid.ts'
+import { assert } from '../../../world/assert.ts'
+import type { DiskError } from '../../../world/disk.ts'
+import { promised } from '../../../world/promises.ts'
+import type { World } from '../../../world/world.ts'
+import type { BrokerSettings } from '../../config/broker-settings.ts'
+import type { LogConfig } from '../../config/topic-settings.ts'
+import { inSlices } from '../../delayed/slices.ts'
+import type { Observer } from '../../observe/observer.ts'
+import { Cleaner, type CleanerOptions } from '../cleaner/cleaner.ts'
+import { asDiskError, syncDirectory } from '../files.ts'
+import { LeaderEpochs } from '../leader-epochs.ts'
+import { PartitionLog } from '../partition-log.ts'
+import { ProducerState } from '../producers/producer-state.ts'
+import { loadLog } from '../recovery/log-loader.ts'
+import type { Room } from '../room/room.ts'
+import type { LogRules } from '../rules.ts'
+import { Segment } from '../segments/segment.ts'
+import { readMarker, removeMarker, writeMarker } from './clean-shutdown.ts'
+import { takeDirectory } from './directory-lock.ts'
+import { LogRemoval } from './log-removal.ts'
+import { type Belonging, type MetaProperties, openMetaProperties } from './meta-properties.ts'
+import { OffsetCheckpoint } from './offset-checkpoint.ts'
+import { readTopicId, writeTopicId } from './partition-metadata.ts'
+
+export interface LogDirectoryOptions extends Belonging {
+  readonly world: World
+  readonly observer: Observer
+  readonly rules: LogRules
+  /** Tracks whether the disk is full. By default, each write discovers that on its own. */
+  readonly room?: Room
+}
+
+/** The total time that a shutdown waits for space on a full disk. */
+const STOP_WAIT_US = 2_000_000
+
+/** The directory of the metadata log, which has no checkpoint entries and is always recovered. */
+export const METADATA_DIRECTORY = '__cluster_metadata-0'
+
+/** The number of small files that are read concurrently at startup. */
+const READS_AT_ONCE = 16
+/** Logs whose expired segments are deleted in one event. */
+const REMOVALS_PER_EVENT = 10
+
+export class LogDirectory {
+  readonly meta: MetaProperties
+  /** The broker epoch in the clean-shutdown marker, or -1. */
+  readonly previousBrokerEpoch: number
+  readonly #options: LogDirectoryOptions
+  readonly #logs = new Map<string, PartitionLog>()
+  readonly #isClean: boolean
+  readonly #recoveryPoints: OffsetCheckpoint
+  readonly #startOffsets: OffsetCheckpoint
+  readonly #cleanedOffsets: OffsetCheckpoint
+  readonly #removal: LogRemoval
+  /** False if the directory has logs but no recovery point checkpoint, as when only the partitions were copied. */
+  #hasCheckpoint = true
+  /** Whether the checkpoints have entries for logs that no longer exist. */
+  #isOutdated = false
+  #isStopping = false
+  /** The checkpoint entries of logs that are not loaded yet. */
+  #knownRecoveryPoints = new Map<string, number>()
+  #knownStartOffsets = new Map<string, number>()
+  #knownCleaned = new Map<string, number>()
+
+  private constructor(options: LogDirectoryOptions, meta: MetaProperties, marker: number | undefined) {
+    const { world } = options
+    this.meta = meta
+    this.#options = options
+    this.#isClean = marker !== undefined
+    this.previousBrokerEpoch = marker ?? -1
+    this.#recoveryPoints = new OffsetCheckpoint(world, 'recovery-point-offset-checkpoint', () =>
+      this.#offsets((log) => log.recoveryPoint, this.#knownRecoveryPoints),
+    )
+    this.#startOffsets = new OffsetCheckpoint(world, 'log-start-offset-checkpoint', () =>
+      this.#offsets((log) => log.startOffset, this.#knownStartOffsets),
+    )
+    this.#cleanedOffsets = new OffsetCheckpoint(world, 'cleaner-offset-checkpoint', () =>
+      this.#offsets(
+        (log) => log.cleanedTo,
+        this.#knownCleaned,
+        (offset) => offset > 0,
+      ),
+    )
+    this.#removal = new LogRemoval({
+      world,
+      checkpoint: (done) => this.checkpoint(done),
+      haltUnlessFull: (error) => this.haltUnlessFull(error),
+      isFull: () => this.isFull,
+    })
+  }
+
+  /** Locks and opens the directory. @throws {DirectoryError | DiskError} with advice. */
+  static async open(options: LogDirectoryOptions): Promise<LogDirectory> {
+    const { world } = options
+    await takeDirectory(world)
+    const meta = await openMetaProperties(world, options)
+    return new LogDirectory(options, meta, await readMarker(world))
+  }
+
+  /** Whether the disk is full, so that records are rejected. */
+  get isFull(): boolean {
+    return this.#options.room?.isShort === true
+  }
+
+  /** Whether the last shutdown was clean. */
+  get isClean(): boolean {
+    return this.#isClean
+  }
+
+  /** Runs the startup steps. `loadLogs` must load every log. */
+  async start(loadLogs: () => Promise<void>): Promise<void> {
+    const { world, observer, rules, room } = this.#options
+    observer.tell({ type: 'BrokerStarting', clean: this.#isClean })
+    await room?.open()
+    const recoveryPoints = await this.#recoveryPoints.read()
+    this.#hasCheckpoint = recoveryPoints !== undefined || this.#partitionNames().length === 0
+    if (recoveryPoints === undefined && this.#hasCheckpoint) await this.#recoveryPoints.begin()
+    this.#knownRecoveryPoints = recoveryPoints ?? new Map()
+    this.#knownStartOffsets = (await this.#startOffsets.read()) ?? new Map()
+    this.#knownCleaned = (await this.#cleanedOffsets.read()) ?? new Map()
+    for (const step of rules.startSteps) {
+      if (step === 'remove-marker') removeMarker(world)
+      else if (step === 'sync-log-directory') await syncDirectory(world, '')
+      else await loadLogs()
+    }
+    // Drop the entries of missing logs, so that they are not applied to a new log with the same name.
+    for (const known of this.#known) for (const directory of [...known.keys()]) this.#forget(directory)
+    if (!this.#hasCheckpoint || this.#isOutdated) {
+      await promised<void>(world.promises, (done) => this.checkpoint((error) => done(error, undefined)))
+    }
+    // Partition directories created before a kill may not be durable yet.
+    if (!this.#isClean) await syncDirectory(world, '')
+  }
+
+  /** Lists the partition directories with their topic ids. */
+  async partitionDirectories(): Promise<{ readonly directory: string; readonly topicId: Uuid | undefined }[]> {
+    const { world } = this.#options
+    const names = this.#partitionNames()
+    const found: { directory: string; topicId: Uuid | undefined }[] = []
+    // Read several at once, because sequential reads would mostly wait for the disk.
+    for (let from = 0; from < names.length; from += READS_AT_ONCE) {
+      const some = names.slice(from, from + READS_AT_ONCE).map(async (directory) => {
+        return { directory, topicId: await readTopicId(world, directory) }
+      })
+      found.push(...(await Promise.all(some)))
+    }
+    return found
+  }
+
+  /** Loads the log in an existing directory. `metadataStart` is the start offset of the metadata log. */
+  async load(directory: string, config: LogConfig, metadataStart = 0): Promise<PartitionLog> {
+    const { world, observer, rules } = this.#options
+    const isMetadata = directory === METADATA_DIRECTORY
+    const recoveryPoint = this.#knownRecoveryPoints.get(directory) ?? (this.#hasCheckpoint ? 0 : undefined)
+    const log = await loadLog({
+      world,
+      observer,
+      rules,
+      directory,
+      config,
+      onFailed: (error) => this.fail(error),
+      checkpoint: (done, sufficient) => this.#checkpointFor(directory, sufficient, done),
+      recoveryPoint: isMetadata ? 0 : recoveryPoint,
+      startOffset: isMetadata ? metadataStart : (this.#knownStartOffsets.get(directory) ?? 0),
+      cleanedTo: this.#knownCleaned.get(directory) ?? 0,
+      isClean: this.#isClean && !isMetadata,
+    })
+    for (const known of this.#known) known.delete(directory)
+    this.#hold(log)
+    // A log that was truncated inside a gap now ends below its recovery point. New records there must not count as
+    // flushed.
+    if ((recoveryPoint ?? 0) > log.endOffset) {
+      await promised<void>(world.promises, (done) => this.checkpoint((error) => done(error, undefined)))
+    }
+    return log
+  }
+
+  /** Creates the directory and the empty log of a partition. @throws {DiskError} */
+  create(directory: string, topicId: Uuid, config: LogConfig): PartitionLog {
+    const { world, observer, rules, room } = this.#options
+    assert(!this.isTaken(directory), 'a partition has one log')
+    if (directory !== METADATA_DIRECTORY) room?.admit(directory)
+    this.#forget(directory)
+    world.disk.makeDirectory(directory)
+    const metadata = writeTopicId(world, directory, topicId)
+    const log = new PartitionLog({
+      world,
+      observer,
+      rules,
+      directory,
+      config,
+      segments: [new Segment(world, directory, 0, config.indexIntervalBytes)],
+      startOffset: 0,
+      cleanedTo: 0,
+      producers: new ProducerState(rules),
+      epochs: new LeaderEpochs(),
+      isDurable: false,
+      unsynced: [metadata],
+      onFailed: (error) => this.fail(error),
+      checkpoint: (done, sufficient) => this.#checkpointFor(directory, sufficient, done),
+    })
+    return this.#hold(log)
+  }
+
+  /** Creates the cleaner for this directory, without starting it. */
+  newCleaner(settings: BrokerSettings, logs: CleanerOptions['logs']): Cleaner {
+    const { world, observer, rules } = this.#options
+    const haltUnlessFull = (error: DiskError): void => this.haltUnlessFull(error)
+    const checkpoint = (): void => this.checkpoint((error) => error && haltUnlessFull(error))
+    return new Cleaner({ world, observer, rules, settings, logs, tolerate: haltUnlessFull, checkpoint })
+  }
+
+  /** Whether a log with this directory exists or is still being removed. */
+  isTaken(directory: string): boolean {
+    return this.#logs.has(directory) || this.#removal.isLeaving(directory)
+  }
+
+  /** Removes a log, and deletes its files after `delayMs`. Calls `done` when its name can be reused. */
+  remove(log: PartitionLog, delayMs: number, done: () => void): void {
+    assert(this.#logs.get(log.directory) === log, 'a log is removed once')
+    this.#logs.delete(log.directory)
+    this.#removal.remove(log, delayMs, done)
+  }
+
+  /** Deletes the directories that an earlier incarnation had renamed for removal. */
+  removeLeftovers(delayMs: number): void {
+    this.#removal.removeLeftovers(delayMs)
+  }
+
+  /** Renames a directory that belongs to no known partition to `<name>.<n>-stray`. Nothing is deleted. */
+  setAside(directory: string): void {
+    const { world, observer } = this.#options
+    const taken = new Set(world.disk.list('').map(({ name }) => name))
+    let count = 0
+    while (taken.has(`${directory}.${count}-stray`)) count++
+    world.disk.rename(directory, `${directory}.${count}-stray`)
+    observer.warn(`${directory} belongs to no known partition; renamed to ${directory}.${count}-stray`)
+  }
+
+  /** Writes the start offset, recovery point and cleaner checkpoints durably. */
+  checkpoint(done: (error: DiskError | undefined) => void): void {
+    // Start offsets come first, so that a recovery point is never below one.
+    const steps = [this.#startOffsets, this.#recoveryPoints, this.#cleanedOffsets]
+    const next = (error: DiskError | undefined): void => {
+      const step = error === undefined ? steps.shift() : undefined
+      if (step === undefined) done(error)
+      else step.write(next)
+    }
+    next(undefined)
+  }
+
+  /** Implements `LogParts.checkpoint`. */
+  #checkpointFor(
+    directory: string,
+    sufficient: number | undefined,
+    done: (error: DiskError | undefined) => void,
+  ): void {
+    const log = this.#logs.get(directory)
+    const isPersisted =
+      log !== undefined &&
+      sufficient !== undefined &&
+      (this.#recoveryPoints.persisted(directory) ?? 0) >= sufficient &&
+      this.checkpointedStart(log) >= log.startOffset
+    if (isPersisted) done(undefined)
+    else this.checkpoint(done)
+  }
+
+  /** Writes the log start offsets durably. */
+  checkpointStarts(done: (error: DiskError | undefined) => void): void {
+    this.#startOffsets.write(done)
+  }
+
+  /** The log's persisted start offset, or 0 if it has none. */
+  checkpointedStart({ directory }: PartitionLog): number {
+    return this.#startOffsets.persisted(directory) ?? 0
+  }
+
+  /** Persists the start offsets, and then removes the segments below them. */
+  removeDeleted(): void {
+    this.#startOffsets.write((error) => {
+      if (error !== undefined) return this.haltUnlessFull(error)
+      const slices = { clock: this.#options.world.clock, stepsMax: REMOVALS_PER_EVENT, goesOn: () => !this.#isStopping }
+      inSlices(slices, this.#removeBelowStarts(), () => undefined)
+    })
+  }
+
+  *#removeBelowStarts(): Generator<void, void> {
+    try {
+      for (const [directory, log] of this.#logs) {
+        // A start offset that has moved since the write began is not persisted yet. The producer snapshot of the first
+        // remaining segment may not be durable either, if that segment was created after the last flush.
+        const start = this.#startOffsets.persisted(directory)
+        if (start === undefined || log.recoveryPoint < start || !log.hasRemovable) continue
+        log.removeBelow(start)
+        yield
+      }
+    } catch (failed) {
+      this.haltUnlessFull(asDiskError(failed))
+    }
+  }
+
+  /**
+   * Flushes and closes every log, and writes the clean-shutdown marker with the broker epoch (default: -1, none).
+   * Nothing may be appended afterwards.
+   */
+  async stop(brokerEpoch = -1): Promise<void> {
+    const { world, observer, room } = this.#options
+    this.#isStopping = true
+    observer.tell({ type: 'LogsClosing' })
+    const waitsUntilUs = world.clock.monotonicUs() + STOP_WAIT_US
+    let isFlushed = true
+    for (const log of this.#logs.values()) {
+      await log.prepareClose()
+      isFlushed = (await this.#flushed(log, waitsUntilUs)) && isFlushed
+    }
+    // Without the marker, the next start trusts only the checkpoints.
+    if (!isFlushed || !(await this.#leaveInOrder(brokerEpoch))) {
+      observer.warn('the disk is too full to write the clean shutdown marker; the next start will run log recovery')
+    }
+    room?.close()
+  }
+
+  /** Writes the checkpoints and then the marker. Returns false if the disk is full. */
+  async #leaveInOrder(brokerEpoch: number): Promise<boolean> {
+    const { world } = this.#options
+    try {
+      await promised<void>(world.promises, (done) => this.checkpoint((error) => done(error, undefined)))
+      for (const log of this.#logs.values()) log.close()
+      await promised<void>(world.promises, (done) => writeMarker(world, brokerEpoch, (error) => done(error, undefined)))
+      return true
+    } catch (error) {
+      if (asDiskError(error).code !== 'FULL') throw error
+      return false
+    }
+  }
+
+  /** Flushes a log before it is closed. Returns false if the disk is still full at `untilUs`. */
+  #flushed(log: PartitionLog, untilUs: number): Promise<boolean> {
+    const { clock, promises } = this.#options.world
+    return promised<boolean>(promises, (done) => {
+      let isOver = false
+      const end = (isFlushed: boolean): void => {
+        if (!isOver) done(undefined, isFlushed)
+        isOver = true
+      }
+      const giveUp = (): void => {
+        if (isOver) return
+        if (this.isFull) end(false)
+        else clock.setTimer(STOP_WAIT_US, giveUp)
+      }
+      log.flush(() => end(true))
+      if (this.isFull) clock.setTimer(Math.max(0, untilUs - clock.monotonicUs()), giveUp)
+    })
+  }
+
+  /** Stops the broker after any disk error except a full disk, after which the caller retries. */
+  haltUnlessFull(error: DiskError): void {
+    const { room, observer } = this.#options
+    if (error.code !== 'FULL') this.fail(error)
+    // `Room` has already logged a shortage that it knows about.
+    else if (room?.isShort !== true) observer.warn(`${error.path}: ${error.message}`)
+  }
+
+  /** Stops the broker, because the contents of the disk are unknown. */
+  fail(error: DiskError): void {
+    const { observer, world } = this.#options
+    if (observer.watching) observer.tell({ type: 'DiskFailed', path: error.path, code: error.code })
+    observer.error(`${error.path}: ${error.message}; stopping the broker, because the state of the disk is unknown`)
+    world.halt(error)
+  }
+
+  /** Drops the checkpoint entries of a log that no longer exists. */
+  #forget(directory: string): void {
+    for (const known of this.#known) if (known.delete(directory)) this.#isOutdated = true
+  }
+
+  /** The entries of logs that are not loaded yet, one map per checkpoint. */
+  get #known(): readonly Map<string, number>[] {
+    return [this.#knownRecoveryPoints, this.#knownStartOffsets, this.#knownCleaned]
+  }
+
+  #partitionNames(): string[] {
+    return this.#options.world.disk
+      .list('')
+      .filter(({ name, kind }) => kind === 'directory' && /^.+-\d+$/.test(name) && name !== METADATA_DIRECTORY)
+      .map(({ name }) => name)
+  }
+
+  #hold(log: PartitionLog): PartitionLog {
+    this.#logs.set(log.directory, log)
+    return log
+  }
+
+  /** The entries for one checkpoint. `known` has those of logs that are not loaded yet, which must survive a crash too. */
+  #offsets(
+    of: (log: PartitionLog) => number,
+    known: ReadonlyMap<string, number>,
+    isTold: (offset: number) => boolean = () => true,
+  ): Map<string, number> {
+    const offsets = new Map(known)
+    for (const [directory, log] of this.#logs) {
+      if (directory !== METADATA_DIRECTORY && isTold(of(log))) offsets.set(directory, of(log))
+    }
+    return offsets
+  }
+}

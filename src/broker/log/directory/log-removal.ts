@@ -1,0 +1,141 @@
+/**
+ * Removes the logs of deleted partitions from the disk.
+ *
+ * The log is flushed, so that no I/O is in progress, and closed. Its directory is renamed to `<partition>.<id>-delete`,
+ * as in Kafka. Then the rename is synced and the checkpoints are written without the log; one write covers all logs
+ * that were renamed during the previous write. Only then can the name be reused, because the old checkpoint entries
+ * must never apply to a new log. The files are deleted after a delay, or at the next start after a crash.
+ */
+
+import { uuidToBytes } from '../../../protocol/uuid.ts'
+import { DiskError } from '../../../world/disk.ts'
+import type { World } from '../../../world/world.ts'
+import { inSlices } from '../../delayed/slices.ts'
+import { asDiskError } from '../files.ts'
+import type { PartitionLog } from '../partition-log.ts'
+import { newUuid } from './uuids.ts'
+
+export interface LogRemovalOptions {
+  readonly world: World
+  /** Writes the checkpoints of the remaining logs durably. */
+  readonly checkpoint: (done: (error: DiskError | undefined) => void) => void
+  /** Handles a disk error. Any error except a full disk stops the broker. */
+  readonly haltUnlessFull: (error: DiskError) => void
+  /** While the disk is full, files are deleted without the delay. */
+  readonly isFull: () => boolean
+}
+
+const SUFFIX = '-delete'
+/** Kafka's limit on the name of a directory, in characters. */
+const NAME_LENGTH_MAX = 255
+
+/** The retry interval for a step that found the disk full. */
+const RETRY_US = 1_000_000
+
+/** Names that become free in one event. */
+const EVENT_NAMES = 40
+
+interface Leaving {
+  readonly directory: string
+  readonly delayMs: number
+  readonly done: () => void
+}
+
+export class LogRemoval {
+  readonly #options: LogRemovalOptions
+  readonly #leaving = new Set<string>()
+  /** Logs that are renamed but still in the checkpoints. */
+  #renamed: Leaving[] = []
+  #isForgetting = false
+
+  constructor(options: LogRemovalOptions) {
+    this.#options = options
+  }
+
+  /** Whether a log with this directory is being removed, so that a new one cannot be created yet. */
+  isLeaving(directory: string): boolean {
+    return this.#leaving.has(directory)
+  }
+
+  /** Removes a log, and deletes its files after `delayMs`. Calls `done` when its name can be reused. */
+  remove(log: PartitionLog, delayMs: number, done: () => void): void {
+    const { directory } = log
+    this.#leaving.add(directory)
+    log.discard(() => this.#rename({ directory, delayMs, done }))
+  }
+
+  /** Deletes the directories that an earlier incarnation renamed. */
+  removeLeftovers(delayMs: number): void {
+    for (const { name, kind } of this.#options.world.disk.list('')) {
+      if (kind === 'directory' && name.endsWith(SUFFIX)) this.#removeLater(name, delayMs)
+    }
+  }
+
+  #rename(leaving: Leaving): void {
+    const { world } = this.#options
+    const suffix = `.${hexadecimal(uuidToBytes(newUuid(world.random)))}${SUFFIX}`
+    const renamed = `${leaving.directory.slice(0, NAME_LENGTH_MAX - suffix.length)}${suffix}`
+    try {
+      world.disk.rename(leaving.directory, renamed)
+    } catch (error) {
+      return this.#again(asDiskError(error), () => this.#rename(leaving))
+    }
+    this.#removeLater(renamed, leaving.delayMs)
+    this.#renamed.push(leaving)
+    this.#forgetRenamed()
+  }
+
+  /** Syncs the renames, and then writes the checkpoints without those logs. Their names cannot be reused before that. */
+  #forgetRenamed(): void {
+    if (this.#isForgetting || this.#renamed.length === 0) return
+    this.#isForgetting = true
+    const group = this.#renamed
+    this.#renamed = []
+    this.#sync(group)
+  }
+
+  #sync(group: readonly Leaving[]): void {
+    this.#options.world.disk.syncDirectory('', (error) => {
+      if (error !== undefined) this.#again(error, () => this.#sync(group))
+      else this.#forget(group)
+    })
+  }
+
+  #forget(group: readonly Leaving[]): void {
+    this.#options.checkpoint((error) => {
+      if (error !== undefined) return this.#again(error, () => this.#forget(group))
+      this.#isForgetting = false
+      inSlices({ clock: this.#options.world.clock, stepsMax: EVENT_NAMES }, this.#free(group), () => undefined)
+      this.#forgetRenamed()
+    })
+  }
+
+  /** Releases the names for new logs. */
+  *#free(group: readonly Leaving[]): Generator<void, void> {
+    for (const { directory, done } of group) {
+      this.#leaving.delete(directory)
+      done()
+      yield
+    }
+  }
+
+  #again(error: DiskError, step: () => void): void {
+    this.#options.haltUnlessFull(error)
+    this.#options.world.clock.setTimer(RETRY_US, step)
+  }
+
+  #removeLater(directory: string, delayMs: number): void {
+    const { world, haltUnlessFull, isFull } = this.#options
+    world.clock.setTimer(isFull() ? 0 : delayMs * 1000, () => {
+      try {
+        world.disk.remove(directory)
+      } catch (error) {
+        if (!(error instanceof DiskError && error.code === 'NOT_FOUND')) haltUnlessFull(asDiskError(error))
+      }
+    })
+  }
+}
+
+function hexadecimal(bytes: Uint8Array): string {
+  return Array.from(bytes, (byte) => byte.toString(16).padStart(2, '0')).join('')
+}

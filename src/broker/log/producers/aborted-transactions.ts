@@ -1,0 +1,51 @@
+/**
+ * Finds the aborted transactions with records in a range of a log, which a `read_committed` consumer skips.
+ *
+ * A transaction is indexed in the segment of its marker, which may come long after its records. The search continues
+ * until an index entry shows that all transactions open at that point began after the range. Source: Kafka's
+ * `LocalLog.collectAbortedTransactions`.
+ */
+
+import type { DiskError } from '../../../world/disk.ts'
+import type { Segment } from '../segments/segment.ts'
+import type { TransactionEntry } from '../segments/transaction-index.ts'
+
+export type AbortedDone = (error: DiskError | undefined, aborted: readonly TransactionEntry[]) => void
+
+export interface AbortedSearch {
+  /** The log's live segment list, ascending. It may change during a search. */
+  readonly segments: readonly Segment[]
+  readonly fromOffset: number
+  /** Exclusive. */
+  readonly endOffset: number
+}
+
+/** Finds them in marker order. `done` is called synchronously if nothing has to be read. */
+export function findAborted(search: AbortedSearch, done: AbortedDone): void {
+  findFrom(search, { baseOffset: 0, block: 0 }, [], done)
+}
+
+/** A block of the transaction index of the first segment at or after `baseOffset`. */
+interface Place {
+  readonly baseOffset: number
+  readonly block: number
+}
+
+function findFrom(search: AbortedSearch, from: Place, found: TransactionEntry[], done: AbortedDone): void {
+  const { segments, fromOffset, endOffset } = search
+  for (const { baseOffset, transactions } of segments) {
+    if (baseOffset < from.baseOffset) continue
+    const block = transactions.blockWithin(fromOffset, endOffset, baseOffset === from.baseOffset ? from.block : 0)
+    if (block === 'none later') break
+    if (block === undefined) continue
+    return transactions.readBlock(block, (error, entries) => {
+      if (error !== undefined) return done(error, found)
+      for (const entry of entries) {
+        if (entry.lastOffset >= fromOffset && entry.firstOffset < endOffset) found.push(entry)
+      }
+      if ((entries.at(-1)?.lastStableOffset ?? 0) >= endOffset) return done(undefined, found)
+      findFrom(search, { baseOffset, block: block + 1 }, found, done)
+    })
+  }
+  done(undefined, found)
+}

@@ -1,0 +1,191 @@
+/**
+ * The producer state of a log. It detects duplicate and out-of-order batches, and tracks open transactions.
+ *
+ * For each producer id, it keeps the epoch and the last five batches. A batch is checked before it is appended and
+ * recorded afterwards. A check can fail with INVALID_PRODUCER_EPOCH (an older epoch) or OUT_OF_ORDER_SEQUENCE_NUMBER (a
+ * gap, or a retry of a batch that is no longer cached). An unknown producer may start with any sequence number
+ * (KIP-360).
+ *
+ * A transaction opens with its first record and ends with its coordinator's marker. Batches that are already in the log
+ * are recorded without checks. KIP-98, KIP-360, KAFKA-5494.
+ */
+
+import type { EndTxnMarker } from '../../../protocol/control-records.ts'
+import { type BatchHeader, isSequenceRewound, NONE, REMEMBERED_BATCHES } from '../../../protocol/record-batch.ts'
+import type { LogRules, SequenceRange } from '../rules.ts'
+import type { TransactionEntry } from '../segments/transaction-index.ts'
+import { OpenTransactions } from './open-transactions.ts'
+
+export interface BatchMetadata extends SequenceRange {
+  readonly lastOffset: number
+  /** `lastOffset` − base offset. */
+  readonly offsetDelta: number
+  /** The largest timestamp of the batch, in milliseconds. */
+  readonly timestamp: number
+}
+
+export interface ProducerEntry {
+  readonly producerId: number
+  readonly epoch: number
+  /** Up to five batches of this epoch, oldest first. Empty if the epoch has only a marker. */
+  readonly batches: readonly BatchMetadata[]
+  /** The timestamp of the last batch or marker, in milliseconds. */
+  readonly lastTimestamp: number
+  /** −1: no coordinator has written a marker. */
+  readonly coordinatorEpoch: number
+  /** −1: no transaction is open. */
+  readonly currentTransactionFirstOffset: number
+}
+
+export type SequenceVerdict =
+  | { readonly kind: 'append' }
+  | { readonly kind: 'duplicate'; readonly batch: BatchMetadata }
+  | { readonly kind: 'refused'; readonly error: 'INVALID_PRODUCER_EPOCH' | 'OUT_OF_ORDER_SEQUENCE_NUMBER' }
+
+/** A mutable entry. It is updated in place because startup replays every batch of a log. */
+interface Kept {
+  readonly producerId: number
+  readonly epoch: number
+  readonly batches: BatchMetadata[]
+  lastTimestamp: number
+  coordinatorEpoch: number
+}
+
+/** How long a batch may be retried after its append: well above Java's and librdkafka's delivery timeouts of 2 and 5 minutes. */
+const RETRY_WINDOW_MS = 900_000
+
+const append: SequenceVerdict = { kind: 'append' }
+
+export class ProducerState {
+  readonly #rules: LogRules
+  readonly #entries = new Map<number, Kept>()
+  readonly #transactions = new OpenTransactions()
+  /** Wall time of each producer's last append to this replica, or of the load that found it. */
+  readonly #activeMs = new Map<number, number>()
+
+  constructor(rules: LogRules) {
+    this.#rules = rules
+  }
+
+  get size(): number {
+    return this.#entries.size
+  }
+
+  /** Copies of the entries, in the order in which their producers first wrote. */
+  entries(): readonly ProducerEntry[] {
+    return Array.from(this.#entries.values(), (entry) => {
+      const currentTransactionFirstOffset = this.#transactions.firstOffsetOf(entry.producerId) ?? NONE
+      return { ...entry, batches: [...entry.batches], currentTransactionFirstOffset }
+    })
+  }
+
+  /** Whether a batch of a producer (`producerId` ≥ 0) may be appended next. */
+  check(header: BatchHeader): SequenceVerdict {
+    const entry = this.#entries.get(header.producerId)
+    if (entry === undefined) return append
+    if (this.#rules.isFenced(header.producerEpoch, entry.epoch))
+      return { kind: 'refused', error: 'INVALID_PRODUCER_EPOCH' }
+    const range = this.#rangeOf(header)
+    if (header.producerEpoch > entry.epoch) {
+      return range.firstSequence === 0 ? append : { kind: 'refused', error: 'OUT_OF_ORDER_SEQUENCE_NUMBER' }
+    }
+    const duplicate = this.#rules.findDuplicate(entry.batches, range)
+    if (duplicate !== undefined) return { kind: 'duplicate', batch: duplicate }
+    const last = entry.batches.at(-1)
+    const expected = last === undefined ? 0 : this.#rules.sequenceAfter(last.lastSequence, 1)
+    if (range.firstSequence === expected) return append
+    return { kind: 'refused', error: 'OUT_OF_ORDER_SEQUENCE_NUMBER' }
+  }
+
+  /** The transaction that this marker ends. Undefined if its producer has no open transaction. */
+  transactionEndedBy({ producerId, baseOffset }: BatchHeader): TransactionEntry | undefined {
+    const firstOffset = this.#transactions.firstOffsetOf(producerId)
+    if (firstOffset === undefined) return undefined
+    const lastStableOffset = this.#transactions.firstExcept(producerId) ?? baseOffset + 1
+    return { producerId, firstOffset, lastOffset: baseOffset, lastStableOffset }
+  }
+
+  /** Records a batch that is in the log. `marker` is set if the batch ends a transaction. */
+  remember(header: BatchHeader, marker?: EndTxnMarker): void {
+    const { producerId, baseOffset, isControl } = header
+    if (producerId < 0 || (isControl && marker === undefined)) return
+    const entry = this.#entryOf(header)
+    const isOpen = this.#transactions.firstOffsetOf(producerId) !== undefined
+    if (marker !== undefined) {
+      if (isOpen) this.#transactions.end(producerId, baseOffset)
+      entry.coordinatorEpoch = marker.coordinatorEpoch
+      entry.lastTimestamp = marker.timestamp
+      return
+    }
+    const batch = this.#metadataOf(header)
+    // A leader that did not know the producer has stored old batches again. Their first copies must not answer later retries,
+    // or the producer would get offsets in the wrong order.
+    if (isSequenceRewound(entry.batches.at(-1)?.lastSequence ?? NONE, batch.firstSequence)) entry.batches.length = 0
+    if (entry.batches.length >= REMEMBERED_BATCHES) entry.batches.shift()
+    entry.batches.push(batch)
+    entry.lastTimestamp = batch.timestamp
+    if (header.isTransactional && !isOpen) this.#transactions.begin(producerId, baseOffset)
+  }
+
+  /** The first unstable offset, or undefined if all records are stable. `highWatermark` must never decrease. */
+  firstUnstableOffset(highWatermark: number): number | undefined {
+    return this.#transactions.firstUnstable(highWatermark)
+  }
+
+  /** Replaces the state with these entries, for a log that ends at `endOffset`. */
+  restore(entries: readonly ProducerEntry[], endOffset = 0): void {
+    this.#entries.clear()
+    this.#activeMs.clear()
+    const open: [number, number][] = []
+    for (const { currentTransactionFirstOffset, ...entry } of entries) {
+      this.#entries.set(entry.producerId, { ...entry, batches: [...entry.batches] })
+      if (currentTransactionFirstOffset >= 0) open.push([entry.producerId, currentTransactionFirstOffset])
+    }
+    this.#transactions.restore(open, endOffset)
+  }
+
+  /** Notes that a producer may be retrying as of `nowMs`. Without `producerId`, every producer may be. */
+  noteActive(nowMs: number, producerId?: number): void {
+    if (producerId === undefined) for (const id of this.#entries.keys()) this.#activeMs.set(id, nowMs)
+    else if (this.#entries.has(producerId)) this.#activeMs.set(producerId, nowMs)
+  }
+
+  /**
+   * Forgets producers whose last timestamp is `expirationMs` old, unless they have an open transaction. Producers choose their
+   * timestamps, so one that writes old records stays for as long as it may retry; Kafka forgets it.
+   */
+  expire(nowMs: number, expirationMs: number): void {
+    for (const { producerId, lastTimestamp } of [...this.#entries.values()]) {
+      const isOpen = this.#transactions.firstOffsetOf(producerId) !== undefined
+      const activeMs = this.#activeMs.get(producerId)
+      const mayRetry = activeMs !== undefined && nowMs - activeMs < Math.min(expirationMs, RETRY_WINDOW_MS)
+      if (isOpen || mayRetry || nowMs - lastTimestamp < expirationMs) continue
+      this.#entries.delete(producerId)
+      this.#activeMs.delete(producerId)
+    }
+  }
+
+  /** Returns the entry for a batch's producer. A new epoch starts a new entry without batches. */
+  #entryOf({ producerId, producerEpoch }: BatchHeader): Kept {
+    const known = this.#entries.get(producerId)
+    if (known?.epoch === producerEpoch) return known
+    const { lastTimestamp = NONE, coordinatorEpoch = NONE } = known ?? {}
+    const entry = { producerId, epoch: producerEpoch, batches: [], lastTimestamp, coordinatorEpoch }
+    this.#entries.set(producerId, entry)
+    return entry
+  }
+
+  #metadataOf(header: BatchHeader): BatchMetadata {
+    const { lastOffset, baseOffset, maxTimestamp } = header
+    return { ...this.#rangeOf(header), lastOffset, offsetDelta: lastOffset - baseOffset, timestamp: maxTimestamp }
+  }
+
+  /** The first and last sequence of a batch. A transactional batch written by a coordinator has none. */
+  #rangeOf({ baseSequence, baseOffset, lastOffset }: BatchHeader): SequenceRange {
+    if (baseSequence < 0) return { firstSequence: NONE, lastSequence: NONE }
+    return {
+      firstSequence: baseSequence,
+      lastSequence: this.#rules.sequenceAfter(baseSequence, lastOffset - baseOffset),
+    }
+  }
+}

@@ -1,0 +1,352 @@
+/**
+ * Loads a partition's log at startup, and recovers it after an unclean shutdown.
+ *
+ * After a clean shutdown, everything is trusted. Otherwise every segment that reaches past the recovery point is
+ * recovered. The log ends at the first invalid batch, or at a gap that indicates lost data. The rest is removed,
+ * durably and before any append, so that a later crash cannot bring it back. A loaded log is durable to its end.
+ *
+ * A gap in the offsets may come from compaction or from data loss:
+ * - A power loss leaves no gap within a segment, but a flipped bit in an offset looks like one. Such a gap is accepted
+ *   if the topic is or was compacted.
+ * - Between segments, a power loss may have removed a segment or its end. samsa never leaves a gap there (`roll.ts`),
+ *   so one is accepted only below the recovery point or the cleaner's checkpoint, or if there are no checkpoints
+ *   because only the partitions were copied.
+ *
+ * Producer state comes from the newest valid snapshot and the batches after it (`producer-recovery.ts`). If the active
+ * segment has lost its snapshot, a new one is written so that retention can delete at once. Older snapshots that are
+ * not at a segment's base are removed. For leader epochs, see `epoch-recovery.ts`. Source: Kafka's `LogLoader`,
+ * `ProducerStateManager`.
+ */
+
+import type { EndTxnMarker } from '../../../protocol/control-records.ts'
+import type { BatchHeader } from '../../../protocol/record-batch.ts'
+import { isCompacted } from '../../config/topic-settings.ts'
+import { syncTopicId } from '../directory/partition-metadata.ts'
+import { readEpochs } from '../epoch-checkpoint.ts'
+import { isLeftover, joinPath, offsetFileName, parseOffsetFileName, syncDirectory, syncFile } from '../files.ts'
+import type { LogParts } from '../log-parts.ts'
+import { PartitionLog } from '../partition-log.ts'
+import { ProducerState } from '../producers/producer-state.ts'
+import { listSnapshots, removeStraySnapshots, syncSnapshot, tryWriteSnapshot } from '../producers/snapshot-files.ts'
+import { Segment } from '../segments/segment.ts'
+import { type FoundEpoch, recoverEpochs } from './epoch-recovery.ts'
+import { recoverProducers } from './producer-recovery.ts'
+import { recoverSegment, trustSegment } from './segment-loader.ts'
+import { finishSwap, isSwapped } from './swap-recovery.ts'
+import { indexAborted } from './transaction-recovery.ts'
+
+export interface LoadOptions
+  extends Pick<LogParts, 'world' | 'observer' | 'rules' | 'directory' | 'config' | 'onFailed' | 'checkpoint'> {
+  /** The checkpointed offset below which records were flushed. Undefined if the directory has no such checkpoint. */
+  readonly recoveryPoint: number | undefined
+  /** The checkpointed start offset, or 0. */
+  readonly startOffset: number
+  /** The checkpointed offset up to which the log is compacted, or 0. */
+  readonly cleanedTo: number
+  /** Whether the last shutdown was clean. */
+  readonly isClean: boolean
+}
+
+/** @throws {DiskError} if a file cannot be read or synced. */
+export async function loadLog(options: LoadOptions): Promise<PartitionLog> {
+  return new LogLoader(options).load()
+}
+
+class LogLoader {
+  readonly #options: LoadOptions
+  readonly #segments: Segment[] = []
+  /** Segments with changes that may not be durable. */
+  readonly #changed = new Set<Segment>()
+  readonly #foundEpochs: FoundEpoch[] = []
+  /** Segments whose transaction index must be rebuilt. */
+  readonly #unindexed = new Set<Segment>()
+  /** The producer state derived from the recovered batches. */
+  #foundProducers: ProducerState
+  /** The offsets of the producer snapshots that were found, ascending. */
+  #snapshots: readonly number[] = []
+  /** The names of the files in the directory. */
+  #files = new Set<string>()
+  #cleanedTo: number
+  #recoveredFrom = Number.MAX_SAFE_INTEGER
+  #truncatedBytes = 0
+
+  constructor(options: LoadOptions) {
+    this.#options = options
+    this.#cleanedTo = options.cleanedTo
+    this.#foundProducers = new ProducerState(options.rules)
+  }
+
+  async load(): Promise<PartitionLog> {
+    const { world, observer, rules, directory, config, isClean, onFailed, checkpoint } = this.#options
+    const checkpointed = await readEpochs(world, directory)
+    await this.#loadSegments(await this.#segmentBases(checkpointed?.[0]?.startOffset))
+    const endOffset = this.#segments.at(-1)!.endOffset
+    const startOffset = Math.min(Math.max(this.#options.startOffset, this.#segments[0]!.baseOffset), endOffset)
+    await this.#indexTransactions()
+    const isWalked = this.#recoveredFrom <= this.#segments[0]!.baseOffset
+    const { producers, removedSnapshots, snapshotOffset } = await recoverProducers({
+      world,
+      rules,
+      directory,
+      segments: this.#segments,
+      endOffset,
+      snapshots: this.#snapshots,
+      walked: isWalked ? this.#foundProducers : undefined,
+      areSnapshotsWhole: isClean,
+    })
+    const isSnapshotDue = producers.size > 0 && this.#mayForget(snapshotOffset)
+    const newestSnapshot = isSnapshotDue && this.#takeSnapshot(endOffset, producers) ? endOffset : snapshotOffset
+    const { epochs, isWritten, isStale } = await recoverEpochs({
+      world,
+      rules,
+      directory,
+      segments: this.#segments,
+      startOffset,
+      endOffset,
+      checkpointed,
+      found: this.#foundEpochs,
+      recoveredFrom: this.#recoveredFrom,
+    })
+    const isChanged = this.#changed.size > 0 || removedSnapshots || isSnapshotDue || isWritten
+    if (!isClean || isChanged) await this.#makeDurable(newestSnapshot !== undefined)
+    this.#removeStraySnapshots(newestSnapshot)
+    if (observer.watching) {
+      const [recovered, truncatedBytes] = [!isClean, this.#truncatedBytes]
+      observer.tell({ type: 'LogLoaded', partition: directory, startOffset, endOffset, recovered, truncatedBytes })
+    }
+    if (this.#truncatedBytes > 0) {
+      observer.warn(`${directory}: truncated ${this.#truncatedBytes} bytes of incomplete data at offset ${endOffset}`)
+    }
+    const segments = this.#segments
+    const cleanedTo = Math.min(this.#options.cleanedTo, endOffset)
+    return new PartitionLog({
+      world,
+      observer,
+      rules,
+      directory,
+      config,
+      segments,
+      startOffset,
+      producers,
+      epochs,
+      onFailed,
+      checkpoint,
+      cleanedTo,
+      isDurable: true,
+      areEpochsStale: isStale,
+    })
+  }
+
+  /** Removes leftovers and files that are not part of the log, and returns the base offsets of the segments, ascending. */
+  async #segmentBases(firstEpochStart = 0): Promise<number[]> {
+    const { world, directory, startOffset } = this.#options
+    const bases = new Set<number>()
+    let entries = world.disk.list(directory)
+    if (entries.some(({ name }) => isSwapped(name))) {
+      const names = entries.map(({ name }) => name)
+      this.#cleanedTo = Math.max(this.#cleanedTo, await finishSwap(world, directory, names))
+      entries = world.disk.list(directory)
+    }
+    const snapshots: number[] = []
+    for (const { name } of entries) {
+      const parsed = parseOffsetFileName(name)
+      if (parsed?.kind === 'snapshot') snapshots.push(parsed.offset)
+      if (parsed?.kind === 'log') bases.add(parsed.offset)
+      else if (isLeftover(name)) world.disk.remove(joinPath(directory, name))
+    }
+    this.#snapshots = snapshots
+    this.#files = new Set(entries.map(({ name }) => name))
+    const sorted = [...bases].sort((a, b) => a - b)
+    // If no segment reaches the start offset, the log restarts there, because the missing records were never durable.
+    const isOrphaned = this.#hasLostItsBeginning(sorted[0] ?? 0, firstEpochStart)
+    const kept = isOrphaned
+      ? []
+      : sorted.filter((base, index) => base >= startOffset || (sorted[index + 1] ?? Infinity) > startOffset)
+    for (const { name } of entries) {
+      const parsed = parseOffsetFileName(name)
+      if (parsed === undefined || parsed.kind === 'snapshot' || kept.includes(parsed.offset)) continue
+      this.#files.delete(name)
+      if (isOrphaned && parsed.kind === 'log') this.#setAside(name)
+      else world.disk.remove(joinPath(directory, name))
+    }
+    return kept
+  }
+
+  /** Keeps a segment as `.stray`: the remains of a power loss look the same as files copied without their checkpoints. */
+  #setAside(name: string): void {
+    const { world, observer, directory } = this.#options
+    const path = joinPath(directory, name)
+    world.disk.rename(path, `${path}.stray`)
+    observer.warn(`${path} is not loaded, because the records before it are missing; renamed to ${name}.stray`)
+  }
+
+  /**
+   * Whether a power loss removed the first segments before they were durable. Later segments may have survived, but
+   * they are not a prefix of the log. If the beginning was deleted on purpose, the start offset was checkpointed first.
+   * A log from another broker has at least a recovery point or a leader epoch at its first offset.
+   */
+  #hasLostItsBeginning(firstBase: number, firstEpochStart: number): boolean {
+    const { isClean, startOffset } = this.#options
+    return !isClean && firstBase > Math.max(startOffset, this.#recoveryPoint, firstEpochStart)
+  }
+
+  async #loadSegments(bases: readonly number[]): Promise<void> {
+    const { isClean, startOffset } = this.#options
+    for (const [index, base] of bases.entries()) {
+      const before = this.#segments.at(-1)
+      const next = bases[index + 1]
+      // A segment that ends exactly at the recovery point may have been active then, with unflushed indexes.
+      const isTrusted = isClean || (next !== undefined && next < this.#recoveryPoint)
+      if (this.#truncatedBytes > 0 || (before !== undefined && !this.#follows(before, base))) {
+        this.#removeSegment(base)
+        continue
+      }
+      const segment = this.#open(base)
+      this.#segments.push(segment)
+      if (isTrusted) await this.#trust(segment, next)
+      else await this.#recover(segment)
+    }
+    const last = this.#segments.at(-1)
+    if (last === undefined || last.endOffset < startOffset) this.#beginAt(startOffset)
+    // Add the final time index entry, as a roll does, to every recovered segment but the last.
+    for (const segment of this.#segments.slice(0, -1)) if (this.#changed.has(segment)) segment.finish()
+  }
+
+  get #recoveryPoint(): number {
+    return this.#options.recoveryPoint ?? 0
+  }
+
+  /** Whether the topic is compacted, or was. */
+  get #isCompacted(): boolean {
+    return isCompacted(this.#options.config) || this.#cleanedTo > 0
+  }
+
+  /** Whether the segment at `base` continues the log without lost records in between. */
+  #follows(before: Segment, base: number): boolean {
+    const { isClean, recoveryPoint } = this.#options
+    if (before.endOffset >= base) return before.endOffset === base
+    if (isClean || base <= Math.max(this.#recoveryPoint, this.#cleanedTo)) return true
+    return recoveryPoint === undefined && this.#isCompacted
+  }
+
+  /** Replaces all segments, which end below the start offset, with an empty one at that offset. */
+  #beginAt(startOffset: number): void {
+    for (const segment of this.#segments.splice(0)) {
+      segment.remove(this.#options.world.disk)
+      this.#changed.delete(segment)
+    }
+    this.#foundProducers = new ProducerState(this.#options.rules)
+    const segment = this.#open(startOffset)
+    this.#segments.push(segment)
+    this.#changed.add(segment)
+  }
+
+  /** `next` is the base offset of the next segment, if there is one. */
+  async #trust(segment: Segment, next: number | undefined): Promise<void> {
+    const { world, rules } = this.#options
+    const { surplus, isReindexed } = await trustSegment({ world, rules, segment, onBatch: () => undefined })
+    this.#truncatedBytes += surplus
+    if (surplus > 0 || isReindexed) this.#changed.add(segment)
+    // A missing transaction index is normal. But if the offset index was deleted to force a rebuild, assume that this
+    // one was too.
+    const isIndexed = this.#files.has(offsetFileName(segment.baseOffset, 'index'))
+    const isSensible = await segment.transactions.load(world, segment.baseOffset, next ?? segment.endOffset)
+    if (!isIndexed || !isSensible) this.#unindexed.add(segment)
+  }
+
+  async #recover(segment: Segment): Promise<void> {
+    const { world, rules } = this.#options
+    this.#changed.add(segment)
+    this.#recoveredFrom = Math.min(this.#recoveredFrom, segment.baseOffset)
+    segment.transactions.clear()
+    let gapFrom = this.#segments.at(-2)?.endOffset ?? segment.baseOffset
+    const onBatch = (header: BatchHeader, marker: EndTxnMarker | undefined): void => {
+      this.#foundProducers.remember(header, marker)
+      if (marker?.isAborted === true) this.#unindexed.add(segment)
+      if (rules.isEpoch(header.leaderEpoch) && (this.#foundEpochs.at(-1)?.epoch ?? -1) < header.leaderEpoch) {
+        this.#foundEpochs.push({ epoch: header.leaderEpoch, startOffset: header.baseOffset, gapFrom })
+      }
+      gapFrom = header.lastOffset + 1
+    }
+    const isGapTrue = (offset: number): boolean => this.#isCompacted || offset <= this.#recoveryPoint
+    this.#truncatedBytes += await recoverSegment({ world, rules, segment, onBatch, isGapTrue })
+  }
+
+  async #indexTransactions(): Promise<void> {
+    const { world, rules, directory } = this.#options
+    // Some of these segments may have been removed in the meantime.
+    const unindexed = this.#segments.filter((segment) => this.#unindexed.has(segment))
+    if (unindexed.length === 0) return
+    await indexAborted({ world, rules, directory, segments: this.#segments, snapshots: this.#snapshots, unindexed })
+    for (const segment of unindexed) this.#changed.add(segment)
+  }
+
+  #open(base: number): Segment {
+    const { world, directory, config } = this.#options
+    const segment = new Segment(world, directory, base, config.indexIntervalBytes)
+    if (this.#files.has(offsetFileName(base, 'txnindex'))) segment.transactions.open()
+    return segment
+  }
+
+  /**
+   * Removes a segment that is no longer part of the log. In a compacted log that is uncertain, so it is set aside
+   * instead.
+   */
+  #removeSegment(base: number): void {
+    const segment = this.#open(base)
+    this.#truncatedBytes += segment.bytes
+    const { disk } = this.#options.world
+    if (!this.#isCompacted || segment.bytes === 0) return segment.remove(disk)
+    segment.close()
+    this.#setAside(offsetFileName(base, 'log'))
+    for (const { path } of segment.indexFiles) disk.remove(path)
+  }
+
+  /**
+   * Whether retention could delete batches that no snapshot covers, because the active segment's snapshot is lost.
+   * Otherwise no snapshot is taken, because it would slow down the start.
+   */
+  #mayForget(snapshotOffset = -1): boolean {
+    return this.#segments.length > 1 && snapshotOffset < this.#segments.at(-1)!.baseOffset
+  }
+
+  /**
+   * Takes a snapshot, since retention may delete producers' batches before the next roll. Returns false if the disk is
+   * full.
+   */
+  #takeSnapshot(endOffset: number, producers: ProducerState): boolean {
+    const { directory, observer } = this.#options
+    const written = tryWriteSnapshot(this.#options, endOffset, producers.entries())
+    written?.close()
+    if (written === undefined)
+      observer.warn(`${directory}: no producer snapshot at ${endOffset}, because the disk is full`)
+    return written !== undefined
+  }
+
+  /** Each shutdown leaves a snapshot that is not at a segment's base offset. */
+  #removeStraySnapshots(newest: number | undefined): void {
+    if (newest === undefined) return
+    const { world, directory } = this.#options
+    const bases = new Set(this.#segments.map(({ baseOffset }) => baseOffset))
+    removeStraySnapshots(world.disk, directory, bases, newest)
+  }
+
+  async #makeDurable(hasSnapshots: boolean): Promise<void> {
+    const { world, directory } = this.#options
+    const active = this.#segments.at(-1)!
+    for (const segment of this.#changed) {
+      await syncFile(world, segment.file)
+      // The active segment's indexes are not trusted until a roll or a clean shutdown syncs them.
+      if (segment !== active) for (const file of segment.indexFiles) await syncFile(world, file)
+    }
+    // After a kill, the file may exist only in the page cache.
+    await syncTopicId(world, directory)
+    // The same applies to producer snapshots, except those below the recovery point, which were flushed with their
+    // segments.
+    const unsyncedFrom = Math.min(this.#recoveryPoint, this.#segments.at(-1)!.endOffset)
+    for (const offset of hasSnapshots ? listSnapshots(world.disk, directory) : []) {
+      if (offset >= unsyncedFrom) await syncSnapshot(world, directory, offset)
+    }
+    await syncDirectory(world, directory)
+  }
+}

@@ -1,0 +1,154 @@
+/**
+ * Loads one segment from its files, either trusting or recovering it.
+ *
+ * For a trusted segment, the indexes are read and sanity-checked. Only the batches from the last index entry on are
+ * scanned, and indexed if needed.
+ *
+ * Recovery checks every batch (`isBatchWhole`) and requires contiguous offsets, except for gaps from compaction. It
+ * truncates the segment at the first invalid batch and rebuilds the indexes.
+ */
+
+import {
+  BATCH_HEADER_BYTES,
+  type BatchHeader,
+  batchMagic,
+  MAGIC,
+  readBatchHeader,
+} from '../../../protocol/record-batch.ts'
+import { promised } from '../../../world/promises.ts'
+import type { World } from '../../../world/world.ts'
+import { asDiskError, readFile } from '../files.ts'
+import type { LogRules } from '../rules.ts'
+import { type BatchVisit, markerIn } from '../segments/log-walk.ts'
+import { type IndexColumns, parseOffsetIndex, parseTimeIndex } from '../segments/offset-index.ts'
+import { isInReach } from '../segments/roll.ts'
+import { scanBatches } from '../segments/scan.ts'
+import type { Segment } from '../segments/segment.ts'
+
+export interface SegmentLoad {
+  readonly world: World
+  readonly rules: LogRules
+  readonly segment: Segment
+  /** Called for every scanned batch, in order. */
+  readonly onBatch: BatchVisit<void>
+}
+
+export interface SegmentRecovery extends SegmentLoad {
+  /** Whether a gap before this offset is acceptable. */
+  readonly isGapTrue: (offset: number) => boolean
+}
+
+/** Recovers a segment, and returns the number of bytes truncated. */
+export async function recoverSegment(load: SegmentRecovery): Promise<number> {
+  const { segment, world, rules } = load
+  const { offsets, times } = await indexesToCheck(world, segment)
+  segment.beginRebuild(offsets, times)
+  let epoch = -1
+  const end = await walk(load, 0, (bytes, at, batchEnd, position) => {
+    const header = readBatchHeader(bytes, at)
+    const isNext = follows(segment, header) && header.leaderEpoch >= epoch
+    epoch = header.leaderEpoch
+    if (!isNext || (header.baseOffset > segment.endOffset && !load.isGapTrue(header.baseOffset))) return false
+    if (!rules.isBatchWhole(bytes, at, batchEnd, world.codecs)) return false
+    segment.account(header, position)
+    load.onBatch(header, markerIn(bytes, at, header))
+    return true
+  })
+  segment.finishRebuild()
+  return cutSurplus(segment, end)
+}
+
+/** Like `parsedIndexes`, but treats an unreadable index as an invalid one. */
+async function indexesToCheck(world: World, segment: Segment): ReturnType<typeof parsedIndexes> {
+  try {
+    return await parsedIndexes(world, segment)
+  } catch (error) {
+    asDiskError(error)
+    return { offsets: undefined, times: undefined }
+  }
+}
+
+/** The result of loading a trusted segment. */
+export interface TrustedSegment {
+  /** The number of invalid bytes that were still truncated. */
+  readonly surplus: number
+  /** Whether its indexes were extended or rebuilt, so that they need a sync. */
+  readonly isReindexed: boolean
+}
+
+/** Loads a segment that a clean shutdown or a flush has made durable. */
+export async function trustSegment(load: SegmentLoad): Promise<TrustedSegment> {
+  const { segment } = load
+  const indexBytes = segment.offsets.bytes + segment.times.bytes
+  const isTrue = await readIndexes(load)
+  if (!isTrue) segment.beginRebuild(undefined, undefined)
+  const surplus = await walkTail(load, segment.offsets.lastValue ?? 0)
+  return { surplus, isReindexed: !isTrue || segment.offsets.bytes + segment.times.bytes !== indexBytes }
+}
+
+/** Accounts for the batches from `from` on, the batch of the last index entry. */
+async function walkTail(load: SegmentLoad, from: number): Promise<number> {
+  const { segment } = load
+  const end = await walk(load, from, (bytes, at, _end, position) => {
+    const header = readBatchHeader(bytes, at)
+    if (!follows(segment, header)) return false
+    segment.account(header, position)
+    load.onBatch(header, markerIn(bytes, at, header))
+    return true
+  })
+  return cutSurplus(segment, end)
+}
+
+/** Whether the batch can follow the segment's known batches, possibly after a gap. */
+function follows({ baseOffset, endOffset }: Segment, next: BatchHeader): boolean {
+  return next.baseOffset >= endOffset && next.lastOffset >= next.baseOffset && isInReach(baseOffset, next.lastOffset)
+}
+
+/** Truncates the bytes after the last batch, and returns their number. */
+function cutSurplus(segment: Segment, end: number): number {
+  const surplus = segment.bytes - end
+  segment.cut(end)
+  return surplus
+}
+
+function walk(
+  { world, segment }: SegmentLoad,
+  from: number,
+  visit: (bytes: Uint8Array, at: number, end: number, position: number) => boolean,
+): Promise<number> {
+  return promised(world.promises, (done) => scanBatches({ source: segment, from, until: segment.bytes, visit }, done))
+}
+
+/** Returns false if an index is malformed, or its last entry does not point to the batch that it names. */
+async function readIndexes(load: SegmentLoad): Promise<boolean> {
+  const { world, segment } = load
+  const { offsets, times } = await parsedIndexes(world, segment)
+  if (offsets === undefined || times === undefined) return false
+  const first = await readHeader(load, 0)
+  const [lastOffset, lastPosition] = [offsets.keys.at(-1), offsets.values.at(-1)]
+  if (lastPosition !== undefined && (await readHeader(load, lastPosition))?.lastOffset !== lastOffset) return false
+  segment.offsets.restore(offsets.keys, offsets.values)
+  segment.times.restore(times.keys, times.values)
+  segment.trustIndexes(first)
+  return true
+}
+
+/** Parses both index files. An invalid one is undefined. @throws {DiskError} on a read error. */
+async function parsedIndexes(
+  world: World,
+  { offsets, times, baseOffset, bytes }: Segment,
+): Promise<{ readonly offsets: IndexColumns | undefined; readonly times: IndexColumns | undefined }> {
+  return {
+    offsets: parseOffsetIndex(await readFile(world, offsets.file), baseOffset, bytes),
+    times: parseTimeIndex(await readFile(world, times.file), baseOffset, Number.MAX_SAFE_INTEGER),
+  }
+}
+
+/** The header of the batch at `position`, or undefined if there is no valid header. */
+async function readHeader({ world, segment }: SegmentLoad, position: number): Promise<BatchHeader | undefined> {
+  const bytes = new Uint8Array(BATCH_HEADER_BYTES)
+  const count = await promised<number>(world.promises, (done) => segment.file.read(position, bytes, done))
+  if (count < BATCH_HEADER_BYTES || batchMagic(bytes, 0) !== MAGIC) return undefined
+  const header = readBatchHeader(bytes, 0)
+  return header.sizeBytes >= BATCH_HEADER_BYTES && position + header.sizeBytes <= segment.bytes ? header : undefined
+}

@@ -1,0 +1,55 @@
+/**
+ * Finds the position of a batch in a segment. It starts at the nearest offset index entry, and skips batch headers in
+ * small reads.
+ */
+
+import { BATCH_HEADER_BYTES, batchBytes, batchLastOffset } from '../../../protocol/record-batch.ts'
+import type { BufferPool } from '../../../world/buffer-pool.ts'
+import type { Segment } from './segment.ts'
+
+/** The size of one such read. It covers the distance between index entries unless batches are large. */
+export const LOOK_BYTES = 16_384
+
+export interface StartSearch {
+  readonly segment: Segment
+  readonly offset: number
+  /** Provides the read buffers. */
+  readonly buffers: BufferPool
+}
+
+/**
+ * Finds the position of the first batch that ends at or after the offset, starting at the batch boundary `from`. `done`
+ * is called asynchronously, with undefined if there is no such batch or a read fails.
+ */
+export function findBatchStart(
+  search: StartSearch,
+  done: (position: number | undefined) => void,
+  from: number = search.segment.positionOf(search.offset).from,
+): void {
+  const { segment, offset, buffers } = search
+  const bytes = Math.min(segment.positionOf(offset).until - from + BATCH_HEADER_BYTES, segment.bytes - from, LOOK_BYTES)
+  const buffer = buffers.take(Math.max(bytes, 0))
+  segment.file.read(from, buffer, (error, count) => {
+    const passed = error === undefined ? skipBatches(buffer, count, offset) : 0
+    const isSeen = passed + BATCH_HEADER_BYTES <= count && batchLastOffset(buffer, passed) >= offset
+    buffers.give(buffer)
+    const position = from + passed
+    if (isSeen) done(position)
+    else if (passed === 0 || position >= segment.bytes) done(undefined)
+    // The next index entry is past the offset, so its batch is too.
+    else if (position === segment.positionOf(offset).until) done(position)
+    else findBatchStart(search, done, position)
+  })
+}
+
+/** The total size of the batches that end before the offset. The last one may extend past the buffer. */
+function skipBatches(buffer: Uint8Array, count: number, offset: number): number {
+  let at = 0
+  while (at + BATCH_HEADER_BYTES <= count && batchLastOffset(buffer, at) < offset) {
+    const size = batchBytes(buffer, at)
+    // The size is invalid, so the data on disk is corrupt.
+    if (size < BATCH_HEADER_BYTES) return 0
+    at += size
+  }
+  return at
+}

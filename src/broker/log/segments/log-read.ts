@@ -1,0 +1,290 @@
+/**
+ * Reads whole batches from a log by offset, and looks up offsets by time.
+ *
+ * A read is one positional read from an index entry, cut at batch boundaries. A second read is needed if batches are
+ * large, or if the first batch exceeds the limit and must still be returned (KIP-74). If compaction has emptied the end
+ * of a segment, the read continues in the next one.
+ */
+
+import {
+  BATCH_HEADER_BYTES,
+  batchBaseOffset,
+  batchBytes,
+  batchLastOffset,
+  batchMaxTimestamp,
+  batchRecordCount,
+} from '../../../protocol/record-batch.ts'
+import { type Decompressor, decompressBatch } from '../../../protocol/record-batch-compression.ts'
+import { RecordCursor } from '../../../protocol/records.ts'
+import type { BufferPool } from '../../../world/buffer-pool.ts'
+import type { DiskError } from '../../../world/disk.ts'
+import type { LogRules } from '../rules.ts'
+import { findBatchStart, LOOK_BYTES } from './batch-start.ts'
+import { scanBatches } from './scan.ts'
+import type { Segment } from './segment.ts'
+
+const nothing = new Uint8Array(0)
+
+export interface LogRead {
+  /** The first offset wanted; the batch that holds it is returned whole. */
+  readonly offset: number
+  /** No batch that reaches past this offset (exclusive) is returned. */
+  readonly upTo: number
+  readonly maxBytes: number
+  /** Return the first batch even if it is larger than `maxBytes`. */
+  readonly atLeastOne: boolean
+  /**
+   * If a read finds only batches that compaction has emptied, continue to the next batch that has records. The empty
+   * batches are returned only if no batch with records can be returned. Consumers need this, because some (kafkajs)
+   * advance by records alone and would repeat the same fetch forever. Followers must copy every batch. Default: false.
+   */
+  readonly skipsEmptyBatches?: boolean
+  /** The pool for the result's buffer, which the caller may return. Default: a fresh buffer. */
+  readonly buffers?: BufferPool
+}
+
+export type ReadDone = (error: DiskError | undefined, batches: Uint8Array) => void
+
+/** Reads consecutive batches from the first segment that has a batch ending at or after the offset. */
+export function readLog(rules: LogRules, segments: readonly Segment[], read: LogRead, done: ReadDone): void {
+  const readOn = (offset: number, skipped: Uint8Array): void =>
+    readFrom({ rules, segments, segment: segmentOf(segments, offset) }, { ...read, offset }, (error, batches) => {
+      if (error === undefined && batches.length === 0) return done(undefined, skipped)
+      if (skipped.length > 0) read.buffers?.give(skipped)
+      const next = read.skipsEmptyBatches === true ? offsetAfterEmptyBatches(batches) : undefined
+      if (next !== undefined && next < read.upTo) readOn(next, batches)
+      else done(error, batches)
+    })
+  readOn(read.offset, nothing)
+}
+
+/** The offset after the last of the batches; undefined if there are none, or if one of them has records. */
+function offsetAfterEmptyBatches(batches: Uint8Array): number | undefined {
+  let next: number | undefined
+  for (let at = 0; at < batches.length; at += batchBytes(batches, at)) {
+    if (batchRecordCount(batches, at) !== 0) return undefined
+    next = batchLastOffset(batches, at) + 1
+  }
+  return next
+}
+
+interface Place {
+  readonly rules: LogRules
+  /** The log's live segment list. It may change during a read. */
+  readonly segments: readonly Segment[]
+  readonly segment: Segment
+}
+
+function readFrom(place: Place, read: LogRead, done: ReadDone): void {
+  const { segment } = place
+  const { from, until } = segment.positionOf(read.offset)
+  const slack = until - from + BATCH_HEADER_BYTES
+  const readNear = (): void => readAt(place, from, Math.min(read.maxBytes + slack, segment.bytes - from), read, done)
+  if (slack <= LOOK_BYTES || read.buffers === undefined) return readNear()
+  // Much data may precede the wanted batch, so locating it first is cheaper than reading all of that.
+  findBatchStart({ segment, offset: read.offset, buffers: read.buffers }, (start) => {
+    if (start === undefined) return readNear()
+    const bytes = Math.max(read.maxBytes, BATCH_HEADER_BYTES)
+    readAt(place, start, Math.min(bytes, segment.bytes - start), read, done)
+  })
+}
+
+function readAt(place: Place, from: number, bytes: number, asked: LogRead, done: ReadDone): void {
+  const { rules, segment } = place
+  const buffer = asked.buffers?.take(bytes) ?? new Uint8Array(bytes)
+  segment.file.read(from, buffer, (error, count) => {
+    if (error !== undefined) return done(error, nothing)
+    const read = { ...asked, upTo: rules.shownEnd(asked.upTo, segment.endOffset) }
+    const start = skipTo(buffer, count, read.offset)
+    const end = cutAt(buffer, start, count, read)
+    if (end > start) return done(undefined, buffer.subarray(start, end))
+    const next = from + start === segment.bytes ? segmentAfter(place, read.upTo) : undefined
+    if (next !== undefined) {
+      asked.buffers?.give(buffer)
+      return readFrom({ ...place, segment: next }, asked, done)
+    }
+    const size = start + BATCH_HEADER_BYTES <= count ? batchBytes(buffer, start) : 0
+    const isShown = size >= BATCH_HEADER_BYTES && batchLastOffset(buffer, start) < read.upTo
+    asked.buffers?.give(buffer)
+    if (!isShown || start + size <= count || from + start + size > segment.bytes) return done(undefined, nothing)
+    if (!read.atLeastOne && size > read.maxBytes) return done(undefined, nothing)
+    readAt(place, from + start, size, { ...read, atLeastOne: true }, done)
+  })
+}
+
+/** The next segment, if it may have records below `upTo`. */
+function segmentAfter({ segments, segment: { baseOffset: before } }: Place, upTo: number): Segment | undefined {
+  return segments.find(({ baseOffset }) => baseOffset > before && baseOffset < upTo)
+}
+
+/** The position of the first batch that ends at or after `offset`, or the end of the last batch if there is none. */
+function skipTo(buffer: Uint8Array, count: number, offset: number): number {
+  let at = 0
+  while (at + BATCH_HEADER_BYTES <= count && batchLastOffset(buffer, at) < offset) {
+    const size = batchBytes(buffer, at)
+    // The size is invalid, so the index or the segment is corrupt. Stop here, so that it is not mistaken for the
+    // segment's end.
+    if (size < BATCH_HEADER_BYTES) return at
+    at += size
+  }
+  return at
+}
+
+/** The end of the last complete batch that is below `upTo` and within the size limit. */
+function cutAt(buffer: Uint8Array, start: number, count: number, read: LogRead): number {
+  let at = start
+  while (at + BATCH_HEADER_BYTES <= count && batchLastOffset(buffer, at) < read.upTo) {
+    const size = batchBytes(buffer, at)
+    const end = at + size
+    const isFirst = at === start && read.atLeastOne
+    if (size < BATCH_HEADER_BYTES || end > count || (end - start > read.maxBytes && !isFirst)) break
+    at = end
+  }
+  return at
+}
+
+export interface TimestampedOffset {
+  readonly offset: number
+  readonly timestamp: number
+}
+
+export type FindDone = (error: DiskError | undefined, found: TimestampedOffset | undefined) => void
+
+/** A search for the first record from `fromOffset` on with at least this timestamp. */
+export interface TimeSearch {
+  readonly fromOffset: number
+  /** Milliseconds since the Unix epoch. */
+  readonly timestamp: number
+  readonly codecs: Decompressor
+}
+
+/**
+ * Finds the first record at or after `fromOffset` whose timestamp is at least `timestamp`, if there is one. Segments
+ * that end at or below `fromOffset`, or have only older records, are not read.
+ */
+export function findByTime(segments: readonly Segment[], search: TimeSearch, done: FindDone): void {
+  const { fromOffset, timestamp } = search
+  const [segment, ...later] = segments.filter(
+    ({ endOffset, maxTimestamp }) => endOffset > fromOffset && maxTimestamp >= timestamp,
+  )
+  if (segment === undefined) return done(undefined, undefined)
+  findInSegment(segment, search, (error, found) => {
+    // The segment's newest record may be below `fromOffset`.
+    if (error === undefined && found === undefined) findByTime(later, search, done)
+    else done(error, found)
+  })
+}
+
+function findInSegment(segment: Segment, search: TimeSearch, done: FindDone): void {
+  const { fromOffset, timestamp } = search
+  let found: TimestampedOffset | undefined
+  const startAt = segment.positionOf(Math.max(fromOffset, segment.offsetBeforeTime(timestamp))).from
+  scanBatches(
+    {
+      source: segment,
+      from: startAt,
+      until: segment.bytes,
+      visit: (bytes, at) => {
+        if (batchMaxTimestamp(bytes, at) >= timestamp) found = findInBatch(bytes, at, search)
+        return found === undefined
+      },
+    },
+    (error) => done(error, found),
+  )
+}
+
+/** If the records are damaged, returns the earliest possible offset in the batch. */
+function findInBatch(
+  bytes: Uint8Array,
+  at: number,
+  { fromOffset, timestamp, codecs }: TimeSearch,
+): TimestampedOffset | undefined {
+  const plain = decompressBatch(bytes, at, codecs)
+  // If decompression failed, a cursor over the compressed batch stops at once and reports a problem.
+  const cursor = plain instanceof Uint8Array ? new RecordCursor(plain, 0) : new RecordCursor(bytes, at)
+  while (cursor.next()) {
+    if (cursor.timestamp >= timestamp && cursor.offset >= fromOffset) {
+      return { offset: cursor.offset, timestamp: cursor.timestamp }
+    }
+  }
+  if (cursor.problem === undefined || batchLastOffset(bytes, at) < fromOffset) return undefined
+  return { offset: Math.max(batchBaseOffset(bytes, at), fromOffset), timestamp: batchMaxTimestamp(bytes, at) }
+}
+
+/**
+ * Finds the first record with the largest timestamp at or above `startOffset`, if there is one. If the start is inside
+ * a segment, that segment is scanned, because its cached maximum may belong to a deleted record.
+ */
+export function findMaxTimestamp(
+  segments: readonly Segment[],
+  startOffset: number,
+  codecs: Decompressor,
+  done: FindDone,
+): void {
+  const live = segments.filter(({ endOffset }) => endOffset > startOffset)
+  const [first, ...later] = live
+  if (first === undefined) return done(undefined, undefined)
+  if (first.baseOffset >= startOffset) return findLargest(live, startOffset, codecs, done)
+  findMaxInSegment(first, startOffset, codecs, (error, inFirst) => {
+    if (error !== undefined) return done(error, undefined)
+    findLargest(later, startOffset, codecs, (failed, inLater) => {
+      const isLater = inLater !== undefined && (inFirst === undefined || inLater.timestamp > inFirst.timestamp)
+      done(failed, isLater ? inLater : inFirst)
+    })
+  })
+}
+
+/** Like `findMaxTimestamp`, for segments that are entirely above the start. */
+function findLargest(segments: readonly Segment[], fromOffset: number, codecs: Decompressor, done: FindDone): void {
+  const timestamp = segments.reduce((max, { maxTimestamp }) => Math.max(max, maxTimestamp), -1)
+  if (timestamp < 0) return done(undefined, undefined)
+  findByTime(segments, { fromOffset, timestamp, codecs }, done)
+}
+
+function findMaxInSegment(segment: Segment, fromOffset: number, codecs: Decompressor, done: FindDone): void {
+  let found: TimestampedOffset | undefined
+  scanBatches(
+    {
+      source: segment,
+      from: segment.positionOf(fromOffset).from,
+      until: segment.bytes,
+      visit: (bytes, at) => {
+        if (batchLastOffset(bytes, at) < fromOffset || batchMaxTimestamp(bytes, at) <= (found?.timestamp ?? -1))
+          return true
+        found = maxInBatch(bytes, at, fromOffset, codecs, found)
+        return true
+      },
+    },
+    (error) => done(error, found),
+  )
+}
+
+/** Damaged records are skipped. */
+function maxInBatch(
+  bytes: Uint8Array,
+  at: number,
+  fromOffset: number,
+  codecs: Decompressor,
+  known: TimestampedOffset | undefined,
+): TimestampedOffset | undefined {
+  const plain = decompressBatch(bytes, at, codecs)
+  const cursor = plain instanceof Uint8Array ? new RecordCursor(plain, 0) : new RecordCursor(bytes, at)
+  let found = known
+  while (cursor.next()) {
+    const { offset, timestamp } = cursor
+    if (offset >= fromOffset && timestamp > (found?.timestamp ?? -1)) found = { offset, timestamp }
+  }
+  return found
+}
+
+/** The segment that holds `offset`, or would hold it. `segments` must be in ascending order. */
+export function segmentOf(segments: readonly Segment[], offset: number): Segment {
+  let low = 0
+  let high = segments.length - 1
+  while (low < high) {
+    const middle = (low + high + 1) >>> 1
+    if (segments[middle]!.baseOffset <= offset) low = middle
+    else high = middle - 1
+  }
+  return segments[low]!
+}

@@ -1,0 +1,222 @@
+/**
+ * The aborted transactions whose markers are in one segment, so that consumers can skip their records.
+ *
+ * ```
+ * .txnindex   [version i16 = 0][producerId i64][firstOffset i64][lastOffset i64, of the marker][lastStableOffset i64]
+ * ```
+ *
+ * Entries ascend in `lastOffset`. There is no file before the first one. An application may abort a hundred times a second
+ * for weeks, so entries stay in the file, and memory holds only a summary of each block. Unlike
+ * the other indexes, this one must be complete: an entry that cannot be written fails the append of its marker. Source: KIP-98,
+ * Kafka's `TransactionIndex`.
+ */
+
+import { assert } from '../../../world/assert.ts'
+import type { Disk, DiskError, DiskFile } from '../../../world/disk.ts'
+import { promised } from '../../../world/promises.ts'
+import type { World } from '../../../world/world.ts'
+
+const ENTRY_BYTES = 34
+/** The number of entries in a block, which is the unit of reading. */
+const BLOCK_ENTRIES = 480
+const BLOCK_BYTES = BLOCK_ENTRIES * ENTRY_BYTES
+
+/** A consumer skips this producer's records from `firstOffset` up to the abort marker. */
+export interface AbortedTransaction {
+  readonly producerId: number
+  readonly firstOffset: number
+}
+
+export interface TransactionEntry extends AbortedTransaction {
+  /** The offset of the marker. */
+  readonly lastOffset: number
+  /** The first offset of the oldest transaction still open after the marker, or else the offset after the marker. */
+  readonly lastStableOffset: number
+}
+
+/** The in-memory summary of a block. */
+interface Block {
+  readonly entries: number
+  readonly lastOffset: number
+  /** The lowest first offset in the block. */
+  readonly firstOffset: number
+  readonly lastStableOffset: number
+}
+
+export class TransactionIndex {
+  readonly #disk: Disk
+  #path: string
+  #file: DiskFile | undefined
+  #blocks: Block[] = []
+
+  constructor(disk: Disk, path: string) {
+    this.#disk = disk
+    this.#path = path
+  }
+
+  /** Undefined until the file exists. */
+  get file(): DiskFile | undefined {
+    return this.#file
+  }
+
+  get #lastOffset(): number {
+    return this.#blocks.at(-1)?.lastOffset ?? -1
+  }
+
+  /** Opens an existing file. @throws {DiskError} */
+  open(): void {
+    this.#file = this.#disk.open(this.#path, { create: false })
+  }
+
+  /** Returns the file, a new one if there was none. @throws {DiskError} */
+  create(): DiskFile {
+    this.#file ??= this.#disk.open(this.#path, { create: true })
+    return this.#file
+  }
+
+  /** Switches to the new path after a rename. `file` is the reopened file, if there is one. */
+  renamed(path: string, file: DiskFile | undefined): void {
+    this.#path = path
+    this.#file = file
+  }
+
+  /**
+   * Appends an entry to the page cache, and returns a function that undoes this. @throws {DiskError} with nothing
+   * changed.
+   */
+  append(entry: TransactionEntry): () => void {
+    assert(entry.lastOffset > this.#lastOffset, 'transactions are indexed in the order of their markers')
+    const file = this.create()
+    const size = file.size
+    file.append([encodeEntry(entry)])
+    const last = this.#blocks.at(-1)
+    const before = last !== undefined && last.entries < BLOCK_ENTRIES ? this.#blocks.pop() : undefined
+    this.#blocks.push(blockWith(before, entry))
+    return () => {
+      this.#blocks.pop()
+      if (before !== undefined) this.#blocks.push(before)
+      file.truncate(size)
+    }
+  }
+
+  /**
+   * The first block from `block` on that may have transactions with records in `[fromOffset, endOffset)`. Returns
+   * undefined if this segment has none, and `none later` if no later segment has any either.
+   */
+  blockWithin(fromOffset: number, endOffset: number, block = 0): number | 'none later' | undefined {
+    for (let at = Math.max(block, this.#blockAt(fromOffset)); at < this.#blocks.length; at++) {
+      if (this.#blocks[at]!.firstOffset < endOffset) return at
+      // All transactions that were open here began after the range.
+      if (this.#blocks[at]!.lastStableOffset >= endOffset) return 'none later'
+    }
+    return undefined
+  }
+
+  /** Reads the entries of a block. There may be fewer during a truncation. */
+  readBlock(block: number, done: (error: DiskError | undefined, entries: readonly TransactionEntry[]) => void): void {
+    this.#readBlock(block, block * BLOCK_BYTES + this.#blocks[block]!.entries * ENTRY_BYTES, done)
+  }
+
+  /** The first block with a marker at or above `offset`, or the number of blocks. */
+  #blockAt(offset: number): number {
+    let low = 0
+    let high = this.#blocks.length
+    while (low < high) {
+      const middle = (low + high) >>> 1
+      if (this.#blocks[middle]!.lastOffset < offset) low = middle + 1
+      else high = middle
+    }
+    return low
+  }
+
+  /**
+   * Loads an existing file. Returns false if it is invalid for markers in `[fromOffset, endOffset)`. @throws
+   * {DiskError}
+   */
+  async load({ promises }: World, fromOffset: number, endOffset: number): Promise<boolean> {
+    const size = this.#file?.size ?? 0
+    if (size % ENTRY_BYTES !== 0) return false
+    for (let index = 0; index * BLOCK_BYTES < size; index++) {
+      const entries = await promised<readonly TransactionEntry[]>(promises, (done) =>
+        this.#readBlock(index, size, done),
+      )
+      let block: Block | undefined
+      for (const entry of entries) {
+        const { lastOffset } = entry
+        const isNext = lastOffset > (block?.lastOffset ?? this.#lastOffset)
+        if (!isNext || lastOffset < fromOffset || lastOffset >= endOffset || !isSensible(entry)) return false
+        block = blockWith(block, entry)
+      }
+      if (block === undefined || entries.length * ENTRY_BYTES !== Math.min(BLOCK_BYTES, size - index * BLOCK_BYTES)) {
+        return false
+      }
+      this.#blocks.push(block)
+    }
+    return true
+  }
+
+  /** Removes all entries, before a rebuild. @throws {DiskError} */
+  clear(): void {
+    this.#blocks = []
+    if ((this.#file?.size ?? 0) > 0) this.#file!.truncate(0)
+  }
+
+  /** Drops the transactions whose markers are at or above `endOffset`. @throws {DiskError} */
+  async truncate({ promises }: World, endOffset: number): Promise<void> {
+    const at = this.#blockAt(endOffset)
+    if (at === this.#blocks.length) return
+    const entries = await promised<readonly TransactionEntry[]>(promises, (done) => this.readBlock(at, done))
+    const kept = entries.filter(({ lastOffset }) => lastOffset < endOffset)
+    this.#blocks.length = at
+    const block = kept.reduce<Block | undefined>(blockWith, undefined)
+    if (block !== undefined) this.#blocks.push(block)
+    this.#file!.truncate(at * BLOCK_BYTES + kept.length * ENTRY_BYTES)
+  }
+
+  #readBlock(index: number, fileBytes: number, done: Parameters<TransactionIndex['readBlock']>[1]): void {
+    const from = index * BLOCK_BYTES
+    const bytes = new Uint8Array(Math.min(BLOCK_BYTES, fileBytes - from))
+    this.#file!.read(from, bytes, (error, count) => {
+      if (error !== undefined) return done(error, [])
+      const view = new DataView(bytes.buffer)
+      const entries = Math.floor(count / ENTRY_BYTES)
+      done(
+        undefined,
+        Array.from({ length: entries }, (_, entry) => decodeEntry(view, entry * ENTRY_BYTES)),
+      )
+    })
+  }
+}
+
+function blockWith(block: Block | undefined, { firstOffset, lastOffset, lastStableOffset }: TransactionEntry): Block {
+  if (block === undefined) return { entries: 1, firstOffset, lastOffset, lastStableOffset }
+  const lowest = Math.min(block.firstOffset, firstOffset)
+  return { entries: block.entries + 1, firstOffset: lowest, lastOffset, lastStableOffset }
+}
+
+function isSensible({ producerId, firstOffset, lastOffset, lastStableOffset }: TransactionEntry): boolean {
+  return producerId >= 0 && firstOffset >= 0 && firstOffset < lastOffset && lastStableOffset <= lastOffset + 1
+}
+
+function encodeEntry({ producerId, firstOffset, lastOffset, lastStableOffset }: TransactionEntry): Uint8Array {
+  const bytes = new Uint8Array(ENTRY_BYTES)
+  const view = new DataView(bytes.buffer)
+  view.setInt16(0, 0)
+  for (const [index, value] of [producerId, firstOffset, lastOffset, lastStableOffset].entries()) {
+    view.setBigInt64(2 + 8 * index, BigInt(value))
+  }
+  return bytes
+}
+
+/** The version is not checked: 0 is the only one, and another layout would fail the later checks. */
+function decodeEntry(view: DataView, at: number): TransactionEntry {
+  const [producerId, firstOffset, lastOffset, lastStableOffset] = [2, 10, 18, 26].map((field) =>
+    Number(view.getBigInt64(at + field)),
+  )
+  return {
+    producerId: producerId!,
+    firstOffset: firstOffset!,
+    lastOffset: lastOffset!,
+    lastStableOffset: lastStableOffset!,
+  }
+}

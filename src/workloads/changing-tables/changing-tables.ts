@@ -1,0 +1,134 @@
+/**
+ * The workload *changing tables* uses compacted topics as tables (change data capture). Writers change and delete rows,
+ * and readers rebuild the tables. A reader that starts at the beginning must find the latest value of each row, and no
+ * deleted row.
+ *
+ * Operations: `send` (`count` row changes to one partition), `tail` (`count` polls of a whole topic, starting at its
+ * beginning), `load` (reads a partition from its beginning with `count` polls), `transact` (`count` changes in a
+ * transaction that is committed or aborted; only if the session supports transactions). Oracle: `table-contents.ts`. It
+ * does not check what readers see before the final read.
+ */
+
+import type { Consumer } from '../../client/consumer.ts'
+import type { Producer } from '../../client/producer.ts'
+import { Actor, type Reading } from '../actor/actor.ts'
+import { readAll } from '../actor/read-all.ts'
+import { mix, type RecordContent, recordValue } from '../actor/record-content.ts'
+import { batchBytes, partitionsOf } from '../choices/topic-choices.ts'
+import type { ActorSession, PlannedOperation, Workload } from '../workload.ts'
+import { UnknownOperationKind } from '../workload-errors.ts'
+import { planChangingTables } from './plan.ts'
+import { tableContents } from './table-contents.ts'
+import { rowChangeOf } from './table-rows.ts'
+
+const name = 'changing-tables'
+
+/** The most attempts to send a change, and the first backoff in milliseconds, which then doubles. */
+const attemptsMax = 5
+const firstPauseMs = 200
+/** The longest time that a transaction stays open, in milliseconds. */
+const openMsMax = 700
+
+export const changingTables: Workload = {
+  name,
+  summary: 'Compacted topics serve as tables; a reader that rebuilds one must find the latest value of every row.',
+  keepsEverything: true,
+  writesRecords: true,
+  rowChangeOf,
+  generate: planChangingTables,
+  act: async (session, operations) => {
+    const changes = new Changes(session)
+    for (const operation of operations) await changes.perform(operation)
+    changes.close()
+  },
+  readAll,
+  judge: tableContents,
+}
+
+/** One actor. It keeps its producer and its consumer until its last operation. */
+class Changes {
+  readonly #session: ActorSession
+  readonly #actor: Actor
+  #producer: Producer | undefined
+  #consumer: Consumer | undefined
+  /** Whether the consumer continues from its position. */
+  #isFollowing = false
+
+  constructor(session: ActorSession) {
+    this.#session = session
+    this.#actor = new Actor(session)
+  }
+
+  async perform(operation: PlannedOperation): Promise<void> {
+    await this.#actor.until(operation.atMs)
+    switch (operation.kind) {
+      case 'send':
+        return this.#send(operation)
+      case 'tail':
+        return this.#tail(operation)
+      case 'load':
+        return this.#load(operation)
+      case 'transact':
+        return this.#transact(operation)
+      default:
+        throw new UnknownOperationKind(name, operation.kind)
+    }
+  }
+
+  close(): void {
+    this.#producer?.close()
+    this.#consumer?.close()
+  }
+
+  /** Nothing is sent again while an outcome is unknown, because the retry would land after later changes. */
+  async #send({ id, topic, partition, count, compression = 'none' }: PlannedOperation): Promise<void> {
+    const bounds = { batchBytes, deliveryTimeoutMs: 30_000, maxBlockMs: 10_000 }
+    this.#producer ??= this.#session.client.producer({ ...bounds, ...this.#session.producerOptions, compression })
+    let indexes: readonly number[] = Array.from({ length: count }, (_, index) => index)
+    for (let attempt = 0; attempt < attemptsMax && indexes.length > 0; attempt++) {
+      if (attempt > 0) await this.#actor.pause(firstPauseMs << (attempt - 1))
+      const records = indexes.map((index) => this.#change(id, index, attempt))
+      const burst = { topic, partition, acks: 'all', idempotent: true, records } as const
+      const outcomes = await this.#actor.send(this.#producer, burst)
+      if (outcomes.some((outcome) => outcome.kind === 'failed' && outcome.certainty === 'indefinite')) return
+      indexes = indexes.filter((_, position) => outcomes[position]?.kind === 'failed')
+    }
+  }
+
+  #change(id: number, index: number, attempt: number): RecordContent {
+    const timestampMs = this.#actor.nowMs()
+    const value = recordValue(id, index, { attempt, timestampMs })
+    const { row, isDeletion } = rowChangeOf(value)!
+    return { value, timestampMs, key: row, isDeletion }
+  }
+
+  async #tail({ topic, count }: PlannedOperation): Promise<void> {
+    const partitions = partitionsOf(this.#session.topics.filter((planned) => planned.name === topic))
+    const reading: Reading = { partitions, from: 'beginning' }
+    this.#consumer ??= this.#session.client.consumer({ maxPollRecords: 20 })
+    if (!this.#isFollowing) this.#actor.assign(this.#consumer, reading)
+    this.#isFollowing = true
+    await this.#actor.pollOn(this.#consumer, reading, count)
+  }
+
+  async #load({ topic, partition, count }: PlannedOperation): Promise<void> {
+    this.#consumer ??= this.#session.client.consumer({ maxPollRecords: 10 })
+    const reading: Reading = { partitions: [{ topic, partition }], from: 'beginning' }
+    this.#actor.assign(this.#consumer, reading)
+    await this.#actor.pollOn(this.#consumer, reading, count)
+  }
+
+  async #transact({ id, topic, partition, count }: PlannedOperation): Promise<void> {
+    const { transactions } = this.#session
+    if (transactions === undefined) return
+    const records = Array.from({ length: count }, (_, index) => this.#change(id, index, 0))
+    const drawn = mix(id)
+    await this.#actor.transact(transactions, {
+      topic,
+      partition,
+      records,
+      type: drawn % 2 === 0 ? 'COMMIT' : 'ABORT',
+      openMs: (drawn >>> 1) % openMsMax,
+    })
+  }
+}

@@ -1,0 +1,99 @@
+/**
+ * The oracle of *changing tables*: the final read finds the latest value of each row.
+ *
+ *   writer: send row-3 = 17 → ok; send row-3 = 18 → ok
+ *   reader: row-3 = 17               `row-went-back`: a replaced or deleted value is back
+ *   reader: no row-3                 `row-missing`: nobody had deleted it
+ *
+ * Each partition has one writer, whose changes are stored in order. A change may or may not count if its outcome is
+ * unknown, if it is in a transaction, or if a power loss may have removed it.
+ */
+
+import { ascending } from '../checker/anomalies.ts'
+import { type Attempt, gatherEvidence, type KeyEvidence } from '../checker/evidence.ts'
+import { type LostSuffix, mayBeGone } from '../checker/lost-suffix.ts'
+import type { Operation, Value } from '../history/operation.ts'
+import { acknowledgedCopy, finalReadingOf } from '../oracles/acknowledged.ts'
+import type { OracleFinding } from '../oracles/oracle-anomalies.ts'
+import { rowChangeOf } from './table-rows.ts'
+
+export function tableContents(
+  operations: readonly Operation[],
+  excuses: readonly LostSuffix[],
+): readonly OracleFinding[] {
+  const final = finalReadingOf(operations)
+  if (final === undefined) return []
+  return gatherEvidence(operations, excuses).flatMap((evidence) => {
+    const found = lastOfRows(final.offsetsOf.get(evidence.key) ?? new Map())
+    return [...changesOfRows(evidence)].flatMap(([row, attempts]) =>
+      rowProblem(evidence, attempts, { row, value: found.get(row), polls: final.polls }),
+    )
+  })
+}
+
+/** The last record of each row that the read of a partition found, including tombstones. */
+function lastOfRows(offsetsOf: ReadonlyMap<Value, readonly number[]>): ReadonlyMap<string, Value> {
+  const last = new Map<string, { readonly value: Value; readonly offset: number }>()
+  for (const [value, offsets] of offsetsOf) {
+    const change = rowChangeOf(value)
+    const offset = Math.max(...offsets)
+    if (change !== undefined && offset > (last.get(change.row)?.offset ?? -1)) last.set(change.row, { value, offset })
+  }
+  return new Map([...last].map(([row, { value }]) => [row, value]))
+}
+
+/** The changes of each row that may have taken effect, in the order in which they were sent. */
+function changesOfRows({ attempts }: KeyEvidence): ReadonlyMap<string, readonly Attempt[]> {
+  const changes = new Map<string, Attempt[]>()
+  for (const attempt of attempts.values()) {
+    const change = attempt.outcome === 'fail' ? undefined : rowChangeOf(attempt.value)
+    if (change === undefined) continue
+    const known = changes.get(change.row)
+    if (known === undefined) changes.set(change.row, [attempt])
+    else known.push(attempt)
+  }
+  return changes
+}
+
+interface FoundRow {
+  readonly row: string
+  /** Undefined if the row has no record at all, not even a tombstone. */
+  readonly value: Value | undefined
+  readonly polls: readonly number[]
+}
+
+function rowProblem(evidence: KeyEvidence, attempts: readonly Attempt[], found: FoundRow): readonly OracleFinding[] {
+  const certainAt = attempts.findLastIndex((attempt) => isCertain(evidence, attempt))
+  const certain = attempts[certainAt]
+  if (certain === undefined) return []
+  // A change with an unknown outcome may have been written late.
+  const possible = attempts.filter((attempt, index) => index >= certainAt || !isAcknowledged(evidence, attempt))
+  const { row, value } = found
+  const isRight =
+    value === undefined
+      ? possible.some((attempt) => rowChangeOf(attempt.value)?.isDeletion === true)
+      : possible.some((attempt) => attempt.value === value)
+  if (isRight) return []
+  const { key } = evidence
+  const was = `${rowChangeOf(certain.value)?.isDeletion === true ? 'deleted by' : 'written as'} ${certain.value}`
+  return [
+    {
+      anomaly: value === undefined ? 'row-missing' : 'row-went-back',
+      key,
+      message: `In the final read, ${row} of ${key} is ${value ?? 'missing'}, but it was last ${was}.`,
+      operations: ascending([certain.invocation.index, ...found.polls]),
+      values: value === undefined ? [certain.value] : [certain.value, value],
+      offsets: certain.offset === undefined ? [] : [certain.offset],
+    },
+  ]
+}
+
+function isAcknowledged(evidence: KeyEvidence, attempt: Attempt): boolean {
+  return acknowledgedCopy(evidence, attempt) !== undefined
+}
+
+/** Whether it was acknowledged and no loss can have removed it. */
+function isCertain(evidence: KeyEvidence, attempt: Attempt): boolean {
+  const copy = acknowledgedCopy(evidence, attempt)
+  return copy !== undefined && !mayBeGone(evidence, copy)
+}

@@ -1,0 +1,28 @@
+/**
+ * The rows that the workload *changing tables* writes. Compaction may remove a record once a later record of its row
+ * was sent, and a tombstone some time after that.
+ *
+ * A record's value alone determines its row and whether it is a tombstone, so a history contains both facts.
+ */
+
+import { mix, partsOf } from '../actor/record-content.ts'
+import type { Value } from '../history/operation.ts'
+
+/** The number of rows in a partition. It is small, so that each row is written often. */
+const rows = 6
+/** One in this many records deletes its row. */
+const deletionsOneIn = 4
+
+export interface RowChange {
+  readonly row: string
+  readonly isDeletion: boolean
+}
+
+/** The change that a record makes. Returns undefined for a value that is not one of ours. */
+export function rowChangeOf(value: Value): RowChange | undefined {
+  const parts = partsOf(value)
+  if (parts === undefined) return undefined
+  // A retry of a record makes the same change.
+  const drawn = mix(mix(parts.operationId + 0x7ab1e) ^ parts.index)
+  return { row: `row-${drawn % rows}`, isDeletion: (drawn >>> 8) % deletionsOneIn === 0 }
+}

@@ -1,0 +1,165 @@
+/**
+ * The oracle of *expiring events*. It compares the records that were read with the reported log start offsets.
+ *
+ *   final reader: poll → offsets 7, 9; earliest offset → 7        `missing-above-start`, if 8 was acknowledged
+ *   surveyor: earliest offset → 5; assign, from the beginning; poll → offset 3      `read-below-start`
+ *   surveyor: earliest offset → 5; earliest offset → 2                              `start-went-back`
+ *   cleaner: delete below 5 → 5; surveyor: earliest offset → 2                      `start-went-back`
+ *   cleaner: delete below 5 → 3                                                     `deletion-fell-short`
+ *
+ * The checker is satisfied if anybody has read a record. Here the final read must return it, if the look-up after that
+ * read shows that it was never deleted. A consumer may return records that it fetched earlier, so a look-up applies
+ * only to seeks made after it ended.
+ *
+ * Excused are records that a power loss may have removed, and log starts that moved back in a crash
+ * (`checker/deleted-prefix.ts`).
+ */
+
+import { ascending } from '../checker/anomalies.ts'
+import { followConsumers } from '../checker/consumers.ts'
+import { lastEarliestOffsets, type RestoredPrefix } from '../checker/deleted-prefix.ts'
+import { gatherEvidence } from '../checker/evidence.ts'
+import type { LostSuffix } from '../checker/lost-suffix.ts'
+import type { EarliestOffset, Key, Operation, OperationOf } from '../history/operation.ts'
+import { finalReadingOf, missingAtTheEnd } from '../oracles/acknowledged.ts'
+import type { OracleFinding } from '../oracles/oracle-anomalies.ts'
+
+export function wrongEarliestOffsets(
+  operations: readonly Operation[],
+  excuses: readonly LostSuffix[],
+  restored: readonly RestoredPrefix[] = [],
+): readonly OracleFinding[] {
+  const lookUps = new LookUps(operations, restored)
+  return [
+    ...missingAboveStarts(operations, excuses),
+    ...deletionsThatFellShort(operations),
+    ...lookUps.thatWentBack(),
+    ...readBelowStarts(operations, lookUps),
+  ]
+}
+
+function deletionsThatFellShort(operations: readonly Operation[]): OracleFinding[] {
+  return operations.flatMap((operation) => {
+    if (operation.f !== 'delete-records' || operation.type !== 'ok') return []
+    const { key, below = 0, lowWatermark = 0 } = operation.value
+    if (lowWatermark >= below) return []
+    return [
+      {
+        anomaly: 'deletion-fell-short',
+        key,
+        message: `DeleteRecords up to offset ${below} of ${key} returned the log start offset ${lowWatermark}.`,
+        operations: [operation.index],
+        values: [],
+        offsets: [lowWatermark, below],
+      },
+    ]
+  })
+}
+
+function missingAboveStarts(operations: readonly Operation[], excuses: readonly LostSuffix[]): OracleFinding[] {
+  const final = finalReadingOf(operations)
+  if (final === undefined) return []
+  const starts = lastEarliestOffsets(operations)
+  return gatherEvidence(operations, excuses).flatMap((evidence) => {
+    const { key } = evidence
+    const start = starts.get(key)
+    if (start === undefined) return []
+    const missing = missingAtTheEnd(evidence, final).filter(({ offset }) => offset >= start)
+    if (missing.length === 0) return []
+    const values = missing.map(({ value }) => value)
+    return [
+      {
+        anomaly: 'missing-above-start',
+        key,
+        message: `The final read did not return the acknowledged ${values.join(', ')}, although the earliest offset of ${key} was ${start} afterwards.`,
+        operations: ascending([...missing.map((copy) => copy.operations[0]!), final.beganIndex]),
+        values,
+        offsets: ascending(missing.map(({ offset }) => offset)),
+      },
+    ]
+  })
+}
+
+/** The log start offset of one partition, from a look-up or from the response to a deletion. */
+interface LookUp {
+  readonly offset: number
+  readonly invokedIndex: number
+  readonly completion: OperationOf<'earliest-offsets' | 'delete-records'>
+}
+
+/** The successful look-ups and deletions of each partition, in the order of their responses. */
+class LookUps {
+  readonly #byKey = new Map<Key, LookUp[]>()
+  readonly #restored: readonly RestoredPrefix[]
+
+  constructor(operations: readonly Operation[], restored: readonly RestoredPrefix[]) {
+    this.#restored = restored
+    const invoked = new Map<number, number>()
+    for (const operation of operations) {
+      if (operation.f !== 'earliest-offsets' && operation.f !== 'delete-records') continue
+      if (operation.type === 'invoke') invoked.set(operation.process, operation.index)
+      if (operation.type !== 'ok') continue
+      const invokedIndex = invoked.get(operation.process) ?? 0
+      for (const { key, offset } of startsTold(operation)) {
+        const lookUps = this.#byKey.get(key)
+        const lookUp = { offset, invokedIndex, completion: operation }
+        if (lookUps === undefined) this.#byKey.set(key, [lookUp])
+        else lookUps.push(lookUp)
+      }
+    }
+  }
+
+  /** Finds a look-up that satisfies `isEarlier` and reported a start above `offset`, unless a crash explains it. */
+  contradicting(key: Key, offset: number, isEarlier: (lookUp: LookUp) => boolean): LookUp | undefined {
+    const isRestored = this.#restored.some(
+      (prefix) => prefix.key === key && prefix.fromOffset <= offset && offset < prefix.endOffset,
+    )
+    if (isRestored) return undefined
+    return this.#byKey.get(key)?.find((lookUp) => lookUp.offset > offset && isEarlier(lookUp))
+  }
+
+  thatWentBack(): OracleFinding[] {
+    const findings: OracleFinding[] = []
+    for (const [key, lookUps] of this.#byKey) {
+      for (const { offset, invokedIndex, completion } of lookUps) {
+        const before = this.contradicting(key, offset, (lookUp) => lookUp.completion.index < invokedIndex)
+        if (before === undefined) continue
+        findings.push({
+          anomaly: 'start-went-back',
+          key,
+          message: `The earliest offset of ${key} went back from ${before.offset} to ${offset}.`,
+          operations: ascending([before.completion.index, completion.index]),
+          values: [],
+          offsets: ascending([offset, before.offset]),
+        })
+      }
+    }
+    return findings
+  }
+}
+
+function startsTold(operation: OperationOf<'earliest-offsets' | 'delete-records'>): readonly EarliestOffset[] {
+  if (operation.f === 'earliest-offsets') return operation.value
+  const { key, lowWatermark } = operation.value
+  return lowWatermark === undefined ? [] : [{ key, offset: lowWatermark }]
+}
+
+function readBelowStarts(operations: readonly Operation[], lookUps: LookUps): OracleFinding[] {
+  const findings: OracleFinding[] = []
+  followConsumers<true>(operations, ({ record, operation, sinceUs }) => {
+    const { key, offset, value } = record
+    const told = lookUps.contradicting(key, offset, ({ completion }) => completion.timeUs <= sinceUs)
+    if (told !== undefined) {
+      findings.push({
+        anomaly: 'read-below-start',
+        key,
+        message: `Process ${operation.process} received ${value} at offset ${offset} of ${key}, although the earliest offset was already ${told.offset} before its seek.`,
+        operations: ascending([told.completion.index, operation.index]),
+        values: [value],
+        offsets: [offset],
+      })
+    }
+    return true
+  })
+  return findings
+}

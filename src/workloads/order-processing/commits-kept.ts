@@ -1,0 +1,94 @@
+/**
+ * `commit-lost`: a group member was assigned a partition and received records that the group had already committed.
+ *
+ *   process 1: commit orders-0 at 7, generation 3 → ok
+ *   process 2: poll → orders-0 is assigned, generation 4; poll → offset 5
+ *
+ * It is excused if an older commit may have been applied after the newer one (`group-commits.ts`). It is also excused
+ * if a power loss may have removed the commit or records below it, because an out-of-range position is reset to the log
+ * start.
+ */
+
+import { ascending } from '../checker/anomalies.ts'
+import type { LostSuffix } from '../checker/lost-suffix.ts'
+import type { CommittedPosition, Key, Operation, OperationOf, PolledRecord } from '../history/operation.ts'
+import { RequestCopies } from '../history/request-copies.ts'
+import type { OracleFinding } from '../oracles/oracle-anomalies.ts'
+import { type Commit, GroupCommits, type Standing } from './group-commits.ts'
+
+/** The topic that stores committed offsets. */
+const offsetsTopic = '__consumer_offsets'
+
+export function commitsLost(
+  operations: readonly Operation[],
+  excuses: readonly LostSuffix[],
+  copies: RequestCopies = new RequestCopies(undefined),
+): readonly OracleFinding[] {
+  const commits = new GroupCommits(operations, copies)
+  const members = new Map<number, Member>()
+  const findings: OracleFinding[] = []
+  for (const operation of operations) {
+    const { process, index } = operation
+    if (operation.f === 'subscribe') members.set(process, { sinceIndex: index, assigned: new Map() })
+    if (operation.f === 'assign' || operation.f === 'leave') members.delete(process)
+    const member = members.get(process)
+    if (operation.f !== 'poll' || operation.type !== 'ok' || member === undefined) continue
+    const { sinceIndex, assigned } = member
+    const { news } = operation
+    for (const key of news?.keys ?? []) {
+      assigned.delete(key)
+      if (news?.what !== 'assigned' || news.generation < 0) continue
+      const successor = { generation: news.generation, sinceIndex, givenIndex: index }
+      const standing = commits.before(news.group, key, successor)
+      if (standing !== undefined) assigned.set(key, standing)
+    }
+    for (const record of operation.value) {
+      const standing = assigned.get(record.key)
+      assigned.delete(record.key)
+      if (standing === undefined || record.offset >= standing.floor) continue
+      const { commit } = standing
+      const isExcused = mayBeForgotten(commit, excuses, operation) || mayHaveEndedBefore(commit, excuses, operation)
+      if (!isExcused) findings.push(findingOf(operation, record, standing))
+    }
+  }
+  return findings
+}
+
+interface Member {
+  /** The index of the operation in which it became a member. */
+  readonly sinceIndex: number
+  /** The group's committed position in each assigned partition, until the first record of that partition arrives. */
+  readonly assigned: Map<Key, Standing>
+}
+
+/** Whether a power loss before `later` may have removed a commit. */
+export function mayBeForgotten({ invocation }: Commit, excuses: readonly LostSuffix[], later: Operation): boolean {
+  return excuses.some(
+    ({ key, atTimeUs }) => key.startsWith(offsetsTopic) && invocation.timeUs <= atTimeUs && atTimeUs <= later.timeUs,
+  )
+}
+
+/**
+ * Whether the log may have ended before the offset at some time before `later`. A consumer at that offset is then
+ * reset.
+ */
+export function mayHaveEndedBefore(
+  { key, offset }: CommittedPosition,
+  excuses: readonly LostSuffix[],
+  later: Operation,
+): boolean {
+  return excuses.some((loss) => loss.key === key && loss.fromOffset < offset && loss.atTimeUs <= later.timeUs)
+}
+
+function findingOf(poll: OperationOf<'poll'>, record: PolledRecord, { commit }: Standing): OracleFinding {
+  const { key, offset, value } = record
+  const { group, generation } = commit.invocation
+  return {
+    anomaly: 'commit-lost',
+    key,
+    message: `Process ${poll.process} was assigned ${key} and started at offset ${offset}, but the group ${group} had committed ${commit.offset} in generation ${generation}.`,
+    operations: ascending([commit.completion!.index, poll.index]),
+    values: [value],
+    offsets: [offset],
+  }
+}

@@ -1,0 +1,136 @@
+/**
+ * The commits of group members by partition, and the lowest position at which a member may start when it is assigned a
+ * partition.
+ *
+ * Within one generation, the commit that is applied last counts. That need not be the last one invoked: a client
+ * without a response sends its request again, and the first copy may arrive after later commits. A later generation
+ * comes after all of them, because commits of an earlier one are then refused. But an empty group that changes its
+ * protocol restarts its generations. Once a group has had members of both protocols, a successor need only see what was
+ * committed before it subscribed.
+ */
+
+import type { CommittedPosition, Key, Operation, OperationOf } from '../history/operation.ts'
+import { commitSubject, type RequestCopies } from '../history/request-copies.ts'
+
+/** A commit of one partition's position. Without a completion its outcome is unknown. */
+export interface Commit extends CommittedPosition {
+  readonly invocation: OperationOf<'commit'>
+  readonly completion: OperationOf<'commit'> | undefined
+}
+
+/** A member that must see earlier commits: it was assigned the partition in this generation. */
+export interface Successor {
+  readonly generation: number
+  /** The indexes of the operations in which it became a member and in which it was assigned the partition. */
+  readonly sinceIndex: number
+  readonly givenIndex: number
+}
+
+/** A group's committed position in a partition. */
+export interface Standing {
+  readonly commit: Commit
+  readonly floor: number
+}
+
+export class GroupCommits {
+  readonly #copies: RequestCopies
+  /** By group and partition, in the order of their invocations. */
+  readonly #commits = new Map<string, Commit[]>()
+  /** For each group, the index of the first subscription with a different protocol than the group started with. */
+  readonly #mixedSince: ReadonlyMap<string, number>
+
+  constructor(operations: readonly Operation[], copies: RequestCopies) {
+    this.#copies = copies
+    this.#mixedSince = protocolChanges(operations)
+    const open = new Map<number, OperationOf<'commit'>>()
+    const completions = new Map<Operation, OperationOf<'commit'>>()
+    for (const operation of operations) {
+      if (operation.f !== 'commit') continue
+      const invocation = open.get(operation.process)
+      if (operation.type === 'invoke') open.set(operation.process, operation)
+      else if (invocation !== undefined) completions.set(invocation, operation)
+    }
+    for (const operation of operations) {
+      if (operation.f !== 'commit' || operation.type !== 'invoke') continue
+      const completion = completions.get(operation)
+      // A commit that certainly failed does not count.
+      if (completion?.type === 'fail') continue
+      for (const position of operation.value) {
+        this.#of(operation.group, position.key).push({ ...position, invocation: operation, completion })
+      }
+    }
+  }
+
+  /**
+   * The last acknowledged commit that a successor must see, and the lowest position that may count in its place.
+   * Returns undefined if there is no such commit.
+   */
+  before(group: string, key: Key, successor: Successor): Standing | undefined {
+    const isMixed = (this.#mixedSince.get(group) ?? Infinity) < successor.givenIndex
+    const isOlder = ({ invocation }: Commit): boolean => !isMixed && invocation.generation < successor.generation
+    const earlier = this.#of(group, key).filter(
+      (each) => each.invocation.index < (isOlder(each) ? successor.givenIndex : successor.sinceIndex),
+    )
+    const acknowledged = earlier.filter(
+      (each) => each.completion?.type === 'ok' && (isOlder(each) || each.completion.index < successor.sinceIndex),
+    )
+    const latest = Math.max(...acknowledged.map(({ invocation }) => invocation.generation))
+    const commit = acknowledged.findLast(({ invocation }) => invocation.generation === latest)
+    if (commit === undefined) return undefined
+    const rivals = earlier.filter((other) => this.#mayCountAfter(other, commit))
+    return { commit, floor: Math.min(commit.offset, ...rivals.map(({ offset }) => offset)) }
+  }
+
+  /** The last commit of a process before an operation, if it covers the offset and was acknowledged. */
+  covering(group: string, key: Key, offset: number, { process, index }: Operation): Commit | undefined {
+    const last = this.#of(group, key).findLast(
+      ({ invocation }) => invocation.process === process && invocation.index < index,
+    )
+    return last !== undefined && last.offset > offset && last.completion?.type === 'ok' ? last : undefined
+  }
+
+  /**
+   * Whether the second commit may cause the record at the offset to be delivered again, although the first one covers
+   * it.
+   */
+  mayRepeat(first: Commit, second: Commit, offset: number): boolean {
+    return this.#of(first.invocation.group, first.key).some(
+      (other) =>
+        other.offset <= offset &&
+        other.invocation.process !== second.invocation.process &&
+        other.invocation.generation <= second.invocation.generation &&
+        this.#mayCountAfter(other, first),
+    )
+  }
+
+  /** Whether `other` may have been applied after `commit`. */
+  #mayCountAfter(other: Commit, commit: Commit): boolean {
+    const { invocation, completion } = other
+    if (other === commit || invocation.generation < commit.invocation.generation) return false
+    if (invocation.index > commit.invocation.index) return true
+    const asked = { fromUs: invocation.timeUs, toUs: completion?.timeUs ?? Number.MAX_SAFE_INTEGER }
+    return this.#copies.mayActAfter(commitSubject(invocation.group, other), asked, commit.invocation.timeUs)
+  }
+
+  #of(group: string, key: Key): Commit[] {
+    const name = `${group}/${key}`
+    let commits = this.#commits.get(name)
+    if (commits === undefined) {
+      commits = []
+      this.#commits.set(name, commits)
+    }
+    return commits
+  }
+}
+
+function protocolChanges(operations: readonly Operation[]): ReadonlyMap<string, number> {
+  const first = new Map<string, string>()
+  const changes = new Map<string, number>()
+  for (const operation of operations) {
+    if (operation.f !== 'subscribe' || operation.member === undefined) continue
+    const { group, protocol = 'classic' } = operation.member
+    if (!first.has(group)) first.set(group, protocol)
+    if (first.get(group) !== protocol && !changes.has(group)) changes.set(group, operation.index)
+  }
+  return changes
+}

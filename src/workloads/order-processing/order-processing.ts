@@ -1,0 +1,179 @@
+/**
+ * The workload *order processing*. Shops place orders, and the members of consumer groups share the work. Some members
+ * are slow, leave, crash, and come back.
+ *
+ * Operations: `send` (`count` orders to one partition), and `create-topic` if members subscribe by pattern. Members
+ * read all planned topics and have these operations: `work` (joins the group if necessary, then `count` polls with
+ * their processing), `linger` (the same, but processing takes longer than the group waits), `leave`, and `crash` (stops
+ * abruptly at exactly that time). A member whose next operation uses the other protocol leaves and joins again. At the
+ * end, one more member of each group processes what is left. Oracles: `processed-orders.ts`, `commits-kept.ts`.
+ */
+
+import type { Producer } from '../../client/producer.ts'
+import { Actor } from '../actor/actor.ts'
+import { GroupWorker } from '../actor/group-worker.ts'
+import { readAll } from '../actor/read-all.ts'
+import { recordValue } from '../actor/record-content.ts'
+import { batchBytes, partitionsOf } from '../choices/topic-choices.ts'
+import type { MemberProfile, Operation } from '../history/operation.ts'
+import type { ActorSession, PlannedOperation, Workload } from '../workload.ts'
+import { UnknownOperationKind, WorkloadStuck } from '../workload-errors.ts'
+import { commitsLost } from './commits-kept.ts'
+import { openedTopics, openTopic } from './late-topics.ts'
+import { planProcessing } from './plan.ts'
+import { processedWrongly } from './processed-orders.ts'
+
+const name = 'order-processing'
+
+/** How long the last member of a group may go without a record while some are left, in milliseconds. */
+const idleMsMax = 60_000
+
+export const orderProcessing: Workload = {
+  name,
+  summary: 'Consumer groups process orders while their members crash; no order may be skipped.',
+  keepsEverything: true,
+  writesRecords: true,
+  generate: planProcessing,
+  act: async (session, operations) => {
+    const processing = new Processing(session, operations)
+    for (const operation of operations) await processing.perform(operation)
+    processing.close()
+  },
+  readAll: async (session) => {
+    let { process } = session
+    for (const profile of profilesIn(session.history.operations)) {
+      process = await workOff({ ...session, process }, profile)
+    }
+    await readAll({ ...session, process })
+  },
+  judge: (operations, excuses, _restored, copies) => [
+    ...processedWrongly(operations, excuses, copies),
+    ...commitsLost(operations, excuses, copies),
+  ],
+}
+
+/** One actor. It keeps its producer or its group member until its last operation. */
+class Processing {
+  readonly #session: ActorSession
+  readonly #actor: Actor
+  /** For each `crash` operation, a promise that resolves when the member has crashed. */
+  readonly #crashes: ReadonlyMap<PlannedOperation, Promise<void>>
+  #producer: Producer | undefined
+  #worker: GroupWorker | undefined
+  /** The time of the last crash. The member drops the operations that were due before it. */
+  #crashedAtMs = -1
+
+  constructor(session: ActorSession, operations: readonly PlannedOperation[]) {
+    this.#session = session
+    this.#actor = new Actor(session)
+    const crashes = operations.filter(({ kind }) => kind === 'crash')
+    this.#crashes = new Map(crashes.map((operation) => [operation, this.#crashAt(operation.atMs)]))
+  }
+
+  async perform(operation: PlannedOperation): Promise<void> {
+    const { atMs, kind, count, member } = operation
+    await this.#actor.until(atMs)
+    if (kind === 'send') return this.#send(operation)
+    if (kind === 'create-topic') return openTopic(this.#actor, operation)
+    if (kind === 'crash') return this.#crashes.get(operation)
+    if (member === undefined) throw new UnknownOperationKind(name, kind)
+    if (atMs < this.#crashedAtMs) return
+    if (kind === 'leave') return this.#worker?.leave()
+    if (this.#worker?.speaksAs(member) === false) await this.#worker.leave()
+    const worker = this.#workerAs(member)
+    if (kind === 'work') await worker.work(count)
+    else if (kind === 'linger') await worker.work(count, lingerMs(member))
+    else throw new UnknownOperationKind(name, kind)
+  }
+
+  /**
+   * Returns the current worker. It creates a new one if that is gone, or has not joined yet and uses the other
+   * protocol.
+   */
+  #workerAs(member: MemberProfile): GroupWorker {
+    if (this.#worker === undefined || this.#worker.isGone || !this.#worker.speaksAs(member)) {
+      this.#worker = new GroupWorker(
+        this.#session,
+        member,
+        partitionsOf(this.#session.topics),
+        this.#worker?.process ?? this.#session.process,
+      )
+    }
+    return this.#worker
+  }
+
+  async #crashAt(atMs: number): Promise<void> {
+    await this.#actor.until(atMs)
+    this.#crashedAtMs = atMs
+    this.#worker?.crash()
+  }
+
+  /** A member without a `leave` operation stops without leaving its group. */
+  close(): void {
+    this.#producer?.close()
+    this.#worker?.crash()
+  }
+
+  async #send({ id, actor, topic, partition, count, compression = 'none' }: PlannedOperation): Promise<void> {
+    const bounds = { batchBytes, deliveryTimeoutMs: 30_000, maxBlockMs: 10_000 }
+    this.#producer ??= this.#session.client.producer({ ...bounds, ...this.#session.producerOptions, compression })
+    const timestampMs = this.#actor.nowMs()
+    const records = Array.from({ length: count }, (_, index) => ({
+      value: recordValue(id, index),
+      timestampMs,
+      key: `${actor}/order-${id}`,
+    }))
+    await this.#actor.send(this.#producer, { topic, partition, acks: 'all', idempotent: true, records })
+  }
+}
+
+/** One profile for each group: a dynamic member that works as fast as possible. */
+function profilesIn(operations: readonly Operation[]): readonly MemberProfile[] {
+  const profiles = new Map<string, MemberProfile>()
+  for (const operation of operations) {
+    if (operation.f !== 'subscribe' || operation.member === undefined) continue
+    const { instance: _, workMs: __, ...profile } = operation.member
+    profiles.set(profile.group, profile)
+  }
+  return [...profiles.values()]
+}
+
+/** Runs the only remaining member until it has reached the current log ends. Returns its process. */
+async function workOff(session: ActorSession, profile: MemberProfile): Promise<number> {
+  const { clock } = session.world
+  let deadlineUs = clock.monotonicUs() + idleMsMax * 1000
+  let progress = 0
+  const late = profile.pattern === undefined ? [] : openedTopics(session.history.operations)
+  const partitions = partitionsOf([...session.topics, ...late])
+  const reader = session.client.consumer({})
+  const worker = new GroupWorker(session, profile, partitions)
+  let ends = await reader.endOffsets(partitions)
+  while (ends.kind === 'failed' || !worker.hasReached(ends.value)) {
+    if (ends.kind === 'failed') ends = await reader.endOffsets(partitions)
+    if (clock.monotonicUs() > deadlineUs) {
+      throw new WorkloadStuck(`The group ${profile.group} has records left, but processed none in ${idleMsMax} ms.`)
+    }
+    await worker.work(1)
+    // Processing one record per commit takes minutes on slow disks.
+    if (worker.progress(partitions) <= progress) continue
+    progress = worker.progress(partitions)
+    deadlineUs = clock.monotonicUs() + idleMsMax * 1000
+  }
+  reader.close()
+  await worker.leave()
+  return worker.process
+}
+
+/** Longer than the group waits for the member. */
+function lingerMs({ sessionMs, pollMs }: MemberProfile): number {
+  return sessionMs + pollMs
+}
+
+/** The longest time that one member lingers in these operations. No broker can shorten it. */
+export function longestLingeringMs(operations: readonly PlannedOperation[]): number {
+  const sums = new Map<string, number>()
+  for (const { actor, kind, count, member } of operations) {
+    if (kind === 'linger' && member !== undefined) sums.set(actor, (sums.get(actor) ?? 0) + count * lingerMs(member))
+  }
+  return Math.max(0, ...sums.values())
+}

@@ -1,0 +1,236 @@
+/** What the oracles of *order processing* make of histories: small ones, written by hand. */
+
+import { beforeEach, describe, expect, it } from 'vitest'
+import type { GroupNews, MemberProfile } from '../../../../src/workloads/history/operation.ts'
+import { commitSubject, RequestCopies, type RequestCopy } from '../../../../src/workloads/history/request-copies.ts'
+import { orderProcessing } from '../../../../src/workloads/order-processing/order-processing.ts'
+import { Scenario } from '../checker/scenario.ts'
+
+const key = 'orders-0'
+const [shop, first, second, reader] = [0, 1, 2, 3]
+const records = [
+  [0, '4.0'],
+  [1, '4.1'],
+  [2, '4.2'],
+] as const
+
+let scenario: Scenario
+
+beforeEach(() => {
+  scenario = new Scenario()
+  scenario.send(shop, key, records)
+})
+
+/** Processes as members of one group, which all commit at the same moment. */
+class Members {
+  readonly #profile: MemberProfile
+
+  constructor(commits: 'before' | 'after') {
+    this.#profile = { group: 'billing', commits, assignor: 'range', sessionMs: 600, pollMs: 1000 }
+  }
+
+  join(process: number, generation: number): void {
+    const { history } = scenario
+    history.ok(history.invoke(process, 'subscribe', { value: [key], member: this.#profile }))
+    this.tell(process, 'assigned', generation)
+  }
+
+  tell(process: number, what: GroupNews['what'], generation: number): void {
+    const { history } = scenario
+    const news = { what, keys: [key], group: 'billing', generation }
+    history.ok(history.invoke(process, 'poll', { value: [] }), [], { news })
+  }
+
+  poll(process: number, from: number, to: number): void {
+    scenario.poll(process, key, records.slice(from, to))
+  }
+
+  process(process: number, from: number, to: number): void {
+    const { history } = scenario
+    const value = records.slice(from, to).map(([offset, each]) => ({ key, offset, value: each }))
+    history.ok(history.invoke(process, 'process', { value, group: 'billing' }))
+  }
+
+  commit(process: number, offset: number, generation: number, type: 'ok' | 'fail' | 'info' = 'ok'): void {
+    const { history } = scenario
+    const token = history.invoke(process, 'commit', { value: [{ key, offset }], group: 'billing', generation })
+    if (type === 'ok') history.ok(token)
+    else history[type](token, 'TEST')
+  }
+}
+
+function readAll(): void {
+  scenario.assign(reader, [key], 'beginning')
+  scenario.poll(reader, key, records)
+  const { history } = scenario
+  history.ok(history.invoke(reader, 'list-topics', { value: [] }), [{ topic: 'orders', partitions: 1 }])
+}
+
+/** Without `copies` nobody watched, and whatever was sent may have been sent again. */
+function anomalies(copies?: readonly RequestCopy[]): readonly string[] {
+  const { operations } = scenario.history
+  return orderProcessing
+    .judge(operations, scenario.excuses, [], new RequestCopies(copies))
+    .map(({ anomaly }) => anomaly)
+}
+
+describe('a group that commits after it has processed', () => {
+  const members = new Members('after')
+
+  it('has processed everything in the end, be it more than once', () => {
+    members.join(first, 1)
+    members.poll(first, 0, 2)
+    members.process(first, 0, 2)
+    members.join(second, 2)
+    members.poll(second, 0, 3)
+    members.process(second, 0, 3)
+    readAll()
+    expect(anomalies([])).toEqual([])
+  })
+
+  it('has forgotten what was acknowledged and nobody of it has processed, whoever else has read it', () => {
+    members.join(first, 1)
+    members.poll(first, 0, 3)
+    members.process(first, 0, 2)
+    expect(anomalies([])).toEqual([])
+    readAll()
+    expect(orderProcessing.judge(scenario.history.operations, [])).toMatchObject([
+      { anomaly: 'order-forgotten', key, values: ['4.2'], offsets: [2] },
+    ])
+  })
+
+  it('may pass over what lies where a power loss had taken something', () => {
+    members.join(first, 1)
+    members.process(first, 0, 2)
+    scenario.losePower(key, 2, 9)
+    readAll()
+    expect(anomalies([])).toEqual([])
+  })
+})
+
+describe('a group that commits before it processes', () => {
+  const members = new Members('before')
+
+  it('processes nothing that it had committed', () => {
+    members.join(first, 1)
+    members.commit(first, 2, 1)
+    members.process(first, 0, 2)
+    members.join(second, 2)
+    members.commit(second, 3, 2)
+    members.process(second, 1, 3)
+    expect(orderProcessing.judge(scenario.history.operations, [], [], new RequestCopies([]))).toMatchObject([
+      { anomaly: 'order-processed-twice', key, values: ['4.1'], offsets: [1] },
+    ])
+  })
+
+  it('may do so after a power loss that took the commit, not after an earlier one', () => {
+    scenario.losePower('__consumer_offsets-1', 0, 3)
+    members.join(first, 1)
+    members.commit(first, 2, 1)
+    const { operations } = scenario.history
+    const isTwice = () => {
+      members.process(first, 0, 1)
+      members.join(second, 2)
+      members.commit(second, 2, 2)
+      members.process(second, 0, 1)
+      return orderProcessing.judge(operations, scenario.excuses, [], new RequestCopies([])).length > 0
+    }
+    expect(isTwice()).toBe(true)
+    scenario = new Scenario()
+    members.join(first, 1)
+    members.commit(first, 2, 1)
+    scenario.losePower('__consumer_offsets-1', 0, 3)
+    members.process(first, 0, 1)
+    members.join(second, 2)
+    members.commit(second, 2, 2)
+    members.process(second, 0, 1)
+    expect(anomalies([])).toEqual([])
+  })
+})
+
+describe('a member that is assigned a partition', () => {
+  const members = new Members('after')
+
+  /** The first member commits at 1 and 2, the second begins there. */
+  function succeedAt(offset: number, generation = 2): void {
+    members.join(first, 1)
+    members.commit(first, 1, 1)
+    members.commit(first, 2, 1)
+    members.join(second, generation)
+    members.poll(second, offset, 3)
+  }
+
+  it('begins where its group has committed', () => {
+    succeedAt(2)
+    expect(anomalies([])).toEqual([])
+  })
+
+  it('has lost a commit where it begins before', () => {
+    succeedAt(1)
+    expect(orderProcessing.judge(scenario.history.operations, [], [], new RequestCopies([]))).toMatchObject([
+      { anomaly: 'commit-lost', key, values: ['4.1'], offsets: [1] },
+    ])
+  })
+
+  it('may begin at an older commit of the same generation that came late, and not before that', () => {
+    succeedAt(1)
+    // Nobody watched: any request may have been sent again.
+    expect(anomalies()).toEqual([])
+    const late = { ...commitSubject('billing', { key, offset: 1 }), decides: 'once', doneUs: 99_999 } as const
+    const { operations } = scenario.history
+    const asked = operations.find(({ f }) => f === 'commit')!
+    expect(anomalies([{ ...late, sentUs: asked.timeUs }])).toEqual([])
+    expect(anomalies([{ ...late, sentUs: asked.timeUs, doneUs: asked.timeUs + 1 }])).toEqual(['commit-lost'])
+  })
+
+  it('is held to the commits of earlier generations, and to those that were acknowledged before it came', () => {
+    succeedAt(0, 1)
+    expect(anomalies([])).toEqual(['commit-lost'])
+    scenario = new Scenario()
+    members.join(second, 1)
+    members.join(first, 1)
+    members.commit(first, 2, 1)
+    members.poll(second, 0, 1)
+    expect(anomalies([])).toEqual([])
+  })
+
+  it('is not held to a commit that failed, or that nobody knows of', () => {
+    members.join(first, 1)
+    members.commit(first, 2, 1, 'fail')
+    members.commit(first, 3, 1, 'info')
+    members.join(second, 2)
+    members.poll(second, 0, 1)
+    expect(anomalies([])).toEqual([])
+  })
+
+  it('may begin anew where a power loss took records below the commit', () => {
+    members.join(first, 1)
+    members.commit(first, 2, 1)
+    scenario.losePower(key, 1, 3)
+    members.join(second, 2)
+    members.poll(second, 0, 1)
+    expect(anomalies([])).toEqual([])
+  })
+})
+
+describe('the positions of a member', () => {
+  const members = new Members('after')
+
+  it('follow from one another while it has a partition, and from nothing once it was taken away', () => {
+    members.join(first, 1)
+    members.poll(first, 0, 1)
+    members.poll(first, 2, 3)
+    readAll()
+    expect(scenario.anomalies()).toEqual(['poll-skip'])
+    scenario = new Scenario()
+    scenario.send(shop, key, records)
+    members.join(first, 1)
+    members.poll(first, 0, 1)
+    members.tell(first, 'revoking', 1)
+    members.tell(first, 'assigned', 2)
+    members.poll(first, 2, 3)
+    members.poll(first, 2, 3)
+    readAll()
+    expect(scenario.anomalies()).toEqual(['nonmonotonic-poll'])
+  })
+})
