@@ -4,8 +4,8 @@ import { METADATA_DIRECTORY } from '../../broker/log/directory/log-directory.ts'
 import type { BrokerEvent } from '../../broker/observe/events.ts'
 import { readBatchHeader } from '../../protocol/record-batch.ts'
 import { ClusterState } from '../../sim/invariants/cluster/cluster-state.ts'
-import { changedPartitions } from '../../sim/run/metadata-words.ts'
 import type { NamedPartition } from '../../sim/run/onlooker.ts'
+import { changedPartitions } from '../../sim/story/metadata-words.ts'
 
 export class CommittedMetadata {
   readonly #state = new ClusterState()

@@ -4,7 +4,7 @@
  */
 
 import { messaging } from '../../workloads/messaging/messaging.ts'
-import { serviceNamed } from '../services/table.ts'
+import { serviceNamed } from '../programs/table.ts'
 import { oneOf, type PlanDraw } from './draw.ts'
 import { drawLateness, generateDisk, generateNetwork } from './generate.ts'
 import { generateClusterFaults } from './generate-cluster-faults.ts'

@@ -4,7 +4,7 @@
  */
 
 import { apis } from '../../protocol/apis.ts'
-import { serviceKinds, serviceNamed } from '../services/table.ts'
+import { serviceKinds, serviceNamed } from '../programs/table.ts'
 import { oneOf, type PlanDraw } from './draw.ts'
 import type { Fault, Plan, PlannedNode, PlannedService, Strike, Trigger } from './plan.ts'
 import { SECOND_CLUSTER_BASE } from './topology.ts'

@@ -1,6 +1,6 @@
 /** Checks of a plan's services: their kinds, machines, settings, topics and operations. */
 
-import { serviceKinds, serviceNamed } from '../services/table.ts'
+import { serviceKinds, serviceNamed } from '../programs/table.ts'
 import type { JsonPath, Problem } from './checks.ts'
 import { checkedElsewhere, first, listOf, object, oneOf, wrong } from './checks.ts'
 import { planLimits } from './limits.ts'

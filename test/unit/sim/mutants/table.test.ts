@@ -9,19 +9,19 @@ import { newPartitionInvariants } from '../../../../src/sim/invariants/partition
 import { newInvariants } from '../../../../src/sim/invariants/table.ts'
 import { allRules } from '../../../../src/sim/mutants/rules.ts'
 import { mutantNamed, mutants } from '../../../../src/sim/mutants/table.ts'
-import { STARTS } from '../../../../src/sim/run/server.ts'
-import { SERVICES_DO_NOT_THROW } from '../../../../src/sim/run/service-machines.ts'
-import * as mirror from '../../../../src/sim/services/mirror/invariants.ts'
+import * as mirror from '../../../../src/sim/programs/mirror/invariants.ts'
 import {
   OUTPUT_AT_LEAST_ONCE,
   OUTPUT_FOLLOWS,
   TABLE_IS_FOLD,
-} from '../../../../src/sim/services/processors/invariants.ts'
+} from '../../../../src/sim/programs/processors/invariants.ts'
 import {
   ONE_SCHEMA_PER_ID,
   ONLY_COMPATIBLE,
   REGISTRATIONS_STAY,
-} from '../../../../src/sim/services/registry/invariants.ts'
+} from '../../../../src/sim/programs/registry/invariants.ts'
+import { STARTS } from '../../../../src/sim/run/server.ts'
+import { SERVICES_DO_NOT_THROW } from '../../../../src/sim/run/service-machines.ts'
 import { anomalies } from '../../../../src/workloads/checker/anomalies.ts'
 import { oracleAnomalies } from '../../../../src/workloads/oracles/oracle-anomalies.ts'
 

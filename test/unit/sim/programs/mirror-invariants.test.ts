@@ -4,7 +4,7 @@ import {
   repeated,
   skippedBackward,
   skippedForward,
-} from '../../../../src/sim/services/mirror/invariants.ts'
+} from '../../../../src/sim/programs/mirror/invariants.ts'
 
 const log = (values: string) => values.split(' ').map((value, offset) => ({ offset, value, rest: '' }))
 const logs = (copy: string) => ({ original: log('a b c'), copy: log(copy) })

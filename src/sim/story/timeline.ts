@@ -13,11 +13,11 @@ import type { InitProducerIdResponse } from '../../protocol/messages/22-init-pro
 import { batchLastOffset, readBatchHeader } from '../../protocol/record-batch.ts'
 import type { Uuid } from '../../protocol/uuid.ts'
 import type { Fault } from '../plan/plan.ts'
-import { faultWords } from './fault-words.ts'
+import { faultWords } from '../run/fault-words.ts'
+import type { TimelineEntry } from '../run/verdict.ts'
+import type { SeenResponse } from '../run/wire-tap.ts'
 import { groupWords } from './group-words.ts'
 import { quorumWords } from './quorum-words.ts'
-import type { TimelineEntry } from './verdict.ts'
-import type { SeenResponse } from './wire-tap.ts'
 
 const ENTRIES_MAX = 100_000
 

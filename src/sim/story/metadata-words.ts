@@ -5,7 +5,7 @@
 
 import type { MetadataRecord } from '../../protocol/metadata-records/table.ts'
 import type { ClusterState } from '../invariants/cluster/cluster-state.ts'
-import type { NamedPartition } from './onlooker.ts'
+import type { NamedPartition } from '../run/onlooker.ts'
 
 /** The partitions that these records make or change, as they are after them all. */
 export function changedPartitions(state: ClusterState, records: readonly MetadataRecord[]): readonly NamedPartition[] {

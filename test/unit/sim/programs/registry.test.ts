@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { realSimulator } from '../../../../src/campaign/real-simulator.ts'
-import { REGISTRATIONS_STAY, RegistryInvariants } from '../../../../src/sim/services/registry/invariants.ts'
-import { schemaNumbered } from '../../../../src/sim/services/registry/schemas.ts'
+import { REGISTRATIONS_STAY, RegistryInvariants } from '../../../../src/sim/programs/registry/invariants.ts'
+import { schemaNumbered } from '../../../../src/sim/programs/registry/schemas.ts'
 
 const first = { subject: 'NONE', version: 1, id: 1, schema: schemaNumbered(1) }
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { metadataWords } from '../../../../src/sim/run/metadata-words.ts'
+import { metadataWords } from '../../../../src/sim/story/metadata-words.ts'
 import { replicated } from '../invariants/partitions/replicas-judge.ts'
 
 test('committed metadata is told as who leads, who is in sync, and who else may lead', () => {
