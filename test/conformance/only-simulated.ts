@@ -4,7 +4,7 @@
  */
 
 import { expect } from 'vitest'
-import type { DiskOperationKind, DiskVerdict } from '../../src/sim/devices/sim-disk/disk-judge.ts'
+import type { DiskOperationKind, DiskVerdict } from '../../src/sim/devices/sim-disk/disk-faults.ts'
 import type { SimNode } from '../../src/sim/devices/sim-node.ts'
 import { DiskError, type DiskLock, type DiskVolume } from '../../src/world/disk.ts'
 import { answer, bytesOf, contentOf, readAt, readFile, textOf, thrownBy, writeFile } from './answers.ts'
@@ -27,7 +27,7 @@ const machineA = (arm: SimulatedArm): SimNode => arm.machines.node(1)
 
 /** From now on every operation of the kind gets the verdict. */
 function judge(arm: SimulatedArm, kind: DiskOperationKind, verdict: DiskVerdict): void {
-  machineA(arm).disk.judge = (operation) => (operation.kind === kind ? verdict : undefined)
+  machineA(arm).disk.injector = (operation) => (operation.kind === kind ? verdict : undefined)
 }
 
 export const onlySimulated: readonly OnlySimulated[] = [
@@ -122,7 +122,7 @@ export const onlySimulated: readonly OnlySimulated[] = [
       const failed = await answer<DiskError>(arm, (done) => file.sync(done))
       expect(failed.error).toBeInstanceOf(DiskError)
       expect(failed.error?.code).toBe('IO')
-      machineA(arm).disk.judge = undefined
+      machineA(arm).disk.injector = undefined
       expect((await answer(arm, (done) => file.sync(done))).error).toBeUndefined()
       expect((await readAt(arm, file, 0, 5000)).every((byte) => byte === 1)).toBe(true)
       machineA(arm).powerLoss()
@@ -169,7 +169,7 @@ export const onlySimulated: readonly OnlySimulated[] = [
         expect(thrownBy(() => file.append([bytesOf('lost')]))).toMatchObject({ code, torn: false, path: 'log' })
         expect(file.size).toBe(6)
       }
-      machineA(arm).disk.judge = undefined
+      machineA(arm).disk.injector = undefined
       file.append([bytesOf(' after')])
       expect(await contentOf(arm, file)).toBe('before after')
     },
@@ -183,7 +183,7 @@ export const onlySimulated: readonly OnlySimulated[] = [
       file.append([bytesOf('before')])
       judge(arm, 'append', { kind: 'torn' })
       expect(thrownBy(() => file.append([bytesOf('torn')]))).toMatchObject({ code: 'IO', torn: true })
-      machineA(arm).disk.judge = undefined
+      machineA(arm).disk.injector = undefined
       expect(thrownBy(() => file.append([bytesOf('more')]))).toMatchObject({ code: 'IO', torn: true })
       const content = await readAt(arm, file, 0, 100)
       expect('beforetorn'.startsWith(textOf(content)) && content.length >= 6).toBe(true)
@@ -237,7 +237,7 @@ export const onlySimulated: readonly OnlySimulated[] = [
     reason: noBadNetwork,
     show: async (arm) => {
       const port = await openPort(arm, arm.world('a'), 'a')
-      arm.machines.network.judge = { onConnect: () => ({ kind: 'blackhole' }) }
+      arm.machines.network.injector = { onConnect: () => ({ kind: 'blackhole' }) }
       const client = connect(arm.world('b'), port.address)
       await arm.until('the outcome', () => client.isClosed)
       expect(client.error?.code).toBe('TIMED_OUT')
@@ -249,7 +249,7 @@ export const onlySimulated: readonly OnlySimulated[] = [
     reason: noBadNetwork,
     show: async (arm) => {
       const { client, server } = await connectedPair(arm)
-      arm.machines.network.judge = { onSend: () => ({ kind: 'resetAfter' }) }
+      arm.machines.network.injector = { onSend: () => ({ kind: 'resetAfter' }) }
       client.send(bytesOf('do it'))
       await arm.until('both closed', () => client.isClosed && server.isClosed)
       expect([client.error?.code, server.error?.code]).toEqual(['RESET', 'RESET'])

@@ -63,7 +63,7 @@ async function serveSimulated(settings: Settings): Promise<ServedBroker> {
   const onLogLine = (_level: unknown, line: string): void => void lines.push(line)
   const options = { listen: { host: 'node-1', port: 9092 }, settings, onLogLine }
   const broker = await machine.run(Broker.start(machine.world, options))
-  const other = machine.machines.addNode({ id: 2, hostName: 'node-2' }).startLife()
+  const other = machine.machines.addNode({ id: 2, hostName: 'node-2' }).startProcess()
   return {
     ...{ broker, lines },
     connect: () => new RawPeer(other, broker.address),

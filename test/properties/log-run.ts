@@ -334,7 +334,7 @@ export class LogRun {
     this.#stored.crash(how)
     let hasLostPower = how === 'powerLoss'
     if (interruption !== undefined) {
-      this.machine.startLife()
+      this.machine.startProcess()
       this.#stored.open().catch(() => undefined)
       await this.machine.runEvents(interruption.events * 2)
       this.#stored.crash(interruption.how)

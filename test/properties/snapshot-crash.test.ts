@@ -63,7 +63,7 @@ async function interrupted(machine: SimulatedMachine, rules: SnapshotRules, even
   })
   await machine.runEvents(events)
   machine.crash(how)
-  machine.startLife()
+  machine.startProcess()
   return outcome.isComplete
 }
 
@@ -116,7 +116,7 @@ it('the bootstrap checkpoint is the old one or the new one, whenever the process
       writeBootstrap(machine.world, snapshotRules, records, () => undefined)
       await machine.runEvents(events)
       machine.crash(how)
-      machine.startLife()
+      machine.startProcess()
       const found = await ended<number | undefined>(machine, (done) =>
         readBootstrap(machine.world, (_error, read) => done(read?.length)),
       )

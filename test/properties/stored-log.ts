@@ -74,7 +74,7 @@ export class StoredLog {
 
   /** The next life begins, with whatever is there. */
   async comeBack(): Promise<void> {
-    this.machine.startLife()
+    this.machine.startProcess()
     await this.machine.run(this.open())
   }
 

@@ -1,7 +1,7 @@
 /** Connects a recorder to the machines of a scene, adds what its clients report, and converts to scene time. */
 
 import type { BrokerEvent } from '../../broker/observe/events.ts'
-import type { Flow } from '../../sim/devices/sim-network/network-judge.ts'
+import type { Flow } from '../../sim/devices/sim-network/network-faults.ts'
 import type { EventLoop } from '../../sim/loop/event-loop.ts'
 import { Arrivals } from '../../sim/run/arrivals.ts'
 import type { Moment } from '../../sim/run/onlooker.ts'

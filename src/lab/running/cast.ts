@@ -33,7 +33,7 @@ export class Cast {
     this.#consumers = new Map(scene.consumers.map((each) => [each.name, new ConsumerProgram(each, around)]))
     for (const node of scene.nodes) this.#add(String(node.id), hostNameOf(node.id), nodeProgram(node, around))
     for (const [name, program] of [...this.#producers, ...this.#consumers]) this.#add(name, name, program)
-    this.#admin = new Admin(machines.addNode({ id: this.#numbers.get(ADMIN)!, hostName: ADMIN }).startLife(), around)
+    this.#admin = new Admin(machines.addNode({ id: this.#numbers.get(ADMIN)!, hostName: ADMIN }).startProcess(), around)
   }
 
   /** Resolves when all nodes serve and the topic exists. */

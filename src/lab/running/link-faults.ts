@@ -1,6 +1,6 @@
 /** The faults that apply to single messages on a link: delays and drops. */
 
-import type { Flow, SegmentVerdict } from '../../sim/devices/sim-network/network-judge.ts'
+import type { Flow, SegmentVerdict } from '../../sim/devices/sim-network/network-faults.ts'
 
 type Link = Pick<Flow, 'from' | 'to'>
 

@@ -53,7 +53,7 @@ export class Process {
 
   #start(): void {
     if (this.#holds > 0 || this.#life !== undefined) return
-    const world = this.machine.startLife()
+    const world = this.machine.startProcess()
     const life = { world, serving: this.#program.start(world), isStopping: false }
     this.#life = life
     life.serving.then(

@@ -51,7 +51,7 @@ export class SceneRun {
       noteDelivery: (delivery) => recorder.noteDelivery(delivery),
       fail: (error) => this.#fail(error),
     })
-    network.judge = {
+    network.injector = {
       onSend: (flow, parts) => this.#cast.links.verdictOn(flow, recorder.onSend(flow, parts), loop.nowUs),
       onDelivered: (flow) => recorder.onDelivered(flow),
     }

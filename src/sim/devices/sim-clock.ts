@@ -9,7 +9,7 @@ import type { Clock, Timer } from '../../world/clock.ts'
 import type { KeyedDraws } from '../draws/keyed-draws.ts'
 import { EventKind } from '../loop/event-kinds.ts'
 import { type EventLoop, NEVER } from '../loop/event-loop.ts'
-import type { Life } from './life.ts'
+import type { Incarnation } from './incarnation.ts'
 
 const MILLION = 1_000_000
 
@@ -72,36 +72,36 @@ export class MachineClock {
 /** The clock of one life. */
 export class SimClock implements Clock {
   readonly #loop: EventLoop
-  readonly #life: Life
+  readonly #incarnation: Incarnation
   readonly #machine: MachineClock
   /** Monotonic time minus the oscillator's count. */
   readonly #monotonicOffset: number
 
-  constructor(loop: EventLoop, life: Life, machine: MachineClock, draws: KeyedDraws) {
+  constructor(loop: EventLoop, incarnation: Incarnation, machine: MachineClock, draws: KeyedDraws) {
     this.#loop = loop
-    this.#life = life
+    this.#incarnation = incarnation
     this.#machine = machine
-    const startsAt = draws.of('clock.monotonicStart', life.node, life.number).below(3600 * MILLION, 0)
+    const startsAt = draws.of('clock.monotonicStart', incarnation.node, incarnation.number).below(3600 * MILLION, 0)
     this.#monotonicOffset = startsAt - machine.localUs(loop.nowUs)
   }
 
   wallMs(): number {
-    return this.#machine.wallMs(this.#loop.nowOf(this.#life))
+    return this.#machine.wallMs(this.#loop.nowOf(this.#incarnation))
   }
 
   monotonicUs(): number {
-    return this.#machine.localUs(this.#loop.nowOf(this.#life)) + this.#monotonicOffset
+    return this.#machine.localUs(this.#loop.nowOf(this.#incarnation)) + this.#monotonicOffset
   }
 
   setTimer(delayUs: number, fire: () => void): Timer {
     assert(Number.isInteger(delayUs) && delayUs >= 0, 'a timer has a delay of whole microseconds, at least 0')
     const loop = this.#loop
-    const now = loop.nowOf(this.#life)
-    if (!this.#life.alive || delayUs > NEVER - 2 * now) return { cancel: () => undefined }
+    const now = loop.nowOf(this.#incarnation)
+    if (!this.#incarnation.alive || delayUs > NEVER - 2 * now) return { cancel: () => undefined }
     const machine = this.#machine
     const afterUs = delayUs + machine.timersLateUs
     // A slow oscillator may have counted to the present count a little earlier already.
     const at = machine.driftPpm === 0 ? now + afterUs : Math.max(now, machine.virtualUs(machine.localUs(now) + afterUs))
-    return loop.scheduleAt(at, EventKind.timer, this.#life, fire)
+    return loop.scheduleAt(at, EventKind.timer, this.#incarnation, fire)
   }
 }

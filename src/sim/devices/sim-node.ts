@@ -1,7 +1,7 @@
 /**
  * A simulated machine: its name, its clock and its disk live as long as the simulation; processes come and go on it.
  *
- * States: off or idle (no life) → running (`startLife`) → idle (`kill`, or `halt` by the process itself) or off
+ * States: off or idle (no life) → running (`startProcess`) → idle (`kill`, or `halt` by the process itself) or off
  * (`powerLoss`). What ends a life takes effect at once, also in the middle of one of the node's own events: the rest of
  * that event runs in an inert world.
  */
@@ -14,20 +14,20 @@ import type { World } from '../../world/world.ts'
 import type { KeyedDraws } from '../draws/keyed-draws.ts'
 import { KeyedRandom } from '../draws/keyed-random.ts'
 import type { EventLoop } from '../loop/event-loop.ts'
-import { Life } from './life.ts'
+import { Incarnation } from './incarnation.ts'
 import { type ClockProfile, MachineClock, SimClock } from './sim-clock.ts'
 import type { DiskProfile } from './sim-disk/disk-profile.ts'
-import { LifeDisk } from './sim-disk/life-disk.ts'
+import { ProcessDisk } from './sim-disk/process-disk.ts'
 import { SimDisk } from './sim-disk/sim-disk.ts'
 import type { Host } from './sim-network/host.ts'
-import { LifeNetwork } from './sim-network/life-network.ts'
+import { ProcessNetwork } from './sim-network/process-network.ts'
 import type { SimNetwork } from './sim-network/sim-network.ts'
 import { simPromises } from './sim-promises.ts'
 
 /** The world of one life of a simulated node. */
 export interface SimWorld extends World {
   /** 1 for the first life of the node. */
-  readonly life: number
+  readonly incarnation: number
   /** False once the life is over and the world inert. */
   readonly alive: boolean
 }
@@ -46,11 +46,11 @@ export interface NodeListeners {
   /** A process ended itself. */
   readonly onHalt?: ((node: number, reason: Error) => void) | undefined
   /** A process emitted a trace event; it must not be acted upon within this call. */
-  readonly onTrace?: ((node: number, life: number, event: TraceEvent) => void) | undefined
+  readonly onTrace?: ((node: number, incarnation: number, event: TraceEvent) => void) | undefined
 }
 
 /** What all machines share. */
-export interface NodeSurroundings {
+export interface NodeEnvironment {
   readonly loop: EventLoop
   readonly draws: KeyedDraws
   readonly network: SimNetwork
@@ -69,12 +69,12 @@ export class SimNode {
   readonly #host: Host
   readonly #codecs: Codecs
   readonly #listeners: NodeListeners
-  #life: Life | undefined = undefined
-  #lives = 0
+  #incarnation: Incarnation | undefined = undefined
+  #incarnations = 0
   #lastEnd: 'kill' | 'powerLoss' | undefined
 
-  constructor(around: NodeSurroundings, options: SimNodeOptions, listeners: NodeListeners) {
-    const { loop, draws, network, codecs } = around
+  constructor(environment: NodeEnvironment, options: SimNodeOptions, listeners: NodeListeners) {
+    const { loop, draws, network, codecs } = environment
     this.id = options.id
     this.hostName = options.hostName
     this.#loop = loop
@@ -90,8 +90,8 @@ export class SimNode {
   }
 
   /** The present life; undefined while no process runs. */
-  get life(): Life | undefined {
-    return this.#life
+  get incarnation(): Incarnation | undefined {
+    return this.#incarnation
   }
 
   /** How the last life ended; undefined before any has. */
@@ -100,52 +100,52 @@ export class SimNode {
   }
 
   /** Lives begun so far. */
-  get lives(): number {
-    return this.#lives
+  get incarnations(): number {
+    return this.#incarnations
   }
 
   /** A process starts, and with it the machine if it had no power. No other may be running. */
-  startLife(): SimWorld {
-    assert(this.#life === undefined, 'one process runs on a machine at a time')
-    const life = new Life(this.id, ++this.#lives)
+  startProcess(): SimWorld {
+    assert(this.#incarnation === undefined, 'one process runs on a machine at a time')
+    const incarnation = new Incarnation(this.id, ++this.#incarnations)
     const loop = this.#loop
-    this.#life = life
+    this.#incarnation = incarnation
     this.#network.powerOn(this.id)
     return {
-      life: life.number,
+      incarnation: incarnation.number,
       get alive() {
-        return life.alive
+        return incarnation.alive
       },
-      clock: new SimClock(loop, life, this.clock, this.#draws),
-      network: new LifeNetwork(this.#network, life, this.#host),
-      disk: new LifeDisk(this.disk, life),
-      random: new KeyedRandom(this.#draws, this.id, life.number),
+      clock: new SimClock(loop, incarnation, this.clock, this.#draws),
+      network: new ProcessNetwork(this.#network, incarnation, this.#host),
+      disk: new ProcessDisk(this.disk, incarnation),
+      random: new KeyedRandom(this.#draws, this.id, incarnation.number),
       codecs: this.#codecs,
       patterns: re2Patterns,
-      trace: this.#traceOf(life),
-      promises: simPromises(loop, life),
+      trace: this.#traceOf(incarnation),
+      promises: simPromises(loop, incarnation),
       checksState: true,
-      halt: (reason) => this.#halt(life, reason),
+      halt: (reason) => this.#halt(incarnation, reason),
     }
   }
 
   /** The process is killed: its page cache survives, its connections are ended by its kernel. Harmless when repeated. */
-  kill(item = this.#lives): void {
+  kill(item = this.#incarnations): void {
     if (this.#end('kill')) this.disk.processKill(item)
   }
 
   /**
-   * The power fails: what was not synced is kept, lost or torn, and the machine is silent until `startLife`. `item`
+   * The power fails: what was not synced is kept, lost or torn, and the machine is silent until `startProcess`. `item`
    * (below 2^20) keys the draws; give the plan's item. Also strikes a machine on which no process runs.
    */
-  powerLoss(item = this.#lives): void {
-    if (!this.#end('powerLoss')) this.#network.endLife(this.id, 'powerLoss')
+  powerLoss(item = this.#incarnations): void {
+    if (!this.#end('powerLoss')) this.#network.endProcess(this.id, 'powerLoss')
     this.disk.powerLoss(item)
   }
 
   /** The process stands still until `untilUs`, as if stopped; bytes sent to it wait. */
   pause(untilUs: number): void {
-    if (this.#life !== undefined) this.#loop.pauseNode(this.id, untilUs)
+    if (this.#incarnation !== undefined) this.#loop.pauseNode(this.id, untilUs)
   }
 
   /** A process that stands still goes on now. */
@@ -154,32 +154,32 @@ export class SimNode {
   }
 
   #end(how: 'kill' | 'powerLoss'): boolean {
-    const life = this.#life
-    if (life === undefined) return false
-    life.end()
-    this.#life = undefined
+    const incarnation = this.#incarnation
+    if (incarnation === undefined) return false
+    incarnation.end()
+    this.#incarnation = undefined
     this.#lastEnd = how
     this.#loop.hash.note(how === 'kill' ? 1 : 2)
     this.#loop.forgetPause(this.id)
-    this.#network.endLife(this.id, how)
+    this.#network.endProcess(this.id, how)
     return true
   }
 
-  #halt(life: Life, reason: Error): void {
-    if (!life.alive) return
+  #halt(incarnation: Incarnation, reason: Error): void {
+    if (!incarnation.alive) return
     this.kill()
     this.#listeners.onHalt?.(this.id, reason)
   }
 
-  #traceOf(life: Life): Trace {
+  #traceOf(incarnation: Incarnation): Trace {
     const { onTrace } = this.#listeners
     if (onTrace === undefined) return silentTrace
     return {
       get listening() {
-        return life.alive
+        return incarnation.alive
       },
       emit: (event) => {
-        if (life.alive) onTrace(life.node, life.number, event)
+        if (incarnation.alive) onTrace(incarnation.node, incarnation.number, event)
       },
     }
   }

@@ -4,17 +4,17 @@
 
 import type { Promises } from '../../world/promises.ts'
 import type { EventLoop } from '../loop/event-loop.ts'
-import type { Life } from './life.ts'
+import type { Incarnation } from './incarnation.ts'
 
 /** Marks events of one life. */
-export function simPromises(loop: EventLoop, life: Life): Promises {
+export function simPromises(loop: EventLoop, incarnation: Incarnation): Promises {
   const mark = (): void => {
-    if (life.alive) loop.mark()
+    if (incarnation.alive) loop.mark()
   }
   return {
     mark,
     whenSettled(promise, then, failed) {
-      promise.then(then, failed).catch((error: unknown) => loop.threw(life, error))
+      promise.then(then, failed).catch((error: unknown) => loop.threw(incarnation, error))
       mark()
     },
   }

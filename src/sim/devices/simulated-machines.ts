@@ -11,7 +11,7 @@ import type { TraceEvent } from '../../world/trace.ts'
 import { KeyedDraws } from '../draws/keyed-draws.ts'
 import type { EventHash } from '../loop/event-hash.ts'
 import { EventLoop } from '../loop/event-loop.ts'
-import { rememberedCodecs } from './remembered-codecs.ts'
+import { cachingCodecs } from './caching-codecs.ts'
 import type { NetworkProfile } from './sim-network/network-profile.ts'
 import { SimNetwork } from './sim-network/sim-network.ts'
 import { SimNode, type SimNodeOptions } from './sim-node.ts'
@@ -28,14 +28,14 @@ export interface SimulatedMachinesOptions {
   readonly onNodeError?: (node: number, error: unknown) => void
   readonly onHalt?: (node: number, reason: Error) => void
   /** Without it no trace event is built. */
-  readonly onTrace?: (node: number, life: number, event: TraceEvent) => void
+  readonly onTrace?: (node: number, incarnation: number, event: TraceEvent) => void
 }
 
 export class SimulatedMachines {
   readonly loop: EventLoop
   readonly draws: KeyedDraws
   readonly network: SimNetwork
-  readonly codecs: Codecs = rememberedCodecs()
+  readonly codecs: Codecs = cachingCodecs()
   readonly #options: SimulatedMachinesOptions
   readonly #nodes = new Map<number, SimNode>()
 

@@ -10,8 +10,8 @@ export class KeyedRandom implements Random {
   readonly #key: DrawKey
   #ordinal = 0
 
-  constructor(draws: KeyedDraws, node: number, life: number) {
-    this.#key = draws.of('world.random', node, life)
+  constructor(draws: KeyedDraws, node: number, incarnation: number) {
+    this.#key = draws.of('world.random', node, incarnation)
   }
 
   u32(): number {

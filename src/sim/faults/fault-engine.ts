@@ -7,8 +7,8 @@
  */
 
 import type { BrokerEvent } from '../../broker/observe/events.ts'
-import type { DiskOperation, DiskVerdict } from '../devices/sim-disk/disk-judge.ts'
-import type { ConnectVerdict, Delay } from '../devices/sim-network/network-judge.ts'
+import type { DiskOperation, DiskVerdict } from '../devices/sim-disk/disk-faults.ts'
+import type { ConnectVerdict, Delay } from '../devices/sim-network/network-faults.ts'
 import type { Taker } from '../invariants/partitions/loss-windows.ts'
 import { EventKind } from '../loop/event-kinds.ts'
 import { NO_NODE, nobody } from '../loop/event-queue.ts'

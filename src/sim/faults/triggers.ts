@@ -1,7 +1,7 @@
 /** Which armed faults an occurrence sets off: occurrences are counted from 1, for each fault on its own. */
 
 import type { BrokerEvent } from '../../broker/observe/events.ts'
-import type { DiskOperation } from '../devices/sim-disk/disk-judge.ts'
+import type { DiskOperation } from '../devices/sim-disk/disk-faults.ts'
 import type { Fault, NodeTarget } from '../plan/plan.ts'
 
 /** A request or a response as it is sent. */

@@ -33,7 +33,7 @@ export interface EventLoopOptions {
 export type RunOutcome = 'stopped' | 'idle'
 
 /** Events between two questions whether the host wants to breathe; a power of two. */
-const BREATH_EVERY = 64
+const YIELD_CHECK_EVENTS = 64
 
 export class EventLoop {
   readonly hash: EventHash
@@ -185,7 +185,7 @@ export class EventLoop {
         this.#marked = false
       }
       this.#finishEvent()
-      if ((this.#events & (BREATH_EVERY - 1)) === 0 && host.shouldBreathe()) {
+      if ((this.#events & (YIELD_CHECK_EVENTS - 1)) === 0 && host.shouldBreathe()) {
         host.breathe(slice)
         return undefined
       }

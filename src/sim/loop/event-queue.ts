@@ -42,15 +42,15 @@ export class ScheduledEvent {
   }
 }
 
-const CAPACITY_AT_FIRST = 1024
+const INITIAL_CAPACITY = 1024
 
 export class EventQueue {
   #events: ScheduledEvent[] = []
-  #times = new Float64Array(CAPACITY_AT_FIRST)
-  #sequences = new Float64Array(CAPACITY_AT_FIRST)
+  #times = new Float64Array(INITIAL_CAPACITY)
+  #sequences = new Float64Array(INITIAL_CAPACITY)
   #size = 0
   #nextSequence = 0
-  #sweepAt = CAPACITY_AT_FIRST
+  #sweepAt = INITIAL_CAPACITY
 
   /** The time, in microseconds, of the event that `pop` returned last. */
   poppedTimeUs = 0
@@ -147,7 +147,7 @@ export class EventQueue {
     for (let index = (kept >>> 1) - 1; index >= 0; index--) {
       this.#siftDown(index, this.#times[index]!, this.#sequences[index]!, events[index]!)
     }
-    this.#sweepAt = Math.max(CAPACITY_AT_FIRST, 2 * kept)
+    this.#sweepAt = Math.max(INITIAL_CAPACITY, 2 * kept)
   }
 
   #grow(): void {

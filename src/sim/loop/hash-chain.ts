@@ -24,12 +24,12 @@ export interface DifferenceInterval {
   readonly to: number
 }
 
-const INTERVAL_AT_FIRST = 256
+const INITIAL_INTERVAL = 256
 const CHECKPOINTS_MAX = 4096
 
 /** The checkpoints of a chain that is growing. */
 export class Checkpoints {
-  #interval = INTERVAL_AT_FIRST
+  #interval = INITIAL_INTERVAL
   #words: number[] = []
 
   /** Must a checkpoint be kept after this many events? */

@@ -5,7 +5,7 @@
 
 import type { BrokerEvent } from '../../broker/observe/events.ts'
 import { apiByKey } from '../../protocol/apis.ts'
-import { diskOperations } from '../devices/sim-disk/disk-judge.ts'
+import { diskOperations } from '../devices/sim-disk/disk-faults.ts'
 import type { Check, Json, JsonPath, Problem } from './checks.ts'
 import {
   checkedElsewhere,

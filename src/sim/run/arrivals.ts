@@ -3,7 +3,7 @@
  * was delivered. What breaks with its connection never does.
  */
 
-import type { Flow } from '../devices/sim-network/network-judge.ts'
+import type { Flow } from '../devices/sim-network/network-faults.ts'
 import type { SeenRequest, SeenResponse } from './wire-tap.ts'
 
 /** A message, by the object as which it was announced. */

@@ -100,7 +100,7 @@ export class BrokerProcess implements Victim {
   start(): void {
     const { node, rules, onReady, onLogLine, machines } = this.#options
     if (this.#state !== 'down' || this.#isGone) return
-    const world = node.startLife()
+    const world = node.startProcess()
     this.#world = world
     this.#state = 'starting'
     this.#hasSyncFailed = false
@@ -209,7 +209,7 @@ export class BrokerProcess implements Victim {
   /** Between two events: a disk verdict may have ended the life inside the last one. */
   afterEvent(): void {
     const { node } = this.#options
-    if (this.#state === 'down' || node.life !== undefined) return
+    if (this.#state === 'down' || node.incarnation !== undefined) return
     this.#down(node.lastEnd === 'powerLoss' ? 'power-loss' : 'process-kill')
   }
 

@@ -69,7 +69,7 @@ export class Clients {
   session(name: string, slot: number, history: History): ActorSession {
     const id = FIRST_CLIENT_NODE + slot
     const node = this.#machines.addNode({ id, hostName: name })
-    const world = node.startLife()
+    const world = node.startProcess()
     this.#names.set(id, name)
     const connect = () => new Client(world, clientOptionsOf(this.#plan, name, slot), this.#rules)
     const client = connect()

@@ -34,7 +34,7 @@ export function healCore(run: Run): readonly Server[] {
     leave(run, left)
   }
   for (const { node } of core) {
-    node.disk.mend()
+    node.disk.repair()
     node.disk.capacityBytes = Number.MAX_SAFE_INTEGER
     machines.loop.resumeNode(node.id)
   }

@@ -62,7 +62,7 @@ export class Operator {
     isLast = (code: unknown): boolean => code !== errorCode.NOT_CONTROLLER,
   ): void {
     this.#services ??= openServices(
-      this.#machines.addNode(OPERATOR).startLife(),
+      this.#machines.addNode(OPERATOR).startProcess(),
       clientSettings(clientOptionsOf(this.#plan, OPERATOR.hostName, 0)),
       clientRules,
     )

@@ -8,7 +8,7 @@
 import type { BrokerEvent } from '../../broker/observe/events.ts'
 import { AssertionFailed } from '../../world/assert.ts'
 import type { TraceEvent } from '../../world/trace.ts'
-import type { Delay } from '../devices/sim-network/network-judge.ts'
+import type { Delay } from '../devices/sim-network/network-faults.ts'
 import { createSimulatedMachines, type SimulatedMachines } from '../devices/simulated-machines.ts'
 import { FaultEngine } from '../faults/fault-engine.ts'
 import { PROTOCOL } from '../invariants/s24-protocol.ts'
@@ -91,12 +91,12 @@ export class Run implements RunContext {
     })
     const tap = this.#newTap()
     for (const { node, obligations } of this.servers) {
-      node.disk.judge = (operation) => {
+      node.disk.injector = (operation) => {
         obligations.onDisk(operation)
         return this.faults.onDisk(operation)
       }
     }
-    network.judge = {
+    network.injector = {
       onConnect: ({ to }) => (this.#byNode.has(to) ? this.faults.onConnect(to) : undefined),
       onSend: (flow, parts) => {
         // Services have protocols of their own.

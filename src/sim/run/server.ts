@@ -129,8 +129,8 @@ export class Server {
     })
     this.watch = new InvariantWatch({
       ghost: this.ghost,
-      isServing: () => this.process.isReady && node.life !== undefined,
-      wallMs: () => node.clock.wallMs(node.life === undefined ? loop.nowUs : loop.nowOf(node.life)),
+      isServing: () => this.process.isReady && node.incarnation !== undefined,
+      wallMs: () => node.clock.wallMs(node.incarnation === undefined ? loop.nowUs : loop.nowOf(node.incarnation)),
       wallAtEventMs: () => node.clock.wallMs(loop.nowUs),
       retentionOf: configOf,
       compactionOf: configOf,
@@ -163,7 +163,7 @@ export class Server {
       syncUs,
       slackUs: SLACK_US + SYNCS * syncUs + LATE_TIMERS * clock.timersLateUs,
       disk: () => this.disk(),
-      isServing: () => this.process.isReady && this.node.life !== undefined,
+      isServing: () => this.process.isReady && this.node.incarnation !== undefined,
       broken: (name) => (message, where) => late(name, message, where),
     }
   }

@@ -133,7 +133,7 @@ export class ServiceMachines implements ServiceVictims {
       this.#run.violated('safety', SERVICES_DO_NOT_THROW, `${name}: ${error}`)
       if (error instanceof Error && error.stack !== undefined) this.#run.timeline?.add('verdict', error.stack)
     }
-    if (world.life > 1) machine.say('restarts')
+    if (world.incarnation > 1) machine.say('restarts')
     world.promises.whenSettled(
       placed.service.run(machine),
       () => world.alive && this.#restart(placed, RESTART_MS),
@@ -143,7 +143,7 @@ export class ServiceMachines implements ServiceVictims {
 
   #restart(placed: Placed, downMs: number): void {
     const { loop } = this.#run.machines
-    if (placed.node.life === undefined) return
+    if (placed.node.incarnation === undefined) return
     placed.node.kill()
     loop.scheduleAt(loop.nowUs + downMs * 1000, EventKind.harness, nobody, () => {
       if (!this.#isOver) this.#live(placed)
@@ -152,7 +152,7 @@ export class ServiceMachines implements ServiceVictims {
 
   #newLife({ node }: Placed): Machine {
     const { machines, timeline } = this.#run
-    const world = node.startLife()
+    const world = node.startProcess()
     const name = node.hostName
     return {
       name,

@@ -14,7 +14,7 @@ import { correlationIdOf, decodeRequestHeader, decodeResponse } from '../../prot
 import type { ProduceRequest } from '../../protocol/messages/00-produce.ts'
 import type { ApiVersionsResponse } from '../../protocol/messages/18-api-versions.ts'
 import { ProtocolError } from '../../protocol/protocol-error.ts'
-import type { Flow } from '../devices/sim-network/network-judge.ts'
+import type { Flow } from '../devices/sim-network/network-faults.ts'
 
 /** A request as its client sent it. */
 export interface SeenRequest {

@@ -39,7 +39,7 @@ export function beginSimulatedArm(kind: SimulatedArmOptions, options: ArmOptions
   return {
     machines,
     world: (machine = 'a') => {
-      const world = machines.node(numbers[machine]).startLife()
+      const world = machines.node(numbers[machine]).startProcess()
       nodesOf.set(world, numbers[machine])
       return world
     },

@@ -38,7 +38,7 @@ export class TestCluster {
     const ended = (node: number, cause: unknown): void => this.fail(`node ${node} ended: ${cause}`, cause)
     this.#machines = createSimulatedMachines({ seed, eventsPerInstantMax: 100_000, onHalt: ended, onNodeError: ended })
     for (const id of this.ids) this.#machines.addNode({ id, hostName: `node-${id}` })
-    this.clientWorld = this.#machines.addNode({ id: CLIENT_NODE, hostName: 'client' }).startLife()
+    this.clientWorld = this.#machines.addNode({ id: CLIENT_NODE, hostName: 'client' }).startProcess()
   }
 
   get nowMs(): number {
@@ -84,7 +84,7 @@ export class TestCluster {
 
   start(ids: readonly number[]): Promise<void> {
     return this.#forAll(`nodes ${ids} have started`, ids, async (id) => {
-      const world = this.#machines.node(id).startLife()
+      const world = this.#machines.node(id).startProcess()
       this.#worlds.set(id, world)
       const broker = await Broker.start(world, {
         listen: addressOf(id, 'broker'),

@@ -15,14 +15,14 @@ export class RawClient {
   static async start(): Promise<RawClient> {
     const client = new RawClient()
     const node = client.#machines.addNode({ id: 1, hostName: listen.host })
-    await client.#until(Broker.start(node.startLife(), { listen }))
+    await client.#until(Broker.start(node.startProcess(), { listen }))
     return client
   }
 
   /** Sends one frame, its length included, over a connection of its own. */
   async send(frame: Uint8Array): Promise<Reply> {
     const id = 100 + this.#nextId++
-    const { network, promises } = this.#machines.addNode({ id, hostName: `client-${id}` }).startLife()
+    const { network, promises } = this.#machines.addNode({ id, hostName: `client-${id}` }).startProcess()
     const buffer = new Uint8Array(65_536)
     let got = new Uint8Array(0)
     return this.#until(

@@ -26,7 +26,7 @@ export class SimulatedMachine {
       onHalt: (_node, reason) => this.halts.push(reason),
     })
     this.node = this.machines.addNode({ id: 1, hostName: 'node-1' })
-    this.world = this.node.startLife()
+    this.world = this.node.startProcess()
   }
 
   /** Lets time run until the promise settles. */
@@ -59,8 +59,8 @@ export class SimulatedMachine {
   }
 
   /** A new process starts. */
-  startLife(): SimWorld {
-    this.world = this.node.startLife()
+  startProcess(): SimWorld {
+    this.world = this.node.startProcess()
     return this.world
   }
 

@@ -40,7 +40,7 @@ async function sendUnderFaults(seed: number): Promise<{ cluster: ScriptedCluster
     .client({ requestTimeoutMs: 800, socketConnectionSetupTimeoutMs: 500 })
     .producer({ deliveryTimeoutMs: 3000, lingerMs: 2, maxBlockMs: 3000 })
   const { network, loop } = cluster.machines
-  network.judge = {
+  network.injector = {
     onConnect: () => (below(30) === 0 ? { kind: 'refuse' } : undefined),
     onSend: () => {
       const drawn = below(150)
@@ -65,7 +65,7 @@ async function sendUnderFaults(seed: number): Promise<{ cluster: ScriptedCluster
     if (below(25) === 0) network.resetConnections({ to: 1 + below(3) })
     await cluster.pass(below(40))
   }
-  network.judge = undefined
+  network.injector = undefined
   const sent = await cluster.until(Promise.all(sends))
   // What was held in the network for long arrives now, if it ever does.
   await cluster.pass(20_000)

@@ -97,7 +97,7 @@ export class ScriptedCluster {
     this.machines = createSimulatedMachines({ seed, eventsMax: 500_000 })
     this.fetches = new ScriptedFetches(this)
     for (let id = 1; id <= brokerCount; id++) {
-      const world = this.machines.addNode({ id, hostName: `broker-${id}` }).startLife()
+      const world = this.machines.addNode({ id, hostName: `broker-${id}` }).startProcess()
       this.#brokers.push(world)
       world.network.listen(
         { host: `broker-${id}`, port },
@@ -110,7 +110,7 @@ export class ScriptedCluster {
         () => undefined,
       )
     }
-    this.#clientWorld = this.machines.addNode({ id: 100, hostName: 'client' }).startLife()
+    this.#clientWorld = this.machines.addNode({ id: 100, hostName: 'client' }).startProcess()
   }
 
   get nowMs(): number {

@@ -67,11 +67,11 @@ export async function simulate(
     return promise
   }
   const node = machines.addNode({ id: 0, hostName: listen.host })
-  await settled(Broker.start(node.startLife(), options))
+  await settled(Broker.start(node.startProcess(), options))
   const actors = [...new Set(plan.operations.map(({ actor }) => actor))]
   const history = new History({ concurrency: actors.length + 1, nowUs: () => machines.loop.nowUs })
   const session = (name: string, process: number): ActorSession => {
-    const world = machines.addNode({ id: 1 + process, hostName: name }).startLife()
+    const world = machines.addNode({ id: 1 + process, hostName: name }).startProcess()
     const connect = () => new Client(world, { bootstrap: [listen], clientId: name, allowAutoCreateTopics: false })
     const client = connect()
     return { world, client, connect, history, process, topics: plan.topics, startUs: world.clock.monotonicUs() }
@@ -88,7 +88,7 @@ export async function simulate(
     at(atMs, () => node[how]())
     at(atMs + 500, () => {
       machines.loop.mark()
-      Broker.start(node.startLife(), options).catch((error: unknown) => errors.push(error))
+      Broker.start(node.startProcess(), options).catch((error: unknown) => errors.push(error))
     })
   }
   const acting = actors.map((actor, process) =>

@@ -12,7 +12,7 @@ import { FileInode } from './file-inode.ts'
 const JOURNAL_MAX = 4096
 
 /** What must hold of an owner's path, but for the root's, which is empty. */
-const NAMED_PARTS = 'a path has named parts only'
+const VALID_COMPONENTS = 'a path has named parts only'
 
 export type Inode = FileInode | DirectoryInode
 
@@ -87,7 +87,7 @@ export class DirectoryTree {
     assert(path !== '', 'the root of a disk is not created, renamed or removed')
     const slash = path.lastIndexOf('/')
     const name = partOf(path, slash + 1, path.length)
-    assert(slash !== 0, NAMED_PARTS)
+    assert(slash !== 0, VALID_COMPONENTS)
     const directory = this.directoryAt(slash < 0 ? '' : path.slice(0, slash))
     return { directory, name, inode: directory.entries.get(name) }
   }
@@ -135,8 +135,8 @@ export class DirectoryTree {
     for (let index = this.#journal.length - 1; index >= 0; index--) {
       const operation = this.#journal[index]!
       const { ordinal, changes } = operation
-      const isAsked = ordinal < operations && changes.some((change) => change.directory === directory)
-      if (isAsked || changes.some(isNeeded)) {
+      const isRequested = ordinal < operations && changes.some((change) => change.directory === directory)
+      if (isRequested || changes.some(isNeeded)) {
         for (const change of changes) addName(needed, change)
         kept.push(operation)
       } else {
@@ -205,7 +205,7 @@ function endOfPart(path: string, from: number): number {
 
 function partOf(path: string, from: number, end: number): string {
   const part = path.slice(from, end)
-  assert(part !== '' && part !== '.' && part !== '..', NAMED_PARTS)
+  assert(part !== '' && part !== '.' && part !== '..', VALID_COMPONENTS)
   return part
 }
 

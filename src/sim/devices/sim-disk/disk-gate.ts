@@ -5,12 +5,12 @@
 
 import { DiskError } from '../../../world/disk.ts'
 import { hashText } from '../../draws/mixing.ts'
-import type { Life } from '../life.ts'
-import type { DiskOperationKind, DiskVerdict } from './disk-judge.ts'
+import type { Incarnation } from '../incarnation.ts'
+import type { DiskOperationKind, DiskVerdict } from './disk-faults.ts'
 import type { SimDisk } from './sim-disk.ts'
 
 /** An operation that completes as an event. */
-export interface LaterOperation {
+export interface AsyncOperation {
   readonly kind: DiskOperationKind
   readonly path: string
   readonly bytes?: number
@@ -21,17 +21,17 @@ export interface LaterOperation {
 }
 
 export class DiskGate {
-  readonly life: Life
+  readonly incarnation: Incarnation
   readonly #disk: SimDisk
 
-  constructor(disk: SimDisk, life: Life) {
+  constructor(disk: SimDisk, incarnation: Incarnation) {
     this.#disk = disk
-    this.life = life
+    this.incarnation = incarnation
   }
 
   /** Performs a synchronous operation, unless a verdict or the end of the life prevents it. Throws `DiskError`. */
   now(kind: DiskOperationKind, path: string, act: () => void): void {
-    if (!this.life.alive) return
+    if (!this.incarnation.alive) return
     const verdict = this.#disk.ask(kind, path, 0)
     this.#disk.loop.hash.note(hashText(path))
     if (verdict !== undefined && !this.admit(verdict, path)) return
@@ -49,7 +49,7 @@ export class DiskGate {
       case 'delay':
       case 'stall':
         counters.stalls++
-        loop.pauseNode(node, loop.nowOf(this.life) + verdict.us)
+        loop.pauseNode(node, loop.nowOf(this.incarnation) + verdict.us)
         return true
       case 'error':
       case 'torn':
@@ -74,13 +74,13 @@ export class DiskGate {
    * Schedules the completion of an operation. `complete` is called in it with the error that a verdict demands, takes
    * the effect on the disk, and returns what tells the owner.
    */
-  later(operation: LaterOperation, complete: (failed: DiskError | undefined) => () => void): void {
-    if (!this.life.alive) return
+  later(operation: AsyncOperation, complete: (failed: DiskError | undefined) => () => void): void {
+    if (!this.incarnation.alive) return
     const { kind, path, bytes, event, latencyUs } = operation
     const { loop, counters } = this.#disk
     const verdict = this.#disk.ask(kind, path, bytes ?? 0)
     if (verdict === undefined) {
-      loop.schedule(latencyUs, event, this.life, () => complete(undefined)())
+      loop.schedule(latencyUs, event, this.incarnation, () => complete(undefined)())
       return
     }
     if (verdict.kind === 'crash' && verdict.when === 'before') {
@@ -91,14 +91,14 @@ export class DiskGate {
     else if (verdict.kind === 'delay') counters.delays++
     if (verdict.kind === 'crash' && verdict.when === 'during') {
       // It is under way for a while, as much else goes on, and never completes.
-      loop.schedule(latencyUs >>> 1, event, this.life, () => this.#crash(verdict.how))
+      loop.schedule(latencyUs >>> 1, event, this.incarnation, () => this.#crash(verdict.how))
       return
     }
     const extraUs = verdict.kind === 'delay' ? verdict.us : 0
-    loop.schedule(latencyUs + extraUs, event, this.life, () => {
-      const tell = complete(this.#failureOf(verdict, path))
+    loop.schedule(latencyUs + extraUs, event, this.incarnation, () => {
+      const notify = complete(this.#failureOf(verdict, path))
       if (verdict.kind === 'crash') this.#crash(verdict.how)
-      else tell()
+      else notify()
     })
   }
 

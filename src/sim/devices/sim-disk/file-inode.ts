@@ -269,8 +269,8 @@ export class FileInode {
 
 /** Most files are a few bytes, written once, and get no more room than they need; what grows again gets plenty. */
 function grown(bytes: Uint8Array, needed: number): Uint8Array<ArrayBuffer> {
-  const plenty = bytes.length === 0 ? 0 : Math.max(GROWN_BYTES_MIN, 2 * bytes.length)
-  const more = new Uint8Array(Math.max(needed, plenty))
+  const roomy = bytes.length === 0 ? 0 : Math.max(GROWN_BYTES_MIN, 2 * bytes.length)
+  const more = new Uint8Array(Math.max(needed, roomy))
   more.set(bytes)
   return more
 }

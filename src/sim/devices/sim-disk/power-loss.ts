@@ -11,7 +11,7 @@ import type { DiskProfile } from './disk-profile.ts'
 import { ALL_SECTORS, type FileInode } from './file-inode.ts'
 
 /** How a whole thing fares: three of the eight moods are extreme, for mixtures of many pages never are. */
-type Mood = 'kept' | 'lost' | 'mixed'
+type Survival = 'kept' | 'lost' | 'mixed'
 
 /** Items of different losses, and files within one, keep their draws apart. */
 const INODES_MAX = 0x1_0000_0000
@@ -33,9 +33,9 @@ export interface PowerLossDraws {
 /** Decides over everything unsynced. */
 export function losePower(tree: DirectoryTree, profile: DiskProfile, loss: PowerLossDraws): void {
   const names = loss.draws.of('disk.loseNames', loss.node, loss.item)
-  const mood = moodOf(names, 0xffff_ffff)
+  const survival = drawSurvival(names, 0xffff_ffff)
   tree.afterPowerLoss((operation) => {
-    if (mood !== 'mixed') return mood === 'kept'
+    if (survival !== 'mixed') return survival === 'kept'
     return names.chance(profile.entryKeptPerMillion, operation.ordinal)
   })
   tree.eachFile((file) => loseFile(file, profile, loss))
@@ -45,9 +45,9 @@ function loseFile(file: FileInode, profile: DiskProfile, loss: PowerLossDraws): 
   const item = loss.item * INODES_MAX + file.id
   const pages = loss.draws.of('disk.losePages', loss.node, item)
   const sizes = loss.draws.of('disk.loseSize', loss.node, item)
-  const mood = moodOf(pages, 0xffff_ffff)
+  const survival = drawSurvival(pages, 0xffff_ffff)
   file.afterPowerLoss(drawSize(file, profile, sizes), (page) => {
-    if (mood !== 'mixed') return mood === 'kept' ? ALL_SECTORS : 0
+    if (survival !== 'mixed') return survival === 'kept' ? ALL_SECTORS : 0
     const drawn = pages.below(1_000_000, 2 * page)
     if (drawn < profile.pageKeptPerMillion) return ALL_SECTORS
     if (drawn >= profile.pageKeptPerMillion + profile.pageTornPerMillion) return 0
@@ -68,7 +68,7 @@ function drawSize(file: FileInode, profile: DiskProfile, sizes: DrawKey): number
   return which === 1 || high === low ? high : sizes.between(low, high, 1)
 }
 
-function moodOf(draws: DrawKey, ordinal: number): Mood {
+function drawSurvival(draws: DrawKey, ordinal: number): Survival {
   const drawn = draws.below(8, ordinal)
   if (drawn === 0) return 'kept'
   return drawn <= 2 ? 'lost' : 'mixed'

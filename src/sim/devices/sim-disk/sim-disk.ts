@@ -2,21 +2,21 @@
  * The disk of one machine: it outlives processes, loses what was not synced when the power fails, and can be broken.
  *
  * Whoever injects faults sets `judge` and calls the methods that break things; whoever judges looks with `peek`,
- * `durable` and `files`. A process uses it through `LifeDisk`.
+ * `durable` and `files`. A process uses it through `ProcessDisk`.
  */
 
 import { DiskError, type DiskVolume } from '../../../world/disk.ts'
 import type { DrawKey, KeyedDraws } from '../../draws/keyed-draws.ts'
 import type { EventLoop } from '../../loop/event-loop.ts'
-import type { Life } from '../life.ts'
+import type { Incarnation } from '../incarnation.ts'
 import { type DirectoryInode, DirectoryTree, type Inode } from './directory-tree.ts'
 import {
   type DiskCounters,
-  type DiskJudge,
+  type DiskInjector,
   type DiskOperationKind,
   type DiskVerdict,
   diskOperations,
-} from './disk-judge.ts'
+} from './disk-faults.ts'
 import { type DiskProfile, defaultDiskProfile } from './disk-profile.ts'
 import type { FileInode } from './file-inode.ts'
 import { losePower } from './power-loss.ts'
@@ -34,7 +34,7 @@ export interface SimDiskOptions {
 
 /** A file that a life has open: told before a crash changes what lies on the disk. */
 interface OpenFile {
-  lifeEnded(): void
+  processEnded(): void
 }
 
 export class SimDisk {
@@ -51,17 +51,17 @@ export class SimDisk {
     full: 0,
     crashes: 0,
     powerLosses: 0,
-    rotten: 0,
+    corruptions: 0,
   }
   /** Asked about every operation. The fault engine's to set. */
-  judge: DiskJudge | undefined = undefined
+  injector: DiskInjector | undefined = undefined
   /** Bytes that fit; may be lowered and raised. */
   capacityBytes: number
   /** Taken by others who use the same volume. */
   othersBytes = 0
   tree = new DirectoryTree()
   /** Who has locked a directory. */
-  readonly lockedBy = new Map<DirectoryInode, Life>()
+  readonly lockedBy = new Map<DirectoryInode, Incarnation>()
   /** Files that the present life has open. */
   readonly openFiles = new Set<OpenFile>()
 
@@ -103,10 +103,10 @@ export class SimDisk {
   /** An operation begins: it enters the hash, and the judge is asked about it. */
   ask(kind: DiskOperationKind, path: string, bytes: number): DiskVerdict | undefined {
     this.loop.hash.note(diskOperations[kind] + bytes * 16)
-    if (this.judge === undefined) return undefined
+    if (this.injector === undefined) return undefined
     const ordinal = (this.#ordinals.get(kind) ?? 0) + 1
     this.#ordinals.set(kind, ordinal)
-    return this.judge({ node: this.node, kind, path, bytes, ordinal })
+    return this.injector({ node: this.node, kind, path, bytes, ordinal })
   }
 
   /** A file that has a name grew, or shrank where negative. */
@@ -132,7 +132,7 @@ export class SimDisk {
 
   /** The process died: the page cache lives on, but for pages that a failed sync dropped. `item` keys the draws. */
   processKill(item: number): void {
-    this.#lifeEnded()
+    this.#processEnded()
     this.tree.eachFile((file) => {
       const draws = this.draws.of('disk.dropped', this.node, item * 0x1_0000_0000 + file.id)
       file.afterKill((page) => draws.chance(this.profile.droppedRevertsPerMillion, page))
@@ -142,7 +142,7 @@ export class SimDisk {
   /** The power failed: what was not synced is kept, lost or torn. `item` (below 2^20) keys the draws. */
   powerLoss(item: number): void {
     this.counters.powerLosses++
-    this.#lifeEnded()
+    this.#processEnded()
     losePower(this.tree, this.profile, { draws: this.draws, node: this.node, item })
     this.#usedBytes = 0
     this.tree.eachFile((file) => {
@@ -153,7 +153,7 @@ export class SimDisk {
 
   /** The disk is replaced by an empty one. No process may be using it. */
   wipe(): void {
-    this.#lifeEnded()
+    this.#processEnded()
     this.tree = new DirectoryTree()
     this.#usedBytes = 0
   }
@@ -163,7 +163,7 @@ export class SimDisk {
     const file = this.#find(path)
     if (file?.kind !== 'file' || position >= file.size) return false
     file.flip(position, 1 << bit)
-    this.counters.rotten++
+    this.counters.corruptions++
     this.loop.hash.note(position)
     return true
   }
@@ -183,7 +183,7 @@ export class SimDisk {
   }
 
   /** Reads work again and nothing is slow; rot stays. */
-  mend(): void {
+  repair(): void {
     this.tree.eachFile((file) => {
       file.unreadable = []
     })
@@ -238,9 +238,9 @@ export class SimDisk {
     return paths
   }
 
-  #lifeEnded(): void {
+  #processEnded(): void {
     this.lockedBy.clear()
-    for (const file of this.openFiles) file.lifeEnded()
+    for (const file of this.openFiles) file.processEnded()
     this.openFiles.clear()
   }
 

@@ -6,8 +6,8 @@
 import { assert } from '../../../world/assert.ts'
 import { DiskError, type DiskFile } from '../../../world/disk.ts'
 import { EventKind } from '../../loop/event-kinds.ts'
+import type { DiskVerdict } from './disk-faults.ts'
 import type { DiskGate } from './disk-gate.ts'
-import type { DiskVerdict } from './disk-judge.ts'
 import type { FileInode } from './file-inode.ts'
 import type { SimDisk } from './sim-disk.ts'
 
@@ -41,12 +41,12 @@ export class SimFile implements DiskFile {
   }
 
   /** The life that has it open is over: what a crash, or another life, makes of the file it does not see. */
-  lifeEnded(): void {
+  processEnded(): void {
     this.#finalSize = this.#inode.size
   }
 
   append(parts: readonly Uint8Array[]): void {
-    if (!this.#gate.life.alive) return
+    if (!this.#gate.incarnation.alive) return
     this.#checkWritable()
     let bytes = 0
     for (const part of parts) bytes += part.length
@@ -64,7 +64,7 @@ export class SimFile implements DiskFile {
 
   read(position: number, into: Uint8Array, done: (error: DiskError | undefined, count: number) => void): void {
     assert(Number.isSafeInteger(position) && position >= 0, 'a position in a file is an integer of at least 0')
-    if (!this.#gate.life.alive) return
+    if (!this.#gate.incarnation.alive) return
     const closed = this.#closedError()
     into.fill(POISON, 0, Math.min(into.length, POISONED_BYTES_MAX))
     const latencyUs = this.#disk.latencyUs('read')
@@ -84,7 +84,7 @@ export class SimFile implements DiskFile {
   }
 
   sync(done: (error: DiskError | undefined) => void): void {
-    if (!this.#gate.life.alive) return
+    if (!this.#gate.incarnation.alive) return
     const closed = this.#closedError()
     const inode = this.#inode
     const pending = closed === undefined ? inode.beginSync() : undefined
@@ -98,7 +98,7 @@ export class SimFile implements DiskFile {
   }
 
   truncate(size: number): void {
-    if (!this.#gate.life.alive) return
+    if (!this.#gate.incarnation.alive) return
     assert(Number.isSafeInteger(size) && size >= 0 && size <= this.size, 'a file is cut to at most its present size')
     this.#checkWritable()
     this.#gate.now('truncate', this.path, () => {
@@ -110,7 +110,7 @@ export class SimFile implements DiskFile {
   }
 
   close(): void {
-    if (this.#closed || !this.#gate.life.alive) return
+    if (this.#closed || !this.#gate.incarnation.alive) return
     this.#closed = true
     this.#inode.openHandles--
     this.#disk.openFiles.delete(this)
@@ -148,11 +148,11 @@ export class SimFile implements DiskFile {
 
   #readFailure(position: number, length: number): DiskError | undefined {
     const end = Math.min(position + length, this.size)
-    const struck = this.#inode.unreadable.find(({ from, to }) => position < to && from < end)
-    if (struck === undefined) return undefined
-    if (struck.once) this.#inode.unreadable = this.#inode.unreadable.filter((range) => range !== struck)
+    const affected = this.#inode.unreadable.find(({ from, to }) => position < to && from < end)
+    if (affected === undefined) return undefined
+    if (affected.once) this.#inode.unreadable = this.#inode.unreadable.filter((range) => range !== affected)
     this.#disk.counters.errors++
-    return new DiskError('IO', this.path, `${this.path}: bytes ${struck.from} to ${struck.to} cannot be read`)
+    return new DiskError('IO', this.path, `${this.path}: bytes ${affected.from} to ${affected.to} cannot be read`)
   }
 
   #checkWritable(): void {

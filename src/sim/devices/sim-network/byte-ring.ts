@@ -5,7 +5,7 @@
 
 import { assert } from '../../../world/assert.ts'
 
-const CAPACITY_AT_FIRST = 1024
+const INITIAL_CAPACITY = 1024
 
 export class ByteRing {
   /** Its length is 0 or a power of two. */
@@ -63,7 +63,7 @@ export class ByteRing {
   }
 
   #grow(needed: number): void {
-    let capacity = Math.max(CAPACITY_AT_FIRST, this.#bytes.length)
+    let capacity = Math.max(INITIAL_CAPACITY, this.#bytes.length)
     while (capacity < needed) capacity *= 2
     const bytes = new Uint8Array(capacity)
     const length = this.#length

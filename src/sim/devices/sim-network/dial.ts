@@ -8,19 +8,19 @@
 import type { Address, ConnectionOwner } from '../../../world/network.ts'
 import { EventKind } from '../../loop/event-kinds.ts'
 import { NO_NODE, nobody } from '../../loop/event-queue.ts'
-import type { Life } from '../life.ts'
+import type { Incarnation } from '../incarnation.ts'
 import { Endpoint } from './endpoint.ts'
 import type { Host, OpenListener } from './host.ts'
 import { Pipe } from './pipe.ts'
 import { PipeDraws } from './pipe-draws.ts'
-import type { PipePlace } from './pipe-place.ts'
+import type { PipeIdentity } from './pipe-identity.ts'
 import type { Wire } from './wire.ts'
 
 const FIRST_INTERVAL_US = 1_000_000
 
 /** Who connects, and where to. */
-export interface DialFacts {
-  readonly life: Life
+export interface DialOptions {
+  readonly incarnation: Incarnation
   readonly opener: Host
   /** Undefined where no machine has the name. */
   readonly target: Host | undefined
@@ -34,21 +34,21 @@ export class Dial {
   /** The opener's side. */
   readonly endpoint: Endpoint
   readonly #wire: Wire
-  readonly #facts: DialFacts
-  readonly #place: PipePlace
+  readonly #options: DialOptions
+  readonly #identity: PipeIdentity
   readonly #draws: PipeDraws
   #intervalUs = FIRST_INTERVAL_US
 
-  constructor(wire: Wire, facts: DialFacts, owner: ConnectionOwner) {
+  constructor(wire: Wire, options: DialOptions, owner: ConnectionOwner) {
     this.#wire = wire
-    this.#facts = facts
-    const { opener, target, address, connection, pairOrdinal } = facts
+    this.#options = options
+    const { opener, target, address, connection, pairOrdinal } = options
     const [from, to] = [opener.node, target?.node ?? NO_NODE]
-    this.#place = { from, to, connection, pairOrdinal, byOpener: true, port: address.port }
+    this.#identity = { from, to, connection, pairOrdinal, byOpener: true, port: address.port }
     // The question's latencies are keyed apart, so that asking again moves none of the connection's own.
-    this.#draws = new PipeDraws(wire, { ...this.#place, pairOrdinal: -1 - pairOrdinal })
-    this.endpoint = new Endpoint(wire, facts.life, address, owner)
-    const [out, back] = [new Pipe(wire, this.#place), new Pipe(wire, oppositeOf(this.#place))]
+    this.#draws = new PipeDraws(wire, { ...this.#identity, pairOrdinal: -1 - pairOrdinal })
+    this.endpoint = new Endpoint(wire, options.incarnation, address, owner)
+    const [out, back] = [new Pipe(wire, this.#identity), new Pipe(wire, oppositeOf(this.#identity))]
     out.opposite = back
     back.opposite = out
     joinSender(this.endpoint, out)
@@ -56,24 +56,24 @@ export class Dial {
 
   /** Asks. */
   start(): void {
-    const { loop, profile, judge, counters } = this.#wire
-    const { from, to, connection, port } = this.#place
-    const { life, target } = this.#facts
+    const { loop, profile, injector, counters } = this.#wire
+    const { from, to, connection, port } = this.#identity
+    const { incarnation, target } = this.#options
     counters.connects++
     const giveUp = (): void => this.#giveUp()
-    this.endpoint.deadline = loop.schedule(profile.connectTimeoutUs, EventKind.closed, life, giveUp)
+    this.endpoint.deadline = loop.schedule(profile.connectTimeoutUs, EventKind.closed, incarnation, giveUp)
     if (target === undefined) {
       loop.schedule(this.#draws.latencyUs(), EventKind.network, nobody, () => this.#fail('HOST_NOT_FOUND'))
       return
     }
-    const verdict = judge?.onConnect?.({ from, to, connection, port })
+    const verdict = injector?.onConnect?.({ from, to, connection, port })
     if (verdict?.kind === 'blackhole') {
       counters.blackholes++
     } else if (verdict?.kind === 'refuse') {
       loop.schedule(2 * this.#draws.latencyUs(), EventKind.network, nobody, () => this.#fail('REFUSED'))
     } else {
       if (verdict !== undefined) counters.delays++
-      this.#ask(target, loop.nowOf(life) + (verdict?.us ?? 0))
+      this.#ask(target, loop.nowOf(incarnation) + (verdict?.us ?? 0))
     }
   }
 
@@ -86,29 +86,29 @@ export class Dial {
   #arrive(target: Host): void {
     if (this.endpoint.gone) return
     const { loop } = this.#wire
-    if (!target.up || this.#wire.blockedUntilUs(this.#place.from, this.#place.to) > loop.nowUs) {
+    if (!target.up || this.#wire.blockedUntilUs(this.#identity.from, this.#identity.to) > loop.nowUs) {
       this.#ask(target, loop.nowUs + this.#intervalUs)
       this.#intervalUs *= 2
       return
     }
-    const listener = target.listeners.get(this.#place.port)
-    loop.hash.note(listener?.open ? this.#place.connection : 0)
-    if (listener?.open && listener.life.alive) this.#accept(target, listener)
+    const listener = target.listeners.get(this.#identity.port)
+    loop.hash.note(listener?.open ? this.#identity.connection : 0)
+    if (listener?.open && listener.incarnation.alive) this.#accept(target, listener)
     else loop.schedule(this.#draws.latencyUs(), EventKind.network, nobody, () => this.#fail('REFUSED'))
   }
 
   /** The listener's side comes to be; its process hears of it, and the opener a latency later. */
   #accept(target: Host, listener: OpenListener): void {
     const { loop } = this.#wire
-    const { opener } = this.#facts
-    const accepted = new Endpoint(this.#wire, listener.life, { host: opener.name, port: opener.freePort() })
+    const { opener } = this.#options
+    const accepted = new Endpoint(this.#wire, listener.incarnation, { host: opener.name, port: opener.freePort() })
     joinSender(accepted, this.endpoint.out.opposite)
     this.endpoint.out.receiver = accepted
     accepted.out.receiver = this.endpoint
     target.endpoints.add(accepted)
     accepted.in.attach()
     accepted.out.attach()
-    loop.scheduleAt(loop.nowUs, EventKind.accept, listener.life, () => {
+    loop.scheduleAt(loop.nowUs, EventKind.accept, listener.incarnation, () => {
       if (accepted.gone) return
       if (listener.open) accepted.owner = listener.accept(accepted)
       else accepted.reset()
@@ -118,7 +118,7 @@ export class Dial {
 
   #fail(code: 'REFUSED' | 'HOST_NOT_FOUND'): void {
     if (this.endpoint.gone) return
-    const { host, port } = this.#facts.address
+    const { host, port } = this.#options.address
     this.#wire.counters.refused++
     this.endpoint.fail(code, code === 'REFUSED' ? `nobody listens at ${host}:${port}` : `no machine is called ${host}`)
   }
@@ -126,7 +126,7 @@ export class Dial {
   #giveUp(): void {
     this.#wire.counters.timedOut++
     this.endpoint.out.breakOff(this.#wire.loop.nowUs)
-    this.endpoint.broken('TIMED_OUT', 'nobody has answered')
+    this.endpoint.broken('TIMED_OUT', 'nobody has needsReset')
   }
 }
 
@@ -136,6 +136,6 @@ function joinSender(endpoint: Endpoint, out: Pipe): void {
   out.sender = endpoint
 }
 
-function oppositeOf(place: PipePlace): PipePlace {
-  return { ...place, from: place.to, to: place.from, byOpener: false }
+function oppositeOf(identity: PipeIdentity): PipeIdentity {
+  return { ...identity, from: identity.to, to: identity.from, byOpener: false }
 }

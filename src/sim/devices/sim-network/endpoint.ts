@@ -11,12 +11,12 @@ import type { Address, Connection, ConnectionOwner, NetworkErrorCode } from '../
 import { NetworkError } from '../../../world/network.ts'
 import { EventKind } from '../../loop/event-kinds.ts'
 import type { ScheduledEvent } from '../../loop/event-queue.ts'
-import type { Life } from '../life.ts'
+import type { Incarnation } from '../incarnation.ts'
 import type { Pipe } from './pipe.ts'
 import type { Wire } from './wire.ts'
 
 export class Endpoint implements Connection {
-  readonly life: Life
+  readonly incarnation: Incarnation
   readonly remote: Address
   /** Who is told; for an accepted connection undefined until the listener has named one. */
   owner: ConnectionOwner | undefined
@@ -32,9 +32,9 @@ export class Endpoint implements Connection {
   #peerEnded = false
   #wantsWritable = false
 
-  constructor(wire: Wire, life: Life, remote: Address, owner?: ConnectionOwner) {
+  constructor(wire: Wire, incarnation: Incarnation, remote: Address, owner?: ConnectionOwner) {
     this.#wire = wire
-    this.life = life
+    this.incarnation = incarnation
     this.remote = remote
     this.owner = owner
   }
@@ -78,7 +78,7 @@ export class Endpoint implements Connection {
 
   reset(): void {
     if (this.#gone) return
-    this.out.breakOff(this.#wire.loop.nowOf(this.life))
+    this.out.breakOff(this.#wire.loop.nowOf(this.incarnation))
     this.#closeSoon(undefined)
   }
 
@@ -89,7 +89,7 @@ export class Endpoint implements Connection {
     this.out.dropUnsent()
     if (how === 'powerLoss') return
     // A kernel that drops bytes which the process never took must reset (RFC 2525 §2.17).
-    if (this.out.killResets() || this.in.hasUntaken()) this.out.breakOff(this.#wire.loop.nowUs)
+    if (this.out.killResets() || this.in.hasUnreadBytes()) this.out.breakOff(this.#wire.loop.nowUs)
     else this.out.end()
   }
 
@@ -134,7 +134,7 @@ export class Endpoint implements Connection {
     if (this.#gone) return
     if (this.#wantsWritable) {
       this.#wantsWritable = false
-      this.#wire.loop.schedule(0, EventKind.writable, this.life, () => {
+      this.#wire.loop.schedule(0, EventKind.writable, this.incarnation, () => {
         if (!this.#gone) this.owner?.writable()
       })
     }
@@ -147,7 +147,7 @@ export class Endpoint implements Connection {
 
   #closeSoon(error: NetworkError | undefined): void {
     this.#leave()
-    this.#wire.loop.schedule(0, EventKind.closed, this.life, () => this.owner?.closed(error))
+    this.#wire.loop.schedule(0, EventKind.closed, this.incarnation, () => this.owner?.closed(error))
   }
 
   #leave(): void {

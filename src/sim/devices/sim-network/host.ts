@@ -4,7 +4,7 @@
  */
 
 import type { Connection, ConnectionOwner } from '../../../world/network.ts'
-import type { Life } from '../life.ts'
+import type { Incarnation } from '../incarnation.ts'
 import type { Endpoint } from './endpoint.ts'
 
 /** First of the ports that are handed out, and how many there are (as Linux does by default). */
@@ -13,7 +13,7 @@ const PORT_COUNT = 28_232
 
 /** A process listens at a port. */
 export interface OpenListener {
-  readonly life: Life
+  readonly incarnation: Incarnation
   /** False until the process was told the address, and after it closed the listener. */
   open: boolean
   readonly accept: (connection: Connection) => ConnectionOwner

@@ -4,7 +4,7 @@
  */
 
 import type { DrawKey } from '../../draws/keyed-draws.ts'
-import type { PipePlace } from './pipe-place.ts'
+import type { PipeIdentity } from './pipe-identity.ts'
 import type { Wire } from './wire.ts'
 
 /** Nodes are numbered below this, so that a pair of them is one actor. */
@@ -29,17 +29,17 @@ export class PipeDraws {
   #lags = 0
   #resends = 0
 
-  constructor(wire: Wire, place: PipePlace) {
+  constructor(wire: Wire, identity: PipeIdentity) {
     this.#wire = wire
-    const actor = place.from * NODES_MAX + place.to
-    const item = place.pairOrdinal * 2 + (place.byOpener ? 1 : 0)
+    const actor = identity.from * NODES_MAX + identity.to
+    const item = identity.pairOrdinal * 2 + (identity.byOpener ? 1 : 0)
     this.#latency = wire.draws.of('network.latency', actor, item)
     this.#split = wire.draws.of('network.split', actor, item)
     this.#cut = wire.draws.of('network.cut', actor, item)
     this.#break = wire.draws.of('network.break', actor, item)
     this.#lag = wire.draws.of('network.lag', actor, item)
     this.#resend = wire.draws.of('network.resend', actor, item)
-    this.#loopback = place.from === place.to
+    this.#loopback = identity.from === identity.to
   }
 
   /** One way, for the next segment. */

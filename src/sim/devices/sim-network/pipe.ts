@@ -16,12 +16,12 @@ import { NEVER } from '../../loop/event-loop.ts'
 import { nobody, type ScheduledEvent } from '../../loop/event-queue.ts'
 import { Alarm } from './alarm.ts'
 import type { Endpoint } from './endpoint.ts'
-import { Freight } from './freight.ts'
-import type { Flow, SegmentVerdict } from './network-judge.ts'
-import { Patience } from './patience.ts'
+import type { Flow, SegmentVerdict } from './network-faults.ts'
+import { PipeBuffer } from './pipe-buffer.ts'
 import { PipeDraws } from './pipe-draws.ts'
-import type { PipePlace } from './pipe-place.ts'
+import type { PipeIdentity } from './pipe-identity.ts'
 import { SegmentKind } from './segment-queue.ts'
+import { SendTimeout } from './send-timeout.ts'
 import type { Wire } from './wire.ts'
 
 export class Pipe implements Flow {
@@ -42,36 +42,36 @@ export class Pipe implements Flow {
 
   readonly #wire: Wire
   readonly #draws: PipeDraws
-  readonly #freight = new Freight()
-  readonly #segments = this.#freight.segments
-  readonly #patience: Patience
+  readonly #buffer = new PipeBuffer()
+  readonly #segments = this.#buffer.segments
+  readonly #sendTimeout: SendTimeout
   readonly #alarm: Alarm
   #attached = false
   #open = false
   #broken = false
   /** A verdict broke the connection before it stood. */
-  #doomed = false
+  #resetPending = false
   #endQueued = false
   #delayUs = 0
   #heldUntilUs = 0
   #resetAfterBytes = NEVER
   #window: ScheduledEvent | undefined = undefined
 
-  constructor(wire: Wire, place: PipePlace) {
+  constructor(wire: Wire, identity: PipeIdentity) {
     this.#wire = wire
-    this.from = place.from
-    this.to = place.to
-    this.connection = place.connection
-    this.byOpener = place.byOpener
-    this.port = place.port
-    this.#draws = new PipeDraws(wire, place)
-    this.#patience = new Patience(wire, this)
+    this.from = identity.from
+    this.to = identity.to
+    this.connection = identity.connection
+    this.byOpener = identity.byOpener
+    this.port = identity.port
+    this.#draws = new PipeDraws(wire, identity)
+    this.#sendTimeout = new SendTimeout(wire, this)
     this.#alarm = new Alarm(wire.loop, () => this.#arrive())
   }
 
   /** Bytes that are not yet on their way. */
   get unsentBytes(): number {
-    return this.#freight.unsentBytes
+    return this.#buffer.unsentBytes
   }
 
   /** Nothing arrives before this time; `NEVER` where nothing is expected to. */
@@ -99,7 +99,7 @@ export class Pipe implements Flow {
   /** From now on bytes may be sent. */
   open(): void {
     this.#open = true
-    if (this.#doomed) this.#wire.cut(this)
+    if (this.#resetPending) this.#wire.cut(this)
     this.pump()
   }
 
@@ -109,9 +109,9 @@ export class Pipe implements Flow {
     let bytes = 0
     for (const part of parts) bytes += part.length
     if (bytes === 0) return
-    const verdict = this.#wire.judge?.onSend?.(this, parts)
+    const verdict = this.#wire.injector?.onSend?.(this, parts)
     if (verdict !== undefined && !this.#apply(verdict, this.sentBytes + bytes)) return
-    this.#freight.take(parts)
+    this.#buffer.take(parts)
     this.sentBytes += bytes
     this.pump()
   }
@@ -126,12 +126,12 @@ export class Pipe implements Flow {
   pump(): void {
     if (!this.#open || this.#broken) return
     // A process that stands still in a write sends what follows when the write is done.
-    const departUs = this.#wire.loop.nowOf(this.sender.life)
+    const departUs = this.#wire.loop.nowOf(this.sender.incarnation)
     while (this.unsentBytes > 0) {
-      const free = this.#wire.profile.receiveWindowBytes - this.#freight.inFlightBytes
+      const free = this.#wire.profile.receiveWindowBytes - this.#buffer.inFlightBytes
       if (free <= 0) break
       const count = this.#draws.segmentBytes(Math.min(this.unsentBytes, free, this.#wire.profile.segmentBytesMax))
-      const verdict = this.#wire.judge?.onSegment?.(this, count)
+      const verdict = this.#wire.injector?.onSegment?.(this, count)
       if (verdict !== undefined && !this.#apply(verdict, this.sentBytes - this.unsentBytes + count)) return
       this.#push(SegmentKind.data, count, departUs)
     }
@@ -153,20 +153,20 @@ export class Pipe implements Flow {
     if (this.#broken || !this.#attached) return
     this.dropUnsent()
     this.#broken = true
-    if (this.#draws.resetLoses()) this.#freight.clear()
+    if (this.#draws.resetLoses()) this.#buffer.clear()
     this.#push(SegmentKind.reset, 0, departUs)
     this.arm()
   }
 
   /** The sending process is gone: what only it held, and what it would have sent later, is never sent. */
   dropUnsent(): void {
-    this.#freight.dropUnsent(this.#wire.loop.nowUs)
+    this.#buffer.dropUnsent(this.#wire.loop.nowUs)
     this.arm()
   }
 
   /** The sender has given up: nothing is on its way any more. */
   abandon(): void {
-    this.#freight.clear()
+    this.#buffer.clear()
     this.arm()
   }
 
@@ -176,7 +176,7 @@ export class Pipe implements Flow {
   }
 
   /** Has the receiver's process left bytes that arrived untaken? */
-  hasUntaken(): boolean {
+  hasUnreadBytes(): boolean {
     return this.#heldUntilUs <= this.#wire.loop.nowUs && this.#segments.arrivedBytes(this.#wire.loop.nowUs) > 0
   }
 
@@ -186,25 +186,25 @@ export class Pipe implements Flow {
     const lifted = untilUs >= NEVER ? NEVER : untilUs + this.#draws.lagUs()
     if (lifted <= this.#heldUntilUs) return
     this.#heldUntilUs = lifted
-    this.#patience.watch()
+    this.#sendTimeout.watch()
     this.arm()
   }
 
   /** Lifts every hold and delay: what is on its way arrives when the sender tries again. */
   release(): void {
     const nowUs = this.#wire.loop.nowUs
-    const late = this.#segments.length > 0 && this.#freight.lastArriveUs > nowUs + this.#wire.profile.retransmitLagMaxUs
+    const late = this.#segments.length > 0 && this.#buffer.lastArriveUs > nowUs + this.#wire.profile.retransmitLagMaxUs
     if (this.#heldUntilUs <= nowUs && !late) return
-    this.#patience.calm()
+    this.#sendTimeout.cancel()
     this.#heldUntilUs = nowUs + this.#draws.lagUs()
-    this.#freight.hasten(this.#heldUntilUs)
+    this.#buffer.clampArrivals(this.#heldUntilUs)
     this.arm()
   }
 
   /** Sees to it that the next arrival is scheduled, for whoever the receiver is by now. */
   arm(): void {
     if (this.#segments.length === 0) this.#alarm.set(NEVER, nobody)
-    else this.#alarm.set(this.#nextArrivalUs(), this.receiver.gone ? nobody : this.receiver.life)
+    else this.#alarm.set(this.#nextArrivalUs(), this.receiver.gone ? nobody : this.receiver.incarnation)
   }
 
   #nextArrivalUs(): number {
@@ -220,10 +220,10 @@ export class Pipe implements Flow {
 
   #push(kind: SegmentKind, count: number, departUs: number): void {
     const lateUs = this.#delayUs + (count > 0 && this.unsentBytes === count ? this.#draws.resendingUs() : 0)
-    this.#freight.launch(kind, count, departUs, departUs + this.#draws.latencyUs() + lateUs)
+    this.#buffer.launch(kind, count, departUs, departUs + this.#draws.latencyUs() + lateUs)
     this.#delayUs = 0
     this.#wire.counters.segments++
-    this.#patience.watch()
+    this.#sendTimeout.watch()
   }
 
   #arrive(): void {
@@ -238,7 +238,7 @@ export class Pipe implements Flow {
     if (kind === SegmentKind.data) {
       this.#deliver(receiver)
     } else if (kind === SegmentKind.reset) {
-      this.#freight.clear()
+      this.#buffer.clear()
       receiver.broken('RESET', 'the peer, or something between, reset the connection')
     } else {
       this.#segments.shift()
@@ -252,10 +252,10 @@ export class Pipe implements Flow {
     const { loop } = this.#wire
     const buffer = receiver.buffer()
     if (buffer === undefined) return
-    const count = this.#freight.unload(buffer, loop.nowUs)
+    const count = this.#buffer.unload(buffer, loop.nowUs)
     this.deliveredBytes += count
     loop.hash.noteBytes(buffer, 0, count)
-    this.#wire.judge?.onDelivered?.(this)
+    this.#wire.injector?.onDelivered?.(this)
     if (this.unsentBytes > 0) this.#openWindow()
     receiver.received(count)
     if (this.deliveredBytes >= this.#resetAfterBytes) this.#wire.cut(this)
@@ -275,9 +275,9 @@ export class Pipe implements Flow {
       this.hold(NEVER)
       return
     }
-    const answered = this.#segments.headKind === SegmentKind.data || this.#segments.headKind === SegmentKind.connected
-    this.#freight.clear()
-    if (answered && !this.sender.gone) this.opposite.breakOff(this.#wire.loop.nowUs)
+    const needsReset = this.#segments.headKind === SegmentKind.data || this.#segments.headKind === SegmentKind.connected
+    this.#buffer.clear()
+    if (needsReset && !this.sender.gone) this.opposite.breakOff(this.#wire.loop.nowUs)
   }
 
   /** False when the bytes are lost. `endByte` is the position in the stream just behind them. */
@@ -296,7 +296,7 @@ export class Pipe implements Flow {
     } else if (verdict.kind === 'resetAfter') {
       this.#resetAfterBytes = Math.min(this.#resetAfterBytes, endByte)
     } else {
-      this.#doomed = !this.#attached
+      this.#resetPending = !this.#attached
       this.#wire.cut(this)
       return false
     }

@@ -12,11 +12,11 @@ export type SegmentKind = (typeof SegmentKind)[keyof typeof SegmentKind]
 
 /** Numbers kept of each segment: kind, count, departure, arrival. */
 const FIELDS = 4
-const SEGMENTS_AT_FIRST = 4
+const INITIAL_SEGMENTS = 4
 
 export class SegmentQueue {
-  #numbers = new Float64Array(SEGMENTS_AT_FIRST * FIELDS)
-  #capacity = SEGMENTS_AT_FIRST
+  #numbers = new Float64Array(INITIAL_SEGMENTS * FIELDS)
+  #capacity = INITIAL_SEGMENTS
   #head = 0
   #length = 0
 

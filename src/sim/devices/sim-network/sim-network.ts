@@ -11,11 +11,11 @@ import { assert } from '../../../world/assert.ts'
 import type { Address, ConnectionOwner } from '../../../world/network.ts'
 import type { KeyedDraws } from '../../draws/keyed-draws.ts'
 import type { EventLoop } from '../../loop/event-loop.ts'
-import type { Life } from '../life.ts'
+import type { Incarnation } from '../incarnation.ts'
 import { Dial } from './dial.ts'
 import type { Endpoint } from './endpoint.ts'
 import { Host, isOwnName } from './host.ts'
-import type { FlowFilter, NetworkCounters, NetworkJudge } from './network-judge.ts'
+import type { FlowFilter, NetworkCounters, NetworkInjector } from './network-faults.ts'
 import { defaultNetworkProfile, type NetworkProfile } from './network-profile.ts'
 import type { Pipe } from './pipe.ts'
 import { NODES_MAX } from './pipe-draws.ts'
@@ -41,7 +41,7 @@ export class SimNetwork implements Wire {
     partitions: 0,
   }
   /** Asked about every attempt, send and segment. The fault engine's to set. */
-  judge: NetworkJudge | undefined = undefined
+  injector: NetworkInjector | undefined = undefined
   isHealed = false
 
   readonly #hosts = new Map<number, Host>()
@@ -71,13 +71,13 @@ export class SimNetwork implements Wire {
   }
 
   /** A process connects. */
-  connect(life: Life, opener: Host, address: Address, owner: ConnectionOwner): Endpoint {
+  connect(incarnation: Incarnation, opener: Host, address: Address, owner: ConnectionOwner): Endpoint {
     const target = isOwnName(address.host) ? opener : this.#hostsByName.get(address.host)
     const pair = pairOf(opener.node, target?.node ?? NODES_MAX)
     const pairOrdinal = this.#pairs.get(pair) ?? 0
     this.#pairs.set(pair, pairOrdinal + 1)
     const connection = ++this.#connectionCount
-    const dial = new Dial(this, { life, opener, target, address, connection, pairOrdinal }, owner)
+    const dial = new Dial(this, { incarnation, opener, target, address, connection, pairOrdinal }, owner)
     opener.endpoints.add(dial.endpoint)
     this.#connections.add(dial.endpoint.out)
     dial.start()
@@ -85,7 +85,7 @@ export class SimNetwork implements Wire {
   }
 
   /** A process died; without power its host goes silent too. */
-  endLife(node: number, how: 'kill' | 'powerLoss'): void {
+  endProcess(node: number, how: 'kill' | 'powerLoss'): void {
     const host = this.#host(node)
     if (how === 'powerLoss') host.up = false
     for (const listener of host.listeners.values()) listener.open = false
@@ -107,17 +107,17 @@ export class SimNetwork implements Wire {
 
   /** Breaks every connection with a direction that matches; returns how many. */
   resetConnections(filter: FlowFilter): number {
-    const struck = [...this.#connections].filter((pipe) => matches(filter, pipe) || matches(filter, pipe.opposite))
-    for (const pipe of struck) this.cut(pipe)
-    return struck.length
+    const affected = [...this.#connections].filter((pipe) => matches(filter, pipe) || matches(filter, pipe.opposite))
+    for (const pipe of affected) this.cut(pipe)
+    return affected.length
   }
 
   /** What is on its way in the matching directions of present connections arrives at `untilUs` at the earliest. */
   stall(filter: FlowFilter, untilUs: number): number {
-    const struck = [...this.#pipes()].filter((pipe) => matches(filter, pipe))
-    for (const pipe of struck) pipe.hold(untilUs)
-    this.counters.stalls += struck.length
-    return struck.length
+    const affected = [...this.#pipes()].filter((pipe) => matches(filter, pipe))
+    for (const pipe of affected) pipe.hold(untilUs)
+    this.counters.stalls += affected.length
+    return affected.length
   }
 
   /** Nothing gets from one node to the other until `untilUs` (`NEVER`: until healed), neither old nor new. */
@@ -155,7 +155,7 @@ export class SimNetwork implements Wire {
   }
 
   forget(endpoint: Endpoint): void {
-    this.#hosts.get(endpoint.life.node)?.endpoints.delete(endpoint)
+    this.#hosts.get(endpoint.incarnation.node)?.endpoints.delete(endpoint)
     if (endpoint.out.receiver !== undefined && !endpoint.out.receiver.gone) return
     this.#connections.delete(endpoint.out.byOpener ? endpoint.out : endpoint.in)
   }

@@ -5,7 +5,7 @@
 import type { KeyedDraws } from '../../draws/keyed-draws.ts'
 import type { EventLoop } from '../../loop/event-loop.ts'
 import type { Endpoint } from './endpoint.ts'
-import type { NetworkCounters, NetworkJudge } from './network-judge.ts'
+import type { NetworkCounters, NetworkInjector } from './network-faults.ts'
 import type { NetworkProfile } from './network-profile.ts'
 import type { Pipe } from './pipe.ts'
 
@@ -14,7 +14,7 @@ export interface Wire {
   readonly draws: KeyedDraws
   readonly profile: NetworkProfile
   readonly counters: NetworkCounters
-  readonly judge: NetworkJudge | undefined
+  readonly injector: NetworkInjector | undefined
   /** Nothing is lost any more. */
   readonly isHealed: boolean
   /** Is the node's host on? */

@@ -64,7 +64,8 @@ export class RunningProcessors implements RunningService {
       restartsMax: Number.POSITIVE_INFINITY,
       onEvent: (event) => this.#observe(node, processor, event),
     })
-    if (redeployMs === 0 || node.world.life > 1 || node.name !== this.#stage.planned.nodes[0]) return processor.done
+    if (redeployMs === 0 || node.world.incarnation > 1 || node.name !== this.#stage.planned.nodes[0])
+      return processor.done
     await Promise.race([processor.done, node.sleepUntil(redeployMs)])
     node.say('stops for a deployment')
     await processor.stop()

@@ -268,7 +268,7 @@ describe('loading', () => {
     write({ a: '1' })
     await topic.pass()
     let left = failures
-    topic.machine.node.disk.judge = ({ kind }) => (kind === 'read' && left-- > 0 ? { kind: 'error' } : undefined)
+    topic.machine.node.disk.injector = ({ kind }) => (kind === 'read' && left-- > 0 ? { kind: 'error' } : undefined)
     topic.elect(2)
     topic.elect(1)
     await topic.pass()

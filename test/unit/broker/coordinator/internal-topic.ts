@@ -64,7 +64,7 @@ export class InternalTopic {
 
   async restart(): Promise<void> {
     this.machine.crash('kill')
-    this.machine.startLife()
+    this.machine.startProcess()
     await this.startBroker()
   }
 

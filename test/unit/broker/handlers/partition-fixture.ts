@@ -70,7 +70,7 @@ export class PartitionFixture {
 
   async crash(how: 'kill' | 'powerLoss'): Promise<void> {
     this.machine.crash(how)
-    this.machine.startLife()
+    this.machine.startProcess()
     await this.startBroker()
   }
 

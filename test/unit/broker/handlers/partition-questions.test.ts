@@ -133,7 +133,7 @@ describe('the log directory', () => {
   })
 
   it('is told as failed where it cannot be measured', async () => {
-    broker.machine.node.disk.judge = ({ kind }) => (kind === 'measure' ? { kind: 'error' } : undefined)
+    broker.machine.node.disk.injector = ({ kind }) => (kind === 'measure' ? { kind: 'error' } : undefined)
     const { errorCode, results } = await broker.ask(apis.describeLogDirs, 4, { topics: null })
     expect(errorCode).toBe(0)
     const unknown = { totalBytes: -1, usableBytes: -1, topics: [] }

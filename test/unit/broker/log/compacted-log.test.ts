@@ -125,7 +125,7 @@ describe('a cleaner whose broker ended while it replaced segments', () => {
     expect(await valuesOf(machine, loaded)).toEqual(values.map(String))
     expect(names().filter((each) => /\.(cleaned|swap|deleted)$/.test(each))).toEqual([])
     machine.crash('powerLoss')
-    machine.startLife()
+    machine.startProcess()
     // The recovery point goes on record with the start.
     const { recoveryPoint } = loaded
     expect(await valuesOf(machine, await load(machine, { settings, recoveryPoint }))).toEqual(values.map(String))
@@ -135,7 +135,7 @@ describe('a cleaner whose broker ended while it replaced segments', () => {
     await flush(machine, log)
     await machine.syncDirectory('')
     machine.crash('kill')
-    machine.startLife()
+    machine.startProcess()
   })
 
   it('is passed over where it was writing still', async () => {

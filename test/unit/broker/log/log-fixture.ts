@@ -130,7 +130,7 @@ export function load(machine: SimulatedMachine, reload: Reload = {}): Promise<Pa
 /** A kill of the present life, and the log in the next. */
 export function killAndLoad(machine: SimulatedMachine, reload: Reload = {}): Promise<PartitionLog> {
   machine.crash('kill')
-  machine.startLife()
+  machine.startProcess()
   return load(machine, reload)
 }
 

@@ -64,7 +64,7 @@ describe('an append', () => {
     machine.node.disk.capacityBytes = machine.node.disk.usedBytes + 100
     expect(log.append(batchOf({ values: [value(2)] }), 0)).toMatchObject({ kind: 'failed', error: { code: 'FULL' } })
     expect(log.endOffset).toBe(2)
-    machine.node.disk.mend()
+    machine.node.disk.repair()
     appendAll(log, [{ values: [value(2)] }])
     expect(await valuesOf(machine, log)).toEqual([value(0), value(1), value(2)])
     expect(machine.halts).toEqual([])
@@ -72,11 +72,11 @@ describe('an append', () => {
 
   it('that breaks off part-way ends this life, and the next cuts the half of it off', async () => {
     const log = logOf(2)
-    machine.node.disk.judge = ({ kind }) => (kind === 'append' ? { kind: 'torn' } : undefined)
+    machine.node.disk.injector = ({ kind }) => (kind === 'append' ? { kind: 'torn' } : undefined)
     expect(log.append(batchOf({ values: [value(2)] }), 0).kind).toBe('failed')
     expect(log.append(batchOf({ values: [value(2)] }), 0).kind).toBe('failed')
     expect(machine.halts).toMatchObject([{ code: 'IO', torn: true }])
-    machine.node.disk.judge = undefined
+    machine.node.disk.injector = undefined
     expect((await killAndLoad(machine)).endOffset).toBe(2)
   })
 })
@@ -353,7 +353,7 @@ describe('a flush', () => {
   it('serves requests that overlap as one', async () => {
     const log = logOf(3)
     let syncs = 0
-    machine.node.disk.judge = ({ kind, path }) => {
+    machine.node.disk.injector = ({ kind, path }) => {
       if (kind === 'sync' && path === logFile(0)) syncs++
       return undefined
     }
@@ -384,7 +384,7 @@ describe('a flush', () => {
 
   it('that fails is not tried again: the life ends', async () => {
     const log = logOf(3)
-    machine.node.disk.judge = ({ kind }) => (kind === 'sync' ? { kind: 'error' } : undefined)
+    machine.node.disk.injector = ({ kind }) => (kind === 'sync' ? { kind: 'error' } : undefined)
     let isDone = false
     log.flush(() => {
       isDone = true

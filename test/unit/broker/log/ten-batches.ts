@@ -26,7 +26,7 @@ export async function reloadAfter(
   reload: Reload = {},
 ): Promise<PartitionLog> {
   machine.crash('kill')
-  machine.startLife()
+  machine.startProcess()
   await change()
   return load(machine, { settings, ...reload })
 }

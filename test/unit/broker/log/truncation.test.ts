@@ -127,7 +127,7 @@ describe('a truncation', () => {
     await flush(machine, log)
     await machine.run(log.truncate(4))
     machine.crash('powerLoss')
-    machine.startLife()
+    machine.startProcess()
     const loaded = await load(machine, { settings, recoveryPoint: 4 })
     expect(await valuesOf(machine, loaded)).toEqual(values(4))
     expect(loaded.epochs.entries).toEqual([{ epoch: 0, startOffset: 0 }])
@@ -237,7 +237,7 @@ describe('a truncation that the disk does not carry out', () => {
     await expect(machine.run(log.truncate(4))).rejects.toMatchObject({ code: 'FULL' })
     expect(log.endOffset).toBe(8)
     expect(await valuesOf(machine, log)).toEqual(values(8))
-    machine.node.disk.mend()
+    machine.node.disk.repair()
     appendAll(log, [{}])
     await flush(machine, log)
     expect([log.flushedEnd, log.recoveryPoint]).toEqual([9, 9])
@@ -246,7 +246,7 @@ describe('a truncation that the disk does not carry out', () => {
 
   it('ends this life where the cut is not durable', async () => {
     await flush(machine, log)
-    machine.node.disk.judge = ({ kind, path }) =>
+    machine.node.disk.injector = ({ kind, path }) =>
       kind === 'sync' && path === logFile(3) ? { kind: 'error' } : undefined
     log.truncate(4).catch(() => undefined)
     await machine.runAll()

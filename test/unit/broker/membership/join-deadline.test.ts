@@ -13,7 +13,7 @@ async function startAlone(roles: string, settings: Readonly<Record<string, strin
     ...{ listen: { host: 'node-1', port: 9092 }, clusterId: 'MkU3OEVBNTcwNTJENDM2Qg', onLogLine },
     settings: { 'process.roles': roles, 'controller.quorum.voters': voters, ...settings },
   })
-  const { clock, promises } = machine.machines.addNode({ id: 9, hostName: 'observer' }).startLife()
+  const { clock, promises } = machine.machines.addNode({ id: 9, hostName: 'observer' }).startProcess()
   await machine.run(
     new Promise<void>((resolve) => {
       clock.setTimer(forMs * 1000, () => resolve(promises.mark()))

@@ -20,7 +20,7 @@ beforeEach(async () => {
 async function killAndStart(): Promise<{ readonly replayed: number; readonly snapshots: number }> {
   machine.crash('kill')
   const told = machine.events.length
-  broker = await machine.run(Broker.start(machine.startLife(), { listen }))
+  broker = await machine.run(Broker.start(machine.startProcess(), { listen }))
   const loaded = machine.events.slice(told).find(({ type }) => type === 'SnapshotLoaded')
   const from = loaded === undefined ? 0 : (loaded as unknown as { readonly endOffset: number }).endOffset
   const replayed = broker.image.endOffset - from
@@ -46,7 +46,7 @@ describe('a broker that is killed again and again', () => {
     const { endOffset, epoch, hash } = broker.image.freeze()
     machine.crash('kill')
     const told = machine.events.length
-    await machine.run(Broker.start(machine.startLife(), { listen }))
+    await machine.run(Broker.start(machine.startProcess(), { listen }))
     const snapshot = { type: 'SnapshotLoaded', endOffset, epoch }
     expect(machine.events.slice(told)).toContainEqual(expect.objectContaining(snapshot))
     const applied = machine.events.slice(told).find(({ type }) => type === 'ImageApplied')

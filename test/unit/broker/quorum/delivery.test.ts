@@ -45,7 +45,7 @@ it('a node that has much to catch up on is delivered it in order, in several eve
   const written = first.delivered.filter(({ records }) => records > 0)
   expect(written).toHaveLength(BATCHES)
   machine.crash('kill')
-  machine.startLife()
+  machine.startProcess()
   const { delivered } = await start(machine)
   const again = delivered.filter(({ records }) => records > 0)
   expect(again.map(({ baseOffset }) => baseOffset)).toEqual(written.map(({ baseOffset }) => baseOffset))

@@ -11,7 +11,7 @@ import { encodeMetadataRecord } from '../../../../src/protocol/metadata-records/
 import { readBatchHeader } from '../../../../src/protocol/record-batch.ts'
 import { encodeBatch } from '../../../../src/protocol/record-batch-encode.ts'
 import { ZERO_UUID } from '../../../../src/protocol/uuid.ts'
-import type { DiskOperation, DiskVerdict } from '../../../../src/sim/devices/sim-disk/disk-judge.ts'
+import type { DiskOperation, DiskVerdict } from '../../../../src/sim/devices/sim-disk/disk-faults.ts'
 import { SimulatedMachine } from '../simulated-machine.ts'
 
 const vote = { epoch: 4, leaderId: -1, votedFor: { id: 2, directoryId: ZERO_UUID } }
@@ -35,7 +35,7 @@ beforeEach(async () => {
 
 /** From now on the disk answers such operations with this verdict. */
 function judge(matches: (operation: DiskOperation) => boolean, verdict: DiskVerdict): void {
-  machine.node.disk.judge = (operation) => (matches(operation) ? verdict : undefined)
+  machine.node.disk.injector = (operation) => (matches(operation) ? verdict : undefined)
 }
 
 /** Lets time run until `start` has called back, or nothing is left to happen. */
@@ -60,7 +60,7 @@ describe('a vote', () => {
     expect(await isDone((then) => effects.persist(vote, then))).toBe(true)
     expect(machine.events).toContainEqual({ type: 'VotePersisted', epoch: 4, votedFor: 2 })
     machine.crash('powerLoss')
-    const world = machine.startLife()
+    const world = machine.startProcess()
     expect(await machine.run(readQuorumState(world))).toMatchObject({ epoch: 4, votedFor: { id: 2 } })
   })
 

@@ -34,7 +34,7 @@ async function open(): Promise<MetadataLog> {
 /** The life ends by a kill, and another begins. */
 async function openAgain(): Promise<MetadataLog> {
   machine.crash('kill')
-  machine.startLife()
+  machine.startProcess()
   return open()
 }
 

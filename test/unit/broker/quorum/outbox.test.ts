@@ -9,7 +9,7 @@ const LIMIT_US = 1_000_000
 
 describe('Requests to voters', () => {
   const machines = createSimulatedMachines({ seed: 1, eventsPerInstantMax: 1000, onHalt: () => undefined })
-  const { clock } = machines.addNode({ id: 1, hostName: 'node-1' }).startLife()
+  const { clock } = machines.addNode({ id: 1, hostName: 'node-1' }).startProcess()
   let sent: { readonly to: number; readonly done: (answer: PeerAnswer | undefined) => void }[] = []
   let events: RaftEvent[] = []
   let turn = 1

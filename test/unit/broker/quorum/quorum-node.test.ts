@@ -46,7 +46,7 @@ class ThreeNodes {
   }
 
   async start(id: number): Promise<void> {
-    const world = this.machines.node(id).startLife()
+    const world = this.machines.node(id).startProcess()
     const observer = new Observer(world.trace)
     const options = { world, observer, rules: logRules, nodeId: id, clusterId: CLUSTER }
     const directory = await this.until(LogDirectory.open(options))
@@ -217,7 +217,7 @@ describe('three nodes', () => {
 
   it('a node that cannot put its vote on record stops', async () => {
     const { nodes, leader, one, other } = await atWork()
-    nodes.machines.node(one).disk.judge = ({ path, kind }) =>
+    nodes.machines.node(one).disk.injector = ({ path, kind }) =>
       kind === 'sync' && path.startsWith(`${METADATA_DIRECTORY}/quorum-state`) ? { kind: 'error' } : undefined
     nodes.powerLoss(leader)
     await nodes.runUntil(() => nodes.halts.length > 0)

@@ -26,7 +26,7 @@ it('quorum-state is one line of JSON, durable when it is written', async () => {
     ...{ clusterId: CLUSTER, leaderId: -1, leaderEpoch: 41, votedId: 3, appliedOffset: 0 },
     ...{ currentVoters: [{ voterId: 1 }, { voterId: 2 }, { voterId: 3 }], data_version: 0 },
   })
-  machine.startLife()
+  machine.startProcess()
   expect(await machine.run(readQuorumState(machine.world))).toEqual(election)
 })
 

@@ -164,7 +164,7 @@ describe('a snapshot that a follower fetches', () => {
     await follower.runUntil(() => follower.machine.halts.length > 0)
     expect(follower.machine.halts[0]!.message).toMatch(/was it written by a newer version/)
     expect([follower.loaded, follower.tries]).toEqual([[], 1])
-    follower.machine.startLife()
+    follower.machine.startProcess()
     expect(follower.files).not.toContain(name)
   })
 

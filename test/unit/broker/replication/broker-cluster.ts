@@ -54,7 +54,7 @@ export class BrokerCluster {
       onHalt: (node, reason) => this.lines.push(`${node} halted: ${reason.message}`),
     })
     for (const id of this.ids) this.machines.addNode({ id, hostName: hostOf(id) })
-    this.#clientWorld = this.machines.addNode({ id: CLIENT, hostName: 'client' }).startLife()
+    this.#clientWorld = this.machines.addNode({ id: CLIENT, hostName: 'client' }).startProcess()
     this.#peers = new Peers({ world: this.#clientWorld, clientId: 'test', setupTimeoutMs: 1000 })
     const bootstrap = this.ids.map((id) => ({ host: hostOf(id), port: 9092 }))
     this.client = new Client(this.#clientWorld, { bootstrap, clientId: 'test' })
@@ -156,7 +156,7 @@ export class BrokerCluster {
   }
 
   async #launch(id: number): Promise<void> {
-    const world = this.machines.node(id).startLife()
+    const world = this.machines.node(id).startProcess()
     this.machines.loop.mark()
     const voters = this.ids.map((voter) => `${voter}@${hostOf(voter)}:9093`).join(',')
     const settings = { 'node.id': String(id), 'controller.quorum.voters': voters, ...QUICK, ...this.#options.settings }

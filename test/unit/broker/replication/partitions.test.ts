@@ -91,9 +91,9 @@ describe('the partitions of a broker', () => {
     const indexes = Array.from({ length: 40 }, (_, index) => index)
     commit(topicRecord('orders', first), ...indexes.map((index) => partitionRecord(first, index, [1])))
     machine.crash('kill')
-    machine.startLife()
+    machine.startProcess()
     const synced: string[] = []
-    machine.node.disk.judge = ({ kind, path }) => {
+    machine.node.disk.injector = ({ kind, path }) => {
       if (kind === 'sync') synced.push(path.slice(0, path.indexOf('/')))
       return undefined
     }
@@ -123,7 +123,7 @@ describe('the partitions of a broker', () => {
     commit(setting('1', '5'))
     expect(retentionMs()).toBe(5)
     machine.crash('kill')
-    machine.startLife()
+    machine.startProcess()
     await start()
     expect(retentionMs()).toBe(5)
     commit(setting('1', null), setting('', null))
@@ -215,7 +215,7 @@ describe('the log of a removed topic', () => {
     commit(removal())
     await pass(500)
     machine.crash('kill')
-    machine.startLife()
+    machine.startProcess()
     await start()
     partitions.startHousekeeping()
     expect(directories()).toHaveLength(1)
@@ -241,7 +241,7 @@ describe('the log of a removed topic', () => {
       append()
       await machine.runEvents(seed % 7)
       machine.crash('powerLoss')
-      machine.startLife()
+      machine.startProcess()
       await start()
       const { log } = partitions.get('orders', 0)!
       expect(log.startOffset, `seed ${seed}`).toBe(0)
@@ -296,7 +296,7 @@ describe('a topic of very many partitions', () => {
   it('is made whole by the next start where this life ends on the way', async () => {
     commit(...created())
     machine.crash('kill')
-    machine.startLife()
+    machine.startProcess()
     await start()
     expect(here()).toBe(many.length)
   })

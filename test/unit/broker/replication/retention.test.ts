@@ -139,7 +139,7 @@ describe('retention', () => {
       partitions.startHousekeeping()
       expect(await until('SegmentDeleted', 1 + (seed % 3))).toBe(true)
       machine.crash('powerLoss')
-      machine.startLife()
+      machine.startProcess()
       await machine.run(open())
       const logs: PartitionLog[] = []
       const load = async () => void logs.push(await directory.load(name, configOf(expiring)))

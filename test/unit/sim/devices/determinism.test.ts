@@ -58,7 +58,7 @@ function build(options: Options): SimulatedMachines {
   if (options.record !== undefined) machines.hash.recordRange(...options.record)
   for (const id of NODES) {
     const node = machines.addNode({ id, hostName: `node-${id}`, clock: { driftPpm: id * 10, skewMs: id } })
-    startGossip(node.startLife(), id)
+    startGossip(node.startProcess(), id)
   }
   if (options.faults !== false) scheduleFaults(machines)
   return machines
@@ -68,7 +68,7 @@ function scheduleFaults(machines: SimulatedMachines): void {
   const at = (timeUs: number, act: () => void): void => {
     machines.loop.scheduleAt(timeUs, EventKind.fault, nobody, act)
   }
-  const restart = (node: SimNode): void => startGossip(node.startLife(), node.id)
+  const restart = (node: SimNode): void => startGossip(node.startProcess(), node.id)
   at(3_000_000, () => machines.node(1).kill())
   at(4_000_000, () => restart(machines.node(1)))
   at(5_000_000, () => machines.node(2).powerLoss(77))
@@ -121,7 +121,7 @@ describe('a simulation', () => {
   test("draws for one pair of machines whatever it does to another's", () => {
     const arrivals = (thirdTalks: boolean): number[] => {
       const machines = createSimulatedMachines({ seed: 3 })
-      const worlds = NODES.map((id) => machines.addNode({ id, hostName: `node-${id}` }).startLife())
+      const worlds = NODES.map((id) => machines.addNode({ id, hostName: `node-${id}` }).startProcess())
       const seen: number[] = []
       const buffer = new Uint8Array(10)
       const sink = (onReceived: () => void, onConnected: () => void): ConnectionOwner => ({

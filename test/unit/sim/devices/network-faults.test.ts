@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import type { NetworkJudge } from '../../../../src/sim/devices/sim-network/network-judge.ts'
+import type { NetworkInjector } from '../../../../src/sim/devices/sim-network/network-faults.ts'
 import { NEVER } from '../../../../src/sim/loop/event-loop.ts'
 import { connectedPair, dial, run, serve } from './talkers.ts'
 
@@ -40,7 +40,7 @@ describe('the death of a process', () => {
   test('in a stalled write takes with it what would have been sent behind the write', () => {
     const { machines, client, server, serverWorld } = connectedPair({ network: { resetLosesPerMillion: 0 } })
     const file = serverWorld.disk.open('log', { create: true })
-    machines.node(1).disk.judge = ({ kind }) => (kind === 'append' ? { kind: 'stall', us: 3 * SECOND } : undefined)
+    machines.node(1).disk.injector = ({ kind }) => (kind === 'append' ? { kind: 'stall', us: 3 * SECOND } : undefined)
     server.onReceived = () => {
       file.append([new Uint8Array(1)])
       server.say('done')
@@ -61,7 +61,7 @@ describe('a power loss', () => {
     client.say('into the dark')
     run(machines, 20 * SECOND)
     expect(client.heard).toEqual(['connected'])
-    machines.node(1).startLife()
+    machines.node(1).startProcess()
     run(machines)
     expect(client.heard).toEqual(['connected', 'closed RESET'])
     expect(machines.loop.nowUs).toBeLessThan(21 * SECOND)
@@ -145,7 +145,7 @@ describe('what is in the way', () => {
 
   test('can be a reset, of chosen pairs only', () => {
     const { machines, client, server, clientWorld } = connectedPair()
-    serve(machines.addNode({ id: 3, hostName: 'other' }).startLife(), undefined, 'other')
+    serve(machines.addNode({ id: 3, hostName: 'other' }).startProcess(), undefined, 'other')
     run(machines, 2 * SECOND)
     const bystander = dial(clientWorld, 'other')
     run(machines, 3 * SECOND)
@@ -178,7 +178,7 @@ describe('a machine that is back', () => {
     client.say('into the dark')
     machines.network.partition(1, 2, 'bToA', NEVER)
     run(machines, 5 * SECOND)
-    machines.node(1).startLife()
+    machines.node(1).startProcess()
     run(machines, 10 * SECOND)
     expect(client.heard).toEqual(['connected'])
     machines.network.heal({})
@@ -188,9 +188,9 @@ describe('a machine that is back', () => {
 })
 
 describe('verdicts', () => {
-  function judged(judge: NetworkJudge) {
+  function judged(judge: NetworkInjector) {
     const pair = connectedPair()
-    pair.machines.network.judge = judge
+    pair.machines.network.injector = judge
     return pair
   }
 

@@ -12,7 +12,7 @@ const PAGE = 4096
 function withFile(seed: number, disk: Partial<DiskProfile> = {}) {
   const machines = createSimulatedMachines({ seed })
   const node = machines.addNode({ id: 1, hostName: 'one', disk })
-  const world = node.startLife()
+  const world = node.startProcess()
   const file = world.disk.open('log', { create: true })
   world.disk.syncDirectory('', () => undefined)
   const settle = (): void => run(machines)
@@ -51,9 +51,9 @@ describe('a process kill', () => {
       file.append([bytes(PAGE, 1)])
       sync()
       file.append([bytes(2 * PAGE, 2)])
-      node.disk.judge = ({ kind }) => (kind === 'sync' ? { kind: 'error' } : undefined)
+      node.disk.injector = ({ kind }) => (kind === 'sync' ? { kind: 'error' } : undefined)
       sync()
-      node.disk.judge = undefined
+      node.disk.injector = undefined
       sync()
       expect(node.disk.peek('log').at(-1)).toBe(2)
       node.kill()
@@ -236,7 +236,7 @@ describe('a power loss', () => {
   test('never brings back what a failed sync dropped', () => {
     for (const seed of seeds) {
       const { node, file, sync } = withFile(seed)
-      node.disk.judge = ({ kind, ordinal }) => (kind === 'sync' && ordinal === 1 ? { kind: 'error' } : undefined)
+      node.disk.injector = ({ kind, ordinal }) => (kind === 'sync' && ordinal === 1 ? { kind: 'error' } : undefined)
       file.append([bytes(PAGE, 1)])
       sync()
       sync()

@@ -50,7 +50,7 @@ describe('the clock of a life', () => {
   function world(driftPpm: number) {
     const machines = createSimulatedMachines({ seed: 1 })
     const node = machines.addNode({ id: 1, hostName: 'one', clock: { driftPpm } })
-    return { machines, node, clock: node.startLife().clock }
+    return { machines, node, clock: node.startProcess().clock }
   }
 
   test('fires timers when its own monotonic time has passed, not before and not after', () => {
@@ -73,7 +73,7 @@ describe('the clock of a life', () => {
     for (const driftPpm of [0, -200, 1000]) {
       const machines = createSimulatedMachines({ seed: 1 })
       const profile = { driftPpm, timersLateUs: 1000 }
-      const { clock } = machines.addNode({ id: 1, hostName: 'one', clock: profile }).startLife()
+      const { clock } = machines.addNode({ id: 1, hostName: 'one', clock: profile }).startProcess()
       const start = clock.monotonicUs()
       const fired: { readonly delay: number; readonly late: number }[] = []
       for (const delay of [2999, 0, 1000, 1, 1001]) {
@@ -106,7 +106,7 @@ describe('the clock of a life', () => {
     node.clock.jump(60_000)
     expect([clock.wallMs(), clock.monotonicUs()]).toEqual([before[0]! + 60_000, before[1]])
     node.kill()
-    const next = node.startLife().clock
+    const next = node.startProcess().clock
     expect(next.wallMs()).toBe(before[0]! + 60_000)
     expect(next.monotonicUs()).not.toBe(before[1])
     run(machines)

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import type { DiskVerdict } from '../../../../src/sim/devices/sim-disk/disk-judge.ts'
+import type { DiskVerdict } from '../../../../src/sim/devices/sim-disk/disk-faults.ts'
 import { createSimulatedMachines } from '../../../../src/sim/devices/simulated-machines.ts'
 import { DiskError, type DiskFile, type DiskLock } from '../../../../src/world/disk.ts'
 import { run } from './talkers.ts'
@@ -7,7 +7,7 @@ import { run } from './talkers.ts'
 function machine(disk = {}) {
   const machines = createSimulatedMachines({ seed: 5 })
   const node = machines.addNode({ id: 1, hostName: 'one', disk })
-  return { machines, node, world: node.startLife() }
+  return { machines, node, world: node.startProcess() }
 }
 
 const bytes = (count: number, value = 1): Uint8Array => new Uint8Array(count).fill(value)
@@ -124,7 +124,7 @@ describe('a simulated disk', () => {
     take()
     node.kill()
     const old = lock!
-    const next = node.startLife()
+    const next = node.startProcess()
     take(next.disk)
     old.release()
     take(next.disk)
@@ -151,7 +151,7 @@ describe('verdicts on a disk', () => {
     const made = machine()
     const file = made.world.disk.open('f', { create: true })
     file.append([bytes(10)])
-    made.node.disk.judge = (operation) => (operation.kind === kind ? verdict : undefined)
+    made.node.disk.injector = (operation) => (operation.kind === kind ? verdict : undefined)
     return { ...made, file }
   }
 
@@ -161,14 +161,14 @@ describe('verdicts on a disk', () => {
     expect([codeOf(() => full.append([bytes(5)])), full.size]).toEqual(['FULL', 10])
     const { file, node } = judged('append', { kind: 'torn' })
     expect(codeOf(() => file.append([bytes(5)]))).toBe('IO torn')
-    node.disk.judge = undefined
+    node.disk.injector = undefined
     expect(codeOf(() => file.append([bytes(5)]))).toBe('IO torn')
   })
 
   test('name the operation: its kind, path, size and how many of its kind there were', () => {
     const { world, node, machines } = machine()
     const seen: string[] = []
-    node.disk.judge = ({ kind, path, bytes: size, ordinal }) => void seen.push(`${kind} ${path} ${size} ${ordinal}`)
+    node.disk.injector = ({ kind, path, bytes: size, ordinal }) => void seen.push(`${kind} ${path} ${size} ${ordinal}`)
     const file = world.disk.open('f', { create: true })
     file.append([bytes(3)])
     file.append([bytes(4)])
@@ -202,7 +202,7 @@ describe('verdicts on a disk', () => {
     for (const when of ['before', 'during', 'after'] as const) {
       const { file, node, world } = judged('append', { kind: 'crash', when, how: 'kill' })
       file.append([bytes(1000)])
-      expect([node.life, world.alive]).toEqual([undefined, false])
+      expect([node.incarnation, world.alive]).toEqual([undefined, false])
       sizes.add(node.disk.peek('f').length)
     }
     const [before, during, after] = [...sizes]
@@ -267,9 +267,9 @@ describe('a disk that breaks', () => {
     node.disk.breakReads('f', { from: 5000, to: 5100, once: false })
     expect([read(file, 0, 5000), read(file, 5099, 10), read(file, 5100, 10)]).toEqual([5000, 'IO', 10])
     node.kill()
-    const again = node.startLife().disk.open('f', { create: false })
+    const again = node.startProcess().disk.open('f', { create: false })
     expect(read(again, 4999, 2)).toBe('IO')
-    node.disk.mend()
+    node.disk.repair()
     expect(read(again, 4999, 2)).toBe(2)
   })
 

@@ -170,8 +170,8 @@ describe('an attempt to connect', () => {
 
   test('is refused, a while later, where nobody listens', () => {
     const { machines, server, client } = twoHosts()
-    server.startLife()
-    const talker = dial(client.startLife())
+    server.startProcess()
+    const talker = dial(client.startProcess())
     expect(talker.heard).toEqual([])
     run(machines)
     expect(talker.heard).toEqual(['closed REFUSED'])
@@ -180,7 +180,7 @@ describe('an attempt to connect', () => {
 
   test('fails where no machine has the name', () => {
     const { machines, client } = twoHosts()
-    const talker = dial(client.startLife(), 'nobody')
+    const talker = dial(client.startProcess(), 'nobody')
     run(machines)
     expect(talker.heard).toEqual(['closed HOST_NOT_FOUND'])
   })
@@ -188,10 +188,10 @@ describe('an attempt to connect', () => {
   test('times out where the host has no power, and succeeds if it is back in time', () => {
     for (const back of [false, true]) {
       const { machines, server, client } = twoHosts()
-      server.startLife()
+      server.startProcess()
       server.powerLoss()
-      const talker = dial(client.startLife())
-      if (back) machines.loop.scheduleAt(5_000_000, EventKind.harness, nobody, () => void serve(server.startLife()))
+      const talker = dial(client.startProcess())
+      if (back) machines.loop.scheduleAt(5_000_000, EventKind.harness, nobody, () => void serve(server.startProcess()))
       run(machines)
       expect(talker.heard).toEqual([back ? 'connected' : 'closed TIMED_OUT'])
     }
@@ -199,8 +199,8 @@ describe('an attempt to connect', () => {
 
   test('may be given up by its owner', () => {
     const { machines, server, client } = twoHosts()
-    const accepted = serve(server.startLife())
-    const world = client.startLife()
+    const accepted = serve(server.startProcess())
+    const world = client.startProcess()
     run(machines, 1000)
     const talker = dial(world)
     talker.connection.reset()
@@ -210,9 +210,9 @@ describe('an attempt to connect', () => {
 
   test('that its owner takes back before the listening process woke up is handed to that one, already broken', () => {
     const { machines, server, client } = twoHosts()
-    const accepted = serve(server.startLife())
+    const accepted = serve(server.startProcess())
     run(machines, 1000)
-    const talker = dial(client.startLife())
+    const talker = dial(client.startProcess())
     server.pause(10_000_000)
     run(machines, 1_000_000)
     talker.connection.reset()
@@ -224,7 +224,7 @@ describe('an attempt to connect', () => {
 
   test('reaches the own machine as localhost', () => {
     const { machines, server } = twoHosts()
-    const world = server.startLife()
+    const world = server.startProcess()
     const accepted = serve(world)
     run(machines, 1000)
     const talker = dial(world, 'localhost')
@@ -235,7 +235,7 @@ describe('an attempt to connect', () => {
 
 describe('a listener', () => {
   function listening(host: string, port: number, world = createSimulatedMachines({ seed: 1 })) {
-    const node = world.addNode({ id: 1, hostName: 'server' }).startLife()
+    const node = world.addNode({ id: 1, hostName: 'server' }).startProcess()
     const outcomes: [string | undefined, number][] = []
     const listen = () =>
       node.network.listen(
@@ -276,8 +276,8 @@ describe('a listener', () => {
 
   test('refuses once it is closed; what it accepted lives on', () => {
     const machines = createSimulatedMachines({ seed: 1 })
-    const server = machines.addNode({ id: 1, hostName: 'server' }).startLife()
-    const client = machines.addNode({ id: 2, hostName: 'client' }).startLife()
+    const server = machines.addNode({ id: 1, hostName: 'server' }).startProcess()
+    const client = machines.addNode({ id: 2, hostName: 'client' }).startProcess()
     const accepted: Talker[] = []
     const accept = (connection: Talker['connection']) => {
       const talker = new Talker()

@@ -60,7 +60,7 @@ describe('a life that is over', () => {
   test('sees its open files as they were when it ended, whatever becomes of them', () => {
     const machines = createSimulatedMachines({ seed: 1 })
     const node = machines.addNode({ id: 1, hostName: 'one' })
-    const { disk } = node.startLife()
+    const { disk } = node.startProcess()
     const files = Array.from({ length: 9 }, (_, index) => disk.open(`f${index}`, { create: true }))
     disk.syncDirectory('', () => undefined)
     run(machines)
@@ -70,10 +70,10 @@ describe('a life that is over', () => {
     expect(left.some((size) => size < 500)).toBe(true)
     expect(files.map(({ size }) => size)).toEqual(left.map(() => 500))
 
-    const second = node.startLife().disk.open('f0', { create: true })
+    const second = node.startProcess().disk.open('f0', { create: true })
     node.kill()
     node
-      .startLife()
+      .startProcess()
       .disk.open('f0', { create: true })
       .append([new Uint8Array(3)])
     expect([second.size, files[0]!.size]).toEqual([left[0], 500])
@@ -85,9 +85,9 @@ describe('a life that is over', () => {
     old.append([new Uint8Array([1, 2, 3])])
     const node = machines.node(1)
     node.kill()
-    const next = node.startLife()
+    const next = node.startProcess()
     old.append([new Uint8Array([4])])
-    expect([next.life, next.disk.open('f', { create: false }).size]).toEqual([2, 3])
+    expect([next.incarnation, next.disk.open('f', { create: false }).size]).toEqual([2, 3])
     expect(drawBytes(next.random, 8)).not.toEqual(drawBytes(serverWorld.random, 8))
     const refused = dial(clientWorld)
     run(machines)
@@ -98,7 +98,7 @@ describe('a life that is over', () => {
     const halted: unknown[] = []
     const machines = createSimulatedMachines({ seed: 1, onHalt: (node, reason) => halted.push([node, reason.message]) })
     const node = machines.addNode({ id: 9, hostName: 'nine' })
-    const world = node.startLife()
+    const world = node.startProcess()
     const file = world.disk.open('f', { create: true })
     world.clock.setTimer(5, () => {
       world.halt(new Error('the disk cannot be trusted'))
@@ -106,7 +106,11 @@ describe('a life that is over', () => {
     })
     world.clock.setTimer(6, () => expect.fail('a timer of a life that is over'))
     run(machines)
-    expect([halted, node.life, node.disk.peek('f').length]).toEqual([[[9, 'the disk cannot be trusted']], undefined, 0])
+    expect([halted, node.incarnation, node.disk.peek('f').length]).toEqual([
+      [[9, 'the disk cannot be trusted']],
+      undefined,
+      0,
+    ])
   })
 })
 
@@ -143,7 +147,7 @@ describe('a process that stands still', () => {
     node.pause(1_000_000_000)
     node.kill()
     const fired: number[] = []
-    node.startLife().clock.setTimer(1000, () => fired.push(machines.loop.nowUs))
+    node.startProcess().clock.setTimer(1000, () => fired.push(machines.loop.nowUs))
     run(machines)
     expect(fired).toEqual([1_001_000])
   })
@@ -157,18 +161,18 @@ describe('what a process tells', () => {
       onTrace: (node, life, event) => seen.push([node, life, event]),
     })
     const node = machines.addNode({ id: 4, hostName: 'four' })
-    const { trace } = node.startLife()
+    const { trace } = node.startProcess()
     trace.emit({ type: 'started' })
     node.kill()
     trace.emit({ type: 'from beyond' })
     expect([seen, trace.listening]).toEqual([[[4, 1, { type: 'started' }]], false])
-    const silent = createSimulatedMachines({ seed: 1 }).addNode({ id: 1, hostName: 'one' }).startLife()
+    const silent = createSimulatedMachines({ seed: 1 }).addNode({ id: 1, hostName: 'one' }).startProcess()
     expect(silent.trace.listening).toBe(false)
   })
 
   test('by promises is drained after the event that settles them', async () => {
     const machines = createSimulatedMachines({ seed: 1 })
-    const world = machines.addNode({ id: 1, hostName: 'one' }).startLife()
+    const world = machines.addNode({ id: 1, hostName: 'one' }).startProcess()
     const host = immediateHost()
     const at: number[] = []
     const sleep = (us: number): Promise<void> =>
@@ -187,8 +191,8 @@ describe('what a process tells', () => {
   test('by throwing while it accepts costs it that connection', () => {
     const errors: number[] = []
     const machines = createSimulatedMachines({ seed: 1, onNodeError: (node) => errors.push(node) })
-    const server = machines.addNode({ id: 1, hostName: 'server' }).startLife()
-    const client = machines.addNode({ id: 2, hostName: 'client' }).startLife()
+    const server = machines.addNode({ id: 1, hostName: 'server' }).startProcess()
+    const client = machines.addNode({ id: 2, hostName: 'client' }).startProcess()
     const accept = (): never => {
       throw new Error('a bug')
     }
@@ -204,7 +208,7 @@ describe('what a process tells', () => {
     const errors: unknown[] = []
     const machines = createSimulatedMachines({ seed: 1, onNodeError: (node) => errors.push(node) })
     const node = machines.addNode({ id: 6, hostName: 'six' })
-    node.startLife().clock.setTimer(1, () => {
+    node.startProcess().clock.setTimer(1, () => {
       node.powerLoss()
       throw new Error('what was relied on is gone')
     })
@@ -218,7 +222,7 @@ describe('what a process tells', () => {
       seed: 1,
       onNodeError: (node, error) => errors.push([node, String(error)]),
     })
-    const { clock, promises } = machines.addNode({ id: 6, hostName: 'six' }).startLife()
+    const { clock, promises } = machines.addNode({ id: 6, hostName: 'six' }).startProcess()
     const fail = (what: string) => (): never => {
       throw new Error(what)
     }
@@ -236,11 +240,11 @@ test('a life that is over uses up no draw of its machine: when its last microtas
   const lockedAt = (lastWords: (disk: Disk) => void): number => {
     const machines = createSimulatedMachines({ seed: 7 })
     const node = machines.addNode({ id: 1, hostName: 'one' })
-    const { disk } = node.startLife()
+    const { disk } = node.startProcess()
     node.kill(1)
     lastWords(disk)
     let atUs = -1
-    node.startLife().disk.lock('', () => {
+    node.startProcess().disk.lock('', () => {
       atUs = machines.loop.nowUs
     })
     run(machines)

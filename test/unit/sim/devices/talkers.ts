@@ -100,8 +100,8 @@ export function connectedPair(
   options: { seed?: number; network?: Partial<NetworkProfile>; bufferBytes?: number } = {},
 ): Pair {
   const machines = createSimulatedMachines({ seed: options.seed ?? 1, network: options.network ?? {} })
-  const serverWorld = machines.addNode({ id: 1, hostName: 'server' }).startLife()
-  const clientWorld = machines.addNode({ id: 2, hostName: 'client' }).startLife()
+  const serverWorld = machines.addNode({ id: 1, hostName: 'server' }).startProcess()
+  const clientWorld = machines.addNode({ id: 2, hostName: 'client' }).startProcess()
   const accepted = serve(serverWorld, options.bufferBytes)
   run(machines, 500_000)
   const client = dial(clientWorld)

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import type { BrokerEvent } from '../../../../src/broker/observe/events.ts'
-import type { DiskOperation, DiskOperationKind } from '../../../../src/sim/devices/sim-disk/disk-judge.ts'
+import type { DiskOperation, DiskOperationKind } from '../../../../src/sim/devices/sim-disk/disk-faults.ts'
 import { createSimulatedMachines } from '../../../../src/sim/devices/simulated-machines.ts'
 import { FaultEngine } from '../../../../src/sim/faults/fault-engine.ts'
 import type { Victim } from '../../../../src/sim/faults/strikes.ts'
@@ -170,7 +170,7 @@ describe('a fault that strikes a client', () => {
     for (const [client, trigger] of [['client', atMs(5)] as const, ['asker', onJoin] as const]) {
       const { engine, machines, struck, at, runOn } = newEngine([{ id: 1, trigger, client, strike: pause }])
       const seen: boolean[] = []
-      machines.node(10).startLife()
+      machines.node(10).startProcess()
       engine.arm()
       at(5, () => engine.onEvent(1, joined('client')))
       for (const ms of [20, 40]) at(ms, () => seen.push(machines.loop.isPaused(10), machines.loop.isPaused(1)))
@@ -261,7 +261,7 @@ describe('the budget of losses', () => {
 
   const struckIn = (profile: PlanProfile) => {
     const tried = newEngine([rot, wipe, sequel], profile)
-    const file = tried.node.startLife().disk.open('00.log', { create: true })
+    const file = tried.node.startProcess().disk.open('00.log', { create: true })
     file.append([new Uint8Array(10)])
     tried.engine.arm()
     tried.at(1, () => tried.engine.onEvent(1, ready))
@@ -330,7 +330,7 @@ describe('the budget of losses', () => {
 describe('what a fault does between two events', () => {
   const tenMsLater = (strike: Strike) => {
     const tried = newEngine([{ id: 1, trigger: atMs(10), strike }])
-    tried.node.startLife()
+    tried.node.startProcess()
     tried.engine.arm()
     return tried
   }

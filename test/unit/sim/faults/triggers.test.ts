@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import type { BrokerEvent } from '../../../../src/broker/observe/events.ts'
-import type { DiskOperation, DiskOperationKind } from '../../../../src/sim/devices/sim-disk/disk-judge.ts'
+import type { DiskOperation, DiskOperationKind } from '../../../../src/sim/devices/sim-disk/disk-faults.ts'
 import { Triggers } from '../../../../src/sim/faults/triggers.ts'
 import type { Fault, Trigger } from '../../../../src/sim/plan/plan.ts'
 

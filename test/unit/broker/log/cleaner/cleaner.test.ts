@@ -106,9 +106,9 @@ describe('the cleaner', () => {
     startCleaner({ 'log.cleaner.backoff.ms': '1000' })
     for (let round = 1; round <= 4; round++) {
       appendKeyed(log, ['a=1', 'a=2', 'a=3', 'a=4'])
-      machine.node.disk.judge = ({ kind }) => (kind === 'read' ? { kind: 'error' } : undefined)
+      machine.node.disk.injector = ({ kind }) => (kind === 'read' ? { kind: 'error' } : undefined)
       await pass(5000)
-      machine.node.disk.judge = undefined
+      machine.node.disk.injector = undefined
       await pass(2000)
       expect(log.cleanedTo).toBe(4 * round - 1)
     }
@@ -120,7 +120,7 @@ describe('the cleaner', () => {
     startCleaner({ 'log.cleaner.backoff.ms': '1000' })
     appendKeyed(log, ['a=1', 'a=2', 'b=1'])
     let reads = 0
-    machine.node.disk.judge = ({ kind }) => {
+    machine.node.disk.injector = ({ kind }) => {
       if (kind !== 'read') return undefined
       reads++
       return { kind: 'error' }
@@ -133,11 +133,11 @@ describe('the cleaner', () => {
   it('tries again after a pause where the disk was full', async () => {
     startCleaner()
     appendKeyed(log, ['a=1', 'a=2', 'b=1'])
-    machine.node.disk.judge = ({ kind, path }) =>
+    machine.node.disk.injector = ({ kind, path }) =>
       kind === 'append' && path.endsWith('.log.cleaned') ? { kind: 'full' } : undefined
     await pass(20_000)
     expect([failures.map(({ code }) => code), log.cleanedTo]).toEqual([['FULL'], 0])
-    machine.node.disk.judge = undefined
+    machine.node.disk.injector = undefined
     await pass(15_000)
     expect([failures.length, log.cleanedTo]).toEqual([1, 2])
   })
@@ -146,7 +146,7 @@ describe('the cleaner', () => {
     startCleaner({ 'log.cleaner.backoff.ms': '1000' })
     appendKeyed(log, ['a=1', 'a=2', 'a=3', 'a=4'])
     await pass(990)
-    machine.node.disk.judge = ({ kind }) => (kind === 'sync' ? { kind: 'delay', us: 50_000 } : undefined)
+    machine.node.disk.injector = ({ kind }) => (kind === 'sync' ? { kind: 'delay', us: 50_000 } : undefined)
     const cutting = log.truncate(3)
     await pass(20)
     expect([log.isOpen, log.cleanedTo]).toEqual([false, 0])

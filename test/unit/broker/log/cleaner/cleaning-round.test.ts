@@ -236,7 +236,7 @@ describe('a cleaner', () => {
   it.each(['.log.cleaned', '.index.cleaned'])('changes nothing where the disk has no room for %s', async (full) => {
     appendKeyed(log, ['a=1 b=1', 'a=2', 'b=2'])
     await flush(machine, log)
-    machine.node.disk.judge = ({ kind, path }) =>
+    machine.node.disk.injector = ({ kind, path }) =>
       kind === 'append' && path.endsWith(full) ? { kind: 'full' } : undefined
     const result = clean(machine, log)
     if (full.startsWith('.log')) {

@@ -32,7 +32,7 @@ async function start(): Promise<LogDirectory> {
 
 const restart = (how: 'kill' | 'powerLoss'): Promise<LogDirectory> => {
   machine.crash(how)
-  machine.startLife()
+  machine.startProcess()
   return machine.run(start())
 }
 
@@ -45,7 +45,7 @@ describe('the clean-shutdown marker', () => {
     expect(text(machine.peek('.kafka_cleanshutdown'))).toBe('{"version":0,"brokerEpoch":-1}')
 
     machine.crash('powerLoss')
-    machine.startLife()
+    machine.startProcess()
     const second = await machine.run(open())
     expect(second.isClean).toBe(true)
     const started = second.start(async () => machine.crash('powerLoss'))
@@ -59,7 +59,7 @@ describe('the clean-shutdown marker', () => {
     expect(first.previousBrokerEpoch).toBe(-1)
     await machine.run(first.stop(42))
     machine.crash('kill')
-    machine.startLife()
+    machine.startProcess()
     expect((await machine.run(start())).previousBrokerEpoch).toBe(42)
     expect((await restart('kill')).previousBrokerEpoch).toBe(-1)
   })
@@ -69,7 +69,7 @@ describe('the clean-shutdown marker', () => {
     async (content) => {
       await machine.run(open())
       machine.crash('kill')
-      machine.startLife()
+      machine.startProcess()
       await machine.place('.kafka_cleanshutdown', bytesOf(content))
       expect(await machine.run(open())).toMatchObject({ isClean: true, previousBrokerEpoch: -1 })
     },
@@ -115,7 +115,7 @@ describe('checkpoints', () => {
     log.moveStart(2, 'keep')
     await machine.run(directory.stop())
     machine.crash('kill')
-    machine.startLife()
+    machine.startProcess()
     const next = await machine.run(open())
     const started = next.start(async () => {
       next.checkpoint(() => machine.crash('kill'))
@@ -134,7 +134,7 @@ describe('checkpoints', () => {
     log.moveStart(2, 'keep')
     await machine.run(directory.stop())
     machine.crash('powerLoss')
-    machine.startLife()
+    machine.startProcess()
     const next = await machine.run(open())
     let loaded: PartitionLog | undefined
     await machine.run(
@@ -161,7 +161,7 @@ describe('checkpoints', () => {
     }
     await machine.run(directory.stop())
     machine.crash('kill')
-    machine.startLife()
+    machine.startProcess()
     await machine.place('cleaner-offset-checkpoint', bytesOf('0\n3\norders 0 3\norders 1 2\ngone 0 9\n'))
     const logs = await machine.run(open())
     const loaded: PartitionLog[] = []
@@ -177,7 +177,7 @@ describe('checkpoints', () => {
   it('are written over where all logs of which they speak are gone', async () => {
     await machine.run((await machine.run(start())).stop())
     machine.crash('kill')
-    machine.startLife()
+    machine.startProcess()
     await machine.place('cleaner-offset-checkpoint', bytesOf('0\n1\ngone 0 9\n'))
     await machine.run(start())
     expect(text(machine.peek('cleaner-offset-checkpoint'))).toBe('0\n0\n')
@@ -194,7 +194,7 @@ describe('checkpoints', () => {
     await machine.run(directory.stop())
     expect(text(machine.peek('log-start-offset-checkpoint'))).toBe('0\n1\norders 0 3\n')
     machine.crash('kill')
-    machine.startLife()
+    machine.startProcess()
     machine.world.disk.remove('orders-0')
 
     const next = await machine.run(open())
@@ -204,7 +204,7 @@ describe('checkpoints', () => {
       }),
     )
     machine.crash('kill')
-    machine.startLife()
+    machine.startProcess()
     const third = await machine.run(open())
     const range: number[] = []
     await machine.run(
@@ -247,7 +247,7 @@ it('what was flushed is there after a power loss, also in a partition made a mom
   appendAll(log, [{ values: ['a'] }, { values: ['b'] }])
   await flush(machine, log)
   machine.crash('powerLoss')
-  machine.startLife()
+  machine.startProcess()
   const next = await machine.run(open())
   const found = await machine.run(next.partitionDirectories())
   expect(found).toEqual([{ directory: 'orders-0', topicId }])

@@ -43,7 +43,7 @@ describe('meta.properties', () => {
     expect(parseUuid(first.clusterId)).toBeDefined()
     expect(first.directoryId).not.toBe(first.clusterId)
     machine.crash('powerLoss')
-    machine.startLife()
+    machine.startProcess()
     expect(await machine.run(openMetaProperties(machine.world, { nodeId: 7 }))).toEqual(first)
   })
 

@@ -119,12 +119,12 @@ describe('aborted transactions', () => {
   it('are not indexed where the disk has no room for the entry, nor for the marker', async () => {
     write(log, 9)
     for (const full of ['.txnindex', '.log']) {
-      machine.node.disk.judge = ({ kind, path }) =>
+      machine.node.disk.injector = ({ kind, path }) =>
         kind === 'append' && path.endsWith(full) ? { kind: 'full' } : undefined
       expect(log.append(markerOf('ABORT', 9), 0)).toMatchObject({ kind: 'failed', error: { code: 'FULL' } })
       expect(machine.peek(transactionFile(12)).length).toBe(0)
     }
-    machine.node.disk.judge = undefined
+    machine.node.disk.injector = undefined
     end(log, 'ABORT', 9)
     expect(await aborted(log, 12)).toEqual([{ producerId: 9, firstOffset: 12 }])
     expect(machine.halts).toEqual([])
@@ -158,7 +158,7 @@ describe('a later life knows the transactions', () => {
     await flush(machine, log)
     await machine.syncDirectory('')
     machine.crash('powerLoss')
-    machine.startLife()
+    machine.startProcess()
     await expectSame(await load(machine, { settings }))
   })
 
@@ -166,7 +166,7 @@ describe('a later life knows the transactions', () => {
     await machine.syncDirectory('')
     await close()
     machine.crash('powerLoss')
-    machine.startLife()
+    machine.startProcess()
     await expectSame(await load(machine, { settings, isClean: true }))
   })
 

@@ -62,7 +62,7 @@ describe('a life that was killed', () => {
   it('leaves nothing that a later power loss could take', async () => {
     await killAndLoad(machine, { settings })
     machine.crash('powerLoss')
-    machine.startLife()
+    machine.startProcess()
     machine.world.disk.makeDirectory(DIRECTORY)
     // The log directory's own entries are the business of whoever keeps that directory.
     const left = machine.names(DIRECTORY)
@@ -281,7 +281,7 @@ describe('the recovery point', () => {
     await reloadAfter(
       machine,
       () => {
-        machine.node.disk.judge = ({ kind, path }) => {
+        machine.node.disk.injector = ({ kind, path }) => {
           if (kind === 'sync' && path.endsWith('.snapshot')) synced.push(path)
           return undefined
         }
@@ -339,7 +339,7 @@ describe('a log that was cleanly closed', () => {
     await machine.syncDirectory('')
     await close()
     machine.crash('powerLoss')
-    machine.startLife()
+    machine.startProcess()
     const loaded = await load(machine, { settings, isClean: true })
     expect(await valuesOf(machine, loaded)).toEqual(values(10))
   })
@@ -381,7 +381,7 @@ describe('leader epochs after a restart', () => {
     for (const epoch of [0, 4]) {
       appendAll(log, [{ values: ['x'] }], epoch)
       log = await reloadAfter(machine, () => {
-        machine.node.disk.judge = ({ kind, path }) => {
+        machine.node.disk.injector = ({ kind, path }) => {
           if (kind === 'rename') replaced.push(`${epoch}: ${path}`)
           return undefined
         }

@@ -71,7 +71,7 @@ describe('producers after a restart', () => {
     expect(reloaded.segments[0]!.baseOffset).toBe(12)
     expect(reloaded.producers.entries().map(({ producerId }) => producerId)).toEqual([7])
     machine.crash('powerLoss')
-    machine.startLife()
+    machine.startProcess()
     expect(machine.node.disk.durable(snapshotFile(14)).length).toBeGreaterThan(0)
   })
 
@@ -137,7 +137,7 @@ describe('producers after a restart', () => {
 
   function powerLoss(): void {
     machine.crash('powerLoss')
-    machine.startLife()
+    machine.startProcess()
   }
 
   function deleteAndLoad(startOffset: number): Promise<PartitionLog> {
@@ -176,7 +176,7 @@ describe('producers after a restart', () => {
     expect(machine.names(DIRECTORY)).toContain('00000000000000000012.snapshot')
     // The life after a loss: the log ends at 9, and grows past 12 with batches of others, in one segment.
     machine.crash('kill')
-    machine.startLife()
+    machine.startProcess()
     machine.world.disk.remove(logFile(9))
     await machine.syncDirectory(DIRECTORY)
     const grown = await load(machine, { settings: {} })
@@ -188,7 +188,7 @@ describe('producers after a restart', () => {
     const handle = grown.segments.at(-1)!.file
     await machine.run(new Promise<void>((resolve) => handle.sync(() => resolve(machine.world.promises.mark()))))
     machine.crash('powerLoss')
-    machine.startLife()
+    machine.startProcess()
     const loaded = await load(machine, { settings: {} })
     expect(loaded.endOffset).toBe(14)
     expect(loaded.producers.entries()).toEqual([])

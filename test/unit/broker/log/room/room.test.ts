@@ -113,7 +113,7 @@ it('a stop leaves of the reserve what fits, for a start on a disk that is full s
   append('quorum-state', 300)
   room.close()
   machine.crash('kill')
-  machine.startLife()
+  machine.startProcess()
   await begin()
   expect(room.isShort).toBe(true)
   append('quorum-state', 500)

@@ -46,13 +46,13 @@ describe('the segments of a log', () => {
     await machine.runAll()
     expect([log.flushedEnd, names('.snapshot')]).toEqual([2, [1, 2]])
     machine.crash('powerLoss')
-    machine.startLife()
+    machine.startProcess()
     expect(names('.log').slice(0, 2)).toEqual([0, 1])
     expect(names('.snapshot')).toEqual([1, 2])
   })
 
   it('go on where the disk has no room for what is remembered of producers, which is said', () => {
-    machine.node.disk.judge = ({ kind, path }) =>
+    machine.node.disk.injector = ({ kind, path }) =>
       kind === 'append' && path.includes('.snapshot') ? { kind: 'full' } : undefined
     append(2)
     expect([bases(), machine.halts]).toEqual([[0, 1], []])
@@ -101,7 +101,7 @@ describe('the segments of a log', () => {
       log.moveStart(2)
       log.removeBelow(2)
       machine.crash('kill')
-      machine.startLife()
+      machine.startProcess()
       for (const [name, bytes] of files) await machine.place(name, bytes)
       const loaded = await load(machine, { startOffset: 2, settings: { 'segment.bytes': '80' } })
       expect([loaded.startOffset, loaded.endOffset, names('.log')]).toEqual([2, 4, [2, 3]])

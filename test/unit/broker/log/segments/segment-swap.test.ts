@@ -43,15 +43,15 @@ function segmentFiles(machine: SimulatedMachine, activeOffset: number): string {
 /** Lets the work run until the power fails: after so many renames and removals, or at its end. */
 async function losePower(machine: SimulatedMachine, changes: number, work: () => unknown): Promise<void> {
   let left = changes
-  machine.node.disk.judge = ({ kind }) =>
+  machine.node.disk.injector = ({ kind }) =>
     (kind === 'rename' || kind === 'remove') && --left === 0
       ? { kind: 'crash', how: 'powerLoss', when: 'after' }
       : undefined
   work()
   await machine.runAll()
-  machine.node.disk.judge = undefined
+  machine.node.disk.injector = undefined
   if (left > 0) machine.crash('powerLoss')
-  machine.startLife()
+  machine.startProcess()
 }
 
 it.each([false, true])(

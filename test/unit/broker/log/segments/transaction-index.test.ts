@@ -73,7 +73,7 @@ describe('the index of aborted transactions', () => {
   it('reads only what may lie in the range', async () => {
     appendAll(2500)
     let reads = 0
-    machine.node.disk.judge = ({ kind }) => {
+    machine.node.disk.injector = ({ kind }) => {
       if (kind === 'read') reads++
       return undefined
     }

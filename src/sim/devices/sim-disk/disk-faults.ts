@@ -47,7 +47,7 @@ export type DiskVerdict =
    */
   | { readonly kind: 'crash'; readonly when: 'before' | 'during' | 'after'; readonly how: 'kill' | 'powerLoss' }
 
-export type DiskJudge = (operation: DiskOperation) => DiskVerdict | undefined
+export type DiskInjector = (operation: DiskOperation) => DiskVerdict | undefined
 
 /** What struck, counted. */
 export interface DiskCounters {
@@ -57,5 +57,5 @@ export interface DiskCounters {
   full: number
   crashes: number
   powerLosses: number
-  rotten: number
+  corruptions: number
 }

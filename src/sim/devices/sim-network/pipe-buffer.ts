@@ -6,7 +6,7 @@
 import { ByteRing } from './byte-ring.ts'
 import { type SegmentKind, SegmentQueue } from './segment-queue.ts'
 
-export class Freight {
+export class PipeBuffer {
   readonly segments = new SegmentQueue()
   readonly #ring = new ByteRing()
   #inFlightBytes = 0
@@ -53,7 +53,7 @@ export class Freight {
   }
 
   /** What is on its way arrives at `latestUs` at the latest. */
-  hasten(latestUs: number): void {
+  clampArrivals(latestUs: number): void {
     this.lastArriveUs = Math.min(this.lastArriveUs, latestUs)
     this.segments.clampArrivals(latestUs)
   }

@@ -9,7 +9,7 @@ import type { Endpoint } from './endpoint.ts'
 import type { Pipe } from './pipe.ts'
 import type { Wire } from './wire.ts'
 
-export class Patience {
+export class SendTimeout {
   readonly #wire: Wire
   readonly #pipe: Pipe
   #end: ScheduledEvent | undefined = undefined
@@ -29,11 +29,11 @@ export class Patience {
     const oldestUs = this.#pipe.oldestDepartUs
     if (oldestUs === undefined) return
     const atUs = Math.max(oldestUs + profile.giveUpUs, loop.nowUs)
-    this.#end = loop.scheduleAt(atUs, EventKind.closed, this.#pipe.sender.life, () => this.#giveUp())
+    this.#end = loop.scheduleAt(atUs, EventKind.closed, this.#pipe.sender.incarnation, () => this.#giveUp())
   }
 
   /** Nothing is in the way any more. */
-  calm(): void {
+  cancel(): void {
     this.#end?.cancel()
     this.#end = undefined
   }

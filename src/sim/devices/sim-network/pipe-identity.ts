@@ -1,5 +1,5 @@
 /** What a pipe is part of: which direction of which connection. */
-export interface PipePlace {
+export interface PipeIdentity {
   /** Node that sends. */
   readonly from: number
   /** Node that receives. */

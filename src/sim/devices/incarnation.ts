@@ -7,7 +7,7 @@
 
 import type { EventOwner } from '../loop/event-queue.ts'
 
-export class Life implements EventOwner {
+export class Incarnation implements EventOwner {
   readonly node: number
   /** 1 for the first life of a node. */
   readonly number: number

@@ -14,7 +14,7 @@ import {
 } from '../../../world/disk.ts'
 import { hashText } from '../../draws/mixing.ts'
 import { EventKind } from '../../loop/event-kinds.ts'
-import type { Life } from '../life.ts'
+import type { Incarnation } from '../incarnation.ts'
 import { type DirectoryInode, eachFileBelow, type Inode } from './directory-tree.ts'
 import { DiskGate } from './disk-gate.ts'
 import type { SimDisk } from './sim-disk.ts'
@@ -22,15 +22,15 @@ import { SimFile } from './sim-file.ts'
 
 const LOCK_FILE = '.lock'
 
-export class LifeDisk implements Disk {
+export class ProcessDisk implements Disk {
   readonly #disk: SimDisk
-  readonly #life: Life
+  readonly #incarnation: Incarnation
   readonly #gate: DiskGate
 
-  constructor(disk: SimDisk, life: Life) {
+  constructor(disk: SimDisk, incarnation: Incarnation) {
     this.#disk = disk
-    this.#life = life
-    this.#gate = new DiskGate(disk, life)
+    this.#incarnation = incarnation
+    this.#gate = new DiskGate(disk, incarnation)
   }
 
   makeDirectory(path: string): void {
@@ -38,7 +38,7 @@ export class LifeDisk implements Disk {
   }
 
   list(path: string): readonly DirectoryEntry[] {
-    if (!this.#life.alive) return []
+    if (!this.#incarnation.alive) return []
     const entries = [...this.#disk.tree.directoryAt(path).entries]
     return entries
       .map(([name, { kind }]): DirectoryEntry => ({ name, kind }))
@@ -46,7 +46,7 @@ export class LifeDisk implements Disk {
   }
 
   open(path: string, options: { readonly create: boolean }): DiskFile {
-    if (!this.#life.alive) return inertFile(path)
+    if (!this.#incarnation.alive) return inertFile(path)
     const { tree } = this.#disk
     const place = tree.placeOf(path)
     let inode = place.inode
@@ -59,7 +59,9 @@ export class LifeDisk implements Disk {
       })
     }
     // A crash may have ended this life within the call: its handles ended with it.
-    return inode === undefined || !this.#life.alive ? inertFile(path) : new SimFile(this.#disk, this.#gate, inode, path)
+    return inode === undefined || !this.#incarnation.alive
+      ? inertFile(path)
+      : new SimFile(this.#disk, this.#gate, inode, path)
   }
 
   rename(from: string, to: string): void {
@@ -90,7 +92,7 @@ export class LifeDisk implements Disk {
   }
 
   syncDirectory(path: string, done: (error: DiskError | undefined) => void): void {
-    if (!this.#life.alive) return
+    if (!this.#incarnation.alive) return
     const { tree } = this.#disk
     let directory: DirectoryInode | undefined
     const changes = tree.operations
@@ -104,7 +106,7 @@ export class LifeDisk implements Disk {
 
   lock(directory: string, done: (error: DiskError | undefined, lock: DiskLock | undefined) => void): void {
     // What a life does that is over must not even use up a draw: nobody knows when its last microtasks run.
-    if (!this.#life.alive) return
+    if (!this.#incarnation.alive) return
     const latencyUs = this.#disk.latencyUs('read')
     this.#gate.later({ kind: 'lock', path: directory, event: EventKind.diskLock, latencyUs }, (failed) => {
       let lock: DiskLock | undefined
@@ -114,7 +116,7 @@ export class LifeDisk implements Disk {
   }
 
   measure(done: (error: DiskError | undefined, volume: DiskVolume | undefined) => void): void {
-    if (!this.#life.alive) return
+    if (!this.#incarnation.alive) return
     const latencyUs = this.#disk.latencyUs('read')
     this.#gate.later({ kind: 'measure', path: '', event: EventKind.diskVolume, latencyUs }, (failed) => {
       const { volume } = this.#disk
@@ -128,10 +130,10 @@ export class LifeDisk implements Disk {
     if (lockedBy.get(directory)?.alive) throw new DiskError('LOCKED', path, `${path} is locked by another process`)
     const place = { directory, name: LOCK_FILE, inode: directory.entries.get(LOCK_FILE) }
     if (place.inode === undefined) tree.createFile(place)
-    lockedBy.set(directory, this.#life)
+    lockedBy.set(directory, this.#incarnation)
     let held = true
     const release = (): void => {
-      if (held && this.#life.alive) lockedBy.delete(directory)
+      if (held && this.#incarnation.alive) lockedBy.delete(directory)
       held = false
     }
     return { release }

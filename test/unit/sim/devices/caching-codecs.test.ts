@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest'
-import { rememberedCodecs } from '../../../../src/sim/devices/remembered-codecs.ts'
+import { cachingCodecs } from '../../../../src/sim/devices/caching-codecs.ts'
 import { simCodecs } from '../../../../src/sim/devices/sim-codecs.ts'
 import { CompressionError } from '../../../../src/world/codecs.ts'
 
 const plain = new Uint8Array(3000).map((_, index) => index % 7)
 
 it('decodes equal bytes to equal bytes, in an array of its own each time', () => {
-  const codecs = rememberedCodecs()
+  const codecs = cachingCodecs()
   const compressed = codecs.compress('lz4', plain)
   const first = codecs.decompress('lz4', compressed, 3000) as Uint8Array
   first.fill(0)
@@ -17,7 +17,7 @@ it('decodes equal bytes to equal bytes, in an array of its own each time', () =>
 })
 
 it('sees every byte that has changed since', () => {
-  const codecs = rememberedCodecs()
+  const codecs = cachingCodecs()
   const compressed = codecs.compress('gzip', plain)
   codecs.decompress('gzip', compressed, 3000)
   for (let position = 0; position < compressed.length; position++) {
@@ -30,7 +30,7 @@ it('sees every byte that has changed since', () => {
 })
 
 it('keeps to the limit and to the codec that are asked for', () => {
-  const codecs = rememberedCodecs()
+  const codecs = cachingCodecs()
   const compressed = codecs.compress('zstd', plain)
   expect(codecs.decompress('zstd', compressed, 3000)).toEqual(plain)
   expect(codecs.decompress('zstd', compressed, 2999)).toMatchObject({ code: 'TOO_LARGE' })
@@ -38,7 +38,7 @@ it('keeps to the limit and to the codec that are asked for', () => {
 })
 
 it('decodes as ever when many other batches came between', () => {
-  const codecs = rememberedCodecs()
+  const codecs = cachingCodecs()
   const batches = Array.from({ length: 300 }, (_, index) =>
     codecs.compress('snappy', plain.subarray(index, index + 50)),
   )

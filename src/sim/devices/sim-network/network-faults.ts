@@ -55,7 +55,7 @@ export type SegmentVerdict =
   /** These bytes are delivered; then both sides see a reset, so that no answer ever arrives. */
   | { readonly kind: 'resetAfter' }
 
-export interface NetworkJudge {
+export interface NetworkInjector {
   onConnect?(attempt: ConnectAttempt): ConnectVerdict | undefined
   /** Before the parts of one `send` are queued. The parts must not be changed and not be kept. */
   onSend?(flow: Flow, parts: readonly Uint8Array[]): SegmentVerdict | undefined

@@ -13,21 +13,21 @@ import type {
 } from '../../../world/network.ts'
 import { NetworkError } from '../../../world/network.ts'
 import { EventKind } from '../../loop/event-kinds.ts'
-import type { Life } from '../life.ts'
+import type { Incarnation } from '../incarnation.ts'
 import type { Host, OpenListener } from './host.ts'
 import type { SimNetwork } from './sim-network.ts'
 
 /** How long a system takes to open a port. */
 const LISTEN_US = 10
 
-export class LifeNetwork implements Network {
+export class ProcessNetwork implements Network {
   readonly #network: SimNetwork
-  readonly #life: Life
+  readonly #incarnation: Incarnation
   readonly #host: Host
 
-  constructor(network: SimNetwork, life: Life, host: Host) {
+  constructor(network: SimNetwork, incarnation: Incarnation, host: Host) {
     this.#network = network
-    this.#life = life
+    this.#incarnation = incarnation
     this.#host = host
   }
 
@@ -37,8 +37,8 @@ export class LifeNetwork implements Network {
     done: (error: NetworkError | undefined, bound: Address) => void,
   ): Listener {
     const host = this.#host
-    const life = this.#life
-    if (!life.alive) return { close: () => undefined }
+    const incarnation = this.#incarnation
+    if (!incarnation.alive) return { close: () => undefined }
     const failure = this.#cannotBind(address)
     if (failure !== undefined) {
       const error = new NetworkError(failure, `cannot listen at ${address.host}:${address.port} on ${host.name}`)
@@ -46,7 +46,7 @@ export class LifeNetwork implements Network {
       return { close: () => undefined }
     }
     const port = address.port === 0 ? host.freePort() : address.port
-    const listener: OpenListener = { life, open: false, accept }
+    const listener: OpenListener = { incarnation, open: false, accept }
     let closed = false
     host.listeners.set(port, listener)
     this.#soon(() => {
@@ -62,12 +62,12 @@ export class LifeNetwork implements Network {
   }
 
   connect(address: Address, owner: ConnectionOwner): Connection {
-    if (!this.#life.alive) return inertConnection(address)
-    return this.#network.connect(this.#life, this.#host, address, owner)
+    if (!this.#incarnation.alive) return inertConnection(address)
+    return this.#network.connect(this.#incarnation, this.#host, address, owner)
   }
 
   ownName(done: (name: string) => void): void {
-    if (this.#life.alive) this.#soon(() => done(this.#host.name))
+    if (this.#incarnation.alive) this.#soon(() => done(this.#host.name))
   }
 
   #cannotBind(address: Address): NetworkErrorCode | undefined {
@@ -76,7 +76,7 @@ export class LifeNetwork implements Network {
   }
 
   #soon(fire: () => void): void {
-    this.#network.loop.schedule(LISTEN_US, EventKind.listening, this.#life, fire)
+    this.#network.loop.schedule(LISTEN_US, EventKind.listening, this.#incarnation, fire)
   }
 }
 

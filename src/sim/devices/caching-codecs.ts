@@ -16,23 +16,23 @@ interface Decoded {
 }
 
 /** How many are remembered; more than are on their way to readers at any time in most runs. */
-const REMEMBERED_MAX = 128
+const CACHED_MAX = 128
 
 /** Of its own for each simulation. */
-export function rememberedCodecs(): Codecs {
-  const remembered = new Map<number, Decoded>()
+export function cachingCodecs(): Codecs {
+  const cache = new Map<number, Decoded>()
   return {
     ...simCodecs,
     decompress(codec, bytes, outputLimit) {
       const key = simCodecs.crc32c(bytes, 0, bytes.length)
-      const known = remembered.get(key)
+      const known = cache.get(key)
       if (known?.codec === codec && known.bytes.length <= outputLimit && isEqual(known.compressed, bytes)) {
         return known.bytes.slice()
       }
       const decoded = simCodecs.decompress(codec, bytes, outputLimit)
       if (decoded instanceof CompressionError) return decoded
-      if (remembered.size >= REMEMBERED_MAX) remembered.clear()
-      remembered.set(key, { codec, compressed: bytes.slice(), bytes: decoded.slice() })
+      if (cache.size >= CACHED_MAX) cache.clear()
+      cache.set(key, { codec, compressed: bytes.slice(), bytes: decoded.slice() })
       return decoded
     },
   }
