@@ -4,7 +4,7 @@
  */
 
 import type { Plan } from '../sim/plan/plan.ts'
-import type { Topology } from '../sim/plan/topology-draw.ts'
+import type { Topology } from '../sim/swarm/nodes.ts'
 import type { RunResult } from '../sim/run/verdict.ts'
 
 interface RunOptions {

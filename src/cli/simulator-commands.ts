@@ -2,7 +2,7 @@
 
 import { availableParallelism } from 'node:os'
 import type { Command } from 'commander'
-import { BROKERS_MAX, CONTROLLERS_MAX } from '../sim/plan/topology-draw.ts'
+import { BROKERS_MAX, CONTROLLERS_MAX } from '../sim/swarm/nodes.ts'
 import type { ChaosOptions } from './chaos.ts'
 import type { DemoOptions } from './demo.ts'
 import type { ExitCode } from './exit-codes.ts'

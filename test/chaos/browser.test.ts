@@ -27,7 +27,7 @@ const page = `<!doctype html><meta charset="utf-8"><title>samsa</title>
 <script type="importmap">{ "imports": { "re2js": "/re2js.js" } }</script><script type="module">
 const answer = (body) => fetch('/answer', { method: 'POST', body: JSON.stringify(body) })
 try {
-  const { generatePlan } = await import('/dist/sim/plan/generate.js')
+  const { generatePlan } = await import('/dist/sim/swarm/single-broker-plan.js')
   const { simulate } = await import('/dist/sim/run/simulate.js')
   const { port1, port2 } = new MessageChannel()
   const waiting = []

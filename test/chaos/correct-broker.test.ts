@@ -7,7 +7,7 @@ import { runSeeds } from '../../src/campaign/run-seeds.ts'
 import type { Simulator } from '../../src/campaign/simulator.ts'
 import type { ChaosReport } from '../../src/reporters/chaos-report.ts'
 import { brokenLines, sizeLine, tallyLines } from '../../src/reporters/tally.ts'
-import { generatePlan } from '../../src/sim/plan/generate.ts'
+import { generatePlan } from '../../src/sim/swarm/single-broker-plan.ts'
 import { amount } from '../amount.ts'
 
 const from = 0

@@ -1,6 +1,6 @@
 /** What a mutant is. */
 
-import type { Topology } from '../plan/topology-draw.ts'
+import type { Topology } from '../swarm/nodes.ts'
 import type { Rules } from './rules.ts'
 
 export interface Mutant {

@@ -10,7 +10,7 @@ import type { PlannedOperation } from '../../workloads/workload.ts'
 import type { SimWorld } from '../devices/sim-node.ts'
 import type { Rules } from '../mutants/rules.ts'
 import type { Check, JsonPath, Problem } from '../plan/checks.ts'
-import type { PlanDraw } from '../plan/draw.ts'
+import type { PlanDraw } from '../swarm/draw.ts'
 import type { PlannedService } from '../plan/plan.ts'
 import type { Violation } from '../run/verdict.ts'
 

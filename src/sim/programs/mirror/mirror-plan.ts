@@ -5,7 +5,7 @@
 
 import type { PlannedOperation } from '../../../workloads/workload.ts'
 import { type Check, integer, oneOf as isOneOf } from '../../plan/checks.ts'
-import { oneOf, type PlanDraw } from '../../plan/draw.ts'
+import { oneOf, type PlanDraw } from '../../swarm/draw.ts'
 import type { PlannedService } from '../../plan/plan.ts'
 import type { ClusterIndex } from '../service.ts'
 

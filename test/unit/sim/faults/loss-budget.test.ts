@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { LossBudget } from '../../../../src/sim/faults/loss-budget.ts'
-import { generatePlan } from '../../../../src/sim/plan/generate.ts'
+import { generatePlan } from '../../../../src/sim/swarm/single-broker-plan.ts'
 import type { NodeRole } from '../../../../src/sim/plan/plan.ts'
 
 function budget(roles: readonly (readonly NodeRole[])[], writesRecords = false): LossBudget {

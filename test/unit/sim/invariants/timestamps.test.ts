@@ -6,7 +6,7 @@ import { encodeBatch } from '../../../../src/protocol/record-batch-encode.ts'
 import { setLogAppendTime } from '../../../../src/protocol/record-batch-patch.ts'
 import { simCodecs } from '../../../../src/sim/devices/sim-codecs.ts'
 import { TimestampTypes } from '../../../../src/sim/invariants/timestamp-types.ts'
-import { generatePlan } from '../../../../src/sim/plan/generate.ts'
+import { generatePlan } from '../../../../src/sim/swarm/single-broker-plan.ts'
 import { logConfigsOf } from '../../../../src/sim/plan/topic-durability.ts'
 import { type BatchOfTest, batch, Judge } from './judge.ts'
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { generateClusterPlan } from '../../../../src/sim/plan/generate-cluster.ts'
+import { generateClusterPlan } from '../../../../src/sim/swarm/cluster-plan.ts'
 import { parsePlan } from '../../../../src/sim/plan/parse.ts'
 import { serviceKinds } from '../../../../src/sim/programs/table.ts'
 

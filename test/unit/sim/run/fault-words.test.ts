@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import { generatePlan } from '../../../../src/sim/plan/generate.ts'
-import { generateClusterPlan } from '../../../../src/sim/plan/generate-cluster.ts'
+import { generatePlan } from '../../../../src/sim/swarm/single-broker-plan.ts'
+import { generateClusterPlan } from '../../../../src/sim/swarm/cluster-plan.ts'
 import type { Fault, Strike } from '../../../../src/sim/plan/plan.ts'
 import { faultWords } from '../../../../src/sim/run/fault-words.ts'
 

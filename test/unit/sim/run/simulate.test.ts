@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { nodeHost } from '../../../../src/campaign/node-host.ts'
-import { generatePlan } from '../../../../src/sim/plan/generate.ts'
+import { generatePlan } from '../../../../src/sim/swarm/single-broker-plan.ts'
 import type { Fault, Plan } from '../../../../src/sim/plan/plan.ts'
 import { simulate } from '../../../../src/sim/run/simulate.ts'
 import type { PlannedOperation } from '../../../../src/workloads/workload.ts'

@@ -3,11 +3,11 @@
  * follower that flaps, or a leadership that moves away and back. Sources: KIP-101, KIP-497, KIP-841.
  */
 
-import { apis } from '../../protocol/apis.ts'
-import { oneOf, type PlanDraw } from './draw.ts'
-import type { MaintenanceScope } from './generate-maintenance.ts'
-import type { Fault } from './plan.ts'
-import { nodesIn } from './topology.ts'
+import { apis } from '../../../protocol/apis.ts'
+import { oneOf, type PlanDraw } from '../draw.ts'
+import type { MaintenanceScope } from '../faults/maintenance.ts'
+import type { Fault } from '../../plan/plan.ts'
+import { nodesIn } from '../../plan/topology.ts'
 
 /** Id of the first fault; at most ten follow it. */
 const FIRST_OF_ROUND_TRIPS = 490

@@ -7,10 +7,10 @@
  * Recover from fsync Failures?", ATC 2020, for how seldom slow and failing syncs are met in tests.
  */
 
-import { type Api, apis } from '../../protocol/apis.ts'
-import type { PlannedTopic } from '../../workloads/workload.ts'
-import { oneOf, type PlanDraw } from './draw.ts'
-import type { Fault, Strike, Trigger } from './plan.ts'
+import { type Api, apis } from '../../../protocol/apis.ts'
+import type { PlannedTopic } from '../../../workloads/workload.ts'
+import { oneOf, type PlanDraw } from '../draw.ts'
+import type { Fault, Strike, Trigger } from '../../plan/plan.ts'
 
 /** Ids of the first fault, above those of all other faults. */
 const FIRST_ANSWERED = 81

@@ -7,12 +7,12 @@
  * "How to do distributed locking", 2016, for processes that sleep through the loss of what they hold.
  */
 
-import type { GroupProtocol } from '../../client/group/group-options.ts'
-import { type Api, apis } from '../../protocol/apis.ts'
-import type { MemberProfile } from '../../workloads/history/operation.ts'
-import type { PlannedOperation } from '../../workloads/workload.ts'
-import { oneOf, type PlanDraw } from './draw.ts'
-import type { Fault, Strike, Trigger } from './plan.ts'
+import type { GroupProtocol } from '../../../client/group/group-options.ts'
+import { type Api, apis } from '../../../protocol/apis.ts'
+import type { MemberProfile } from '../../../workloads/history/operation.ts'
+import type { PlannedOperation } from '../../../workloads/workload.ts'
+import { oneOf, type PlanDraw } from '../draw.ts'
+import type { Fault, Strike, Trigger } from '../../plan/plan.ts'
 
 /** Ids of the first fault, above those of all other faults. */
 const FIRST_OF_GROUPS = 129

@@ -3,10 +3,10 @@
  * their minds, elect preferred leaders, restart one node after the other, and replace disks. Sources: KIP-455, KIP-460, KIP-903.
  */
 
-import type { PlannedTopic } from '../../workloads/workload.ts'
-import { oneOf, type PlanDraw } from './draw.ts'
-import type { Fault, PlannedNode, Trigger } from './plan.ts'
-import { nodesIn } from './topology.ts'
+import type { PlannedTopic } from '../../../workloads/workload.ts'
+import { oneOf, type PlanDraw } from '../draw.ts'
+import type { Fault, PlannedNode, Trigger } from '../../plan/plan.ts'
+import { nodesIn } from '../../plan/topology.ts'
 
 export interface MaintenanceScope {
   readonly nodes: readonly PlannedNode[]

@@ -7,11 +7,11 @@
  * is trusted most (Yuan et al., "Simple Testing Can Prevent Most Critical Failures", OSDI 2014).
  */
 
-import { type Api, apis } from '../../protocol/apis.ts'
-import type { MetadataRecord } from '../../protocol/metadata-records/table.ts'
-import type { PlannedTopic } from '../../workloads/workload.ts'
-import { oneOf, type PlanDraw } from './draw.ts'
-import type { ClusterStrikeKind, Fault, MaintenanceKind, PlanProfile, Strike, StrikeKind, Trigger } from './plan.ts'
+import { type Api, apis } from '../../../protocol/apis.ts'
+import type { MetadataRecord } from '../../../protocol/metadata-records/table.ts'
+import type { PlannedTopic } from '../../../workloads/workload.ts'
+import { oneOf, type PlanDraw } from '../draw.ts'
+import type { ClusterStrikeKind, Fault, MaintenanceKind, PlanProfile, Strike, StrikeKind, Trigger } from '../../plan/plan.ts'
 
 export interface FaultScope {
   readonly profile: PlanProfile

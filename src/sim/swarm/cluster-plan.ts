@@ -20,20 +20,20 @@ import {
   generateSettings,
   isCompacting,
   usualWorkloads,
-} from './generate.ts'
-import { cleanerBlows } from './generate-cleaner-blows.ts'
-import { generateClusterFaults } from './generate-cluster-faults.ts'
-import { failedReads } from './generate-failed-reads.ts'
-import { fullDisks } from './generate-full-disks.ts'
-import { groupChains, manyAbsences } from './generate-group-chains.ts'
-import { apisAskedFor, generateGroupSettings, isForGroups, topicsToStrike } from './generate-groups.ts'
-import { hasEligibleLeaders, maintenance } from './generate-maintenance.ts'
-import { drawReplication, replicaTimesOf } from './generate-replication.ts'
-import { withRoundTrip } from './generate-round-trips.ts'
-import { generateServicePlan } from './generate-service-plan.ts'
-import { type LeftBroken, PLAN_VERSION, type Plan, type PlannedNode } from './plan.ts'
-import { fetchTimeoutMs, nodesIn } from './topology.ts'
-import { drawNodes, type Topology } from './topology-draw.ts'
+} from './single-broker-plan.ts'
+import { cleanerBlows } from './faults/cleaner-crashes.ts'
+import { generateClusterFaults } from './faults/cluster-faults.ts'
+import { failedReads } from './faults/failed-reads.ts'
+import { fullDisks } from './faults/full-disks.ts'
+import { groupChains, manyAbsences } from './chains/group-chains.ts'
+import { apisAskedFor, generateGroupSettings, isForGroups, topicsToStrike } from './settings/groups.ts'
+import { hasEligibleLeaders, maintenance } from './faults/maintenance.ts'
+import { drawReplication, replicaTimesOf } from './settings/replication.ts'
+import { withRoundTrip } from './chains/round-trips.ts'
+import { generateServicePlan } from './service-plan.ts'
+import { type LeftBroken, PLAN_VERSION, type Plan, type PlannedNode } from '../plan/plan.ts'
+import { fetchTimeoutMs, nodesIn } from '../plan/topology.ts'
+import { drawNodes, type Topology } from './nodes.ts'
 
 /** How long faults have where nobody acts. */
 const QUIET_MS = 15_000

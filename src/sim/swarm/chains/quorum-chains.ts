@@ -9,10 +9,10 @@
  * Network-Partitioning Failures in Cloud Systems", OSDI 2018 (clients reach both sides; leaders overlap).
  */
 
-import { type Api, apis } from '../../protocol/apis.ts'
-import { oneOf, type PlanDraw } from './draw.ts'
-import { failedApply } from './generate-faults.ts'
-import type { Fault, Strike, Trigger } from './plan.ts'
+import { type Api, apis } from '../../../protocol/apis.ts'
+import { oneOf, type PlanDraw } from '../draw.ts'
+import { failedApply } from '../faults/broker-faults.ts'
+import type { Fault, Strike, Trigger } from '../../plan/plan.ts'
 
 export interface ChainScope {
   readonly nodes: readonly number[]

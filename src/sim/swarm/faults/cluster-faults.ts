@@ -4,10 +4,10 @@
  * blows that belong together are in `generate-fault-chains.ts`.
  */
 
-import { type Api, apis } from '../../protocol/apis.ts'
-import { oneOf, type PlanDraw } from './draw.ts'
-import { answerChains } from './generate-answer-chains.ts'
-import { faultChains, sidesOf } from './generate-fault-chains.ts'
+import { type Api, apis } from '../../../protocol/apis.ts'
+import { oneOf, type PlanDraw } from '../draw.ts'
+import { answerChains } from '../chains/response-chains.ts'
+import { faultChains, sidesOf } from '../chains/quorum-chains.ts'
 import {
   anywhere,
   choosePreferred,
@@ -22,10 +22,10 @@ import {
   soon,
   usual,
   weighted,
-} from './generate-faults.ts'
-import { lateMessages } from './generate-late-messages.ts'
-import { handovers, type ReplicaTimes, replicaChains } from './generate-replica-chains.ts'
-import type { ClusterStrikeKind, Fault, NodeTarget, Strike, Trigger } from './plan.ts'
+} from './broker-faults.ts'
+import { lateMessages } from './late-messages.ts'
+import { handovers, type ReplicaTimes, replicaChains } from '../chains/replica-chains.ts'
+import type { ClusterStrikeKind, Fault, NodeTarget, Strike, Trigger } from '../../plan/plan.ts'
 
 interface ClusterScope extends FaultScope {
   readonly nodes: readonly number[]

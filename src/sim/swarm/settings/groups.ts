@@ -3,12 +3,12 @@
  * traffic, and few partitions of `__consumer_offsets`, so that faults which go by partitions strike coordinators.
  */
 
-import type { GroupProtocol } from '../../client/group/group-options.ts'
-import { type Api, apis } from '../../protocol/apis.ts'
-import { heartbeatMsOf } from '../../workloads/actor/group-worker.ts'
-import type { MemberProfile } from '../../workloads/history/operation.ts'
-import type { PlannedOperation, PlannedTopic } from '../../workloads/workload.ts'
-import { oneOf, type PlanDraw } from './draw.ts'
+import type { GroupProtocol } from '../../../client/group/group-options.ts'
+import { type Api, apis } from '../../../protocol/apis.ts'
+import { heartbeatMsOf } from '../../../workloads/actor/group-worker.ts'
+import type { MemberProfile } from '../../../workloads/history/operation.ts'
+import type { PlannedOperation, PlannedTopic } from '../../../workloads/workload.ts'
+import { oneOf, type PlanDraw } from '../draw.ts'
 
 /** In one plan of four the records are processed by groups. */
 export function isForGroups(draw: PlanDraw): boolean {

@@ -3,9 +3,9 @@
  * Other faults draw a failed read too rarely to meet the last two.
  */
 
-import type { PlannedTopic } from '../../workloads/workload.ts'
-import { oneOf, type PlanDraw } from './draw.ts'
-import type { Fault } from './plan.ts'
+import type { PlannedTopic } from '../../../workloads/workload.ts'
+import { oneOf, type PlanDraw } from '../draw.ts'
+import type { Fault } from '../../plan/plan.ts'
 
 /** Id of the first one; no other fault has these. */
 const FIRST_FAILED_READ = 440

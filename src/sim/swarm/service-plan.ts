@@ -6,19 +6,19 @@
 import { messaging } from '../../workloads/messaging/messaging.ts'
 import { serviceNamed } from '../programs/table.ts'
 import { oneOf, type PlanDraw } from './draw.ts'
-import { drawLateness, generateDisk, generateNetwork } from './generate.ts'
-import { generateClusterFaults } from './generate-cluster-faults.ts'
-import { drawReplication, replicaTimesOf } from './generate-replication.ts'
+import { drawLateness, generateDisk, generateNetwork } from './single-broker-plan.ts'
+import { generateClusterFaults } from './faults/cluster-faults.ts'
+import { drawReplication, replicaTimesOf } from './settings/replication.ts'
 import {
   drawSecondCluster,
   drawServices,
   secondClusterFaults,
   serviceFaults,
   zombieFaults,
-} from './generate-services.ts'
-import { type Plan, SERVICES_PLAN_VERSION } from './plan.ts'
-import { fetchTimeoutMs, nodesIn } from './topology.ts'
-import { drawNodes, type Topology } from './topology-draw.ts'
+} from './services.ts'
+import { type Plan, SERVICES_PLAN_VERSION } from '../plan/plan.ts'
+import { fetchTimeoutMs, nodesIn } from '../plan/topology.ts'
+import { drawNodes, type Topology } from './nodes.ts'
 
 /** `topology.services` names the services. */
 export function generateServicePlan(

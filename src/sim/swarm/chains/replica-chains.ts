@@ -7,11 +7,11 @@
  * another ISR. Sources: KIP-101, KIP-279, KIP-966 (each tells such a chain); Jepsen's analysis of Kafka, 2013.
  */
 
-import { apis } from '../../protocol/apis.ts'
-import type { PlannedTopic } from '../../workloads/workload.ts'
-import { oneOf, type PlanDraw } from './draw.ts'
-import { separation, sidesOf } from './generate-fault-chains.ts'
-import type { Fault, Strike, Trigger } from './plan.ts'
+import { apis } from '../../../protocol/apis.ts'
+import type { PlannedTopic } from '../../../workloads/workload.ts'
+import { oneOf, type PlanDraw } from '../draw.ts'
+import { separation, sidesOf } from './quorum-chains.ts'
+import type { Fault, Strike, Trigger } from '../../plan/plan.ts'
 
 export interface ReplicaTimes {
   /** How long a broker is missed before the controller has others lead. */

@@ -5,9 +5,9 @@
  * Sources: KIP-380 and KIP-903 (messages from an earlier life), KIP-497 (messages about an earlier state).
  */
 
-import { type Api, apis } from '../../protocol/apis.ts'
-import { oneOf, type PlanDraw } from './draw.ts'
-import type { Fault, Strike, Trigger } from './plan.ts'
+import { type Api, apis } from '../../../protocol/apis.ts'
+import { oneOf, type PlanDraw } from '../draw.ts'
+import type { Fault, Strike, Trigger } from '../../plan/plan.ts'
 
 export interface LateMessageScope {
   readonly nodes: readonly number[]
