@@ -1,8 +1,8 @@
 /** The implementation of `Simulator` that runs the real broker code. */
 
-import { defaultPlan } from '../sim/swarm/default-plan.ts'
-import { generateClusterPlan } from '../sim/swarm/cluster-plan.ts'
 import { simulate } from '../sim/run/simulate.ts'
+import { generateClusterPlan } from '../sim/swarm/cluster-plan.ts'
+import { defaultPlan } from '../sim/swarm/default-plan.ts'
 import { nodeHost } from './node-host.ts'
 import type { Simulator } from './simulator.ts'
 

@@ -10,12 +10,12 @@ import { checkFields, type FieldKinds } from '../cluster/checked-fields.ts'
 import { ClusterError } from '../cluster/cluster-error.ts'
 import { mutantNamed } from '../sim/mutants/table.ts'
 import { allOperations, withHalfCount } from '../sim/plan/all-operations.ts'
-import { defaultPlan } from '../sim/swarm/default-plan.ts'
-import { generateClusterPlan } from '../sim/swarm/cluster-plan.ts'
 import { parsePlan } from '../sim/plan/parse.ts'
 import type { Plan, PlanProfile } from '../sim/plan/plan.ts'
-import { BROKERS_MAX, CONTROLLERS_MAX } from '../sim/swarm/nodes.ts'
 import { families } from '../sim/shrink/families.ts'
+import { generateClusterPlan } from '../sim/swarm/cluster-plan.ts'
+import { defaultPlan } from '../sim/swarm/default-plan.ts'
+import { BROKERS_MAX, CONTROLLERS_MAX } from '../sim/swarm/nodes.ts'
 
 /** Which plans are generated. */
 export interface PlanOptions {

@@ -91,6 +91,7 @@ export const eventWords: Readonly<Record<BrokerEvent['type'], string>> = {
   BrokerRegistered: 'a broker was registered',
   BrokerFencingChanged: 'a broker was fenced or unfenced',
   TopicPublished: 'a topic was published',
+  StateEntered: 'a named state was entered',
   RequestStarted: 'a request was started',
   RequestAnswered: 'a response was sent',
   DiskFilled: 'the disk is full',

@@ -2,9 +2,9 @@
 
 import { describe, expect, test } from 'vitest'
 import { nodeHost } from '../../src/campaign/node-host.ts'
-import { generatePlan } from '../../src/sim/swarm/single-broker-plan.ts'
 import type { Plan } from '../../src/sim/plan/plan.ts'
 import { simulate } from '../../src/sim/run/simulate.ts'
+import { generatePlan } from '../../src/sim/swarm/single-broker-plan.ts'
 import { amount } from '../amount.ts'
 import { immediateHost } from '../unit/sim/loop/immediate-host.ts'
 import { hashesByNode } from './built.ts'

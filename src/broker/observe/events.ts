@@ -4,6 +4,7 @@
  */
 
 import type { Uuid } from '../../protocol/uuid.ts'
+import type { StateName, StateSubject } from './states.ts'
 
 export type BrokerEvent =
   | { readonly type: 'BrokerStarting'; readonly clean: boolean }
@@ -121,6 +122,8 @@ export type BrokerEvent =
   /** The broker of this node is about to send its first registration request. */
   | { readonly type: 'BrokerRegistering'; readonly incarnationId: Uuid }
   | { readonly type: 'TopicPublished'; readonly topic: string; readonly partitions: number }
+  /** The node, or one of its partitions or groups, has entered a named state. */
+  | ({ readonly type: 'StateEntered'; readonly state: StateName } & StateSubject)
   | ({ readonly type: 'RequestStarted' } & ToldRequest)
   | ({ readonly type: 'RequestAnswered' } & ToldRequest)
   /** A write failed because the disk is full. Records from clients are refused from now on. */

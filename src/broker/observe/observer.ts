@@ -2,6 +2,7 @@
 
 import type { Trace } from '../../world/trace.ts'
 import type { BrokerEvent } from './events.ts'
+import type { StateName, StateSubject } from './states.ts'
 
 export type LogLevel = 'info' | 'warn' | 'error'
 
@@ -24,6 +25,11 @@ export class Observer {
 
   tell(event: BrokerEvent): void {
     this.#trace.emit(event)
+  }
+
+  /** Reports that the node, or one of its partitions or groups, has entered a named state. */
+  enter(state: StateName, subject?: StateSubject): void {
+    if (this.watching) this.tell({ type: 'StateEntered', state, ...subject })
   }
 
   info(message: string): void {

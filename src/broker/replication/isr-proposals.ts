@@ -83,6 +83,7 @@ export class IsrProposals {
       })),
     }
     if (observer.watching) observer.tell({ type: 'IsrChangeAsked', partition: log.directory, ...change })
+    observer.enter('isr-change-pending', { partition: log.directory })
     askForIsr(change, (answer) => this.#onResponse(role, change, answer))
   }
 

@@ -41,10 +41,14 @@ export class Triggers {
     if (this.#armed.length === 0) return []
     return this.#count((fault) => {
       const { trigger } = fault
-      if (trigger.on !== 'event' || trigger.type !== event.type) return false
+      if (trigger.on !== 'event' && trigger.on !== 'state') return false
+      const isNamed =
+        trigger.on === 'event' ? event.type === trigger.type : 'state' in event && event.state === trigger.state
+      if (!isNamed) return false
       if (trigger.node !== undefined && !this.#isMeant(trigger.node, node, fault)) return false
       if (trigger.partition !== undefined && !('partition' in event && event.partition === trigger.partition))
         return false
+      if (trigger.on === 'state') return true
       if (trigger.client !== undefined && !('clientId' in event && event.clientId === trigger.client)) return false
       return trigger.api === undefined || ('api' in event && event.api === trigger.api)
     })

@@ -4,6 +4,7 @@
  */
 
 import type { BrokerEvent } from '../../broker/observe/events.ts'
+import { namedStates } from '../../broker/observe/states.ts'
 import { apiByKey } from '../../protocol/apis.ts'
 import { diskOperations } from '../devices/sim-disk/disk-faults.ts'
 import type { Check, Json, JsonPath, Problem } from './checks.ts'
@@ -68,6 +69,7 @@ const events: Readonly<Record<BrokerEvent['type'], true>> = {
   BrokerRegistered: true,
   BrokerFencingChanged: true,
   TopicPublished: true,
+  StateEntered: true,
   RequestStarted: true,
   RequestAnswered: true,
   DiskFilled: true,
@@ -136,6 +138,7 @@ const triggers: { readonly [On in Trigger['on']]: ChecksOf<Trigger & { on: On }>
     client: optional(text),
     node: optional(target),
   },
+  state: { state: oneOf(...Object.keys(namedStates)), nth, partition: optional(text), node: optional(target) },
   disk: { operation: diskOperation, nth, path: optional(text), node: optional(target) },
   request: message,
   response: message,

@@ -7,6 +7,7 @@
  * never as its seed alone.
  */
 
+import type { StateName } from '../../broker/observe/states.ts'
 import type { PlannedOperation, PlannedTopic } from '../../workloads/workload.ts'
 import type { ClockProfile } from '../devices/sim-clock.ts'
 import type { DiskProfile } from '../devices/sim-disk/disk-profile.ts'
@@ -127,6 +128,15 @@ export type Trigger =
       /** Only requests of the client of this name count. */
       readonly client?: string
       /** Whose events count; default: those of every node. */
+      readonly node?: NodeTarget
+    }
+  /** A node enters a named state, with `partition` if that is given. */
+  | {
+      readonly on: 'state'
+      readonly state: StateName
+      readonly nth: number
+      readonly partition?: string
+      /** Whose states count; default: those of every node. */
       readonly node?: NodeTarget
     }
   /** A disk operation of a broker (`append`, `sync`, `rename`, …), on paths that contain `path` where given. */

@@ -11,6 +11,7 @@ export function faultWords({ trigger, strike }: Fault, victim: string): string {
 function whenWords(trigger: Fault['trigger']): string {
   if (trigger.on === 'time') return ''
   if (trigger.on === 'event') return ` (at ${trigger.type} ${trigger.nth})`
+  if (trigger.on === 'state') return ` (in the state ${trigger.state})`
   if (trigger.on !== 'disk') return ` (at ${apiByKey(trigger.api)?.name ?? trigger.api} ${trigger.on} ${trigger.nth})`
   return ` (at ${trigger.operation} ${trigger.nth}${trigger.path === undefined ? '' : ` of ${trigger.path}`})`
 }

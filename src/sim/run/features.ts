@@ -3,6 +3,7 @@
  * only the runs that had it. Features and requests are counted in the run's `coverage`.
  */
 
+import type { StateName } from '../../broker/observe/states.ts'
 import { apis } from '../../protocol/apis.ts'
 import type { Plan } from '../plan/plan.ts'
 import { isCluster, nodesIn } from '../plan/topology.ts'
@@ -64,4 +65,9 @@ export function featureCounter(feature: Feature): string {
 /** The name under which `coverage` counts the requests of an API. */
 export function requestCounter({ name }: { readonly name: string }): string {
   return `${name} requests`
+}
+
+/** The name under which `coverage` counts how often a named state was entered. */
+export function stateCounter(state: StateName): string {
+  return `state ${state}`
 }

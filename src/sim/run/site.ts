@@ -24,6 +24,7 @@ import { changedPartitions, metadataWords } from '../story/metadata-words.ts'
 import type { Timeline } from '../story/timeline.ts'
 import { CopiesOnWire } from './copies-on-wire.ts'
 import { Disturbances } from './disturbances.ts'
+import { stateCounter } from './features.ts'
 import type { Moment, Onlooker } from './onlooker.ts'
 import { Server } from './server.ts'
 import type { Violation, ViolationKind } from './verdict.ts'
@@ -157,6 +158,7 @@ export class Site {
   onEvent(node: number, told: BrokerEvent): void {
     const server = this.#byNode.get(node)!
     this.#run.covered(told.type)
+    if (told.type === 'StateEntered') this.#run.covered(stateCounter(told.state))
     this.#onlooker?.onBroker(this.#run.moment, node, told)
     this.#run.timeline?.onBroker(server.name, told)
     server.onEvent(told)

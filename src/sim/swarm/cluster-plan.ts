@@ -11,7 +11,20 @@ import { workloadNamed } from '../../workloads/table.ts'
 import { topicAdministration } from '../../workloads/topic-administration/topic-administration.ts'
 import type { Choose, Workload } from '../../workloads/workload.ts'
 import { KeyedDraws } from '../draws/keyed-draws.ts'
+import { type LeftBroken, PLAN_VERSION, type Plan, type PlannedNode } from '../plan/plan.ts'
+import { fetchTimeoutMs, nodesIn } from '../plan/topology.ts'
+import { groupChains, manyAbsences } from './chains/group-chains.ts'
+import { withRoundTrip } from './chains/round-trips.ts'
 import { oneOf, type PlanDraw } from './draw.ts'
+import { cleanerBlows } from './faults/cleaner-crashes.ts'
+import { generateClusterFaults } from './faults/cluster-faults.ts'
+import { failedReads } from './faults/failed-reads.ts'
+import { fullDisks } from './faults/full-disks.ts'
+import { hasEligibleLeaders, maintenance } from './faults/maintenance.ts'
+import { drawNodes, type Topology } from './nodes.ts'
+import { generateServicePlan } from './service-plan.ts'
+import { apisAskedFor, generateGroupSettings, isForGroups, topicsToStrike } from './settings/groups.ts'
+import { drawReplication, replicaTimesOf } from './settings/replication.ts'
 import {
   drawLateness,
   type GenerateOptions,
@@ -21,19 +34,6 @@ import {
   isCompacting,
   usualWorkloads,
 } from './single-broker-plan.ts'
-import { cleanerBlows } from './faults/cleaner-crashes.ts'
-import { generateClusterFaults } from './faults/cluster-faults.ts'
-import { failedReads } from './faults/failed-reads.ts'
-import { fullDisks } from './faults/full-disks.ts'
-import { groupChains, manyAbsences } from './chains/group-chains.ts'
-import { apisAskedFor, generateGroupSettings, isForGroups, topicsToStrike } from './settings/groups.ts'
-import { hasEligibleLeaders, maintenance } from './faults/maintenance.ts'
-import { drawReplication, replicaTimesOf } from './settings/replication.ts'
-import { withRoundTrip } from './chains/round-trips.ts'
-import { generateServicePlan } from './service-plan.ts'
-import { type LeftBroken, PLAN_VERSION, type Plan, type PlannedNode } from '../plan/plan.ts'
-import { fetchTimeoutMs, nodesIn } from '../plan/topology.ts'
-import { drawNodes, type Topology } from './nodes.ts'
 
 /** How long faults have where nobody acts. */
 const QUIET_MS = 15_000

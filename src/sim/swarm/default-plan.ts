@@ -3,9 +3,9 @@
  * alone. A mutant that names no topology is one of a broker alone.
  */
 
-import { type GenerateOptions, generatePlan } from './single-broker-plan.ts'
-import { generateClusterPlan } from './cluster-plan.ts'
 import type { Plan } from '../plan/plan.ts'
+import { generateClusterPlan } from './cluster-plan.ts'
+import { type GenerateOptions, generatePlan } from './single-broker-plan.ts'
 
 /** `seed` is a safe integer ≥ 0. */
 export function defaultPlan(seed: number, options: GenerateOptions = {}): Plan {

@@ -4,21 +4,15 @@
  */
 
 import { messaging } from '../../workloads/messaging/messaging.ts'
-import { serviceNamed } from '../programs/table.ts'
-import { oneOf, type PlanDraw } from './draw.ts'
-import { drawLateness, generateDisk, generateNetwork } from './single-broker-plan.ts'
-import { generateClusterFaults } from './faults/cluster-faults.ts'
-import { drawReplication, replicaTimesOf } from './settings/replication.ts'
-import {
-  drawSecondCluster,
-  drawServices,
-  secondClusterFaults,
-  serviceFaults,
-  zombieFaults,
-} from './services.ts'
 import { type Plan, SERVICES_PLAN_VERSION } from '../plan/plan.ts'
 import { fetchTimeoutMs, nodesIn } from '../plan/topology.ts'
+import { serviceNamed } from '../programs/table.ts'
+import { oneOf, type PlanDraw } from './draw.ts'
+import { generateClusterFaults } from './faults/cluster-faults.ts'
 import { drawNodes, type Topology } from './nodes.ts'
+import { drawSecondCluster, drawServices, secondClusterFaults, serviceFaults, zombieFaults } from './services.ts'
+import { drawReplication, replicaTimesOf } from './settings/replication.ts'
+import { drawLateness, generateDisk, generateNetwork } from './single-broker-plan.ts'
 
 /** `topology.services` names the services. */
 export function generateServicePlan(

@@ -12,14 +12,14 @@ import type { Choose, PlannedTopic, Workload } from '../../workloads/workload.ts
 import { checkedOptions } from '../../world/checked-options.ts'
 import type { FieldKinds } from '../../world/field-problem.ts'
 import { KeyedDraws } from '../draws/keyed-draws.ts'
-import { oneOf, type PlanDraw } from './draw.ts'
-import { answerChains } from './chains/response-chains.ts'
-import { cleanerBlows } from './faults/cleaner-crashes.ts'
-import { generateFaults } from './faults/broker-faults.ts'
-import { fullDisks } from './faults/full-disks.ts'
-import { groupChains } from './chains/group-chains.ts'
-import { apisAskedFor, generateGroupSettings, isForGroups, topicsToStrike } from './settings/groups.ts'
 import { PLAN_VERSION, type Plan, type PlannedProducers, type PlanProfile } from '../plan/plan.ts'
+import { groupChains } from './chains/group-chains.ts'
+import { answerChains } from './chains/response-chains.ts'
+import { oneOf, type PlanDraw } from './draw.ts'
+import { generateFaults } from './faults/broker-faults.ts'
+import { cleanerBlows } from './faults/cleaner-crashes.ts'
+import { fullDisks } from './faults/full-disks.ts'
+import { apisAskedFor, generateGroupSettings, isForGroups, topicsToStrike } from './settings/groups.ts'
 
 /** Those that have a share of the plans together. */
 export const usualWorkloads: readonly Workload[] = defaultWorkloads.filter(

@@ -159,6 +159,7 @@ export class Cleaner {
     if (observer.watching) {
       const { endOffset } = dirtiness.segments.at(-1)!
       observer.tell({ type: 'CleaningBegun', partition: log.directory, endOffset })
+      observer.enter('cleaning', { partition: log.directory })
     }
     const threads = settings.value('log.cleaner.threads')
     const round = new CleaningRound({

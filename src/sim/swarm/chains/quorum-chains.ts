@@ -10,9 +10,9 @@
  */
 
 import { type Api, apis } from '../../../protocol/apis.ts'
+import type { Fault, Strike, Trigger } from '../../plan/plan.ts'
 import { oneOf, type PlanDraw } from '../draw.ts'
 import { failedApply } from '../faults/broker-faults.ts'
-import type { Fault, Strike, Trigger } from '../../plan/plan.ts'
 
 export interface ChainScope {
   readonly nodes: readonly number[]

@@ -9,9 +9,9 @@
 
 import { apis } from '../../../protocol/apis.ts'
 import type { PlannedTopic } from '../../../workloads/workload.ts'
+import type { Fault, Strike, Trigger } from '../../plan/plan.ts'
 import { oneOf, type PlanDraw } from '../draw.ts'
 import { separation, sidesOf } from './quorum-chains.ts'
-import type { Fault, Strike, Trigger } from '../../plan/plan.ts'
 
 export interface ReplicaTimes {
   /** How long a broker is missed before the controller has others lead. */

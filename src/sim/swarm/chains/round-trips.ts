@@ -4,10 +4,10 @@
  */
 
 import { apis } from '../../../protocol/apis.ts'
-import { oneOf, type PlanDraw } from '../draw.ts'
-import type { MaintenanceScope } from '../faults/maintenance.ts'
 import type { Fault } from '../../plan/plan.ts'
 import { nodesIn } from '../../plan/topology.ts'
+import { oneOf, type PlanDraw } from '../draw.ts'
+import type { MaintenanceScope } from '../faults/maintenance.ts'
 
 /** Id of the first fault; at most ten follow it. */
 const FIRST_OF_ROUND_TRIPS = 490

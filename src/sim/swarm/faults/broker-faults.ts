@@ -10,8 +10,16 @@
 import { type Api, apis } from '../../../protocol/apis.ts'
 import type { MetadataRecord } from '../../../protocol/metadata-records/table.ts'
 import type { PlannedTopic } from '../../../workloads/workload.ts'
+import type {
+  ClusterStrikeKind,
+  Fault,
+  MaintenanceKind,
+  PlanProfile,
+  Strike,
+  StrikeKind,
+  Trigger,
+} from '../../plan/plan.ts'
 import { oneOf, type PlanDraw } from '../draw.ts'
-import type { ClusterStrikeKind, Fault, MaintenanceKind, PlanProfile, Strike, StrikeKind, Trigger } from '../../plan/plan.ts'
 
 export interface FaultScope {
   readonly profile: PlanProfile

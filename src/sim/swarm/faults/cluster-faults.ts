@@ -5,9 +5,11 @@
  */
 
 import { type Api, apis } from '../../../protocol/apis.ts'
-import { oneOf, type PlanDraw } from '../draw.ts'
-import { answerChains } from '../chains/response-chains.ts'
+import type { ClusterStrikeKind, Fault, NodeTarget, Strike, Trigger } from '../../plan/plan.ts'
 import { faultChains, sidesOf } from '../chains/quorum-chains.ts'
+import { handovers, type ReplicaTimes, replicaChains } from '../chains/replica-chains.ts'
+import { answerChains } from '../chains/response-chains.ts'
+import { oneOf, type PlanDraw } from '../draw.ts'
 import {
   anywhere,
   choosePreferred,
@@ -24,8 +26,6 @@ import {
   weighted,
 } from './broker-faults.ts'
 import { lateMessages } from './late-messages.ts'
-import { handovers, type ReplicaTimes, replicaChains } from '../chains/replica-chains.ts'
-import type { ClusterStrikeKind, Fault, NodeTarget, Strike, Trigger } from '../../plan/plan.ts'
 
 interface ClusterScope extends FaultScope {
   readonly nodes: readonly number[]

@@ -7,8 +7,8 @@ import type { Victim } from '../../../../src/sim/faults/strikes.ts'
 import type { Taker } from '../../../../src/sim/invariants/partitions/loss-windows.ts'
 import { EventKind } from '../../../../src/sim/loop/event-kinds.ts'
 import { nobody } from '../../../../src/sim/loop/event-queue.ts'
-import { generatePlan } from '../../../../src/sim/swarm/single-broker-plan.ts'
 import type { Fault, Plan, PlanProfile, Strike, Trigger } from '../../../../src/sim/plan/plan.ts'
+import { generatePlan } from '../../../../src/sim/swarm/single-broker-plan.ts'
 
 const ready: BrokerEvent = { type: 'BrokerReady', partitions: 0 }
 const onReady = (nth = 1): Trigger => ({ on: 'event', type: 'BrokerReady', nth })

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import { LossBudget } from '../../../../src/sim/faults/loss-budget.ts'
-import { generatePlan } from '../../../../src/sim/swarm/single-broker-plan.ts'
 import type { NodeRole } from '../../../../src/sim/plan/plan.ts'
+import { generatePlan } from '../../../../src/sim/swarm/single-broker-plan.ts'
 
 function budget(roles: readonly (readonly NodeRole[])[], writesRecords = false): LossBudget {
   const nodes = roles.map((of, index) => ({ id: index + 1, roles: of }))

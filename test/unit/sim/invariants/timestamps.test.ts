@@ -6,8 +6,8 @@ import { encodeBatch } from '../../../../src/protocol/record-batch-encode.ts'
 import { setLogAppendTime } from '../../../../src/protocol/record-batch-patch.ts'
 import { simCodecs } from '../../../../src/sim/devices/sim-codecs.ts'
 import { TimestampTypes } from '../../../../src/sim/invariants/timestamp-types.ts'
-import { generatePlan } from '../../../../src/sim/swarm/single-broker-plan.ts'
 import { logConfigsOf } from '../../../../src/sim/plan/topic-durability.ts'
+import { generatePlan } from '../../../../src/sim/swarm/single-broker-plan.ts'
 import { type BatchOfTest, batch, Judge } from './judge.ts'
 
 /** A batch to which the broker gave that time. */

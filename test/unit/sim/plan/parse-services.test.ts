@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
-import { generateClusterPlan } from '../../../../src/sim/swarm/cluster-plan.ts'
 import { parsePlan } from '../../../../src/sim/plan/parse.ts'
 import { serviceKinds } from '../../../../src/sim/programs/table.ts'
+import { generateClusterPlan } from '../../../../src/sim/swarm/cluster-plan.ts'
 
 const plan = generateClusterPlan(1, { services: ['mirror'] })
 const mirror = plan.services![0]!

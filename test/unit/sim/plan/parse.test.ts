@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest'
 import { mutants } from '../../../../src/sim/mutants/table.ts'
-import { generatePlan } from '../../../../src/sim/swarm/single-broker-plan.ts'
-import { generateClusterPlan } from '../../../../src/sim/swarm/cluster-plan.ts'
 import { parsePlan } from '../../../../src/sim/plan/parse.ts'
 import type { Plan } from '../../../../src/sim/plan/plan.ts'
+import { generateClusterPlan } from '../../../../src/sim/swarm/cluster-plan.ts'
+import { generatePlan } from '../../../../src/sim/swarm/single-broker-plan.ts'
 
 const plan = generatePlan(3)
 const node = { id: 1, roles: ['controller', 'broker'] }

@@ -3,11 +3,11 @@
 import { expect, test } from 'vitest'
 import { realSimulator } from '../../../../src/campaign/real-simulator.ts'
 import { isObject, type JsonPath, pathText } from '../../../../src/sim/plan/checks.ts'
-import { generatePlan } from '../../../../src/sim/swarm/single-broker-plan.ts'
-import { generateClusterPlan } from '../../../../src/sim/swarm/cluster-plan.ts'
 import { planLimits } from '../../../../src/sim/plan/limits.ts'
 import { parsePlan } from '../../../../src/sim/plan/parse.ts'
 import type { Plan } from '../../../../src/sim/plan/plan.ts'
+import { generateClusterPlan } from '../../../../src/sim/swarm/cluster-plan.ts'
+import { generatePlan } from '../../../../src/sim/swarm/single-broker-plan.ts'
 
 const topic = { name: 'orders', partitions: 1, settings: { 'retention.ms': '-1', 'flush.messages': '1' } }
 const send = { id: 0, atMs: 0, actor: 'shop', kind: 'send', topic: 'orders', partition: 0, count: 1 }

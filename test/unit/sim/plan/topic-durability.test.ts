@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest'
-import { generatePlan } from '../../../../src/sim/swarm/single-broker-plan.ts'
 import type { Plan } from '../../../../src/sim/plan/plan.ts'
 import { isFlushedBeforeAnswer, logConfigsOf } from '../../../../src/sim/plan/topic-durability.ts'
+import { generatePlan } from '../../../../src/sim/swarm/single-broker-plan.ts'
 
 const plan: Plan = {
   ...generatePlan(1),

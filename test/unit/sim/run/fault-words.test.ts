@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest'
-import { generatePlan } from '../../../../src/sim/swarm/single-broker-plan.ts'
-import { generateClusterPlan } from '../../../../src/sim/swarm/cluster-plan.ts'
 import type { Fault, Strike } from '../../../../src/sim/plan/plan.ts'
 import { faultWords } from '../../../../src/sim/run/fault-words.ts'
+import { generateClusterPlan } from '../../../../src/sim/swarm/cluster-plan.ts'
+import { generatePlan } from '../../../../src/sim/swarm/single-broker-plan.ts'
 
 const fault = (strike: Strike, trigger: Fault['trigger'] = { on: 'time', atMs: 5 }): Fault => ({
   id: 1,

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest'
 import { nodeHost } from '../../../../src/campaign/node-host.ts'
-import { generatePlan } from '../../../../src/sim/swarm/single-broker-plan.ts'
 import type { Fault, Plan } from '../../../../src/sim/plan/plan.ts'
 import { simulate } from '../../../../src/sim/run/simulate.ts'
+import { generatePlan } from '../../../../src/sim/swarm/single-broker-plan.ts'
 import type { PlannedOperation } from '../../../../src/workloads/workload.ts'
 import { amount } from '../../../amount.ts'
 

@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest'
-import { defaultPlan } from '../../../../src/sim/swarm/default-plan.ts'
-import { generatePlan } from '../../../../src/sim/swarm/single-broker-plan.ts'
-import { generateClusterPlan } from '../../../../src/sim/swarm/cluster-plan.ts'
 import { parsePlan } from '../../../../src/sim/plan/parse.ts'
 import type { Plan } from '../../../../src/sim/plan/plan.ts'
 import { nodesIn, settingsOf } from '../../../../src/sim/plan/topology.ts'
+import { generateClusterPlan } from '../../../../src/sim/swarm/cluster-plan.ts'
+import { defaultPlan } from '../../../../src/sim/swarm/default-plan.ts'
+import { generatePlan } from '../../../../src/sim/swarm/single-broker-plan.ts'
 
 const seeds = Array.from({ length: 200 }, (_, seed) => seed)
 const plans: readonly Plan[] = seeds.map((seed) => generateClusterPlan(seed, {}))

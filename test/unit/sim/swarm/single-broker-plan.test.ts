@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest'
 import { nodeHost } from '../../../../src/campaign/node-host.ts'
-import { generatePlan } from '../../../../src/sim/swarm/single-broker-plan.ts'
-import { generateClusterPlan } from '../../../../src/sim/swarm/cluster-plan.ts'
 import type { Plan, StrikeKind } from '../../../../src/sim/plan/plan.ts'
 import { simulate } from '../../../../src/sim/run/simulate.ts'
+import { generateClusterPlan } from '../../../../src/sim/swarm/cluster-plan.ts'
+import { generatePlan } from '../../../../src/sim/swarm/single-broker-plan.ts'
 import { defaultWorkloads } from '../../../../src/workloads/table.ts'
 
 const seeds = Array.from({ length: 300 }, (_, seed) => seed)
