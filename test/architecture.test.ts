@@ -1,7 +1,6 @@
 import { spawnSync } from 'node:child_process'
 import { dirname } from 'node:path'
 import { describe, expect, test } from 'vitest'
-import { amount } from './amount.ts'
 import { usesPlainEnglish } from './architecture/banned-phrases.ts'
 import { layerPicture, layerTables } from './architecture/layer-picture.ts'
 import { filesIn, foldersIn, isThere, pathOf, read } from './architecture/source-tree.ts'
@@ -17,6 +16,7 @@ import {
   tidyRules,
   usesNoForeignGlobals,
 } from './architecture/tidy-rules.ts'
+import { amount } from './support/amount.ts'
 
 describe('the import rules', { timeout: 120_000 }, () => {
   test('hold in every source file', () => {

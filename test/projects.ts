@@ -45,7 +45,7 @@ const workers = {
   // Simulations create many short-lived objects.
   execArgv: ['--min-semi-space-size=32', '--max-semi-space-size=64'],
   // Node parses these certificates at every start, which takes 60 ms, and the tests start hundreds of processes.
-  // Only npm needs them: `test/package/packed.ts` restores the variable.
+  // Only npm needs them: `test/support/processes/packed.ts` restores the variable.
   env: { NODE_EXTRA_CA_CERTS: '', SAMSA_EXTRA_CA_CERTS: process.env['NODE_EXTRA_CA_CERTS'] ?? '' },
 }
 

@@ -12,7 +12,7 @@ import type { AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join, normalize } from 'node:path'
 import { afterEach, expect, test } from 'vitest'
-import { amount } from '../amount.ts'
+import { amount } from '../support/amount.ts'
 import { dist, hashesByNode } from './built.ts'
 
 const chromium = process.env['SAMSA_CHROMIUM'] ?? '/usr/bin/chromium'

@@ -8,7 +8,7 @@ import type { Simulator } from '../../src/campaign/simulator.ts'
 import type { ChaosReport } from '../../src/reporters/chaos-report.ts'
 import { brokenLines, sizeLine, tallyLines } from '../../src/reporters/tally.ts'
 import { generatePlan } from '../../src/sim/swarm/single-broker-plan.ts'
-import { amount } from '../amount.ts'
+import { amount } from '../support/amount.ts'
 
 const from = 0
 const alone: Simulator = { ...realSimulator(), plan: (seed, mutant) => generatePlan(seed, { mutant }) }

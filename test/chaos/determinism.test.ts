@@ -5,8 +5,8 @@ import { nodeHost } from '../../src/campaign/node-host.ts'
 import type { Plan } from '../../src/sim/plan/plan.ts'
 import { simulate } from '../../src/sim/run/simulate.ts'
 import { generatePlan } from '../../src/sim/swarm/single-broker-plan.ts'
-import { amount } from '../amount.ts'
-import { immediateHost } from '../unit/sim/loop/immediate-host.ts'
+import { amount } from '../support/amount.ts'
+import { immediateHost } from '../support/worlds/immediate-host.ts'
 import { hashesByNode } from './built.ts'
 
 const from = 1000

@@ -5,7 +5,7 @@ import { CampaignFold } from '../../src/campaign/campaign-fold.ts'
 import { realSimulator } from '../../src/campaign/real-simulator.ts'
 import { runSeeds } from '../../src/campaign/run-seeds.ts'
 import { serviceKinds } from '../../src/sim/programs/table.ts'
-import { amount } from '../amount.ts'
+import { amount } from '../support/amount.ts'
 
 test('registry, mirror and processors keep their promises under faults, the same way twice', async () => {
   const topology = { services: serviceKinds.map(({ name }) => name) }

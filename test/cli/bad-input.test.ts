@@ -14,8 +14,8 @@ import { assignOffsets } from '../../src/protocol/record-batch-patch.ts'
 import type { Encodable, Message } from '../../src/protocol/schema.ts'
 import { ZERO_UUID } from '../../src/protocol/uuid.ts'
 import { createRealWorld } from '../../src/real/world.ts'
-import { freePort } from '../compatibility/free-port.ts'
-import { type Samsa, samsaInTests } from './samsa.ts'
+import { freePort } from '../support/processes/free-port.ts'
+import { type Samsa, samsaInTests } from '../support/processes/samsa.ts'
 
 const { start, run, path } = samsaInTests()
 const ready = /^ready 127\.0\.0\.1:(\d+)$/m

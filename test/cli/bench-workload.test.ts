@@ -3,7 +3,7 @@ import { expect, onTestFinished, test } from 'vitest'
 import type { WorkloadBenchmark } from '../../src/bench/workload/run-workload-benchmark.ts'
 import { ExitCode } from '../../src/cli/exit-codes.ts'
 import { startCluster } from '../../src/cluster/start-cluster.ts'
-import { samsaInTests } from './samsa.ts'
+import { samsaInTests } from '../support/processes/samsa.ts'
 
 const { run, path } = samsaInTests()
 

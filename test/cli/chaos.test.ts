@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
-import { samsaInTests } from './samsa.ts'
+import { samsaInTests } from '../support/processes/samsa.ts'
 
 const { run, start, path } = samsaInTests()
 

@@ -12,7 +12,7 @@ import { fileURLToPath } from 'node:url'
 import { Peers } from '../../src/broker/peers/peers.ts'
 import { apis } from '../../src/protocol/apis.ts'
 import { createRealWorld, type RealWorld } from '../../src/real/world.ts'
-import { freePort } from '../compatibility/free-port.ts'
+import { freePort } from '../support/processes/free-port.ts'
 
 const bin = fileURLToPath(new URL('../../bin/samsa.js', import.meta.url))
 const CLUSTER = 'MkU3OEVBNTcwNTJENDM2Qg'

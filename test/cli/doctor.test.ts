@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import { freePort } from '../compatibility/free-port.ts'
-import { samsaInTests } from './samsa.ts'
+import { freePort } from '../support/processes/free-port.ts'
+import { samsaInTests } from '../support/processes/samsa.ts'
 
 const { start, run } = samsaInTests()
 

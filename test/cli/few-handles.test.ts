@@ -10,7 +10,7 @@ import { fileURLToPath } from 'node:url'
 import { expect, test } from 'vitest'
 import { Client } from '../../src/client/client.ts'
 import { createRealWorld } from '../../src/real/world.ts'
-import { freePort } from '../compatibility/free-port.ts'
+import { freePort } from '../support/processes/free-port.ts'
 
 const bin = fileURLToPath(new URL('../../bin/samsa.js', import.meta.url))
 const PARTITIONS = 150

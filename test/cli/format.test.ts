@@ -1,6 +1,6 @@
 import { existsSync, mkdirSync, readFileSync, truncateSync, writeFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
-import { samsaInTests } from './samsa.ts'
+import { samsaInTests } from '../support/processes/samsa.ts'
 
 const { start, run, path } = samsaInTests()
 

@@ -8,7 +8,7 @@ import { appendFileSync, mkdirSync, rmSync } from 'node:fs'
 import { afterEach, expect, test } from 'vitest'
 import { Client } from '../../src/client/client.ts'
 import { createRealWorld } from '../../src/real/world.ts'
-import { type Samsa, samsaInTests } from './samsa.ts'
+import { type Samsa, samsaInTests } from '../support/processes/samsa.ts'
 
 const { start, path } = samsaInTests()
 const IMAGE_BYTES = 12 * 1024 * 1024

@@ -10,8 +10,8 @@ import { decodeResponse, encodeRequest } from '../../src/protocol/headers.ts'
 import type { Decoded, Encodable, Message } from '../../src/protocol/schema.ts'
 import { Writer } from '../../src/protocol/writer.ts'
 import { createRealWorld } from '../../src/real/world.ts'
-import { TwinConnection } from '../twin/connection.ts'
-import { type Samsa, samsaInTests } from './samsa.ts'
+import { type Samsa, samsaInTests } from '../support/processes/samsa.ts'
+import { TwinConnection } from '../support/protocol/connection.ts'
 
 const { start, path } = samsaInTests()
 /** Of the offsets topic; `shop` and `billing` are in different ones. */

@@ -7,7 +7,7 @@ import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { setTimeout as pause } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
-import { isInstalled } from '../compatibility/commands.ts'
+import { isInstalled } from '../support/processes/commands.ts'
 
 const bin = fileURLToPath(new URL('../../bin/samsa.js', import.meta.url))
 

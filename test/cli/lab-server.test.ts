@@ -4,8 +4,8 @@ import { request } from 'node:http'
 import { createServer } from 'node:net'
 import { gunzipSync } from 'node:zlib'
 import { expect, test } from 'vitest'
-import { freePort } from '../compatibility/free-port.ts'
-import { samsaInTests } from './samsa.ts'
+import { freePort } from '../support/processes/free-port.ts'
+import { samsaInTests } from '../support/processes/samsa.ts'
 
 const { start, run } = samsaInTests()
 

@@ -12,8 +12,8 @@ import { fileURLToPath } from 'node:url'
 import { afterEach, beforeEach, expect, onTestFinished, test } from 'vitest'
 import { startCluster } from '../../src/cluster/start-cluster.ts'
 import { generatePlan } from '../../src/sim/swarm/single-broker-plan.ts'
-import { isInstalled } from '../compatibility/commands.ts'
-import { freePort } from '../compatibility/free-port.ts'
+import { isInstalled } from '../support/processes/commands.ts'
+import { freePort } from '../support/processes/free-port.ts'
 import { readmeCommands } from './readme-commands.ts'
 
 const commands = readmeCommands()

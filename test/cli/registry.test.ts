@@ -2,7 +2,7 @@ import { request } from 'node:http'
 import { expect, test } from 'vitest'
 import type { Cluster } from '../../src/cluster/cluster.ts'
 import { startCluster } from '../../src/cluster/start-cluster.ts'
-import { samsaInTests } from './samsa.ts'
+import { samsaInTests } from '../support/processes/samsa.ts'
 
 const { start, run } = samsaInTests()
 

@@ -3,7 +3,7 @@
 import { once } from 'node:events'
 import { existsSync, mkdirSync, readdirSync } from 'node:fs'
 import { expect, test } from 'vitest'
-import { type Samsa, samsaInTests } from './samsa.ts'
+import { type Samsa, samsaInTests } from '../support/processes/samsa.ts'
 
 const { start, path } = samsaInTests()
 

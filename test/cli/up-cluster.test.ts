@@ -5,8 +5,8 @@ import { setTimeout as pause } from 'node:timers/promises'
 import { afterEach, describe, expect, test } from 'vitest'
 import { Client } from '../../src/client/client.ts'
 import { createRealWorld } from '../../src/real/world.ts'
+import { type Samsa, samsaInTests } from '../support/processes/samsa.ts'
 import { canHaveTerminal, InTerminal } from './in-terminal.ts'
-import { type Samsa, samsaInTests } from './samsa.ts'
 
 const { start, run, path } = samsaInTests()
 

@@ -1,8 +1,8 @@
 import { once } from 'node:events'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
-import { freePort } from '../compatibility/free-port.ts'
-import { type Samsa, samsaInTests } from './samsa.ts'
+import { freePort } from '../support/processes/free-port.ts'
+import { type Samsa, samsaInTests } from '../support/processes/samsa.ts'
 
 const { start, run, path } = samsaInTests()
 const ready = /^ready (\S+)$/m

@@ -2,8 +2,8 @@ import { once } from 'node:events'
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs'
 import { connect, createServer } from 'node:net'
 import { expect, test } from 'vitest'
-import { freePort } from '../compatibility/free-port.ts'
-import { samsaInTests } from './samsa.ts'
+import { freePort } from '../support/processes/free-port.ts'
+import { samsaInTests } from '../support/processes/samsa.ts'
 
 const { start, run, path } = samsaInTests()
 

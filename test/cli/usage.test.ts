@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { samsaInTests } from './samsa.ts'
+import { samsaInTests } from '../support/processes/samsa.ts'
 
 const { run } = samsaInTests()
 

@@ -8,8 +8,8 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { Client } from '../../src/client/client.ts'
-import { samsaInTests } from '../cli/samsa.ts'
-import { apacheKafka, output } from './commands.ts'
+import { apacheKafka, output } from '../support/processes/commands.ts'
+import { samsaInTests } from '../support/processes/samsa.ts'
 import { inTests } from './real-broker.ts'
 
 /** Each tool starts a Java machine. */

@@ -2,8 +2,8 @@
 
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { apacheKafka, ended, output, started } from './commands.ts'
-import { freePort } from './free-port.ts'
+import { apacheKafka, ended, output, started } from '../support/processes/commands.ts'
+import { freePort } from '../support/processes/free-port.ts'
 
 /** Of the broker, by Kafka's names. */
 type Settings = Readonly<Record<string, string>>

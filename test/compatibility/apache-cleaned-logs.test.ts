@@ -7,9 +7,9 @@
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { Client } from '../../src/client/client.ts'
+import { apacheKafka, output } from '../support/processes/commands.ts'
 import { dataIn, startApache } from './apache-broker.ts'
 import { KEYS, latest, segmentsIn, TABLE, TABLE_CONFIGS, valuesIn, whenCleaned, writeTable } from './cleaned-table.ts'
-import { apacheKafka, output } from './commands.ts'
 import { inTests } from './real-broker.ts'
 
 const { folder, world, start, afterwards } = inTests()

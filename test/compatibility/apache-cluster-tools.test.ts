@@ -4,7 +4,7 @@
  */
 
 import { describe, expect, it } from 'vitest'
-import { apacheKafka, ended, output, started } from './commands.ts'
+import { apacheKafka, ended, output, started } from '../support/processes/commands.ts'
 import { nodesInTests } from './samsa-nodes.ts'
 
 const start = nodesInTests()

@@ -8,8 +8,8 @@ import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { formatDirectory } from '../../src/broker/format.ts'
+import { apacheKafka, output } from '../support/processes/commands.ts'
 import { dataIn, startApache } from './apache-broker.ts'
-import { apacheKafka, output } from './commands.ts'
 import { inTests } from './real-broker.ts'
 
 const { folder, world, start, afterwards } = inTests()

@@ -5,7 +5,7 @@
 
 import { spawn } from 'node:child_process'
 import { describe, expect, it } from 'vitest'
-import { apacheKafka, ended, run } from './commands.ts'
+import { apacheKafka, ended, run } from '../support/processes/commands.ts'
 import { memberPrograms } from './member-programs.ts'
 import { inTests, type Running } from './real-broker.ts'
 

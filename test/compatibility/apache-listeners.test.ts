@@ -6,7 +6,7 @@ import { BrokerSettings } from '../../src/broker/config/broker-settings.ts'
 import { clusterPlace } from '../../src/broker/config/cluster-settings.ts'
 import type { NodeListener } from '../../src/broker/config/node-listeners.ts'
 import { SettingError } from '../../src/broker/config/setting.ts'
-import { apacheKafka, output } from './commands.ts'
+import { apacheKafka, output } from '../support/processes/commands.ts'
 
 const program = fileURLToPath(new URL('programs/Listeners.java', import.meta.url))
 

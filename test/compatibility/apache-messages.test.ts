@@ -15,8 +15,8 @@ import { defaultPrincipalData } from '../../src/protocol/messages/58-envelope.ts
 import { metadataRecords } from '../../src/protocol/metadata-records/table.ts'
 import { quorumControlRecords } from '../../src/protocol/quorum-control-records.ts'
 import { type Field, type Fields, hasVersion, type Message } from '../../src/protocol/schema.ts'
-import { arbitraryMessage } from '../unit/protocol/arbitrary-message.ts'
-import { apacheKafka, output } from './commands.ts'
+import { apacheKafka, output } from '../support/processes/commands.ts'
+import { arbitraryMessage } from '../support/protocol/arbitrary-message.ts'
 
 const program = fileURLToPath(new URL('programs/RoundTrip.java', import.meta.url))
 const SEED = 20_260_210

@@ -5,8 +5,8 @@
  */
 
 import { describe, expect, it } from 'vitest'
+import { apacheKafka } from '../support/processes/commands.ts'
 import { type ApacheBroker, dataIn, startApache } from './apache-broker.ts'
-import { apacheKafka } from './commands.ts'
 import { inTests } from './real-broker.ts'
 
 const { folder, start, afterwards } = inTests()

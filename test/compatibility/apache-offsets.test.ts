@@ -8,8 +8,8 @@ import { describe, expect, it } from 'vitest'
 import { Peers } from '../../src/broker/peers/peers.ts'
 import { type Api, apis } from '../../src/protocol/apis.ts'
 import type { Decoded, Encodable, Message } from '../../src/protocol/schema.ts'
+import { apacheKafka, output } from '../support/processes/commands.ts'
 import { dataIn, startApache } from './apache-broker.ts'
-import { apacheKafka, output } from './commands.ts'
 import { inTests, type Running } from './real-broker.ts'
 
 const { folder, world, start, afterwards } = inTests()

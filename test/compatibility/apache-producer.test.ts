@@ -5,8 +5,8 @@
 
 import { describe, expect, it } from 'vitest'
 import { Client } from '../../src/client/client.ts'
+import { apacheKafka } from '../support/processes/commands.ts'
 import { startApache } from './apache-broker.ts'
-import { apacheKafka } from './commands.ts'
 import { inTests } from './real-broker.ts'
 
 const { folder, world, afterwards } = inTests()

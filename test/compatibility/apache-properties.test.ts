@@ -10,7 +10,7 @@ import { fileURLToPath } from 'node:url'
 import fc from 'fast-check'
 import { afterAll, describe, expect, it } from 'vitest'
 import { PropertiesError, parseProperties } from '../../src/cli/configuration/properties.ts'
-import { apacheKafka, output } from './commands.ts'
+import { apacheKafka, output } from '../support/processes/commands.ts'
 
 const program = fileURLToPath(new URL('programs/ReadProperties.java', import.meta.url))
 const folder = mkdtempSync(join(tmpdir(), 'samsa-properties-'))

@@ -1,10 +1,10 @@
 /** The registry's election and fencing rest on the broker. Runs where SAMSA_APACHE_KAFKA names a script that runs Apache Kafka. */
 
 import { expect, test } from 'vitest'
-import { expectLateWriteToBeRejected } from '../unit/registry/fencing.ts'
-import { registration, startInstance } from '../unit/registry/instance.ts'
+import { apacheKafka } from '../support/processes/commands.ts'
+import { expectLateWriteToBeRejected } from '../support/registry/fencing.ts'
+import { registration, startInstance } from '../support/registry/instance.ts'
 import { startApache } from './apache-broker.ts'
-import { apacheKafka } from './commands.ts'
 import { inTests } from './real-broker.ts'
 
 const tests = inTests()

@@ -4,8 +4,8 @@
  */
 
 import { describe, expect, it } from 'vitest'
+import { apacheKafka, isInstalled, output } from '../support/processes/commands.ts'
 import { apacheBrokersInTests, whenListed } from './apache-member.ts'
-import { apacheKafka, isInstalled, output } from './commands.ts'
 import { nodesInTests } from './samsa-nodes.ts'
 
 const start = nodesInTests()

@@ -11,7 +11,7 @@ import { type Setting, settingText } from '../../src/broker/config/setting.ts'
 import { settingAliases } from '../../src/broker/config/setting-aliases.ts'
 import { settingsWithoutEffect } from '../../src/broker/config/settings-without-effect.ts'
 import type { UnservedSetting } from '../../src/broker/config/unserved-settings.ts'
-import { apacheKafka, output } from './commands.ts'
+import { apacheKafka, output } from '../support/processes/commands.ts'
 
 const program = fileURLToPath(new URL('programs/BrokerConfig.java', import.meta.url))
 

@@ -38,9 +38,9 @@ import {
   partitionRecord,
   topicIdOf,
   topicRecord,
-} from '../unit/broker/metadata/records.ts'
+} from '../support/broker/metadata-records.ts'
+import { apacheKafka, output } from '../support/processes/commands.ts'
 import { dataIn, startApache } from './apache-broker.ts'
-import { apacheKafka, output } from './commands.ts'
 import { metadataShell } from './metadata-shell.ts'
 import { inTests } from './real-broker.ts'
 

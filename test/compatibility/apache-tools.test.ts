@@ -8,7 +8,7 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import { apacheKafka, output } from './commands.ts'
+import { apacheKafka, output } from '../support/processes/commands.ts'
 import { inTests } from './real-broker.ts'
 import { codecsOf, contentOf } from './topic-content.ts'
 

@@ -4,9 +4,9 @@
  */
 
 import { expect, it } from 'vitest'
+import { unusualSchemas } from '../support/registry/unusual-schemas.ts'
 import { drawnPairs } from './avro/drawn-schemas.ts'
 import { avroIsMissing, compareWithAvro } from './avro/oracle.ts'
-import { unusualSchemas } from './avro/unusual-schemas.ts'
 
 const missing = await avroIsMissing()
 

@@ -7,7 +7,7 @@
 import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import { apacheKafka, isInstalled, output } from './commands.ts'
+import { apacheKafka, isInstalled, output } from '../support/processes/commands.ts'
 import { metadataShell } from './metadata-shell.ts'
 import { CLUSTER_ID, nodesInTests } from './samsa-nodes.ts'
 

@@ -10,7 +10,7 @@ import { describe, expect, it } from 'vitest'
 import type { Client } from '../../src/client/client.ts'
 import { batchBytes, batchCompression } from '../../src/protocol/record-batch.ts'
 import type { CompressionCodec } from '../../src/world/codecs.ts'
-import { apacheKafka, isInstalled, output } from './commands.ts'
+import { apacheKafka, isInstalled, output } from '../support/processes/commands.ts'
 import { inTests } from './real-broker.ts'
 
 const { folder, start } = inTests()

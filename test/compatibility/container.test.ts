@@ -5,8 +5,8 @@
 
 import { once } from 'node:events'
 import { beforeEach, describe, expect, it } from 'vitest'
-import { samsaInTests } from '../cli/samsa.ts'
-import { isInstalled } from './commands.ts'
+import { isInstalled } from '../support/processes/commands.ts'
+import { samsaInTests } from '../support/processes/samsa.ts'
 import { type Container, containerWithData } from './container.ts'
 import { type Machine, twoMachines, whyNoMachines } from './two-machines.ts'
 

@@ -7,10 +7,10 @@ import { describe, expect, it } from 'vitest'
 import { Deadline } from '../../src/cli/doctor/deadline.ts'
 import { checkCluster } from '../../src/cli/doctor/doctor.ts'
 import { lineOf } from '../../src/cli/doctor/finding.ts'
-import { selfSigned } from '../unit/cli/doctor/certificate.ts'
+import { selfSigned } from '../support/certificate.ts'
+import { apacheKafka } from '../support/processes/commands.ts'
+import { freePort } from '../support/processes/free-port.ts'
 import { startApache } from './apache-broker.ts'
-import { apacheKafka } from './commands.ts'
-import { freePort } from './free-port.ts'
 import { inTests } from './real-broker.ts'
 
 const { folder, afterwards } = inTests()

@@ -4,8 +4,8 @@
  */
 
 import { describe, expect, it } from 'vitest'
-import { INSTALL, type KafkaJsAdmin, type KafkaJsConsumer, kafkaJs } from './clients.ts'
-import { apacheKafka, isInstalled, output } from './commands.ts'
+import { apacheKafka, isInstalled, output } from '../support/processes/commands.ts'
+import { INSTALL, type KafkaJsAdmin, type KafkaJsConsumer, kafkaJs } from '../support/processes/npm-clients.ts'
 import { inTests, type Running } from './real-broker.ts'
 
 const { folder, start: startBroker } = inTests()

@@ -10,7 +10,7 @@ import { beforeAll, describe, expect, it } from 'vitest'
 import { partitionOfKey } from '../../src/client/partitioner.ts'
 import { nativeCodecs } from '../../src/real/codecs.ts'
 import type { CompressionCodec } from '../../src/world/codecs.ts'
-import { INSTALL, type KafkaJsAdmin, type KafkaJsProducer, kafkaJs } from './clients.ts'
+import { INSTALL, type KafkaJsAdmin, type KafkaJsProducer, kafkaJs } from '../support/processes/npm-clients.ts'
 import { inTests } from './real-broker.ts'
 import { codecsOf, contentOf } from './topic-content.ts'
 

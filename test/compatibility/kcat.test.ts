@@ -6,8 +6,8 @@
  */
 
 import { describe, expect, it } from 'vitest'
-import { samsaInTests } from '../cli/samsa.ts'
-import { isInstalled, output } from './commands.ts'
+import { isInstalled, output } from '../support/processes/commands.ts'
+import { samsaInTests } from '../support/processes/samsa.ts'
 import { inTests } from './real-broker.ts'
 import { contentOf } from './topic-content.ts'
 

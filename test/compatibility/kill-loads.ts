@@ -13,9 +13,9 @@ import { setTimeout as pause } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { Client } from '../../src/client/client.ts'
 import { createRealWorld } from '../../src/real/world.ts'
+import { apacheKafka, isInstalled } from '../support/processes/commands.ts'
+import { kafkaJs, rdKafka, told } from '../support/processes/npm-clients.ts'
 import { Acknowledgements } from './acknowledgements.ts'
-import { kafkaJs, rdKafka, told } from './clients.ts'
-import { apacheKafka, isInstalled } from './commands.ts'
 
 export interface Target {
   /** `HOST:PORT`, with commas between several. */

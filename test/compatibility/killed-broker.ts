@@ -9,7 +9,7 @@ import { readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { Client } from '../../src/client/client.ts'
 import { createRealWorld } from '../../src/real/world.ts'
-import { freePort } from './free-port.ts'
+import { freePort } from '../support/processes/free-port.ts'
 
 const bin = fileURLToPath(new URL('../../bin/samsa.js', import.meta.url))
 const HOST = '127.0.0.1'

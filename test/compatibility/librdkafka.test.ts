@@ -8,7 +8,14 @@
 
 import { describe, expect, it } from 'vitest'
 import { partitionOfKey } from '../../src/client/partitioner.ts'
-import { INSTALL, type RdConsumer, type RdProducer, type RdRecord, rdKafka, told } from './clients.ts'
+import {
+  INSTALL,
+  type RdConsumer,
+  type RdProducer,
+  type RdRecord,
+  rdKafka,
+  told,
+} from '../support/processes/npm-clients.ts'
 import { inTests } from './real-broker.ts'
 import { codecsOf, contentOf } from './topic-content.ts'
 

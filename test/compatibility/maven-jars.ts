@@ -4,7 +4,7 @@ import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync }
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { output } from './commands.ts'
+import { output } from '../support/processes/commands.ts'
 
 /** The folder of its jars, and a function that fetches them and returns why it could not. */
 export function mavenJars(group: string, artifact: string, version: string) {

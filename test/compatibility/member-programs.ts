@@ -2,8 +2,8 @@
 
 import { existsSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
-import { INSTALL, kafkaJs } from './clients.ts'
-import { apacheKafka, isInstalled } from './commands.ts'
+import { apacheKafka, isInstalled } from '../support/processes/commands.ts'
+import { INSTALL, kafkaJs } from '../support/processes/npm-clients.ts'
 
 export type MemberName = 'kafkajs' | 'kcat' | 'java' | 'java-new' | 'platformatic' | 'platformatic-new' | 'samsa'
 

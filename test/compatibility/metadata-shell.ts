@@ -7,7 +7,7 @@
  * at once.
  */
 
-import { apacheKafka, run } from './commands.ts'
+import { apacheKafka, run } from '../support/processes/commands.ts'
 
 /** How often the shell may come too soon, or wait for ever, before its tree counts as empty. */
 const MOST_ATTEMPTS = 10

@@ -4,9 +4,9 @@
  */
 
 import { describe, expect, it } from 'vitest'
+import { apacheKafka, output } from '../support/processes/commands.ts'
+import { INSTALL, type KafkaJsConsumer, kafkaJs } from '../support/processes/npm-clients.ts'
 import { dataIn, startApache } from './apache-broker.ts'
-import { INSTALL, type KafkaJsConsumer, kafkaJs } from './clients.ts'
-import { apacheKafka, output } from './commands.ts'
 import { inTests, type Running } from './real-broker.ts'
 
 const { folder, start: startBroker, afterwards } = inTests()

@@ -9,8 +9,8 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { describe, expect, it } from 'vitest'
 import { Client } from '../../src/client/client.ts'
+import { apacheKafka, ended, output } from '../support/processes/commands.ts'
 import { dataIn, startApache } from './apache-broker.ts'
-import { apacheKafka, ended, output } from './commands.ts'
 import { inTests, type Running } from './real-broker.ts'
 
 const { folder, world, start: startBroker, afterwards } = inTests()

@@ -5,9 +5,9 @@
 
 import { fileURLToPath } from 'node:url'
 import { beforeEach, describe, expect, it } from 'vitest'
-import { samsaInTests } from '../cli/samsa.ts'
-import { kafkaJs } from './clients.ts'
-import { isInstalled } from './commands.ts'
+import { isInstalled } from '../support/processes/commands.ts'
+import { kafkaJs } from '../support/processes/npm-clients.ts'
+import { samsaInTests } from '../support/processes/samsa.ts'
 import { type Machine, twoMachines, whyNoMachines } from './two-machines.ts'
 
 const why = whyNoMachines()

@@ -8,8 +8,8 @@ import { mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { apacheKafka, output } from './commands.ts'
-import { freePort } from './free-port.ts'
+import { apacheKafka, output } from '../support/processes/commands.ts'
+import { freePort } from '../support/processes/free-port.ts'
 
 const program = fileURLToPath(new URL('programs/Rehearsal.java', import.meta.url))
 const cache = fileURLToPath(new URL('../../node_modules/.cache/apache-kafka', import.meta.url))

@@ -1,7 +1,7 @@
 /** Three nodes of one cluster as processes, each broker and controller; they end with the test that started them. */
 
-import { samsaInTests } from '../cli/samsa.ts'
-import { freePort } from './free-port.ts'
+import { freePort } from '../support/processes/free-port.ts'
+import { samsaInTests } from '../support/processes/samsa.ts'
 
 /** A cluster that answers: every broker is unfenced. */
 export interface Nodes {

@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest'
 import { startCluster } from '../../src/cluster/start-cluster.ts'
-import { isInstalled, output } from './commands.ts'
+import { isInstalled, output } from '../support/processes/commands.ts'
 
 const produce = (address: string, value: string): Promise<string> =>
   output('kcat', ['-b', address, '-P', '-t', 'orders', '-X', 'retry.backoff.ms=50'], { input: value })

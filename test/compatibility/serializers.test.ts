@@ -8,9 +8,9 @@ import { existsSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { expect, test } from 'vitest'
 import { startCluster } from '../../src/cluster/start-cluster.ts'
-import { samsaInTests } from '../cli/samsa.ts'
-import { INSTALL } from './clients.ts'
-import { output } from './commands.ts'
+import { output } from '../support/processes/commands.ts'
+import { INSTALL } from '../support/processes/npm-clients.ts'
+import { samsaInTests } from '../support/processes/samsa.ts'
 
 const { start } = samsaInTests()
 const path = (relative: string): string => fileURLToPath(new URL(relative, import.meta.url))

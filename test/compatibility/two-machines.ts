@@ -7,7 +7,7 @@ import { type ChildProcess, spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { onTestFinished } from 'vitest'
-import { type CommandOptions, output } from './commands.ts'
+import { type CommandOptions, output } from '../support/processes/commands.ts'
 
 export interface Machine {
   /** Runs a command on it, which must succeed. */

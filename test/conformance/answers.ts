@@ -3,7 +3,7 @@
 import { expect } from 'vitest'
 import type { DiskFile } from '../../src/world/disk.ts'
 import type { World } from '../../src/world/world.ts'
-import type { Arm } from './arm.ts'
+import type { Arm } from '../support/worlds/arm.ts'
 
 export interface Answer<E, T> {
   readonly error: E | undefined

@@ -2,7 +2,7 @@
 
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import type { World } from '../../src/world/world.ts'
-import type { Arm, ArmKind } from './arm.ts'
+import type { Arm, ArmKind } from '../support/worlds/arm.ts'
 
 export function clockSuite(kind: ArmKind): void {
   let arm: Arm

@@ -2,9 +2,9 @@
 
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { NetworkCuts } from '../../src/cluster/network-cuts.ts'
+import type { Arm, ArmKind, Machine } from '../support/worlds/arm.ts'
+import { realArm } from '../support/worlds/real-arm.ts'
 import { bytesOf, textOf } from './answers.ts'
-import type { Arm, ArmKind, Machine } from './arm.ts'
-import { realArm } from './arms/real-arm.ts'
 import { networkSuite } from './network.ts'
 import { connect, connectedPair, openPort } from './peer.ts'
 

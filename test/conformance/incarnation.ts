@@ -2,8 +2,8 @@
 
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import type { World } from '../../src/world/world.ts'
+import type { Arm, ArmKind } from '../support/worlds/arm.ts'
 import { bytesOf, readFile, writeFile } from './answers.ts'
-import type { Arm, ArmKind } from './arm.ts'
 import { connect, openPort, Peer } from './peer.ts'
 
 export function incarnationSuite(kind: ArmKind): void {

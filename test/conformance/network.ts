@@ -2,8 +2,8 @@
 
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import type { Address, NetworkError } from '../../src/world/network.ts'
+import type { Arm, ArmKind } from '../support/worlds/arm.ts'
 import { answer, bytesOf, textOf } from './answers.ts'
-import type { Arm, ArmKind } from './arm.ts'
 import { connect, connectedPair, openPort, Peer } from './peer.ts'
 
 const mebibyte = 1024 * 1024

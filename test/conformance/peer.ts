@@ -6,8 +6,8 @@
 import { expect } from 'vitest'
 import type { Address, Connection, ConnectionOwner, Listener, NetworkError } from '../../src/world/network.ts'
 import type { World } from '../../src/world/world.ts'
+import type { Arm, Machine } from '../support/worlds/arm.ts'
 import { answer } from './answers.ts'
-import type { Arm, Machine } from './arm.ts'
 
 export interface PeerOptions {
   /** Length of the buffers it gives. */

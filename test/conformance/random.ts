@@ -2,7 +2,7 @@
 
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { drawBytes } from '../../src/world/random.ts'
-import type { Arm, ArmKind } from './arm.ts'
+import type { Arm, ArmKind } from '../support/worlds/arm.ts'
 
 export function randomSuite(kind: ArmKind): void {
   let arm: Arm

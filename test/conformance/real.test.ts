@@ -1,5 +1,5 @@
 import { describe, it } from 'vitest'
-import { realArm } from './arms/real-arm.ts'
+import { realArm } from '../support/worlds/real-arm.ts'
 import { onlySimulated } from './only-simulated.ts'
 import { conformanceSuites } from './suites.ts'
 

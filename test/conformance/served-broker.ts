@@ -8,7 +8,7 @@ import type { Encodable, Message } from '../../src/protocol/schema.ts'
 import { createRealWorld } from '../../src/real/world.ts'
 import type { Address, Connection, ConnectionOwner } from '../../src/world/network.ts'
 import type { World } from '../../src/world/world.ts'
-import { SimulatedMachine } from '../unit/broker/simulated-machine.ts'
+import { SimulatedMachine } from '../support/worlds/simulated-machine.ts'
 
 type Settings = Readonly<Record<string, string>>
 

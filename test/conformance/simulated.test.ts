@@ -1,5 +1,5 @@
 import { describe, it } from 'vitest'
-import { beginSimulatedArm, simulatedArm } from './arms/simulated-arm.ts'
+import { beginSimulatedArm, simulatedArm } from '../support/worlds/simulated-arm.ts'
 import { onlySimulated } from './only-simulated.ts'
 import { conformanceSuites } from './suites.ts'
 

@@ -1,7 +1,7 @@
 /** All contracts of a world, against one kind of it. */
 
 import { describe } from 'vitest'
-import type { ArmKind } from './arm.ts'
+import type { ArmKind } from '../support/worlds/arm.ts'
 import { clockSuite } from './clock.ts'
 import { codecsSuite } from './codecs.ts'
 import { diskSuite } from './disk.ts'

@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs'
 import { expect, test as it } from 'vitest'
 import * as fastCheck from '../../src/fast-check/index.ts'
-import { kafkaJs } from '../compatibility/clients.ts'
+import { kafkaJs } from '../support/processes/npm-clients.ts'
 import { startBilling } from './applications/billing.ts'
 
 const page = readFileSync(new URL('../../docs/application-tests.md', import.meta.url), 'utf8')

@@ -6,8 +6,8 @@
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { kafkaJs } from '../compatibility/clients.ts'
-import { newFolder, pack, printed, root, unpack } from '../package/packed.ts'
+import { kafkaJs } from '../support/processes/npm-clients.ts'
+import { newFolder, pack, printed, root, unpack } from '../support/processes/packed.ts'
 
 const RUNS = 20
 const { folder, remove } = newFolder()

@@ -9,9 +9,9 @@ import { nodeHost } from '../../src/campaign/node-host.ts'
 import { writeRunPage } from '../../src/reporters/write-report.ts'
 import { simulate } from '../../src/sim/run/simulate.ts'
 import { generatePlan } from '../../src/sim/swarm/single-broker-plan.ts'
+import { twoRecordsAtOneOffset } from '../support/lab/plans.ts'
 import { badTexts } from './bad-texts.ts'
 import { Page, whyNoChromium } from './chromium.ts'
-import { twoRecordsAtOneOffset } from './plans.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'samsa-failure-'))
 let page: Page

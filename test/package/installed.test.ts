@@ -7,7 +7,7 @@ import { createConnection } from 'node:net'
 import { join, posix } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { startCluster } from '../../src/cluster/start-cluster.ts'
-import { bytesBelow, install, installedPackages, newFolder, pack, printed, root } from './packed.ts'
+import { bytesBelow, install, installedPackages, newFolder, pack, printed, root } from '../support/processes/packed.ts'
 
 const PACKAGES_MAX = 16
 const BYTES_MAX = 15 * 1024 * 1024

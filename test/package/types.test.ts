@@ -3,7 +3,7 @@
 import { copyFileSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { newFolder, pack, printed, root, unpack } from './packed.ts'
+import { newFolder, pack, printed, root, unpack } from '../support/processes/packed.ts'
 
 const { folder, remove } = newFolder()
 const tsc = join(root, 'node_modules', 'typescript', 'bin', 'tsc')

@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { groupRules } from '../../src/broker/groups/rules.ts'
-import { amount } from '../amount.ts'
+import { amount } from '../support/amount.ts'
 import { type ConsumerAct, type ConsumerActKind, ConsumerGroupModel, consumerActs } from './consumer-group-model.ts'
 
 const WEIGHTS: Readonly<Partial<Record<ConsumerActKind, number>>> = { heartbeat: 12, giveBack: 5, lostAnswer: 2 }

@@ -4,7 +4,7 @@ import fc from 'fast-check'
 import type { MetadataImage } from '../../src/broker/metadata/image.ts'
 import type { MetadataRecord } from '../../src/protocol/metadata-records/table.ts'
 import type { Uuid } from '../../src/protocol/uuid.ts'
-import { decoded, directoryOf, partitionRecord, topicIdOf, topicRecord } from '../unit/broker/metadata/records.ts'
+import { decoded, directoryOf, partitionRecord, topicIdOf, topicRecord } from '../support/broker/metadata-records.ts'
 
 /** One step of a history: a kind of change, and numbers that choose what it is applied to. */
 type Step = readonly [kind: number, which: number, value: number]

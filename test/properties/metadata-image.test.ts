@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { MetadataImage, SnapshotState } from '../../src/broker/metadata/image.ts'
 import type { MetadataRecord, MetadataRecordInput } from '../../src/protocol/metadata-records/table.ts'
-import { decoded } from '../unit/broker/metadata/records.ts'
+import { decoded } from '../support/broker/metadata-records.ts'
 import { arbitraryHistory, fold } from './metadata-history.ts'
 
 const batchSizes = fc.array(fc.integer({ min: 1, max: 7 }), { minLength: 1, maxLength: 5 })

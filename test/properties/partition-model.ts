@@ -20,7 +20,7 @@ import {
   withoutElr,
 } from '../../src/broker/metadata/partition-image.ts'
 import type { MetadataRecord } from '../../src/protocol/metadata-records/table.ts'
-import { directoryOf, partitionRecord, topicIdOf } from '../unit/broker/metadata/records.ts'
+import { directoryOf, partitionRecord, topicIdOf } from '../support/broker/metadata-records.ts'
 
 /** Few, so that they meet. */
 export const BROKERS = [1, 2, 3, 4]

@@ -6,7 +6,7 @@ import { realSimulator } from '../../src/campaign/real-simulator.ts'
 import { replayCommand } from '../../src/fast-check/plans.ts'
 import { parsePlan } from '../../src/sim/plan/parse.ts'
 import type { Plan } from '../../src/sim/plan/plan.ts'
-import { amount } from '../amount.ts'
+import { amount } from '../support/amount.ts'
 import { plans } from './arbitrary-plan.ts'
 
 const simulator = realSimulator()

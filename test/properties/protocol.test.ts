@@ -29,8 +29,8 @@ import {
 } from '../../src/protocol/schema.ts'
 import { decodeUtf8, utf8Length, writeUtf8 } from '../../src/protocol/utf8.ts'
 import { parseUuid, uuidFromBytes, uuidToBytes } from '../../src/protocol/uuid.ts'
-import { amount } from '../amount.ts'
-import { arbitraryMessage } from '../unit/protocol/arbitrary-message.ts'
+import { amount } from '../support/amount.ts'
+import { arbitraryMessage } from '../support/protocol/arbitrary-message.ts'
 
 /** What no message above uses: every type, nullable structures, structures without bytes. */
 const sampler = message(

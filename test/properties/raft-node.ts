@@ -16,7 +16,7 @@ import type { Surroundings } from '../../src/broker/quorum/raft/raft-surrounding
 import { begin, step } from '../../src/broker/quorum/raft/step.ts'
 import type { Step } from '../../src/broker/quorum/raft/transitions.ts'
 import type { QuorumRules } from '../../src/broker/quorum/rules.ts'
-import { uuidOf } from '../unit/broker/quorum/raft/raft-fixture.ts'
+import { uuidOf } from '../support/broker/raft-fixture.ts'
 import { decodeEntries, type Entry, encodeEntries, ModelLog } from './raft-log.ts'
 
 export interface Sent {

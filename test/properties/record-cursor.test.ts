@@ -6,7 +6,7 @@ import { crc32c } from '../../src/protocol/crc32c.ts'
 import { BATCH_HEADER_BYTES } from '../../src/protocol/record-batch.ts'
 import { encodeBatch } from '../../src/protocol/record-batch-encode.ts'
 import { RecordCursor } from '../../src/protocol/records.ts'
-import { amount } from '../amount.ts'
+import { amount } from '../support/amount.ts'
 
 const NOW_MS = 1_700_000_000_000
 /** Two first records of the same length. */

@@ -9,8 +9,8 @@ import { type SnapshotRules, snapshotRules } from '../../src/broker/quorum/snaps
 import { listSnapshots } from '../../src/broker/quorum/snapshots/snapshot-files.ts'
 import { type SnapshotId, snapshotFileName } from '../../src/broker/quorum/snapshots/snapshot-id.ts'
 import { writeSnapshot } from '../../src/broker/quorum/snapshots/snapshot-writer.ts'
-import { partitionRecord, topicIdOf, topicRecord } from '../unit/broker/metadata/records.ts'
-import { SimulatedMachine } from '../unit/broker/simulated-machine.ts'
+import { partitionRecord, topicIdOf, topicRecord } from '../support/broker/metadata-records.ts'
+import { SimulatedMachine } from '../support/worlds/simulated-machine.ts'
 
 const directory = '__cluster_metadata-0'
 const old: SnapshotId = { endOffset: 10, epoch: 1 }

@@ -11,7 +11,7 @@ import { Observer } from '../../src/broker/observe/observer.ts'
 import { batchBytes, batchLastOffset } from '../../src/protocol/record-batch.ts'
 import type { Uuid } from '../../src/protocol/uuid.ts'
 import type { DiskError } from '../../src/world/disk.ts'
-import { SimulatedMachine } from '../unit/broker/simulated-machine.ts'
+import { SimulatedMachine } from '../support/worlds/simulated-machine.ts'
 
 const PARTITION = 'orders-0'
 const TOPIC_ID = 'oNQbK3Q1TxiKpGVDqZ3CQA' as Uuid

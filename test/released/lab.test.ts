@@ -6,7 +6,7 @@ import { nodeHost } from '../../src/campaign/node-host.ts'
 import { attemptLinesIn } from '../../src/lab/grading/hand-in-text.ts'
 import { gradeStudent } from '../../src/lab/grading/student-grades.ts'
 import { addressOfText, textOfAddress } from '../../src/lab/sharing/address.ts'
-import { amount } from '../amount.ts'
+import { amount } from '../support/amount.ts'
 
 const lines = attemptLinesIn(readFileSync(new URL('265845d/submission.txt', import.meta.url), 'utf8'))
 

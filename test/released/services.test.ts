@@ -8,7 +8,7 @@ import { fileURLToPath } from 'node:url'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import type { Cluster } from '../../src/cluster/cluster.ts'
 import { startCluster } from '../../src/cluster/start-cluster.ts'
-import { samsaInTests } from '../cli/samsa.ts'
+import { samsaInTests } from '../support/processes/samsa.ts'
 
 interface ReleasedRegistry {
   readonly registered: readonly { readonly subject: string; readonly body: unknown; readonly id: number }[]

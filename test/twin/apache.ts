@@ -1,7 +1,7 @@
 /** Apache Kafka 4.2 as a process: one node, at the feature levels with which it begins a cluster. */
 
 import { join } from 'node:path'
-import { ended, started } from '../compatibility/commands.ts'
+import { ended, started } from '../support/processes/commands.ts'
 import { CLUSTER_ID, portWithPlaceAbove, type RunningBroker, SETTINGS } from './broker.ts'
 
 /**

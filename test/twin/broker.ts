@@ -1,6 +1,6 @@
 /** A broker of the pair, and what both are started with. */
 
-import { freePort } from '../compatibility/free-port.ts'
+import { freePort } from '../support/processes/free-port.ts'
 
 export interface RunningBroker {
   readonly name: string

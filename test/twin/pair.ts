@@ -1,9 +1,9 @@
 /** Runs one sequence against both brokers and finds where they differ. */
 
+import { TwinConnection } from '../support/protocol/connection.ts'
 import { Arm, type Outcome } from './arm.ts'
 import type { RunningBroker } from './broker.ts'
 import { differences } from './compare.ts'
-import { TwinConnection } from './connection.ts'
 import { type AcceptedDifference, acceptedDifferences, type Place } from './differences.ts'
 import type { DrawnRequest } from './request.ts'
 import { removeTopics, stateOf } from './state.ts'

@@ -2,8 +2,8 @@
 
 import { apis } from '../../src/protocol/apis.ts'
 import { decodeResponse, encodeRequest } from '../../src/protocol/headers.ts'
+import { TwinConnection } from '../support/protocol/connection.ts'
 import type { RunningBroker } from './broker.ts'
-import { TwinConnection } from './connection.ts'
 
 /** @throws where the broker answers nothing. */
 export async function serveGroups({ name, port }: RunningBroker): Promise<void> {

@@ -9,7 +9,7 @@ import { parseAvro } from '../../../src/registry/avro/parse.ts'
 import { readingProblems } from '../../../src/registry/avro/reading.ts'
 import { avroText } from '../../../src/registry/avro/text.ts'
 import { SchemaError } from '../../../src/registry/json.ts'
-import { output } from '../commands.ts'
+import { output } from '../../support/processes/commands.ts'
 import { mavenJars } from '../maven-jars.ts'
 import type { SchemaPair } from './drawn-schemas.ts'
 

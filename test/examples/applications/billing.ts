@@ -2,7 +2,7 @@
 
 import type { Cluster } from '../../../src/cluster/cluster.ts'
 import type { FaultTest } from '../../../src/fast-check/index.ts'
-import type { KafkaJs } from '../../compatibility/clients.ts'
+import type { KafkaJs } from '../../support/processes/npm-clients.ts'
 
 export interface BillingOptions {
   /** Without this, a lost response to a Produce request duplicates an invoice. */

@@ -17,9 +17,9 @@ import { join } from 'node:path'
 import { Option } from 'commander'
 import { integerIn } from '../../../src/cli/option-values.ts'
 import { killBroker } from '../../compatibility/broker-kills.ts'
-import { INSTALL } from '../../compatibility/clients.ts'
 import { type Blow, strikeCluster } from '../../compatibility/cluster-kills.ts'
 import { type LoadName, loadNames, loadsHere, loadsThatOutliveTimeouts } from '../../compatibility/kill-loads.ts'
+import { INSTALL } from '../../support/processes/npm-clients.ts'
 import { count, endWhenInterrupted, median, print, program } from './program.ts'
 
 interface Options {

@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { fileURLToPath } from 'node:url'
 import { processUsage } from '../../../src/bench/targets/process-usage.ts'
-import { isInstalled } from '../../compatibility/commands.ts'
+import { isInstalled } from '../../support/processes/commands.ts'
 import { median, print, requireApache } from './program.ts'
 import type { SideBySide } from './side-by-side.ts'
 

@@ -17,11 +17,11 @@ import { apis } from '../../../src/protocol/apis.ts'
 import { decodeResponse, encodeRequest } from '../../../src/protocol/headers.ts'
 import type { Acknowledgements } from '../../compatibility/acknowledgements.ts'
 import { createTopic, TOPIC } from '../../compatibility/cluster-kills.ts'
-import { ended, started } from '../../compatibility/commands.ts'
 import { consumed, judged } from '../../compatibility/kill-judge.ts'
 import { addressesOf, type LoadName, loadsHere, startLoad } from '../../compatibility/kill-loads.ts'
+import { ended, started } from '../../support/processes/commands.ts'
+import { TwinConnection } from '../../support/protocol/connection.ts'
 import { portWithPlaceAbove } from '../../twin/broker.ts'
-import { TwinConnection } from '../../twin/connection.ts'
 import { count, median, print, program, requireApache } from './program.ts'
 
 const IDS = [1, 2, 3]

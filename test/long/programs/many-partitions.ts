@@ -16,8 +16,8 @@ import { clusterLayout } from '../../../src/bench/targets/cluster-layout.ts'
 import { listenerOf, processUsage } from '../../../src/bench/targets/process-usage.ts'
 import { Client } from '../../../src/client/client.ts'
 import { createRealWorld } from '../../../src/real/world.ts'
-import { apacheKafka } from '../../compatibility/commands.ts'
-import { freePort } from '../../compatibility/free-port.ts'
+import { apacheKafka } from '../../support/processes/commands.ts'
+import { freePort } from '../../support/processes/free-port.ts'
 import { count, endWhenInterrupted, median, print, program } from './program.ts'
 
 const TOPIC_PARTITIONS_MAX = 1000

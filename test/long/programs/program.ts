@@ -5,7 +5,7 @@ import { once } from 'node:events'
 import { fileURLToPath } from 'node:url'
 import { Command } from 'commander'
 import { integerIn } from '../../../src/cli/option-values.ts'
-import { apacheKafka } from '../../compatibility/commands.ts'
+import { apacheKafka } from '../../support/processes/commands.ts'
 import { SKIPPED } from '../runner.ts'
 
 /** Parses a positive count. */

@@ -16,7 +16,7 @@ import { fileURLToPath } from 'node:url'
 import { processUsage } from '../../../src/bench/targets/process-usage.ts'
 import { apis } from '../../../src/protocol/apis.ts'
 import { encodeRequest } from '../../../src/protocol/headers.ts'
-import { freePort } from '../../compatibility/free-port.ts'
+import { freePort } from '../../support/processes/free-port.ts'
 import { count, endWhenInterrupted, median, print, program } from './program.ts'
 
 const MORE_MS_MAX = 250

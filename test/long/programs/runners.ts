@@ -13,7 +13,7 @@ import { cpSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
 import { promisify } from 'node:util'
-import { install, newFolder, pack, root } from '../../package/packed.ts'
+import { install, newFolder, pack, root } from '../../support/processes/packed.ts'
 import { endWhenInterrupted, print, program, skip } from './program.ts'
 
 const projects = fileURLToPath(new URL('../../package/fixtures/runners', import.meta.url))

@@ -6,8 +6,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { listenerOf } from '../../../src/bench/targets/process-usage.ts'
-import { apacheKafka, ended, started } from '../../compatibility/commands.ts'
-import { freePort } from '../../compatibility/free-port.ts'
+import { apacheKafka, ended, started } from '../../support/processes/commands.ts'
+import { freePort } from '../../support/processes/free-port.ts'
 import { endWhenInterrupted, print } from './program.ts'
 
 export interface SideBySide {

@@ -5,9 +5,9 @@
  */
 
 import { assertUnderFaults, type FaultReport, type FaultTest } from '../../../src/fast-check/index.ts'
-import { INSTALL, kafkaJs } from '../../compatibility/clients.ts'
 import { billingTest } from '../../examples/applications/billing.ts'
 import { smallProducerTest } from '../../examples/applications/small-producer.ts'
+import { INSTALL, kafkaJs } from '../../support/processes/npm-clients.ts'
 import { count, print, program, skip } from './program.ts'
 
 const { tries, passes } = program('under-faults', 'Runs assertUnderFaults on broken and correct applications.')

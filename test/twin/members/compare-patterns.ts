@@ -7,8 +7,8 @@ import { setTimeout as pause } from 'node:timers/promises'
 import { type Api, apis } from '../../../src/protocol/apis.ts'
 import { decodeResponse, encodeRequest } from '../../../src/protocol/headers.ts'
 import type { Decoded, Encodable, Message } from '../../../src/protocol/schema.ts'
+import { TwinConnection } from '../../support/protocol/connection.ts'
 import type { RunningBroker } from '../broker.ts'
-import { TwinConnection } from '../connection.ts'
 import type { HeartbeatAnswer, HeartbeatRequest } from './new-consumer.ts'
 
 /** Until topics were looked for. */

@@ -2,7 +2,7 @@
 
 import fc from 'fast-check'
 import { COMPRESSIONS } from '../../../src/protocol/record-batch.ts'
-import { FLAWS } from '../batch.ts'
+import { FLAWS } from '../../support/protocol/batch.ts'
 import type { ApiName, Drawn } from '../request.ts'
 import {
   body,

@@ -5,10 +5,10 @@ import { apis } from '../../../src/protocol/apis.ts'
 import { errorCode } from '../../../src/protocol/errors.ts'
 import { decodeRequestBody } from '../../../src/protocol/headers.ts'
 import { ZERO_UUID } from '../../../src/protocol/uuid.ts'
-import { amount } from '../../amount.ts'
 import { EPISODE_REQUESTS, runEpisode } from '../../long/extremes/episode.ts'
 import { Tally } from '../../long/extremes/tally.ts'
-import { BrokerCluster } from './replication/broker-cluster.ts'
+import { amount } from '../../support/amount.ts'
+import { BrokerCluster } from '../../support/broker/broker-cluster.ts'
 
 const LONG_MAX = '9223372036854775807'
 const CONTROLLER_PORT = 9093

@@ -3,7 +3,7 @@
 import { describe, expect, it } from 'vitest'
 import { apis } from '../../../src/protocol/apis.ts'
 import { errorName } from '../../../src/protocol/errors.ts'
-import { BrokerCluster } from './replication/broker-cluster.ts'
+import { BrokerCluster } from '../../support/broker/broker-cluster.ts'
 
 /** Where clients of each listener connect. */
 const PORTS = { inside: 9092, outside: 9094, untold: 9096 }

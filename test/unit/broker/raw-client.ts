@@ -2,7 +2,7 @@
 
 import { Broker } from '../../../src/broker/broker.ts'
 import { createSimulatedMachines, type SimulatedMachines } from '../../../src/sim/devices/simulated-machines.ts'
-import { immediateHost } from '../sim/loop/immediate-host.ts'
+import { immediateHost } from '../../support/worlds/immediate-host.ts'
 
 const listen = { host: 'broker', port: 9092 }
 

@@ -4,7 +4,7 @@ import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { readScript } from '../../../src/lab/script/script-text.ts'
 import { addressOfText, textOfAddress } from '../../../src/lab/sharing/address.ts'
-import { sceneOf } from './attempts.ts'
+import { sceneOf } from '../../support/lab/attempts.ts'
 
 test('any text gives a bounded scene that is safe in an attribute', () => {
   const names = ['kill', 'set', 'send', 'at', 'with', 'run', 'build', 'task', 'student', 'answer', '__proto__']

@@ -9,8 +9,8 @@ import { duplicateRecords, lostRecords } from '../../../src/lab/metrics/measures
 import { recordScene } from '../../../src/lab/running/scene-run.ts'
 import { lineOf, readScript } from '../../../src/lab/script/script-text.ts'
 import { addressOfText, textOfAddress } from '../../../src/lab/sharing/address.ts'
-import { amount } from '../../amount.ts'
-import { sceneOf, scripted } from './attempts.ts'
+import { amount } from '../../support/amount.ts'
+import { sceneOf, scripted } from '../../support/lab/attempts.ts'
 
 const scene = sceneOf('free-play')
 const words = (...parts: fc.Arbitrary<string | number>[]) => fc.tuple(...parts).map((all) => all.join(' '))

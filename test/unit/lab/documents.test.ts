@@ -7,7 +7,7 @@ import { recordScene } from '../../../src/lab/running/scene-run.ts'
 import { usagesIn } from '../../../src/lab/script/act-words.ts'
 import { addressOfText } from '../../../src/lab/sharing/address.ts'
 import { type Challenge, solvedAtUs } from '../../../src/lab/tasks/task.ts'
-import { sceneOf, scripted } from './attempts.ts'
+import { sceneOf, scripted } from '../../support/lab/attempts.ts'
 
 const read = (name: string): string => readFileSync(new URL(`../../../docs/${name}`, import.meta.url), 'utf8')
 

@@ -9,7 +9,7 @@ import {
 import { emptyPicture, type Replica } from '../../../src/lab/recording/picture.ts'
 import { recordRun } from '../../../src/lab/recording/record-run.ts'
 import type { Violation } from '../../../src/sim/run/verdict.ts'
-import { twoRecordsAtOneOffset } from '../../lab/plans.ts'
+import { twoRecordsAtOneOffset } from '../../support/lab/plans.ts'
 
 const violation: Violation = { kind: 'safety', invariant: 'S2', message: '', atUs: 1, event: 1 }
 const partitions = ['__cluster_metadata-0', 'orders-1', 'orders-0']

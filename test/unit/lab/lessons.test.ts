@@ -9,8 +9,8 @@ import { recordScene } from '../../../src/lab/running/scene-run.ts'
 import { untouched } from '../../../src/lab/script/act.ts'
 import { seedOf } from '../../../src/lab/sharing/student.ts'
 import { type Challenge, judgeAnswer, judgeAttempt, solvedAtUs } from '../../../src/lab/tasks/task.ts'
-import { amount } from '../../amount.ts'
-import { misses, sceneOf, scripted, solutions } from './attempts.ts'
+import { amount } from '../../support/amount.ts'
+import { misses, sceneOf, scripted, solutions } from '../../support/lab/attempts.ts'
 
 const host = nodeHost()
 

@@ -11,7 +11,7 @@ import { type RecordedScene, recordedUntil } from '../../../src/lab/recording/re
 import { SceneRun } from '../../../src/lab/running/scene-run.ts'
 import { untouched } from '../../../src/lab/script/act.ts'
 import { changesIn, lastPicture } from '../../../src/lab/tasks/findings.ts'
-import { sceneOf, scripted } from './attempts.ts'
+import { sceneOf, scripted } from '../../support/lab/attempts.ts'
 
 const host = nodeHost()
 const run = (lesson: string, script: string, untilSeconds: number) =>

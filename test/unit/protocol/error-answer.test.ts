@@ -6,7 +6,7 @@ import { errorAnswer } from '../../../src/protocol/error-answer.ts'
 import { errorCode } from '../../../src/protocol/errors.ts'
 import { type Fields, hasVersion, type Message } from '../../../src/protocol/schema.ts'
 import { ZERO_UUID } from '../../../src/protocol/uuid.ts'
-import { arbitraryMessage } from './arbitrary-message.ts'
+import { arbitraryMessage } from '../../support/protocol/arbitrary-message.ts'
 
 const { NOT_LEADER_OR_FOLLOWER, TOPIC_AUTHORIZATION_FAILED } = errorCode
 const allApis: readonly Api[] = Object.values(apis)

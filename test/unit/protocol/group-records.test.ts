@@ -16,8 +16,8 @@ import {
 } from '../../../src/protocol/group-records/table.ts'
 import { ProtocolError } from '../../../src/protocol/protocol-error.ts'
 import type { Message } from '../../../src/protocol/schema.ts'
-import { amount } from '../../amount.ts'
-import { arbitraryMessage } from './arbitrary-message.ts'
+import { amount } from '../../support/amount.ts'
+import { arbitraryMessage } from '../../support/protocol/arbitrary-message.ts'
 import { compareSchema, parseOfficialSchema } from './compare-schema.ts'
 import { hex, toHex } from './hex.ts'
 

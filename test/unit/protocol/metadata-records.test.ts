@@ -23,9 +23,9 @@ import { validateBatch } from '../../../src/protocol/record-batch-validation.ts'
 import { decodeRecords } from '../../../src/protocol/records.ts'
 import type { Message } from '../../../src/protocol/schema.ts'
 import { type Uuid, ZERO_UUID } from '../../../src/protocol/uuid.ts'
-import { amount } from '../../amount.ts'
+import { amount } from '../../support/amount.ts'
+import { arbitraryMessage } from '../../support/protocol/arbitrary-message.ts'
 import { metadataBatches } from './apache-batches.ts'
-import { arbitraryMessage } from './arbitrary-message.ts'
 import { compareSchema, parseOfficialSchema } from './compare-schema.ts'
 
 const folder = process.env['SAMSA_KAFKA_SCHEMAS']

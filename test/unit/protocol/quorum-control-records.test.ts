@@ -16,7 +16,7 @@ import { validateBatch } from '../../../src/protocol/record-batch-validation.ts'
 import { decodeRecords } from '../../../src/protocol/records.ts'
 import type { Message } from '../../../src/protocol/schema.ts'
 import type { Uuid } from '../../../src/protocol/uuid.ts'
-import { arbitraryMessage } from './arbitrary-message.ts'
+import { arbitraryMessage } from '../../support/protocol/arbitrary-message.ts'
 import { hex } from './hex.ts'
 
 const directory = '8YJJLkDXi45lzMCRDImAXw' as Uuid

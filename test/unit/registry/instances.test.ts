@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest'
 import { startCluster } from '../../../src/cluster/start-cluster.ts'
-import { expectLateWriteToBeRejected } from './fencing.ts'
+import { expectLateWriteToBeRejected } from '../../support/registry/fencing.ts'
+import { registration, startInstance } from '../../support/registry/instance.ts'
 import { order } from './in-memory.ts'
-import { registration, startInstance } from './instance.ts'
 
 test('the broker rejects a late write of a replaced writer', async () => {
   await using cluster = await startCluster()

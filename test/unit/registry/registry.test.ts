@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { startCluster } from '../../../src/cluster/start-cluster.ts'
+import { registration, startInstance as start } from '../../support/registry/instance.ts'
 import { order } from './in-memory.ts'
-import { registration, startInstance as start } from './instance.ts'
 
 test('schemas are in a compacted topic, and a registry that starts later knows them', async () => {
   await using cluster = await startCluster({ brokers: 3 })

@@ -9,9 +9,9 @@ import type { ServerRequest } from '../../../src/wire/exchange.ts'
 import { ServerConnection, type ServerConnectionHandler } from '../../../src/wire/server-connection.ts'
 import type { WireError } from '../../../src/wire/wire-error.ts'
 import type { Address } from '../../../src/world/network.ts'
-import type { Arm } from '../../conformance/arm.ts'
-import { realArm } from '../../conformance/arms/real-arm.ts'
-import { simulatedArm } from '../../conformance/arms/simulated-arm.ts'
+import type { Arm } from '../../support/worlds/arm.ts'
+import { realArm } from '../../support/worlds/real-arm.ts'
+import { simulatedArm } from '../../support/worlds/simulated-arm.ts'
 
 const { apiVersions, produce } = apis
 

@@ -4,8 +4,8 @@ import { expect, test } from 'vitest'
 import type { Operation } from '../../../src/workloads/history/operation.ts'
 import { metricsAndLogs } from '../../../src/workloads/metrics-and-logs/metrics-and-logs.ts'
 import { streamProcessing } from '../../../src/workloads/stream-processing/stream-processing.ts'
-import { chooseBy } from './choose.ts'
-import { simulate } from './simulated-run.ts'
+import { chooseBy } from '../../support/workloads/choose.ts'
+import { simulate } from '../../support/workloads/simulated-run.ts'
 
 test.for([
   { workload: metricsAndLogs, lost: ['archive-differs'], doubled: ['archive-differs'] },

@@ -3,9 +3,9 @@ import { Broker } from '../../../src/broker/broker.ts'
 import { createRealWorld } from '../../../src/real/world.ts'
 import { judgeHistory } from '../../../src/workloads/judge-history.ts'
 import { workloads } from '../../../src/workloads/table.ts'
-import { chooseBy } from './choose.ts'
-import { runReal } from './real-run.ts'
-import { quickSettings } from './simulated-run.ts'
+import { chooseBy } from '../../support/workloads/choose.ts'
+import { runReal } from '../../support/workloads/real-run.ts'
+import { quickSettings } from '../../support/workloads/simulated-run.ts'
 
 /** Operations that change something, each of some workload. */
 const CHANGES = new Set(['send', 'create-topic', 'delete-topic', 'set-config'])

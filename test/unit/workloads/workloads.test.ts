@@ -5,9 +5,9 @@ import type { Operation } from '../../../src/workloads/history/operation.ts'
 import { judgeHistory } from '../../../src/workloads/judge-history.ts'
 import { workloadNamed, workloads } from '../../../src/workloads/table.ts'
 import { WorkloadStuck } from '../../../src/workloads/workload-errors.ts'
-import { amount } from '../../amount.ts'
-import { chooseBy } from './choose.ts'
-import { simulate } from './simulated-run.ts'
+import { amount } from '../../support/amount.ts'
+import { chooseBy } from '../../support/workloads/choose.ts'
+import { simulate } from '../../support/workloads/simulated-run.ts'
 
 const seeds = amount([1, 2, 3], [1])
 

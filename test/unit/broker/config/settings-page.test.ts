@@ -9,7 +9,7 @@ import { settingsWithoutEffect } from '../../../../src/broker/config/settings-wi
 import type { UnservedSettings } from '../../../../src/broker/config/unserved-settings.ts'
 import { UP_DEFAULTS } from '../../../../src/cli/option-values.ts'
 import { endpointOf } from '../../../../src/cluster/endpoint.ts'
-import { expectParts, markdownTable } from '../../../page-parts.ts'
+import { expectParts, markdownTable } from '../../../support/page-parts.ts'
 
 const code = (text: string): string => (text === '' ? '' : `\`${text}\``)
 

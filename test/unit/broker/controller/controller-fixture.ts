@@ -17,7 +17,7 @@ import type { BrokerRegistrationRequest } from '../../../../src/protocol/message
 import type { BrokerHeartbeatRequest } from '../../../../src/protocol/messages/63-broker-heartbeat.ts'
 import type { MetadataRecord } from '../../../../src/protocol/metadata-records/table.ts'
 import type { Uuid } from '../../../../src/protocol/uuid.ts'
-import { SimulatedMachine } from '../simulated-machine.ts'
+import { SimulatedMachine } from '../../../support/worlds/simulated-machine.ts'
 import { soleVoter, startQuorum } from '../sole-voter.ts'
 
 /** What a broker registers with; the rest is well-formed. */

@@ -8,7 +8,7 @@ import { Observer } from '../../../../src/broker/observe/observer.ts'
 import { errorName } from '../../../../src/protocol/errors.ts'
 import type { MetadataRecord } from '../../../../src/protocol/metadata-records/table.ts'
 import { silentTrace } from '../../../../src/world/trace.ts'
-import { SimulatedMachine } from '../simulated-machine.ts'
+import { SimulatedMachine } from '../../../support/worlds/simulated-machine.ts'
 import { uuidOf } from './controller-fixture.ts'
 import { ScriptedQuorum } from './scripted-quorum.ts'
 

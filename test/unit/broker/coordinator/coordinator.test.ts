@@ -8,7 +8,7 @@ import { errorCode } from '../../../../src/protocol/errors.ts'
 import { ProtocolError } from '../../../../src/protocol/protocol-error.ts'
 import { encodeBatch, type RecordInput } from '../../../../src/protocol/record-batch-encode.ts'
 import { simCodecs } from '../../../../src/sim/devices/sim-codecs.ts'
-import { batchOf, bytesOf, markerOf, text } from '../log/log-fixture.ts'
+import { batchOf, bytesOf, markerOf, text } from '../../../support/broker/log-fixture.ts'
 import { InternalTopic, type InternalTopicOptions, TOPIC } from './internal-topic.ts'
 
 const COMMIT_MS = 5000

@@ -9,9 +9,9 @@ import type { Partition } from '../../../../src/broker/replication/partition.ts'
 import { Partitions } from '../../../../src/broker/replication/partitions.ts'
 import { replicationRules } from '../../../../src/broker/replication/rules.ts'
 import type { MetadataRecord, MetadataRecordInput } from '../../../../src/protocol/metadata-records/table.ts'
-import { decoded, partitionRecord, topicIdOf, topicRecord } from '../metadata/records.ts'
+import { decoded, partitionRecord, topicIdOf, topicRecord } from '../../../support/broker/metadata-records.ts'
+import { SimulatedMachine } from '../../../support/worlds/simulated-machine.ts'
 import { alone } from '../replication/alone.ts'
-import { SimulatedMachine } from '../simulated-machine.ts'
 
 export const TOPIC = '__consumer_offsets'
 const topicId = topicIdOf(1)

@@ -8,8 +8,8 @@ import { encodeGroupRecord, type GroupRecordInput, groupRecords } from '../../..
 import { encodeBatch } from '../../../../src/protocol/record-batch-encode.ts'
 import type { Fields, FieldType, Primitive } from '../../../../src/protocol/schema.ts'
 import { simCodecs } from '../../../../src/sim/devices/sim-codecs.ts'
-import { amount } from '../../../amount.ts'
-import { topicIdOf } from '../metadata/records.ts'
+import { amount } from '../../../support/amount.ts'
+import { topicIdOf } from '../../../support/broker/metadata-records.ts'
 import { type GroupBroker, joining } from './group-broker.ts'
 import { aloneWithAll, beat, says, startMixed } from './mixed-broker.ts'
 

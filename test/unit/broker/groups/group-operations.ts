@@ -11,8 +11,8 @@ import { consumerProtocolSubscription, encodeConsumerProtocol } from '../../../.
 import { errorCode, errorName } from '../../../../src/protocol/errors.ts'
 import type { Encodable } from '../../../../src/protocol/schema.ts'
 import { uuidFromBytes } from '../../../../src/protocol/uuid.ts'
+import { configRecords, partitionRecord, topicRecord } from '../../../support/broker/metadata-records.ts'
 import { TOPIC } from '../coordinator/internal-topic.ts'
-import { configRecords, partitionRecord, topicRecord } from '../metadata/records.ts'
 import { type GroupBroker, joining } from './group-broker.ts'
 import { startMixed } from './mixed-broker.ts'
 

@@ -9,7 +9,7 @@ import {
 } from '../../../../src/protocol/consumer-protocol.ts'
 import { errorName } from '../../../../src/protocol/errors.ts'
 import type { Encodable } from '../../../../src/protocol/schema.ts'
-import { decoded, partitionRecord, topicIdOf, topicRecord } from '../metadata/records.ts'
+import { decoded, partitionRecord, topicIdOf, topicRecord } from '../../../support/broker/metadata-records.ts'
 import { GroupBroker, joining } from './group-broker.ts'
 
 const topicId = topicIdOf(2)

@@ -3,8 +3,8 @@
 import { describe, expect, it } from 'vitest'
 import { apis } from '../../../../src/protocol/apis.ts'
 import { errorName } from '../../../../src/protocol/errors.ts'
-import { batchOf } from '../log/log-fixture.ts'
-import { BrokerCluster, type BrokerClusterOptions } from '../replication/broker-cluster.ts'
+import { BrokerCluster, type BrokerClusterOptions } from '../../../support/broker/broker-cluster.ts'
+import { batchOf } from '../../../support/broker/log-fixture.ts'
 
 const TOPIC = '__consumer_offsets'
 const GROUP = 0

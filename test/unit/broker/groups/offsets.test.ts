@@ -11,8 +11,8 @@ import { decodeRecords } from '../../../../src/protocol/records.ts'
 import type { Encodable } from '../../../../src/protocol/schema.ts'
 import { ZERO_UUID } from '../../../../src/protocol/uuid.ts'
 import { simCodecs } from '../../../../src/sim/devices/sim-codecs.ts'
-import { markerOf } from '../log/log-fixture.ts'
-import { BrokerCluster } from '../replication/broker-cluster.ts'
+import { BrokerCluster } from '../../../support/broker/broker-cluster.ts'
+import { markerOf } from '../../../support/broker/log-fixture.ts'
 
 const TOPIC = '__consumer_offsets'
 const MINUTE_MS = 60_000

@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest'
 import { apis } from '../../../../src/protocol/apis.ts'
 import { errorName } from '../../../../src/protocol/errors.ts'
 import type { Encodable } from '../../../../src/protocol/schema.ts'
-import { decoded, partitionRecord, topicIdOf, topicRecord } from '../metadata/records.ts'
+import { decoded, partitionRecord, topicIdOf, topicRecord } from '../../../support/broker/metadata-records.ts'
 import { GroupBroker } from './group-broker.ts'
 
 /** Between two looks for the topics of a group. */

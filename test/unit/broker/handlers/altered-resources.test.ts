@@ -5,8 +5,8 @@ import type { Cluster } from '../../../../src/cluster/cluster.ts'
 import { startCluster } from '../../../../src/cluster/start-cluster.ts'
 import { apis } from '../../../../src/protocol/apis.ts'
 import { errorName } from '../../../../src/protocol/errors.ts'
+import { TwinConnection } from '../../../support/protocol/connection.ts'
 import { Arm } from '../../../twin/arm.ts'
-import { TwinConnection } from '../../../twin/connection.ts'
 
 const [TOPIC, BROKER] = [2, 4]
 let cluster: Cluster

@@ -2,7 +2,7 @@
 
 import { it } from 'vitest'
 import { handlersOf } from '../../../../src/broker/handlers/table.ts'
-import { expectParts, markdownTable } from '../../../page-parts.ts'
+import { expectParts, markdownTable } from '../../../support/page-parts.ts'
 
 function apis(): string {
   const [clients, controllers] = [handlersOf('broker'), handlersOf('controller')]

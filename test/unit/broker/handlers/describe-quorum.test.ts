@@ -2,7 +2,7 @@ import { expect, it } from 'vitest'
 import { BrokerSettings } from '../../../../src/broker/config/broker-settings.ts'
 import type { Services } from '../../../../src/broker/handlers/services.ts'
 import { apis } from '../../../../src/protocol/apis.ts'
-import { topicIdOf } from '../metadata/records.ts'
+import { topicIdOf } from '../../../support/broker/metadata-records.ts'
 import { askHandler } from './ask-handler.ts'
 
 const MINUTE_US = 60_000_000

@@ -3,7 +3,7 @@
 import { describe, expect, it } from 'vitest'
 import { apis } from '../../../../src/protocol/apis.ts'
 import { batchBaseOffset, batchBytes, batchRecordCount } from '../../../../src/protocol/record-batch.ts'
-import { appendKeyed, clean } from '../log/cleaner/cleaner-fixture.ts'
+import { appendKeyed, clean } from '../../../support/broker/cleaner-fixture.ts'
 import { PartitionFixture } from './partition-fixture.ts'
 
 /** A compacted log in which each of `producers` idempotent producers keeps an empty batch, followed by two records. */

@@ -9,7 +9,7 @@ import type { Services } from '../../../../src/broker/handlers/services.ts'
 import type { LogRead, ReadDone } from '../../../../src/broker/log/segments/log-read.ts'
 import { ZERO_UUID } from '../../../../src/protocol/uuid.ts'
 import { BufferPool } from '../../../../src/world/buffer-pool.ts'
-import { SimulatedMachine } from '../simulated-machine.ts'
+import { SimulatedMachine } from '../../../support/worlds/simulated-machine.ts'
 
 let machine: SimulatedMachine
 let budget: ByteBudget

@@ -3,7 +3,7 @@ import { FetchSessions, type SessionPlan } from '../../../../src/broker/handlers
 import { errorName } from '../../../../src/protocol/errors.ts'
 import type { FetchRequest } from '../../../../src/protocol/messages/01-fetch.ts'
 import { type Uuid, ZERO_UUID } from '../../../../src/protocol/uuid.ts'
-import { SimulatedMachine } from '../simulated-machine.ts'
+import { SimulatedMachine } from '../../../support/worlds/simulated-machine.ts'
 
 const TWO_MINUTES_US = 120_000_000
 

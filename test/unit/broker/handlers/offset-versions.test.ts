@@ -7,8 +7,8 @@ import { correctRules } from '../../../../src/broker/rules.ts'
 import { type Api, apis } from '../../../../src/protocol/apis.ts'
 import { errorName } from '../../../../src/protocol/errors.ts'
 import type { Decoded, Encodable, Message } from '../../../../src/protocol/schema.ts'
+import { partitionRecord, topicIdOf, topicRecord } from '../../../support/broker/metadata-records.ts'
 import { InternalTopic } from '../coordinator/internal-topic.ts'
-import { partitionRecord, topicIdOf, topicRecord } from '../metadata/records.ts'
 import { askHandler } from './ask-handler.ts'
 
 const MINUTE_MS = 60_000

@@ -16,10 +16,16 @@ import type { MetadataRecord, MetadataRecordInput } from '../../../../src/protoc
 import type { Decoded, Encodable, Message } from '../../../../src/protocol/schema.ts'
 import { ZERO_UUID } from '../../../../src/protocol/uuid.ts'
 import { BufferPool } from '../../../../src/world/buffer-pool.ts'
-import { batchOf, type Sent } from '../log/log-fixture.ts'
-import { configRecords, decoded, partitionRecord, topicIdOf, topicRecord } from '../metadata/records.ts'
+import { batchOf, type Sent } from '../../../support/broker/log-fixture.ts'
+import {
+  configRecords,
+  decoded,
+  partitionRecord,
+  topicIdOf,
+  topicRecord,
+} from '../../../support/broker/metadata-records.ts'
+import { SimulatedMachine } from '../../../support/worlds/simulated-machine.ts'
 import { alone } from '../replication/alone.ts'
-import { SimulatedMachine } from '../simulated-machine.ts'
 import { askHandler } from './ask-handler.ts'
 
 const topicId = topicIdOf(1)

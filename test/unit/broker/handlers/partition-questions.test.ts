@@ -3,7 +3,7 @@
 import { beforeEach, describe, expect, it } from 'vitest'
 import { apis } from '../../../../src/protocol/apis.ts'
 import { errorName } from '../../../../src/protocol/errors.ts'
-import { bytesOfLog } from '../log/log-fixture.ts'
+import { bytesOfLog } from '../../../support/broker/log-fixture.ts'
 import { PartitionFixture } from './partition-fixture.ts'
 
 let broker: PartitionFixture

@@ -20,9 +20,9 @@ import { checkBatchFrame } from '../../../../src/protocol/record-batch-validatio
 import { decodeRecords } from '../../../../src/protocol/records.ts'
 import { simCodecs } from '../../../../src/sim/devices/sim-codecs.ts'
 import type { CompressionCodec } from '../../../../src/world/codecs.ts'
-import { amount } from '../../../amount.ts'
-import { batchOf, configOf } from '../log/log-fixture.ts'
-import { SimulatedMachine } from '../simulated-machine.ts'
+import { amount } from '../../../support/amount.ts'
+import { batchOf, configOf } from '../../../support/broker/log-fixture.ts'
+import { SimulatedMachine } from '../../../support/worlds/simulated-machine.ts'
 
 const request = { transactionalId: null, acks: -1, timeoutMs: 1000, topicData: [] }
 const codecs: readonly CompressionCodec[] = ['gzip', 'snappy', 'lz4', 'zstd']

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest'
 import { produceProblem } from '../../../../src/broker/handlers/produce-validation.ts'
 import { errorCode } from '../../../../src/protocol/errors.ts'
-import { batchOf, configOf } from '../log/log-fixture.ts'
-import { SimulatedMachine } from '../simulated-machine.ts'
+import { batchOf, configOf } from '../../../support/broker/log-fixture.ts'
+import { SimulatedMachine } from '../../../support/worlds/simulated-machine.ts'
 
 const request = { transactionalId: null, acks: -1, timeoutMs: 1000, topicData: [] }
 

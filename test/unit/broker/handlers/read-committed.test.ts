@@ -3,7 +3,7 @@
 import { beforeEach, describe, expect, it } from 'vitest'
 import { apis } from '../../../../src/protocol/apis.ts'
 import { batchBaseOffset, batchBytes } from '../../../../src/protocol/record-batch.ts'
-import { markerOf, type Sent } from '../log/log-fixture.ts'
+import { markerOf, type Sent } from '../../../support/broker/log-fixture.ts'
 import { PartitionFixture } from './partition-fixture.ts'
 
 const UNCOMMITTED = 0

@@ -5,8 +5,8 @@ import { apis } from '../../../../src/protocol/apis.ts'
 import { errorName } from '../../../../src/protocol/errors.ts'
 import { batchBytes, batchMaxTimestamp, batchTimestampType } from '../../../../src/protocol/record-batch.ts'
 import { ZERO_UUID } from '../../../../src/protocol/uuid.ts'
-import { batchOf, type Sent } from '../log/log-fixture.ts'
-import { topicIdOf } from '../metadata/records.ts'
+import { batchOf, type Sent } from '../../../support/broker/log-fixture.ts'
+import { topicIdOf } from '../../../support/broker/metadata-records.ts'
 import { PartitionFixture } from './partition-fixture.ts'
 
 let broker: PartitionFixture

@@ -5,7 +5,7 @@ import {
   parseEpochCheckpoint,
   parseOffsetCheckpoint,
 } from '../../../../src/broker/log/checkpoint-text.ts'
-import { bytesOf, text } from './log-fixture.ts'
+import { bytesOf, text } from '../../../support/broker/log-fixture.ts'
 
 describe('offset checkpoints', () => {
   it('are text: a version, a count, and a topic, partition and offset a line', () => {

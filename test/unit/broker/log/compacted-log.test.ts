@@ -1,7 +1,17 @@
 import { beforeEach, describe, expect, it } from 'vitest'
 import type { PartitionLog } from '../../../../src/broker/log/partition-log.ts'
-import { SimulatedMachine } from '../simulated-machine.ts'
-import { bytesOf, createLog, DIRECTORY, file, flush, load, logFile, replicate, valuesOf } from './log-fixture.ts'
+import {
+  bytesOf,
+  createLog,
+  DIRECTORY,
+  file,
+  flush,
+  load,
+  logFile,
+  replicate,
+  valuesOf,
+} from '../../../support/broker/log-fixture.ts'
+import { SimulatedMachine } from '../../../support/worlds/simulated-machine.ts'
 import { bases, reloadAfter } from './ten-batches.ts'
 
 /** One record a segment. */

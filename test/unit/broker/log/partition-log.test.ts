@@ -2,7 +2,6 @@ import { beforeEach, describe, expect, it } from 'vitest'
 import type { PartitionLog } from '../../../../src/broker/log/partition-log.ts'
 import { batchBytes, readBatchHeader } from '../../../../src/protocol/record-batch.ts'
 import { decodeRecords } from '../../../../src/protocol/records.ts'
-import { SimulatedMachine } from '../simulated-machine.ts'
 import {
   appendAll,
   batchOf,
@@ -19,7 +18,8 @@ import {
   text,
   timeIndexFile,
   valuesOf,
-} from './log-fixture.ts'
+} from '../../../support/broker/log-fixture.ts'
+import { SimulatedMachine } from '../../../support/worlds/simulated-machine.ts'
 
 /** Of a batch with one value of 100 bytes. */
 const BATCH_BYTES = 170

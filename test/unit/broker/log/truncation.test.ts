@@ -1,6 +1,5 @@
 import { beforeEach, describe, expect, it } from 'vitest'
 import type { PartitionLog } from '../../../../src/broker/log/partition-log.ts'
-import { SimulatedMachine } from '../simulated-machine.ts'
 import {
   appendAll,
   batchOf,
@@ -16,7 +15,8 @@ import {
   replicate,
   text,
   valuesOf,
-} from './log-fixture.ts'
+} from '../../../support/broker/log-fixture.ts'
+import { SimulatedMachine } from '../../../support/worlds/simulated-machine.ts'
 
 const settings = { 'segment.bytes': '600', 'index.interval.bytes': '0' }
 const value = (offset: number): string => String(offset).padEnd(100, '.')

@@ -5,9 +5,9 @@ import { BATCH_FIELD } from '../../../../src/protocol/record-batch.ts'
 import { writeCrc } from '../../../../src/protocol/record-batch-patch.ts'
 import { validateBatch } from '../../../../src/protocol/record-batch-validation.ts'
 import { simCodecs } from '../../../../src/sim/devices/sim-codecs.ts'
-import { SimulatedMachine } from '../simulated-machine.ts'
-import { appendKeyed, clean, keyed, smallSegments } from './cleaner/cleaner-fixture.ts'
-import { createLog, find, killAndLoad, valuesOf } from './log-fixture.ts'
+import { appendKeyed, clean, keyed, smallSegments } from '../../../support/broker/cleaner-fixture.ts'
+import { createLog, find, killAndLoad, valuesOf } from '../../../support/broker/log-fixture.ts'
+import { SimulatedMachine } from '../../../support/worlds/simulated-machine.ts'
 
 const LONG_MAX = 2n ** 63n - 1n
 

@@ -4,7 +4,7 @@ import type { Peers } from '../../../../src/broker/peers/peers.ts'
 import type { QuorumLeader, QuorumListener } from '../../../../src/broker/quorum/quorum.ts'
 import { apis } from '../../../../src/protocol/apis.ts'
 import { errorCode } from '../../../../src/protocol/errors.ts'
-import { SimulatedMachine } from '../simulated-machine.ts'
+import { SimulatedMachine } from '../../../support/worlds/simulated-machine.ts'
 
 interface Asked {
   readonly host: string

@@ -6,8 +6,8 @@ import { Observer } from '../../../../src/broker/observe/observer.ts'
 import { errorCode } from '../../../../src/protocol/errors.ts'
 import type { ControllerRegistrationRequestInput } from '../../../../src/protocol/messages/70-controller-registration.ts'
 import type { Uuid } from '../../../../src/protocol/uuid.ts'
-import { decoded, topicIdOf } from '../metadata/records.ts'
-import { SimulatedMachine } from '../simulated-machine.ts'
+import { decoded, topicIdOf } from '../../../support/broker/metadata-records.ts'
+import { SimulatedMachine } from '../../../support/worlds/simulated-machine.ts'
 
 type Answer = (errorCode: number | undefined) => void
 

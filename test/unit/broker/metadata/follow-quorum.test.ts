@@ -4,9 +4,9 @@ import { MetadataImage } from '../../../../src/broker/metadata/image.ts'
 import { MetadataError } from '../../../../src/broker/metadata/metadata-error.ts'
 import { type MetadataRules, metadataRules } from '../../../../src/broker/metadata/rules.ts'
 import { Observer } from '../../../../src/broker/observe/observer.ts'
+import { decoded, partitionRecord, topicIdOf, topicRecord } from '../../../support/broker/metadata-records.ts'
+import { SimulatedMachine } from '../../../support/worlds/simulated-machine.ts'
 import { ScriptedQuorum } from '../controller/scripted-quorum.ts'
-import { SimulatedMachine } from '../simulated-machine.ts'
-import { decoded, partitionRecord, topicIdOf, topicRecord } from './records.ts'
 
 function following(rules: MetadataRules = metadataRules) {
   const machine = new SimulatedMachine()

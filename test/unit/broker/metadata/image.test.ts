@@ -4,7 +4,14 @@ import { MetadataImage, SnapshotState } from '../../../../src/broker/metadata/im
 import { MetadataError } from '../../../../src/broker/metadata/metadata-error.ts'
 import type { MetadataRecord, MetadataRecordInput } from '../../../../src/protocol/metadata-records/table.ts'
 import { type Uuid, ZERO_UUID } from '../../../../src/protocol/uuid.ts'
-import { configRecords, decoded, directoryOf, partitionRecord, topicIdOf, topicRecord } from './records.ts'
+import {
+  configRecords,
+  decoded,
+  directoryOf,
+  partitionRecord,
+  topicIdOf,
+  topicRecord,
+} from '../../../support/broker/metadata-records.ts'
 
 const orders = topicIdOf(1)
 const bills = topicIdOf(2)

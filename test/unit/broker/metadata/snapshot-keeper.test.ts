@@ -2,7 +2,7 @@ import { beforeEach, describe, expect, it } from 'vitest'
 import { Broker } from '../../../../src/broker/broker.ts'
 import { METADATA_DIRECTORY } from '../../../../src/broker/log/directory/log-directory.ts'
 import { Client } from '../../../../src/client/client.ts'
-import { SimulatedMachine } from '../simulated-machine.ts'
+import { SimulatedMachine } from '../../../support/worlds/simulated-machine.ts'
 
 const listen = { host: 'node-1', port: 9092 }
 let machine: SimulatedMachine

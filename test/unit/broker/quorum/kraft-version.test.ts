@@ -6,7 +6,7 @@ import { snapshotFileName } from '../../../../src/broker/quorum/snapshots/snapsh
 import { loadSnapshotInto } from '../../../../src/broker/quorum/snapshots/snapshot-loading.ts'
 import { writeSnapshot } from '../../../../src/broker/quorum/snapshots/snapshot-writer.ts'
 import { encodeQuorumControlBatch } from '../../../../src/protocol/quorum-control-records.ts'
-import { SimulatedMachine } from '../simulated-machine.ts'
+import { SimulatedMachine } from '../../../support/worlds/simulated-machine.ts'
 
 const directory = '__cluster_metadata-0'
 const id = { endOffset: 5, epoch: 2 }

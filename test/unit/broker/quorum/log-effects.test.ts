@@ -12,7 +12,7 @@ import { readBatchHeader } from '../../../../src/protocol/record-batch.ts'
 import { encodeBatch } from '../../../../src/protocol/record-batch-encode.ts'
 import { ZERO_UUID } from '../../../../src/protocol/uuid.ts'
 import type { DiskOperation, DiskVerdict } from '../../../../src/sim/devices/sim-disk/disk-faults.ts'
-import { SimulatedMachine } from '../simulated-machine.ts'
+import { SimulatedMachine } from '../../../support/worlds/simulated-machine.ts'
 
 const vote = { epoch: 4, leaderId: -1, votedFor: { id: 2, directoryId: ZERO_UUID } }
 

@@ -11,7 +11,7 @@ import { writeSnapshot } from '../../../../src/broker/quorum/snapshots/snapshot-
 import type { MetadataRecordInput } from '../../../../src/protocol/metadata-records/table.ts'
 import { encodeMetadataRecord } from '../../../../src/protocol/metadata-records/table.ts'
 import { encodeBatch } from '../../../../src/protocol/record-batch-encode.ts'
-import { SimulatedMachine } from '../simulated-machine.ts'
+import { SimulatedMachine } from '../../../support/worlds/simulated-machine.ts'
 
 const noOp: MetadataRecordInput = { type: 'NoOpRecord', version: 0 }
 

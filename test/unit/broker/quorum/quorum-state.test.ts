@@ -4,8 +4,8 @@ import { DirectoryError } from '../../../../src/broker/log/directory/meta-proper
 import { readQuorumState, writeQuorumState } from '../../../../src/broker/quorum/quorum-state.ts'
 import { ZERO_UUID } from '../../../../src/protocol/uuid.ts'
 import { promised } from '../../../../src/world/promises.ts'
-import { bytesOf, text } from '../log/log-fixture.ts'
-import { SimulatedMachine } from '../simulated-machine.ts'
+import { bytesOf, text } from '../../../support/broker/log-fixture.ts'
+import { SimulatedMachine } from '../../../support/worlds/simulated-machine.ts'
 
 const FILE = `${METADATA_DIRECTORY}/quorum-state`
 const CLUSTER = 'MkU3OEVBNTcwNTJENDM2Qg'

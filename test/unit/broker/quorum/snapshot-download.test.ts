@@ -16,7 +16,7 @@ import { quorumTimeouts } from '../../../../src/broker/quorum/timeouts.ts'
 import type { MetadataRecord, MetadataRecordInput } from '../../../../src/protocol/metadata-records/table.ts'
 import { encodeBatch } from '../../../../src/protocol/record-batch-encode.ts'
 import { METADATA_TOPIC_ID } from '../../../../src/protocol/uuid.ts'
-import { SimulatedMachine } from '../simulated-machine.ts'
+import { SimulatedMachine } from '../../../support/worlds/simulated-machine.ts'
 
 const id = { endOffset: 40, epoch: 1 }
 const name = snapshotFileName(id)

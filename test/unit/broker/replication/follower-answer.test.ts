@@ -6,9 +6,9 @@ import { type LeaderAnswer, type Taken, takeAnswer } from '../../../../src/broke
 import { Partition } from '../../../../src/broker/replication/partition.ts'
 import { replicationRules } from '../../../../src/broker/replication/rules.ts'
 import { errorCode } from '../../../../src/protocol/errors.ts'
-import { batchOf, createLog, type Sent } from '../log/log-fixture.ts'
-import { topicIdOf } from '../metadata/records.ts'
-import { SimulatedMachine } from '../simulated-machine.ts'
+import { batchOf, createLog, type Sent } from '../../../support/broker/log-fixture.ts'
+import { topicIdOf } from '../../../support/broker/metadata-records.ts'
+import { SimulatedMachine } from '../../../support/worlds/simulated-machine.ts'
 
 let machine: SimulatedMachine
 let partition: Partition

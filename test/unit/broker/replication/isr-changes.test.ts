@@ -5,8 +5,8 @@ import type { AskController } from '../../../../src/broker/replication/ask-contr
 import { type IsrAnswer, type IsrChange, IsrChanges } from '../../../../src/broker/replication/isr-changes.ts'
 import { errorCode } from '../../../../src/protocol/errors.ts'
 import type { AlterPartitionRequest } from '../../../../src/protocol/messages/56-alter-partition.ts'
-import { topicIdOf } from '../metadata/records.ts'
-import { SimulatedMachine } from '../simulated-machine.ts'
+import { topicIdOf } from '../../../support/broker/metadata-records.ts'
+import { SimulatedMachine } from '../../../support/worlds/simulated-machine.ts'
 
 interface Request {
   readonly body: AlterPartitionRequest

@@ -8,9 +8,9 @@ import type { Assignment } from '../../../../src/broker/replication/leader-role.
 import { ACKS_ALL, Partition } from '../../../../src/broker/replication/partition.ts'
 import { replicationRules } from '../../../../src/broker/replication/rules.ts'
 import { errorCode } from '../../../../src/protocol/errors.ts'
-import { batchOf, createLog } from '../log/log-fixture.ts'
-import { topicIdOf } from '../metadata/records.ts'
-import { SimulatedMachine } from '../simulated-machine.ts'
+import { batchOf, createLog } from '../../../support/broker/log-fixture.ts'
+import { topicIdOf } from '../../../support/broker/metadata-records.ts'
+import { SimulatedMachine } from '../../../support/worlds/simulated-machine.ts'
 
 const ACKS_LEADER = 1
 const LAG_MS = 1000

@@ -9,9 +9,15 @@ import { Partitions } from '../../../../src/broker/replication/partitions.ts'
 import { replicationRules } from '../../../../src/broker/replication/rules.ts'
 import { errorCode } from '../../../../src/protocol/errors.ts'
 import type { MetadataRecord } from '../../../../src/protocol/metadata-records/table.ts'
-import { batchOf } from '../log/log-fixture.ts'
-import { configRecords, decoded, partitionRecord, topicIdOf, topicRecord } from '../metadata/records.ts'
-import { SimulatedMachine } from '../simulated-machine.ts'
+import { batchOf } from '../../../support/broker/log-fixture.ts'
+import {
+  configRecords,
+  decoded,
+  partitionRecord,
+  topicIdOf,
+  topicRecord,
+} from '../../../support/broker/metadata-records.ts'
+import { SimulatedMachine } from '../../../support/worlds/simulated-machine.ts'
 import { alone } from './alone.ts'
 
 const first = topicIdOf(1)

@@ -9,9 +9,9 @@ import { type LogLine, Observer } from '../../../../src/broker/observe/observer.
 import { Partitions } from '../../../../src/broker/replication/partitions.ts'
 import { replicationRules } from '../../../../src/broker/replication/rules.ts'
 import type { Uuid } from '../../../../src/protocol/uuid.ts'
-import { batchOf, configOf } from '../log/log-fixture.ts'
-import { configRecords, partitionRecord, topicRecord } from '../metadata/records.ts'
-import { SimulatedMachine } from '../simulated-machine.ts'
+import { batchOf, configOf } from '../../../support/broker/log-fixture.ts'
+import { configRecords, partitionRecord, topicRecord } from '../../../support/broker/metadata-records.ts'
+import { SimulatedMachine } from '../../../support/worlds/simulated-machine.ts'
 import { alone } from './alone.ts'
 
 const name = 'orders-0'

@@ -8,8 +8,8 @@ import { Observer } from '../../../../src/broker/observe/observer.ts'
 import { Partitions } from '../../../../src/broker/replication/partitions.ts'
 import { replicationRules } from '../../../../src/broker/replication/rules.ts'
 import type { MetadataRecord } from '../../../../src/protocol/metadata-records/table.ts'
-import { decoded, partitionRecord, topicIdOf, topicRecord } from '../metadata/records.ts'
-import { SimulatedMachine } from '../simulated-machine.ts'
+import { decoded, partitionRecord, topicIdOf, topicRecord } from '../../../support/broker/metadata-records.ts'
+import { SimulatedMachine } from '../../../support/worlds/simulated-machine.ts'
 import { alone } from './alone.ts'
 
 const topicId = topicIdOf(1)

@@ -7,7 +7,7 @@ import { jsonOf, lineOf } from '../../../../src/cli/doctor/finding.ts'
 import { startCluster } from '../../../../src/cluster/start-cluster.ts'
 import { apis } from '../../../../src/protocol/apis.ts'
 import { errorCode } from '../../../../src/protocol/errors.ts'
-import { selfSigned } from './certificate.ts'
+import { selfSigned } from '../../../support/certificate.ts'
 import { alone, leaderSince, ports } from './ports.ts'
 
 const { broker, closed, examine, listen } = ports()

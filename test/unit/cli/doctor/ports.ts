@@ -16,7 +16,7 @@ import type { MetadataResponseInput } from '../../../../src/protocol/messages/03
 import type { DescribeQuorumResponseInput } from '../../../../src/protocol/messages/55-describe-quorum.ts'
 import type { Encodable, Message } from '../../../../src/protocol/schema.ts'
 import { ZERO_UUID } from '../../../../src/protocol/uuid.ts'
-import type { KeyAndCertificate } from './certificate.ts'
+import type { KeyAndCertificate } from '../../../support/certificate.ts'
 
 type Partition = NonNullable<DescribeQuorumResponseInput['topics']>[number]['partitions'][number]
 

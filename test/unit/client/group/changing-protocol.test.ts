@@ -3,7 +3,7 @@
 import { beforeEach, describe, expect, test } from 'vitest'
 import type { GroupConsumerOptions } from '../../../../src/client/group/group-options.ts'
 import { apis } from '../../../../src/protocol/apis.ts'
-import { GroupOnCluster, isShared, type Member } from './group-on-cluster.ts'
+import { GroupOnCluster, isShared, type Member } from '../../../support/broker/group-on-cluster.ts'
 
 type Options = Partial<GroupConsumerOptions>
 

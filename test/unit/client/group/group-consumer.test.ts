@@ -2,7 +2,7 @@
 
 import { beforeEach, describe, expect, test } from 'vitest'
 import { apis } from '../../../../src/protocol/apis.ts'
-import { GroupOnCluster, isShared, type Member } from './group-on-cluster.ts'
+import { GroupOnCluster, isShared, type Member } from '../../../support/broker/group-on-cluster.ts'
 
 let group: GroupOnCluster
 

@@ -2,7 +2,7 @@
 
 import { beforeEach, describe, expect, test } from 'vitest'
 import { apis } from '../../../../src/protocol/apis.ts'
-import { GroupOnCluster, isShared } from './group-on-cluster.ts'
+import { GroupOnCluster, isShared } from '../../../support/broker/group-on-cluster.ts'
 
 const QUICK = {
   'group.consumer.min.heartbeat.interval.ms': '100',

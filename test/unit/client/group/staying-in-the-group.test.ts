@@ -2,7 +2,7 @@
 
 import { expect, it } from 'vitest'
 import { apis } from '../../../../src/protocol/apis.ts'
-import { GroupOnCluster, isShared } from './group-on-cluster.ts'
+import { GroupOnCluster, isShared } from '../../../support/broker/group-on-cluster.ts'
 
 const SETTINGS = { 'group.initial.rebalance.delay.ms': '100' }
 

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { parseAvro } from '../../../../src/registry/avro/parse.ts'
 import { avroText } from '../../../../src/registry/avro/text.ts'
-import { unusualSchemas } from '../../../compatibility/avro/unusual-schemas.ts'
+import { unusualSchemas } from '../../../support/registry/unusual-schemas.ts'
 
 const textOf = (schema: unknown): string => avroText(parseAvro(JSON.stringify(schema)).type)
 

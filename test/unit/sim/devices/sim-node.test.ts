@@ -3,7 +3,7 @@ import { createSimulatedMachines } from '../../../../src/sim/devices/simulated-m
 import type { Disk } from '../../../../src/world/disk.ts'
 import { promised } from '../../../../src/world/promises.ts'
 import { drawBytes } from '../../../../src/world/random.ts'
-import { immediateHost } from '../loop/immediate-host.ts'
+import { immediateHost } from '../../../support/worlds/immediate-host.ts'
 import { connectedPair, dial, PORT, run, Talker } from './talkers.ts'
 
 describe('a life that is over', () => {

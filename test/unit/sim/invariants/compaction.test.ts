@@ -4,7 +4,7 @@ import { assignOffsets } from '../../../../src/protocol/record-batch-patch.ts'
 import { emptiedBatch } from '../../../../src/protocol/record-batch-selection.ts'
 import { simCodecs } from '../../../../src/sim/devices/sim-codecs.ts'
 import { sameBatch } from '../../../../src/sim/invariants/same-batch.ts'
-import { keyed } from '../../broker/log/cleaner/cleaner-fixture.ts'
+import { keyed } from '../../../support/broker/cleaner-fixture.ts'
 import { concatenated, Judge, logName, orders } from './judge.ts'
 
 const { crc32c } = simCodecs

@@ -4,7 +4,7 @@ import type { Fault, Plan } from '../../../../src/sim/plan/plan.ts'
 import { simulate } from '../../../../src/sim/run/simulate.ts'
 import { generatePlan } from '../../../../src/sim/swarm/single-broker-plan.ts'
 import type { PlannedOperation } from '../../../../src/workloads/workload.ts'
-import { amount } from '../../../amount.ts'
+import { amount } from '../../../support/amount.ts'
 
 const send = (id: number, atMs: number): PlannedOperation => ({
   ...{ id, atMs, actor: 'writer-0', kind: 'send', topic: 'orders', partition: 0, count: 3 },

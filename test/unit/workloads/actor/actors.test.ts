@@ -5,7 +5,7 @@ import type { OperationOf } from '../../../../src/workloads/history/operation.ts
 import { messaging } from '../../../../src/workloads/messaging/messaging.ts'
 import type { PlannedOperation } from '../../../../src/workloads/workload.ts'
 import { UnknownOperationKind } from '../../../../src/workloads/workload-errors.ts'
-import { simulate } from '../simulated-run.ts'
+import { simulate } from '../../../support/workloads/simulated-run.ts'
 
 const topics = [{ name: 'clicks', partitions: 1, settings: {} }]
 const base = { topic: 'clicks', partition: 0, count: 3 }

@@ -5,9 +5,9 @@ import type { Key, OperationOf } from '../../../../src/workloads/history/operati
 import { judgeHistory } from '../../../../src/workloads/judge-history.ts'
 import { messaging } from '../../../../src/workloads/messaging/messaging.ts'
 import type { PlannedOperation } from '../../../../src/workloads/workload.ts'
+import { chooseBy } from '../../../support/workloads/choose.ts'
+import { simulate } from '../../../support/workloads/simulated-run.ts'
 import { type Placed, Scenario } from '../checker/scenario.ts'
-import { chooseBy } from '../choose.ts'
-import { simulate } from '../simulated-run.ts'
 
 const key = 'readings-0'
 const [writer, surveyor, reader] = [0, 1, 2]

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest'
 import { openedTopics } from '../../../../src/workloads/order-processing/late-topics.ts'
 import { orderProcessing } from '../../../../src/workloads/order-processing/order-processing.ts'
-import { chooseBy } from '../choose.ts'
-import { simulate } from '../simulated-run.ts'
+import { chooseBy } from '../../../support/workloads/choose.ts'
+import { simulate } from '../../../support/workloads/simulated-run.ts'
 
 it('members that read by pattern process what is ordered in topics that come later', async () => {
   const seeds = Array.from({ length: 20 }, (_, seed) => seed)

@@ -3,7 +3,7 @@ import type { MemberProfile } from '../../../../src/workloads/history/operation.
 import { orderProcessing } from '../../../../src/workloads/order-processing/order-processing.ts'
 import { inOtherProtocol } from '../../../../src/workloads/order-processing/protocol-moves.ts'
 import type { PlannedOperation } from '../../../../src/workloads/workload.ts'
-import { simulate } from '../simulated-run.ts'
+import { simulate } from '../../../support/workloads/simulated-run.ts'
 
 const settled: MemberProfile = {
   ...{ group: 'billing', commits: 'after', protocol: 'consumer', assignor: 'uniform' },

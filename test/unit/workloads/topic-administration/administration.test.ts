@@ -6,8 +6,8 @@ import type { RequestCopy } from '../../../../src/workloads/history/request-copi
 import { judgeHistory } from '../../../../src/workloads/judge-history.ts'
 import { miscountedTopics } from '../../../../src/workloads/topic-administration/administration-count.ts'
 import { topicAdministration } from '../../../../src/workloads/topic-administration/topic-administration.ts'
-import { chooseBy } from '../choose.ts'
-import { simulate } from '../simulated-run.ts'
+import { chooseBy } from '../../../support/workloads/choose.ts'
+import { simulate } from '../../../support/workloads/simulated-run.ts'
 
 /** A history of processes 0 to 3, written step by step. */
 class Written {

@@ -11,7 +11,7 @@ import {
   partitionOf,
 } from '../../../../../src/broker/metadata/partition-image.ts'
 import type { MetadataRecord } from '../../../../../src/protocol/metadata-records/table.ts'
-import { directoryOf, partitionRecord, topicIdOf } from '../../metadata/records.ts'
+import { directoryOf, partitionRecord, topicIdOf } from '../../../../support/broker/metadata-records.ts'
 
 interface Given extends Partial<PartitionImage> {
   /** Brokers that cannot lead. */

@@ -5,9 +5,9 @@ import type { PartitionLog } from '../../../../../src/broker/log/partition-log.t
 import { logRules } from '../../../../../src/broker/log/rules.ts'
 import { Observer } from '../../../../../src/broker/observe/observer.ts'
 import type { DiskError } from '../../../../../src/world/disk.ts'
-import { SimulatedMachine } from '../../simulated-machine.ts'
-import { createLog, createLogIn, flush, logFile, valuesOf } from '../log-fixture.ts'
-import { appendKeyed, smallSegments } from './cleaner-fixture.ts'
+import { appendKeyed, smallSegments } from '../../../../support/broker/cleaner-fixture.ts'
+import { createLog, createLogIn, flush, logFile, valuesOf } from '../../../../support/broker/log-fixture.ts'
+import { SimulatedMachine } from '../../../../support/worlds/simulated-machine.ts'
 
 let machine: SimulatedMachine
 let log: PartitionLog

@@ -2,9 +2,25 @@ import { beforeEach, describe, expect, it } from 'vitest'
 import { UncleanableError } from '../../../../../src/broker/log/cleaner/batch-reader.ts'
 import type { PartitionLog } from '../../../../../src/broker/log/partition-log.ts'
 import { readBatchHeader } from '../../../../../src/protocol/record-batch.ts'
-import { SimulatedMachine } from '../../simulated-machine.ts'
-import { appendAll, createLog, DIRECTORY, flush, hex, logFile, markerOf, read, valuesOf } from '../log-fixture.ts'
-import { appendKeyed, beginCleaning, clean, contentOf, smallSegments } from './cleaner-fixture.ts'
+import {
+  appendKeyed,
+  beginCleaning,
+  clean,
+  contentOf,
+  smallSegments,
+} from '../../../../support/broker/cleaner-fixture.ts'
+import {
+  appendAll,
+  createLog,
+  DIRECTORY,
+  flush,
+  hex,
+  logFile,
+  markerOf,
+  read,
+  valuesOf,
+} from '../../../../support/broker/log-fixture.ts'
+import { SimulatedMachine } from '../../../../support/worlds/simulated-machine.ts'
 
 const HOUR_MS = 3_600_000
 

@@ -1,8 +1,8 @@
 import { beforeEach, describe, expect, it } from 'vitest'
 import type { PartitionLog } from '../../../../../src/broker/log/partition-log.ts'
-import { SimulatedMachine } from '../../simulated-machine.ts'
-import { createLog, flush, markerOf } from '../log-fixture.ts'
-import { appendKeyed, clean, dirtiness, keyed, smallSegments } from './cleaner-fixture.ts'
+import { appendKeyed, clean, dirtiness, keyed, smallSegments } from '../../../../support/broker/cleaner-fixture.ts'
+import { createLog, flush, markerOf } from '../../../../support/broker/log-fixture.ts'
+import { SimulatedMachine } from '../../../../support/worlds/simulated-machine.ts'
 
 let machine: SimulatedMachine
 let log: PartitionLog

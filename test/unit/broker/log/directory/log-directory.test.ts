@@ -4,8 +4,8 @@ import type { PartitionLog } from '../../../../../src/broker/log/partition-log.t
 import { logRules } from '../../../../../src/broker/log/rules.ts'
 import { Observer } from '../../../../../src/broker/observe/observer.ts'
 import type { Uuid } from '../../../../../src/protocol/uuid.ts'
-import { SimulatedMachine } from '../../simulated-machine.ts'
-import { appendAll, bytesOf, configOf, flush, text, valuesOf } from '../log-fixture.ts'
+import { appendAll, bytesOf, configOf, flush, text, valuesOf } from '../../../../support/broker/log-fixture.ts'
+import { SimulatedMachine } from '../../../../support/worlds/simulated-machine.ts'
 
 const topicId = 'oNQbK3Q1TxiKpGVDqZ3CQA' as Uuid
 const config = configOf({ 'segment.bytes': '100' })

@@ -6,8 +6,8 @@ import {
   parseMetaProperties,
 } from '../../../../../src/broker/log/directory/meta-properties.ts'
 import { parseUuid, type Uuid, ZERO_UUID } from '../../../../../src/protocol/uuid.ts'
-import { SimulatedMachine } from '../../simulated-machine.ts'
-import { bytesOf, text } from '../log-fixture.ts'
+import { bytesOf, text } from '../../../../support/broker/log-fixture.ts'
+import { SimulatedMachine } from '../../../../support/worlds/simulated-machine.ts'
 
 const properties = { clusterId: 'MkU3OEVBNTcwNTJENDM2Qg', nodeId: 7, directoryId: 'oNQbK3Q1TxiKpGVDqZ3CQA' as Uuid }
 

@@ -5,7 +5,7 @@ import {
 } from '../../../../../src/broker/log/producers/producer-snapshot.ts'
 import type { ProducerEntry } from '../../../../../src/broker/log/producers/producer-state.ts'
 import { simCodecs } from '../../../../../src/sim/devices/sim-codecs.ts'
-import { hex } from '../log-fixture.ts'
+import { hex } from '../../../../support/broker/log-fixture.ts'
 
 const producer: ProducerEntry = {
   producerId: 4000,

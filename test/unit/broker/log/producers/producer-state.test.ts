@@ -2,7 +2,7 @@ import { beforeEach, describe, expect, it } from 'vitest'
 import { ProducerState } from '../../../../../src/broker/log/producers/producer-state.ts'
 import { logRules } from '../../../../../src/broker/log/rules.ts'
 import { type BatchHeader, readBatchHeader } from '../../../../../src/protocol/record-batch.ts'
-import { batchOf } from '../log-fixture.ts'
+import { batchOf } from '../../../../support/broker/log-fixture.ts'
 
 const LAST = 2 ** 31 - 1
 

@@ -1,7 +1,6 @@
 import { beforeEach, describe, expect, it } from 'vitest'
 import type { PartitionLog } from '../../../../../src/broker/log/partition-log.ts'
 import type { AbortedTransaction } from '../../../../../src/broker/log/segments/transaction-index.ts'
-import { SimulatedMachine } from '../../simulated-machine.ts'
 import {
   appendAll,
   createLog,
@@ -13,7 +12,8 @@ import {
   load,
   logFile,
   markerOf,
-} from '../log-fixture.ts'
+} from '../../../../support/broker/log-fixture.ts'
+import { SimulatedMachine } from '../../../../support/worlds/simulated-machine.ts'
 import { reloadAfter, value } from '../ten-batches.ts'
 
 /** Two records a segment, or three with a marker: transactions of 7 and 9 are indexed in those that begin at 6 and 8. */

@@ -1,6 +1,5 @@
 import { beforeEach, describe, expect, it } from 'vitest'
 import type { PartitionLog } from '../../../../../src/broker/log/partition-log.ts'
-import { SimulatedMachine } from '../../simulated-machine.ts'
 import {
   appendAll,
   bytesOf,
@@ -17,7 +16,8 @@ import {
   text,
   timeIndexFile,
   valuesOf,
-} from '../log-fixture.ts'
+} from '../../../../support/broker/log-fixture.ts'
+import { SimulatedMachine } from '../../../../support/worlds/simulated-machine.ts'
 import { bases, reloadAfter, settings, tenBatches, value } from '../ten-batches.ts'
 
 /** Of each batch. */

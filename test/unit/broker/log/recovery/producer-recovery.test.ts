@@ -1,6 +1,5 @@
 import { beforeEach, describe, expect, it } from 'vitest'
 import type { PartitionLog } from '../../../../../src/broker/log/partition-log.ts'
-import { SimulatedMachine } from '../../simulated-machine.ts'
 import {
   appendAll,
   batchOf,
@@ -11,7 +10,8 @@ import {
   logFile,
   replicate,
   snapshotFile,
-} from '../log-fixture.ts'
+} from '../../../../support/broker/log-fixture.ts'
+import { SimulatedMachine } from '../../../../support/worlds/simulated-machine.ts'
 import { bases, reloadAfter, settings, tenBatches, value } from '../ten-batches.ts'
 
 let machine: SimulatedMachine

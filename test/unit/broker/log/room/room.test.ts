@@ -3,7 +3,7 @@ import { guardedDisk } from '../../../../../src/broker/log/room/guarded-disk.ts'
 import { Room } from '../../../../../src/broker/log/room/room.ts'
 import { Observer } from '../../../../../src/broker/observe/observer.ts'
 import type { Disk } from '../../../../../src/world/disk.ts'
-import { SimulatedMachine } from '../../simulated-machine.ts'
+import { SimulatedMachine } from '../../../../support/worlds/simulated-machine.ts'
 
 const RESERVE = 1000
 const lines: string[] = []

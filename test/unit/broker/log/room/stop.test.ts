@@ -5,8 +5,8 @@ import { Room } from '../../../../../src/broker/log/room/room.ts'
 import { logRules } from '../../../../../src/broker/log/rules.ts'
 import { Observer } from '../../../../../src/broker/observe/observer.ts'
 import type { Uuid } from '../../../../../src/protocol/uuid.ts'
-import { SimulatedMachine } from '../../simulated-machine.ts'
-import { appendAll, configOf } from '../log-fixture.ts'
+import { appendAll, configOf } from '../../../../support/broker/log-fixture.ts'
+import { SimulatedMachine } from '../../../../support/worlds/simulated-machine.ts'
 
 it('a stop ends on a full disk whose reserve is gone, and leaves no marker that would be trusted', async () => {
   const lines: string[] = []

@@ -1,6 +1,13 @@
 import { describe, expect, it } from 'vitest'
-import { SimulatedMachine } from '../../simulated-machine.ts'
-import { appendAll, bytesOfLog, createLog, flush, killAndLoad, type Sent } from '../log-fixture.ts'
+import {
+  appendAll,
+  bytesOfLog,
+  createLog,
+  flush,
+  killAndLoad,
+  type Sent,
+} from '../../../../support/broker/log-fixture.ts'
+import { SimulatedMachine } from '../../../../support/worlds/simulated-machine.ts'
 
 /** A log with a batch of 170 bytes in each segment. */
 function logOf(settings: Readonly<Record<string, string>>, batches: readonly Sent[]) {

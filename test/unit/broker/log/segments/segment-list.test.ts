@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, it } from 'vitest'
 import type { PartitionLog } from '../../../../../src/broker/log/partition-log.ts'
-import { SimulatedMachine } from '../../simulated-machine.ts'
-import { batchOf, createLog, DIRECTORY, flush, load } from '../log-fixture.ts'
+import { batchOf, createLog, DIRECTORY, flush, load } from '../../../../support/broker/log-fixture.ts'
+import { SimulatedMachine } from '../../../../support/worlds/simulated-machine.ts'
 
 let machine: SimulatedMachine
 let log: PartitionLog

@@ -6,8 +6,8 @@ import type { BatchSearch, StoredBatches } from '../../../../../src/broker/log/s
 import { batchBaseOffset, batchBytes, batchLastOffset } from '../../../../../src/protocol/record-batch.ts'
 import { BufferPool } from '../../../../../src/world/buffer-pool.ts'
 import type { DiskError } from '../../../../../src/world/disk.ts'
-import { SimulatedMachine } from '../../simulated-machine.ts'
-import { appendAll, createLog, DIRECTORY, read } from '../log-fixture.ts'
+import { appendAll, createLog, DIRECTORY, read } from '../../../../support/broker/log-fixture.ts'
+import { SimulatedMachine } from '../../../../support/worlds/simulated-machine.ts'
 
 const buffers = new BufferPool({ idleBytesMax: 0 })
 const BATCHES = 60

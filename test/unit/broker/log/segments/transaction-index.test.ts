@@ -2,8 +2,8 @@ import { beforeEach, describe, expect, it } from 'vitest'
 import { findAborted } from '../../../../../src/broker/log/producers/aborted-transactions.ts'
 import type { Segment } from '../../../../../src/broker/log/segments/segment.ts'
 import { TransactionIndex } from '../../../../../src/broker/log/segments/transaction-index.ts'
-import { SimulatedMachine } from '../../simulated-machine.ts'
-import { hex } from '../log-fixture.ts'
+import { hex } from '../../../../support/broker/log-fixture.ts'
+import { SimulatedMachine } from '../../../../support/worlds/simulated-machine.ts'
 
 const PATH = 'index'
 let machine: SimulatedMachine

@@ -14,7 +14,7 @@ import {
   surroundings,
   uuidOf,
   voteRequest,
-} from './raft-fixture.ts'
+} from '../../../../support/broker/raft-fixture.ts'
 
 const around = surroundings({ log: logOf([1, 1]) })
 const five = { ...around, voters: [1, 2, 3, 4, 5] }

@@ -16,7 +16,7 @@ import {
   logOf,
   surroundings,
   uuidOf,
-} from './raft-fixture.ts'
+} from '../../../../support/broker/raft-fixture.ts'
 
 const around = surroundings({ log: logOf([1, 1, 2]) })
 const voter = { id: NOBODY, directoryId: ZERO_UUID }

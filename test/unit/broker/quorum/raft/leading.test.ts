@@ -15,7 +15,7 @@ import {
   leaderOf,
   logOf,
   surroundings,
-} from './raft-fixture.ts'
+} from '../../../../support/broker/raft-fixture.ts'
 
 const before = surroundings({ log: logOf([1, 1, 3, 3]) })
 /** Leads epoch 5 from offset 4 on; one record more is appended, all is durable. */

@@ -17,7 +17,7 @@ import {
   surroundings,
   uuidOf,
   voteRequest,
-} from './raft-fixture.ts'
+} from '../../../../support/broker/raft-fixture.ts'
 
 const around = surroundings({ log: logOf([1, 1, 2]) })
 const upToDate = { lastEpoch: 2, lastOffset: 3 }

@@ -23,8 +23,8 @@ import {
 } from '../../../../../src/protocol/quorum-control-records.ts'
 import { batchBytes, batchLeaderEpoch } from '../../../../../src/protocol/record-batch.ts'
 import { encodeBatch } from '../../../../../src/protocol/record-batch-encode.ts'
-import { decoded, partitionRecord, topicIdOf, topicRecord } from '../../metadata/records.ts'
-import { SimulatedMachine } from '../../simulated-machine.ts'
+import { decoded, partitionRecord, topicIdOf, topicRecord } from '../../../../support/broker/metadata-records.ts'
+import { SimulatedMachine } from '../../../../support/worlds/simulated-machine.ts'
 
 const directory = '__cluster_metadata-0'
 const id = { endOffset: 1201, epoch: 7 }

@@ -3,7 +3,7 @@ import { encodeEndTxnMarker } from '../../../../../src/protocol/control-records.
 import { crc32c } from '../../../../../src/protocol/crc32c.ts'
 import { readBatchHeader } from '../../../../../src/protocol/record-batch.ts'
 import { assignOffsets } from '../../../../../src/protocol/record-batch-patch.ts'
-import { keyed } from '../../../broker/log/cleaner/cleaner-fixture.ts'
+import { keyed } from '../../../../support/broker/cleaner-fixture.ts'
 import { orders } from '../judge.ts'
 import { ReplicasJudge } from './replicas-judge.ts'
 

@@ -7,7 +7,7 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { afterEach, beforeEach } from 'vitest'
 
-const bin = fileURLToPath(new URL('../../bin/samsa.js', import.meta.url))
+const bin = fileURLToPath(new URL('../../../bin/samsa.js', import.meta.url))
 
 export interface Ended {
   readonly code: number | null

@@ -5,8 +5,8 @@ import {
   encodeMetadataRecord,
   type MetadataRecord,
   type MetadataRecordInput,
-} from '../../../../src/protocol/metadata-records/table.ts'
-import type { Uuid } from '../../../../src/protocol/uuid.ts'
+} from '../../../src/protocol/metadata-records/table.ts'
+import type { Uuid } from '../../../src/protocol/uuid.ts'
 
 /** The record as it comes out of a log. */
 export function decoded(record: MetadataRecordInput): MetadataRecord {

@@ -9,7 +9,7 @@ import { nobody } from '../../../src/sim/loop/event-queue.ts'
 import { History } from '../../../src/workloads/history/history.ts'
 import type { Operation } from '../../../src/workloads/history/operation.ts'
 import type { ActorSession, PlannedOperation, PlannedTopic, Workload } from '../../../src/workloads/workload.ts'
-import { immediateHost } from '../sim/loop/immediate-host.ts'
+import { immediateHost } from '../worlds/immediate-host.ts'
 
 export interface PlanOfTest {
   readonly topics: readonly PlannedTopic[]

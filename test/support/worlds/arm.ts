@@ -5,7 +5,7 @@
  * more would happen by itself.
  */
 
-import type { World } from '../../src/world/world.ts'
+import type { World } from '../../../src/world/world.ts'
 
 /** Two machines of one network; each has a disk that outlives its lives. */
 export type Machine = 'a' | 'b'

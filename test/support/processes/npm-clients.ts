@@ -8,7 +8,7 @@ import { createRequire } from 'node:module'
 /** How what is missing gets there. */
 export const INSTALL = 'npm ci in test/compatibility/clients'
 
-const require = createRequire(new URL('./clients/package.json', import.meta.url))
+const require = createRequire(new URL('../../compatibility/clients/package.json', import.meta.url))
 
 type Bytes = Buffer | null
 type Configs = Readonly<Record<string, unknown>>

@@ -18,7 +18,7 @@ export function markdownTable(head: readonly string[], rows: readonly (readonly 
 
 /** Compares the parts of `docs/NAME`, each made by a function. */
 export async function expectParts(name: string, parts: Readonly<Record<string, () => string>>): Promise<void> {
-  const page = fileURLToPath(new URL(`../docs/${name}`, import.meta.url))
+  const page = fileURLToPath(new URL(`../../docs/${name}`, import.meta.url))
   const written = readFileSync(page, 'utf8')
   let expected = written
   for (const [part, made] of Object.entries(parts)) {

@@ -1,11 +1,11 @@
 /** Record batches as producers send them, right ones and wrong ones, from a description that prints and shrinks. */
 
-import type { Compression } from '../../src/protocol/record-batch.ts'
-import { BATCH_ATTRIBUTE, BATCH_FIELD } from '../../src/protocol/record-batch.ts'
-import { compressBatch } from '../../src/protocol/record-batch-compression.ts'
-import { encodeBatch } from '../../src/protocol/record-batch-encode.ts'
-import { writeCrc, writeInt16, writeInt32, writeInt64 } from '../../src/protocol/record-batch-patch.ts'
-import { nativeCodecs } from '../../src/real/codecs.ts'
+import type { Compression } from '../../../src/protocol/record-batch.ts'
+import { BATCH_ATTRIBUTE, BATCH_FIELD } from '../../../src/protocol/record-batch.ts'
+import { compressBatch } from '../../../src/protocol/record-batch-compression.ts'
+import { encodeBatch } from '../../../src/protocol/record-batch-encode.ts'
+import { writeCrc, writeInt16, writeInt32, writeInt64 } from '../../../src/protocol/record-batch-patch.ts'
+import { nativeCodecs } from '../../../src/real/codecs.ts'
 
 /** What is wrong with a batch. */
 export const FLAWS = [

@@ -1,8 +1,8 @@
 /** A group that reads a topic of four partitions on whole brokers, and members that remember what they were told. */
 
-import type { GroupConsumer, GroupPollOutcome } from '../../../../src/client/group/group-consumer.ts'
-import type { GroupConsumerOptions } from '../../../../src/client/group/group-options.ts'
-import { BrokerCluster } from '../../broker/replication/broker-cluster.ts'
+import type { GroupConsumer, GroupPollOutcome } from '../../../src/client/group/group-consumer.ts'
+import type { GroupConsumerOptions } from '../../../src/client/group/group-options.ts'
+import { BrokerCluster } from './broker-cluster.ts'
 
 const SETTINGS = { 'offsets.topic.num.partitions': '3', 'controller.quorum.voters': '' }
 

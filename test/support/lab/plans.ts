@@ -1,6 +1,6 @@
 /** Shrunk plans of mutants, as `samsa chaos` leaves them behind: for pages that show failures. */
 
-import type { Plan } from '../../src/sim/plan/plan.ts'
+import type { Plan } from '../../../src/sim/plan/plan.ts'
 
 /** A leader loses power with records that nobody copied, and follows the next one without cutting them off. */
 export const twoRecordsAtOneOffset: Plan = {

@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import type { Reading } from '../../../src/real/reading.ts'
 import { createRealWorld, MemoryStorage, type RealWorld } from '../../../src/real/world.ts'
 import type { World } from '../../../src/world/world.ts'
-import type { Arm, ArmKind, ArmOptions, Machine } from '../arm.ts'
+import type { Arm, ArmKind, ArmOptions, Machine } from './arm.ts'
 
 /** After this long without the event that is waited for, it is not coming. */
 const patienceMs = 15_000

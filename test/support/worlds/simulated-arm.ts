@@ -8,7 +8,7 @@ import {
 } from '../../../src/sim/devices/simulated-machines.ts'
 import type { Host } from '../../../src/sim/loop/host.ts'
 import type { World } from '../../../src/world/world.ts'
-import type { Arm, ArmKind, ArmOptions, Machine } from '../arm.ts'
+import type { Arm, ArmKind, ArmOptions, Machine } from './arm.ts'
 
 /** An arm whose hardware can be reached, to break it. */
 export interface SimulatedArm extends Arm {

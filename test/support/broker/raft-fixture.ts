@@ -8,14 +8,14 @@ import {
   type PeerAnswer,
   type PeerRequest,
   type VoteRequest,
-} from '../../../../../src/broker/quorum/raft/raft-events.ts'
-import type { ElectionState, RaftState } from '../../../../../src/broker/quorum/raft/raft-state.ts'
-import type { LogView, Surroundings } from '../../../../../src/broker/quorum/raft/raft-surroundings.ts'
-import { begin, step } from '../../../../../src/broker/quorum/raft/step.ts'
-import type { Step } from '../../../../../src/broker/quorum/raft/transitions.ts'
-import { quorumRules } from '../../../../../src/broker/quorum/rules.ts'
-import { errorCode } from '../../../../../src/protocol/errors.ts'
-import { type Uuid, ZERO_UUID } from '../../../../../src/protocol/uuid.ts'
+} from '../../../src/broker/quorum/raft/raft-events.ts'
+import type { ElectionState, RaftState } from '../../../src/broker/quorum/raft/raft-state.ts'
+import type { LogView, Surroundings } from '../../../src/broker/quorum/raft/raft-surroundings.ts'
+import { begin, step } from '../../../src/broker/quorum/raft/step.ts'
+import type { Step } from '../../../src/broker/quorum/raft/transitions.ts'
+import { quorumRules } from '../../../src/broker/quorum/rules.ts'
+import { errorCode } from '../../../src/protocol/errors.ts'
+import { type Uuid, ZERO_UUID } from '../../../src/protocol/uuid.ts'
 
 /** The directory of a node. */
 export function uuidOf(id: number): Uuid {
