@@ -87,6 +87,14 @@ export interface Workload {
   readonly name: string
   /** A one-sentence description for users. */
   readonly summary: string
+  /** The values of `kind` that its operations may have in a plan. */
+  readonly operationKinds: readonly string[]
+  /** Whether its operations may name topics and partitions that the plan does not have. Default false. */
+  readonly usesAnyTopic?: boolean
+  /** Validates an operation of a plan beyond its shape. Returns the invalid field and what it must be. */
+  operationProblem?(operation: PlannedOperation): { field: keyof PlannedOperation; expected: string } | undefined
+  /** How long one actor may idle on purpose during these operations, which extends their deadline. Default 0. */
+  idleMs?(operations: readonly PlannedOperation[]): number
   /**
    * Whether every acknowledged record must still exist at the end. If not, retention deletes records, and the history
    * ends with a look-up of every partition's log start (see `judgeHistory`).

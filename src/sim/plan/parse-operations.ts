@@ -4,6 +4,7 @@ import { topicSettingProblem } from '../../broker/config/topic-settings.ts'
 import { topicNameProblem } from '../../broker/controller/topic-name.ts'
 import { re2Patterns } from '../../patterns.ts'
 import { COMPRESSIONS } from '../../protocol/record-batch.ts'
+import { workloadNamed } from '../../workloads/table.ts'
 import type { PlannedOperation, PlannedTopic } from '../../workloads/workload.ts'
 import type { Check, Json, JsonPath, Problem } from './checks.ts'
 import {
@@ -77,43 +78,26 @@ const member: Check = (value, at) => {
   return assignor === foreign ? wrong(assignor, [...at, 'assignor'], expected) : undefined
 }
 
-const sends = ['send-none', 'send-leader', 'send-all', 'send-idempotent']
-const ofMembers = ['work', 'linger', 'leave', 'crash']
-const timestamps = ['keep-append-time', 'keep-create-time']
-
-/** What operations of each workload can be. */
-const kinds: Readonly<Record<string, readonly string[]>> = {
-  'activity-tracking': [...sends, 'replay', 'read-on', 'create-topic', 'list-topics', ...timestamps],
-  messaging: ['send', 'tail', 'look-up', ...timestamps],
-  'order-processing': ['send', ...ofMembers, 'create-topic'],
-  'expiring-events': [...sends, 'tail', 'lag', 'survey', 'go-back', 'delete', 'delete-all', ...timestamps],
-  'topic-administration': ['create-topic', 'delete-topic', 'set-config', 'list-topics'],
-  'changing-tables': ['send', 'tail', 'load', 'transact'],
-  'metrics-and-logs': ['send-metrics', 'send-logs', 'watch', 'archive'],
-  'stream-processing': ['send', 'start', 'stop', 'crash'],
-}
-
 /** Topics that workloads create during a run. Shrinking may have removed the operation that creates one. */
 const createdOnTheWay = /^(campaign-\d+-kind-\d+|orders-late-\d+-\d+)$/
 
 /** What is wrong with the operations of a plan whose workload and topics are right; undefined if nothing is. */
 export function operationsProblem({ workload, topics, operations }: Json): Problem | undefined {
-  const problem = operationsOf(kinds[workload as string]!)(operations, ['operations'])
+  const { operationKinds, operationProblem, usesAnyTopic = false } = workloadNamed(workload as string)!
+  const problem = operationsOf(operationKinds)(operations, ['operations'])
   if (problem !== undefined) return problem
   const planned = operations as readonly PlannedOperation[]
   const ids = new Set<number>()
   const partitions = new Map((topics as readonly PlannedTopic[]).map((each) => [each.name, each.partitions]))
   const created = new Set(planned.flatMap((each) => (each.kind === 'create-topic' ? [each.topic] : [])))
-  return first(planned, ({ id, kind, topic: used, partition, count: size, member: profile }, index) => {
+  return first(planned, (operation, index) => {
+    const { id, topic: used, partition } = operation
     const at = ['operations', index]
     if (ids.has(id)) return wrong(id, [...at, 'id'], 'unique among the operations')
     ids.add(id)
-    if (kind === 'transact' && size === 0) return wrong(size, [...at, 'count'], '1 or more for a transaction')
-    if (workload === 'order-processing' && ofMembers.includes(kind) && profile === undefined) {
-      return wrong(profile, [...at, 'member'], `an object, because ${kind} is an operation of a group member`)
-    }
-    // Administrators work on whatever names there are, and choose settings by the number of the partition.
-    if (workload === 'topic-administration' || used === '') return undefined
+    const invalid = operationProblem?.(operation)
+    if (invalid !== undefined) return wrong(operation[invalid.field], [...at, invalid.field], invalid.expected)
+    if (usesAnyTopic || used === '') return undefined
     const count = partitions.get(used)
     if (count !== undefined) return integer(0, count - 1, `a partition of ${used}`)(partition, [...at, 'partition'])
     if (created.has(used) || createdOnTheWay.test(used)) return undefined

@@ -10,7 +10,6 @@
 
 import { History } from '../../workloads/history/history.ts'
 import { judgeHistory } from '../../workloads/judge-history.ts'
-import { longestLingeringMs } from '../../workloads/order-processing/order-processing.ts'
 import { workloadNamed } from '../../workloads/table.ts'
 import type { ActorSession, Workload } from '../../workloads/workload.ts'
 import { WorkloadStuck } from '../../workloads/workload-errors.ts'
@@ -135,7 +134,7 @@ export class Director {
     if (using !== undefined) await this.#finishServices(using)
     if (isCluster(plan)) await this.#settle(core)
     else if (!this.#hasBrokers) await this.#sleep(slownessUs(this.#run, core))
-    const finishUs = FINISH_US + longestLingeringMs(plan.operations) * 1000 + this.#extraStepsUs()
+    const finishUs = FINISH_US + (this.#workload.idleMs?.(plan.operations) ?? 0) * 1000 + this.#extraStepsUs()
     await this.#within(finishUs, acting, 'operations have not finished although all faults are healed')
     await this.#catchUp(this.#site, core)
     // Services read and judge their own topics.

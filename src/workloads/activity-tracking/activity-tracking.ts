@@ -26,6 +26,18 @@ const name = 'activity-tracking'
 export const activityTracking: Workload = {
   name,
   summary: 'Many producers report what users do, with every kind of acknowledgement; each event must be counted once.',
+  operationKinds: [
+    'send-none',
+    'send-leader',
+    'send-all',
+    'send-idempotent',
+    'replay',
+    'read-on',
+    'create-topic',
+    'list-topics',
+    'keep-append-time',
+    'keep-create-time',
+  ],
   keepsEverything: true,
   writesRecords: true,
   generate: planActivity,

@@ -32,6 +32,9 @@ const openMsMax = 700
 export const changingTables: Workload = {
   name,
   summary: 'Compacted topics serve as tables; a reader that rebuilds one must find the latest value of every row.',
+  operationKinds: ['send', 'tail', 'load', 'transact'],
+  operationProblem: ({ kind, count }) =>
+    kind === 'transact' && count === 0 ? { field: 'count', expected: '1 or more for a transaction' } : undefined,
   keepsEverything: true,
   writesRecords: true,
   rowChangeOf,

@@ -32,6 +32,7 @@ const lookUpPolls = 3
 export const messaging: Workload = {
   name,
   summary: 'Consumers follow ordered streams of messages; none may see a gap or a reordering.',
+  operationKinds: ['send', 'tail', 'look-up', 'keep-append-time', 'keep-create-time'],
   keepsEverything: true,
   writesRecords: true,
   generate: planMessaging,

@@ -28,6 +28,7 @@ const styles = {
 export const metricsAndLogs: Workload = {
   name,
   summary: 'Hosts report metrics and bursts of logs; an archive that is built in separate runs must equal the log.',
+  operationKinds: ['send-metrics', 'send-logs', 'watch', 'archive'],
   keepsEverything: true,
   writesRecords: true,
   generate: planMetricsAndLogs,

@@ -28,9 +28,17 @@ const name = 'order-processing'
 /** How long the last member of a group may go without a record while some are left, in milliseconds. */
 const idleMsMax = 60_000
 
+const memberKinds = ['work', 'linger', 'leave', 'crash']
+
 export const orderProcessing: Workload = {
   name,
   summary: 'Consumer groups process orders while their members crash; no order may be skipped.',
+  operationKinds: ['send', ...memberKinds, 'create-topic'],
+  operationProblem: ({ kind, member }) =>
+    memberKinds.includes(kind) && member === undefined
+      ? { field: 'member', expected: `an object, because ${kind} is an operation of a group member` }
+      : undefined,
+  idleMs: longestLingeringMs,
   keepsEverything: true,
   writesRecords: true,
   generate: planProcessing,
@@ -170,7 +178,7 @@ function lingerMs({ sessionMs, pollMs }: MemberProfile): number {
 }
 
 /** The longest time that one member lingers in these operations. No broker can shorten it. */
-export function longestLingeringMs(operations: readonly PlannedOperation[]): number {
+function longestLingeringMs(operations: readonly PlannedOperation[]): number {
   const sums = new Map<string, number>()
   for (const { actor, kind, count, member } of operations) {
     if (kind === 'linger' && member !== undefined) sums.set(actor, (sums.get(actor) ?? 0) + count * lingerMs(member))

@@ -31,6 +31,7 @@ const FINISH_MS = 90_000
 export const streamProcessing: Workload = {
   name,
   summary: 'Processors collect events in windows while they stop and crash; every window must match the input log.',
+  operationKinds: ['send', 'start', 'stop', 'crash'],
   keepsEverything: true,
   writesRecords: true,
   needsDurableCluster: true,

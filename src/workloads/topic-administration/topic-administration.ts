@@ -23,6 +23,9 @@ const firstValue = 1_000_000
 export const topicAdministration: Workload = {
   name,
   summary: 'Administrators create, delete and configure topics through any node; every acknowledged change must last.',
+  operationKinds: ['create-topic', 'delete-topic', 'set-config', 'list-topics'],
+  // Administrators work on any name, and the partition number selects a setting.
+  usesAnyTopic: true,
   keepsEverything: true,
   writesRecords: false,
   generate: planAdministration,
