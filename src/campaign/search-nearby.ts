@@ -4,8 +4,8 @@
  * power loss keeps. It is deterministic: the same plan gives the same variants in the same order.
  */
 
+import { planLimits } from '../sim/checks/limits.ts'
 import { KeyedDraws } from '../sim/draws/keyed-draws.ts'
-import { planLimits } from '../sim/plan/limits.ts'
 import type { Fault, Plan } from '../sim/plan/plan.ts'
 import type { Violation } from '../sim/run/verdict.ts'
 import type { Simulator } from './simulator.ts'

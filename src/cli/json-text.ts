@@ -3,7 +3,7 @@
  * not report these on every version of Node.
  */
 
-import type { JsonPath } from '../sim/plan/checks.ts'
+import type { JsonPath } from '../sim/checks/checks.ts'
 
 export type ParsedJson = { readonly value: unknown } | { readonly problem: string }
 

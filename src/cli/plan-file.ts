@@ -1,7 +1,7 @@
 /** Plan files: reading them, and recording a failure in a plan before it is saved. */
 
-import { pathText } from '../sim/plan/checks.ts'
-import { parsePlan } from '../sim/plan/parse.ts'
+import { pathText } from '../sim/checks/checks.ts'
+import { parsePlan } from '../sim/parse/parse.ts'
 import type { Plan } from '../sim/plan/plan.ts'
 import type { Violation } from '../sim/run/verdict.ts'
 import { wrongUsage } from './command-error.ts'

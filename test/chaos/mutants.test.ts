@@ -11,7 +11,7 @@ import { realSimulator } from '../../src/campaign/real-simulator.ts'
 import type { WorkPool } from '../../src/campaign/work-pool.ts'
 import { counted } from '../../src/reporters/figures.ts'
 import { mutants } from '../../src/sim/mutants/table.ts'
-import { parsePlan } from '../../src/sim/plan/parse.ts'
+import { parsePlan } from '../../src/sim/parse/parse.ts'
 
 /** Seeds that a mutant may survive before it counts as one that cannot be seen. */
 const seedsMax = 500

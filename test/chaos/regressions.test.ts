@@ -7,7 +7,7 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { describe, expect, test } from 'vitest'
 import { realSimulator } from '../../src/campaign/real-simulator.ts'
-import { parsePlan } from '../../src/sim/plan/parse.ts'
+import { parsePlan } from '../../src/sim/parse/parse.ts'
 
 const folder = new URL('regressions/', import.meta.url)
 const kept = readdirSync(folder).filter((name) => name.endsWith('.json'))

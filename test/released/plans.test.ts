@@ -3,7 +3,7 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { realSimulator } from '../../src/campaign/real-simulator.ts'
-import { parsePlan } from '../../src/sim/plan/parse.ts'
+import { parsePlan } from '../../src/sim/parse/parse.ts'
 
 const folder = new URL('plans/', import.meta.url)
 

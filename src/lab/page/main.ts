@@ -1,6 +1,6 @@
 /** The page's entry point. It shows the lessons, or one run if a plan is embedded in the page. */
 
-import { parsePlan } from '../../sim/plan/parse.ts'
+import { parsePlan } from '../../sim/parse/parse.ts'
 import { elementOf } from './elements.ts'
 import { FailurePage } from './failure/failure-page.ts'
 import { LessonPage } from './lesson-page.ts'

@@ -1,6 +1,6 @@
 /** The order of keys in JSON has no meaning, so it must not influence a run. */
 
-import { isObject } from './checks.ts'
+import { isObject } from '../checks/checks.ts'
 import type { Plan } from './plan.ts'
 
 /** Returns a copy of a valid plan with the keys of every object sorted, and without undefined fields. */

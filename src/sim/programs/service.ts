@@ -7,12 +7,12 @@ import type { Client } from '../../client/client.ts'
 import type { ClientOptions } from '../../client/options.ts'
 import type { Api } from '../../protocol/apis.ts'
 import type { PlannedOperation } from '../../workloads/workload.ts'
+import type { Check, JsonPath, Problem } from '../checks/checks.ts'
 import type { SimWorld } from '../devices/sim-node.ts'
+import type { PlanDraw } from '../draws/plan-draw.ts'
 import type { Rules } from '../mutants/rules.ts'
-import type { Check, JsonPath, Problem } from '../plan/checks.ts'
 import type { PlannedService } from '../plan/plan.ts'
 import type { Violation } from '../run/verdict.ts'
-import type { PlanDraw } from '../swarm/draw.ts'
 
 /** 0 for the plan's own cluster, 1 for its second. */
 export type ClusterIndex = 0 | 1

@@ -1,8 +1,8 @@
 /** The nodes of a cluster's plan: how many, in which roles, racks, with which clocks and disks. */
 
+import { oneOf, type PlanDraw } from '../draws/plan-draw.ts'
 import type { PlannedNode } from '../plan/plan.ts'
 import { NODE_ID_MAX } from '../plan/topology.ts'
-import { oneOf, type PlanDraw } from './draw.ts'
 
 /** What is fixed in the plans of a cluster; the rest is drawn. */
 export interface Topology {

@@ -4,10 +4,10 @@
  */
 
 import { messaging } from '../../workloads/messaging/messaging.ts'
+import { oneOf, type PlanDraw } from '../draws/plan-draw.ts'
 import { type Plan, SERVICES_PLAN_VERSION } from '../plan/plan.ts'
 import { fetchTimeoutMs, nodesIn } from '../plan/topology.ts'
 import { serviceNamed } from '../programs/table.ts'
-import { oneOf, type PlanDraw } from './draw.ts'
 import { generateClusterFaults } from './faults/cluster-faults.ts'
 import { drawNodes, type Topology } from './nodes.ts'
 import { drawSecondCluster, drawServices, secondClusterFaults, serviceFaults, zombieFaults } from './services.ts'

@@ -4,10 +4,10 @@
  */
 
 import { apis } from '../../protocol/apis.ts'
+import { oneOf, type PlanDraw } from '../draws/plan-draw.ts'
 import type { Fault, Plan, PlannedNode, PlannedService, Strike, Trigger } from '../plan/plan.ts'
 import { SECOND_CLUSTER_BASE } from '../plan/topology.ts'
 import { serviceKinds, serviceNamed } from '../programs/table.ts'
-import { oneOf, type PlanDraw } from './draw.ts'
 
 /** Each kind has its own range of ids, for operations and for faults. */
 const IDS_OF_KIND = 10_000

@@ -6,10 +6,10 @@
  */
 
 import { realSimulator } from '../../../src/campaign/real-simulator.ts'
+import { isObject, type JsonPath, pathText } from '../../../src/sim/checks/checks.ts'
 import { defaultDiskProfile } from '../../../src/sim/devices/sim-disk/disk-profile.ts'
 import { defaultNetworkProfile } from '../../../src/sim/devices/sim-network/network-profile.ts'
-import { isObject, type JsonPath, pathText } from '../../../src/sim/plan/checks.ts'
-import { parsePlan } from '../../../src/sim/plan/parse.ts'
+import { parsePlan } from '../../../src/sim/parse/parse.ts'
 import type { Fault, Plan } from '../../../src/sim/plan/plan.ts'
 import { generateClusterPlan } from '../../../src/sim/swarm/cluster-plan.ts'
 import { generatePlan } from '../../../src/sim/swarm/single-broker-plan.ts'

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { searchNearby } from '../../../src/campaign/search-nearby.ts'
-import { parsePlan } from '../../../src/sim/plan/parse.ts'
+import { parsePlan } from '../../../src/sim/parse/parse.ts'
 import type { Plan } from '../../../src/sim/plan/plan.ts'
 import { lostRecord, madeUpPlan, madeUpSimulator } from './fake-simulator.ts'
 

@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { nodeHost } from '../../../src/campaign/node-host.ts'
 import { plans } from '../../../src/fast-check/plans.ts'
-import { parsePlan } from '../../../src/sim/plan/parse.ts'
+import { parsePlan } from '../../../src/sim/parse/parse.ts'
 import type { Plan } from '../../../src/sim/plan/plan.ts'
 import { simulate } from '../../../src/sim/run/simulate.ts'
 

@@ -4,9 +4,9 @@
  */
 
 import type { PlannedOperation } from '../../../workloads/workload.ts'
-import { type Check, integer, oneOf as isOneOf } from '../../plan/checks.ts'
+import { type Check, integer, oneOf as isOneOf } from '../../checks/checks.ts'
+import { oneOf, type PlanDraw } from '../../draws/plan-draw.ts'
 import type { PlannedService } from '../../plan/plan.ts'
-import { oneOf, type PlanDraw } from '../../swarm/draw.ts'
 import type { ClusterIndex } from '../service.ts'
 
 export const ALIASES = ['east', 'west'] as const

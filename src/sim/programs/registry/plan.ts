@@ -1,8 +1,8 @@
 /** The registry's part of a plan: its instances, their timeouts, its topic, and what users do. */
 
 import type { PlannedOperation } from '../../../workloads/workload.ts'
+import { oneOf, type PlanDraw } from '../../draws/plan-draw.ts'
 import type { PlannedService } from '../../plan/plan.ts'
-import { oneOf, type PlanDraw } from '../../swarm/draw.ts'
 import { subjects } from './schemas.ts'
 
 /** How often each kind of operation is drawn. */

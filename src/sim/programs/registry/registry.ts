@@ -1,7 +1,7 @@
 /** The schema registry as a service of the simulation: `samsa chaos --with registry`. */
 
 import { apis } from '../../../protocol/apis.ts'
-import { first, integer, oneOf } from '../../plan/checks.ts'
+import { first, integer, oneOf } from '../../checks/checks.ts'
 import type { Machine, ServiceKind, Stage } from '../service.ts'
 import { runInstance } from './instance.ts'
 import { REGISTRY_ANSWERS, RegistryInvariants } from './invariants.ts'

@@ -11,8 +11,8 @@ import type { GroupProtocol } from '../../../client/group/group-options.ts'
 import { type Api, apis } from '../../../protocol/apis.ts'
 import type { MemberProfile } from '../../../workloads/history/operation.ts'
 import type { PlannedOperation } from '../../../workloads/workload.ts'
+import { oneOf, type PlanDraw } from '../../draws/plan-draw.ts'
 import type { Fault, Strike, Trigger } from '../../plan/plan.ts'
-import { oneOf, type PlanDraw } from '../draw.ts'
 
 /** Ids of the first fault, above those of all other faults. */
 const FIRST_OF_GROUPS = 129

@@ -10,8 +10,8 @@
  */
 
 import { type Api, apis } from '../../../protocol/apis.ts'
+import { oneOf, type PlanDraw } from '../../draws/plan-draw.ts'
 import type { Fault, Strike, Trigger } from '../../plan/plan.ts'
-import { oneOf, type PlanDraw } from '../draw.ts'
 import { failedApply } from '../faults/broker-faults.ts'
 
 export interface ChainScope {

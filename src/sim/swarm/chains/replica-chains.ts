@@ -9,8 +9,8 @@
 
 import { apis } from '../../../protocol/apis.ts'
 import type { PlannedTopic } from '../../../workloads/workload.ts'
+import { oneOf, type PlanDraw } from '../../draws/plan-draw.ts'
 import type { Fault, Strike, Trigger } from '../../plan/plan.ts'
-import { oneOf, type PlanDraw } from '../draw.ts'
 import { separation, sidesOf } from './quorum-chains.ts'
 
 export interface ReplicaTimes {

@@ -9,8 +9,8 @@
 
 import { type Api, apis } from '../../../protocol/apis.ts'
 import type { PlannedTopic } from '../../../workloads/workload.ts'
+import { oneOf, type PlanDraw } from '../../draws/plan-draw.ts'
 import type { Fault, Strike, Trigger } from '../../plan/plan.ts'
-import { oneOf, type PlanDraw } from '../draw.ts'
 
 /** Ids of the first fault, above those of all other faults. */
 const FIRST_ANSWERED = 81

@@ -4,9 +4,9 @@
  */
 
 import { apis } from '../../../protocol/apis.ts'
+import { oneOf, type PlanDraw } from '../../draws/plan-draw.ts'
 import type { Fault } from '../../plan/plan.ts'
 import { nodesIn } from '../../plan/topology.ts'
-import { oneOf, type PlanDraw } from '../draw.ts'
 import type { MaintenanceScope } from '../faults/maintenance.ts'
 
 /** Id of the first fault; at most ten follow it. */

@@ -10,6 +10,7 @@
 import { type Api, apis } from '../../../protocol/apis.ts'
 import type { MetadataRecord } from '../../../protocol/metadata-records/table.ts'
 import type { PlannedTopic } from '../../../workloads/workload.ts'
+import { oneOf, type PlanDraw } from '../../draws/plan-draw.ts'
 import type {
   ClusterStrikeKind,
   Fault,
@@ -19,7 +20,6 @@ import type {
   StrikeKind,
   Trigger,
 } from '../../plan/plan.ts'
-import { oneOf, type PlanDraw } from '../draw.ts'
 
 export interface FaultScope {
   readonly profile: PlanProfile

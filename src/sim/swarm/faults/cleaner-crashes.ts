@@ -3,8 +3,8 @@
  * put in the place of others. That takes a few milliseconds now and then, and no other fault would meet it often.
  */
 
+import { oneOf, type PlanDraw } from '../../draws/plan-draw.ts'
 import type { Fault, Strike, Trigger } from '../../plan/plan.ts'
-import { oneOf, type PlanDraw } from '../draw.ts'
 
 /** Id of the first one, above those of all other faults. */
 const FIRST_CLEANED = 129

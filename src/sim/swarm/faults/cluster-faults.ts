@@ -5,11 +5,11 @@
  */
 
 import { type Api, apis } from '../../../protocol/apis.ts'
+import { oneOf, type PlanDraw } from '../../draws/plan-draw.ts'
 import type { ClusterStrikeKind, Fault, NodeTarget, Strike, Trigger } from '../../plan/plan.ts'
 import { faultChains, sidesOf } from '../chains/quorum-chains.ts'
 import { handovers, type ReplicaTimes, replicaChains } from '../chains/replica-chains.ts'
 import { answerChains } from '../chains/response-chains.ts'
-import { oneOf, type PlanDraw } from '../draw.ts'
 import {
   anywhere,
   choosePreferred,

@@ -4,8 +4,8 @@
  */
 
 import type { PlannedTopic } from '../../../workloads/workload.ts'
+import { oneOf, type PlanDraw } from '../../draws/plan-draw.ts'
 import type { Fault } from '../../plan/plan.ts'
-import { oneOf, type PlanDraw } from '../draw.ts'
 
 /** Id of the first one; no other fault has these. */
 const FIRST_FAILED_READ = 440

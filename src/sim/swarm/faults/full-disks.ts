@@ -4,8 +4,8 @@
  * meets that.
  */
 
+import { oneOf, type PlanDraw } from '../../draws/plan-draw.ts'
 import type { Fault, Strike } from '../../plan/plan.ts'
-import { oneOf, type PlanDraw } from '../draw.ts'
 
 /** Id of the first one, above those of all other faults. */
 const FIRST_FULL = 161

@@ -6,8 +6,8 @@
  */
 
 import { type Api, apis } from '../../../protocol/apis.ts'
+import { oneOf, type PlanDraw } from '../../draws/plan-draw.ts'
 import type { Fault, Strike, Trigger } from '../../plan/plan.ts'
-import { oneOf, type PlanDraw } from '../draw.ts'
 
 export interface LateMessageScope {
   readonly nodes: readonly number[]

@@ -4,9 +4,9 @@
  */
 
 import type { PlannedTopic } from '../../../workloads/workload.ts'
+import { oneOf, type PlanDraw } from '../../draws/plan-draw.ts'
 import type { Fault, PlannedNode, Trigger } from '../../plan/plan.ts'
 import { nodesIn } from '../../plan/topology.ts'
-import { oneOf, type PlanDraw } from '../draw.ts'
 
 export interface MaintenanceScope {
   readonly nodes: readonly PlannedNode[]

@@ -8,7 +8,7 @@ import { type Api, apis } from '../../../protocol/apis.ts'
 import { heartbeatMsOf } from '../../../workloads/actor/group-worker.ts'
 import type { MemberProfile } from '../../../workloads/history/operation.ts'
 import type { PlannedOperation, PlannedTopic } from '../../../workloads/workload.ts'
-import { oneOf, type PlanDraw } from '../draw.ts'
+import { oneOf, type PlanDraw } from '../../draws/plan-draw.ts'
 
 /** In one plan of four the records are processed by groups. */
 export function isForGroups(draw: PlanDraw): boolean {

@@ -6,10 +6,10 @@
  * created on the way.
  */
 
+import { oneOf, type PlanDraw } from '../../draws/plan-draw.ts'
 import type { PlannedNode } from '../../plan/plan.ts'
 import { nodesIn } from '../../plan/topology.ts'
 import type { ReplicaTimes } from '../chains/replica-chains.ts'
-import { oneOf, type PlanDraw } from '../draw.ts'
 
 const FACTOR_MAX = 3
 

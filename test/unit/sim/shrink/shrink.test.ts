@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { parsePlan } from '../../../../src/sim/plan/parse.ts'
+import { parsePlan } from '../../../../src/sim/parse/parse.ts'
 import type { Fault, Plan } from '../../../../src/sim/plan/plan.ts'
 import type { Violation } from '../../../../src/sim/run/verdict.ts'
 import { families } from '../../../../src/sim/shrink/families.ts'

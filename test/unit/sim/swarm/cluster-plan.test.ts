@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { parsePlan } from '../../../../src/sim/plan/parse.ts'
+import { parsePlan } from '../../../../src/sim/parse/parse.ts'
 import type { Plan } from '../../../../src/sim/plan/plan.ts'
 import { nodesIn, settingsOf } from '../../../../src/sim/plan/topology.ts'
 import { generateClusterPlan } from '../../../../src/sim/swarm/cluster-plan.ts'

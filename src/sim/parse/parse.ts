@@ -5,9 +5,7 @@
 
 import { settingsRefusal } from '../../broker/config/broker-settings.ts'
 import { workloads } from '../../workloads/table.ts'
-import { similarMutants } from '../mutants/similar-mutants.ts'
-import { mutantNamed } from '../mutants/table.ts'
-import type { Check, Json, JsonPath, Problem } from './checks.ts'
+import type { Check, Json, JsonPath, Problem } from '../checks/checks.ts'
 import {
   checkedElsewhere,
   first,
@@ -24,15 +22,17 @@ import {
   text,
   trueOrFalse,
   wrong,
-} from './checks.ts'
-import { noteChecks } from './notes.ts'
+} from '../checks/checks.ts'
+import { similarMutants } from '../mutants/similar-mutants.ts'
+import { mutantNamed } from '../mutants/table.ts'
+import { noteChecks } from '../plan/notes.ts'
+import { PLAN_VERSION, type Plan, SERVICES_PLAN_VERSION } from '../plan/plan.ts'
+import { NODE_ID_MAX, nodesIn, SECOND_CLUSTER_BASE } from '../plan/topology.ts'
 import { clock, disk, network } from './parse-devices.ts'
 import { faultsProblem } from './parse-faults.ts'
 import { operationsProblem, topicsProblem } from './parse-operations.ts'
 import { servicesProblem } from './parse-services.ts'
 import { totalsProblem } from './parse-totals.ts'
-import { PLAN_VERSION, type Plan, SERVICES_PLAN_VERSION } from './plan.ts'
-import { NODE_ID_MAX, nodesIn, SECOND_CLUSTER_BASE } from './topology.ts'
 
 /** The plan, or the first error with its path in the JSON value. */
 export type ParsedPlan = { readonly plan: Plan } | Problem

@@ -1,11 +1,11 @@
 /** Checks of a plan's services: their kinds, machines, settings, topics and operations. */
 
+import type { JsonPath, Problem } from '../checks/checks.ts'
+import { checkedElsewhere, first, listOf, object, oneOf, wrong } from '../checks/checks.ts'
+import { planLimits } from '../checks/limits.ts'
+import { type Plan, type PlannedService, SERVICES_PLAN_VERSION } from '../plan/plan.ts'
 import { serviceKinds, serviceNamed } from '../programs/table.ts'
-import type { JsonPath, Problem } from './checks.ts'
-import { checkedElsewhere, first, listOf, object, oneOf, wrong } from './checks.ts'
-import { planLimits } from './limits.ts'
 import { nonEmptyName, operationsOf, topicsProblem } from './parse-operations.ts'
-import { type Plan, type PlannedService, SERVICES_PLAN_VERSION } from './plan.ts'
 
 /** What is wrong with the services of a plan whose other parts are right; undefined if nothing is. */
 export function servicesProblem(plan: Plan): Problem | undefined {

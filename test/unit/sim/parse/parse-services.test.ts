@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { parsePlan } from '../../../../src/sim/plan/parse.ts'
+import { parsePlan } from '../../../../src/sim/parse/parse.ts'
 import { serviceKinds } from '../../../../src/sim/programs/table.ts'
 import { generateClusterPlan } from '../../../../src/sim/swarm/cluster-plan.ts'
 

@@ -1,9 +1,9 @@
 /** Checks that span the workload and all services of a plan: total sizes, and the names of machines. */
 
+import { first, type JsonPath, overLimit, type Problem, wrong } from '../checks/checks.ts'
+import { planLimits } from '../checks/limits.ts'
 import { isOwnName } from '../devices/sim-network/host.ts'
-import { first, type JsonPath, overLimit, type Problem, wrong } from './checks.ts'
-import { planLimits } from './limits.ts'
-import type { Plan } from './plan.ts'
+import type { Plan } from '../plan/plan.ts'
 
 /** Host names that the simulator gives to its own machines. */
 const RESERVED = /^(broker|node-\d+|operator|first-topics|final-reader|asker|(registry|mirror|processors)-judge)$/

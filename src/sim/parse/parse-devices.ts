@@ -1,9 +1,9 @@
 /** Checks of a plan's network, disks and clocks. Every field is optional. */
 
+import { type Check, clockOffset, integer, MILLISECONDS, someOf } from '../checks/checks.ts'
+import { planLimits } from '../checks/limits.ts'
 import { defaultDiskProfile } from '../devices/sim-disk/disk-profile.ts'
 import { defaultNetworkProfile } from '../devices/sim-network/network-profile.ts'
-import { type Check, clockOffset, integer, MILLISECONDS, someOf } from './checks.ts'
-import { planLimits } from './limits.ts'
 
 const MILLION = 1_000_000
 /** A clock may be fast or slow by less than this. */

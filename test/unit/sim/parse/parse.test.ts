@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { mutants } from '../../../../src/sim/mutants/table.ts'
-import { parsePlan } from '../../../../src/sim/plan/parse.ts'
+import { parsePlan } from '../../../../src/sim/parse/parse.ts'
 import type { Plan } from '../../../../src/sim/plan/plan.ts'
 import { generateClusterPlan } from '../../../../src/sim/swarm/cluster-plan.ts'
 import { generatePlan } from '../../../../src/sim/swarm/single-broker-plan.ts'

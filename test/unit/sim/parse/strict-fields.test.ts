@@ -2,9 +2,9 @@
 
 import { expect, test } from 'vitest'
 import { realSimulator } from '../../../../src/campaign/real-simulator.ts'
-import { isObject, type JsonPath, pathText } from '../../../../src/sim/plan/checks.ts'
-import { planLimits } from '../../../../src/sim/plan/limits.ts'
-import { parsePlan } from '../../../../src/sim/plan/parse.ts'
+import { isObject, type JsonPath, pathText } from '../../../../src/sim/checks/checks.ts'
+import { planLimits } from '../../../../src/sim/checks/limits.ts'
+import { parsePlan } from '../../../../src/sim/parse/parse.ts'
 import type { Plan } from '../../../../src/sim/plan/plan.ts'
 import { generateClusterPlan } from '../../../../src/sim/swarm/cluster-plan.ts'
 import { generatePlan } from '../../../../src/sim/swarm/single-broker-plan.ts'

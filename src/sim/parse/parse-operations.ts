@@ -6,7 +6,7 @@ import { re2Patterns } from '../../patterns.ts'
 import { COMPRESSIONS } from '../../protocol/record-batch.ts'
 import { workloadNamed } from '../../workloads/table.ts'
 import type { PlannedOperation, PlannedTopic } from '../../workloads/workload.ts'
-import type { Check, Json, JsonPath, Problem } from './checks.ts'
+import type { Check, Json, JsonPath, Problem } from '../checks/checks.ts'
 import {
   first,
   integer,
@@ -22,8 +22,8 @@ import {
   similar,
   text,
   wrong,
-} from './checks.ts'
-import { planLimits } from './limits.ts'
+} from '../checks/checks.ts'
+import { planLimits } from '../checks/limits.ts'
 
 const name = must("a topic's name: 1 to 249 of a-z, A-Z, 0-9, '.', '_' and '-'", isTopicName)
 const topic = object({ name, partitions: integer(1, planLimits.partitions), settings: settingsShape })

@@ -6,8 +6,7 @@
 import type { BrokerEvent } from '../../broker/observe/events.ts'
 import { namedStates } from '../../broker/observe/states.ts'
 import { apiByKey } from '../../protocol/apis.ts'
-import { diskOperations } from '../devices/sim-disk/disk-faults.ts'
-import type { Check, Json, JsonPath, Problem } from './checks.ts'
+import type { Check, Json, JsonPath, Problem } from '../checks/checks.ts'
 import {
   checkedElsewhere,
   clockOffset,
@@ -26,10 +25,11 @@ import {
   trueOrFalse,
   unknownField,
   wrong,
-} from './checks.ts'
-import { planLimits } from './limits.ts'
-import type { ClientStrikeKind, Fault, Strike, StrikeKind, Trigger } from './plan.ts'
-import { NODE_ID_MAX } from './topology.ts'
+} from '../checks/checks.ts'
+import { planLimits } from '../checks/limits.ts'
+import { diskOperations } from '../devices/sim-disk/disk-faults.ts'
+import type { ClientStrikeKind, Fault, Strike, StrikeKind, Trigger } from '../plan/plan.ts'
+import { NODE_ID_MAX } from '../plan/topology.ts'
 
 /** Every field of `Kind`, so that none is forgotten here. */
 type ChecksOf<Kind> = { readonly [Field in Exclude<keyof Kind, 'kind' | 'on'>]-?: Check }
