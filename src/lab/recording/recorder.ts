@@ -13,11 +13,11 @@ import {
   batchRecordCount,
 } from '../../protocol/record-batch.ts'
 import { METADATA_TOPIC_ID, type Uuid } from '../../protocol/uuid.ts'
+import type { SeenRequest, SeenResponse } from '../../sim/facts/wire-tap.ts'
 import type { LastEnd } from '../../sim/invariants/ghost.ts'
 import type { Fault } from '../../sim/plan/plan.ts'
 import type { SeenMessage } from '../../sim/run/arrivals.ts'
 import type { Moment, NamedPartition, Onlooker } from '../../sim/run/onlooker.ts'
-import type { SeenRequest, SeenResponse } from '../../sim/run/wire-tap.ts'
 import { contentOf } from './batch-content.ts'
 import type { Change, Step } from './change.ts'
 import type { Message } from './message.ts'

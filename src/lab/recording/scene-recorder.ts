@@ -2,10 +2,10 @@
 
 import type { BrokerEvent } from '../../broker/observe/events.ts'
 import type { Flow } from '../../sim/devices/sim-network/network-faults.ts'
+import { type WireListener, WireTap } from '../../sim/facts/wire-tap.ts'
 import type { EventLoop } from '../../sim/loop/event-loop.ts'
 import { Arrivals } from '../../sim/run/arrivals.ts'
 import type { Moment } from '../../sim/run/onlooker.ts'
-import { type WireListener, WireTap } from '../../sim/run/wire-tap.ts'
 import { partitionName, type Scene, TOPIC } from '../scenes/scene.ts'
 import type { Act } from '../script/act.ts'
 import type { PastEvent } from './causes.ts'

@@ -8,7 +8,7 @@ import type { BrokerEvent } from '../../broker/observe/events.ts'
 import { apis } from '../../protocol/apis.ts'
 import { errorCode } from '../../protocol/errors.ts'
 import type { DeleteRecordsRequest, DeleteRecordsResponse } from '../../protocol/messages/21-delete-records.ts'
-import type { SeenResponse } from '../run/wire-tap.ts'
+import type { SeenResponse } from '../facts/wire-tap.ts'
 import type { Invariant, Judged } from './invariant.ts'
 
 export function deletionsLast(): Invariant {

@@ -12,8 +12,8 @@ import type { BrokerEvent, ReplicaRole } from '../../broker/observe/events.ts'
 import { type BatchHeader, readBatchHeader } from '../../protocol/record-batch.ts'
 import type { Uuid } from '../../protocol/uuid.ts'
 import type { RestoredPrefix } from '../../workloads/checker/deleted-prefix.ts'
-import { Damage } from './damage.ts'
-import { addToHeaders, addToProducers, type GhostProducer, headersOf, producersOf } from './producers.ts'
+import { Damage } from '../model/nodes/damage.ts'
+import { addToHeaders, addToProducers, type GhostProducer, headersOf, producersOf } from '../model/nodes/producers.ts'
 
 /** A batch as it was appended. */
 export interface GhostBatch {

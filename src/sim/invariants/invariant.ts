@@ -4,8 +4,8 @@ import type { LogConfig } from '../../broker/config/topic-settings.ts'
 import type { BrokerEvent } from '../../broker/observe/events.ts'
 import type { TimestampType } from '../../protocol/record-batch.ts'
 import type { Uuid } from '../../protocol/uuid.ts'
-import type { SeenRequest, SeenResponse } from '../run/wire-tap.ts'
-import type { DiskView } from './disk-view.ts'
+import type { DiskView } from '../facts/disk-view.ts'
+import type { SeenRequest, SeenResponse } from '../facts/wire-tap.ts'
 import type { Ghost } from './ghost.ts'
 
 /** What an invariant may look at, and whom it tells. */

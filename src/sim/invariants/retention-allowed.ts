@@ -11,7 +11,7 @@ import { METADATA_DIRECTORY } from '../../broker/log/directory/log-directory.ts'
 import type { BrokerEvent } from '../../broker/observe/events.ts'
 import { apis } from '../../protocol/apis.ts'
 import type { DeleteRecordsRequest } from '../../protocol/messages/21-delete-records.ts'
-import type { SeenRequest } from '../run/wire-tap.ts'
+import type { SeenRequest } from '../facts/wire-tap.ts'
 import type { GhostBatch } from './ghost.ts'
 import type { Invariant, Judged } from './invariant.ts'
 

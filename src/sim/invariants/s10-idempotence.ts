@@ -17,7 +17,7 @@ import {
   nextSequence,
   readBatchHeader,
 } from '../../protocol/record-batch.ts'
-import type { SeenResponse } from '../run/wire-tap.ts'
+import type { SeenResponse } from '../facts/wire-tap.ts'
 import type { Invariant, Judged } from './invariant.ts'
 import { topicNameOf } from './topic-names.ts'
 

@@ -9,11 +9,11 @@
  */
 
 import { batchDeleteHorizon } from '../../protocol/record-batch.ts'
+import { abortedBatches, lastRecords } from '../facts/last-records.ts'
+import { type DiskBatch, segmentsOn } from '../facts/log-files.ts'
+import { firstOpenOffset, transactionsIn } from '../facts/transactions-in.ts'
 import type { GhostBatch, GhostPartition } from './ghost.ts'
 import type { Invariant, Judged } from './invariant.ts'
-import { abortedBatches, lastRecords } from './last-records.ts'
-import { type DiskBatch, segmentsOn } from './log-files.ts'
-import { firstOpenOffset, transactionsIn } from './transactions-in.ts'
 
 /** What is known of the cleanings of a partition. */
 interface Cleanings {

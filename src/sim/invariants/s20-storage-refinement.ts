@@ -9,12 +9,12 @@
  */
 
 import { isCompacted } from '../../broker/config/topic-settings.ts'
-import { epochCheckpointProblem, indexProblem, snapshotProblem, timeIndexProblem } from './derived-files.ts'
-import type { DiskView } from './disk-view.ts'
+import { sameBatch } from '../facts/batch.ts'
+import type { DiskView } from '../facts/disk-view.ts'
+import { type DiskSegment, sameBytes, segmentsOn } from '../facts/log-files.ts'
+import { epochCheckpointProblem, indexProblem, snapshotProblem, timeIndexProblem } from './disk/derived-files.ts'
 import { firstBatchFrom, type GhostPartition } from './ghost.ts'
 import type { Invariant } from './invariant.ts'
-import { type DiskSegment, sameBytes, segmentsOn } from './log-files.ts'
-import { sameBatch } from './same-batch.ts'
 
 export function storageRefinement(): Invariant {
   let hasAppended = false

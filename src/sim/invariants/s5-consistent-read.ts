@@ -8,8 +8,8 @@ import type { FetchResponse } from '../../protocol/messages/01-fetch.ts'
 import { BATCH_HEADER_BYTES, batchBytes, readBatchHeader } from '../../protocol/record-batch.ts'
 import { checkBatchFrame } from '../../protocol/record-batch-validation.ts'
 import { simCodecs } from '../devices/sim-codecs.ts'
+import { sameBatch } from '../facts/batch.ts'
 import type { Invariant, Judged } from './invariant.ts'
-import { sameBatch } from './same-batch.ts'
 import { topicNameOf } from './topic-names.ts'
 
 export function consistentRead(): Invariant {

@@ -12,8 +12,8 @@ import type {
   IncrementalAlterConfigsResponse,
 } from '../../protocol/messages/44-incremental-alter-configs.ts'
 import type { TimestampType } from '../../protocol/record-batch.ts'
+import type { SeenRequest, SeenResponse } from '../facts/wire-tap.ts'
 import type { LogConfigs } from '../plan/topic-durability.ts'
-import type { SeenRequest, SeenResponse } from '../run/wire-tap.ts'
 
 const SETTING = 'message.timestamp.type'
 const TOPIC = 2

@@ -2,7 +2,7 @@
 
 import type { Uuid } from '../../protocol/uuid.ts'
 import { ZERO_UUID } from '../../protocol/uuid.ts'
-import type { SeenRequest } from '../run/wire-tap.ts'
+import type { SeenRequest } from '../facts/wire-tap.ts'
 import type { Judged } from './invariant.ts'
 
 /** The name of the topic of one part of a message; undefined where only an id is given that was never told. */

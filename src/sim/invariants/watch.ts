@@ -4,9 +4,9 @@
  */
 
 import type { BrokerEvent } from '../../broker/observe/events.ts'
-import type { SeenRequest, SeenResponse } from '../run/wire-tap.ts'
+import { partitionsOn, readBatches } from '../facts/log-files.ts'
+import type { SeenRequest, SeenResponse } from '../facts/wire-tap.ts'
 import type { Invariant, Judged } from './invariant.ts'
-import { partitionsOn, readBatches } from './log-files.ts'
 import { LOSS_IS_NOTICED } from './loss-is-noticed.ts'
 import { newInvariants } from './table.ts'
 

@@ -4,7 +4,7 @@
  */
 
 import type { Flow } from '../devices/sim-network/network-faults.ts'
-import type { SeenRequest, SeenResponse } from './wire-tap.ts'
+import type { SeenRequest, SeenResponse } from '../facts/wire-tap.ts'
 
 /** A message, by the object as which it was announced. */
 export type SeenMessage = SeenRequest | SeenResponse

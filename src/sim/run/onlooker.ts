@@ -4,11 +4,11 @@
  */
 
 import type { BrokerEvent } from '../../broker/observe/events.ts'
-import type { CommittedPartition } from '../invariants/cluster/cluster-state.ts'
+import type { SeenRequest, SeenResponse } from '../facts/wire-tap.ts'
 import type { LastEnd } from '../invariants/ghost.ts'
+import type { CommittedPartition } from '../model/metadata/cluster-state.ts'
 import type { Fault } from '../plan/plan.ts'
 import type { SeenMessage } from './arrivals.ts'
-import type { SeenRequest, SeenResponse } from './wire-tap.ts'
 
 /** When something happened: virtual time, and the number of the event in which it did. */
 export interface Moment {

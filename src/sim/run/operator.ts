@@ -12,7 +12,7 @@ import { errorCode } from '../../protocol/errors.ts'
 import type { Encodable, Message } from '../../protocol/schema.ts'
 import type { SimulatedMachines } from '../devices/simulated-machines.ts'
 import type { OperatorStrike } from '../faults/strikes.ts'
-import { ELR_FEATURE } from '../invariants/cluster/cluster-state.ts'
+import { ELR_FEATURE } from '../model/metadata/cluster-state.ts'
 import type { Plan } from '../plan/plan.ts'
 import { clientOptionsOf } from './clients.ts'
 

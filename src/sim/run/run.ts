@@ -10,6 +10,7 @@ import { AssertionFailed } from '../../world/assert.ts'
 import type { TraceEvent } from '../../world/trace.ts'
 import type { Delay } from '../devices/sim-network/network-faults.ts'
 import { createSimulatedMachines, type SimulatedMachines } from '../devices/simulated-machines.ts'
+import { type SeenRequest, type SeenResponse, WireTap } from '../facts/wire-tap.ts'
 import { FaultEngine } from '../faults/fault-engine.ts'
 import { PROTOCOL } from '../invariants/s24-protocol.ts'
 import type { Rules } from '../mutants/rules.ts'
@@ -27,7 +28,6 @@ import { ServiceMachines } from './service-machines.ts'
 import { type RunContext, Site, type Where } from './site.ts'
 import { Transactions } from './transactions.ts'
 import type { Violation, ViolationKind } from './verdict.ts'
-import { type SeenRequest, type SeenResponse, WireTap } from './wire-tap.ts'
 
 /** More events than any plan needs; a run that takes more is stuck. */
 const EVENTS_MAX = 5_000_000

@@ -14,7 +14,7 @@ import type {
   ConsumerGroupHeartbeatResponse,
 } from '../../protocol/messages/68-consumer-group-heartbeat.ts'
 import type { Uuid } from '../../protocol/uuid.ts'
-import type { SeenResponse } from '../run/wire-tap.ts'
+import type { SeenResponse } from '../facts/wire-tap.ts'
 
 /** One clause for each thing that is told; none for other requests, nor for a heartbeat without news. */
 export function groupWords({ request, body }: SeenResponse, topicNames: ReadonlyMap<Uuid, string>): readonly string[] {

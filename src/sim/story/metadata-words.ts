@@ -4,7 +4,7 @@
  */
 
 import type { MetadataRecord } from '../../protocol/metadata-records/table.ts'
-import type { ClusterState } from '../invariants/cluster/cluster-state.ts'
+import type { ClusterState } from '../model/metadata/cluster-state.ts'
 import type { NamedPartition } from '../run/onlooker.ts'
 
 /** The partitions that these records make or change, as they are after them all. */

@@ -12,10 +12,10 @@ import type { CreateTopicsRequest, CreateTopicsResponse } from '../../protocol/m
 import type { InitProducerIdResponse } from '../../protocol/messages/22-init-producer-id.ts'
 import { batchLastOffset, readBatchHeader } from '../../protocol/record-batch.ts'
 import type { Uuid } from '../../protocol/uuid.ts'
+import type { SeenResponse } from '../facts/wire-tap.ts'
 import type { Fault } from '../plan/plan.ts'
 import { faultWords } from '../run/fault-words.ts'
 import type { TimelineEntry } from '../run/verdict.ts'
-import type { SeenResponse } from '../run/wire-tap.ts'
 import { groupWords } from './group-words.ts'
 import { quorumWords } from './quorum-words.ts'
 

@@ -2,12 +2,12 @@
 
 import type { BrokerEvent } from '../../../broker/observe/events.ts'
 import type { MetadataRecord } from '../../../protocol/metadata-records/table.ts'
-import type { SeenResponse } from '../../run/wire-tap.ts'
-import type { DiskView } from '../disk-view.ts'
+import type { DiskView } from '../../facts/disk-view.ts'
+import type { SeenResponse } from '../../facts/wire-tap.ts'
+import type { ClusterState } from '../../model/metadata/cluster-state.ts'
+import type { CommittedLog } from '../../model/metadata/committed-log.ts'
+import type { QuorumGhost } from '../../model/quorum/quorum-ghost.ts'
 import type { Ghost, GhostBatch } from '../ghost.ts'
-import type { ClusterState } from './cluster-state.ts'
-import type { CommittedLog } from './committed-log.ts'
-import type { QuorumGhost } from './quorum-ghost.ts'
 
 /** What an invariant may look at, and whom it tells. */
 export interface ClusterJudged {

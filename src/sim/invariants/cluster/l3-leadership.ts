@@ -4,7 +4,7 @@
  * KIP-996 (a voter that hears nobody and bumps the epoch for ever), KAFKA-15489 (a leader that nobody hears).
  */
 
-import type { QuorumGhost } from './quorum-ghost.ts'
+import type { QuorumGhost } from '../../model/quorum/quorum-ghost.ts'
 
 /** The name of the promise. */
 export const LEADS = 'L3 the quorum has a leader and keeps it'

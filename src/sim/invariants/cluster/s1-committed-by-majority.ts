@@ -5,8 +5,8 @@
  */
 
 import { METADATA_DIRECTORY } from '../../../broker/log/directory/log-directory.ts'
+import { sameBytes } from '../../facts/log-files.ts'
 import type { GhostBatch } from '../ghost.ts'
-import { sameBytes } from '../log-files.ts'
 import type { ClusterInvariant, ClusterJudged } from './cluster-invariant.ts'
 
 export function committedByMajority(): ClusterInvariant {

@@ -3,8 +3,8 @@
  * are none where enough replicas are: then everything that is committed since is in the ISR alone. Source: KIP-966.
  */
 
+import type { CommittedPartition } from '../../model/metadata/cluster-state.ts'
 import type { ClusterInvariant, ClusterJudged } from './cluster-invariant.ts'
-import type { CommittedPartition } from './cluster-state.ts'
 
 const MIN_IN_SYNC = 'min.insync.replicas'
 

@@ -6,9 +6,9 @@
  * Sources: KIP-631, KIP-841, KIP-966; KAFKA-16952 (a registration repeated).
  */
 
+import type { CommittedBroker, CommittedPartition } from '../../model/metadata/cluster-state.ts'
 import type { GhostBatch } from '../ghost.ts'
 import type { ClusterInvariant, ClusterJudged } from './cluster-invariant.ts'
-import type { CommittedBroker, CommittedPartition } from './cluster-state.ts'
 
 export function registrations(): ClusterInvariant {
   const last = new Map<number, CommittedBroker>()

@@ -6,7 +6,7 @@
  */
 
 import { METADATA_DIRECTORY } from '../../../broker/log/directory/log-directory.ts'
-import { snapshotEndsOn } from '../log-files.ts'
+import { snapshotEndsOn } from '../../facts/log-files.ts'
 import type { ClusterInvariant, ClusterJudged } from './cluster-invariant.ts'
 
 export function snapshots(): ClusterInvariant {

@@ -14,9 +14,9 @@ import type {
   IncrementalAlterConfigsResponse,
 } from '../../../protocol/messages/44-incremental-alter-configs.ts'
 import type { AllocateProducerIdsResponse } from '../../../protocol/messages/67-allocate-producer-ids.ts'
-import type { SeenResponse } from '../../run/wire-tap.ts'
+import type { SeenResponse } from '../../facts/wire-tap.ts'
+import { RESOURCE_TOPIC } from '../../model/metadata/cluster-state.ts'
 import type { ClusterInvariant, ClusterJudged } from './cluster-invariant.ts'
-import { RESOURCE_TOPIC } from './cluster-state.ts'
 
 /** Kafka's number of the operation that puts a value in place of another. */
 const SET = 0

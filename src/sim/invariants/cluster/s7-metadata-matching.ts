@@ -9,7 +9,7 @@ import { errorCode } from '../../../protocol/errors.ts'
 import type { MetadataResponse } from '../../../protocol/messages/03-metadata.ts'
 import type { CreateTopicsRequest, CreateTopicsResponse } from '../../../protocol/messages/19-create-topics.ts'
 import { type Uuid, ZERO_UUID } from '../../../protocol/uuid.ts'
-import type { SeenResponse } from '../../run/wire-tap.ts'
+import type { SeenResponse } from '../../facts/wire-tap.ts'
 import type { ClusterInvariant, ClusterJudged } from './cluster-invariant.ts'
 
 export function metadataMatching(): ClusterInvariant {

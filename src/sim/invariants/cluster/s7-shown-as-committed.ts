@@ -8,9 +8,9 @@ import { apis } from '../../../protocol/apis.ts'
 import { errorCode } from '../../../protocol/errors.ts'
 import type { MetadataRequest, MetadataResponse } from '../../../protocol/messages/03-metadata.ts'
 import type { DescribeConfigsRequest, DescribeConfigsResponse } from '../../../protocol/messages/32-describe-configs.ts'
-import type { SeenResponse } from '../../run/wire-tap.ts'
+import type { SeenResponse } from '../../facts/wire-tap.ts'
+import { RESOURCE_TOPIC } from '../../model/metadata/cluster-state.ts'
 import type { ClusterInvariant, ClusterJudged } from './cluster-invariant.ts'
-import { RESOURCE_TOPIC } from './cluster-state.ts'
 
 /** Kafka's number of the source of a setting that is a topic's own. */
 const DYNAMIC_TOPIC = 1

@@ -1,7 +1,7 @@
 /** What an invariant over groups is, and what it is shown. */
 
 import type { Uuid } from '../../../protocol/uuid.ts'
-import type { SeenRequest, SeenResponse } from '../../run/wire-tap.ts'
+import type { SeenRequest, SeenResponse } from '../../facts/wire-tap.ts'
 import type { Obliged } from '../obligations/obligation.ts'
 import type { AssignedStep, GroupRecords, RecordedGroup } from './group-records.ts'
 

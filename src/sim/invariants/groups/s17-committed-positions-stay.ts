@@ -8,7 +8,7 @@ import { apis } from '../../../protocol/apis.ts'
 import { errorCode } from '../../../protocol/errors.ts'
 import type { OffsetCommitRequest, OffsetCommitResponse } from '../../../protocol/messages/08-offset-commit.ts'
 import type { OffsetFetchRequest, OffsetFetchResponse } from '../../../protocol/messages/09-offset-fetch.ts'
-import type { SeenResponse } from '../../run/wire-tap.ts'
+import type { SeenResponse } from '../../facts/wire-tap.ts'
 import type { GroupInvariant, GroupJudged } from './group-invariant.ts'
 import { NO_POSITION } from './group-records.ts'
 

@@ -11,7 +11,7 @@ import { errorCode } from '../../../protocol/errors.ts'
 import type { JoinGroupRequest, JoinGroupResponse } from '../../../protocol/messages/11-join-group.ts'
 import type { SyncGroupRequest, SyncGroupResponse } from '../../../protocol/messages/14-sync-group.ts'
 import type { ConsumerGroupHeartbeatRequest } from '../../../protocol/messages/68-consumer-group-heartbeat.ts'
-import type { SeenRequest, SeenResponse } from '../../run/wire-tap.ts'
+import type { SeenRequest, SeenResponse } from '../../facts/wire-tap.ts'
 import { type AssignedMember, keysOf } from './assigned-group.ts'
 import type { NamedPartition } from './named-partition.ts'
 

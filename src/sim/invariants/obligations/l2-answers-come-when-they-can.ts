@@ -12,7 +12,7 @@ import { apis } from '../../../protocol/apis.ts'
 import { errorCode } from '../../../protocol/errors.ts'
 import type { ProduceResponse } from '../../../protocol/messages/00-produce.ts'
 import type { FetchRequest, FetchResponse } from '../../../protocol/messages/01-fetch.ts'
-import type { SeenResponse } from '../../run/wire-tap.ts'
+import type { SeenResponse } from '../../facts/wire-tap.ts'
 import type { Obligation, Obliged } from './obligation.ts'
 
 /** More syncs than the quorum makes between two events, slow ones counted several times. */

@@ -9,7 +9,7 @@ import { type Api, apis } from '../../../protocol/apis.ts'
 import { errorCode } from '../../../protocol/errors.ts'
 import type { JoinGroupRequest, JoinGroupResponse } from '../../../protocol/messages/11-join-group.ts'
 import type { SyncGroupRequest, SyncGroupResponse } from '../../../protocol/messages/14-sync-group.ts'
-import type { SeenResponse } from '../../run/wire-tap.ts'
+import type { SeenResponse } from '../../facts/wire-tap.ts'
 import type { Obligation, Obliged } from './obligation.ts'
 import { SilentLeaders } from './silent-leaders.ts'
 

@@ -4,7 +4,7 @@
  * retention.bytes and log.retention.check.interval.ms.
  */
 
-import type { NumberedFile } from '../disk-view.ts'
+import type { NumberedFile } from '../../facts/disk-view.ts'
 import { firstBatchFrom, type GhostPartition } from '../ghost.ts'
 import type { Obligation, Obliged } from './obligation.ts'
 import { WaitingTimes } from './waiting-time.ts'

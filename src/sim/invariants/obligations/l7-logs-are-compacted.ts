@@ -4,9 +4,9 @@
  */
 
 import { isCompacted } from '../../../broker/config/topic-settings.ts'
-import type { DiskView } from '../disk-view.ts'
+import type { DiskView } from '../../facts/disk-view.ts'
+import { firstOpenOffset } from '../../facts/transactions-in.ts'
 import type { GhostPartition } from '../ghost.ts'
-import { firstOpenOffset } from '../transactions-in.ts'
 import type { Obligation, Obliged } from './obligation.ts'
 import { WaitingTimes } from './waiting-time.ts'
 

@@ -3,7 +3,7 @@
 import { METADATA_DIRECTORY } from '../../../broker/log/directory/log-directory.ts'
 import type { BrokerEvent } from '../../../broker/observe/events.ts'
 import type { DiskOperation } from '../../devices/sim-disk/disk-faults.ts'
-import type { SeenRequest, SeenResponse } from '../../run/wire-tap.ts'
+import type { SeenRequest, SeenResponse } from '../../facts/wire-tap.ts'
 import type { Obligation, Obliged } from './obligation.ts'
 import { newObligations } from './table.ts'
 

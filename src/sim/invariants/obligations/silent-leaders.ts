@@ -7,7 +7,7 @@ import type { BrokerEvent } from '../../../broker/observe/events.ts'
 import { apis } from '../../../protocol/apis.ts'
 import { errorCode } from '../../../protocol/errors.ts'
 import type { JoinGroupResponse } from '../../../protocol/messages/11-join-group.ts'
-import type { SeenRequest, SeenResponse } from '../../run/wire-tap.ts'
+import type { SeenRequest, SeenResponse } from '../../facts/wire-tap.ts'
 import type { Obliged } from './obligation.ts'
 
 interface Owed {

@@ -6,7 +6,7 @@
  * A partition of which no replica is left that may lead is excused: its last leaders are all outside of the core.
  */
 
-import type { ClusterState, CommittedPartition } from '../cluster/cluster-state.ts'
+import type { ClusterState, CommittedPartition } from '../../model/metadata/cluster-state.ts'
 import type { Ghost } from '../ghost.ts'
 import type { ReplicatedLog } from './replicated-log.ts'
 

@@ -1,8 +1,8 @@
 /** What an invariant over the replicas of a partition is, and what it is shown. */
 
 import type { BrokerEvent } from '../../../broker/observe/events.ts'
-import type { SeenResponse } from '../../run/wire-tap.ts'
-import type { ClusterState, CommittedPartition } from '../cluster/cluster-state.ts'
+import type { SeenResponse } from '../../facts/wire-tap.ts'
+import type { ClusterState, CommittedPartition } from '../../model/metadata/cluster-state.ts'
 import type { Ghost, GhostPartition } from '../ghost.ts'
 import type { ReplicatedLog } from './replicated-log.ts'
 

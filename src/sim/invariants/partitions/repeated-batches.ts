@@ -2,8 +2,8 @@
 
 import { BATCH_HEADER_BYTES } from '../../../protocol/record-batch.ts'
 import type { RepeatedBatch } from '../../../workloads/checker/repeated-batches.ts'
+import { sameBytes } from '../../facts/log-files.ts'
 import type { GhostBatch } from '../ghost.ts'
-import { sameBytes } from '../log-files.ts'
 import type { ReplicatedLog } from './replicated-log.ts'
 
 /** A first copy counts only if a leader's log began above it, and at or below the second copy. */

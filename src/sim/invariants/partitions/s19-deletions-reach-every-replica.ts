@@ -7,9 +7,9 @@
  * excused the row that comes back. Source: `docs/decisions/0022-tombstones-wait-for-replicas.md`.
  */
 
+import { abortedBatches, lastRecords } from '../../facts/last-records.ts'
+import { transactionsIn } from '../../facts/transactions-in.ts'
 import type { GhostBatch } from '../ghost.ts'
-import { abortedBatches, lastRecords } from '../last-records.ts'
-import { transactionsIn } from '../transactions-in.ts'
 import type { PartitionInvariant, Replica } from './partition-invariant.ts'
 import type { ReplicatedLog } from './replicated-log.ts'
 

@@ -4,8 +4,8 @@
  * with different records at one offset, a follower that truncates to its high watermark), KIP-279.
  */
 
+import { sameBatch } from '../../facts/batch.ts'
 import { firstBatchFrom, type GhostBatch } from '../ghost.ts'
-import { sameBatch } from '../same-batch.ts'
 import type { PartitionInvariant, PartitionJudged, Replica } from './partition-invariant.ts'
 
 export function committedRecordsStay(): PartitionInvariant {

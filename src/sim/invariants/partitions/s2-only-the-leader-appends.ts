@@ -6,8 +6,8 @@
  * A crash in the middle of an append can leave a batch that nobody lived to tell of; a start finds it.
  */
 
+import { sameBatch } from '../../facts/batch.ts'
 import { firstBatchFrom, type GhostBatch } from '../ghost.ts'
-import { sameBatch } from '../same-batch.ts'
 import type { PartitionInvariant, Replica } from './partition-invariant.ts'
 
 export function onlyTheLeaderAppendsRecords(): PartitionInvariant {

@@ -9,7 +9,7 @@
  * fetch from before a restart), KIP-966 (the last replica standing).
  */
 
-import { sameBatch } from '../same-batch.ts'
+import { sameBatch } from '../../facts/batch.ts'
 import type { PartitionInvariant, PartitionJudged } from './partition-invariant.ts'
 import type { ReplicatedLog } from './replicated-log.ts'
 

@@ -8,7 +8,7 @@ import { errorCode } from '../../../protocol/errors.ts'
 import type { FetchRequest, FetchResponse } from '../../../protocol/messages/01-fetch.ts'
 import type { ListOffsetsRequest, ListOffsetsResponse } from '../../../protocol/messages/02-list-offsets.ts'
 import type { Uuid } from '../../../protocol/uuid.ts'
-import type { SeenResponse } from '../../run/wire-tap.ts'
+import type { SeenResponse } from '../../facts/wire-tap.ts'
 import type { PartitionInvariant } from './partition-invariant.ts'
 
 /** A partition in a request, `orders-0`, and the leader epoch that is named for it; in a response, and its error. */

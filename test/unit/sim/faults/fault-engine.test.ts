@@ -4,9 +4,9 @@ import type { DiskOperation, DiskOperationKind } from '../../../../src/sim/devic
 import { createSimulatedMachines } from '../../../../src/sim/devices/simulated-machines.ts'
 import { FaultEngine } from '../../../../src/sim/faults/fault-engine.ts'
 import type { Victim } from '../../../../src/sim/faults/strikes.ts'
-import type { Taker } from '../../../../src/sim/invariants/partitions/loss-windows.ts'
 import { EventKind } from '../../../../src/sim/loop/event-kinds.ts'
 import { nobody } from '../../../../src/sim/loop/event-queue.ts'
+import type { Taker } from '../../../../src/sim/model/partitions/loss-windows.ts'
 import type { Fault, Plan, PlanProfile, Strike, Trigger } from '../../../../src/sim/plan/plan.ts'
 import { generatePlan } from '../../../../src/sim/swarm/single-broker-plan.ts'
 

@@ -3,7 +3,7 @@ import { encodeEndTxnMarker } from '../../../../src/protocol/control-records.ts'
 import { assignOffsets } from '../../../../src/protocol/record-batch-patch.ts'
 import { emptiedBatch } from '../../../../src/protocol/record-batch-selection.ts'
 import { simCodecs } from '../../../../src/sim/devices/sim-codecs.ts'
-import { sameBatch } from '../../../../src/sim/invariants/same-batch.ts'
+import { sameBatch } from '../../../../src/sim/facts/batch.ts'
 import { keyed } from '../../../support/broker/cleaner-fixture.ts'
 import { concatenated, Judge, logName, orders } from './judge.ts'
 

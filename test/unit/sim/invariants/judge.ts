@@ -6,10 +6,10 @@ import { crc32c } from '../../../../src/protocol/crc32c.ts'
 import { batchBytes, readBatchHeader, type TimestampType } from '../../../../src/protocol/record-batch.ts'
 import { encodeBatch } from '../../../../src/protocol/record-batch-encode.ts'
 import { ZERO_UUID } from '../../../../src/protocol/uuid.ts'
-import { DiskView } from '../../../../src/sim/invariants/disk-view.ts'
+import { DiskView } from '../../../../src/sim/facts/disk-view.ts'
+import type { SeenRequest } from '../../../../src/sim/facts/wire-tap.ts'
 import { Ghost } from '../../../../src/sim/invariants/ghost.ts'
 import { InvariantWatch } from '../../../../src/sim/invariants/watch.ts'
-import type { SeenRequest } from '../../../../src/sim/run/wire-tap.ts'
 
 /** The partition that tests write to. */
 export const orders = 'orders-0'

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { apis } from '../../../../src/protocol/apis.ts'
 import { consumerProtocolAssignment, encodeConsumerProtocol } from '../../../../src/protocol/consumer-protocol.ts'
 import type { Uuid } from '../../../../src/protocol/uuid.ts'
-import type { SeenResponse } from '../../../../src/sim/run/wire-tap.ts'
+import type { SeenResponse } from '../../../../src/sim/facts/wire-tap.ts'
 import { groupWords } from '../../../../src/sim/story/group-words.ts'
 
 const topicId = 'qbuXg9PTauJKI-DL-Nsqww' as Uuid

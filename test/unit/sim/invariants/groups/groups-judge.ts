@@ -12,11 +12,11 @@ import { encodeMetadataRecord, type MetadataRecordInput } from '../../../../../s
 import { readBatchHeader } from '../../../../../src/protocol/record-batch.ts'
 import { encodeBatch } from '../../../../../src/protocol/record-batch-encode.ts'
 import { type Uuid, ZERO_UUID } from '../../../../../src/protocol/uuid.ts'
-import { ClusterState } from '../../../../../src/sim/invariants/cluster/cluster-state.ts'
+import type { SeenRequest } from '../../../../../src/sim/facts/wire-tap.ts'
 import { Ghost } from '../../../../../src/sim/invariants/ghost.ts'
 import { GroupWatch } from '../../../../../src/sim/invariants/groups/group-watch.ts'
 import { ReplicatedLog } from '../../../../../src/sim/invariants/partitions/replicated-log.ts'
-import type { SeenRequest } from '../../../../../src/sim/run/wire-tap.ts'
+import { ClusterState } from '../../../../../src/sim/model/metadata/cluster-state.ts'
 
 const topicId = 'qbuXg9PTauJKI-DL-Nsqww' as Uuid
 /** The topic `orders`, which has two partitions. */

@@ -7,9 +7,9 @@ import { encodeMetadataRecord, type MetadataRecordInput } from '../../../../../s
 import { readBatchHeader } from '../../../../../src/protocol/record-batch.ts'
 import { encodeBatch } from '../../../../../src/protocol/record-batch-encode.ts'
 import { type Uuid, ZERO_UUID } from '../../../../../src/protocol/uuid.ts'
-import { ClusterState } from '../../../../../src/sim/invariants/cluster/cluster-state.ts'
 import { Ghost } from '../../../../../src/sim/invariants/ghost.ts'
 import { PartitionWatch } from '../../../../../src/sim/invariants/partitions/partition-watch.ts'
+import { ClusterState } from '../../../../../src/sim/model/metadata/cluster-state.ts'
 import { type BatchOfTest, batch, orders } from '../judge.ts'
 
 type Change = Partial<Extract<MetadataRecordInput, { readonly type: 'PartitionChangeRecord' }>>

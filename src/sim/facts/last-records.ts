@@ -3,7 +3,7 @@
 import { plainRecords } from '../../protocol/record-batch-compression.ts'
 import { RecordCursor } from '../../protocol/records.ts'
 import { simCodecs } from '../devices/sim-codecs.ts'
-import type { GhostBatch } from './ghost.ts'
+import type { GhostBatch } from '../invariants/ghost.ts'
 import { transactionsIn } from './transactions-in.ts'
 
 /** The last record of a key. */

@@ -8,8 +8,8 @@
 import { decodeMetadataRecord, type MetadataRecord } from '../../../protocol/metadata-records/table.ts'
 import { decodeRecords } from '../../../protocol/records.ts'
 import type { Uuid } from '../../../protocol/uuid.ts'
-import type { GhostBatch } from '../ghost.ts'
-import { MetadataTransaction } from '../metadata-transaction.ts'
+import type { GhostBatch } from '../../invariants/ghost.ts'
+import { MetadataTransaction } from './metadata-transaction.ts'
 
 export interface CommittedBroker {
   readonly incarnationId: Uuid

@@ -1,7 +1,7 @@
 /** The transactions of a log, recomputed from its batches. */
 
 import { readEndTxnMarker } from '../../protocol/control-records.ts'
-import type { GhostBatch } from './ghost.ts'
+import type { GhostBatch } from '../invariants/ghost.ts'
 
 export interface GhostTransaction {
   readonly firstOffset: number

@@ -1,7 +1,7 @@
 /** What a partition's producers have written, recomputed from its batches. */
 
-import { type BatchHeader, isSequenceRewound, nextSequence } from '../../protocol/record-batch.ts'
-import type { GhostBatch } from './ghost.ts'
+import { type BatchHeader, isSequenceRewound, nextSequence } from '../../../protocol/record-batch.ts'
+import type { GhostBatch } from '../../invariants/ghost.ts'
 
 export interface GhostProducer {
   readonly epoch: number

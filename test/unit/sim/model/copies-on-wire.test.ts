@@ -2,8 +2,8 @@ import { describe, expect, test } from 'vitest'
 import { type Api, apis } from '../../../../src/protocol/apis.ts'
 import { encodeRequest } from '../../../../src/protocol/headers.ts'
 import type { Encodable, Message } from '../../../../src/protocol/schema.ts'
-import { CopiesOnWire } from '../../../../src/sim/run/copies-on-wire.ts'
-import type { SeenRequest } from '../../../../src/sim/run/wire-tap.ts'
+import type { SeenRequest } from '../../../../src/sim/facts/wire-tap.ts'
+import { CopiesOnWire } from '../../../../src/sim/model/copies-on-wire.ts'
 
 const CLIENT = 10
 /** Nodes 1 and 2 are controllers, node 2 is a broker too; nodes 2 to 4 are brokers. */

@@ -7,7 +7,7 @@
  * begins on it, and is judged as one. Both excuse what nodes of a quorum no longer agree on.
  */
 
-import { METADATA_DIRECTORY } from '../../broker/log/directory/log-directory.ts'
+import { METADATA_DIRECTORY } from '../../../broker/log/directory/log-directory.ts'
 
 export class Damage {
   readonly #rotten = new Set<string>()

@@ -6,7 +6,7 @@
  */
 
 import { METADATA_DIRECTORY } from '../../../broker/log/directory/log-directory.ts'
-import type { Ghost, GhostBatch } from '../ghost.ts'
+import type { Ghost, GhostBatch } from '../../invariants/ghost.ts'
 
 export class CommittedLog {
   readonly #batches: GhostBatch[] = []

@@ -3,7 +3,7 @@
  * fell in the middle of a decision. Source: KIP-868.
  */
 
-import type { MetadataRecord } from '../../protocol/metadata-records/table.ts'
+import type { MetadataRecord } from '../../../protocol/metadata-records/table.ts'
 
 export class MetadataTransaction {
   #held: MetadataRecord[] | undefined

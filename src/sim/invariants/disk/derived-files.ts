@@ -1,12 +1,12 @@
 /** What the files derived from a log must hold, recomputed from its batches; part of S20. */
 
-import type { BatchHeader } from '../../protocol/record-batch.ts'
-import { decodeUtf8 } from '../../protocol/utf8.ts'
-import { simCodecs } from '../devices/sim-codecs.ts'
-import type { DiskView } from './disk-view.ts'
-import { firstBatchFrom, type GhostBatch, type GhostPartition } from './ghost.ts'
-import type { DiskSegment } from './log-files.ts'
-import { lastSequenceOf } from './producers.ts'
+import type { BatchHeader } from '../../../protocol/record-batch.ts'
+import { decodeUtf8 } from '../../../protocol/utf8.ts'
+import { simCodecs } from '../../devices/sim-codecs.ts'
+import type { DiskView } from '../../facts/disk-view.ts'
+import type { DiskSegment } from '../../facts/log-files.ts'
+import { lastSequenceOf } from '../../model/nodes/producers.ts'
+import { firstBatchFrom, type GhostBatch, type GhostPartition } from '../ghost.ts'
 
 function fileOf(disk: DiskView, partition: string, offset: number, kind: string): DataView | undefined {
   const bytes = disk.read(partition, `${String(offset).padStart(20, '0')}.${kind}`)

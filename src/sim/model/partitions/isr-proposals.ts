@@ -4,8 +4,8 @@
  */
 
 import type { AlterPartitionRequest } from '../../../protocol/messages/56-alter-partition.ts'
-import type { SeenRequest } from '../../run/wire-tap.ts'
-import type { ClusterState } from '../cluster/cluster-state.ts'
+import type { SeenRequest } from '../../facts/wire-tap.ts'
+import type { ClusterState } from '../metadata/cluster-state.ts'
 
 type Proposal = AlterPartitionRequest['topics'][number]['partitions'][number]
 

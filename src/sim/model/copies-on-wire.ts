@@ -16,7 +16,7 @@ import type { DeleteTopicsRequest } from '../../protocol/messages/20-delete-topi
 import type { IncrementalAlterConfigsRequest } from '../../protocol/messages/44-incremental-alter-configs.ts'
 import type { EnvelopeRequest } from '../../protocol/messages/58-envelope.ts'
 import { type ChangeSubject, commitSubject, type RequestCopy } from '../../workloads/history/request-copies.ts'
-import type { SeenRequest } from './wire-tap.ts'
+import type { SeenRequest } from '../facts/wire-tap.ts'
 
 interface Noted extends ChangeSubject {
   readonly sentUs: number

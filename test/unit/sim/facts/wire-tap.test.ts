@@ -3,7 +3,7 @@ import { apis } from '../../../../src/protocol/apis.ts'
 import { errorCode } from '../../../../src/protocol/errors.ts'
 import { encodeRequest, encodeResponse } from '../../../../src/protocol/headers.ts'
 import type { Flow } from '../../../../src/sim/devices/sim-network/network-faults.ts'
-import { WireTap } from '../../../../src/sim/run/wire-tap.ts'
+import { WireTap } from '../../../../src/sim/facts/wire-tap.ts'
 
 /** A tap, and what it tells: requests as `> name version`, responses as `< name`, breaches as they are. */
 function newTap() {

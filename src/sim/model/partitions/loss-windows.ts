@@ -17,7 +17,7 @@
  */
 
 import type { Uuid } from '../../../protocol/uuid.ts'
-import type { ClusterState, CommittedPartition } from '../cluster/cluster-state.ts'
+import type { ClusterState, CommittedPartition } from '../metadata/cluster-state.ts'
 
 /**
  * What ends a life uncleanly: the power, which takes records that were not flushed; the disk, which takes all; or the end of
