@@ -17,7 +17,7 @@ import type { ProduceRequest, ProduceResponseInput } from '../../protocol/messag
 import { batchBytes } from '../../protocol/record-batch.ts'
 import { assert } from '../../world/assert.ts'
 import { isInternalTopic } from '../controller/topic-name.ts'
-import type { AppendResult } from '../log/partition-log.ts'
+import type { AppendResult } from '../log/log-appender.ts'
 import { ACKS_ALL, type Partition } from '../replication/partition.ts'
 import { LeaderHints } from './leader-hints.ts'
 import { type Appended, ProduceOperation } from './produce-operation.ts'

@@ -1,6 +1,7 @@
 /** The components of a partition's log, whether it was created or loaded. */
 
 import type { DiskError, DiskFile } from '../../world/disk.ts'
+import { promised } from '../../world/promises.ts'
 import type { World } from '../../world/world.ts'
 import type { LogConfig } from '../config/topic-settings.ts'
 import type { Observer } from '../observe/observer.ts'
@@ -37,4 +38,11 @@ export interface LogParts {
    * skipped if `sufficientRecoveryPoint` is given and the checkpoint files already have that offset or a later one.
    */
   readonly checkpoint: (done: (error: DiskError | undefined) => void, sufficientRecoveryPoint?: number) => void
+}
+
+/** Awaits `parts.checkpoint`. @throws {DiskError} */
+export function persistCheckpoints(parts: LogParts, sufficientRecoveryPoint?: number): Promise<void> {
+  return promised<void>(parts.world.promises, (done) =>
+    parts.checkpoint((error) => done(error, undefined), sufficientRecoveryPoint),
+  )
 }

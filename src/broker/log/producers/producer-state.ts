@@ -43,12 +43,14 @@ export type SequenceVerdict =
   | { readonly kind: 'refused'; readonly error: 'INVALID_PRODUCER_EPOCH' | 'OUT_OF_ORDER_SEQUENCE_NUMBER' }
 
 /** A mutable entry. It is updated in place because startup replays every batch of a log. */
-interface Kept {
+interface MutableEntry {
   readonly producerId: number
   readonly epoch: number
   readonly batches: BatchMetadata[]
   lastTimestamp: number
   coordinatorEpoch: number
+  /** Wall time of the producer's last append to this replica, or of the load that found it. Not in snapshots. */
+  activeMs: number | undefined
 }
 
 /** How long a batch may be retried after its append: well above Java's and librdkafka's delivery timeouts of 2 and 5 minutes. */
@@ -58,10 +60,8 @@ const append: SequenceVerdict = { kind: 'append' }
 
 export class ProducerState {
   readonly #rules: LogRules
-  readonly #entries = new Map<number, Kept>()
+  readonly #entries = new Map<number, MutableEntry>()
   readonly #transactions = new OpenTransactions()
-  /** Wall time of each producer's last append to this replica, or of the load that found it. */
-  readonly #activeMs = new Map<number, number>()
 
   constructor(rules: LogRules) {
     this.#rules = rules
@@ -73,7 +73,7 @@ export class ProducerState {
 
   /** Copies of the entries, in the order in which their producers first wrote. */
   entries(): readonly ProducerEntry[] {
-    return Array.from(this.#entries.values(), (entry) => {
+    return Array.from(this.#entries.values(), ({ activeMs: _, ...entry }) => {
       const currentTransactionFirstOffset = this.#transactions.firstOffsetOf(entry.producerId) ?? NONE
       return { ...entry, batches: [...entry.batches], currentTransactionFirstOffset }
     })
@@ -135,10 +135,9 @@ export class ProducerState {
   /** Replaces the state with these entries, for a log that ends at `endOffset`. */
   restore(entries: readonly ProducerEntry[], endOffset = 0): void {
     this.#entries.clear()
-    this.#activeMs.clear()
     const open: [number, number][] = []
     for (const { currentTransactionFirstOffset, ...entry } of entries) {
-      this.#entries.set(entry.producerId, { ...entry, batches: [...entry.batches] })
+      this.#entries.set(entry.producerId, { ...entry, batches: [...entry.batches], activeMs: undefined })
       if (currentTransactionFirstOffset >= 0) open.push([entry.producerId, currentTransactionFirstOffset])
     }
     this.#transactions.restore(open, endOffset)
@@ -146,8 +145,12 @@ export class ProducerState {
 
   /** Notes that a producer may be retrying as of `nowMs`. Without `producerId`, every producer may be. */
   noteActive(nowMs: number, producerId?: number): void {
-    if (producerId === undefined) for (const id of this.#entries.keys()) this.#activeMs.set(id, nowMs)
-    else if (this.#entries.has(producerId)) this.#activeMs.set(producerId, nowMs)
+    if (producerId === undefined) {
+      for (const entry of this.#entries.values()) entry.activeMs = nowMs
+      return
+    }
+    const entry = this.#entries.get(producerId)
+    if (entry !== undefined) entry.activeMs = nowMs
   }
 
   /**
@@ -155,22 +158,20 @@ export class ProducerState {
    * timestamps, so one that writes old records stays for as long as it may retry; Kafka forgets it.
    */
   expire(nowMs: number, expirationMs: number): void {
-    for (const { producerId, lastTimestamp } of [...this.#entries.values()]) {
+    for (const { producerId, lastTimestamp, activeMs } of [...this.#entries.values()]) {
       const isOpen = this.#transactions.firstOffsetOf(producerId) !== undefined
-      const activeMs = this.#activeMs.get(producerId)
       const mayRetry = activeMs !== undefined && nowMs - activeMs < Math.min(expirationMs, RETRY_WINDOW_MS)
       if (isOpen || mayRetry || nowMs - lastTimestamp < expirationMs) continue
       this.#entries.delete(producerId)
-      this.#activeMs.delete(producerId)
     }
   }
 
   /** Returns the entry for a batch's producer. A new epoch starts a new entry without batches. */
-  #entryOf({ producerId, producerEpoch }: BatchHeader): Kept {
+  #entryOf({ producerId, producerEpoch }: BatchHeader): MutableEntry {
     const known = this.#entries.get(producerId)
     if (known?.epoch === producerEpoch) return known
-    const { lastTimestamp = NONE, coordinatorEpoch = NONE } = known ?? {}
-    const entry = { producerId, epoch: producerEpoch, batches: [], lastTimestamp, coordinatorEpoch }
+    const { lastTimestamp = NONE, coordinatorEpoch = NONE, activeMs } = known ?? {}
+    const entry = { producerId, epoch: producerEpoch, batches: [], lastTimestamp, coordinatorEpoch, activeMs }
     this.#entries.set(producerId, entry)
     return entry
   }
