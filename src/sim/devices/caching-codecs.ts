@@ -1,8 +1,8 @@
 /**
- * The codecs of one simulation: as `simCodecs`, but compressed bytes that were decoded lately are not decoded again.
+ * `simCodecs` with a cache for decompression.
  *
- * What a producer sent is decoded by the broker that checks it and by everybody who reads it, always from equal bytes, and
- * decoding is a function of them. Equal means every byte, not a checksum. What does not decode is not remembered.
+ * The broker and every consumer decompress the same bytes of a produced batch. A cache hit requires all bytes to be
+ * equal, not only the checksum. Failures are not cached.
  */
 
 import { type Codecs, type CompressionCodec, CompressionError } from '../../world/codecs.ts'
@@ -10,15 +10,15 @@ import { simCodecs } from './sim-codecs.ts'
 
 interface Decoded {
   readonly codec: CompressionCodec
-  /** Copies, which nobody else has. */
+  /** Both arrays are private copies. */
   readonly compressed: Uint8Array
   readonly bytes: Uint8Array
 }
 
-/** How many are remembered; more than are on their way to readers at any time in most runs. */
+/** The size of the cache. In most runs, fewer batches are in flight at any time. */
 const CACHED_MAX = 128
 
-/** Of its own for each simulation. */
+/** Creates codecs with an empty cache. Each simulation has its own. */
 export function cachingCodecs(): Codecs {
   const cache = new Map<number, Decoded>()
   return {

@@ -1,15 +1,15 @@
 /**
- * One incarnation of a node: from the start of its process to its end. Everything a life scheduled is bound to it, and
- * the loop fires nothing of a life that is over, so nothing of an old life reaches into the next.
+ * One process on a node, from its start to its death. Every event that it schedules belongs to it, and the loop fires
+ * no events of a dead incarnation, so an old process cannot affect the next one.
  *
- * Transitions: alive → over (`end`: a kill, a power loss, a halt). There is no way back.
+ * Transitions: alive → dead (`end`: a kill, a power loss or a halt).
  */
 
 import type { EventOwner } from '../loop/event-queue.ts'
 
 export class Incarnation implements EventOwner {
   readonly node: number
-  /** 1 for the first life of a node. */
+  /** 1 for the first process on a node. */
   readonly number: number
   #alive = true
 
@@ -22,7 +22,7 @@ export class Incarnation implements EventOwner {
     return this.#alive
   }
 
-  /** The life is over: its events do not fire any more, its world is inert. */
+  /** Marks the process as dead. Its events no longer fire, and its world becomes inert. */
   end(): void {
     this.#alive = false
   }

@@ -1,7 +1,7 @@
 /**
- * The clocks of a simulated machine. Its oscillator runs fast or slow by a constant (drift); its wall clock is off by a
- * skew and can be set (jumps); the monotonic clock of each life starts at an arbitrary point, drifts alike, and never
- * jumps. Timers may fire late, as those of a busy process do. All of it integers, exact in both directions.
+ * The clocks of a simulated machine. Its oscillator drifts at a constant rate. Its wall clock has a skew and can jump.
+ * The monotonic clock of each process starts at an arbitrary value, drifts at the same rate, and never jumps. Timers
+ * may fire late, as they do in a busy process. All conversions use exact integer arithmetic.
  */
 
 import { assert } from '../../world/assert.ts'
@@ -14,17 +14,17 @@ import type { Incarnation } from './incarnation.ts'
 const MILLION = 1_000_000
 
 export interface ClockProfile {
-  /** How far the wall clock is off at the start, in milliseconds; may be negative. Default 0. */
+  /** The initial error of the wall clock, in milliseconds; may be negative. Default 0. */
   readonly skewMs?: number
-  /** By how many parts per million the oscillator is fast; in (-100 000, 100 000). Default 0. */
+  /** How much faster the oscillator runs, in parts per million; in (-100 000, 100 000). Default 0. */
   readonly driftPpm?: number
-  /** By how much every timer fires late, in microseconds by the oscillator; from 0 on, the default. */
+  /** How late every timer fires, in local microseconds. Default 0. */
   readonly timersLateUs?: number
   /** Wall time at virtual time 0, in milliseconds since 1970. Default 2026-01-01T00:00:00Z. */
   readonly epochMs?: number
 }
 
-/** The clock hardware of one machine; outlives its processes. */
+/** The hardware clock of a machine, which outlives its processes. */
 export class MachineClock {
   readonly driftPpm: number
   readonly timersLateUs: number
@@ -38,7 +38,7 @@ export class MachineClock {
     this.#offsetMs = (profile.epochMs ?? 1_767_225_600_000) + (profile.skewMs ?? 0)
   }
 
-  /** Someone sets the wall clock forward, or back where negative. */
+  /** Moves the wall clock forward, or back if `byMs` is negative. */
   jump(byMs: number): void {
     this.#offsetMs += byMs
   }
@@ -48,10 +48,10 @@ export class MachineClock {
     return Math.floor(this.localUs(atUs) / 1000) + this.#offsetMs
   }
 
-  /** What the oscillator has counted at a virtual time, in microseconds. */
+  /** The oscillator's count at a virtual time, in microseconds. */
   localUs(atUs: number): number {
     if (this.driftPpm === 0) return atUs
-    // Split so that no product leaves the safe integers: floor(t * drift / 10^6), exactly.
+    // Computes floor(t * drift / 10^6) exactly, in two parts so that every product is a safe integer.
     const seconds = Math.floor(atUs / MILLION)
     const rest = atUs - seconds * MILLION
     return atUs + seconds * this.driftPpm + Math.floor((rest * this.driftPpm) / MILLION)
@@ -69,7 +69,7 @@ export class MachineClock {
   }
 }
 
-/** The clock of one life. */
+/** The clock of one process. */
 export class SimClock implements Clock {
   readonly #loop: EventLoop
   readonly #incarnation: Incarnation
@@ -100,7 +100,7 @@ export class SimClock implements Clock {
     if (!this.#incarnation.alive || delayUs > NEVER - 2 * now) return { cancel: () => undefined }
     const machine = this.#machine
     const afterUs = delayUs + machine.timersLateUs
-    // A slow oscillator may have counted to the present count a little earlier already.
+    // A slow oscillator may have reached its current count slightly before `now`.
     const at = machine.driftPpm === 0 ? now + afterUs : Math.max(now, machine.virtualUs(machine.localUs(now) + afterUs))
     return loop.scheduleAt(at, EventKind.timer, this.#incarnation, fire)
   }

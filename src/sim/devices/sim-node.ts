@@ -1,9 +1,8 @@
 /**
- * A simulated machine: its name, its clock and its disk live as long as the simulation; processes come and go on it.
+ * A simulated machine. Its name, clock and disk last for the whole simulation, while processes start and die on it.
  *
- * States: off or idle (no life) → running (`startProcess`) → idle (`kill`, or `halt` by the process itself) or off
- * (`powerLoss`). What ends a life takes effect at once, also in the middle of one of the node's own events: the rest of
- * that event runs in an inert world.
+ * States: off or idle → running (`startProcess`) → idle (`kill`, or the process calls `halt`) or off (`powerLoss`). A
+ * process dies immediately, even during one of its own events. The rest of that event then runs in an inert world.
  */
 
 import { re2Patterns } from '../../patterns.ts'
@@ -24,28 +23,28 @@ import { ProcessNetwork } from './sim-network/process-network.ts'
 import type { SimNetwork } from './sim-network/sim-network.ts'
 import { simPromises } from './sim-promises.ts'
 
-/** The world of one life of a simulated node. */
+/** The world of one process on a simulated node. */
 export interface SimWorld extends World {
-  /** 1 for the first life of the node. */
+  /** 1 for the first process on the node. */
   readonly incarnation: number
-  /** False once the life is over and the world inert. */
+  /** False once the process has died and its world is inert. */
   readonly alive: boolean
 }
 
 export interface SimNodeOptions {
-  /** An integer in [0, 65536), of this node alone. */
+  /** A unique integer in [0, 65536). */
   readonly id: number
-  /** A name of its own; others connect to it. */
+  /** The unique name that other nodes connect to. */
   readonly hostName: string
   readonly clock?: ClockProfile | undefined
   readonly disk?: Partial<DiskProfile> | undefined
 }
 
-/** Who is told about what nodes do. */
+/** Observers of the nodes. */
 export interface NodeListeners {
-  /** A process ended itself. */
+  /** Called when a process halts itself. */
   readonly onHalt?: ((node: number, reason: Error) => void) | undefined
-  /** A process emitted a trace event; it must not be acted upon within this call. */
+  /** Called for each trace event. It must not act on the simulation during the call. */
   readonly onTrace?: ((node: number, incarnation: number, event: TraceEvent) => void) | undefined
 }
 
@@ -89,22 +88,22 @@ export class SimNode {
     this.disk = new SimDisk({ loop, draws, node: options.id, profile: options.disk, wallMs, crash })
   }
 
-  /** The present life; undefined while no process runs. */
+  /** The running process, or undefined if there is none. */
   get incarnation(): Incarnation | undefined {
     return this.#incarnation
   }
 
-  /** How the last life ended; undefined before any has. */
+  /** How the last process died, or undefined if none has. */
   get lastEnd(): 'kill' | 'powerLoss' | undefined {
     return this.#lastEnd
   }
 
-  /** Lives begun so far. */
+  /** The number of processes started so far. */
   get incarnations(): number {
     return this.#incarnations
   }
 
-  /** A process starts, and with it the machine if it had no power. No other may be running. */
+  /** Starts a process, and powers the machine on if it is off. No other process may be running. */
   startProcess(): SimWorld {
     assert(this.#incarnation === undefined, 'one process runs on a machine at a time')
     const incarnation = new Incarnation(this.id, ++this.#incarnations)
@@ -129,26 +128,26 @@ export class SimNode {
     }
   }
 
-  /** The process is killed: its page cache survives, its connections are ended by its kernel. Harmless when repeated. */
+  /** Kills the process, if there is one. The page cache survives, and the kernel closes the connections. */
   kill(item = this.#incarnations): void {
     if (this.#end('kill')) this.disk.processKill(item)
   }
 
   /**
-   * The power fails: what was not synced is kept, lost or torn, and the machine is silent until `startProcess`. `item`
-   * (below 2^20) keys the draws; give the plan's item. Also strikes a machine on which no process runs.
+   * Cuts the power, even if no process is running. Unsynced data is kept, lost or torn, and the machine is silent until
+   * `startProcess`. `item` (below 2^20) keys the draws; pass the id of the plan item.
    */
   powerLoss(item = this.#incarnations): void {
     if (!this.#end('powerLoss')) this.#network.endProcess(this.id, 'powerLoss')
     this.disk.powerLoss(item)
   }
 
-  /** The process stands still until `untilUs`, as if stopped; bytes sent to it wait. */
+  /** Pauses the process until `untilUs`, like SIGSTOP. Bytes sent to it are buffered. */
   pause(untilUs: number): void {
     if (this.#incarnation !== undefined) this.#loop.pauseNode(this.id, untilUs)
   }
 
-  /** A process that stands still goes on now. */
+  /** Resumes a paused process. */
   resume(): void {
     this.#loop.resumeNode(this.id)
   }

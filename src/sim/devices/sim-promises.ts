@@ -1,12 +1,10 @@
-/**
- * The bridge to promises in a simulation: marks the present event, so that the loop has its microtasks drained.
- */
+/** Promises in a simulation: marks the current event, so that the loop drains its microtasks. */
 
 import type { Promises } from '../../world/promises.ts'
 import type { EventLoop } from '../loop/event-loop.ts'
 import type { Incarnation } from './incarnation.ts'
 
-/** Marks events of one life. */
+/** The `Promises` of one process. */
 export function simPromises(loop: EventLoop, incarnation: Incarnation): Promises {
   const mark = (): void => {
     if (incarnation.alive) loop.mark()

@@ -1,8 +1,8 @@
 /**
- * A simulation's hardware in one piece: the loop, the chance, the network and the machines on it. Nothing is shared
- * between two of these, so any number may live in one process.
+ * The hardware of one simulation: event loop, random draws, network and machines. Instances share nothing, so any
+ * number can exist in one process.
  *
- * What runs on the machines, what breaks them and who judges are not here.
+ * Programs, faults and invariants are added by higher layers.
  */
 
 import { assert } from '../../world/assert.ts'
@@ -20,14 +20,14 @@ export interface SimulatedMachinesOptions {
   /** A safe integer >= 0. */
   readonly seed: number
   readonly network?: Partial<NetworkProfile>
-  /** Events after which the run is given up. Default: no bound. */
+  /** The run is aborted after this many events. Default: unlimited. */
   readonly eventsMax?: number
-  /** Events at one instant after which it is given up. Default 1 000 000. */
+  /** The run is aborted after this many events at one instant. Default 1 000 000. */
   readonly eventsPerInstantMax?: number
-  /** An uncaught error of a node. Without it such an error ends the run. */
+  /** Receives uncaught errors of nodes. Without it, such an error ends the run. */
   readonly onNodeError?: (node: number, error: unknown) => void
   readonly onHalt?: (node: number, reason: Error) => void
-  /** Without it no trace event is built. */
+  /** Trace events are only created if this is set. */
   readonly onTrace?: (node: number, incarnation: number, event: TraceEvent) => void
 }
 
@@ -55,14 +55,14 @@ export class SimulatedMachines {
     return [...this.#nodes.values()]
   }
 
-  /** Adds a machine on which nothing runs yet. */
+  /** Adds an idle machine. */
   addNode(options: SimNodeOptions): SimNode {
     const node = new SimNode(this, options, this.#options)
     this.#nodes.set(node.id, node)
     return node
   }
 
-  /** The machine of that number. */
+  /** The machine with that id. */
   node(id: number): SimNode {
     const node = this.#nodes.get(id)
     assert(node !== undefined, 'the node was added')
@@ -70,7 +70,7 @@ export class SimulatedMachines {
   }
 }
 
-/** New hardware, without machines yet, at virtual time 0. */
+/** Creates a simulation without machines, at virtual time 0. */
 export function createSimulatedMachines(options: SimulatedMachinesOptions): SimulatedMachines {
   return new SimulatedMachines(options)
 }

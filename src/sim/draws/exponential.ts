@@ -1,16 +1,16 @@
 /**
- * Exponentially distributed integers without floating point: `-ln(u)` from the leading zeros of a uniform word and a
- * table of the logarithm of what follows them, in fixed point. Two engines cannot disagree about it.
+ * Exponentially distributed integers, computed in fixed point so that all JavaScript engines agree. `-ln(u)` comes from
+ * the leading zeros of a uniform word and a table of logarithms for the remaining bits.
  */
 
 import { assert } from '../../world/assert.ts'
 
-/** Fixed point: 16 bits behind the point. */
+/** 1 in fixed point with 16 fractional bits. */
 const ONE = 0x1_0000
 /** ln 2 in fixed point. */
 const LN2 = 45_426
 const TABLE_STEPS = 256
-/** Means up to here keep every product below 2^53. */
+/** The largest mean that keeps every product below 2^53. */
 const MEAN_MAX = 0x7fff_ffff
 
 /** `-log2(m)` for m in [1/2, 1] in 256 steps, in fixed point; falls from 1 to 0. */
@@ -35,7 +35,7 @@ function log2(step: number): number {
 /** An exponentially distributed integer >= 0 of the given mean (in [0, 2^31)), as a function of a uniform 32-bit word. */
 export function exponential(mean: number, uniform: number): number {
   assert(mean >= 0 && mean <= MEAN_MAX, 'the mean of an exponential draw is in [0, 2^31)')
-  // The word stands for (word | 1) / 2^32, which is never 0; its leading zeros are the whole part of the logarithm.
+  // The word represents (word|1) / 2^32, which is never 0. Its leading zeros are the integer part of the logarithm.
   const word = (uniform | 1) >>> 0
   const zeros = Math.clz32(word)
   const mantissa = (word << zeros) >>> 0

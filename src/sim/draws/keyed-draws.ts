@@ -1,9 +1,9 @@
 /**
- * Chance as a function, not a stream: every draw is computed from (seed, purpose, actor, item, ordinal). Taking one
- * item of a plan away, or adding one, changes no draw of any other, which is what makes shrinking a plan possible.
+ * Keyed random numbers. Each draw is a function of (seed, purpose, actor, item, ordinal), not the next value of a
+ * stream. Adding or removing an item of a plan therefore changes no other item's draws, which makes shrinking possible.
  *
- * A purpose is a text such as `network.latency`; an actor is whoever the draw is for (a node, a pair of nodes); an item
- * is the plan's item, connection or file; an ordinal counts within the item.
+ * The purpose is a string such as `network.latency`. The actor is a node or a pair of nodes. The item is a plan item, a
+ * connection or a file. The ordinal counts the draws within the item.
  */
 
 import { assert } from '../../world/assert.ts'
@@ -17,7 +17,7 @@ export class DrawKey {
   readonly #a: number
   readonly #b: number
 
-  /** Two words that stand for everything but the ordinal. */
+  /** `a` and `b` are a hash of the whole key except the ordinal. */
   constructor(a: number, b: number) {
     this.#a = a
     this.#b = b
@@ -31,7 +31,7 @@ export class DrawKey {
   /** A uniform integer in `[0, n)`; `n` in [1, 2^32]. */
   below(n: number, ordinal: number): number {
     assert(n >= 1 && n <= 0x1_0000_0000, 'the bound of a draw is in [1, 2^32]')
-    // Rejection keeps every value equally likely; each try is a function of the same key.
+    // Rejection sampling avoids bias. Every attempt is derived from the same key.
     const limit = 0x1_0000_0000 - (0x1_0000_0000 % n)
     let drawn = this.u32(ordinal)
     for (let attempt = 1; drawn >= limit; attempt++) drawn = scramble(drawn + Math.imul(attempt, 0x7feb352d))
@@ -43,7 +43,7 @@ export class DrawKey {
     return low + this.below(high - low + 1, ordinal)
   }
 
-  /** True in `perMillion` of a million cases; 0 is never, 1 000 000 is always. */
+  /** Returns true with a probability of `perMillion` / 1 000 000. */
   chance(perMillion: number, ordinal: number): boolean {
     if (perMillion <= 0) return false
     return perMillion >= MILLION || this.below(MILLION, ordinal) < perMillion
@@ -59,7 +59,7 @@ export class KeyedDraws {
   readonly seed: number
   readonly #a: number
   readonly #b: number
-  /** Purposes met so far, as words; a cache of a pure function. */
+  /** A cache of `hashText` for the purposes used so far. */
   readonly #purposes = new Map<string, number>()
 
   /** `seed` is a safe integer >= 0. */

@@ -1,6 +1,6 @@
 /**
- * The randomness of a simulated node: a function of the seed, the node, its life and how often it was asked. One node's
- * draws never move another's.
+ * The random numbers of a simulated process: a function of the seed, the node, the incarnation and the number of
+ * earlier calls. One node's draws never affect another's.
  */
 
 import type { Random } from '../../world/random.ts'

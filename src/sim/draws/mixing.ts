@@ -1,9 +1,9 @@
 /**
- * Integer mixing: from small integers that differ in one bit to words that have nothing to do with one another.
- * The multiplications and shifts of MurmurHash3 (Austin Appleby, public domain), which are bijections of 32 bits.
+ * Integer hashing with the multiplications and shifts of MurmurHash3 (Austin Appleby, public domain), which are
+ * bijections on 32 bits.
  */
 
-/** Spreads every bit of a word over all of it; a bijection. Unsigned. */
+/** A bijection in which each input bit affects all output bits. The result is unsigned. */
 export function scramble(word: number): number {
   let x = word ^ (word >>> 16)
   x = Math.imul(x, 0x85ebca6b)
@@ -12,7 +12,7 @@ export function scramble(word: number): number {
   return (x ^ (x >>> 16)) >>> 0
 }
 
-/** Mixes one word into a state; for a fixed word a bijection of the state, for a fixed state one of the word. */
+/** Mixes one word into a state. It is a bijection in either argument if the other is fixed. */
 function absorb(state: number, word: number): number {
   let k = Math.imul(word, 0xcc9e2d51)
   k = (k << 15) | (k >>> 17)
@@ -26,7 +26,7 @@ export function absorbInteger(state: number, value: number): number {
   return absorb(absorb(state, value | 0), Math.floor(value / 0x1_0000_0000) | 0)
 }
 
-/** A word for a text: the same in every run and on every platform. */
+/** A 32-bit hash of a string, identical on every platform. */
 export function hashText(text: string): number {
   let state = text.length
   for (let index = 0; index < text.length; index++) state = absorb(state, text.charCodeAt(index))

@@ -1,17 +1,15 @@
 /**
- * The event-hash chain: a running 64-bit mix over what each event was (time, kind, node) and did (the bytes delivered,
- * the disk effects, whatever a device notes). Two runs of one plan must have the same chain; the states kept every so
- * many events let two runs that differ name the first event in which they do.
+ * A running 64-bit hash of each event (time, kind, node) and its effects (delivered bytes, disk changes). Two runs of
+ * one plan must produce the same chain. Periodic checkpoints locate the first event at which two runs differ.
  *
- * Only integers enter it: no text of an error, no address of an object. A cheap mix against accident, not against an
- * adversary.
+ * Only integers are hashed, never error messages or object identities. The hash is not cryptographic.
  */
 
 import { Checkpoints, type HashChain } from './hash-chain.ts'
 import type { RecordedEvent } from './recorded-range.ts'
 import { RecordedRange } from './recorded-range.ts'
 
-/** Chunks up to this many bytes are hashed whole; of longer ones the ends and evenly spaced words are. */
+/** Chunks up to this size are hashed completely. Longer ones are sampled: both ends and evenly spaced words. */
 const WHOLE_BYTES_MAX = 1024
 const END_BYTES = 256
 const SAMPLED_WORDS = 128
@@ -23,7 +21,7 @@ export class EventHash {
   readonly #checkpoints = new Checkpoints()
   #recorded: RecordedRange | undefined = undefined
 
-  /** The next event begins: what it is enters the chain. */
+  /** Hashes the identity of the next event. */
   beginEvent(timeUs: number, kind: number, node: number): void {
     this.note(timeUs >>> 0)
     this.note((Math.floor(timeUs / 0x1_0000_0000) << 8) ^ kind)
@@ -31,7 +29,7 @@ export class EventHash {
     this.#recorded?.begin(this.#events, timeUs, kind, node)
   }
 
-  /** The event, its microtasks and what watched it are done. */
+  /** Called after the event, its microtasks and its observers have run. */
   endEvent(): void {
     this.#events++
     this.#recorded?.end(this.#events, this.#a, this.#b)
@@ -46,7 +44,7 @@ export class EventHash {
     this.#b = b ^ (b >>> 15)
   }
 
-  /** Mixes in the length of bytes `[start, end)` and the bytes; of more than 1024 only a fixed sample. */
+  /** Mixes in the length and content of bytes `[start, end)`. More than 1024 bytes are sampled. */
   noteBytes(bytes: Uint8Array, start: number, end: number): void {
     const length = end - start
     this.note(length)
@@ -61,27 +59,27 @@ export class EventHash {
     this.#noteWords(bytes, end - END_BYTES, end)
   }
 
-  /** Keeps each event `[from, to)` (the first event is 0) with its hash, for a second pass over a narrowed interval. */
+  /** Records events `[from, to)`, counted from 0, with the hash after each. */
   recordRange(from: number, to: number): void {
     this.#recorded = new RecordedRange(from, to)
   }
 
-  /** What `recordRange` asked for, so far. */
+  /** The events that `recordRange` has recorded so far. */
   get recorded(): readonly RecordedEvent[] {
     return this.#recorded?.events ?? []
   }
 
-  /** The present state of the chain as 16 hexadecimal digits. */
+  /** The current hash as 16 hexadecimal digits. */
   get digest(): string {
     return hex(this.#a) + hex(this.#b)
   }
 
-  /** The chain so far: what is compared between two runs. */
+  /** The chain so far, for comparison with another run. */
   chain(): HashChain {
     return { events: this.#events, digest: this.digest, ...this.#checkpoints.kept() }
   }
 
-  /** As `note` for each word; the lanes are kept in locals, for this is where the time goes. */
+  /** Equivalent to `note` for each word. The state is kept in local variables because this loop is hot. */
   #noteWords(bytes: Uint8Array, start: number, end: number): void {
     let a = this.#a
     let b = this.#b

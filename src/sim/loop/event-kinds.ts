@@ -1,46 +1,43 @@
-/**
- * The one table of what an event can be. The numbers enter the event hash and its records, so they are never reused;
- * a new kind is added at the end.
- */
+/** The kinds of events. The numbers are hashed, so they are never reused; add new kinds at the end. */
 
-/** What an event is, as the small integer that is hashed. */
+/** Event kinds and the integers that represent them in the hash. */
 export const EventKind = {
   /** A timer of a node. */
   timer: 1,
-  /** Bytes, an end or a reset arrive at a connection of a node. */
+  /** Data, a FIN or a reset arrives on a connection. */
   delivery: 2,
-  /** A connection is handed to the listener of a node. */
+  /** A listener accepts a connection. */
   accept: 3,
-  /** A connection tells its owner that it is over, or that an attempt failed. */
+  /** A connection closes, or a connection attempt fails. */
   closed: 4,
-  /** A connection tells its owner that everything queued is on its way. */
+  /** A connection's send buffer has drained. */
   writable: 5,
-  /** Something happens inside the network: an attempt arrives, a window opens, a kernel answers for a dead process. */
+  /** An event inside the network: a SYN arrives, a window opens, or a kernel responds for a dead process. */
   network: 6,
-  /** A listener is told the address it got. */
+  /** A listener receives its bound address. */
   listening: 7,
-  /** A read of a file completes. */
+  /** A file read completes. */
   diskRead: 8,
-  /** A sync of a file completes. */
+  /** A file sync completes. */
   diskSync: 9,
-  /** A sync of a directory completes. */
+  /** A directory sync completes. */
   diskSyncDirectory: 10,
-  /** A lock of a directory is granted or denied. */
+  /** A directory lock is granted or denied. */
   diskLock: 11,
-  /** A paused node goes on. */
+  /** A paused node resumes. */
   resume: 12,
-  /** A fault strikes at a time of the plan. */
+  /** A timed fault of the plan is injected. */
   fault: 13,
-  /** A step of whoever runs the simulation. */
+  /** A step of the code that runs the simulation. */
   harness: 14,
-  /** The size of a volume is told. */
+  /** A query for the size of a volume completes. */
   diskVolume: 15,
 } as const
 
 /** One of the numbers of {@link EventKind}. */
 export type EventKind = (typeof EventKind)[keyof typeof EventKind]
 
-/** The name of a kind, for people; `kind 99` where the table has none. */
+/** The name of a kind, or `kind 99` for an unknown number. */
 export function eventKindName(kind: number): string {
   for (const [name, value] of Object.entries(EventKind)) if (value === kind) return name
   return `kind ${kind}`

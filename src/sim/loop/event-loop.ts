@@ -1,11 +1,10 @@
 /**
- * Virtual time. One event is one pop of the queue: pop, fire, drain microtasks if the event marked a promise, tell
- * whoever watches, repeat. Nothing else moves time, and nothing happens between events.
+ * The event loop, which owns virtual time. It pops an event, fires it, drains microtasks if the event settled a
+ * promise, calls `afterEvent`, and repeats. Nothing else advances time, and nothing runs between events.
  *
- * Cancelled events and events of ended lives are skipped and not counted. Events of a node that stands still wait for
- * it. An exception from a node's event goes to `onNodeError`, unless the life ended within that event: what it trips over
- * in an inert world says nothing. One from an event of nobody ends the run.
- * Not here: what the events are (devices), and what is judged after them (the `afterEvent` hook).
+ * Cancelled events and events of dead processes are skipped and not counted. Events of a paused node wait until it
+ * resumes. An exception from a node's event goes to `onNodeError`, unless the process died during that event, because
+ * errors in a dead process's inert world mean nothing. An exception from an event without a node ends the run.
  */
 
 import { assert } from '../../world/assert.ts'
@@ -16,28 +15,28 @@ import type { Host } from './host.ts'
 import { NodePauses } from './node-pauses.ts'
 import { SimulatorStuck, type SimulatorStuckCode } from './simulator-stuck.ts'
 
-/** An instant that never comes: the end of something that lasts for ever. */
+/** A time that is never reached. */
 export const NEVER = Number.MAX_SAFE_INTEGER
 
 export interface EventLoopOptions {
-  /** Events after which the run is given up with `TOO_MANY_EVENTS`. Default: no bound. */
+  /** The run is aborted with `TOO_MANY_EVENTS` after this many events. Default: unlimited. */
   readonly eventsMax?: number
-  /** Events at one instant after which it is given up with `ZERO_TIME_LOOP`. Default 1 000 000. */
+  /** The run is aborted with `ZERO_TIME_LOOP` after this many events at one instant. Default 1 000 000. */
   readonly eventsPerInstantMax?: number
   readonly hash?: EventHash
-  /** Gets what an event of a node threw whose life goes on. Without it the run ends with that error. */
+  /** Receives exceptions from the events of live processes. Without it, such an exception ends the run. */
   readonly onNodeError?: (node: number, error: unknown) => void
 }
 
-/** `stopped`: the caller's condition held. `idle`: nothing is left that could happen. */
+/** `stopped`: the caller's condition became true. `idle`: no events are left. */
 export type RunOutcome = 'stopped' | 'idle'
 
-/** Events between two questions whether the host wants to breathe; a power of two. */
+/** How often the loop asks whether to yield to the host. Must be a power of two. */
 const YIELD_CHECK_EVENTS = 64
 
 export class EventLoop {
   readonly hash: EventHash
-  /** Called after each event and its microtasks; may schedule, pause and kill. The owner's to set. */
+  /** Called after each event and its microtasks. It may schedule events, and pause or kill nodes. */
   afterEvent: (() => void) | undefined = undefined
 
   readonly #queue = new EventQueue()
@@ -50,7 +49,7 @@ export class EventLoop {
   #events = 0
   #eventsThisInstant = 0
   #marked = false
-  /** An event was fired and its microtasks are being drained elsewhere. */
+  /** True while the host drains the microtasks of the last event asynchronously. */
   #unfinished = false
   #running = false
 
@@ -78,8 +77,8 @@ export class EventLoop {
   }
 
   /**
-   * The instant at which the owner acts now. Later than `nowUs` for a node that stands still: the rest of an event
-   * after a stalled write takes place when the write is done.
+   * The current time for `owner`. It is later than `nowUs` for a paused node, because the rest of an event after a
+   * stalled write runs when the write completes.
    */
   nowOf(owner: EventOwner): number {
     if (this.#pauses.count === 0) return this.#nowUs
@@ -87,53 +86,56 @@ export class EventLoop {
     return untilUs === undefined || untilUs < this.#nowUs ? this.#nowUs : untilUs
   }
 
-  /** `fire` happens `delayUs` (an integer >= 0) after the instant at which the owner acts now. */
+  /** Schedules `fire` for `delayUs` (an integer >= 0) after the owner's current time. */
   schedule(delayUs: number, kind: number, owner: EventOwner, fire: () => void): ScheduledEvent {
     return this.scheduleAt(this.nowOf(owner) + delayUs, kind, owner, fire)
   }
 
-  /** `fire` happens at `timeUs`, an integer not in the past, behind what was scheduled for that instant before. */
+  /** Schedules `fire` at `timeUs`, after all events that are already scheduled for that instant. */
   scheduleAt(timeUs: number, kind: number, owner: EventOwner, fire: () => void): ScheduledEvent {
-    assert(timeUs >= this.#nowUs && Number.isSafeInteger(timeUs), 'an event lies in the future, at a whole microsecond')
+    assert(
+      timeUs >= this.#nowUs && Number.isSafeInteger(timeUs),
+      'an event is not in the past, and its time is an integer',
+    )
     const event = new ScheduledEvent(kind, owner, fire, this.#events)
     this.#queue.push(timeUs, event)
     return event
   }
 
-  /** Says that the present event settles a promise, so that its microtasks are drained. */
+  /** Marks the current event as settling a promise, so that its microtasks are drained. */
   mark(): void {
     this.#marked = true
   }
 
-  /** Something that the owner went on with after its event threw that. */
+  /** Handles an exception from an event or a promise continuation of `owner`. */
   threw(owner: EventOwner, error: unknown): void {
     if (this.#onNodeError === undefined) throw error
     if (owner.alive) this.#onNodeError(owner.node, error)
   }
 
-  /** The node stands still until `untilUs`; what would happen to it is postponed to that instant, in its order. */
+  /** Pauses a node until `untilUs`. Its events are postponed until then and keep their order. */
   pauseNode(node: number, untilUs: number): void {
     if (untilUs > this.#nowUs) this.#pauses.pause(node, untilUs)
   }
 
-  /** Ends a pause ahead of time. Harmless where there is none. */
+  /** Ends a pause early. Does nothing if the node is not paused. */
   resumeNode(node: number): void {
     this.#pauses.resumeNow(node)
   }
 
-  /** Drops a pause and what it held, for a life that ended. */
+  /** Discards a pause and its postponed events, because the process has died. */
   forgetPause(node: number): void {
     this.#pauses.forget(node)
   }
 
-  /** True while the node stands still. */
+  /** True while the node is paused. */
   isPaused(node: number): boolean {
     return this.#pauses.untilUs(node) !== undefined
   }
 
   /**
-   * Fires events until `stop()` holds (asked before each) or nothing is left. Starts in a task of its own. One at a
-   * time; may be called again afterwards. Rejects with {@link SimulatorStuck}, or with the error of an event.
+   * Fires events until `stop()`, which is checked before each event, returns true or no events are left. Starts in a
+   * new task. Calls must not overlap. Rejects with {@link SimulatorStuck} or with an event's exception.
    */
   runUntil(stop: () => boolean, host: Host): Promise<RunOutcome> {
     assert(!this.#running, 'a loop is run by one caller at a time')
@@ -155,8 +157,7 @@ export class EventLoop {
   }
 
   /**
-   * Fires one event, without draining microtasks; false when nothing is left. For runs without promises (tests,
-   * measurements of devices).
+   * Fires one event without draining microtasks, for runs that use no promises. Returns false if no events are left.
    */
   step(): boolean {
     if (!this.#fireNext()) return false
@@ -165,7 +166,7 @@ export class EventLoop {
     return true
   }
 
-  /** Undefined when `slice` will be called again. */
+  /** Returns undefined if the host will call `slice` again. */
   #runSlice(stop: () => boolean, host: Host, slice: () => void): RunOutcome | undefined {
     if (this.#unfinished) {
       this.#unfinished = false
@@ -181,7 +182,7 @@ export class EventLoop {
           this.#unfinished = true
           return undefined
         }
-        // What microtasks settled went on within the same drain.
+        // Promises that the microtasks settled were handled by the same drain.
         this.#marked = false
       }
       this.#finishEvent()
@@ -194,7 +195,8 @@ export class EventLoop {
 
   #finishEvent(): void {
     this.afterEvent?.()
-    // A promise settled here would go on before or after the next event, as the host happens to breathe.
+    // The continuation of a promise settled here would run before or after the next event, depending on when the host
+    // yields.
     assert(!this.#marked, 'promises are settled inside events, not between them')
     this.hash.endEvent()
   }
@@ -251,7 +253,7 @@ export class EventLoop {
       at,
       code === 'ZERO_TIME_LOOP'
         ? `time stands still at ${at.timeUs} us after ${this.#eventsPerInstantMax} events: ${next}; something keeps rescheduling itself without a delay`
-        : `the run is not over after ${this.#eventsMax} events, at ${at.timeUs} us: ${next}; either the plan is too large or something never settles`,
+        : `the run has not finished after ${this.#eventsMax} events, at ${at.timeUs} us: ${next}; either the plan is too large or something never settles`,
     )
   }
 }

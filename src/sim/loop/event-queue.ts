@@ -1,32 +1,32 @@
 /**
- * What will happen, soonest first: a binary heap on (time, sequence). Two events of one instant fire in the order in
- * which they were put in, so the order is total and the shape of the heap never shows.
+ * The queue of future events: a binary heap ordered by (time, sequence). Events at the same instant fire in insertion
+ * order, so the order is total and does not depend on the shape of the heap.
  *
- * Times and sequences lie in typed arrays beside the events, so that sifting touches no object. A cancelled event, or
- * one whose owner's life is over, stays until it comes up or until a sweep; it never fires.
+ * Times and sequences are stored in typed arrays, so that sifting reads no objects. Cancelled events and events of dead
+ * processes stay in the heap until they are popped or swept, but never fire.
  */
 
-/** Who an event belongs to: one life of one node, or nobody. */
+/** The owner of an event: one incarnation of a node, or `nobody`. */
 export interface EventOwner {
-  /** The node, an integer >= 0; {@link NO_NODE} where the event belongs to no node. */
+  /** The node id, or {@link NO_NODE} if the event belongs to no node. */
   readonly node: number
-  /** False once this life is over: its events do not fire any more. */
+  /** False once the process has died. Its events no longer fire. */
   readonly alive: boolean
 }
 
-/** The node of an event that belongs to none: the network between nodes, the harness. */
+/** The node id of events that belong to the network or the harness. */
 export const NO_NODE = -1
 
 /** The owner of events that belong to no node. Such events are never paused, and an error in one ends the run. */
 export const nobody: EventOwner = { node: NO_NODE, alive: true }
 
-/** Something that will happen, as a handle by which it can be called off. */
+/** A future event, and the handle that cancels it. */
 export class ScheduledEvent {
   readonly kind: number
   readonly owner: EventOwner
-  /** The number of the event that scheduled it, 0 before the first. For explanations only: it is not hashed. */
+  /** The number of the event that scheduled this one, or 0 before the first event. It is not hashed. */
   readonly scheduledBy: number
-  /** What happens; undefined once it happened or was called off. */
+  /** The callback. Undefined once the event has fired or was cancelled. */
   fire: (() => void) | undefined
 
   constructor(kind: number, owner: EventOwner, fire: () => void, scheduledBy = 0) {
@@ -36,7 +36,7 @@ export class ScheduledEvent {
     this.fire = fire
   }
 
-  /** It will not happen. Harmless after it did. */
+  /** Cancels the event. Does nothing if it has already fired. */
   cancel(): void {
     this.fire = undefined
   }
@@ -55,19 +55,19 @@ export class EventQueue {
   /** The time, in microseconds, of the event that `pop` returned last. */
   poppedTimeUs = 0
 
-  /** Events in the queue, called off or not. */
+  /** The number of events in the queue, including cancelled ones. */
   get size(): number {
     return this.#size
   }
 
-  /** Puts an event behind all others of the instant `timeUs`. */
+  /** Inserts an event after all others at `timeUs`. */
   push(timeUs: number, event: ScheduledEvent): void {
     if (this.#size >= this.#sweepAt) this.#sweep()
     if (this.#size === this.#times.length) this.#grow()
     this.#siftUp(this.#size++, timeUs, this.#nextSequence++, event)
   }
 
-  /** Takes out the next event, called off or not; undefined where there is none. */
+  /** Removes and returns the next event, even a cancelled one. Returns undefined if the queue is empty. */
   pop(): ScheduledEvent | undefined {
     if (this.#size === 0) return undefined
     const events = this.#events
@@ -75,7 +75,7 @@ export class EventQueue {
     this.poppedTimeUs = this.#times[0]!
     const last = --this.#size
     const moved = events[last]!
-    // Shortening by `length` is a call into the engine each time.
+    // `pop` is faster than assigning to `length`.
     events.pop()
     if (last > 0) this.#siftDown(0, this.#times[last]!, this.#sequences[last]!, moved)
     return top
@@ -89,7 +89,7 @@ export class EventQueue {
     while (hole > 0) {
       const parent = (hole - 1) >>> 1
       const parentTime = times[parent]!
-      // A new event has the highest sequence of all, so among equals it stays below.
+      // A new event has the highest sequence, so it stays below events with the same time.
       if (parentTime <= timeUs) break
       times[hole] = parentTime
       sequences[hole] = sequences[parent]!
@@ -130,7 +130,7 @@ export class EventQueue {
     events[hole] = event
   }
 
-  /** Throws out what will never fire. Amortised: the next sweep waits until the queue has doubled. */
+  /** Removes events that will never fire. The cost is amortised: the next sweep waits until the queue has doubled. */
   #sweep(): void {
     const events = this.#events
     let kept = 0

@@ -1,12 +1,12 @@
 /**
- * What is kept of an event-hash chain, and how two are compared. States of the chain are kept every `interval` events;
- * when there are too many, every second is dropped and the interval doubles, so that the cost is bounded however long
- * the run. Where two runs part, the first checkpoint that differs bounds the first event that does.
+ * Checkpoints of an event-hash chain, and the comparison of two chains. A checkpoint is stored every `interval` events.
+ * When there are too many, every second one is dropped and the interval doubles, which bounds the memory. If two runs
+ * diverge, the first differing checkpoint bounds the first differing event.
  */
 
 import { assert } from '../../world/assert.ts'
 
-/** A chain as data; survives JSON. */
+/** A chain as JSON-compatible data. */
 export interface HashChain {
   /** Events in the chain. */
   readonly events: number
@@ -18,7 +18,7 @@ export interface HashChain {
   readonly checkpoints: readonly number[]
 }
 
-/** The first event in which two runs differ is one of `[from, to)`, counted from 0. */
+/** The first event at which two runs differ is in `[from, to)`, counted from 0. */
 export interface DifferenceInterval {
   readonly from: number
   readonly to: number
@@ -27,17 +27,17 @@ export interface DifferenceInterval {
 const INITIAL_INTERVAL = 256
 const CHECKPOINTS_MAX = 4096
 
-/** The checkpoints of a chain that is growing. */
+/** The checkpoints of a growing chain. */
 export class Checkpoints {
   #interval = INITIAL_INTERVAL
   #words: number[] = []
 
-  /** Must a checkpoint be kept after this many events? */
+  /** True if a checkpoint is due after this many events. */
   due(events: number): boolean {
     return (events & (this.#interval - 1)) === 0
   }
 
-  /** Keeps the state after the event for which `due` was asked. */
+  /** Stores a checkpoint. */
   add(a: number, b: number): void {
     this.#words.push(a >>> 0, b >>> 0)
     if (this.#words.length === 2 * CHECKPOINTS_MAX) {
@@ -46,15 +46,15 @@ export class Checkpoints {
     }
   }
 
-  /** A copy of what is kept. */
+  /** A copy of the checkpoints. */
   kept(): Pick<HashChain, 'interval' | 'checkpoints'> {
     return { interval: this.#interval, checkpoints: [...this.#words] }
   }
 }
 
 /**
- * Where two runs part; undefined when they are the same. Narrow to one event with a second pass of both runs that
- * records this interval (`EventHash.recordRange`).
+ * Returns the interval in which two runs diverge, or undefined if they are identical. To find the exact event, run both
+ * again and record the interval with `EventHash.recordRange`.
  */
 export function firstDifference(left: HashChain, right: HashChain): DifferenceInterval | undefined {
   if (left.events === right.events && left.digest === right.digest) return undefined
@@ -65,7 +65,7 @@ export function firstDifference(left: HashChain, right: HashChain): DifferenceIn
   let equal = 0
   while (equal < common && leftWords[equal] === rightWords[equal]) equal++
   const from = (equal >>> 1) * interval
-  // Past the last common checkpoint, the shorter run's end is where they differ at the latest.
+  // If all common checkpoints match, the runs differ at the end of the shorter one at the latest.
   return { from, to: equal < common ? from + interval : Math.min(left.events, right.events) + 1 }
 }
 

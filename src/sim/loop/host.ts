@@ -1,19 +1,18 @@
 /**
- * What a run needs from its surroundings and may not fetch itself: the draining of microtasks, and letting the real
- * event loop run now and then.
+ * What a run needs from the JavaScript runtime: draining microtasks, and yielding to the real event loop.
  *
- * Both hand control back through a callback rather than a promise, on purpose: code that continues after an `await`
- * runs inside a microtask, where a nested drain does nothing. `resume` must therefore be called from a task of its own
- * (`setImmediate`, a message channel), never from a microtask, and once.
+ * Both return control through a callback instead of a promise, because code after an `await` runs inside a microtask,
+ * where a nested drain does nothing. `resume` must therefore be called exactly once, from a new task (`setImmediate`, a
+ * message channel) and never from a microtask.
  */
 export interface Host {
   /**
-   * Runs every microtask that is due, and what those bring about. True when that is done on return (`resume` is then
-   * not called); false when `resume` will be called once it is.
+   * Runs all pending microtasks, including those that they enqueue. Returns true if it did so synchronously, in which
+   * case `resume` is not called. Otherwise it calls `resume` when it has finished.
    */
   drain(resume: () => void): boolean
   /** Lets the real event loop run, then calls `resume`. */
   breathe(resume: () => void): void
-  /** Is it time to breathe? Asked every few dozen events; must be cheap. */
+  /** True if it is time to yield. Called every few dozen events, so it must be cheap. */
   shouldBreathe(): boolean
 }

@@ -1,9 +1,8 @@
 /**
- * Nodes that stand still: a stopped process, or one stuck in a write that the kernel throttles. What would happen to
- * such a node meanwhile is held back, and happens at the instant it goes on, in its order, before anything else of
- * that instant that came up later.
+ * Paused nodes: stopped processes, or processes blocked in a write that the kernel throttles. A paused node's events
+ * are held back. When it resumes, they fire in their original order, before later events of that instant.
  *
- * Not here: what the world does to a standing node (bytes still arrive at its kernel, its peers lose patience).
+ * The rest of the world keeps running: bytes still arrive at the node's kernel, and its peers time out.
  */
 
 import { assert } from '../../world/assert.ts'
@@ -15,14 +14,14 @@ interface Pause {
   wake: ScheduledEvent
 }
 
-/** Puts the event that ends a pause into the loop. */
+/** Schedules the event that ends a pause. */
 export type ScheduleWake = (timeUs: number, fire: () => void) => ScheduledEvent
 
 export class NodePauses {
   readonly #scheduleWake: ScheduleWake
   readonly #byNode: (Pause | undefined)[] = []
   #count = 0
-  /** Events that were held and may happen now, in order, from `#nextReleased` on. */
+  /** Held events that may now fire, in order, starting at `#nextReleased`. */
   #released: ScheduledEvent[] = []
   #nextReleased = 0
 
@@ -30,17 +29,17 @@ export class NodePauses {
     this.#scheduleWake = scheduleWake
   }
 
-  /** Nodes that stand still now. */
+  /** The number of paused nodes. */
   get count(): number {
     return this.#count
   }
 
-  /** When the node goes on; undefined where it does not stand still. */
+  /** The time at which the node resumes, or undefined if it is not paused. */
   untilUs(node: number): number | undefined {
     return node < 0 ? undefined : this.#byNode[node]?.untilUs
   }
 
-  /** The node stands still until `untilUs`, or until an earlier pause's later end. */
+  /** Pauses the node until `untilUs`. An existing pause is extended, but never shortened. */
   pause(node: number, untilUs: number): void {
     assert(node >= 0, 'only a node can be paused')
     const wake = () => this.#resume(node)
@@ -55,13 +54,13 @@ export class NodePauses {
     }
   }
 
-  /** The node goes on now, ahead of time; its held events are next. */
+  /** Resumes the node early. Its held events fire next. */
   resumeNow(node: number): void {
     this.#byNode[node]?.wake.cancel()
     this.#resume(node)
   }
 
-  /** The node's life is over: what was held is forgotten and the next life starts unpaused. */
+  /** Discards the pause and its held events, so that the node's next process starts unpaused. */
   forget(node: number): void {
     const pause = this.#byNode[node]
     if (pause === undefined) return
@@ -70,7 +69,7 @@ export class NodePauses {
     this.#count--
   }
 
-  /** Takes the event if its node stands still; else false. */
+  /** Holds the event and returns true if its node is paused. */
   hold(event: ScheduledEvent): boolean {
     const node = event.owner.node
     const pause = node < 0 ? undefined : this.#byNode[node]
@@ -79,7 +78,7 @@ export class NodePauses {
     return true
   }
 
-  /** The next of the events that were held and may happen now. */
+  /** Removes and returns the next held event that may now fire. */
   takeReleased(): ScheduledEvent | undefined {
     if (this.#nextReleased === this.#released.length) return undefined
     const event = this.#released[this.#nextReleased++]

@@ -1,19 +1,16 @@
-/**
- * A short stretch of a run, event by event, with the hash after each: the second pass of the search for the first
- * event in which two runs differ.
- */
+/** Records a range of events with the hash after each, to find the first event at which two runs differ. */
 
 import { eventKindName } from './event-kinds.ts'
 
-/** One event as it entered the chain. */
+/** One hashed event. */
 export interface RecordedEvent {
   /** Counted from 0 over the whole run. */
   readonly index: number
   readonly timeUs: number
   readonly kind: string
-  /** -1 for an event of no node. */
+  /** -1 if the event belongs to no node. */
   readonly node: number
-  /** State of the chain after it, two 32-bit words. */
+  /** The hash after the event, as two 32-bit words. */
   readonly state: readonly [number, number]
 }
 
@@ -34,7 +31,7 @@ export class RecordedRange {
     this.#begun = inside ? { index, timeUs, kind: eventKindName(kind), node } : undefined
   }
 
-  /** `events` is the number of events that are over, the present one included. */
+  /** `events` is the number of finished events, including the current one. */
   end(events: number, a: number, b: number): void {
     if (this.#begun?.index !== events - 1) return
     this.events.push({ ...this.#begun, state: [a >>> 0, b >>> 0] })
@@ -43,8 +40,8 @@ export class RecordedRange {
 }
 
 /**
- * The first index at which two recordings of one range differ, with what each run did there (undefined where a run
- * was over); undefined when the recordings are the same.
+ * Returns the first pair of events that differ between two recordings of the same range, or undefined if the recordings
+ * are identical. One side is undefined if that run had already ended.
  */
 export function firstDifferentEvent(
   left: readonly RecordedEvent[],

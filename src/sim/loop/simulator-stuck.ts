@@ -1,15 +1,15 @@
 /**
- * The ways a run can fail to end: time stands still while events go on, or there are more events than were allowed.
- * Both are findings about what is simulated, or about the limits; they never come from the loop itself.
+ * The two ways in which a run fails to end: events keep firing while time does not advance, or the event limit is
+ * exceeded. Both point to the simulated code or to the limits, not to the loop.
  */
 
 export type SimulatorStuckCode = 'ZERO_TIME_LOOP' | 'TOO_MANY_EVENTS'
 
-/** The run was given up; `code` says why, the message says where to look. */
+/** The run was aborted. `code` gives the reason, and the message names the next event. */
 export class SimulatorStuck extends Error {
   override readonly name = 'SimulatorStuck'
   readonly code: SimulatorStuckCode
-  /** Virtual time of the event that was not fired any more, in microseconds. */
+  /** The virtual time of the first event that did not fire, in microseconds. */
   readonly timeUs: number
   /** The node of that event. */
   readonly node: number

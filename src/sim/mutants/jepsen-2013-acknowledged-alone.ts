@@ -1,4 +1,4 @@
-/** M19: records are acknowledged by fewer replicas than there must be in sync. */
+/** The leader acknowledges records although the ISR is smaller than `min.insync.replicas`. */
 
 import type { Mutant } from './mutant.ts'
 

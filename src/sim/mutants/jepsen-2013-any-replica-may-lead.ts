@@ -1,4 +1,4 @@
-/** M18: where no replica in sync lives, any other one leads. */
+/** If no in-sync replica is alive, the controller elects any other replica. */
 
 import type { Mutant } from './mutant.ts'
 

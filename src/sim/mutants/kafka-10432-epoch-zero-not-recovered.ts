@@ -1,4 +1,4 @@
-/** M72: recovery asks of an epoch whether it is true, and 0 is not. */
+/** Recovery treats leader epoch 0 as missing. */
 
 import type { Mutant } from './mutant.ts'
 

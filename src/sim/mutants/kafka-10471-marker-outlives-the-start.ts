@@ -1,4 +1,4 @@
-/** M69: the clean-shutdown marker is removed after loading, and its removal is not made durable. */
+/** The clean-shutdown marker is removed after loading, and the removal is not synced. */
 
 import type { Mutant } from './mutant.ts'
 

@@ -1,4 +1,4 @@
-/** M29: a leader that restarts goes on in the epoch it led. */
+/** A restarted quorum leader resumes leading in the same epoch. */
 
 import type { Mutant } from './mutant.ts'
 

@@ -1,4 +1,4 @@
-/** M28, for three voters: a fetch claims what is only in the page cache, and a leader commits by such claims. */
+/** With three voters: followers report unflushed records, and the leader commits them. */
 
 import type { Mutant } from './mutant.ts'
 

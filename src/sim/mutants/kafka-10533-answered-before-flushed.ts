@@ -1,4 +1,4 @@
-/** M28, for the metadata log of one node: a record counts as committed before it is flushed. */
+/** With one voter: a metadata record counts as committed before it is flushed. */
 
 import type { Mutant } from './mutant.ts'
 

@@ -1,4 +1,4 @@
-/** M73, one half: recovery believes the size of a batch and does not check its checksum. */
+/** Recovery trusts the size of a batch and does not verify its checksum. */
 
 import { batchBytes, batchMagic, MAGIC } from '../../protocol/record-batch.ts'
 import type { Mutant } from './mutant.ts'

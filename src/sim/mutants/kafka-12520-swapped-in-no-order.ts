@@ -1,4 +1,4 @@
-/** M77: the files of cleaned segments get their names without waiting until the names before them are durable. */
+/** The cleaner renames segment files without syncing the directory between the renames. */
 
 import type { Mutant } from './mutant.ts'
 

@@ -1,4 +1,4 @@
-/** M30: the high watermark moves up to the first record of an epoch, not past it (Raft, figure 8). */
+/** The high watermark advances before a record of the leader's epoch is on a majority (Raft, figure 8). */
 
 import type { Mutant } from './mutant.ts'
 

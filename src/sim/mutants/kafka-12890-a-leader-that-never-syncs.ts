@@ -1,4 +1,4 @@
-/** M81: nobody is removed for not asking for its assignment. */
+/** A member that never sends SyncGroup is not removed. */
 
 import type { Mutant } from './mutant.ts'
 

@@ -1,4 +1,4 @@
-/** M75: markers of transactions are compacted by their keys, like records. */
+/** Transaction markers are compacted by key, like ordinary records. */
 
 import type { Mutant } from './mutant.ts'
 

@@ -1,4 +1,4 @@
-/** M36: the metadata log forgets what is old, and not only what a snapshot stands for. */
+/** The metadata log deletes old records even if no snapshot covers them. */
 
 import type { Mutant } from './mutant.ts'
 

@@ -1,4 +1,4 @@
-/** M37, of the image: a node that could not apply a committed batch goes on without it. */
+/** A node skips a committed batch that it cannot apply to its metadata image. */
 
 import type { Mutant } from './mutant.ts'
 

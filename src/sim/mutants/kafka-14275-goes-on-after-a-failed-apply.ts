@@ -1,4 +1,4 @@
-/** M37: a controller that could not apply a record goes on. */
+/** A controller keeps running after it fails to apply a record. */
 
 import type { Mutant } from './mutant.ts'
 

@@ -1,4 +1,4 @@
-/** M35: the id of a snapshot names the last offset in it, which is one too low. */
+/** A snapshot's id has its last offset instead of its end offset. */
 
 import type { Mutant } from './mutant.ts'
 

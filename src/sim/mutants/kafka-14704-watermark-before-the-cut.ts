@@ -1,4 +1,4 @@
-/** M15: a follower takes over the high watermark before it cuts off what was never committed. */
+/** A follower adopts the leader's high watermark before it truncates its diverged records. */
 
 import type { Mutant } from './mutant.ts'
 

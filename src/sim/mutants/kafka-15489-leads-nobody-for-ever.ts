@@ -1,4 +1,4 @@
-/** M33: a leader that no majority fetches from does not resign. */
+/** A quorum leader does not resign when a majority stops fetching from it. */
 
 import type { Mutant } from './mutant.ts'
 

@@ -1,4 +1,4 @@
-/** M17: the controller takes every restart for one after a clean stop. */
+/** The controller treats every shutdown as clean. */
 
 import type { Mutant } from './mutant.ts'
 

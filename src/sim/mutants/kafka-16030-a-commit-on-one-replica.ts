@@ -1,4 +1,4 @@
-/** M83: a coordinator answers before what it wrote is committed. */
+/** A coordinator responds before its write is committed. */
 
 import type { Mutant } from './mutant.ts'
 

@@ -1,4 +1,4 @@
-/** M79, as classic groups can have it: members are told an assignment before it is committed. */
+/** Members of a classic group receive an assignment before it is committed. */
 
 import type { Mutant } from './mutant.ts'
 

@@ -1,4 +1,4 @@
-/** M45: a process that registers again is taken for another one. */
+/** A retried registration is treated as a new incarnation. */
 
 import type { Mutant } from './mutant.ts'
 

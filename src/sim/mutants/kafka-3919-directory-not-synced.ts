@@ -1,4 +1,4 @@
-/** M73, the other half: a flush syncs files and not the directories that hold their names. */
+/** A flush syncs files but not their directories. */
 
 import type { Mutant } from './mutant.ts'
 

@@ -1,4 +1,4 @@
-/** M83, too: a coordinator serves groups before it has loaded them. */
+/** A coordinator serves groups before it has loaded them. */
 
 import type { Mutant } from './mutant.ts'
 

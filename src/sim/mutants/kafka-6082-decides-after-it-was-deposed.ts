@@ -1,4 +1,4 @@
-/** M43, told of the quorum: a decision that was taken in an older epoch is appended. */
+/** A former quorum leader appends a decision that it made in an earlier epoch. */
 
 import type { Mutant } from './mutant.ts'
 
@@ -11,7 +11,7 @@ export const decidesAfterItWasDeposed: Mutant = {
   topology: { controllers: 3 },
   invariants: [
     'S2 only the leader appends',
-    // Where the leader has made a record at that place, too.
+    // If the real leader has also appended a record at that offset.
     'S2 followers copy their leader',
     'S2 log matching',
     'S6 election safety',

@@ -1,4 +1,4 @@
-/** M43, told of the quorum: what a leader of an older epoch says is taken as if it still led. */
+/** A voter accepts messages from the leader of an earlier epoch. */
 
 import type { Mutant } from './mutant.ts'
 

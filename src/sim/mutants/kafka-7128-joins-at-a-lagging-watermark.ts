@@ -1,4 +1,4 @@
-/** M07: a follower joins the ISR at the high watermark of a new leader. */
+/** A follower joins the ISR when it reaches a new leader's stale high watermark. */
 
 import type { Mutant } from './mutant.ts'
 

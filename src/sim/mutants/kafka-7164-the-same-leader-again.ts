@@ -1,4 +1,4 @@
-/** M13: a follower passes over a new epoch in which the same broker leads. */
+/** A follower ignores a new leader epoch if the leader id is unchanged. */
 
 import type { Mutant } from './mutant.ts'
 
@@ -12,6 +12,6 @@ export const theSameLeaderAgain: Mutant = {
   invariants: ['L1 replicas catch up', 'S2 committed records stay', 'L7 expired records go'],
   replace: (rules) => ({
     ...rules,
-    replication: { ...rules.replication, isNewLeader: (known, told) => told.leaderId !== known.leaderId },
+    replication: { ...rules.replication, isNewLeader: (known, latest) => latest.leaderId !== known.leaderId },
   }),
 }

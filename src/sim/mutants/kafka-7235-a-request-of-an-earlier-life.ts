@@ -1,4 +1,4 @@
-/** M27: the controller takes requests from an earlier life of a broker. */
+/** The controller accepts requests from a broker's previous incarnation. */
 
 import type { Mutant } from './mutant.ts'
 

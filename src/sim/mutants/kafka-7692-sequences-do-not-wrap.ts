@@ -1,4 +1,4 @@
-/** M63: sequence numbers do not wrap at 2^31. */
+/** Sequence numbers do not wrap at 2^31. */
 
 import type { Mutant } from './mutant.ts'
 

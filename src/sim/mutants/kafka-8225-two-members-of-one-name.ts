@@ -1,4 +1,4 @@
-/** M80: a static member that comes back does not take the place of its last life. */
+/** A restarted static member does not replace its previous instance. */
 
 import type { Mutant } from './mutant.ts'
 

@@ -1,4 +1,4 @@
-/** M74: what a fetch returns is cut at the end of the segment as it is when the bytes are there. */
+/** A fetch reads to the segment's end at completion time, ignoring the high watermark. */
 
 import type { Mutant } from './mutant.ts'
 

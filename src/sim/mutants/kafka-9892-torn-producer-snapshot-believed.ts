@@ -1,4 +1,4 @@
-/** M64: recovery believes a producer snapshot without a look at its checksum. */
+/** Recovery does not verify the checksum of a producer snapshot. */
 
 import type { Mutant } from './mutant.ts'
 

@@ -1,4 +1,4 @@
-/** M01: a follower whose log has parted from its leader’s cuts it to its own high watermark. */
+/** A follower whose log has diverged truncates to its own high watermark. */
 
 import type { Mutant } from './mutant.ts'
 

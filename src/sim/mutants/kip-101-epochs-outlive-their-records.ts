@@ -1,4 +1,4 @@
-/** Of our own numbering, for there is none: epochs stay known when a log's start moves past all their records. */
+/** Leader epochs stay in the cache after the log start offset has passed all their records. */
 
 import type { Mutant } from './mutant.ts'
 

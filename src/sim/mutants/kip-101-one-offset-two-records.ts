@@ -1,4 +1,4 @@
-/** M02: nobody looks whether the log of a follower has parted from its leader’s. */
+/** Followers never check whether their logs have diverged from the leader's. */
 
 import type { Mutant } from './mutant.ts'
 

@@ -1,4 +1,4 @@
-/** Of our own numbering, for there is none: a deletion of records is answered while its new start is in memory only. */
+/** DeleteRecords is acknowledged before the new log start offset is persisted. */
 
 import type { Mutant } from './mutant.ts'
 
@@ -6,7 +6,7 @@ export const deletionAnsweredBeforeItIsOnRecord: Mutant = {
   name: 'kip-107-deletion-answered-before-it-is-on-record',
   story:
     'DeleteRecords is acknowledged when the log start offset has moved in memory, and the checkpoint follows up to a minute later. If the broker crashes in between, the deleted records reappear.',
-  source: 'KIP-107; Kafka says so where it raises the start of a log',
+  source: 'KIP-107; a comment in Kafka, where it raises the log start offset',
   fault: 'a kill or power loss after DeleteRecords was acknowledged',
   invariants: ['S1 deletions last'],
   replace: (rules) => ({

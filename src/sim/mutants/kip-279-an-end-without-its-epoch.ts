@@ -1,4 +1,4 @@
-/** M03: logs are compared by where an epoch ends, and not by which epoch that is. */
+/** Divergence is detected by an epoch's end offset alone, without comparing the epochs. */
 
 import type { Mutant } from './mutant.ts'
 

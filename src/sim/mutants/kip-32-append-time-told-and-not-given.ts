@@ -1,4 +1,4 @@
-/** Of our own numbering, for there is none: a broker keeps the producer's time where the topic asks for its own. */
+/** The broker keeps the producer's timestamps on a topic with LogAppendTime. */
 
 import type { Mutant } from './mutant.ts'
 

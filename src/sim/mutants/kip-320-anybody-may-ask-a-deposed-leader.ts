@@ -1,4 +1,4 @@
-/** M04, M06: requests are answered whatever leader epoch they name. */
+/** The leader epoch in requests is not checked. */
 
 import type { Mutant } from './mutant.ts'
 

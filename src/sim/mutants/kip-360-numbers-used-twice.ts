@@ -1,4 +1,4 @@
-/** M84: a producer begins at sequence 0 again in the same epoch. */
+/** A producer restarts at sequence 0 without bumping its epoch. */
 
 import type { Mutant } from './mutant.ts'
 

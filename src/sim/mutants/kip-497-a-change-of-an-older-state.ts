@@ -1,4 +1,4 @@
-/** M10: the controller changes an ISR without comparing partition epochs. */
+/** The controller changes an ISR without comparing partition epochs. */
 
 import type { Mutant } from './mutant.ts'
 

@@ -1,4 +1,4 @@
-/** M77: tombstones and markers go when their time has come, whether or not every replica has copied them. */
+/** Expired tombstones and markers are removed even if a replica has not copied them. */
 
 import type { Mutant } from './mutant.ts'
 

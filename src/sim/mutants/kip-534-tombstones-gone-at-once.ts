@@ -1,4 +1,4 @@
-/** M77: tombstones and markers go with the first cleaning that finds them old enough, whenever it met them first. */
+/** Tombstones and markers get no retention time after the first cleaning that sees them. */
 
 import type { Mutant } from './mutant.ts'
 

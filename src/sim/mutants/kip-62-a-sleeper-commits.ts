@@ -1,4 +1,4 @@
-/** M78: whether who commits is still a member, and of which generation, is not asked. */
+/** The coordinator checks neither the member id nor the generation of an offset commit. */
 
 import type { Mutant } from './mutant.ts'
 

@@ -1,4 +1,4 @@
-/** M78: in which epoch who commits is a member, or was one, is not asked. */
+/** The coordinator does not check the member epoch of an offset commit. */
 
 import type { Mutant } from './mutant.ts'
 

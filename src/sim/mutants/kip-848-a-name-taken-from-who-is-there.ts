@@ -1,4 +1,4 @@
-/** M80: a member with a name of its own is replaced though it has not left. */
+/** A static member is replaced although it has not left. */
 
 import type { Mutant } from './mutant.ts'
 

@@ -1,4 +1,4 @@
-/** M79: a partition is given to its next owner before the last one has given it back. */
+/** A partition is assigned to its next owner before the previous one has revoked it. */
 
 import type { Mutant } from './mutant.ts'
 

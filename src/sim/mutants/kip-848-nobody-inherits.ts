@@ -1,4 +1,4 @@
-/** M79: a group stays in its epoch when members leave it. */
+/** The group epoch is not bumped when a member leaves. */
 
 import type { Mutant } from './mutant.ts'
 

@@ -1,4 +1,4 @@
-/** M79: a member that does not say what it has counts as having given back what it was to. */
+/** A heartbeat that omits the owned partitions counts as a confirmed revocation. */
 
 import type { Mutant } from './mutant.ts'
 

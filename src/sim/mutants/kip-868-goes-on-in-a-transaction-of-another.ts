@@ -1,4 +1,4 @@
-/** No bug on record: what KIP-868 asks of every new controller, left out. */
+/** A new controller does not abort an open metadata transaction. Constructed from KIP-868, not a reported bug. */
 
 import type { Mutant } from './mutant.ts'
 

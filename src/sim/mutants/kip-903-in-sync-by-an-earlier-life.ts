@@ -1,4 +1,4 @@
-/** M11: a replica joins an ISR by what it had before a restart. */
+/** A replica joins the ISR based on its progress before a restart. */
 
 import type { Mutant } from './mutant.ts'
 

@@ -1,4 +1,4 @@
-/** M16: the last replica in sync stays so, whatever it has lost. */
+/** The last in-sync replica stays in the ISR even if it has lost records. */
 
 import type { Mutant } from './mutant.ts'
 

@@ -1,4 +1,4 @@
-/** Of our own numbering, for there is none: whether a batch is of an older epoch of its producer is not asked. */
+/** The broker accepts batches from an earlier epoch of their producer. */
 
 import type { Mutant } from './mutant.ts'
 

@@ -1,4 +1,4 @@
-/** M34: a voter stands without asking first whether anybody would vote for it. */
+/** A voter starts an election without a pre-vote. */
 
 import type { Mutant } from './mutant.ts'
 

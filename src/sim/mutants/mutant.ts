@@ -1,22 +1,22 @@
-/** What a mutant is. */
+/** A known bug, expressed as a replacement of one or more rules. */
 
 import type { Topology } from '../swarm/nodes.ts'
 import type { Rules } from './rules.ts'
 
 export interface Mutant {
-  /** Source and story in a few words: `kafka-10471-marker-outlives-the-start`. */
+  /** The source and a short description, such as `kafka-10471-marker-outlives-the-start`. */
   readonly name: string
-  /** What somebody really shipped, and what came of it. */
+  /** The bug and its consequences. */
   readonly story: string
   readonly source: string
-  /** The least that must strike for it to show. */
+  /** The minimal faults that expose the bug. */
   readonly fault: string
   /** How many faults its smallest plans have, if that is more than three. */
   readonly faultCount?: number
-  /** The clusters it is hunted in; a single node where it is absent. */
+  /** The kind of cluster in which the bug shows soonest. Default: a single node. */
   readonly topology?: Topology
-  /** Invariants or anomalies of which one must break. */
+  /** The invariants or anomalies that the bug is expected to violate; any one of them counts. */
   readonly invariants: readonly string[]
-  /** The book with this bug put back. */
+  /** Returns the rules with this bug in them. */
   replace(rules: Rules): Rules
 }

@@ -1,4 +1,4 @@
-/** M31: a vote is answered before it is on record. */
+/** A voter responds to a Vote request before it persists its vote. */
 
 import type { Mutant } from './mutant.ts'
 

@@ -1,4 +1,4 @@
-/** M14, of the quorum: the answer to a fetch is taken in whatever role it finds the node. */
+/** A voter accepts a Fetch response to a request from an earlier epoch or role. */
 
 import type { Mutant } from './mutant.ts'
 
@@ -16,7 +16,7 @@ export const takesAnswersToAnEarlierRole: Mutant = {
     'S3 leader completeness',
     'S7 metadata matching',
     'assertions of the broker hold',
-    // A node that is told to cut committed records off refuses and fails; the leader of now never tells it to.
+    // A node refuses to truncate committed records, and halts. The current leader never asks it to.
     'the broker starts on what it left',
   ],
   replace: (rules) => ({ ...rules, quorum: { ...rules.quorum, ignoresStaleFetches: false } }),

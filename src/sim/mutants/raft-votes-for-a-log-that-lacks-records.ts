@@ -1,4 +1,4 @@
-/** M32: a vote is given without a look at the log of who asks. */
+/** A voter grants its vote without checking the candidate's log. */
 
 import type { Mutant } from './mutant.ts'
 

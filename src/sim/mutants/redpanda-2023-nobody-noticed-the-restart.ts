@@ -1,4 +1,4 @@
-/** M20: a broker that is back before it was missed counts as the one that went. */
+/** A broker that restarts within its session timeout is treated as the same incarnation. */
 
 import type { Mutant } from './mutant.ts'
 

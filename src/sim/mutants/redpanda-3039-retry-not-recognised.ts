@@ -1,4 +1,4 @@
-/** M61: a retry of a batch that is in the log is answered as out of order instead of with its offsets. */
+/** A retry of a stored batch is rejected as out of order instead of receiving its offsets. */
 
 import type { Mutant } from './mutant.ts'
 

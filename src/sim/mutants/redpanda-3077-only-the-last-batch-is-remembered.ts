@@ -1,4 +1,4 @@
-/** M61, the other half: a window of one batch, where a producer may have five in flight. */
+/** The broker remembers one batch per producer, although five may be in flight. */
 
 import { logRules } from '../../broker/log/rules.ts'
 import type { Mutant } from './mutant.ts'

@@ -13,7 +13,7 @@ export interface Rules extends BrokerRules {
   readonly streams: StreamRules
 }
 
-/** The correct book. */
+/** The correct rules. */
 export const allRules: Rules = {
   ...correctRules,
   client: clientRules,

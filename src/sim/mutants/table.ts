@@ -1,4 +1,4 @@
-/** Every mutant there is. */
+/** All mutants. */
 
 import { acknowledgedAlone } from './jepsen-2013-acknowledged-alone.ts'
 import { anyReplicaMayLead } from './jepsen-2013-any-replica-may-lead.ts'
@@ -153,7 +153,7 @@ export const mutants: readonly Mutant[] = [
   onlyLatestVersionCompared,
 ]
 
-/** The mutant of that name; undefined where there is none. */
+/** Returns the mutant with that name, or undefined if there is none. */
 export function mutantNamed(name: string): Mutant | undefined {
   return mutants.find((mutant) => mutant.name === name)
 }

@@ -1,17 +1,17 @@
 /**
- * Names: directories as the running system sees them, as they are on the platter, and the journal of changes between
- * the two. A change is a creation, a removal or a rename; a rename touches two names and happens wholly or not at all.
- * A change that survives takes with it every earlier change of the same names, so that a name never skips a state.
+ * Directories: the entries that processes see, the entries that are durable, and the journal of changes between them. A
+ * change is a creation, a removal or a rename. A rename touches two names atomically. A change survives a power loss
+ * only together with all earlier changes to the same names, so a name never skips a state.
  */
 
 import { assert } from '../../../world/assert.ts'
 import { DiskError } from '../../../world/disk.ts'
 import { FileInode } from './file-inode.ts'
 
-/** Changes that are kept apart; beyond, the kernel has written the older half on its own. */
+/** When the journal exceeds this length, its older half becomes durable, as if the kernel had written it back. */
 const JOURNAL_MAX = 4096
 
-/** What must hold of an owner's path, but for the root's, which is empty. */
+/** Holds for every path except the root, which is the empty string. */
 const VALID_COMPONENTS = 'a path has named parts only'
 
 export type Inode = FileInode | DirectoryInode
@@ -19,9 +19,9 @@ export type Inode = FileInode | DirectoryInode
 export class DirectoryInode {
   readonly kind = 'directory'
   readonly id: number
-  /** As the running system sees it. */
+  /** The entries that processes see. */
   entries = new Map<string, Inode>()
-  /** As it is on the platter. */
+  /** The entries that survive a power loss. */
   readonly durableEntries = new Map<string, Inode>()
 
   constructor(id: number) {
@@ -29,21 +29,21 @@ export class DirectoryInode {
   }
 }
 
-/** A name gets an inode, or loses it. */
+/** Links a name to an inode, or unlinks it. */
 interface EntryChange {
   readonly directory: DirectoryInode
   readonly name: string
   readonly inode: Inode | undefined
 }
 
-/** Changes that happen together, or not. */
+/** Changes that are applied atomically. */
 export interface EntryOperation {
   /** Counts the operations of this disk. */
   readonly ordinal: number
   readonly changes: readonly EntryChange[]
 }
 
-/** A place in the tree: the directory a name is, or would be, in. */
+/** A name and the directory that contains it, or would contain it. */
 export interface Place {
   readonly directory: DirectoryInode
   readonly name: string
@@ -56,12 +56,12 @@ export class DirectoryTree {
   #operations = 0
   #inodes = 0
 
-  /** Changes of names so far, durable or not; `makeDurable` takes such a count. */
+  /** The number of operations so far, durable or not. `makeDurable` takes this count. */
   get operations(): number {
     return this.#operations
   }
 
-  /** The directory or file at `path`; `NOT_FOUND`, or `NOT_A_DIRECTORY` where the way leads through a file. */
+  /** The inode at `path`. Throws `NOT_FOUND`, or `NOT_A_DIRECTORY` if a parent is a file. */
   at(path: string): Inode {
     const found = this.#walk(path)
     if (found === 'NOT_A_DIRECTORY') throw new DiskError(found, path, `${path}: a part of it is a file`)
@@ -69,20 +69,20 @@ export class DirectoryTree {
     return found
   }
 
-  /** As `at`; undefined where the path leads nowhere. */
+  /** Like `at`, but returns undefined instead of throwing. */
   find(path: string): Inode | undefined {
     const found = this.#walk(path)
     return typeof found === 'string' ? undefined : found
   }
 
-  /** The directory at `path`. Errors as `at`, and `NOT_A_DIRECTORY`. */
+  /** The directory at `path`. Throws like `at`, and `NOT_A_DIRECTORY` if it is a file. */
   directoryAt(path: string): DirectoryInode {
     const inode = this.at(path)
     if (inode.kind === 'directory') return inode
     throw new DiskError('NOT_A_DIRECTORY', path, `${path} is a file`)
   }
 
-  /** Where `path` is or would be; its directory must exist. */
+  /** Resolves `path`, which need not exist. Its parent directory must exist. */
   placeOf(path: string): Place {
     assert(path !== '', 'the root of a disk is not created, renamed or removed')
     const slash = path.lastIndexOf('/')
@@ -98,7 +98,7 @@ export class DirectoryTree {
     return file
   }
 
-  /** Creates the directory and its missing parents; `EXISTS` where one of them is a file. */
+  /** Creates the directory and its missing parents. Throws `EXISTS` if one of them is a file. */
   makeDirectory(path: string): void {
     let directory = this.root
     for (let from = 0, end = 0; path !== '' && from <= path.length; from = end + 1) {
@@ -118,7 +118,7 @@ export class DirectoryTree {
     this.#change([{ ...place, inode: undefined }])
   }
 
-  /** `from` must exist; what is at `to` is replaced. */
+  /** `from` must exist. An existing entry at `to` is replaced. */
   rename(from: Place, to: Place): void {
     this.#change([
       { ...from, inode: undefined },
@@ -126,7 +126,7 @@ export class DirectoryTree {
     ])
   }
 
-  /** The entries of the directory are durable as of the time when there were `operations` changes. */
+  /** Makes the directory's changes among the first `operations` operations durable. */
   makeDurable(directory: DirectoryInode, operations: number): void {
     const needed = new Map<DirectoryInode, Set<string>>()
     const isNeeded = ({ directory, name }: EntryChange) => needed.get(directory)?.has(name) === true
@@ -147,7 +147,9 @@ export class DirectoryTree {
     this.#journal = rest.reverse()
   }
 
-  /** The power failed: changes for which `keeps` says so survive, unless an earlier change of the same name is lost. */
+  /**
+   * Applies a power loss. An operation survives if `keeps` accepts it and no earlier change to the same name was lost.
+   */
   afterPowerLoss(keeps: (operation: EntryOperation) => boolean): void {
     const lost = new Set<string>()
     for (const operation of this.#journal) {
@@ -159,7 +161,7 @@ export class DirectoryTree {
     restore(this.root)
   }
 
-  /** Calls `act` for every file, in the order of the paths' parts. */
+  /** Calls `act` for every file, sorted by path components. */
   eachFile(act: (file: FileInode, path: string) => void): void {
     eachFileBelow(this.root, '', act)
   }
@@ -186,7 +188,7 @@ export class DirectoryTree {
   }
 }
 
-/** Calls `act` for every file at or below an inode, in the order of the paths' parts; `path` is the inode's own. */
+/** Calls `act` for every file at or below `inode`, whose path is `path`, sorted by path components. */
 export function eachFileBelow(inode: Inode, path: string, act: (file: FileInode, path: string) => void): void {
   if (inode.kind === 'file') {
     act(inode, path)
@@ -197,7 +199,7 @@ export function eachFileBelow(inode: Inode, path: string, act: (file: FileInode,
   }
 }
 
-/** Where the part of a path that begins at `from` ends, exclusive. */
+/** The exclusive end of the path component that starts at `from`. */
 function endOfPart(path: string, from: number): number {
   const slash = path.indexOf('/', from)
   return slash < 0 ? path.length : slash

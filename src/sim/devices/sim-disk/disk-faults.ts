@@ -1,8 +1,9 @@
 /**
- * Faults of a disk as verdicts. Whoever injects faults is asked before each operation; undefined lets it pass.
+ * The disk's interface for fault injection. The injector is called before each operation and returns a verdict, or
+ * undefined to let the operation pass.
  */
 
-/** What an operation is, as the small integer that is hashed. */
+/** Operation kinds and the integers that represent them in the hash. */
 export const diskOperations = {
   append: 1,
   read: 2,
@@ -22,34 +23,34 @@ export type DiskOperationKind = keyof typeof diskOperations
 export interface DiskOperation {
   readonly node: number
   readonly kind: DiskOperationKind
-  /** Of the file or directory; of a rename the old path. */
+  /** The path of the file or directory. For a rename, the old path. */
   readonly path: string
-  /** Bytes to append or to read, the size to cut to; else 0. */
+  /** The number of bytes to append or read, or the size to truncate to; otherwise 0. */
   readonly bytes: number
   /** Counts the operations of this kind on this disk, from 1. */
   readonly ordinal: number
 }
 
 export type DiskVerdict =
-  /** It takes that much longer. A synchronous operation makes its node stand still. */
+  /** The operation takes this much longer. A synchronous operation pauses its node. */
   | { readonly kind: 'delay'; readonly us: number }
-  /** The whole node stands still that long, as in a write that the kernel throttles. */
+  /** The whole node pauses for this long, as in a write that the kernel throttles. */
   | { readonly kind: 'stall'; readonly us: number }
-  /** It fails with `IO`; a failing sync drops the dirty pages. */
+  /** The operation fails with `IO`. A failed sync drops the dirty pages. */
   | { readonly kind: 'error' }
-  /** An append fails with `IO` and leaves a part of itself behind; anything else fails. */
+  /** The operation fails with `IO`. An append leaves some of its bytes in the file. */
   | { readonly kind: 'torn' }
-  /** It fails with `FULL`. */
+  /** The operation fails with `FULL`. */
   | { readonly kind: 'full' }
   /**
-   * The process is killed, or the power fails: before the operation has any effect, when part of an append is in the
-   * file or a read or sync has taken half of its time, or when it is done and its owner does not know.
+   * The process is killed or the power fails: `before` the operation has any effect, `during` it (after part of an
+   * append, or half the latency of a read or sync), or `after` it completes but before the caller is notified.
    */
   | { readonly kind: 'crash'; readonly when: 'before' | 'during' | 'after'; readonly how: 'kill' | 'powerLoss' }
 
 export type DiskInjector = (operation: DiskOperation) => DiskVerdict | undefined
 
-/** What struck, counted. */
+/** Counts of injected faults. */
 export interface DiskCounters {
   delays: number
   stalls: number

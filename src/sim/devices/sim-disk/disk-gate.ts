@@ -1,6 +1,6 @@
 /**
- * Where verdicts take effect: between what a life asks of its disk and what the disk does. Also where the life is
- * checked, and where completions become events.
+ * Sits between a process and its disk. It applies injected faults, ignores operations of dead processes, and turns
+ * completions into events.
  */
 
 import { DiskError } from '../../../world/disk.ts'
@@ -14,9 +14,9 @@ export interface AsyncOperation {
   readonly kind: DiskOperationKind
   readonly path: string
   readonly bytes?: number
-  /** What the event is. */
+  /** The kind of the completion event. */
   readonly event: number
-  /** What it takes without a fault. */
+  /** The latency without a fault. */
   readonly latencyUs: number
 }
 
@@ -29,7 +29,7 @@ export class DiskGate {
     this.incarnation = incarnation
   }
 
-  /** Performs a synchronous operation, unless a verdict or the end of the life prevents it. Throws `DiskError`. */
+  /** Performs a synchronous operation, unless a fault prevents it or the process is dead. Throws `DiskError`. */
   now(kind: DiskOperationKind, path: string, act: () => void): void {
     if (!this.incarnation.alive) return
     const verdict = this.#disk.ask(kind, path, 0)
@@ -40,8 +40,8 @@ export class DiskGate {
   }
 
   /**
-   * Before a synchronous operation: may it take place? False when the life is over. Throws what the verdict demands.
-   * `torn` and a crash `during` are the caller's, who knows the parts; both count here.
+   * Applies a verdict before a synchronous operation. Returns false if the process crashed, and throws injected errors.
+   * The caller performs the partial write of `torn` and of a crash `during` an append.
    */
   admit(verdict: DiskVerdict, path: string): boolean {
     const { counters, loop, node } = this.#disk
@@ -65,14 +65,14 @@ export class DiskGate {
     }
   }
 
-  /** After a synchronous operation. */
+  /** Applies a verdict after a synchronous operation. */
   afterwards(verdict: DiskVerdict): void {
     if (verdict.kind === 'crash' && verdict.when !== 'before') this.#crash(verdict.how)
   }
 
   /**
-   * Schedules the completion of an operation. `complete` is called in it with the error that a verdict demands, takes
-   * the effect on the disk, and returns what tells the owner.
+   * Schedules the completion of an operation. `complete` receives the injected error, if any, applies the operation to
+   * the disk, and returns a function that notifies the caller.
    */
   later(operation: AsyncOperation, complete: (failed: DiskError | undefined) => () => void): void {
     if (!this.incarnation.alive) return
@@ -90,7 +90,7 @@ export class DiskGate {
     if (verdict.kind === 'stall') this.admit(verdict, path)
     else if (verdict.kind === 'delay') counters.delays++
     if (verdict.kind === 'crash' && verdict.when === 'during') {
-      // It is under way for a while, as much else goes on, and never completes.
+      // Other events fire while the operation is in progress, and it never completes.
       loop.schedule(latencyUs >>> 1, event, this.incarnation, () => this.#crash(verdict.how))
       return
     }

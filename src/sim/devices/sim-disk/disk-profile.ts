@@ -1,28 +1,26 @@
-/**
- * How a simulated disk behaves: how long it takes, how much it holds, what a power loss leaves. A plan draws these.
- */
+/** The parameters of a simulated disk: latencies, capacity, and the effects of a power loss. The plan sets them. */
 
-/** Times in microseconds, chances per million. */
+/** Times are in microseconds, and probabilities in parts per million. */
 export interface DiskProfile {
-  /** No sync is faster. Default 400. */
+  /** The minimum duration of a sync. Default 400. */
   readonly syncMinUs: number
-  /** Mean duration of a sync; beyond the minimum it is exponential. Default 1 500. */
+  /** The mean duration of a sync. The excess over the minimum is exponentially distributed. Default 1 500. */
   readonly syncMeanUs: number
   readonly readMinUs: number
   readonly readMeanUs: number
-  /** Bytes that fit; an append beyond is `FULL`. Default: no bound. */
+  /** An append beyond this capacity fails with `FULL`. Default: unlimited. */
   readonly capacityBytes: number
-  /** Of the power losses in which each page is on its own: chance that a page is as written. Default 400 000. */
+  /** The probability that a dirty page survives, in power losses that treat pages independently. Default 400 000. */
   readonly pageKeptPerMillion: number
-  /** Chance that it is torn, sector by sector; else it is lost. Default 200 000. */
+  /** The probability that such a page is torn. A page that is neither kept nor torn is lost. Default 200 000. */
   readonly pageTornPerMillion: number
-  /** Chance that the sectors of a torn page were written in order, up to some; else each is on its own. Default 0. */
+  /** The probability that a torn page keeps a prefix of its sectors instead of a random subset. Default 0. */
   readonly tornInOrderPerMillion: number
-  /** Chance that a file's larger size is there whatever became of its pages; else any may be. Default 0. */
+  /** The probability that a file keeps the larger of its two sizes, whatever happens to its pages. Default 0. */
   readonly sizeKeptPerMillion: number
-  /** Chance that an unsynced change of names survives, in those power losses. Default 500 000. */
+  /** The probability that an unsynced directory change survives such a power loss. Default 500 000. */
   readonly entryKeptPerMillion: number
-  /** Chance that a page that a failed sync dropped has left the page cache when the process dies. Default 500 000. */
+  /** The probability that a page dropped by a failed sync is evicted when the process dies. Default 500 000. */
   readonly droppedRevertsPerMillion: number
 }
 

@@ -1,18 +1,18 @@
 /**
- * A file as a kernel and a platter have it: what is in the page cache, what is durable, and which pages differ.
+ * One file: its content in the page cache, its durable content, and the pages in which they differ.
  *
- * A page is clean, dirty (stamped with the generation in which it changed), or dropped: a sync of it failed, the kernel
- * calls it clean, and yet it was never written (fsyncgate; Rebello et al., ATC 2020). A sync covers the pages stamped up
- * to its call and the bytes that were there then, however long it takes. Beyond their sizes both contents are zeros.
- * Not here: names, chance, and what a power loss chooses (`power-loss.ts`).
+ * A page is clean, dirty (stamped with the generation in which it changed) or dropped. A page is dropped if its sync
+ * failed: the kernel considers it clean although it was never written (fsyncgate; Rebello et al., ATC 2020). A sync
+ * covers the pages and the size at the time of its call, however long it takes. Both contents are zero beyond their
+ * sizes. `power-loss.ts` decides what survives a power loss.
  */
 
 import { assert } from '../../../world/assert.ts'
 
-/** What a kernel writes at once, and what a platter does. */
+/** The kernel writes pages, but only sectors are atomic. */
 const PAGE_BYTES = 4096
 const SECTOR_BYTES = 512
-/** All sectors of a page, as bits. */
+/** A bit mask with all sectors of a page. */
 export const ALL_SECTORS = 0xff
 
 const NO_BYTES = new Uint8Array(0)
@@ -20,11 +20,11 @@ const GROWN_BYTES_MIN = 2048
 const CLEAN = 0
 const DROPPED = 0xffff_ffff
 
-/** A sync that was asked for and is not over. */
+/** A sync in progress. */
 export interface PendingSync {
-  /** Pages stamped up to here are covered. */
+  /** The sync covers pages of this generation and earlier ones. */
   readonly generation: number
-  /** Bytes that were in the file at the call, less what was cut off since. */
+  /** The file size at the call, reduced by later truncations. */
   size: number
 }
 
@@ -39,24 +39,24 @@ export interface UnreadableRange {
 export class FileInode {
   readonly kind = 'file'
   readonly id: number
-  /** Handles that are open in the present life. */
+  /** The number of handles that the current process has open. */
   openHandles = 0
-  /** False once no directory has it. */
+  /** False once the file has been unlinked. */
   linked = true
   unreadable: readonly UnreadableRange[] = []
-  /** Wall time of its machine, in milliseconds, at which the content last changed; whoever changes it says so. */
+  /** The machine's wall time of the last change, in milliseconds. The caller that changes the file sets it. */
   modifiedMs = 0
 
   #content = NO_BYTES
   #size = 0
   #durable = NO_BYTES
   #durableSize = 0
-  /** Durable bytes below this are the content's; a cut lowers it until it is synced. */
+  /** Durable bytes below this position belong to the current content. A truncation lowers it until the next sync. */
   #durableValid = 0
   /** Stamp of each page of the content. */
   #stamps = new Uint32Array(0)
   #generation = 1
-  /** No page below it is dirty or dropped. */
+  /** All pages below this index are clean. */
   #lowestUnclean = 0
   readonly #pending = new Set<PendingSync>()
 
@@ -72,7 +72,7 @@ export class FileInode {
     return this.#durableSize
   }
 
-  /** Appends up to `most` bytes of the parts. */
+  /** Appends the first `most` bytes of the parts. */
   append(parts: readonly Uint8Array[], most: number): void {
     const start = this.#size
     const end = start + most
@@ -88,7 +88,7 @@ export class FileInode {
     this.#stamp(start, end)
   }
 
-  /** Cuts the file to `size`. */
+  /** Truncates the file to `size`. */
   truncate(size: number): void {
     this.#content.fill(0, size, this.#size)
     this.#stamps.fill(CLEAN, Math.ceil(size / PAGE_BYTES))
@@ -98,7 +98,7 @@ export class FileInode {
     for (const pending of this.#pending) pending.size = Math.min(pending.size, size)
   }
 
-  /** Copies bytes from `position` on; returns how many there were. */
+  /** Copies bytes starting at `position`, and returns their count. */
   read(position: number, into: Uint8Array): number {
     const count = Math.max(0, Math.min(into.length, this.#size - position))
     if (count > 0) into.set(this.#content.subarray(position, position + count))
@@ -111,7 +111,7 @@ export class FileInode {
     return pending
   }
 
-  /** What the sync covers is durable. */
+  /** Makes the pages that the sync covers durable. */
   completeSync(sync: PendingSync): void {
     this.#pending.delete(sync)
     this.#reserveDurable(sync.size)
@@ -129,7 +129,7 @@ export class FileInode {
     this.#raiseLowestUnclean()
   }
 
-  /** The sync failed: the kernel takes its pages for clean, and will never write them. */
+  /** Fails the sync. The kernel marks its pages clean and never writes them. */
   failSync(sync: PendingSync): void {
     this.#pending.delete(sync)
     this.#eachCovered(sync, (page, stamp) => {
@@ -146,7 +146,10 @@ export class FileInode {
     return bytes
   }
 
-  /** The process died. Dropped pages for which `reverts` says so leave the page cache: what is read is what was written. */
+  /**
+   * Applies the death of the process. Dropped pages that `reverts` selects are evicted, so reads return their durable
+   * content.
+   */
   afterKill(reverts: (page: number) => boolean): void {
     this.#pending.clear()
     this.openHandles = 0
@@ -159,8 +162,8 @@ export class FileInode {
   }
 
   /**
-   * The power failed: the file has `size` bytes, which lies between the durable and the present one. Of each dirty page
-   * the sectors of `sectorsKept(page)` (a bit each) have what was written, all else what was durable.
+   * Applies a power loss. The file gets `size` bytes, between its durable and its current size. In each dirty page, the
+   * sectors in the bit mask `sectorsKept(page)` keep their new content, and the others revert to their durable content.
    */
   afterPowerLoss(size: number, sectorsKept: (page: number) => number): void {
     const left = new Uint8Array(size)
@@ -179,14 +182,14 @@ export class FileInode {
     this.#startFrom(left)
   }
 
-  /** Flips bits of a byte, in the page cache and on the platter. */
+  /** Flips bits of a byte, both in the page cache and in the durable content. */
   flip(position: number, bits: number): void {
-    assert(position < this.#size, 'rot strikes a byte that is there')
+    assert(position < this.#size, 'a corrupted byte is within the file')
     this.#content[position] = this.#content[position]! ^ bits
     if (position < this.#durableSize) this.#durable[position] = this.#durable[position]! ^ bits
   }
 
-  /** The content, uncopied: good until it changes. */
+  /** A view of the content, valid until the file changes. */
   view(): Uint8Array {
     return this.#content.subarray(0, this.#size)
   }
@@ -196,7 +199,7 @@ export class FileInode {
     return this.#content.slice(0, this.#size)
   }
 
-  /** A copy of what is durable. */
+  /** A copy of the durable content. */
   durable(): Uint8Array {
     return this.#durable.slice(0, this.#durableSize)
   }
@@ -213,7 +216,7 @@ export class FileInode {
     this.openHandles = 0
   }
 
-  /** Copies content `[from, to)`; what lies beyond the content is zeros. */
+  /** Copies content `[from, to)`, with zeros beyond its end. */
   #copyContent(into: Uint8Array, from: number, to: number): void {
     const end = Math.min(to, this.#size)
     if (from < end) into.set(this.#content.subarray(from, end), from)
@@ -267,7 +270,7 @@ export class FileInode {
   }
 }
 
-/** Most files are a few bytes, written once, and get no more room than they need; what grows again gets plenty. */
+/** Most files are small and written once, so the first allocation is exact. Later ones at least double the capacity. */
 function grown(bytes: Uint8Array, needed: number): Uint8Array<ArrayBuffer> {
   const roomy = bytes.length === 0 ? 0 : Math.max(GROWN_BYTES_MIN, 2 * bytes.length)
   const more = new Uint8Array(Math.max(needed, roomy))

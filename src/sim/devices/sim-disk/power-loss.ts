@@ -1,8 +1,9 @@
 /**
- * What a power loss leaves of a page cache. Sometimes everything, sometimes nothing, most often a mixture in which each
- * unsynced page, each file's size and each change of names is on its own: kept, lost, or (a page) torn between sectors.
- * So a page may survive behind one that did not, and a file may be longer than what was written of it.
- * Modelled on ext4 and XFS without data journalling, and a little worse (Pillai et al., OSDI 2014).
+ * Decides which unsynced data survives a power loss. Sometimes everything survives and sometimes nothing. Most often
+ * each page, file size and directory change is decided independently: kept, lost or, for a page, torn between sectors.
+ * A page may therefore survive after one that was lost, and a file may be longer than its surviving data.
+ *
+ * Modelled on ext4 and XFS without data journalling, but slightly harsher (Pillai et al., OSDI 2014).
  */
 
 import type { DrawKey, KeyedDraws } from '../../draws/keyed-draws.ts'
@@ -10,27 +11,30 @@ import type { DirectoryTree } from './directory-tree.ts'
 import type { DiskProfile } from './disk-profile.ts'
 import { ALL_SECTORS, type FileInode } from './file-inode.ts'
 
-/** How a whole thing fares: three of the eight moods are extreme, for mixtures of many pages never are. */
+/**
+ * The outcome for a whole file or journal. The two extremes are drawn explicitly, in three of eight cases, because
+ * independent draws for many pages would hardly ever produce them.
+ */
 type Survival = 'kept' | 'lost' | 'mixed'
 
-/** Items of different losses, and files within one, keep their draws apart. */
+/** Separates the draws of different power losses and of different files. */
 const INODES_MAX = 0x1_0000_0000
 
-/** Ordinals from here on say of each page in which way it is torn. */
+/** Ordinals from this one upwards decide how each page is torn. */
 const IN_ORDER = 0x8000_0000
 
-/** Says of a file whether its size was written ahead of its pages. */
+/** The ordinal that decides whether a file's size was written before its pages. */
 const SIZE_KEPT = 2
 
-/** Which draws a power loss uses. */
+/** The key of a power loss's draws. */
 export interface PowerLossDraws {
   readonly draws: KeyedDraws
   readonly node: number
-  /** The plan's item, or any number that is not used twice for this node; below 2^20. */
+  /** The id of the plan item, or any other number below 2^20 that is unique for this node. */
   readonly item: number
 }
 
-/** Decides over everything unsynced. */
+/** Applies a power loss to all unsynced data. */
 export function losePower(tree: DirectoryTree, profile: DiskProfile, loss: PowerLossDraws): void {
   const names = loss.draws.of('disk.loseNames', loss.node, loss.item)
   const survival = drawSurvival(names, 0xffff_ffff)
@@ -53,12 +57,12 @@ function loseFile(file: FileInode, profile: DiskProfile, loss: PowerLossDraws): 
     if (drawn >= profile.pageKeptPerMillion + profile.pageTornPerMillion) return 0
     const sectors = pages.below(ALL_SECTORS + 1, 2 * page + 1)
     const isInOrder = pages.chance(profile.tornInOrderPerMillion, IN_ORDER + page)
-    // The write broke off: what came first is there, the rest is not.
+    // An interrupted sequential write keeps a prefix of the sectors.
     return isInOrder ? (1 << (sectors & 7)) - 1 : sectors
   })
 }
 
-/** Between the durable and the present size, the ends often. */
+/** Draws a size between the durable and the current one, with a bias towards both ends. */
 function drawSize(file: FileInode, profile: DiskProfile, sizes: DrawKey): number {
   const low = Math.min(file.size, file.durableSize)
   const high = Math.max(file.size, file.durableSize)

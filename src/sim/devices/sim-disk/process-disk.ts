@@ -1,6 +1,6 @@
 /**
- * The disk as one life of a machine has it. Changes are made in the page cache at once; reads, syncs and locks complete
- * as events of this life. Once the life is over every method is inert.
+ * The disk as one process sees it. Changes reach the page cache immediately. Reads, syncs and locks complete as events
+ * of the process. After the process has died, every method does nothing.
  */
 
 import { assert } from '../../../world/assert.ts'
@@ -58,7 +58,7 @@ export class ProcessDisk implements Disk {
         inode.modifiedMs = this.#disk.wallMs()
       })
     }
-    // A crash may have ended this life within the call: its handles ended with it.
+    // An injected crash may have killed the process during this call.
     return inode === undefined || !this.#incarnation.alive
       ? inertFile(path)
       : new SimFile(this.#disk, this.#gate, inode, path)
@@ -105,7 +105,7 @@ export class ProcessDisk implements Disk {
   }
 
   lock(directory: string, done: (error: DiskError | undefined, lock: DiskLock | undefined) => void): void {
-    // What a life does that is over must not even use up a draw: nobody knows when its last microtasks run.
+    // A dead process must not consume a draw, because the timing of its last microtasks is not deterministic.
     if (!this.#incarnation.alive) return
     const latencyUs = this.#disk.latencyUs('read')
     this.#gate.later({ kind: 'lock', path: directory, event: EventKind.diskLock, latencyUs }, (failed) => {
@@ -151,7 +151,7 @@ export class ProcessDisk implements Disk {
   }
 }
 
-/** The operating failure of `act`; undefined where it succeeds. */
+/** Returns the `DiskError` that `act` throws, or undefined if it succeeds. */
 function failureOf(act: () => unknown): DiskError | undefined {
   try {
     act()
@@ -162,7 +162,7 @@ function failureOf(act: () => unknown): DiskError | undefined {
   }
 }
 
-/** What a life that is over gets: a file that is empty and never does anything. */
+/** The file that a dead process gets: it is empty and ignores all calls. */
 function inertFile(path: string): DiskFile {
   const nothing = (): void => undefined
   return {

@@ -1,7 +1,7 @@
 /**
- * The disk of one machine: it outlives processes, loses what was not synced when the power fails, and can be broken.
+ * The disk of one machine. It outlives processes, and loses unsynced data when the power fails.
  *
- * Whoever injects faults sets `judge` and calls the methods that break things; whoever judges looks with `peek`,
+ * Fault injection sets `injector` and calls methods such as `rot` and `slow`. Invariants inspect the disk with `peek`,
  * `durable` and `files`. A process uses it through `ProcessDisk`.
  */
 
@@ -26,13 +26,13 @@ export interface SimDiskOptions {
   readonly draws: KeyedDraws
   readonly node: number
   readonly profile?: Partial<DiskProfile> | undefined
-  /** What the machine's wall clock shows, in milliseconds. */
+  /** The machine's wall time, in milliseconds. */
   readonly wallMs: () => number
-  /** Ends the node's present life; a verdict asked for it. */
+  /** Crashes the node's current process, for a `crash` verdict. */
   readonly crash: (how: 'kill' | 'powerLoss') => void
 }
 
-/** A file that a life has open: told before a crash changes what lies on the disk. */
+/** An open file, which is notified before a crash changes the disk's content. */
 interface OpenFile {
   processEnded(): void
 }
@@ -53,16 +53,16 @@ export class SimDisk {
     powerLosses: 0,
     corruptions: 0,
   }
-  /** Asked about every operation. The fault engine's to set. */
+  /** Called before every operation. The fault engine sets it. */
   injector: DiskInjector | undefined = undefined
-  /** Bytes that fit; may be lowered and raised. */
+  /** The capacity, which may change during a run. */
   capacityBytes: number
-  /** Taken by others who use the same volume. */
+  /** The space taken by other users of the volume. */
   othersBytes = 0
   tree = new DirectoryTree()
-  /** Who has locked a directory. */
+  /** The holder of each directory lock. */
   readonly lockedBy = new Map<DirectoryInode, Incarnation>()
-  /** Files that the present life has open. */
+  /** The files that the current process has open. */
   readonly openFiles = new Set<OpenFile>()
 
   readonly #latency: DrawKey
@@ -83,24 +83,24 @@ export class SimDisk {
     this.#latency = options.draws.of('disk.latency', options.node, 0)
   }
 
-  /** Bytes in files that have a name. */
+  /** The total size of all linked files. */
   get usedBytes(): number {
     return this.#usedBytes
   }
 
-  /** What is left; negative where others have taken more than there was. */
+  /** The free space. It is negative if other users have taken more than was free. */
   get freeBytes(): number {
     return this.capacityBytes - this.othersBytes - this.#usedBytes
   }
 
-  /** As a process sees it; a disk without a bound tells nothing. */
+  /** The volume as a process sees it. A disk of unlimited capacity reports -1. */
   get volume(): DiskVolume {
     const { capacityBytes } = this
     if (capacityBytes === Number.MAX_SAFE_INTEGER) return { totalBytes: -1, usableBytes: -1 }
     return { totalBytes: capacityBytes, usableBytes: Math.max(this.freeBytes, 0) }
   }
 
-  /** An operation begins: it enters the hash, and the judge is asked about it. */
+  /** Hashes the start of an operation and returns the injector's verdict on it. */
   ask(kind: DiskOperationKind, path: string, bytes: number): DiskVerdict | undefined {
     this.loop.hash.note(diskOperations[kind] + bytes * 16)
     if (this.injector === undefined) return undefined
@@ -109,19 +109,19 @@ export class SimDisk {
     return this.injector({ node: this.node, kind, path, bytes, ordinal })
   }
 
-  /** A file that has a name grew, or shrank where negative. */
+  /** Accounts for a change of a file's size. */
   resized(file: FileInode, byBytes: number): void {
     if (file.linked) this.#usedBytes += byBytes
   }
 
-  /** A file has lost its name. */
+  /** Accounts for an unlinked file. */
   unlinked(file: FileInode): void {
     if (!file.linked) return
     file.linked = false
     this.#usedBytes -= file.size
   }
 
-  /** How long the next sync or read takes. */
+  /** Draws the latency of the next sync or read. */
   latencyUs(kind: 'sync' | 'read'): number {
     const { syncMinUs, syncMeanUs, readMinUs, readMeanUs } = this.profile
     const least = kind === 'sync' ? syncMinUs : readMinUs
@@ -130,7 +130,7 @@ export class SimDisk {
     return least + beyond + (this.loop.nowUs < this.#slowUntilUs ? this.#slowByUs : 0)
   }
 
-  /** The process died: the page cache lives on, but for pages that a failed sync dropped. `item` keys the draws. */
+  /** Applies a kill. The page cache survives, except for pages that a failed sync dropped. `item` keys the draws. */
   processKill(item: number): void {
     this.#processEnded()
     this.tree.eachFile((file) => {
@@ -139,7 +139,7 @@ export class SimDisk {
     })
   }
 
-  /** The power failed: what was not synced is kept, lost or torn. `item` (below 2^20) keys the draws. */
+  /** Applies a power loss: unsynced data is kept, lost or torn. `item` (below 2^20) keys the draws. */
   powerLoss(item: number): void {
     this.counters.powerLosses++
     this.#processEnded()
@@ -151,14 +151,14 @@ export class SimDisk {
     })
   }
 
-  /** The disk is replaced by an empty one. No process may be using it. */
+  /** Replaces the disk with an empty one. No process may be using it. */
   wipe(): void {
     this.#processEnded()
     this.tree = new DirectoryTree()
     this.#usedBytes = 0
   }
 
-  /** A byte rots: one of its bits flips and stays flipped. `bit` is in [0, 8). False where there is no such byte. */
+  /** Flips one bit, in [0, 8), permanently. Returns false if the byte does not exist. */
   rot(path: string, position: number, bit: number): boolean {
     const file = this.#find(path)
     if (file?.kind !== 'file' || position >= file.size) return false
@@ -168,7 +168,7 @@ export class SimDisk {
     return true
   }
 
-  /** Bytes `[from, to)` cannot be read: once, or from now on. False where there is no such file. */
+  /** Makes bytes `[from, to)` unreadable, once or permanently. Returns false if the file does not exist. */
   breakReads(path: string, range: { readonly from: number; readonly to: number; readonly once: boolean }): boolean {
     const file = this.#find(path)
     if (file?.kind !== 'file') return false
@@ -182,7 +182,7 @@ export class SimDisk {
     this.#slowUntilUs = untilUs
   }
 
-  /** Reads work again and nothing is slow; rot stays. */
+  /** Ends read errors, slowness and any shortage of space. Flipped bits stay flipped. */
   repair(): void {
     this.tree.eachFile((file) => {
       file.unreadable = []
@@ -192,24 +192,24 @@ export class SimDisk {
     this.othersBytes = 0
   }
 
-  /** A copy of what is in a file now. Errors: `NOT_FOUND`. */
+  /** A copy of a file's current content. Throws `NOT_FOUND`. */
   peek(path: string): Uint8Array {
     return this.#file(path).content()
   }
 
-  /** What is in a file of a directory at the root now, uncopied: good until the file changes. Undefined where there is no such file. */
+  /** A view of a file in a top-level directory, valid until the file changes. Undefined if the file does not exist. */
   look(directory: string, name: string): Uint8Array | undefined {
     const within = this.tree.root.entries.get(directory)
     const inode = within?.kind === 'directory' ? within.entries.get(name) : undefined
     return inode?.kind === 'file' ? inode.view() : undefined
   }
 
-  /** A copy of what is certain to be left of a file by a power loss, provided that its name is. Errors: `NOT_FOUND`. */
+  /** A copy of the content that survives any power loss, provided that the file's name does. Throws `NOT_FOUND`. */
   durable(path: string): Uint8Array {
     return this.#file(path).durable()
   }
 
-  /** Bytes in pages that are not durable; of one file, or of all. Costs a look at every such page. */
+  /** The number of bytes in pages that are not durable, in one file or in all. Linear in the number of such pages. */
   unsyncedBytes(path?: string): number {
     if (path !== undefined) return this.#file(path).unsyncedBytes()
     let bytes = 0
@@ -219,19 +219,19 @@ export class SimDisk {
     return bytes
   }
 
-  /** Names of the directories at the root, in order. */
+  /** The sorted names of the top-level directories. */
   directories(): readonly string[] {
     const { entries } = this.tree.root
     return [...entries.keys()].filter((name) => entries.get(name)!.kind === 'directory').sort()
   }
 
-  /** Names in a directory at the root, in the order in which they came to be; none where there is no such directory. */
+  /** The names in a top-level directory, in order of creation. Empty if the directory does not exist. */
   filesIn(directory: string): readonly string[] {
     const inode = this.tree.root.entries.get(directory)
     return inode?.kind === 'directory' ? [...inode.entries.keys()] : []
   }
 
-  /** Paths of all files, in the order of their parts. */
+  /** The paths of all files, sorted by path components. */
   files(): readonly string[] {
     const paths: string[] = []
     this.tree.eachFile((_, path) => paths.push(path))

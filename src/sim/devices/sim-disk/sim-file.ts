@@ -1,6 +1,6 @@
 /**
- * One open file of a simulated disk. Appends go to the page cache and cost no time unless a verdict says so; a read
- * copies what is there when it completes.
+ * An open file on a simulated disk. Appends go to the page cache and take no time, unless a fault delays them. A read
+ * returns the content at the time when it completes.
  */
 
 import { assert } from '../../../world/assert.ts'
@@ -11,7 +11,9 @@ import type { DiskGate } from './disk-gate.ts'
 import type { FileInode } from './file-inode.ts'
 import type { SimDisk } from './sim-disk.ts'
 
-/** A buffer lent to a read is spoilt, at its beginning, so that whoever looks too early sees it. */
+/**
+ * The start of a read buffer is overwritten with this byte, to expose callers that use it before the read completes.
+ */
 const POISON = 0xdb
 const POISONED_BYTES_MAX = 64
 
@@ -23,7 +25,7 @@ export class SimFile implements DiskFile {
   readonly #inode: FileInode
   #closed = false
   #torn = false
-  /** What the file held when its life ended. */
+  /** The size of the file when its process died. */
   #finalSize: number | undefined
 
   constructor(disk: SimDisk, gate: DiskGate, inode: FileInode, path: string) {
@@ -40,7 +42,7 @@ export class SimFile implements DiskFile {
     return this.#finalSize ?? this.#inode.size
   }
 
-  /** The life that has it open is over: what a crash, or another life, makes of the file it does not see. */
+  /** Freezes the size, so that a dead process does not see changes made by the crash or by later processes. */
   processEnded(): void {
     this.#finalSize = this.#inode.size
   }
@@ -99,7 +101,7 @@ export class SimFile implements DiskFile {
 
   truncate(size: number): void {
     if (!this.#gate.incarnation.alive) return
-    assert(Number.isSafeInteger(size) && size >= 0 && size <= this.size, 'a file is cut to at most its present size')
+    assert(Number.isSafeInteger(size) && size >= 0 && size <= this.size, 'truncation does not extend a file')
     this.#checkWritable()
     this.#gate.now('truncate', this.path, () => {
       this.#disk.loop.hash.note(size)
@@ -125,7 +127,7 @@ export class SimFile implements DiskFile {
     this.#disk.resized(this.#inode, bytes)
   }
 
-  /** False when the life is over. */
+  /** Returns false if the process crashed. */
   #admitAppend(verdict: DiskVerdict, parts: readonly Uint8Array[], bytes: number): boolean {
     if (verdict.kind === 'torn') {
       this.#torn = true
@@ -141,7 +143,7 @@ export class SimFile implements DiskFile {
     return this.#gate.admit(verdict, this.path)
   }
 
-  /** How many of the bytes of an append that breaks off are in the file. */
+  /** Draws how many bytes of an interrupted append reach the file. */
   #partOf(bytes: number): number {
     return this.#disk.draws.of('disk.part', this.#disk.node, this.#inode.id).below(bytes + 1, this.size % 0x1_0000_0000)
   }

@@ -1,6 +1,6 @@
 /**
- * One event that is set, moved and called off as what it waits for changes. Setting it to where it is already costs
- * nothing and keeps its place among the events of its instant.
+ * A single event that can be rescheduled or cancelled. Setting it to its current time does nothing, so it keeps its
+ * position among the events of that instant.
  */
 
 import { EventKind } from '../../loop/event-kinds.ts'
@@ -13,7 +13,7 @@ export class Alarm {
   #event: ScheduledEvent | undefined = undefined
   #atUs = 0
 
-  /** `ring` is called each time the alarm goes off; it may set it anew. */
+  /** `ring` is called each time the alarm fires, and may set it again. */
   constructor(loop: EventLoop, ring: () => void) {
     this.#loop = loop
     this.#fire = () => {
@@ -22,7 +22,7 @@ export class Alarm {
     }
   }
 
-  /** Goes off at `atUs`, or now where that is past, as an event of `owner`; not at all at `NEVER`. */
+  /** Schedules the alarm as an event of `owner` at `atUs`, or now if that has passed. `NEVER` cancels it. */
   set(atUs: number, owner: EventOwner): void {
     if (this.#event !== undefined) {
       if (this.#atUs === atUs && this.#event.owner === owner) return

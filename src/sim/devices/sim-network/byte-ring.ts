@@ -1,6 +1,6 @@
 /**
- * A growing first-in-first-out buffer of bytes: what a direction of a connection has taken and not yet delivered.
- * Copies in and copies out, so that neither side's buffers are shared.
+ * A growable ring buffer for the bytes that one direction of a connection has not yet delivered. It copies on both
+ * write and read, so that the two sides never share a buffer.
  */
 
 import { assert } from '../../../world/assert.ts'
@@ -49,13 +49,13 @@ export class ByteRing {
     if (this.#length === 0) this.#head = 0
   }
 
-  /** Forgets the last `count` bytes. */
+  /** Discards the last `count` bytes. */
   dropLast(count: number): void {
     assert(count <= this.#length, 'no more is dropped from a ring than it holds')
     this.#length -= count
   }
 
-  /** Forgets everything, and gives the memory back. */
+  /** Discards all bytes and releases the memory. */
   clear(): void {
     this.#bytes = new Uint8Array(0)
     this.#head = 0

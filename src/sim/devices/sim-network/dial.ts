@@ -1,8 +1,9 @@
 /**
- * One attempt to connect. States: asking (the question travels, and is asked again at growing intervals while nobody
- * answers) → answered (accepted or refused) or given up at the deadline. The question takes a latency, and so does the
- * answer; an accepted connection exists at the listener's side before the opener knows.
- * Source: RFC 9293 §3.5; the intervals are Linux's (1 s, doubling).
+ * One connection attempt. States: connecting (the SYN is retransmitted at growing intervals while there is no response)
+ * → accepted, refused, or timed out. The SYN and the response each take one latency, so the listener has the connection
+ * before the opener does.
+ *
+ * Source: RFC 9293 §3.5. The intervals are Linux's: 1 s, doubling.
  */
 
 import type { Address, ConnectionOwner } from '../../../world/network.ts'
@@ -18,11 +19,11 @@ import type { Wire } from './wire.ts'
 
 const FIRST_INTERVAL_US = 1_000_000
 
-/** Who connects, and where to. */
+/** The source and destination of an attempt. */
 export interface DialOptions {
   readonly incarnation: Incarnation
   readonly opener: Host
-  /** Undefined where no machine has the name. */
+  /** Undefined if no machine has that host name. */
   readonly target: Host | undefined
   readonly address: Address
   readonly connection: number
@@ -45,7 +46,7 @@ export class Dial {
     const { opener, target, address, connection, pairOrdinal } = options
     const [from, to] = [opener.node, target?.node ?? NO_NODE]
     this.#identity = { from, to, connection, pairOrdinal, byOpener: true, port: address.port }
-    // The question's latencies are keyed apart, so that asking again moves none of the connection's own.
+    // The SYN's latencies have their own key, so that retransmissions do not shift the connection's draws.
     this.#draws = new PipeDraws(wire, { ...this.#identity, pairOrdinal: -1 - pairOrdinal })
     this.endpoint = new Endpoint(wire, options.incarnation, address, owner)
     const [out, back] = [new Pipe(wire, this.#identity), new Pipe(wire, oppositeOf(this.#identity))]
@@ -54,7 +55,7 @@ export class Dial {
     joinSender(this.endpoint, out)
   }
 
-  /** Asks. */
+  /** Sends the first SYN. */
   start(): void {
     const { loop, profile, injector, counters } = this.#wire
     const { from, to, connection, port } = this.#identity
@@ -73,21 +74,21 @@ export class Dial {
       loop.schedule(2 * this.#draws.latencyUs(), EventKind.network, nobody, () => this.#fail('REFUSED'))
     } else {
       if (verdict !== undefined) counters.delays++
-      this.#ask(target, loop.nowOf(incarnation) + (verdict?.us ?? 0))
+      this.#sendSyn(target, loop.nowOf(incarnation) + (verdict?.us ?? 0))
     }
   }
 
-  #ask(target: Host, departUs: number): void {
+  #sendSyn(target: Host, departUs: number): void {
     const atUs = departUs + this.#draws.latencyUs()
     this.#wire.loop.scheduleAt(atUs, EventKind.network, nobody, () => this.#arrive(target))
   }
 
-  /** The question is at the target's host, if it gets there. */
+  /** The SYN arrives, unless the target is off or partitioned away. */
   #arrive(target: Host): void {
     if (this.endpoint.gone) return
     const { loop } = this.#wire
     if (!target.up || this.#wire.blockedUntilUs(this.#identity.from, this.#identity.to) > loop.nowUs) {
-      this.#ask(target, loop.nowUs + this.#intervalUs)
+      this.#sendSyn(target, loop.nowUs + this.#intervalUs)
       this.#intervalUs *= 2
       return
     }
@@ -97,7 +98,7 @@ export class Dial {
     else loop.schedule(this.#draws.latencyUs(), EventKind.network, nobody, () => this.#fail('REFUSED'))
   }
 
-  /** The listener's side comes to be; its process hears of it, and the opener a latency later. */
+  /** Creates the listener's endpoint. Its process is notified now, and the opener one latency later. */
   #accept(target: Host, listener: OpenListener): void {
     const { loop } = this.#wire
     const { opener } = this.#options
@@ -120,13 +121,13 @@ export class Dial {
     if (this.endpoint.gone) return
     const { host, port } = this.#options.address
     this.#wire.counters.refused++
-    this.endpoint.fail(code, code === 'REFUSED' ? `nobody listens at ${host}:${port}` : `no machine is called ${host}`)
+    this.endpoint.fail(code, code === 'REFUSED' ? `nothing is listening at ${host}:${port}` : `unknown host ${host}`)
   }
 
   #giveUp(): void {
     this.#wire.counters.timedOut++
     this.endpoint.out.breakOff(this.#wire.loop.nowUs)
-    this.endpoint.broken('TIMED_OUT', 'nobody has needsReset')
+    this.endpoint.broken('TIMED_OUT', 'the connection attempt timed out')
   }
 }
 

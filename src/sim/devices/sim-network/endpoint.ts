@@ -1,9 +1,9 @@
 /**
  * One side of a simulated connection, as its owner sees it.
  *
- * States: connecting → established (`established`, or from the start where accepted) → gone. It is gone when both sides
- * have ended, when either resets, when an attempt fails, or when its process dies; then it takes nothing, and what still
- * arrives is answered by its kernel. The last thing its owner hears is `closed`, unless its life ended.
+ * States: connecting → established (`established`; an accepted endpoint starts here) → gone. An endpoint is gone when
+ * both sides have ended, either side resets, the attempt fails, or its process dies. It then accepts no data, and its
+ * kernel responds to whatever still arrives. The owner's last callback is `closed`, unless its process has died.
  */
 
 import { assert } from '../../../world/assert.ts'
@@ -18,11 +18,11 @@ import type { Wire } from './wire.ts'
 export class Endpoint implements Connection {
   readonly incarnation: Incarnation
   readonly remote: Address
-  /** Who is told; for an accepted connection undefined until the listener has named one. */
+  /** Receives the callbacks. For an accepted connection, it is undefined until the listener has returned an owner. */
   owner: ConnectionOwner | undefined
   out!: Pipe
   in!: Pipe
-  /** When an attempt that nobody answers fails. */
+  /** The timeout of the connection attempt. */
   deadline: ScheduledEvent | undefined
 
   readonly #wire: Wire
@@ -39,7 +39,7 @@ export class Endpoint implements Connection {
     this.owner = owner
   }
 
-  /** Over: the owner hears nothing more than `closed`. */
+  /** True once the connection has ended. `closed` is the only callback that may follow. */
   get gone(): boolean {
     return this.#gone
   }
@@ -82,25 +82,25 @@ export class Endpoint implements Connection {
     this.#closeSoon(undefined)
   }
 
-  /** The process died: its kernel ends or resets the connection, or, without power, says nothing at all. */
+  /** Applies the death of the process. Its kernel sends a FIN or a reset, or nothing after a power loss. */
   die(how: 'kill' | 'powerLoss'): void {
     if (this.#gone) return
     this.#leave()
     this.out.dropUnsent()
     if (how === 'powerLoss') return
-    // A kernel that drops bytes which the process never took must reset (RFC 2525 §2.17).
+    // A kernel that discards unread bytes must send a reset (RFC 2525 §2.17).
     if (this.out.killResets() || this.in.hasUnreadBytes()) this.out.breakOff(this.#wire.loop.nowUs)
     else this.out.end()
   }
 
-  /** The attempt failed, before anything was established. */
+  /** Fails the connection attempt. */
   fail(code: NetworkErrorCode, message: string): void {
     if (!this.#gone) this.#closeSoon(new NetworkError(code, message))
   }
 
-  /** Where the next bytes go; undefined when the owner has no place for them any more. */
+  /** The buffer for the next bytes, or undefined if the owner has paused or closed the connection. */
   buffer(): Uint8Array | undefined {
-    // A listener that threw has named no owner.
+    // There is no owner if the listener threw.
     if (this.owner === undefined) this.reset()
     const buffer = this.owner?.receiveBuffer()
     assert(buffer === undefined || buffer.length > 0, 'a receive buffer has room for at least one byte')
@@ -123,13 +123,13 @@ export class Endpoint implements Connection {
     this.#closeIfBothEnded()
   }
 
-  /** The connection breaks under the owner; called within an event of this life. */
+  /** Closes the connection with an error. Must be called during an event of this endpoint's process. */
   broken(code: NetworkErrorCode, message: string): void {
     this.#leave()
     this.owner?.closed(new NetworkError(code, `${this.remote.host}:${this.remote.port}: ${message}`))
   }
 
-  /** Everything queued is on its way. */
+  /** Called when all queued bytes have been sent. */
   allSent(): void {
     if (this.#gone) return
     if (this.#wantsWritable) {

@@ -1,20 +1,17 @@
-/**
- * One machine's place in the network: its name, whether it is on, its ports, the connections of the process that runs
- * on it. Outlives the process.
- */
+/** The network state of one machine: its name, power, ports and connections. It outlives processes. */
 
 import type { Connection, ConnectionOwner } from '../../../world/network.ts'
 import type { Incarnation } from '../incarnation.ts'
 import type { Endpoint } from './endpoint.ts'
 
-/** First of the ports that are handed out, and how many there are (as Linux does by default). */
+/** Linux's default range of ephemeral ports. */
 const PORT_FIRST = 32_768
 const PORT_COUNT = 28_232
 
-/** A process listens at a port. */
+/** A listening socket. */
 export interface OpenListener {
   readonly incarnation: Incarnation
-  /** False until the process was told the address, and after it closed the listener. */
+  /** True from the time when the process receives its address until it closes the listener. */
   open: boolean
   readonly accept: (connection: Connection) => ConnectionOwner
 }
@@ -22,10 +19,10 @@ export interface OpenListener {
 export class Host {
   readonly node: number
   readonly name: string
-  /** Has the machine power? A host that is off answers nothing. */
+  /** False while the machine has no power. It then responds to nothing. */
   up = true
   readonly listeners = new Map<number, OpenListener>()
-  /** Of the present life, in the order in which they came to be. */
+  /** The endpoints of the current process, in order of creation. */
   readonly endpoints = new Set<Endpoint>()
   #portsTaken = 0
 
@@ -34,12 +31,12 @@ export class Host {
     this.name = name
   }
 
-  /** Does this name mean this host, seen from itself? */
+  /** True if a process on this host can bind to `name`. */
   answersTo(name: string): boolean {
     return name === this.name || isOwnName(name) || name === '' || name === '0.0.0.0' || name === '::'
   }
 
-  /** A port that nobody listens at. */
+  /** Returns an ephemeral port without a listener. */
   freePort(): number {
     for (;;) {
       const port = PORT_FIRST + (this.#portsTaken++ % PORT_COUNT)
@@ -48,7 +45,7 @@ export class Host {
   }
 }
 
-/** Names by which every host means itself. */
+/** True for the names of the loopback interface. */
 export function isOwnName(name: string): boolean {
   return name === 'localhost' || name === '127.0.0.1' || name === '::1'
 }

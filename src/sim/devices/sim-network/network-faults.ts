@@ -1,22 +1,22 @@
 /**
- * Faults of the network as verdicts. Whoever injects faults is asked about each attempt to connect, each `send` (it
- * sees the bytes, so that a trigger can be "the third Fetch from 2 to 1") and each segment; undefined lets it pass.
- * The network applies verdicts and draws nothing for them.
+ * The network's interface for fault injection. The injector is called for each connection attempt, each `send` and each
+ * segment. It sees the sent bytes, so that a trigger can be "the third Fetch from 2 to 1". It returns a verdict, or
+ * undefined to let the operation pass. The network applies verdicts without further draws.
  */
 
 /** One direction of one connection. */
 export interface Flow {
-  /** Node that sends. */
+  /** The sending node. */
   readonly from: number
-  /** Node that receives. */
+  /** The receiving node. */
   readonly to: number
-  /** Counted from 1 over the run, in the order in which connections were asked for. */
+  /** Numbers the run's connections from 1, in the order of their attempts. */
   readonly connection: number
-  /** True for the direction of the side that connected: requests, for Kafka. */
+  /** True if the sender opened the connection. In Kafka's protocol, this direction carries requests. */
   readonly byOpener: boolean
-  /** Port that was connected to. */
+  /** The listener's port. */
   readonly port: number
-  /** Bytes that were sent in this direction before, or delivered: see the method it is handed to. */
+  /** The bytes sent so far in this direction. In `onSend`, this excludes the parts being sent. */
   readonly sentBytes: number
   readonly deliveredBytes: number
 }
@@ -29,16 +29,16 @@ export interface ConnectAttempt {
 }
 
 export type ConnectVerdict =
-  /** Answered as if nobody listened. */
+  /** The attempt is refused, as if nothing were listening. */
   | { readonly kind: 'refuse' }
   /** The attempt arrives that much later. */
   | { readonly kind: 'delay'; readonly us: number }
-  /** Never answered: the attempt times out. */
+  /** The attempt gets no response and times out. */
   | { readonly kind: 'blackhole' }
 
 /**
- * These bytes, and all behind them, arrive that much later. With `resetsSender` the sender sees a reset at once, as from a
- * proxy that still forwards what it has read; the receiver sees it after these bytes.
+ * Delays these bytes and all later ones. With `resetsSender`, the sender sees a reset immediately and the receiver sees
+ * it after these bytes, as with a proxy that still forwards what it has read.
  */
 export interface Delay {
   readonly kind: 'delay'
@@ -48,30 +48,30 @@ export interface Delay {
 
 export type SegmentVerdict =
   | Delay
-  /** Nothing of this direction arrives before `untilUs`; `NEVER` for ever. */
+  /** Nothing arrives in this direction before `untilUs`, which may be `NEVER`. */
   | { readonly kind: 'stall'; readonly untilUs: number }
   /** These bytes are lost and both sides see a reset. */
   | { readonly kind: 'reset' }
-  /** These bytes are delivered; then both sides see a reset, so that no answer ever arrives. */
+  /** These bytes are delivered, and then both sides see a reset, so no response arrives. */
   | { readonly kind: 'resetAfter' }
 
 export interface NetworkInjector {
   onConnect?(attempt: ConnectAttempt): ConnectVerdict | undefined
-  /** Before the parts of one `send` are queued. The parts must not be changed and not be kept. */
+  /** Called before the parts of a `send` are queued. It must not modify or retain them. */
   onSend?(flow: Flow, parts: readonly Uint8Array[]): SegmentVerdict | undefined
-  /** Before `count` bytes are put on the wire. */
+  /** Called before a segment of `count` bytes is sent. */
   onSegment?(flow: Flow, count: number): SegmentVerdict | undefined
-  /** After bytes were delivered, and before the receiver is told. */
+  /** Called after bytes were delivered, before the receiver is notified. */
   onDelivered?(flow: Flow): void
 }
 
-/** Directions of connections, by nodes; what is absent matches any node. */
+/** Selects directions of connections. An absent field matches any node. */
 export interface FlowFilter {
   readonly from?: number
   readonly to?: number
 }
 
-/** What struck, counted. */
+/** Counts of traffic and injected faults. */
 export interface NetworkCounters {
   connects: number
   refused: number

@@ -1,36 +1,37 @@
 /**
- * How a simulated network behaves when nobody breaks it: latencies, buffers, how bytes are cut. A plan draws these.
+ * The parameters of a simulated network without injected faults: latencies, buffers and segmentation. The plan sets
+ * them.
  */
 
-/** Times in microseconds, sizes in bytes, chances per million. */
+/** Times are in microseconds, sizes in bytes, and probabilities in parts per million. */
 export interface NetworkProfile {
-  /** No segment between two machines is faster. Default 200. */
+  /** The minimum one-way latency between two machines. Default 200. */
   readonly latencyMinUs: number
-  /** Mean one-way latency, at least the minimum; beyond the minimum it is exponential. Default 500. */
+  /** The mean one-way latency. The excess over the minimum is exponentially distributed. Default 500. */
   readonly latencyMeanUs: number
-  /** Latency of a connection of a machine with itself. Default 20. */
+  /** The mean latency of a loopback connection. Default 20. */
   readonly loopbackLatencyUs: number
-  /** Chance that a segment is cut at a drawn byte. Default 50 000. */
+  /** The probability that a segment is split at a random byte. Default 50 000. */
   readonly splitPerMillion: number
-  /** No segment is longer. Default 65 536. */
+  /** The maximum segment size. Default 65 536. */
   readonly segmentBytesMax: number
-  /** Bytes on their way to, or waiting at, a receiver. What is beyond stays with the sender. Default 262 144. */
+  /** The limit on bytes in flight or unread. Further bytes stay with the sender. Default 262 144. */
   readonly receiveWindowBytes: number
-  /** More unsent bytes than this make `send` ask the caller to wait. Default 65 536. */
+  /** `send` returns false if more bytes than this are unsent. Default 65 536. */
   readonly sendBufferBytes: number
-  /** Chance that bytes under way when a sender resets are lost rather than delivered before the reset. Default 500 000. */
+  /** The probability that a reset discards the bytes in flight instead of following them. Default 500 000. */
   readonly resetLosesPerMillion: number
-  /** Chance that a killed process's connections end by a reset rather than by an end. Default 500 000. */
+  /** The probability that a killed process's connection ends with a reset instead of a FIN. Default 500 000. */
   readonly killResetsPerMillion: number
-  /** After how long an attempt that nobody answers fails. Default 30 s. */
+  /** The timeout of a connection attempt. Default 30 s. */
   readonly connectTimeoutUs: number
-  /** After how long a sender gives up on bytes that nobody takes. Default 900 s. */
+  /** The time after which a sender gives up on unacknowledged bytes. Default 900 s. */
   readonly giveUpUs: number
-  /** By how much, at most, bytes that were held arrive after they could: senders try again at intervals. Default 200 000. */
+  /** The longest wait for the next retransmission after a stall or partition ends. Default 200 000. */
   readonly retransmitLagMaxUs: number
   /**
-   * Chance that the last bytes of what is sent are lost and sent again, until everything is healed: it holds up all that
-   * follow on their connection, for 0.2 s, or, where that was lost too, 0.6, 1.4, 3 or 6.2 s (RFC 6298). Default 0.
+   * The probability, until the network is healed, that the last segment of a send is lost and retransmitted. This
+   * delays the connection by 0.2 s, or after repeated losses by 0.6, 1.4, 3 or 6.2 s (RFC 6298). Default 0.
    */
   readonly resentPerMillion: number
 }

@@ -1,6 +1,6 @@
 /**
- * What one direction of a connection holds: bytes that wait with the sender, and segments on their way or waiting at the
- * receiver. The bytes of both lie in one ring, those of the segments first.
+ * The data in one direction of a connection: unsent bytes, and segments that are in flight or unread. One ring holds
+ * the bytes of both, those of the segments first.
  */
 
 import { ByteRing } from './byte-ring.ts'
@@ -13,29 +13,29 @@ export class PipeBuffer {
   /** When the last segment arrives. */
   lastArriveUs = 0
 
-  /** Bytes that are not yet on their way. */
+  /** Bytes that have not been sent yet. */
   get unsentBytes(): number {
     return this.#ring.length - this.#inFlightBytes
   }
 
-  /** Bytes on their way, or arrived and not taken. */
+  /** Bytes that are in flight, or have arrived and are unread. */
   get inFlightBytes(): number {
     return this.#inFlightBytes
   }
 
-  /** Takes a copy of the parts, to wait with the sender. */
+  /** Queues a copy of the parts as unsent bytes. */
   take(parts: readonly Uint8Array[]): void {
     for (const part of parts) this.#ring.write(part)
   }
 
-  /** Puts a segment with `count` of the waiting bytes on its way; it arrives no earlier than the one before. */
+  /** Sends `count` of the unsent bytes as a segment, which arrives no earlier than the previous one. */
   launch(kind: SegmentKind, count: number, departUs: number, arriveUs: number): void {
     this.lastArriveUs = Math.max(arriveUs, this.lastArriveUs)
     this.#inFlightBytes += count
     this.segments.push(kind, count, departUs, this.lastArriveUs)
   }
 
-  /** Moves into the buffer what has arrived at `nowUs`, as far as it fits; returns how many bytes. */
+  /** Moves the bytes that have arrived by `nowUs` into the buffer, as far as they fit. Returns their count. */
   unload(buffer: Uint8Array, nowUs: number): number {
     const count = Math.min(buffer.length, this.segments.arrivedBytes(nowUs))
     this.#ring.read(buffer, count)
@@ -44,7 +44,7 @@ export class PipeBuffer {
     return count
   }
 
-  /** Forgets what waits with the sender, and what leaves it only after `nowUs`. */
+  /** Discards the unsent bytes and the segments that depart after `nowUs`. */
   dropUnsent(nowUs: number): void {
     this.#ring.dropLast(this.unsentBytes)
     const undeparted = this.segments.dropDepartingAfter(nowUs)
@@ -52,13 +52,13 @@ export class PipeBuffer {
     this.#inFlightBytes -= undeparted
   }
 
-  /** What is on its way arrives at `latestUs` at the latest. */
+  /** Makes all segments in flight arrive by `latestUs`. */
   clampArrivals(latestUs: number): void {
     this.lastArriveUs = Math.min(this.lastArriveUs, latestUs)
     this.segments.clampArrivals(latestUs)
   }
 
-  /** Forgets everything. */
+  /** Discards all data. */
   clear(): void {
     this.segments.clear()
     this.#ring.clear()

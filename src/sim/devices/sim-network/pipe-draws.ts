@@ -1,18 +1,18 @@
 /**
- * The chance in one direction of a connection: how long a segment takes, where it is cut, what a reset loses. Keyed by
- * the pair of nodes and the ordinal of the connection between them, so that no other connection moves these draws.
+ * The random draws for one direction of a connection: latencies, segment sizes, and the effect of a reset. They are
+ * keyed by the pair of nodes and the ordinal of the connection between them, so other connections do not affect them.
  */
 
 import type { DrawKey } from '../../draws/keyed-draws.ts'
 import type { PipeIdentity } from './pipe-identity.ts'
 import type { Wire } from './wire.ts'
 
-/** Nodes are numbered below this, so that a pair of them is one actor. */
+/** Node ids are below this limit, so that a pair of them fits in one integer. */
 export const NODES_MAX = 65_536
 
-/** How long a sender waits before it sends again what was not acknowledged, the first time; then twice as long. */
+/** The initial retransmission timeout, which doubles after each loss. */
 const RESEND_US = 200_000
-/** The most times that the same bytes are lost. */
+/** The maximum number of times that one segment is lost. */
 const LOSSES_MAX = 5
 
 export class PipeDraws {
@@ -42,7 +42,7 @@ export class PipeDraws {
     this.#loopback = identity.from === identity.to
   }
 
-  /** One way, for the next segment. */
+  /** The one-way latency of the next segment. */
   latencyUs(): number {
     const { profile } = this.#wire
     const ordinal = this.#latencies++
@@ -52,8 +52,8 @@ export class PipeDraws {
   }
 
   /**
-   * How much longer the last bytes of what is sent take because they are lost, once or several times in a row, and sent
-   * again. The loss of any others is noticed at once, by what follows them.
+   * The delay caused by losing the last segment of a send, once or repeatedly. The loss of an earlier segment costs
+   * nothing, because the following segments reveal it immediately.
    */
   resendingUs(): number {
     const { profile, isHealed } = this.#wire
@@ -75,17 +75,17 @@ export class PipeDraws {
     return 1 + this.#cut.below(most - 1, ordinal)
   }
 
-  /** Are bytes in flight lost to a reset, rather than delivered before it? */
+  /** True if a reset discards the bytes in flight instead of following them. */
   resetLoses(): boolean {
     return this.#break.chance(this.#wire.profile.resetLosesPerMillion, 0)
   }
 
-  /** Does a kernel end this connection of a killed process by a reset, rather than by an end? */
+  /** True if the kernel of a killed process ends this connection with a reset instead of a FIN. */
   killResets(): boolean {
     return this.#break.chance(this.#wire.profile.killResetsPerMillion, 1)
   }
 
-  /** How long after a hold is over the sender tries again. */
+  /** The time from the end of a stall or partition to the next retransmission. */
   lagUs(): number {
     return this.#lag.below(this.#wire.profile.retransmitLagMaxUs + 1, this.#lags++)
   }

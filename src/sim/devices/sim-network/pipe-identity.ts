@@ -1,14 +1,14 @@
-/** What a pipe is part of: which direction of which connection. */
+/** Identifies one direction of one connection. */
 export interface PipeIdentity {
-  /** Node that sends. */
+  /** The sending node. */
   readonly from: number
-  /** Node that receives. */
+  /** The receiving node. */
   readonly to: number
   readonly connection: number
-  /** Counts the connections from the opener to the other node, so that draws do not depend on anybody else's. */
+  /** Numbers the connections from the opener to the other node, so that draws do not depend on other pairs. */
   readonly pairOrdinal: number
-  /** True for the direction of the side that connected. */
+  /** True if the sender opened the connection. */
   readonly byOpener: boolean
-  /** Port that was connected to. */
+  /** The listener's port. */
   readonly port: number
 }

@@ -1,13 +1,15 @@
 /**
- * One direction of a connection: bytes that a sender gave, cut into segments, on their way, arrived, taken. Ordered and
- * without loss, as TCP; what can go wrong is that it is late, that it never arrives, or that the connection breaks.
+ * One direction of a connection. Like TCP, it delivers bytes in order and without gaps. Faults can delay them, block
+ * them permanently, or break the connection.
  *
- * States: unattached (nobody has answered the attempt) → attached (`attach`: both ends exist) → open (`open`: bytes may
- * travel) → ended (`endSent`) or broken (`breakOff`: a reset is its last segment). Bytes are unsent, then in flight
- * (bounded by the receiver's window), then in the receiver's buffer.
- * Arrival times never fall, so what a slow segment holds up arrives together with it. A hold (stall, partition, a host
- * that is off) lies over the arrivals: it can be lifted ahead of time.
- * Source: RFC 9293 for what a kernel answers to bytes for a connection it does not know.
+ * States: unattached (the attempt has no response yet) → attached (`attach`: both endpoints exist) → open (`open`: data
+ * may be sent) → ended (`endSent`) or broken (`breakOff`: the last segment is a reset). Bytes are first unsent, then in
+ * flight (limited by the receive window), then in the receiver's buffer.
+ *
+ * Arrival times never decrease, so segments behind a slow one arrive together with it. A hold (a stall, a partition, or
+ * a host without power) blocks arrivals separately, and can be lifted early.
+ *
+ * Source: RFC 9293, for a kernel's response to segments of an unknown connection.
  */
 
 import { assert } from '../../../world/assert.ts'
@@ -32,7 +34,7 @@ export class Pipe implements Flow {
   readonly port: number
   sentBytes = 0
   deliveredBytes = 0
-  /** True once the sender's end is on its way. */
+  /** True once the FIN has been sent. */
   endSent = false
 
   sender!: Endpoint
@@ -49,7 +51,7 @@ export class Pipe implements Flow {
   #attached = false
   #open = false
   #broken = false
-  /** A verdict broke the connection before it stood. */
+  /** A fault reset the connection before it was established. */
   #resetPending = false
   #endQueued = false
   #delayUs = 0
@@ -69,41 +71,41 @@ export class Pipe implements Flow {
     this.#alarm = new Alarm(wire.loop, () => this.#arrive())
   }
 
-  /** Bytes that are not yet on their way. */
+  /** Bytes that have not been sent yet. */
   get unsentBytes(): number {
     return this.#buffer.unsentBytes
   }
 
-  /** Nothing arrives before this time; `NEVER` where nothing is expected to. */
+  /** Nothing arrives before this time, which may be `NEVER`. */
   get heldUntilUs(): number {
     return this.#heldUntilUs
   }
 
-  /** When the oldest segment that was not taken left its sender. */
+  /** The departure time of the oldest unread segment. */
   get oldestDepartUs(): number | undefined {
     return this.#segments.length === 0 ? undefined : this.#segments.headDepartUs
   }
 
-  /** Both ends exist: a reset can travel from now on. */
+  /** Called when both endpoints exist. A reset can be sent from now on. */
   attach(): void {
     this.#attached = true
     this.hold(this.#wire.blockedUntilUs(this.from, this.to))
   }
 
-  /** The accepting side's first word: the connection stands. */
+  /** Sends the SYN-ACK that establishes the connection. */
   announce(): void {
     this.#push(SegmentKind.connected, 0, this.#wire.loop.nowUs)
     this.open()
   }
 
-  /** From now on bytes may be sent. */
+  /** Allows data to be sent. */
   open(): void {
     this.#open = true
     if (this.#resetPending) this.#wire.cut(this)
     this.pump()
   }
 
-  /** Takes a copy of the parts. */
+  /** Queues a copy of the parts. */
   send(parts: readonly Uint8Array[]): void {
     if (this.#broken) return
     let bytes = 0
@@ -116,16 +118,16 @@ export class Pipe implements Flow {
     this.pump()
   }
 
-  /** The sender will send nothing more; its end travels behind everything queued. */
+  /** Queues a FIN after all queued bytes. */
   end(): void {
     this.#endQueued = true
     this.pump()
   }
 
-  /** Puts on their way as many bytes as the receiver's window takes. */
+  /** Sends as many bytes as the receive window allows. */
   pump(): void {
     if (!this.#open || this.#broken) return
-    // A process that stands still in a write sends what follows when the write is done.
+    // A process that is blocked in a write sends its later bytes when the write completes.
     const departUs = this.#wire.loop.nowOf(this.sender.incarnation)
     while (this.unsentBytes > 0) {
       const free = this.#wire.profile.receiveWindowBytes - this.#buffer.inFlightBytes
@@ -146,8 +148,8 @@ export class Pipe implements Flow {
   }
 
   /**
-   * The direction breaks: unsent bytes are lost, those in flight are lost or delivered first (drawn), and a reset comes
-   * last. `departUs` is when whoever breaks it acts. Harmless when repeated, or when nobody has answered the attempt.
+   * Sends a reset at `departUs`. Unsent bytes are lost, and a draw decides whether those in flight are lost too. Does
+   * nothing if the pipe is already broken or not yet attached.
    */
   breakOff(departUs: number): void {
     if (this.#broken || !this.#attached) return
@@ -158,29 +160,29 @@ export class Pipe implements Flow {
     this.arm()
   }
 
-  /** The sending process is gone: what only it held, and what it would have sent later, is never sent. */
+  /** Discards the bytes that a dead process had not yet sent. */
   dropUnsent(): void {
     this.#buffer.dropUnsent(this.#wire.loop.nowUs)
     this.arm()
   }
 
-  /** The sender has given up: nothing is on its way any more. */
+  /** Discards all data, because the sender has timed out. */
   abandon(): void {
     this.#buffer.clear()
     this.arm()
   }
 
-  /** Does a kernel end this direction, whose process was killed, by a reset? Drawn. */
+  /** Draws whether the kernel of a killed process sends a reset instead of a FIN. */
   killResets(): boolean {
     return this.#draws.killResets()
   }
 
-  /** Has the receiver's process left bytes that arrived untaken? */
+  /** True if bytes have arrived that the receiving process has not read. */
   hasUnreadBytes(): boolean {
     return this.#heldUntilUs <= this.#wire.loop.nowUs && this.#segments.arrivedBytes(this.#wire.loop.nowUs) > 0
   }
 
-  /** Nothing arrives before `untilUs`, nor, beyond it, before the sender tries again. */
+  /** Blocks arrivals until the first retransmission after `untilUs`. */
   hold(untilUs: number): void {
     if (untilUs <= this.#wire.loop.nowUs) return
     const lifted = untilUs >= NEVER ? NEVER : untilUs + this.#draws.lagUs()
@@ -190,7 +192,7 @@ export class Pipe implements Flow {
     this.arm()
   }
 
-  /** Lifts every hold and delay: what is on its way arrives when the sender tries again. */
+  /** Lifts all holds and delays. Segments in flight arrive with the next retransmission. */
   release(): void {
     const nowUs = this.#wire.loop.nowUs
     const late = this.#segments.length > 0 && this.#buffer.lastArriveUs > nowUs + this.#wire.profile.retransmitLagMaxUs
@@ -201,7 +203,7 @@ export class Pipe implements Flow {
     this.arm()
   }
 
-  /** Sees to it that the next arrival is scheduled, for whoever the receiver is by now. */
+  /** Schedules the next arrival, as an event of the receiver if it still exists. */
   arm(): void {
     if (this.#segments.length === 0) this.#alarm.set(NEVER, nobody)
     else this.#alarm.set(this.#nextArrivalUs(), this.receiver.gone ? nobody : this.receiver.incarnation)
@@ -212,7 +214,7 @@ export class Pipe implements Flow {
     return Math.max(arriveUs, this.#heldUntilUs)
   }
 
-  /** A receiver that pauses takes neither bytes nor an end; a reset reaches it all the same. */
+  /** A paused receiver gets neither data nor a FIN, but it does get a reset. */
   #receiverWaits(): boolean {
     if (!this.receiver.paused || this.receiver.gone) return false
     return this.#segments.headKind === SegmentKind.data || this.#segments.headKind === SegmentKind.end
@@ -227,7 +229,7 @@ export class Pipe implements Flow {
   }
 
   #arrive(): void {
-    assert(this.#segments.length > 0, 'what arrives is on its way')
+    assert(this.#segments.length > 0, 'an arrival has a segment in flight')
     const { receiver } = this
     if (receiver.gone) {
       this.#bounce()
@@ -239,7 +241,7 @@ export class Pipe implements Flow {
       this.#deliver(receiver)
     } else if (kind === SegmentKind.reset) {
       this.#buffer.clear()
-      receiver.broken('RESET', 'the peer, or something between, reset the connection')
+      receiver.broken('RESET', 'the connection was reset')
     } else {
       this.#segments.shift()
       if (kind === SegmentKind.connected) receiver.established()
@@ -261,7 +263,7 @@ export class Pipe implements Flow {
     if (this.deliveredBytes >= this.#resetAfterBytes) this.#wire.cut(this)
   }
 
-  /** The sender learns, a latency later, that there is room again. */
+  /** Notifies the sender, one latency later, that the window has room. */
   #openWindow(): void {
     this.#window ??= this.#wire.loop.schedule(this.#draws.latencyUs(), EventKind.network, nobody, () => {
       this.#window = undefined
@@ -269,7 +271,7 @@ export class Pipe implements Flow {
     })
   }
 
-  /** Something arrives for a receiver that is no more: its kernel answers with a reset; a dead host says nothing. */
+  /** Handles a segment for an endpoint that is gone. Its kernel responds with a reset, unless the host is off. */
   #bounce(): void {
     if (!this.#wire.isUp(this.to)) {
       this.hold(NEVER)
@@ -280,7 +282,7 @@ export class Pipe implements Flow {
     if (needsReset && !this.sender.gone) this.opposite.breakOff(this.#wire.loop.nowUs)
   }
 
-  /** False when the bytes are lost. `endByte` is the position in the stream just behind them. */
+  /** Returns false if the bytes are lost. `endByte` is the stream position just after them. */
   #apply(verdict: SegmentVerdict, endByte: number): boolean {
     const { counters } = this.#wire
     if (verdict.kind === 'delay') {

@@ -1,6 +1,6 @@
 /**
- * The network as one life of one machine has it: it listens under its machine's own names, connects to others by
- * theirs, and is inert once the life is over.
+ * The network as one process sees it. The process listens on its machine's names and connects to other machines by
+ * name. After it has died, every method does nothing.
  */
 
 import type {
@@ -17,7 +17,7 @@ import type { Incarnation } from '../incarnation.ts'
 import type { Host, OpenListener } from './host.ts'
 import type { SimNetwork } from './sim-network.ts'
 
-/** How long a system takes to open a port. */
+/** The time that opening a port takes. */
 const LISTEN_US = 10
 
 export class ProcessNetwork implements Network {

@@ -1,7 +1,6 @@
 /**
- * Segments of one direction of a connection that are on their way, or that have arrived and wait to be taken; in order.
- * A segment carries a count of bytes (the bytes themselves lie in a ring), or says one thing: the connection stands, the
- * sender ends, the sender resets. Arrival times never fall along the queue.
+ * The segments of one direction of a connection that are in flight or unread, in order. A segment is a SYN-ACK, a FIN,
+ * a reset, or a count of data bytes, which are stored in a separate ring. Arrival times never decrease along the queue.
  */
 
 import { assert } from '../../../world/assert.ts'
@@ -10,7 +9,7 @@ import { assert } from '../../../world/assert.ts'
 export const SegmentKind = { data: 0, connected: 1, end: 2, reset: 3 } as const
 export type SegmentKind = (typeof SegmentKind)[keyof typeof SegmentKind]
 
-/** Numbers kept of each segment: kind, count, departure, arrival. */
+/** The fields of a segment: kind, count, departure time and arrival time. */
 const FIELDS = 4
 const INITIAL_SEGMENTS = 4
 
@@ -40,7 +39,7 @@ export class SegmentQueue {
     return this.#numbers[this.#head * FIELDS + 3]!
   }
 
-  /** When the last segment is a reset: its arrival. Else undefined. */
+  /** The arrival time of the last segment if it is a reset; otherwise undefined. */
   get resetArriveUs(): number | undefined {
     if (this.#length === 0) return undefined
     const last = this.#at(this.#length - 1)
@@ -56,7 +55,7 @@ export class SegmentQueue {
     this.#numbers[at + 3] = arriveUs
   }
 
-  /** Takes the first segment out. */
+  /** Removes the first segment. */
   shift(): void {
     assert(this.#length > 0, 'a segment is taken from a queue that has one')
     this.#head = (this.#head + 1) & (this.#capacity - 1)
@@ -74,12 +73,12 @@ export class SegmentQueue {
     return bytes
   }
 
-  /** Takes `count` bytes from the leading data segments. */
+  /** Removes `count` bytes from the leading data segments. */
   consume(count: number): void {
     let left = count
     while (left > 0) {
       const at = this.#head * FIELDS
-      assert(this.#length > 0 && this.#numbers[at] === SegmentKind.data, 'only bytes that are there are consumed')
+      assert(this.#length > 0 && this.#numbers[at] === SegmentKind.data, 'only queued data is consumed')
       const segment = this.#numbers[at + 1]!
       if (segment > left) {
         this.#numbers[at + 1] = segment - left
@@ -90,7 +89,7 @@ export class SegmentQueue {
     }
   }
 
-  /** Forgets the segments that leave after `nowUs`; returns their bytes. */
+  /** Discards the segments that depart after `nowUs`, and returns their byte count. */
   dropDepartingAfter(nowUs: number): number {
     let bytes = 0
     while (this.#length > 0) {
@@ -102,7 +101,7 @@ export class SegmentQueue {
     return bytes
   }
 
-  /** Nothing arrives later than `latestUs`. */
+  /** Makes all segments arrive by `latestUs`. */
   clampArrivals(latestUs: number): void {
     for (let index = 0; index < this.#length; index++) {
       const at = this.#at(index) + 3

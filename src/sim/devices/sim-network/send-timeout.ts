@@ -1,6 +1,6 @@
 /**
- * A sender's patience: when its oldest bytes have not been taken for too long, and something is in their way, it gives
- * the connection up. A receiver that merely reads slowly is waited for without end, as in TCP.
+ * TCP's retransmission timeout. If a fault blocks a sender's oldest bytes for too long, the sender closes the
+ * connection. As in TCP, a receiver that only reads slowly causes no timeout.
  */
 
 import { EventKind } from '../../loop/event-kinds.ts'
@@ -19,10 +19,10 @@ export class SendTimeout {
     this.#pipe = pipe
   }
 
-  /** Something has been put on its way, or in the way: starts the clock where it could matter. */
+  /** Starts the timer if it could expire. Called after a segment is sent or the pipe is blocked. */
   watch(): void {
     const { loop, profile } = this.#wire
-    // The accepting side of a connection that is not accepted yet has nobody who could wait.
+    // The listener's direction has no sender until the connection is accepted.
     const sender: Endpoint | undefined = this.#pipe.sender
     if (this.#end !== undefined || sender === undefined || sender.gone) return
     if (this.#pipe.heldUntilUs - loop.nowUs <= profile.giveUpUs) return
@@ -32,7 +32,7 @@ export class SendTimeout {
     this.#end = loop.scheduleAt(atUs, EventKind.closed, this.#pipe.sender.incarnation, () => this.#giveUp())
   }
 
-  /** Nothing is in the way any more. */
+  /** Stops the timer, because the pipe is no longer blocked. */
   cancel(): void {
     this.#end?.cancel()
     this.#end = undefined
@@ -49,6 +49,6 @@ export class SendTimeout {
     }
     counters.timedOut++
     this.#pipe.abandon()
-    this.#pipe.sender.broken('TIMED_OUT', 'the peer has taken nothing for too long')
+    this.#pipe.sender.broken('TIMED_OUT', 'the peer has not acknowledged any data for too long')
   }
 }

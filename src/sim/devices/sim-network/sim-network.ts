@@ -1,10 +1,10 @@
 /**
- * The network between all simulated machines: which there are, who is connected, what is in the way. Connections, not
- * datagrams: what is in the way makes bytes late or breaks a connection, and nothing is lost or reordered within one.
+ * The network between all simulated machines: hosts, connections and partitions. It models connections, not datagrams:
+ * a fault delays bytes or breaks a connection, but never loses or reorders bytes within one.
  *
- * Commands for whoever injects faults may be given at any time between events. They act on what is there now; only a
- * partition also meets what comes later. Not here: the life of one process (`life-network.ts`), how one direction of a
- * connection behaves (`pipe.ts`), an attempt to connect (`dial.ts`).
+ * Faults may be injected at any time between events. They affect existing connections only, except for partitions. See
+ * also `process-network.ts` (one process's view), `pipe.ts` (one direction of a connection) and `dial.ts` (a connection
+ * attempt).
  */
 
 import { assert } from '../../../world/assert.ts'
@@ -40,15 +40,15 @@ export class SimNetwork implements Wire {
     blackholes: 0,
     partitions: 0,
   }
-  /** Asked about every attempt, send and segment. The fault engine's to set. */
+  /** Called for every attempt, send and segment. The fault engine sets it. */
   injector: NetworkInjector | undefined = undefined
   isHealed = false
 
   readonly #hosts = new Map<number, Host>()
   readonly #hostsByName = new Map<string, Host>()
-  /** The openers' directions of connections of which at least one side is not over; in order of age. */
+  /** The opener's direction of each connection that is still open on at least one side, oldest first. */
   readonly #connections = new Set<Pipe>()
-  /** Until when a directed pair of nodes is blocked. */
+  /** The time until which each directed pair of nodes is partitioned. */
   readonly #blocked = new Map<number, number>()
   /** How many connections one node has opened to another. */
   readonly #pairs = new Map<number, number>()
@@ -60,17 +60,17 @@ export class SimNetwork implements Wire {
     this.profile = { ...defaultNetworkProfile, ...profile }
   }
 
-  /** A machine joins. Its name must be new. */
+  /** Adds a machine with a unique id and name. */
   addHost(node: number, name: string): Host {
-    assert(node >= 0 && node < NODES_MAX && !this.#hosts.has(node), 'a node has a number of its own below 65536')
-    assert(!this.#hostsByName.has(name) && !isOwnName(name), 'a machine has a name of its own')
+    assert(node >= 0 && node < NODES_MAX && !this.#hosts.has(node), 'a node id is unique and below 65536')
+    assert(!this.#hostsByName.has(name) && !isOwnName(name), 'a host name is unique')
     const host = new Host(node, name)
     this.#hosts.set(node, host)
     this.#hostsByName.set(name, host)
     return host
   }
 
-  /** A process connects. */
+  /** Starts a connection attempt. */
   connect(incarnation: Incarnation, opener: Host, address: Address, owner: ConnectionOwner): Endpoint {
     const target = isOwnName(address.host) ? opener : this.#hostsByName.get(address.host)
     const pair = pairOf(opener.node, target?.node ?? NODES_MAX)
@@ -84,7 +84,7 @@ export class SimNetwork implements Wire {
     return dial.endpoint
   }
 
-  /** A process died; without power its host goes silent too. */
+  /** Closes the listeners and connections of a dead process. After a power loss, its host also stops responding. */
   endProcess(node: number, how: 'kill' | 'powerLoss'): void {
     const host = this.#host(node)
     if (how === 'powerLoss') host.up = false
@@ -93,7 +93,7 @@ export class SimNetwork implements Wire {
     for (const endpoint of [...host.endpoints]) endpoint.die(how)
   }
 
-  /** The host has power again: it answers what is sent for processes that are no more with resets. */
+  /** Powers a host on. It responds with resets to segments for its dead processes. */
   powerOn(node: number): void {
     const host = this.#host(node)
     if (host.up) return
@@ -105,14 +105,14 @@ export class SimNetwork implements Wire {
     }
   }
 
-  /** Breaks every connection with a direction that matches; returns how many. */
+  /** Resets every connection with a matching direction, and returns their count. */
   resetConnections(filter: FlowFilter): number {
     const affected = [...this.#connections].filter((pipe) => matches(filter, pipe) || matches(filter, pipe.opposite))
     for (const pipe of affected) this.cut(pipe)
     return affected.length
   }
 
-  /** What is on its way in the matching directions of present connections arrives at `untilUs` at the earliest. */
+  /** Blocks the matching directions of existing connections until `untilUs`, and returns their count. */
   stall(filter: FlowFilter, untilUs: number): number {
     const affected = [...this.#pipes()].filter((pipe) => matches(filter, pipe))
     for (const pipe of affected) pipe.hold(untilUs)
@@ -120,7 +120,7 @@ export class SimNetwork implements Wire {
     return affected.length
   }
 
-  /** Nothing gets from one node to the other until `untilUs` (`NEVER`: until healed), neither old nor new. */
+  /** Blocks existing and new connections between two nodes until `untilUs`. `NEVER` lasts until `heal`. */
   partition(a: number, b: number, direction: PartitionDirection, untilUs: number): void {
     if (direction !== 'bToA') this.#block(a, b, untilUs)
     if (direction !== 'aToB') this.#block(b, a, untilUs)
@@ -128,8 +128,8 @@ export class SimNetwork implements Wire {
   }
 
   /**
-   * Lifts partitions, stalls and delays of the matching directions: what was held arrives soon. Where all match, nothing is
-   * lost on its way from now on.
+   * Lifts the partitions, stalls and delays of the matching directions, so that held segments arrive soon. An empty
+   * filter also ends random packet loss.
    */
   heal(filter: FlowFilter): void {
     if (filter.from === undefined && filter.to === undefined) this.isHealed = true

@@ -1,6 +1,4 @@
-/**
- * What the parts of a connection need of the network they are in.
- */
+/** What the parts of a connection need from the network. */
 
 import type { KeyedDraws } from '../../draws/keyed-draws.ts'
 import type { EventLoop } from '../../loop/event-loop.ts'
@@ -15,14 +13,14 @@ export interface Wire {
   readonly profile: NetworkProfile
   readonly counters: NetworkCounters
   readonly injector: NetworkInjector | undefined
-  /** Nothing is lost any more. */
+  /** True once random packet loss has ended. */
   readonly isHealed: boolean
-  /** Is the node's host on? */
+  /** True if the node's host has power. */
   isUp(node: number): boolean
-  /** Until when nothing gets from one node to the other; in the past where nothing is in the way. */
+  /** The time until which one node cannot reach the other. It is in the past if there is no partition. */
   blockedUntilUs(from: number, to: number): number
-  /** Breaks both directions of the pipe's connection. */
+  /** Resets both directions of the pipe's connection. */
   cut(pipe: Pipe): void
-  /** The endpoint is over; the network need not remember it. */
+  /** Removes an endpoint that is gone. */
   forget(endpoint: Endpoint): void
 }
