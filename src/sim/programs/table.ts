@@ -1,9 +1,9 @@
 /** All kinds of services, by name. */
 
-import { mirrorService } from './mirror/mirror-service.ts'
+import { mirrorService } from './mirror/mirror.ts'
 import { processors } from './processors/processors.ts'
+import type { ServiceKind } from './program.ts'
 import { registryService } from './registry/registry.ts'
-import type { ServiceKind } from './service.ts'
 
 /** By slot: 1 registry, 2 mirror, 3 processors. */
 export const serviceKinds: readonly ServiceKind[] = [registryService, mirrorService, processors]

@@ -7,10 +7,10 @@
  */
 
 import { NEVER } from '../loop/event-loop.ts'
-import { reliesOnRecords } from '../plan/cluster-plans.ts'
 import type { LeftBroken } from '../plan/plan.ts'
 import { fetchTimeoutMs, isCluster, majorityOf } from '../plan/topology.ts'
-import { actorsOf, FIRST_CLIENT_NODE } from './clients.ts'
+import { actorsOf, FIRST_CLIENT_NODE } from '../programs/client-options.ts'
+import { reliesOnRecords } from '../programs/cluster-plans.ts'
 import type { Run } from './run.ts'
 import type { Server } from './server.ts'
 import type { Site } from './site.ts'

@@ -14,7 +14,7 @@ import type { SimulatedMachines } from '../devices/simulated-machines.ts'
 import type { OperatorStrike } from '../faults/strikes.ts'
 import { ELR_FEATURE } from '../model/metadata/cluster-state.ts'
 import type { Plan } from '../plan/plan.ts'
-import { clientOptionsOf } from './clients.ts'
+import { clientOptionsOf } from '../programs/client-options.ts'
 
 export const OPERATOR = { id: 999, hostName: 'operator' } as const
 

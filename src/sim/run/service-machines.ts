@@ -12,9 +12,9 @@ import { EventKind } from '../loop/event-kinds.ts'
 import { nobody } from '../loop/event-queue.ts'
 import type { Rules } from '../mutants/rules.ts'
 import type { PlannedService } from '../plan/plan.ts'
-import type { ClusterIndex, Machine, RunningService, Stage } from '../programs/service.ts'
+import { actorsOf, clientOptionsOf } from '../programs/client-options.ts'
+import type { ClusterIndex, Machine, RunningService, Stage } from '../programs/program.ts'
 import { serviceNamed } from '../programs/table.ts'
-import { actorsOf, clientOptionsOf } from './clients.ts'
 import type { RunContext, Site, Where } from './site.ts'
 
 /** The name of the promise that a service handles every failure that it meets. */

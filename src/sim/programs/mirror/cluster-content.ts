@@ -6,7 +6,7 @@ import { readRange } from '../../../mirror/read-range.ts'
 import { type Checkpoint, decodeCheckpoint } from '../../../mirror/records.ts'
 import { partitionName } from '../../../mirror/topic-names.ts'
 import { type Entry, entryOf } from './invariants.ts'
-import { GROUP, TOPICS } from './mirror-plan.ts'
+import { GROUP, TOPICS } from './plan.ts'
 import { SETTING } from './users.ts'
 
 export class ClusterContent {

@@ -5,9 +5,9 @@ import type { Producer } from '../../../client/producer.ts'
 import type { MirrorSettings } from '../../../mirror/settings.ts'
 import { remoteTopic } from '../../../mirror/topic-names.ts'
 import type { PlannedOperation } from '../../../workloads/workload.ts'
-import type { ClusterIndex, Machine, Stage } from '../service.ts'
+import type { ClusterIndex, Machine, Stage } from '../program.ts'
 import { entryOf, FOREIGN } from './invariants.ts'
-import { ALIASES, GROUP, homeOf, TOPICS } from './mirror-plan.ts'
+import { ALIASES, GROUP, homeOf, TOPICS } from './plan.ts'
 
 /** A setting that changes nothing for records as small as these. */
 export const SETTING = 'max.message.bytes'

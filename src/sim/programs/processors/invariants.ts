@@ -1,7 +1,7 @@
 /** What processors guarantee, checked against the application's model and the final input log. */
 
 import type { ConsumedRecord } from '../../../client/fetched-records.ts'
-import type { Stage } from '../service.ts'
+import type { Stage } from '../program.ts'
 import { type Application, INPUT, type LoggedEvent, textOf } from './applications.ts'
 
 export const TABLE_IS_FOLD = 'a table equals the fold of its log'

@@ -9,7 +9,7 @@ import { apis } from '../../../protocol/apis.ts'
 import { numbered } from '../../../workloads/choices/operation-order.ts'
 import { first, integer, milliseconds, oneOf as mustBeOneOf, wrong } from '../../checks/checks.ts'
 import { oneOf } from '../../draws/plan-draw.ts'
-import type { ServiceKind } from '../service.ts'
+import type { ServiceKind } from '../program.ts'
 import { applications, INPUT, OUTPUT } from './applications.ts'
 import { KEPT_MS, type ProcessorsSettings, RunningProcessors } from './running-processors.ts'
 

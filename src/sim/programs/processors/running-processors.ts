@@ -10,7 +10,7 @@ import { mix } from '../../../workloads/actor/record-content.ts'
 import { partitionsOf } from '../../../workloads/choices/topic-choices.ts'
 import { awaitGroup, readToEnd } from '../../../workloads/stream-processing/processor-results.ts'
 import type { PlannedOperation } from '../../../workloads/workload.ts'
-import type { Machine, RunningService, Stage } from '../service.ts'
+import type { Machine, RunningService, Stage } from '../program.ts'
 import { APPLICATION_ID, applications, eventOf, INPUT, type InputEvent, OUTPUT } from './applications.ts'
 import { checkOutput, checkTables, type SeenTable, sourceOf, TABLE_IS_FOLD } from './invariants.ts'
 

@@ -4,7 +4,7 @@ import { coreFormats } from '../../../registry/formats/table.ts'
 import { Registry } from '../../../registry/registry.ts'
 import { answer } from '../../../registry/requests/answers.ts'
 import { promised } from '../../../world/promises.ts'
-import type { Machine, Stage } from '../service.ts'
+import type { Machine, Stage } from '../program.ts'
 import { addressOf, send, serve } from './transport.ts'
 
 /** A request with this method stands for SIGTERM. */

@@ -1,6 +1,6 @@
 /** The invariants of the registry, checked against the answers that users receive from any instance. */
 
-import type { Stage } from '../service.ts'
+import type { Stage } from '../program.ts'
 import { mayFollow, schemaWords, subjects } from './schemas.ts'
 
 export const ONE_SCHEMA_PER_ID = 'no id means two schemas'

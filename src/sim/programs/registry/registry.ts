@@ -2,7 +2,7 @@
 
 import { apis } from '../../../protocol/apis.ts'
 import { first, integer, oneOf } from '../../checks/checks.ts'
-import type { Machine, ServiceKind, Stage } from '../service.ts'
+import type { Machine, ServiceKind, Stage } from '../program.ts'
 import { runInstance } from './instance.ts'
 import { REGISTRY_ANSWERS, RegistryInvariants } from './invariants.ts'
 import { generateRegistry, operationWeights } from './plan.ts'

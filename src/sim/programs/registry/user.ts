@@ -2,7 +2,7 @@
 
 import type { Answer } from '../../../registry/requests/answers.ts'
 import type { PlannedOperation } from '../../../workloads/workload.ts'
-import type { Machine, Stage } from '../service.ts'
+import type { Machine, Stage } from '../program.ts'
 import { STOP } from './instance.ts'
 import { type ListedVersion, REGISTRY_ANSWERS, type RegistryInvariants } from './invariants.ts'
 import { schemaNumbered, schemaWords } from './schemas.ts'

@@ -7,7 +7,7 @@ import type { PlannedOperation } from '../../../workloads/workload.ts'
 import { type Check, integer, oneOf as isOneOf } from '../../checks/checks.ts'
 import { oneOf, type PlanDraw } from '../../draws/plan-draw.ts'
 import type { PlannedService } from '../../plan/plan.ts'
-import type { ClusterIndex } from '../service.ts'
+import type { ClusterIndex } from '../program.ts'
 
 export const ALIASES = ['east', 'west'] as const
 /** The topic that each cluster's own producers write. */

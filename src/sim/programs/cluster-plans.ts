@@ -1,7 +1,7 @@
 /** A plan as each of its clusters sees it. */
 
 import { workloadNamed } from '../../workloads/table.ts'
-import type { Plan } from './plan.ts'
+import type { Plan } from '../plan/plan.ts'
 
 /** One plan for each cluster, with its own nodes, settings and topics. */
 export function clusterPlansOf(plan: Plan): readonly [Plan, ...Plan[]] {

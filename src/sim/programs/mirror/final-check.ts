@@ -9,7 +9,7 @@ import type { MirrorSettings } from '../../../mirror/settings.ts'
 import { partitionName, remoteTopic } from '../../../mirror/topic-names.ts'
 import { batchLastOffset } from '../../../protocol/record-batch.ts'
 import { decodeRecords } from '../../../protocol/records.ts'
-import type { ClusterIndex, Machine, Stage } from '../service.ts'
+import type { ClusterIndex, Machine, Stage } from '../program.ts'
 import { ClusterContent, isCheckpoints } from './cluster-content.ts'
 import {
   CATCHES_UP,
@@ -23,7 +23,7 @@ import {
   skippedBackward,
   skippedForward,
 } from './invariants.ts'
-import { ALIASES, GROUP, TOPICS } from './mirror-plan.ts'
+import { ALIASES, GROUP, TOPICS } from './plan.ts'
 
 /** A partition and its copy, with their clusters and names. */
 interface Pair extends Logs {

@@ -5,9 +5,9 @@ import { failureOf } from '../../../mirror/mirror-error.ts'
 import { type MirrorSettings, mirrorDefaults } from '../../../mirror/settings.ts'
 import { apis } from '../../../protocol/apis.ts'
 import { wrong } from '../../checks/checks.ts'
-import type { ClusterIndex, Machine, ServiceKind, Stage } from '../service.ts'
-import { MirrorJudge } from './judge.ts'
-import { ALIASES, GROUP, generateMirror, homeOf, operationKinds, settingChecks, TOPICS } from './mirror-plan.ts'
+import type { ClusterIndex, Machine, ServiceKind, Stage } from '../program.ts'
+import { MirrorJudge } from './final-check.ts'
+import { ALIASES, GROUP, generateMirror, homeOf, operationKinds, settingChecks, TOPICS } from './plan.ts'
 import { Users } from './users.ts'
 
 export const mirrorService: ServiceKind = {
