@@ -19,12 +19,12 @@ export const layers = [
 /** Rooms of `src/broker`, lowest layer first. */
 export const brokerLayers = [
   ['timeline', 'delayed', 'config', 'observe'],
-  ['log', 'peers'],
+  ['log'],
   ['quorum'],
   ['metadata'],
   ['controller', 'replication', 'membership'],
   ['coordinator'],
-  ['groups', 'transactions'],
+  ['groups', 'transactions', 'fetch', 'produce'],
   ['handlers'],
   ['connections'],
   ['rules'],

@@ -10,8 +10,8 @@ import type { Address } from '../world/network.ts'
 export interface ClientOptions {
   /** The addresses used to discover the cluster, at first and again when no known broker responds. At least one. */
   readonly bootstrap: readonly Address[]
-  /** Sent with every request, for logs and quotas. Since 0.1. */
-  readonly clientId: string
+  /** Sent with every request, for logs and quotas. Default `samsa-client`. Since 0.1. */
+  readonly clientId?: string
   /** How long one request may wait for its response, in ms. Default 30000. Since 0.1. */
   readonly requestTimeoutMs?: number
   /** The initial backoff before a retry, in ms. It doubles after each failure (KIP-580). Default 100. Since 0.1. */
@@ -124,6 +124,7 @@ export type ConsumerSettings = Required<ConsumerOptions>
 export function clientSettings(options: ClientOptions): ClientSettings {
   assert(options.bootstrap.length > 0, 'a client has at least one bootstrap address')
   return {
+    clientId: 'samsa-client',
     requestTimeoutMs: 30_000,
     retryBackoffMs: 100,
     retryBackoffMaxMs: 1000,

@@ -131,7 +131,7 @@ export class Cluster {
   client(options: Partial<ClientOptions> = {}): Client {
     if (this.#closing !== undefined) throw closedError()
     const bootstrap = this.#parts.brokers.map(({ address }) => address)
-    const client = new Client(this.#clientWorld, { bootstrap, clientId: 'samsa-client', ...options })
+    const client = new Client(this.#clientWorld, { bootstrap, ...options })
     this.#clients.add(client)
     return client
   }

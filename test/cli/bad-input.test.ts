@@ -2,7 +2,6 @@
 
 import { appendFileSync, readdirSync, readFileSync, statSync, truncateSync, writeFileSync } from 'node:fs'
 import { afterEach, expect, test } from 'vitest'
-import { Peers } from '../../src/broker/peers/peers.ts'
 import { Client } from '../../src/client/client.ts'
 import { type Api, apis } from '../../src/protocol/apis.ts'
 import { errorCode } from '../../src/protocol/errors.ts'
@@ -14,6 +13,7 @@ import { assignOffsets } from '../../src/protocol/record-batch-patch.ts'
 import type { Encodable, Message } from '../../src/protocol/schema.ts'
 import { ZERO_UUID } from '../../src/protocol/uuid.ts'
 import { createRealWorld } from '../../src/real/world.ts'
+import { Peers } from '../../src/wire/peers.ts'
 import { freePort } from '../support/processes/free-port.ts'
 import { type Samsa, samsaInTests } from '../support/processes/samsa.ts'
 

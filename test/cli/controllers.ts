@@ -9,9 +9,9 @@ import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
-import { Peers } from '../../src/broker/peers/peers.ts'
 import { apis } from '../../src/protocol/apis.ts'
 import { createRealWorld, type RealWorld } from '../../src/real/world.ts'
+import { Peers } from '../../src/wire/peers.ts'
 import { freePort } from '../support/processes/free-port.ts'
 
 const bin = fileURLToPath(new URL('../../bin/samsa.js', import.meta.url))

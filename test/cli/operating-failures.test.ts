@@ -40,11 +40,14 @@ test('a broker outlives the reader of its log', async () => {
   expect((await broker.ended).code).toBe(0)
 })
 
-test.skipIf(process.platform === 'win32')('a current directory that was removed is named', () => {
-  const script = 'mkdir gone && cd gone && rmdir ../gone && exec "$0" "$1" doctor --port 0'
-  const { status, stderr } = spawnSync('sh', ['-c', script, process.execPath, bin], {
-    cwd: path('.'),
-    encoding: 'utf8',
-  })
-  expect([status, stderr]).toEqual([1, expect.stringContaining('the current directory no longer exists')])
-})
+test.skipIf(process.platform === 'win32')(
+  'a current directory that was removed is named (Windows cannot remove it)',
+  () => {
+    const script = 'mkdir gone && cd gone && rmdir ../gone && exec "$0" "$1" doctor --port 0'
+    const { status, stderr } = spawnSync('sh', ['-c', script, process.execPath, bin], {
+      cwd: path('.'),
+      encoding: 'utf8',
+    })
+    expect([status, stderr]).toEqual([1, expect.stringContaining('the current directory no longer exists')])
+  },
+)

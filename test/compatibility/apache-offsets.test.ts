@@ -5,9 +5,9 @@
 
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import { Peers } from '../../src/broker/peers/peers.ts'
 import { type Api, apis } from '../../src/protocol/apis.ts'
 import type { Decoded, Encodable, Message } from '../../src/protocol/schema.ts'
+import { Peers } from '../../src/wire/peers.ts'
 import { apacheKafka, output } from '../support/processes/commands.ts'
 import { dataIn, startApache } from './apache-broker.ts'
 import { inTests, type Running } from './real-broker.ts'

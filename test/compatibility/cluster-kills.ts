@@ -8,7 +8,6 @@
 
 import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
-import { Peers } from '../../src/broker/peers/peers.ts'
 import type { ClusterPicture } from '../../src/cli/local-cluster/cluster-picture.ts'
 import { isWhole } from '../../src/cli/local-cluster/cluster-picture.ts'
 import { ClusterWatch } from '../../src/cli/local-cluster/cluster-watch.ts'
@@ -16,6 +15,7 @@ import { type LocalBroker, LocalCluster } from '../../src/cli/local-cluster/loca
 import { Client } from '../../src/client/client.ts'
 import { apis } from '../../src/protocol/apis.ts'
 import { createRealWorld } from '../../src/real/world.ts'
+import { Peers } from '../../src/wire/peers.ts'
 import { consumed, judged } from './kill-judge.ts'
 import { addressesOf, type Load, type LoadName, startLoad } from './kill-loads.ts'
 import { differentReplicas } from './replica-bytes.ts'

@@ -19,9 +19,13 @@ function declared(modules: Readonly<Record<string, object>>): () => Promise<void
   return body!
 }
 
-it.skipIf(kafkaJs === undefined)('a failed commit is found to duplicate an invoice', { timeout: 60_000 }, async () => {
-  const options = { isIdempotent: true, skipsBilledOrders: false }
-  const billing = { startBilling: (brokers: string[]) => startBilling(kafkaJs!, brokers, options) }
-  const run = declared({ 'samsa/fast-check': fastCheck, './billing': billing })
-  await expect(run()).rejects.toThrow(/'order 1', 'order 1'.*steps: .*"OffsetCommit"/s)
-})
+it.skipIf(kafkaJs === undefined)(
+  'a failed commit is found to duplicate an invoice (needs kafkajs in test/compatibility/clients)',
+  { timeout: 60_000 },
+  async () => {
+    const options = { isIdempotent: true, skipsBilledOrders: false }
+    const billing = { startBilling: (brokers: string[]) => startBilling(kafkaJs!, brokers, options) }
+    const run = declared({ 'samsa/fast-check': fastCheck, './billing': billing })
+    await expect(run()).rejects.toThrow(/'order 1', 'order 1'.*steps: .*"OffsetCommit"/s)
+  },
+)

@@ -4,11 +4,11 @@
  */
 
 import { REGISTERED_FEATURES } from '../../broker/metadata/features.ts'
-import { Peers } from '../../broker/peers/peers.ts'
 import { type Api, apis } from '../../protocol/apis.ts'
 import { errorCode } from '../../protocol/errors.ts'
 import type { Decoded, Encodable, Message } from '../../protocol/schema.ts'
 import { type Uuid, uuidFromBytes, ZERO_UUID } from '../../protocol/uuid.ts'
+import { Peers } from '../../wire/peers.ts'
 import type { Address } from '../../world/network.ts'
 import type { World } from '../../world/world.ts'
 

@@ -8,15 +8,18 @@
  *
  * Versions before 10 imply that the client cannot read zstd (KIP-110); as in Kafka 4, batches are sent as stored
  * anyway. Topics are identified by name up to version 12 and by id from 13 (KIP-516). From 16, errors name the current
- * leader (KIP-951). Not supported: observers, quotas.
+ * leader (KIP-951). Not supported: observers, quotas. Sessions, waiting and reading are in `../fetch`.
  */
 
 import { apis } from '../../protocol/apis.ts'
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
 import type { FetchRequest, FetchResponseInput } from '../../protocol/messages/01-fetch.ts'
 import { RACK_AWARE_SELECTOR } from '../config/replication-settings.ts'
-import { type Fetched, FetchOperation } from './fetch-operation.ts'
-import { type FetchTarget, keyOf, type SessionPlan } from './fetch-sessions.ts'
+import { FetchOperation } from '../fetch/fetch-operation.ts'
+import type { SessionPlan } from '../fetch/fetch-sessions.ts'
+import type { Fetched } from '../fetch/fetched.ts'
+import { noteFollower } from '../fetch/follower-positions.ts'
+import { noteResponse } from '../fetch/session-response.ts'
 import { LeaderHints } from './leader-hints.ts'
 import { handler, type RequestContext, type Services } from './services.ts'
 
@@ -27,12 +30,6 @@ const ANY_REPLICA_SINCE = 11
 const DIVERGENCE_SINCE = 12
 /** The first version whose response names the current leader. */
 const HINTS_SINCE = 16
-
-interface Replica {
-  /** −1 for a consumer. */
-  readonly replicaId: number
-  readonly replicaEpoch: number
-}
 
 export const handleFetch = handler(apis.fetch, (services, context, request, answer) => {
   const { apiVersion, whenGone } = context
@@ -68,31 +65,6 @@ export const handleFetch = handler(apis.fetch, (services, context, request, answ
   operation.start()
 })
 
-/**
- * Reports a follower's positions to the partitions. Returns the targets of which it is not a replica, with their
- * errors.
- */
-function noteFollower(
-  { partitions, image }: Services,
-  { replicaId, replicaEpoch }: Replica,
-  targets: readonly FetchTarget[],
-  usesTopicIds: boolean,
-): ReadonlyMap<FetchTarget, ErrorCode> {
-  const refused = new Map<FetchTarget, ErrorCode>()
-  for (const target of targets) {
-    const topic = usesTopicIds ? image.topicById(target.topicId)?.name : target.topic
-    const partition = topic === undefined ? undefined : partitions.led(topic, target.partition)
-    // Errors of the target itself are reported when it is read.
-    if (partition === undefined || typeof partition === 'number') continue
-    if (partition.fetchProblem(target) !== undefined) continue
-    const { fetchOffset: offset, logStartOffset } = target
-    const problem = partition.noteFetch(replicaId, { offset, logStartOffset, brokerEpoch: replicaEpoch })
-    if (problem !== undefined) refused.set(target, problem)
-  }
-  partitions.completeWaiting()
-  return refused
-}
-
 function respond(
   services: Services,
   context: RequestContext,
@@ -100,7 +72,7 @@ function respond(
   plan: Exclude<SessionPlan, { kind: 'refused' }>,
   fetched: readonly Fetched[],
 ): FetchResponseInput {
-  const included = plan.kind === 'sessionless' ? fetched : fetched.filter((one) => remember(plan, one))
+  const included = plan.kind === 'sessionless' ? fetched : fetched.filter((one) => noteResponse(plan, one))
   const topics = new Map<string, { topic: string; topicId: Fetched['target']['topicId']; partitions: Fetched[] }>()
   for (const one of included) {
     const { topic, topicId } = one.target
@@ -130,34 +102,6 @@ function leaderOf({ image }: Services, hints: LeaderHints | undefined, { target,
   if (hints === undefined || !isElsewhere) return {}
   const topic = image.topicById(target.topicId)?.name
   return topic === undefined ? {} : { currentLeader: hints.of(topic, target.partition) }
-}
-
-/**
- * Records in the session what the response reports for a partition. Returns whether the partition belongs in the
- * response.
- */
-function remember(plan: Extract<SessionPlan, { kind: 'full' | 'incremental' }>, fetched: Fetched): boolean {
-  const key = keyOf(fetched.target)
-  const known = plan.session.partitions.get(key)
-  if (known === undefined) return true
-  const { highWatermark, logStartOffset, records } = fetched
-  const isNews =
-    plan.kind === 'full' ||
-    records.length > 0 ||
-    fetched.errorCode !== errorCode.NONE ||
-    fetched.divergingEpoch !== undefined ||
-    fetched.preferredReadReplica !== undefined ||
-    highWatermark !== known.highWatermark ||
-    logStartOffset !== known.logStartOffset
-  // After an error, the next response must include the partition even if nothing has changed.
-  const isError = fetched.errorCode !== errorCode.NONE
-  known.highWatermark = isError ? -1 : highWatermark
-  known.logStartOffset = isError ? -1 : logStartOffset
-  if (records.length > 0) {
-    plan.session.partitions.delete(key)
-    plan.session.partitions.set(key, known)
-  }
-  return isNews
 }
 
 /** Whether the error means that the broker does not know the partition. */

@@ -10,9 +10,9 @@
 import type { Api } from '../../protocol/apis.ts'
 import { errorCode } from '../../protocol/errors.ts'
 import type { Decoded, Encodable, Message } from '../../protocol/schema.ts'
+import type { Peers } from '../../wire/peers.ts'
 import type { Address } from '../../world/network.ts'
 import type { World } from '../../world/world.ts'
-import type { Peers } from '../peers/peers.ts'
 import type { Quorum } from '../quorum/quorum.ts'
 
 /** Handles a request on this node, as if it had arrived on the controller listener. */

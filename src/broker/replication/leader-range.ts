@@ -2,8 +2,8 @@
 
 import { apis } from '../../protocol/apis.ts'
 import { errorCode } from '../../protocol/errors.ts'
+import type { Peers } from '../../wire/peers.ts'
 import type { Address } from '../../world/network.ts'
-import type { Peers } from '../peers/peers.ts'
 import type { Partition } from './partition.ts'
 import type { LogRange } from './rules.ts'
 

@@ -5,12 +5,12 @@
  * paused are not polled.
  */
 
-import { Peers } from '../../broker/peers/peers.ts'
 import { type Api, apis } from '../../protocol/apis.ts'
 import { errorCode } from '../../protocol/errors.ts'
 import type { MetadataResponse } from '../../protocol/messages/03-metadata.ts'
 import type { Decoded, Encodable, Message } from '../../protocol/schema.ts'
 import { createRealWorld, type RealWorld } from '../../real/world.ts'
+import { Peers } from '../../wire/peers.ts'
 import type { Address } from '../../world/network.ts'
 import type { ClusterPicture, PartitionPicture } from './cluster-picture.ts'
 import type { LocalBroker } from './local-cluster.ts'

@@ -1,7 +1,6 @@
 /** A few whole brokers on simulated machines, each a controller too, and a client: for tests of what replicas do together. */
 
 import { Broker } from '../../../src/broker/broker.ts'
-import { Peers } from '../../../src/broker/peers/peers.ts'
 import type { Partition } from '../../../src/broker/replication/partition.ts'
 import { correctRules, type Rules } from '../../../src/broker/rules.ts'
 import { nodeHost } from '../../../src/campaign/node-host.ts'
@@ -10,6 +9,7 @@ import type { Api } from '../../../src/protocol/apis.ts'
 import type { Decoded, Encodable, Message } from '../../../src/protocol/schema.ts'
 import type { SimWorld } from '../../../src/sim/devices/sim-node.ts'
 import { createSimulatedMachines, type SimulatedMachines } from '../../../src/sim/devices/simulated-machines.ts'
+import { Peers } from '../../../src/wire/peers.ts'
 import type { TraceEvent } from '../../../src/world/trace.ts'
 
 const CLIENT = 10

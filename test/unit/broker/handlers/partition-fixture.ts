@@ -2,7 +2,7 @@
 
 import { BrokerSettings } from '../../../../src/broker/config/broker-settings.ts'
 import { ByteBudget } from '../../../../src/broker/delayed/byte-budget.ts'
-import { FetchSessions } from '../../../../src/broker/handlers/fetch-sessions.ts'
+import { FetchSessions } from '../../../../src/broker/fetch/fetch-sessions.ts'
 import type { Services } from '../../../../src/broker/handlers/services.ts'
 import { LogDirectory } from '../../../../src/broker/log/directory/log-directory.ts'
 import { logRules } from '../../../../src/broker/log/rules.ts'

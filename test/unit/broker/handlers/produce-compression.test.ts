@@ -1,9 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import {
-  formProblem,
-  produceProblem,
-  withTopicCompression,
-} from '../../../../src/broker/handlers/produce-validation.ts'
+import { formProblem, produceProblem, withTopicCompression } from '../../../../src/broker/produce/produce-validation.ts'
 import { errorCode } from '../../../../src/protocol/errors.ts'
 import {
   BATCH_ATTRIBUTE,

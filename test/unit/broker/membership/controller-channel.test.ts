@@ -1,9 +1,9 @@
 import { beforeEach, describe, expect, it } from 'vitest'
 import { ControllerChannel } from '../../../../src/broker/membership/controller-channel.ts'
-import type { Peers } from '../../../../src/broker/peers/peers.ts'
 import type { QuorumLeader, QuorumListener } from '../../../../src/broker/quorum/quorum.ts'
 import { apis } from '../../../../src/protocol/apis.ts'
 import { errorCode } from '../../../../src/protocol/errors.ts'
+import type { Peers } from '../../../../src/wire/peers.ts'
 import { SimulatedMachine } from '../../../support/worlds/simulated-machine.ts'
 
 interface Asked {

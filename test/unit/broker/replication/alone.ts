@@ -1,7 +1,7 @@
 /** What partitions need of a node that knows no other: nobody to follow, no controller to ask. */
 
-import { Peers } from '../../../../src/broker/peers/peers.ts'
 import type { PartitionsOptions } from '../../../../src/broker/replication/partitions.ts'
+import { Peers } from '../../../../src/wire/peers.ts'
 import type { World } from '../../../../src/world/world.ts'
 
 export function alone(

@@ -6,7 +6,7 @@
  * one of its partitions changes. The available bytes are estimated from the indexes, so nothing is read while it waits.
  * Source: Kafka's `DelayedFetch`.
  *
- * Large ranges for consumers are only located here; the connection reads them while it sends (`log/stored-batches.ts`).
+ * Large ranges for consumers are only located here; the connection reads them while it sends (`log/segments/stored-batches.ts`).
  * Followers' records are always read here, because they may be uncommitted and be truncated if the leader is deposed.
  * What is read here counts against a broker-wide budget until it is passed on (`fetch-memory.ts`). If the budget is
  * exhausted, the fetch responds with what it has, or waits for its turn if it has nothing.
@@ -18,33 +18,11 @@ import { assert } from '../../world/assert.ts'
 import { areStored } from '../../world/stored-bytes.ts'
 import type { DelayedOperation } from '../delayed/purgatory.ts'
 import { availableBytes } from '../log/segments/available-bytes.ts'
-import type { StoredBatches } from '../log/segments/stored-batches.ts'
-import type { AbortedTransaction } from '../log/segments/transaction-index.ts'
 import type { Partition, Reader } from '../replication/partition.ts'
 import { FetchMemory } from './fetch-memory.ts'
+import type { FetchServices } from './fetch-services.ts'
 import type { FetchTarget } from './fetch-sessions.ts'
-import type { Services } from './services.ts'
-
-/** The result for one partition. */
-export interface Fetched {
-  readonly target: FetchTarget
-  readonly errorCode: ErrorCode
-  readonly highWatermark: number
-  /** No transaction is open below this offset. */
-  readonly lastStableOffset: number
-  /** The offset up to which the fetcher was allowed to read. */
-  readonly readableEnd: number
-  readonly logStartOffset: number
-  /** The replica from which the consumer should read instead. If it is set, nothing was read. */
-  readonly preferredReadReplica?: number
-  /** There are records, but the first batch exceeded what was left of a size limit. */
-  readonly isTooLarge?: boolean
-  readonly divergingEpoch?: { readonly epoch: number; readonly endOffset: number }
-  /** Stored batches are read only when they are sent. */
-  readonly records: Uint8Array | StoredBatches
-  /** For `read_committed`, the aborted transactions that have records in this range. */
-  readonly aborted?: readonly AbortedTransaction[]
-}
+import { type Fetched, failed, isUrgent, noRecords } from './fetched.ts'
 
 export interface FetchLimits {
   readonly maxWaitMs: number
@@ -68,10 +46,8 @@ const STREAMING_DIVISOR = 4
 /** The index of no target. */
 const NONE = -1
 
-const nothing = new Uint8Array(0)
-
 export class FetchOperation implements DelayedOperation {
-  readonly #services: Services
+  readonly #services: FetchServices
   readonly #targets: readonly FetchTarget[]
   readonly #limits: FetchLimits
   /** Targets of which the fetching follower is not a replica, as far as this leader knows. */
@@ -92,16 +68,16 @@ export class FetchOperation implements DelayedOperation {
   #cancelWait: (() => void) | undefined
 
   constructor(
-    services: Services,
+    services: FetchServices,
     targets: readonly FetchTarget[],
     limits: FetchLimits,
-    unfollowed: ReadonlyMap<FetchTarget, ErrorCode>,
+    followerErrors: ReadonlyMap<FetchTarget, ErrorCode>,
     done: (fetched: readonly Fetched[]) => void,
   ) {
     this.#services = services
     this.#targets = targets
     this.#limits = limits
-    this.#followerErrors = unfollowed
+    this.#followerErrors = followerErrors
     this.#done = done
     this.#deadlineUs = services.world.clock.monotonicUs() + Math.max(limits.maxWaitMs, 0) * 1000
     this.#timeIsUp = limits.maxWaitMs <= 0
@@ -187,14 +163,14 @@ export class FetchOperation implements DelayedOperation {
       if (refused !== undefined) {
         this.#gathered.push(refused)
       } else if (this.#hasNothingFor(target, partition)) {
-        this.#gathered.push(this.#fetchedFrom(target, partition, nothing))
+        this.#gathered.push(this.#fetchedFrom(target, partition, noRecords))
       } else if (this.#notStreamable !== this.#gathered.length && this.#isWorthStreaming(target, partition)) {
         return this.#find(target, partition)
       } else {
         const maxBytes = this.#memory.take(this.#bytesWanted(target))
         if (maxBytes !== undefined) return this.#read(target, partition, maxBytes)
         if (this.#bytes === 0) return this.#waitToRead(target)
-        this.#gathered.push(this.#fetchedFrom(target, partition, nothing))
+        this.#gathered.push(this.#fetchedFrom(target, partition, noRecords))
       }
     }
     this.#gatheredAll()
@@ -311,9 +287,9 @@ export class FetchOperation implements DelayedOperation {
 
   #gatheredAll(): void {
     this.#gathering = false
-    const isNews = this.#gathered.some(isUrgent)
+    const hasUrgent = this.#gathered.some(isUrgent)
     // The read may have found no batch below the end, because the log is compacted or has changed.
-    if (this.#bytes === 0 && !isNews && !this.#timeIsUp && this.#limits.minBytes > 0 && this.#targets.length > 0) {
+    if (this.#bytes === 0 && !hasUrgent && !this.#timeIsUp && this.#limits.minBytes > 0 && this.#targets.length > 0) {
       const hasMoved = this.#gathered.some((one) => this.#hasMovedSince(one))
       this.#drop()
       return hasMoved ? this.#readOrWait() : this.#wait()
@@ -366,16 +342,16 @@ export class FetchOperation implements DelayedOperation {
 
   /** The result for a target that must not be read, or undefined if it may be. */
   #refusal(target: FetchTarget, partition: Partition): Fetched | undefined {
-    const unfollowed = this.#followerErrors.get(target)
-    if (unfollowed !== undefined) return failed(target, unfollowed)
+    const followerError = this.#followerErrors.get(target)
+    if (followerError !== undefined) return failed(target, followerError)
     const problem = partition.fetchProblem(target)
     if (problem === undefined) {
       const preferredReadReplica = partition.replicaInRack(this.#limits.rack, target.fetchOffset)
       if (preferredReadReplica === undefined) return undefined
-      return { ...this.#fetchedFrom(target, partition, nothing), preferredReadReplica }
+      return { ...this.#fetchedFrom(target, partition, noRecords), preferredReadReplica }
     }
     if ('errorCode' in problem) return failed(target, problem.errorCode)
-    return { ...this.#fetchedFrom(target, partition, nothing), ...problem }
+    return { ...this.#fetchedFrom(target, partition, noRecords), ...problem }
   }
 }
 
@@ -386,18 +362,8 @@ function endOfBatches(batches: Uint8Array): number {
   return end
 }
 
-/** Whether this result must be sent at once, however little was read. */
-function isUrgent({ errorCode: code, divergingEpoch, preferredReadReplica }: Fetched): boolean {
-  return code !== errorCode.NONE || divergingEpoch !== undefined || preferredReadReplica !== undefined
-}
-
 /** The error for a failed read. Retention or the deletion of the topic may have closed the segment meanwhile. */
 function readProblem(target: FetchTarget, partition: Partition): ErrorCode {
   if (partition.isRemoved) return errorCode.UNKNOWN_TOPIC_OR_PARTITION
   return target.fetchOffset < partition.log.startOffset ? errorCode.OFFSET_OUT_OF_RANGE : errorCode.KAFKA_STORAGE_ERROR
-}
-
-function failed(target: FetchTarget, code: ErrorCode): Fetched {
-  const unknown = { highWatermark: -1, lastStableOffset: -1, logStartOffset: -1, readableEnd: -1 }
-  return { target, errorCode: code, ...unknown, records: nothing }
 }

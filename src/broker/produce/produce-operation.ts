@@ -50,7 +50,7 @@ export class ProduceOperation implements DelayedOperation {
 
   /** Calls `done` within this call if there is nothing to wait for. */
   start(): void {
-    this.#goOn(this.#judge())
+    this.#waitFor(this.#evaluate())
   }
 
   /** Cancels the operation because the client is gone. Does nothing after the response. */
@@ -59,10 +59,10 @@ export class ProduceOperation implements DelayedOperation {
   }
 
   tryComplete(): boolean {
-    const awaits = this.#judge()
+    const awaits = this.#evaluate()
     // Once the replication timeout is running, a pending flush does not restart it.
     if (awaits === this.#awaits || (awaits !== undefined && this.#awaits === 'unreplicated')) return false
-    this.#goOn(awaits)
+    this.#waitFor(awaits)
     return true
   }
 
@@ -73,7 +73,7 @@ export class ProduceOperation implements DelayedOperation {
     this.#done()
   }
 
-  #goOn(awaits: Awaited | undefined): void {
+  #waitFor(awaits: Awaited | undefined): void {
     this.#awaits = awaits
     if (awaits === undefined) return this.#done()
     const { produces, timeoutMs } = this.#options
@@ -82,7 +82,7 @@ export class ProduceOperation implements DelayedOperation {
   }
 
   /** Updates the error code of each batch. Returns what to wait for, or undefined if there is nothing. */
-  #judge(): Awaited | undefined {
+  #evaluate(): Awaited | undefined {
     let awaits: Awaited | undefined
     for (const one of this.#appended) {
       const acknowledgement = this.#acknowledgement(one)

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { produceProblem } from '../../../../src/broker/handlers/produce-validation.ts'
+import { produceProblem } from '../../../../src/broker/produce/produce-validation.ts'
 import { errorCode } from '../../../../src/protocol/errors.ts'
 import { batchOf, configOf } from '../../../support/broker/log-fixture.ts'
 import { SimulatedMachine } from '../../../support/worlds/simulated-machine.ts'

@@ -6,14 +6,14 @@
  * node to ask and how to handle failures. Source: KIP-144 (reconnect backoff).
  */
 
-import type { Api } from '../../protocol/apis.ts'
-import type { Decoded, Encodable, Message } from '../../protocol/schema.ts'
-import { ClientConnection } from '../../wire/client-connection.ts'
-import { unsent, WireError } from '../../wire/wire-error.ts'
-import type { BufferPool } from '../../world/buffer-pool.ts'
-import type { Timer } from '../../world/clock.ts'
-import type { Address } from '../../world/network.ts'
-import type { World } from '../../world/world.ts'
+import type { Api } from '../protocol/apis.ts'
+import type { Decoded, Encodable, Message } from '../protocol/schema.ts'
+import type { BufferPool } from '../world/buffer-pool.ts'
+import type { Timer } from '../world/clock.ts'
+import type { Address } from '../world/network.ts'
+import type { World } from '../world/world.ts'
+import { ClientConnection } from './client-connection.ts'
+import { unsent, WireError } from './wire-error.ts'
 
 export interface PeersOptions {
   readonly world: World

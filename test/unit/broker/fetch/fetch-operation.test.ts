@@ -3,9 +3,10 @@
 import { beforeEach, describe, expect, it } from 'vitest'
 import { BrokerSettings } from '../../../../src/broker/config/broker-settings.ts'
 import { ByteBudget } from '../../../../src/broker/delayed/byte-budget.ts'
-import { type Fetched, FetchOperation } from '../../../../src/broker/handlers/fetch-operation.ts'
-import type { FetchTarget } from '../../../../src/broker/handlers/fetch-sessions.ts'
-import type { Services } from '../../../../src/broker/handlers/services.ts'
+import { FetchOperation } from '../../../../src/broker/fetch/fetch-operation.ts'
+import type { FetchServices } from '../../../../src/broker/fetch/fetch-services.ts'
+import type { FetchTarget } from '../../../../src/broker/fetch/fetch-sessions.ts'
+import type { Fetched } from '../../../../src/broker/fetch/fetched.ts'
 import type { LogRead, ReadDone } from '../../../../src/broker/log/segments/log-read.ts'
 import { ZERO_UUID } from '../../../../src/protocol/uuid.ts'
 import { BufferPool } from '../../../../src/world/buffer-pool.ts'
@@ -43,7 +44,7 @@ function fetch(partitions: number, answers: number[][], maxBytes = 600): FetchOp
     settings: new BrokerSettings({}),
     partitions: { led },
   }
-  const services = given as unknown as Services
+  const services = given as unknown as FetchServices
   const targets = Array.from({ length: partitions }, (_, partition): FetchTarget => {
     const { currentLeaderEpoch, lastFetchedEpoch } = { currentLeaderEpoch: -1, lastFetchedEpoch: -1 }
     return {

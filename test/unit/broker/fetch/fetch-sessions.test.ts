@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, it } from 'vitest'
-import { FetchSessions, type SessionPlan } from '../../../../src/broker/handlers/fetch-sessions.ts'
+import { FetchSessions, type SessionPlan } from '../../../../src/broker/fetch/fetch-sessions.ts'
 import { errorName } from '../../../../src/protocol/errors.ts'
 import type { FetchRequest } from '../../../../src/protocol/messages/01-fetch.ts'
 import { type Uuid, ZERO_UUID } from '../../../../src/protocol/uuid.ts'

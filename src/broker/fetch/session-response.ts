@@ -1,0 +1,33 @@
+/** An incremental response contains only the partitions that have changed since the session's last response (KIP-227). */
+
+import { errorCode } from '../../protocol/errors.ts'
+import { keyOf, type SessionPlan } from './fetch-sessions.ts'
+import type { Fetched } from './fetched.ts'
+
+/**
+ * Records in the session what the response reports for a partition. Returns whether the partition belongs in the
+ * response.
+ */
+export function noteResponse(plan: Extract<SessionPlan, { kind: 'full' | 'incremental' }>, fetched: Fetched): boolean {
+  const key = keyOf(fetched.target)
+  const known = plan.session.partitions.get(key)
+  if (known === undefined) return true
+  const { highWatermark, logStartOffset, records } = fetched
+  const isIncluded =
+    plan.kind === 'full' ||
+    records.length > 0 ||
+    fetched.errorCode !== errorCode.NONE ||
+    fetched.divergingEpoch !== undefined ||
+    fetched.preferredReadReplica !== undefined ||
+    highWatermark !== known.highWatermark ||
+    logStartOffset !== known.logStartOffset
+  // After an error, the next response must include the partition even if nothing has changed.
+  const isError = fetched.errorCode !== errorCode.NONE
+  known.highWatermark = isError ? -1 : highWatermark
+  known.logStartOffset = isError ? -1 : logStartOffset
+  if (records.length > 0) {
+    plan.session.partitions.delete(key)
+    plan.session.partitions.set(key, known)
+  }
+  return isIncluded
+}

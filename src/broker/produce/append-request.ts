@@ -1,0 +1,101 @@
+/** Finds the partitions of a Produce request and appends a batch to each, with Kafka's order of checks. */
+
+import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
+import type { ProduceRequest } from '../../protocol/messages/00-produce.ts'
+import { assert } from '../../world/assert.ts'
+import type { World } from '../../world/world.ts'
+import { isInternalTopic } from '../controller/topic-name.ts'
+import type { MetadataImage } from '../metadata/image.ts'
+import { ACKS_ALL } from '../replication/partition.ts'
+import type { Partitions } from '../replication/partitions.ts'
+import { appendBatch, failure, type PartitionResult } from './append-batch.ts'
+import { mergedTopics, type PartitionRecords, type TopicRecords } from './merged-topics.ts'
+import type { Appended } from './produce-operation.ts'
+import { formProblem, type ProduceProblem } from './produce-validation.ts'
+
+/** The parts of a broker that an append uses. */
+export interface ProduceServices {
+  readonly world: World
+  readonly image: MetadataImage
+  readonly partitions: Partitions
+}
+
+export interface TopicResult {
+  readonly name: string
+  readonly topicId: ProduceRequest['topicData'][number]['topicId']
+  readonly partitions: readonly PartitionResult[]
+}
+
+/** Appends the request's batches. Returns one result for each distinct partition. */
+export function appendRequest(
+  services: ProduceServices,
+  apiVersion: number,
+  request: ProduceRequest,
+): readonly TopicResult[] {
+  return mergedTopics(request).map((topic) => appendToTopic(services, apiVersion, request, topic))
+}
+
+/** Returns the same error for each distinct partition, and appends nothing. */
+export function refuseRequest(request: ProduceRequest, code: ErrorCode): readonly TopicResult[] {
+  return mergedTopics(request).map(({ name, topicId, partitionData }) => ({
+    name,
+    topicId,
+    partitions: partitionData.map(({ index }) => failure(index, code)),
+  }))
+}
+
+/** The batches that are in a log and await acknowledgement. */
+export function appendedIn(topics: readonly TopicResult[]): readonly Appended[] {
+  const all: Appended[] = []
+  for (const { partitions } of topics) {
+    for (const { appended } of partitions) if (appended !== undefined) all.push(appended)
+  }
+  return all
+}
+
+function appendToTopic(
+  services: ProduceServices,
+  apiVersion: number,
+  request: ProduceRequest,
+  topic: TopicRecords,
+): TopicResult {
+  const byId = apiVersion >= 13
+  const name = byId ? services.image.topicById(topic.topicId)?.name : topic.name
+  const partitions = topic.partitionData.map((sent) => {
+    const { index } = sent
+    const partition = name === undefined ? errorCode.UNKNOWN_TOPIC_ID : services.partitions.led(name, index)
+    if (partition === errorCode.UNKNOWN_TOPIC_ID || partition === errorCode.UNKNOWN_TOPIC_OR_PARTITION) {
+      return failure(index, partition)
+    }
+    const appendRecords = (records: Uint8Array | null): PartitionResult => {
+      const { acks } = request
+      if (acks !== 0 && acks !== 1 && acks !== ACKS_ALL) return failure(index, errorCode.INVALID_REQUIRED_ACKS)
+      if (name !== undefined && isInternalTopic(name)) return failure(index, errorCode.INVALID_TOPIC_EXCEPTION)
+      if (typeof partition === 'number') return failure(index, partition)
+      return appendBatch(services.world, request, partition, records)
+    }
+    return appendLastValid(apiVersion, sent, appendRecords)
+  })
+  return { name: topic.name, topicId: topic.topicId, partitions }
+}
+
+/**
+ * Appends the last valid batch for the partition. If another entry for it is invalid, that error is reported even so,
+ * as in Kafka.
+ */
+function appendLastValid(
+  apiVersion: number,
+  { index, records, earlier }: PartitionRecords,
+  appendRecords: (records: Uint8Array | null) => PartitionResult,
+): PartitionResult {
+  let invalid: ProduceProblem | undefined
+  let result: PartitionResult | undefined
+  for (const sent of earlier === undefined ? [records] : [...earlier, records].reverse()) {
+    const wrong = formProblem(apiVersion, sent)
+    invalid ??= wrong
+    if (wrong === undefined) result ??= appendRecords(sent)
+  }
+  if (invalid !== undefined) return failure(index, invalid.errorCode, invalid.message)
+  assert(result !== undefined, 'a valid batch has an append result')
+  return result
+}
