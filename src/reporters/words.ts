@@ -4,57 +4,22 @@
  */
 
 import type { BrokerEvent } from '../broker/observe/events.ts'
-import type { StrikeKind } from '../sim/plan/plan.ts'
+import { type AnyFaultKind, faultKinds, type StrikeKind } from '../sim/faults/kinds/table.ts'
 
 /** What each kind of fault does, as a clause. */
-export const strikeWords: Readonly<Record<StrikeKind, string>> = {
-  'process-kill': 'the process is killed',
-  'power-loss': 'the power fails',
-  'clean-restart': 'the broker is restarted cleanly',
-  pause: 'the process is paused',
-  'reset-connections': 'every connection is reset',
-  stall: 'traffic on open connections is held back',
-  partition: 'a machine is cut off from all others',
-  'refuse-connections': 'new connections are refused',
-  'slow-disk': 'the disk is slow',
-  'full-disk': 'the disk is full',
-  'disk-error': 'a disk operation fails',
-  'torn-append': 'an append fails after a partial write',
-  'stalled-append': 'an append blocks the process',
-  'slow-operation': 'one sync or read is slow',
-  'late-message': 'one message arrives late',
-  'clock-jump': 'the wall clock jumps',
-  rot: 'a bit on the disk flips',
-  'failed-apply': 'metadata cannot be applied',
-  'wiped-disk': 'the disk is replaced by an empty one',
-  'network-split': 'two sets of nodes cannot reach each other',
-  deaf: 'a node receives nothing from other nodes',
-  mute: 'other nodes receive nothing from a node',
-  'held-messages': 'messages between nodes are held back',
-  'power-outage': 'the power of several nodes fails',
-  'lost-disk': 'a node loses its disk permanently',
-  'replaced-disk': 'a broker starts on an empty disk',
-  reassignment: 'a partition is moved, or its move is cancelled',
-  'preferred-election': 'preferred leaders are elected',
-  'cluster-cut': 'two clusters cannot reach each other',
-}
+export const strikeWords: Readonly<Record<string, string>> = Object.fromEntries(
+  faultKinds.map(({ kind, summary }) => [kind, summary]),
+)
 
 /** Faults that occur only in the profile `beyond-the-promise`. */
-export const beyondThePromise: readonly StrikeKind[] = ['rot', 'wiped-disk']
+export const beyondThePromise = kindsNeeding('beyond-the-promise')
 
 /** Faults that need several nodes. */
-export const clusterStrikes: readonly StrikeKind[] = [
-  'network-split',
-  'deaf',
-  'mute',
-  'held-messages',
-  'late-message',
-  'power-outage',
-  'lost-disk',
-  'replaced-disk',
-  'reassignment',
-  'preferred-election',
-]
+export const clusterStrikes = kindsNeeding('several-nodes', 'replicas')
+
+function kindsNeeding(...some: readonly AnyFaultKind['needs'][]): readonly StrikeKind[] {
+  return faultKinds.filter(({ needs }) => some.includes(needs)).map(({ kind }) => kind)
+}
 
 /** What each trace event of a broker means. */
 export const eventWords: Readonly<Record<BrokerEvent['type'], string>> = {

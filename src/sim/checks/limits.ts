@@ -15,6 +15,8 @@ export const planLimits = {
   countTotal: 20_000,
   operations: 2000,
   faults: 1000,
+  /** Nodes in one list of a fault: those of two clusters. */
+  nodes: 18,
   /** Clients and machines of services together. */
   clients: 64,
   topics: 200,

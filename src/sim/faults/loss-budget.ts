@@ -1,37 +1,76 @@
 /**
- * What may still be lost for good within the promise. A quorum of static voters outlives the loss of a minority of them;
- * a partition with one replica outlives no loss of its disk, so that brokers may lose theirs only where nothing is
- * written to partitions. What goes beyond is declined by the fault engine.
+ * What faults may destroy without leaving the durability contract. A fault that would exceed the budget is declined.
  *
- * Not here: what a power loss takes, which the invariants excuse from ghost state. Source: design of durability; Raft §5.
+ * A quorum of static voters survives the permanent loss of a minority of them (Raft §5). Whether a partition survives a
+ * loss depends on its current ISR, so the run answers that with `mayLose`.
  */
 
-import type { NodeRole, Plan } from '../plan/plan.ts'
+/** What a node loses: its unflushed data, its whole disk, or only its process. */
+export type LossCause = 'power' | 'disk' | 'process'
+
+type Role = 'controller' | 'broker'
+
+export interface LossBudgetOptions {
+  readonly plan: {
+    readonly profile: 'default' | 'beyond-the-promise'
+    readonly nodes: readonly { readonly id: number; readonly roles: readonly Role[] }[]
+  }
+  /** Whether the plan's clients rely on the records in partitions. */
+  readonly reliesOnRecords: boolean
+  /** Whether every partition survives this loss on these nodes. */
+  readonly mayLose: (nodes: readonly number[], cause: LossCause) => boolean
+}
 
 export class LossBudget {
-  readonly #plan: Plan
-  readonly #writesRecords: boolean
+  readonly #options: LossBudgetOptions
   readonly #lost = new Set<number>()
 
-  /** `writesRecords` says whether the plan's workload counts on what lies in partitions. */
-  constructor(plan: Plan, writesRecords: boolean) {
-    this.#plan = plan
-    this.#writesRecords = writesRecords
+  constructor(options: LossBudgetOptions) {
+    this.#options = options
   }
 
-  /** Whether the node's disk may be lost on top of what was before; takes note if so. */
+  /** Whether the plan allows damage that the contract does not cover. */
+  get allowsDamage(): boolean {
+    return this.#options.plan.profile !== 'default'
+  }
+
+  /** Whether a partition can move to another broker. */
+  get hasSeveralBrokers(): boolean {
+    return this.#nodesIn('broker').length > 1
+  }
+
+  /** Whether the node's process may end without a clean shutdown. */
+  allowsCrash(node: number): boolean {
+    return this.allowsDamage || this.#options.mayLose([node], 'process')
+  }
+
+  /** Whether the nodes may lose what they have not flushed. */
+  allowsPowerLoss(nodes: readonly number[]): boolean {
+    return this.allowsDamage || this.#options.mayLose(nodes, 'power')
+  }
+
+  /** Whether the node may return with an empty disk. A voter may not, because it would forget its vote. */
+  allowsEmptyDisk(node: number): boolean {
+    return !this.#nodesIn('controller').includes(node) && this.#options.mayLose([node], 'disk')
+  }
+
+  /** Whether the node may be lost permanently, in addition to those lost before. If so, it is counted as lost. */
   takeDisk(node: number): boolean {
-    const planned = this.#plan.nodes.find(({ id }) => id === node)
+    const planned = this.#options.plan.nodes.find(({ id }) => id === node)
     if (planned === undefined || this.#lost.has(node)) return false
-    const isAllowed = planned.roles.every((role) => this.#canLose(role))
+    const isAllowed = planned.roles.every((role) => this.#canLoseAnother(role))
     if (isAllowed) this.#lost.add(node)
     return isAllowed
   }
 
-  #canLose(role: NodeRole): boolean {
-    const all = this.#plan.nodes.filter(({ roles }) => roles.includes(role))
-    const lostThen = all.filter(({ id }) => this.#lost.has(id)).length + 1
-    if (role === 'controller') return lostThen <= (all.length - 1) >> 1
-    return !this.#writesRecords && lostThen < all.length
+  #canLoseAnother(role: Role): boolean {
+    const all = this.#nodesIn(role)
+    const lost = all.filter((id) => this.#lost.has(id)).length + 1
+    if (role === 'controller') return lost <= (all.length - 1) >> 1
+    return !this.#options.reliesOnRecords && lost < all.length
+  }
+
+  #nodesIn(role: Role): readonly number[] {
+    return this.#options.plan.nodes.filter(({ roles }) => roles.includes(role)).map(({ id }) => id)
   }
 }

@@ -1,14 +1,14 @@
-/** Which armed faults an occurrence sets off: occurrences are counted from 1, for each fault on its own. */
+/** Counts the occurrences that armed faults wait for, separately for each fault, and returns the faults that are due. */
 
 import type { BrokerEvent } from '../../broker/observe/events.ts'
 import type { DiskOperation } from '../devices/sim-disk/disk-faults.ts'
-import type { Fault, NodeTarget } from '../plan/plan.ts'
+import type { Fault, NodeTarget } from './fault.ts'
 
 /** A request or a response as it is sent. */
 export interface SentMessage {
   readonly kind: 'request' | 'response'
   readonly api: number
-  /** The node that sends it, or that a client sends it to. */
+  /** The sender, or the receiver if a client sends it. */
   readonly node: number
 }
 
@@ -18,17 +18,17 @@ interface Armed {
 }
 
 export class Triggers {
-  readonly #isMeant: (target: NodeTarget, node: number, fault: Fault) => boolean
+  readonly #isTarget: (target: NodeTarget, node: number, fault: Fault) => boolean
   #armed: Armed[] = []
 
-  /** `isMeant` says whether a node is the one that the trigger of a fault names. */
+  /** `isTarget` decides whether a node is the one that a fault's trigger names. */
   constructor(
-    isMeant: (target: NodeTarget, node: number, fault: Fault) => boolean = (target, node) => target === node,
+    isTarget: (target: NodeTarget, node: number, fault: Fault) => boolean = (target, node) => target === node,
   ) {
-    this.#isMeant = isMeant
+    this.#isTarget = isTarget
   }
 
-  /** Begins to count for these; those that go by time are not its concern. */
+  /** Starts counting for these faults. Faults that fire at a time are ignored. */
   arm(faults: readonly Fault[]): void {
     for (const fault of faults) if (fault.trigger.on !== 'time') this.#armed.push({ fault, seen: 0 })
   }
@@ -45,7 +45,7 @@ export class Triggers {
       const isNamed =
         trigger.on === 'event' ? event.type === trigger.type : 'state' in event && event.state === trigger.state
       if (!isNamed) return false
-      if (trigger.node !== undefined && !this.#isMeant(trigger.node, node, fault)) return false
+      if (trigger.node !== undefined && !this.#isTarget(trigger.node, node, fault)) return false
       if (trigger.partition !== undefined && !('partition' in event && event.partition === trigger.partition))
         return false
       if (trigger.on === 'state') return true
@@ -59,7 +59,7 @@ export class Triggers {
     return this.#count((fault) => {
       const { trigger } = fault
       if (trigger.on !== 'disk' || trigger.operation !== operation.kind) return false
-      if (trigger.node !== undefined && !this.#isMeant(trigger.node, operation.node, fault)) return false
+      if (trigger.node !== undefined && !this.#isTarget(trigger.node, operation.node, fault)) return false
       return trigger.path === undefined || operation.path.includes(trigger.path)
     })
   }
@@ -69,7 +69,7 @@ export class Triggers {
     return this.#count((fault) => {
       const { trigger } = fault
       if (trigger.on !== kind || trigger.api !== api) return false
-      return trigger.node === undefined || this.#isMeant(trigger.node, node, fault)
+      return trigger.node === undefined || this.#isTarget(trigger.node, node, fault)
     })
   }
 

@@ -1,7 +1,4 @@
-/**
- * Checks of a plan's faults: each has a trigger and a strike with the fields of its kind, and names nodes, events and disk
- * operations that there are.
- */
+/** Checks the faults of a plan: their triggers, their targets, and the fields that their kinds declare. */
 
 import type { BrokerEvent } from '../../broker/observe/events.ts'
 import { namedStates } from '../../broker/observe/states.ts'
@@ -9,7 +6,6 @@ import { apiByKey } from '../../protocol/apis.ts'
 import type { Check, Json, JsonPath, Problem } from '../checks/checks.ts'
 import {
   checkedElsewhere,
-  clockOffset,
   first,
   integer,
   isObject,
@@ -22,17 +18,17 @@ import {
   optional,
   pathText,
   text,
-  trueOrFalse,
   unknownField,
   wrong,
 } from '../checks/checks.ts'
 import { planLimits } from '../checks/limits.ts'
 import { diskOperations } from '../devices/sim-disk/disk-faults.ts'
-import type { ClientStrikeKind, Fault, Strike, StrikeKind, Trigger } from '../plan/plan.ts'
-import { NODE_ID_MAX } from '../plan/topology.ts'
+import type { Fault, Trigger } from '../faults/fault.ts'
+import { nodeSet, optionalNodeSet } from '../faults/kinds/node-sets.ts'
+import { faultKinds, kindOf } from '../faults/kinds/table.ts'
 
 /** Every field of `Kind`, so that none is forgotten here. */
-type ChecksOf<Kind> = { readonly [Field in Exclude<keyof Kind, 'kind' | 'on'>]-?: Check }
+type ChecksOf<Kind> = { readonly [Field in Exclude<keyof Kind, 'on'>]-?: Check }
 
 /** Every event of a broker; its type keeps it complete. */
 const events: Readonly<Record<BrokerEvent['type'], true>> = {
@@ -77,7 +73,6 @@ const events: Readonly<Record<BrokerEvent['type'], true>> = {
   DiskFailed: true,
 }
 
-const count = integer(0)
 const nth = integer(1)
 const api = must(
   'the key of a Kafka API that samsa serves',
@@ -85,46 +80,9 @@ const api = must(
 )
 const eventType = oneOf(...Object.keys(events))
 const diskOperation = oneOf(...Object.keys(diskOperations))
-/** `unknownNodeProblem` checks that the nodes exist. */
-const nodeSet = listOf(count, 2 * NODE_ID_MAX)
 const target = must("a node's number, leader or same", (value) => {
   return value === 'leader' || value === 'same' || Number.isSafeInteger(value)
 })
-
-const when = optional(oneOf('before', 'during', 'after'))
-const direction = oneOf('requests', 'responses')
-
-const strikes: { readonly [Kind in StrikeKind]: ChecksOf<Extract<Strike, { kind: Kind }>> } = {
-  'process-kill': { downMs: milliseconds, when },
-  'power-loss': { downMs: milliseconds, when },
-  'clean-restart': { downMs: milliseconds },
-  pause: { forMs: milliseconds },
-  'reset-connections': {},
-  stall: { direction, forMs: milliseconds },
-  partition: { direction: oneOf('requests', 'responses', 'both'), forMs: milliseconds },
-  'refuse-connections': { forMs: milliseconds },
-  'slow-disk': { byMs: milliseconds, forMs: milliseconds },
-  'full-disk': { leftBytes: count, forMs: milliseconds },
-  'disk-error': {},
-  'torn-append': {},
-  'stalled-append': { forMs: milliseconds },
-  'slow-operation': { byMs: milliseconds },
-  'late-message': { byMs: milliseconds, resetsSender: optional(trueOrFalse) },
-  'clock-jump': { byMs: clockOffset },
-  'failed-apply': { to: oneOf('controller', 'image'), of: optional(text) },
-  rot: { path: text, at: count },
-  'wiped-disk': { downMs: milliseconds },
-  'network-split': { a: nodeSet, b: nodeSet, direction: optional(oneOf('both', 'aToB')), forMs: milliseconds },
-  deaf: { forMs: milliseconds },
-  mute: { forMs: milliseconds },
-  'held-messages': { a: nodeSet, b: nodeSet, forMs: milliseconds },
-  'power-outage': { nodes: nodeSet, downMs: milliseconds },
-  'lost-disk': {},
-  'replaced-disk': { downMs: milliseconds },
-  reassignment: { topic: text, partition: integer(0, planLimits.partitions - 1), nodes: optional(nodeSet) },
-  'preferred-election': {},
-  'cluster-cut': { forMs: milliseconds },
-}
 
 const message = { api, nth, node: optional(target) }
 
@@ -144,16 +102,14 @@ const triggers: { readonly [On in Trigger['on']]: ChecksOf<Trigger & { on: On }>
   response: message,
 }
 
-/** Faults that can target the machine of a client. */
-const ofClients: readonly ClientStrikeKind[] = ['pause', 'partition', 'stall', 'reset-connections']
-
 const fault: Check = object({
   id: itemId,
   after: optional(itemId),
+  waitMs: optional(milliseconds),
   trigger: oneKindOf('on', triggers),
   node: optional(target),
   client: optional(text),
-  strike: oneKindOf('kind', strikes),
+  strike: oneKindOf('kind', Object.fromEntries(faultKinds.map(({ kind, fields }) => [kind, fields]))),
 })
 
 /** What is wrong with the faults of a plan that has these nodes; undefined if nothing is. */
@@ -175,25 +131,20 @@ function clientProblem({ client, node, strike }: Fault, at: JsonPath, hasService
   const place = [...at, 'client']
   if (node !== undefined)
     return { at: place, problem: `${pathText(place)} and node cannot both be given: a fault has one target` }
-  if (hasServices && strike.kind === 'process-kill') return undefined
-  if (ofClients.some((kind) => kind === strike.kind)) return undefined
+  const { clients } = kindOf(strike)
+  if (clients === 'all' || (clients === 'services' && hasServices)) return undefined
+  const ofClients = faultKinds.filter((each) => each.clients === 'all').map(({ kind }) => kind)
   return {
     at: place,
     problem: `${pathText(place)} is allowed only with ${ofClients.join(', ')}, not with ${strike.kind}`,
   }
 }
 
-/** Faults that act on the disk operation or message that triggers them. With another trigger they would do nothing. */
-const triggersNeeded: Readonly<Partial<Record<StrikeKind, readonly Trigger['on'][]>>> = {
-  'disk-error': ['disk'],
-  'torn-append': ['disk'],
-  'slow-operation': ['disk'],
-  'late-message': ['request', 'response'],
-}
-
+/** A kind that only acts on the disk operation or message that triggers it would do nothing with another trigger. */
 function triggerProblem({ trigger, strike }: Fault, at: JsonPath): Problem | undefined {
-  const needed = triggersNeeded[strike.kind]
-  if (needed === undefined || needed.includes(trigger.on)) return undefined
+  const { inject, onDisk } = kindOf(strike)
+  const needed = onDisk === undefined ? ['request', 'response'] : ['disk']
+  if (inject !== undefined || needed.includes(trigger.on)) return undefined
   return wrong(trigger.on, [...at, 'trigger', 'on'], `${needed.join(' or ')} for ${strike.kind}`)
 }
 
@@ -207,8 +158,8 @@ function unknownNodeProblem(
   const named: readonly (readonly [unknown, JsonPath])[] = [
     [node, [...at, 'node']],
     ['node' in trigger ? trigger.node : undefined, [...at, 'trigger', 'node']],
-    ...['nodes', 'a', 'b'].flatMap((field) => {
-      const set = Array.isArray(fields[field]) ? (fields[field] as readonly unknown[]) : []
+    ...Object.entries(kindOf(strike).fields).flatMap(([field, check]) => {
+      const set = check === nodeSet || check === optionalNodeSet ? ((fields[field] ?? []) as readonly unknown[]) : []
       return set.map((one, index) => [one, [...at, 'strike', field, index]] as const)
     }),
   ]

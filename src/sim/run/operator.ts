@@ -11,7 +11,7 @@ import { type Api, apis } from '../../protocol/apis.ts'
 import { errorCode } from '../../protocol/errors.ts'
 import type { Encodable, Message } from '../../protocol/schema.ts'
 import type { SimulatedMachines } from '../devices/simulated-machines.ts'
-import type { OperatorStrike } from '../faults/strikes.ts'
+import type { OperatorActions } from '../faults/target.ts'
 import { ELR_FEATURE } from '../model/metadata/cluster-state.ts'
 import type { Plan } from '../plan/plan.ts'
 import { clientOptionsOf } from '../programs/client-options.ts'
@@ -22,7 +22,7 @@ const TIMEOUT_MS = 5000
 /** Kafka's number of a safe downgrade. */
 const DOWNGRADE = 2
 
-export class Operator {
+export class Operator implements OperatorActions {
   readonly #machines: SimulatedMachines
   readonly #plan: Plan
   /** Made at the first request: most plans have none. */
@@ -33,15 +33,16 @@ export class Operator {
     this.#plan = plan
   }
 
-  perform(strike: OperatorStrike): void {
-    if (strike.kind === 'preferred-election') {
-      return this.#ask(apis.electLeaders, { topicPartitions: null, timeoutMs: TIMEOUT_MS })
-    }
-    const partitions = [{ partitionIndex: strike.partition, replicas: strike.nodes ?? null }]
+  electPreferredLeaders(): void {
+    this.#ask(apis.electLeaders, { topicPartitions: null, timeoutMs: TIMEOUT_MS })
+  }
+
+  reassign(topic: string, partition: number, nodes: readonly number[] | undefined): void {
+    const partitions = [{ partitionIndex: partition, replicas: nodes ?? null }]
     this.#ask(apis.alterPartitionReassignments, {
       timeoutMs: TIMEOUT_MS,
       allowReplicationFactorChange: false,
-      topics: [{ name: strike.topic, partitions }],
+      topics: [{ name: topic, partitions }],
     })
   }
 

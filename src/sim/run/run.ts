@@ -8,7 +8,7 @@
 import type { BrokerEvent } from '../../broker/observe/events.ts'
 import { AssertionFailed } from '../../world/assert.ts'
 import type { TraceEvent } from '../../world/trace.ts'
-import type { Delay } from '../devices/sim-network/network-faults.ts'
+import type { SegmentVerdict } from '../devices/sim-network/network-faults.ts'
 import { createSimulatedMachines, type SimulatedMachines } from '../devices/simulated-machines.ts'
 import { type SeenRequest, type SeenResponse, WireTap } from '../facts/wire-tap.ts'
 import { FaultEngine } from '../faults/fault-engine.ts'
@@ -17,7 +17,7 @@ import type { Rules } from '../mutants/rules.ts'
 import type { Fault, LeftBroken, Plan } from '../plan/plan.ts'
 import { isCluster } from '../plan/topology.ts'
 import { Clients } from '../programs/client-options.ts'
-import { clusterPlansOf } from '../programs/cluster-plans.ts'
+import { clusterPlansOf, reliesOnRecords } from '../programs/cluster-plans.ts'
 import { Timeline } from '../story/timeline.ts'
 import { Arrivals } from './arrivals.ts'
 import { requestCounter } from './features.ts'
@@ -50,8 +50,8 @@ export class Run implements RunContext {
   readonly #onlooker: Onlooker | undefined
   readonly #arrivals: Arrivals | undefined
   readonly #byNode = new Map<number, { readonly site: Site; readonly server: Server }>()
-  /** By how much faults delay the messages that are being sent. */
-  #delay: Delay | undefined
+  /** What faults do to the messages that are being sent. */
+  #verdict: SegmentVerdict | undefined
 
   constructor(plan: Plan, rules: Rules, record: boolean, onlooker?: Onlooker) {
     this.plan = plan
@@ -81,6 +81,7 @@ export class Run implements RunContext {
     this.operator = new Operator(this.machines, plan)
     this.faults = new FaultEngine({
       plan,
+      reliesOnRecords: reliesOnRecords(plan),
       machines: this.machines,
       services: this.services,
       operator: this.operator,
@@ -101,10 +102,10 @@ export class Run implements RunContext {
       onSend: (flow, parts) => {
         // Services have protocols of their own.
         if (!this.#byNode.has(flow.byOpener ? flow.to : flow.from)) return undefined
-        this.#delay = undefined
+        this.#verdict = undefined
         tap.onSend(flow, parts)
         this.#arrivals?.onSend(flow, parts)
-        return this.#delay
+        return this.#verdict
       },
       onDelivered: (flow) => this.#arrivals?.onDelivered(flow),
     }
@@ -177,14 +178,14 @@ export class Run implements RunContext {
     this.#arrivals?.announce(request)
     this.#byNode.get(request.server)!.site.onRequest(request)
     const node = this.#byNode.has(request.client) ? request.client : request.server
-    this.#delay = this.faults.onMessage({ kind: 'request', api: request.api.key, node }, this.#delay)
+    this.#verdict = this.faults.onMessage({ kind: 'request', api: request.api.key, node }, this.#verdict)
   }
 
   #answered(response: SeenResponse): void {
     this.#arrivals?.announce(response)
     const { api, server } = response.request
     this.#byNode.get(server)!.site.onResponse(response)
-    this.#delay = this.faults.onMessage({ kind: 'response', api: api.key, node: server }, this.#delay)
+    this.#verdict = this.faults.onMessage({ kind: 'response', api: api.key, node: server }, this.#verdict)
   }
 
   #traced(node: number, event: TraceEvent): void {

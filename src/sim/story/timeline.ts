@@ -13,8 +13,8 @@ import type { InitProducerIdResponse } from '../../protocol/messages/22-init-pro
 import { batchLastOffset, readBatchHeader } from '../../protocol/record-batch.ts'
 import type { Uuid } from '../../protocol/uuid.ts'
 import type { SeenResponse } from '../facts/wire-tap.ts'
+import { describeFault } from '../faults/describe.ts'
 import type { Fault } from '../plan/plan.ts'
-import { faultWords } from '../run/fault-words.ts'
 import type { TimelineEntry } from '../run/verdict.ts'
 import { groupWords } from './group-words.ts'
 import { quorumWords } from './quorum-words.ts'
@@ -51,7 +51,7 @@ export class Timeline {
   onFault(fault: Fault, isDeclined: boolean, victim: string): void {
     this.add(
       'fault',
-      `${isDeclined ? 'declined: ' : ''}${faultWords(fault, victim === 'broker' ? 'the broker' : victim)}`,
+      `${isDeclined ? 'declined: ' : ''}${describeFault(fault, victim === 'broker' ? 'the broker' : victim)}`,
     )
   }
 }

@@ -3,7 +3,7 @@
  * time.
  */
 
-import type { Strike } from '../../../sim/plan/plan.ts'
+import { kindOf, type Strike } from '../../../sim/faults/kinds/table.ts'
 import type { TimelineEntry } from '../../../sim/run/verdict.ts'
 import type { Recording } from '../../recording/recording.ts'
 import type { FaultSpan } from '../message-diagram.ts'
@@ -23,7 +23,7 @@ export function drawFaultMarks(place: HTMLElement, { recording, timeline, endUs,
     const words = timeline.find((entry) => entry.event === event && entry.who === 'fault')?.what ?? change.strike.kind
     mark.title = words
     mark.style.left = `${(atUs / endUs) * 100}%`
-    mark.style.width = `${(Math.min(endUs - atUs, lengthUs(change.strike)) / endUs) * 100}%`
+    mark.style.width = `${(Math.min(endUs - atUs, lengthUs(change.strike, change.node)) / endUs) * 100}%`
     mark.addEventListener('click', () => goTo(atUs))
     return [mark]
   })
@@ -33,16 +33,20 @@ export function drawFaultMarks(place: HTMLElement, { recording, timeline, endUs,
 /** The faults that leave a process running, for the diagram's lanes. A network partition is marked on its smaller side. */
 export function lastingFaults({ steps }: Recording): readonly FaultSpan[] {
   return steps.flatMap(({ atUs, change }) => {
-    if (change.kind !== 'fault' || change.isDeclined || !('forMs' in change.strike)) return []
-    const { strike, node } = change
-    const machines = 'a' in strike ? (strike.a.length <= strike.b.length ? strike.a : strike.b) : [node]
-    const isRunning = strike.kind !== 'pause' && strike.kind !== 'stalled-append'
-    return machines.map((machine) => ({ machine, fromUs: atUs, untilUs: atUs + lengthUs(strike), isRunning }))
+    if (change.kind !== 'fault' || change.isDeclined) return []
+    const disturbance = kindOf(change.strike).disturbs?.(change.strike, change.node)
+    if (disturbance === undefined || disturbance.process === 'down') return []
+    const { nodes, forMs, process } = disturbance
+    return nodes.map((machine) => ({
+      machine,
+      fromUs: atUs,
+      untilUs: atUs + forMs * 1000,
+      isRunning: process === 'running',
+    }))
   })
 }
 
 /** The fault's duration, or 0 if it is instantaneous. */
-function lengthUs(strike: Strike): number {
-  if ('forMs' in strike) return strike.forMs * 1000
-  return 'downMs' in strike ? strike.downMs * 1000 : 0
+function lengthUs(strike: Strike, node: number): number {
+  return (kindOf(strike).disturbs?.(strike, node).forMs ?? 0) * 1000
 }

@@ -3,10 +3,10 @@ import type { BrokerEvent } from '../../../../src/broker/observe/events.ts'
 import type { DiskOperation, DiskOperationKind } from '../../../../src/sim/devices/sim-disk/disk-faults.ts'
 import { createSimulatedMachines } from '../../../../src/sim/devices/simulated-machines.ts'
 import { FaultEngine } from '../../../../src/sim/faults/fault-engine.ts'
-import type { Victim } from '../../../../src/sim/faults/strikes.ts'
+import type { LossCause } from '../../../../src/sim/faults/loss-budget.ts'
+import type { Victim } from '../../../../src/sim/faults/target.ts'
 import { EventKind } from '../../../../src/sim/loop/event-kinds.ts'
 import { nobody } from '../../../../src/sim/loop/event-queue.ts'
-import type { Taker } from '../../../../src/sim/model/partitions/loss-windows.ts'
 import type { Fault, Plan, PlanProfile, Strike, Trigger } from '../../../../src/sim/plan/plan.ts'
 import { generatePlan } from '../../../../src/sim/swarm/single-broker-plan.ts'
 
@@ -20,7 +20,7 @@ const kill: Strike = { kind: 'process-kill', downMs: 70 }
 const reset: Strike = { kind: 'reset-connections' }
 
 /** An engine on machines of its own; what its victim was asked, and what it said struck at which millisecond. */
-function newEngine(faults: readonly Fault[], profile: PlanProfile = 'default', untouchable: readonly Taker[] = []) {
+function newEngine(faults: readonly Fault[], profile: PlanProfile = 'default', untouchable: readonly LossCause[] = []) {
   const plan: Plan = { ...generatePlan(1), profile, faults }
   const machines = createSimulatedMachines({ seed: 1 })
   const node = machines.addNode({ id: 1, hostName: 'broker' })
@@ -47,8 +47,8 @@ function newEngine(faults: readonly Fault[], profile: PlanProfile = 'default', u
   }
   const victims = new Map([victim, second].map((each): [number, Victim] => [each.node, each]))
   const engine = new FaultEngine({
-    ...{ plan, machines, victims, leader: () => 1 },
-    mayLose: (_nodes, taker) => !untouchable.includes(taker),
+    ...{ plan, reliesOnRecords: true, machines, victims, leader: () => 1 },
+    mayLose: (_nodes, cause) => !untouchable.includes(cause),
     onStruck: ({ id }, isDeclined) => struck.push(`${isDeclined ? 'declined ' : ''}${id} at ${loop.nowUs / 1000}`),
   })
   loop.afterEvent = () => engine.afterEvent()
@@ -70,7 +70,13 @@ describe('when faults strike', () => {
     engine.arm()
     const request = { kind: 'request', api: 56, node: 1 } as const
     const sent = [request, { ...request, api: 1 }, { ...request, kind: 'response' } as const, request, request]
-    expect(sent.map((message) => engine.onMessage(message)?.us ?? 0)).toEqual([0, 0, 0, 30_000, 0])
+    expect(sent.map((message) => engine.onMessage(message))).toEqual([
+      undefined,
+      undefined,
+      undefined,
+      { kind: 'delay', us: 30_000, resetsSender: false },
+      undefined,
+    ])
     expect(struck).toEqual(['4 at 0'])
   })
 
@@ -113,6 +119,29 @@ describe('when faults strike', () => {
     for (const ms of [10, 20, 30]) at(ms, () => engine.onEvent(1, ready))
     runOn()
     expect(struck).toEqual(['1 at 20', '3 at 27', '2 at 30', '4 at 30'])
+  })
+
+  test('a fault that waits counts only the occurrences after its wait', () => {
+    const { engine, struck, at, runOn } = newEngine([
+      { id: 1, waitMs: 15, trigger: onReady(), strike: reset },
+      { id: 2, after: 1, waitMs: 15, trigger: onReady(), strike: reset },
+      { id: 3, waitMs: 2, trigger: atMs(3), strike: reset },
+    ])
+    engine.arm()
+    for (const ms of [10, 20, 30, 40]) at(ms, () => engine.onEvent(1, ready))
+    runOn()
+    expect(struck).toEqual(['3 at 5', '1 at 20', '2 at 40'])
+  })
+
+  test('a fault on a named state fires when that state is entered for its partition', () => {
+    const trigger: Trigger = { on: 'state', state: 'cleaning', nth: 1, partition: 'a-0' }
+    const { engine, struck, at, runOn } = newEngine([{ id: 1, trigger, strike: reset }])
+    engine.arm()
+    at(1, () => engine.onEvent(1, { type: 'StateEntered', state: 'isr-change-pending', partition: 'a-0' }))
+    at(2, () => engine.onEvent(1, { type: 'StateEntered', state: 'cleaning', partition: 'a-1' }))
+    at(3, () => engine.onEvent(1, { type: 'StateEntered', state: 'cleaning', partition: 'a-0' }))
+    runOn()
+    expect(struck).toEqual(['1 at 3'])
   })
 
   test('a sequel of a fault that is not in the plan counts from the start', () => {

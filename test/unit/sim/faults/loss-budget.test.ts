@@ -1,11 +1,10 @@
 import { describe, expect, test } from 'vitest'
 import { LossBudget } from '../../../../src/sim/faults/loss-budget.ts'
 import type { NodeRole } from '../../../../src/sim/plan/plan.ts'
-import { generatePlan } from '../../../../src/sim/swarm/single-broker-plan.ts'
 
-function budget(roles: readonly (readonly NodeRole[])[], writesRecords = false): LossBudget {
+function budget(roles: readonly (readonly NodeRole[])[], reliesOnRecords = false): LossBudget {
   const nodes = roles.map((of, index) => ({ id: index + 1, roles: of }))
-  return new LossBudget({ ...generatePlan(1), nodes }, writesRecords)
+  return new LossBudget({ plan: { profile: 'default', nodes }, reliesOnRecords, mayLose: () => true })
 }
 
 const controllers = (count: number) => Array.from({ length: count }, (): readonly NodeRole[] => ['controller'])

@@ -98,7 +98,7 @@ describe('reading a plan', () => {
       'faults[0].strike.forMs must be a whole number of',
     ],
     [{ faults: [{ ...fault, strike: { kind: 'stall', forMs: 1 } }] }, 'faults[0].strike.direction is missing'],
-    [{ faults: [{ ...fault, trigger: { on: 'Friday' } }] }, 'faults[0].trigger.on must be one of time, event, disk'],
+    [{ faults: [{ ...fault, trigger: { on: 'Friday' } }] }, 'faults[0].trigger.on must be one of time, event, state, disk'],
     [{ faults: [{ ...fault, trigger: { on: 'time', atMs: 0.5 } }] }, 'faults[0].trigger.atMs must be a whole number'],
     [{ faults: [{ ...fault, trigger: { on: 'disk', operation: 'sync', nth: 0 } }] }, 'faults[0].trigger.nth must be'],
     [

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
+import { describeFault } from '../../../../src/sim/faults/describe.ts'
 import type { Fault, Strike } from '../../../../src/sim/plan/plan.ts'
-import { faultWords } from '../../../../src/sim/run/fault-words.ts'
 import { generateClusterPlan } from '../../../../src/sim/swarm/cluster-plan.ts'
 import { generatePlan } from '../../../../src/sim/swarm/single-broker-plan.ts'
 
@@ -12,14 +12,14 @@ const fault = (strike: Strike, trigger: Fault['trigger'] = { on: 'time', atMs: 5
 
 test('a fault is told as a clause, with what set it off', () => {
   const sync = { on: 'disk', operation: 'sync', nth: 3, path: '.log' } as const
-  expect(faultWords(fault({ kind: 'power-loss', downMs: 1 }, sync), 'node-2')).toBe(
+  expect(describeFault(fault({ kind: 'power-loss', downMs: 1 }, sync), 'node-2')).toBe(
     'the power of node-2 fails (at sync 3 of .log)',
   )
-  expect(faultWords(fault({ kind: 'power-loss', downMs: 1 }), 'the broker')).toBe('the power fails')
-  expect(faultWords(fault({ kind: 'deaf', forMs: 900 }), 'node-2')).toBe(
+  expect(describeFault(fault({ kind: 'power-loss', downMs: 1 }), 'the broker')).toBe('the power fails')
+  expect(describeFault(fault({ kind: 'deaf', forMs: 900 }), 'node-2')).toBe(
     'node-2 receives nothing from other nodes for 900 ms',
   )
-  expect(faultWords(fault({ kind: 'partition', direction: 'both', forMs: 7 }), 'shop-0')).toBe(
+  expect(describeFault(fault({ kind: 'partition', direction: 'both', forMs: 7 }), 'shop-0')).toBe(
     'shop-0 is cut off for 7 ms',
   )
 })
@@ -29,7 +29,7 @@ test('every fault that is ever drawn has words of its own', () => {
     ...generatePlan(seed, { profile: 'beyond-the-promise' }).faults,
     ...generateClusterPlan(seed, {}).faults,
   ]).flat()
-  const clauses = new Map(drawn.map((each) => [each.strike.kind, faultWords(each, 'node-2')]))
+  const clauses = new Map(drawn.map((each) => [each.strike.kind, describeFault(each, 'node-2')]))
   expect(clauses.size).toBeGreaterThan(20)
   for (const clause of clauses.values()) expect(clause).toMatch(/^(?!.*undefined)[a-z].* [a-z]/)
   expect(new Set(clauses.values()).size).toBe(clauses.size)

@@ -1,0 +1,24 @@
+/** Describes a fault as a clause for a timeline. */
+
+import { apiByKey } from '../../protocol/apis.ts'
+import type { Fault, Trigger } from './fault.ts'
+import { kindOf } from './kinds/table.ts'
+
+/** For example `the power of node-2 fails (at sync 3 of .log)`. `victim` is `the broker` if there is only one. */
+export function describeFault({ trigger, strike }: Fault, victim: string): string {
+  const effect = kindOf(strike).describe(strike, { name: victim, of: victim === 'the broker' ? '' : ` of ${victim}` })
+  return trigger.on === 'time' ? effect : `${effect} (${describeTrigger(trigger)})`
+}
+
+function describeTrigger(trigger: Exclude<Trigger, { on: 'time' }>): string {
+  switch (trigger.on) {
+    case 'event':
+      return `at ${trigger.type} ${trigger.nth}`
+    case 'state':
+      return `in the state ${trigger.state}`
+    case 'disk':
+      return `at ${trigger.operation} ${trigger.nth}${trigger.path === undefined ? '' : ` of ${trigger.path}`}`
+    default:
+      return `at ${apiByKey(trigger.api)?.name ?? trigger.api} ${trigger.on} ${trigger.nth}`
+  }
+}

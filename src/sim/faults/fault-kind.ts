@@ -1,0 +1,69 @@
+/**
+ * The contract of a fault kind. One object holds all that is known about a kind: its fields, how it is drawn, whether the
+ * loss budget allows it, how it is injected, whom it disturbs, how it shrinks, and how it is described. A new kind takes one
+ * file in `kinds/` and one line in `kinds/table.ts`.
+ */
+
+import type { Check } from '../checks/checks.ts'
+import type { DiskOperation, DiskOperationKind, DiskVerdict } from '../devices/sim-disk/disk-faults.ts'
+import type { SegmentVerdict } from '../devices/sim-network/network-faults.ts'
+import type { Chooser } from '../draws/chooser.ts'
+import type { LossBudget } from './loss-budget.ts'
+import type { Target } from './target.ts'
+
+/** `S` is the kind's entry in a plan. `Milder` lists the other kinds that it can shrink to. */
+export interface FaultKind<S extends { readonly kind: string }, Milder = never> {
+  readonly kind: S['kind']
+  /** What it does, as a clause for reports. */
+  readonly summary: string
+  readonly fields: { readonly [Field in Exclude<keyof S, 'kind'>]-?: Check }
+  /** What a plan must have for this kind to be drawn. Default: nothing. */
+  readonly needs?: 'several-nodes' | 'replicas' | 'second-cluster' | 'beyond-the-promise'
+  /** The clients that it can target besides nodes: all of them, or only the machines of services. Default: none. */
+  readonly clients?: 'all' | 'services'
+  /** Whether the broker's process ends and starts again. Default: false. */
+  readonly restarts?: boolean
+  /** For a kind that is meant for a disk operation: those on which it is drawn. Repeat one to make it more likely. */
+  readonly operations?: readonly DiskOperationKind[]
+  /** How often it is drawn as an independent fault, relative to other kinds. With 0, only scenarios use it. */
+  readonly weight: number
+  draw(choose: Chooser, scope: DrawScope): Omit<S, 'kind'>
+  /** Whether it stays within the durability contract. If not, it is declined. Default: it always does. */
+  isAllowed?(strike: S, budget: LossBudget, node: number, operation?: DiskOperationKind): boolean
+  /** Injects it between two events. Without this method, a kind needs a trigger for `onDisk` or `onMessage`. */
+  inject?(strike: S, target: Target): void
+  /** Injects it into the disk operation that triggered it. */
+  onDisk?(strike: S, target: Target, operation: DiskOperation): DiskVerdict
+  /** Injects it into the message that triggered it. `earlier` is what other faults do to the same `send`. */
+  onMessage?(strike: S, earlier: SegmentVerdict | undefined): SegmentVerdict
+  /** Whom it disturbs and for how long, if its target is `node`. Default: nobody beyond the moment. */
+  disturbs?(strike: S, node: number): Disturbance
+  /** Milder versions for the shrinker to try, the mildest first. Repeating this step must come to an end. */
+  simpler?(strike: S): readonly (S | Milder)[]
+  /** What it did, as a clause for a timeline. */
+  describe(strike: S, victim: VictimName): string
+}
+
+/** What the fields of a fault can refer to. */
+export interface DrawScope {
+  readonly nodes: readonly number[]
+  readonly brokers: readonly number[]
+  readonly topics: readonly { readonly name: string; readonly partitions: number }[]
+  readonly replicationFactor: number
+  /** How long the fault lasts or its target stays down, in milliseconds. Default: the kind chooses. */
+  readonly durationMs?: number
+}
+
+export interface Disturbance {
+  readonly nodes: readonly number[]
+  readonly forMs: number
+  /** The state of their processes meanwhile. */
+  readonly process: 'running' | 'frozen' | 'down'
+}
+
+export interface VictimName {
+  /** `node-2`, or `the broker` if there is only one. */
+  readonly name: string
+  /** ` of node-2`, or the empty string if there is only one broker. */
+  readonly of: string
+}

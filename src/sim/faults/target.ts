@@ -1,0 +1,60 @@
+/** What a fault can act on. The run implements these interfaces. */
+
+import type { SimulatedMachines } from '../devices/simulated-machines.ts'
+
+/** The surroundings of all faults of a run. */
+export interface FaultEnvironment {
+  readonly machines: SimulatedMachines
+  /** By node id, in the order of the plan. */
+  readonly victims: ReadonlyMap<number, Victim>
+  readonly services?: ServiceVictims
+  readonly operator?: OperatorActions
+}
+
+/** The machine on which one fault is injected. */
+export interface Target extends FaultEnvironment {
+  /** The id of a node, or of a client's machine. */
+  readonly node: number
+  /** Keys the draws of what a crash loses. */
+  readonly faultId: number
+  /** Returns the broker process of a node. Default: of this one. */
+  victim(node?: number): Victim
+  /** The virtual time that is `ms` from now, in microseconds. */
+  after(ms: number): number
+  refuseConnections(untilUs: number): void
+}
+
+/** The broker process of a node. */
+export interface Victim {
+  readonly node: number
+  /** Crashes it, and starts it again after `downMs`. `item` keys the draws of what is lost. */
+  crash(how: 'process-kill' | 'power-loss', downMs: number, item: number): void
+  /** Announces that a disk verdict is about to crash it. It starts again after `downMs`. */
+  crashing(downMs: number): void
+  restartCleanly(downMs: number): void
+  /** Announces that a sync fails, so data that was not durable may be lost. */
+  syncFailed(): void
+  /** Makes it fail to apply the next metadata record, or the next one of the type `of`. */
+  failApply(to: 'controller' | 'image', of: string | undefined): void
+  /** Replaces its disk by an empty one. If `isCovered`, the durability contract still applies and no loss is excused. */
+  wipe(downMs: number, isCovered: boolean): void
+  /** Announces that a bit of the file at `path` has flipped. */
+  rotted(path: string): void
+  /** Removes its disk. The node never starts again. */
+  loseDisk(): void
+}
+
+/** The services of a plan. */
+export interface ServiceVictims {
+  /** Returns the process of the service on that machine, or undefined if the machine runs no service. */
+  processOn(node: number): { kill(downMs: number): void } | undefined
+  /** Whether a machine belongs to the second cluster or is located with it. */
+  isAtSecondCluster(node: number): boolean
+}
+
+/** The requests that an operator sends to the cluster. */
+export interface OperatorActions {
+  /** Moves a partition to `nodes`, or cancels its move if that is undefined. */
+  reassign(topic: string, partition: number, nodes: readonly number[] | undefined): void
+  electPreferredLeaders(): void
+}
