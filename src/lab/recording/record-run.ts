@@ -2,7 +2,7 @@
 
 import type { Host } from '../../sim/loop/host.ts'
 import type { Plan } from '../../sim/plan/plan.ts'
-import { actorOf, actorsOf } from '../../sim/programs/client-options.ts'
+import { actorOf, actorsOf } from '../../sim/programs/actors.ts'
 import { simulate } from '../../sim/run/simulate.ts'
 import type { TimelineEntry, Violation } from '../../sim/run/verdict.ts'
 import { mergedSteps, stepsOfMembers } from './members.ts'

@@ -8,7 +8,7 @@ import { Admin } from './admin.ts'
 import { ConsumerProgram } from './consumer-program.ts'
 import { LinkFaults } from './link-faults.ts'
 import { nodeProgram } from './node-program.ts'
-import { Process, type Program } from './process.ts'
+import { type Program, SceneProcess } from './process.ts'
 import { ProducerProgram } from './producer-program.ts'
 import { hostNameOf, type Surroundings } from './surroundings.ts'
 
@@ -17,7 +17,7 @@ export class Cast {
   readonly #machines: SimulatedMachines
   readonly #around: Surroundings
   readonly #numbers: ReadonlyMap<string, number>
-  readonly #processes = new Map<string, Process>()
+  readonly #processes = new Map<string, SceneProcess>()
   readonly #producers: ReadonlyMap<string, ProducerProgram>
   readonly #consumers: ReadonlyMap<string, ConsumerProgram>
   readonly #admin: Admin
@@ -112,10 +112,10 @@ export class Cast {
 
   #add(name: string, hostName: string, program: Program): void {
     const machine = this.#machines.addNode({ id: this.#numbers.get(name)!, hostName, disk: this.#around.scene.disk })
-    this.#processes.set(name, new Process(machine, program, this.#around.fail))
+    this.#processes.set(name, new SceneProcess(this.#machines.loop, machine, program, this.#around.fail))
   }
 
-  #process(name: string): Process {
+  #process(name: string): SceneProcess {
     return this.#processes.get(name)!
   }
 }

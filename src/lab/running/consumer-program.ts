@@ -7,6 +7,7 @@ import { Client } from '../../client/client.ts'
 import type { Consumer } from '../../client/consumer.ts'
 import type { ConsumedRecord } from '../../client/fetched-records.ts'
 import type { GroupConsumer } from '../../client/group/group-consumer.ts'
+import type { Process } from '../../sim/programs/supervisor.ts'
 import type { World } from '../../world/world.ts'
 import { consumerOptionsOf, memberOptionsOf } from '../scenes/client-settings.ts'
 import { partitionName, type SceneConsumer, TOPIC } from '../scenes/scene.ts'
@@ -38,7 +39,7 @@ export class ConsumerProgram implements Program {
     this.#around = around
   }
 
-  async start(world: World): Promise<() => Promise<void>> {
+  async main({ world, serve }: Process): Promise<void> {
     const { name } = this.#planned
     const { settingsOf, note, fail } = this.#around
     const settings = settingsOf(name)
@@ -49,18 +50,18 @@ export class ConsumerProgram implements Program {
       const consumer = client.consumer(options)
       consumer.assign([{ topic: TOPIC, partition: 0, from: options.autoOffsetReset }])
       readAlone(world, consumer).catch(fail)
-      return async () => client.close()
+      await serve()
+      return client.close()
     }
     const consumer = client.groupConsumer({ ...memberOptionsOf(settings), topics: [TOPIC] })
     const member: Member = { world, consumer, group, work: Promise.resolve(), busyWith: [], isStopping: false }
     this.#member = member
     note({ kind: 'member', client: name, state: 'joining', group })
     this.#poll(member).catch(fail)
-    return async () => {
-      member.isStopping = true
-      await member.work
-      await consumer.leave()
-    }
+    await serve()
+    member.isStopping = true
+    await member.work
+    await consumer.leave()
   }
 
   onEnded(isClean: boolean): void {

@@ -14,7 +14,7 @@ export function nodeProgram({ id, roles }: SceneNode, { scene, settingsOf, note 
   const host = hostNameOf(id)
   const voters = nodesIn(scene, 'controller').map((voter) => `${voter}@${hostNameOf(voter)}:${CONTROLLER_PORT}`)
   return {
-    start: async (world) => {
+    main: async ({ world, serve }) => {
       const broker = await Broker.start(world, {
         listen: { host, port: BROKER_PORT },
         controllerListen: { host, port: CONTROLLER_PORT },
@@ -29,7 +29,8 @@ export function nodeProgram({ id, roles }: SceneNode, { scene, settingsOf, note 
           'internal.disk.reserve.bytes': '16384',
         },
       })
-      return () => broker.stop()
+      await serve()
+      await broker.stop()
     },
     onEnded: () => note({ kind: 'node', node: id, state: 'down' }),
   }

@@ -2,6 +2,7 @@
 
 import { Client } from '../../client/client.ts'
 import type { Producer } from '../../client/producer.ts'
+import type { Process } from '../../sim/programs/supervisor.ts'
 import type { World } from '../../world/world.ts'
 import { orderText } from '../recording/batch-content.ts'
 import { producerOptionsOf } from '../scenes/client-settings.ts'
@@ -21,17 +22,16 @@ export class ProducerProgram implements Program {
     this.#around = around
   }
 
-  async start(world: World): Promise<() => Promise<void>> {
+  async main({ world, serve }: Process): Promise<void> {
     const { name } = this.#planned
     const client = new Client(world, clientOptionsOf(name, this.#around))
     const producer = client.producer(producerOptionsOf(this.#around.settingsOf(name)))
     this.#producer = producer
     this.#followSchedule(world).catch(this.#around.fail)
-    return async () => {
-      this.#producer = undefined
-      await producer.flush()
-      client.close()
-    }
+    await serve()
+    this.#producer = undefined
+    await producer.flush()
+    client.close()
   }
 
   onEnded(): void {

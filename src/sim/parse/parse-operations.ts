@@ -4,8 +4,7 @@ import { topicSettingProblem } from '../../broker/config/topic-settings.ts'
 import { topicNameProblem } from '../../broker/controller/topic-name.ts'
 import { re2Patterns } from '../../patterns.ts'
 import { COMPRESSIONS } from '../../protocol/record-batch.ts'
-import { workloadNamed } from '../../workloads/table.ts'
-import type { PlannedOperation, PlannedTopic } from '../../workloads/workload.ts'
+import type { PlannedTopic } from '../../workloads/workload.ts'
 import type { Check, Json, JsonPath, Problem } from '../checks/checks.ts'
 import {
   first,
@@ -19,7 +18,6 @@ import {
   oneOf,
   optional,
   settingsShape,
-  similar,
   text,
   wrong,
 } from '../checks/checks.ts'
@@ -76,39 +74,6 @@ const member: Check = (value, at) => {
   const [own, foreign] = protocol === undefined ? ['cooperative-sticky', 'uniform'] : ['uniform', 'cooperative-sticky']
   const expected = `range or ${own} with the ${protocol ?? 'classic'} protocol`
   return assignor === foreign ? wrong(assignor, [...at, 'assignor'], expected) : undefined
-}
-
-/** Topics that workloads create during a run. Shrinking may have removed the operation that creates one. */
-const createdOnTheWay = /^(campaign-\d+-kind-\d+|orders-late-\d+-\d+)$/
-
-/** What is wrong with the operations of a plan whose workload and topics are right; undefined if nothing is. */
-export function operationsProblem({ workload, topics, operations }: Json): Problem | undefined {
-  const { operationKinds, operationProblem, usesAnyTopic = false } = workloadNamed(workload as string)!
-  const problem = operationsOf(operationKinds)(operations, ['operations'])
-  if (problem !== undefined) return problem
-  const planned = operations as readonly PlannedOperation[]
-  const ids = new Set<number>()
-  const partitions = new Map((topics as readonly PlannedTopic[]).map((each) => [each.name, each.partitions]))
-  const created = new Set(planned.flatMap((each) => (each.kind === 'create-topic' ? [each.topic] : [])))
-  return first(planned, (operation, index) => {
-    const { id, topic: used, partition } = operation
-    const at = ['operations', index]
-    if (ids.has(id)) return wrong(id, [...at, 'id'], 'unique among the operations')
-    ids.add(id)
-    const invalid = operationProblem?.(operation)
-    if (invalid !== undefined) return wrong(operation[invalid.field], [...at, invalid.field], invalid.expected)
-    if (usesAnyTopic || used === '') return undefined
-    const count = partitions.get(used)
-    if (count !== undefined) return integer(0, count - 1, `a partition of ${used}`)(partition, [...at, 'partition'])
-    if (created.has(used) || createdOnTheWay.test(used)) return undefined
-    const names = [...partitions.keys()]
-    return wrong(
-      used,
-      [...at, 'topic'],
-      `a topic of the plan (${names.join(', ') || 'it has none'})`,
-      similar(used, names),
-    )
-  })
 }
 
 /** A list of operations of these kinds. */

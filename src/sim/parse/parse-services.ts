@@ -1,14 +1,14 @@
-/** Checks of a plan's services: their kinds, machines, settings, topics and operations. */
+/** Validates the services of a plan: their kinds, machines, settings, topics and operations. */
 
 import type { JsonPath, Problem } from '../checks/checks.ts'
 import { checkedElsewhere, first, listOf, object, oneOf, wrong } from '../checks/checks.ts'
 import { planLimits } from '../checks/limits.ts'
 import { type Plan, type PlannedService, SERVICES_PLAN_VERSION } from '../plan/plan.ts'
-import { serviceKinds, serviceNamed } from '../programs/table.ts'
+import type { Program } from '../programs/program.ts'
 import { nonEmptyName, operationsOf, topicsProblem } from './parse-operations.ts'
 
-/** What is wrong with the services of a plan whose other parts are right; undefined if nothing is. */
-export function servicesProblem(plan: Plan): Problem | undefined {
+/** Returns the first problem of the services in a plan whose other parts are valid. */
+export function servicesProblem(plan: Plan, programs: readonly Program[]): Problem | undefined {
   const { version, services = [], secondCluster } = plan
   if (plan.services === undefined && secondCluster === undefined) return undefined
   if (version !== SERVICES_PLAN_VERSION) {
@@ -18,7 +18,7 @@ export function servicesProblem(plan: Plan): Problem | undefined {
     return wrong(plan.operations, ['operations'], 'empty in a plan with services, which have their own')
   }
   const shape = object({
-    kind: oneOf(...serviceKinds.map(({ name }) => name)),
+    kind: oneOf(...programs.map(({ name }) => name)),
     nodes: checkedElsewhere,
     settings: checkedElsewhere,
     topics: checkedElsewhere,
@@ -30,20 +30,25 @@ export function servicesProblem(plan: Plan): Problem | undefined {
   }
   return (
     listOf(shape, planLimits.clients)(services, ['services']) ??
-    first(services, (service, index) => serviceProblem(plan, service, ['services', index])) ??
+    first(services, (service, index) => serviceProblem(plan, programs, service, ['services', index])) ??
     clashProblem(plan, services)
   )
 }
 
-function serviceProblem(plan: Plan, service: PlannedService, at: JsonPath): Problem | undefined {
-  const kind = serviceNamed(service.kind)!
-  if (kind.needsSecondCluster === true && plan.secondCluster === undefined) {
+function serviceProblem(
+  plan: Plan,
+  programs: readonly Program[],
+  service: PlannedService,
+  at: JsonPath,
+): Problem | undefined {
+  const kind = programs.find(({ name }) => name === service.kind)!
+  if (kind.needs?.secondCluster === true && plan.secondCluster === undefined) {
     return wrong(undefined, ['secondCluster'], `an object, because the service ${kind.name} needs two clusters`)
   }
-  const operations = operationsOf(kind.operationKinds)
+  const operations = operationsOf(kind.operationKinds ?? [])
   const nodes = listOf(nonEmptyName, planLimits.clients)
   return (
-    object({ kind: checkedElsewhere, nodes, operations, settings: object(kind.settings), topics: topicsProblem })(
+    object({ kind: checkedElsewhere, nodes, operations, settings: object(kind.settings ?? {}), topics: topicsProblem })(
       service,
       at,
     ) ??
@@ -52,7 +57,7 @@ function serviceProblem(plan: Plan, service: PlannedService, at: JsonPath): Prob
   )
 }
 
-/** Kinds, topics, machines and ids of operations belong to one part of the plan each. */
+/** No two parts of a plan may share a kind, a topic, a machine or an operation id. */
 function clashProblem(plan: Plan, services: readonly PlannedService[]): Problem | undefined {
   const namesOf = ({ topics, operations }: Plan | PlannedService): readonly string[] => [
     ...topics.map(({ name }) => `the topic ${name}`),

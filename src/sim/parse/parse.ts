@@ -4,7 +4,6 @@
  */
 
 import { settingsRefusal } from '../../broker/config/broker-settings.ts'
-import { workloads } from '../../workloads/table.ts'
 import type { Check, Json, JsonPath, Problem } from '../checks/checks.ts'
 import {
   checkedElsewhere,
@@ -28,9 +27,11 @@ import { mutantNamed } from '../mutants/table.ts'
 import { noteChecks } from '../plan/notes.ts'
 import { PLAN_VERSION, type Plan, SERVICES_PLAN_VERSION } from '../plan/plan.ts'
 import { NODE_ID_MAX, nodesIn, SECOND_CLUSTER_BASE } from '../plan/topology.ts'
+import type { Program } from '../programs/program.ts'
+import { type Catalog, catalogWith, workloadOf } from '../programs/table.ts'
 import { clock, disk, network } from './parse-devices.ts'
 import { faultsProblem } from './parse-faults.ts'
-import { operationsProblem, topicsProblem } from './parse-operations.ts'
+import { operationsOf, topicsProblem } from './parse-operations.ts'
 import { servicesProblem } from './parse-services.ts'
 import { totalsProblem } from './parse-totals.ts'
 
@@ -70,36 +71,44 @@ const mutant: Check = (name, at) => {
   return wrong(name, at, 'null or the name of a mutant (samsa mutants --list)', isName ? similarMutants(name) : [])
 }
 
-const plan = object({
-  version: checkedElsewhere,
-  seed: integer(0),
-  profile: oneOf('default', 'beyond-the-promise'),
-  mutant,
-  workload: oneOf(...workloads.map(({ name }) => name)),
-  producers: optional(
-    object({
-      firstSequence: optional(integer(0, INT_MAX)),
-      deliveryTimeoutMs: optional(integer(1, INT_MAX, 'a whole number of milliseconds')),
-      batchBytes: optional(integer(1, INT_MAX, 'a whole number of bytes')),
-    }),
-  ),
-  nodes: listOf(node, NODE_ID_MAX),
-  settings: settingsShape,
-  network,
-  disk,
-  clock,
-  eligibleLeaders: optional(trueOrFalse),
-  secondCluster: optional(object({ nodes: listOf(secondNode, NODE_ID_MAX), settings: settingsShape })),
-  leftBroken: optional(listOf(object({ node: nodeId, how: oneOf('down', 'deaf', 'mute', 'cut-off') }), NODE_ID_MAX)),
-  topics: checkedElsewhere,
-  operations: checkedElsewhere,
-  faults: checkedElsewhere,
-  services: checkedElsewhere,
-  ...noteChecks,
-})
+const shapeOf = ({ workloads }: Catalog): Check =>
+  object({
+    version: checkedElsewhere,
+    seed: integer(0),
+    profile: oneOf('default', 'beyond-the-promise'),
+    mutant,
+    workload: oneOf(...workloads.map(({ name }) => name)),
+    producers: optional(
+      object({
+        firstSequence: optional(integer(0, INT_MAX)),
+        deliveryTimeoutMs: optional(integer(1, INT_MAX, 'a whole number of milliseconds')),
+        batchBytes: optional(integer(1, INT_MAX, 'a whole number of bytes')),
+      }),
+    ),
+    nodes: listOf(node, NODE_ID_MAX),
+    settings: settingsShape,
+    network,
+    disk,
+    clock,
+    eligibleLeaders: optional(trueOrFalse),
+    secondCluster: optional(object({ nodes: listOf(secondNode, NODE_ID_MAX), settings: settingsShape })),
+    leftBroken: optional(listOf(object({ node: nodeId, how: oneOf('down', 'deaf', 'mute', 'cut-off') }), NODE_ID_MAX)),
+    topics: checkedElsewhere,
+    operations: checkedElsewhere,
+    faults: checkedElsewhere,
+    services: checkedElsewhere,
+    ...noteChecks,
+  })
 
-/** The plan in a JSON value, or what is wrong with it. */
+/** Returns the plan in a JSON value, or its first problem. The plan may name only built-in programs. */
 export function parsePlan(json: unknown): ParsedPlan {
+  return parsePlanWith(json, [])
+}
+
+/** As `parsePlan`, for a plan that may also name these programs. */
+export function parsePlanWith(json: unknown, programs: readonly Program[]): ParsedPlan {
+  const catalog = catalogWith(programs)
+  const plan = shapeOf(catalog)
   if (!isObject(json)) return { at: [], problem: 'a plan is a JSON object' }
   const { version } = json
   if (version === undefined) {
@@ -110,11 +119,11 @@ export function parsePlan(json: unknown): ParsedPlan {
     const problem = `it has version ${shown(version)}, and this samsa reads versions ${PLAN_VERSION} and ${SERVICES_PLAN_VERSION}`
     return { at: ['version'], problem }
   }
-  return plan(json, []) ?? namesProblem(json) ?? { plan: json as unknown as Plan }
+  return plan(json, []) ?? namesProblem(json, catalog) ?? { plan: json as unknown as Plan }
 }
 
 /** Checks the parts of a plan that refer to other parts. */
-function namesProblem(json: Json): Problem | undefined {
+function namesProblem(json: Json, catalog: Catalog): Problem | undefined {
   const { nodes, settings, leftBroken = [], services, secondCluster } = json as unknown as Plan
   const ids = nodes.map(({ id }) => id)
   return (
@@ -122,11 +131,18 @@ function namesProblem(json: Json): Problem | undefined {
     (secondCluster && clusterProblem(secondCluster, ['secondCluster'])) ??
     first(leftBroken, ({ node: id }, index) => unknownNodeProblem(id, ids, ['leftBroken', index, 'node'])) ??
     topicsProblem(json['topics']) ??
-    operationsProblem(json) ??
+    workloadProblem(json as unknown as Plan, catalog) ??
     brokerProblem(json as unknown as Plan) ??
-    servicesProblem(json as unknown as Plan) ??
+    servicesProblem(json as unknown as Plan, catalog.services) ??
     totalsProblem(json as unknown as Plan) ??
     faultsProblem(json['faults'], [...ids, ...(secondCluster?.nodes ?? []).map(({ id }) => id)], services !== undefined)
+  )
+}
+
+function workloadProblem(parsed: Plan, catalog: Catalog): Problem | undefined {
+  const { program, planned } = workloadOf(parsed, catalog)
+  return (
+    operationsOf(program.operationKinds ?? [])(planned.operations, ['operations']) ?? program.problem?.(planned, [])
   )
 }
 

@@ -1,26 +1,26 @@
-/** A plan as each of its clusters sees it. */
+/** Derives the plan of each cluster from a run's plan and from what its programs need. */
 
-import { workloadNamed } from '../../workloads/table.ts'
 import type { Plan } from '../plan/plan.ts'
+import type { ProgramNeeds } from './program.ts'
+import type { PlannedProgram } from './table.ts'
 
-/** One plan for each cluster, with its own nodes, settings and topics. */
-export function clusterPlansOf(plan: Plan): readonly [Plan, ...Plan[]] {
-  const { services = [], secondCluster: second } = plan
-  const isDurable = services.length > 0 || workloadNamed(plan.workload)?.needsDurableCluster === true
-  if (!isDurable && second === undefined) return [plan]
-  const topics = [...plan.topics, ...services.flatMap((service) => service.topics)]
-  const first = { ...plan, topics, settings: forServices(plan.settings) }
+/** Whether any of the programs has this need. */
+export function anyNeeds(programs: readonly PlannedProgram[], need: keyof ProgramNeeds): boolean {
+  return programs.some(({ program }) => program.needs?.[need] === true)
+}
+
+/** One plan per cluster, with its own nodes, settings and topics. */
+export function clusterPlansOf(plan: Plan, programs: readonly PlannedProgram[]): readonly [Plan, ...Plan[]] {
+  const { secondCluster: second } = plan
+  const topics = programs.flatMap(({ planned }) => planned.topics)
+  if (!anyNeeds(programs, 'durableCluster') && second === undefined) return [{ ...plan, topics }]
+  const first = { ...plan, topics, settings: durable(plan.settings) }
   if (second === undefined) return [first]
-  return [first, { ...plan, nodes: second.nodes, settings: forServices(second.settings), topics: [], operations: [] }]
+  return [first, { ...plan, nodes: second.nodes, settings: durable(second.settings), topics: [], operations: [] }]
 }
 
-/** Whether anybody relies on what lies in partitions, so that no broker may be lost for good. */
-export function reliesOnRecords({ workload, services = [] }: Plan): boolean {
-  return services.length > 0 || (workloadNamed(workload)?.writesRecords ?? true)
-}
-
-/** What services need of a cluster, whatever settings the plan has lost to shrinking. */
-function forServices(settings: Plan['settings']): Plan['settings'] {
+/** The settings of a durable cluster. They are not part of the plan, so that shrinking cannot remove them. */
+function durable(settings: Plan['settings']): Plan['settings'] {
   return {
     'group.min.session.timeout.ms': '100',
     'group.initial.rebalance.delay.ms': '0',
@@ -28,7 +28,7 @@ function forServices(settings: Plan['settings']): Plan['settings'] {
     'offsets.topic.replication.factor': settings['default.replication.factor'] ?? '1',
     'log.message.timestamp.after.max.ms': '9000000000',
     ...settings,
-    // A service promises nothing on a cluster that loses acknowledged records, as a single unflushed replica may.
+    // Otherwise a single replica may lose acknowledged records in a power loss.
     'log.flush.interval.messages': '1',
   }
 }

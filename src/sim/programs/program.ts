@@ -1,81 +1,118 @@
 /**
- * What a kind of service is to the simulator: a program that runs beside the cluster on machines of its own, with users, and
- * with invariants. The simulator starts it, strikes it, starts it again, and asks at the end whether it kept its promises.
+ * The contract for code that runs beside a simulated cluster: a workload, a service, or an application under test.
+ *
+ * A program is a value. A plan refers to it by name, and `simulate` looks the name up among the programs that it was given
+ * and then in `table.ts`. The simulator supervises the program's processes, injects faults, and runs its final check after
+ * healing. A program reports a violation by throwing `CheckFailed`.
  */
 
 import type { Client } from '../../client/client.ts'
 import type { ClientOptions } from '../../client/options.ts'
 import type { Api } from '../../protocol/apis.ts'
-import type { PlannedOperation } from '../../workloads/workload.ts'
+import type { History } from '../../workloads/history/history.ts'
+import type { Excuses } from '../../workloads/judge-history.ts'
+import type { TransactionWriter } from '../../workloads/workload.ts'
 import type { Check, JsonPath, Problem } from '../checks/checks.ts'
-import type { SimWorld } from '../devices/sim-node.ts'
 import type { PlanDraw } from '../draws/plan-draw.ts'
 import type { Rules } from '../mutants/rules.ts'
-import type { PlannedService } from '../plan/plan.ts'
-import type { Violation } from '../run/verdict.ts'
+import type { Plan, PlannedService } from '../plan/plan.ts'
+import type { Process, RestartPolicy } from './supervisor.ts'
 
-/** 0 for the plan's own cluster, 1 for its second. */
+/** 0 for the plan's own cluster, 1 for its second cluster. */
 export type ClusterIndex = 0 | 1
 
-export interface ServiceKind {
-  /** As plans and `samsa chaos --with` name it. */
+export interface Program {
+  /** The name that a plan uses as its `workload`, or as the `kind` of a service. */
   readonly name: string
-  /** From 1, of this kind alone, and never changed: the numbers of its machines, operations and faults follow from it. */
+  /** The values of `kind` that its operations may have. Default: none. */
+  readonly operationKinds?: readonly string[]
+  /** The settings that a plan must give it as a service. Default: none. */
+  readonly settings?: Readonly<Record<string, Check>>
+  readonly needs?: ProgramNeeds
+  /**
+   * A number from 1 that fixes the ids of its machines as a service, so that removing another service does not change its
+   * random draws. Default: derived from its position in the plan.
+   */
+  readonly slot?: number
+  /** Validates its part of a plan beyond the shape. Shrinking may remove any operation and halve any count. */
+  problem?(planned: PlannedService, at: JsonPath): Problem | undefined
+  /** Called once per run, before the cluster starts. State in the result survives the crashes of processes. */
+  start(context: ProgramContext): RunningProgram
+}
+
+/** What a program requires of the run. Each field is false by default. */
+export interface ProgramNeeds {
+  /** It stores records, so no fault may permanently remove a partition's only replica. */
+  readonly records?: boolean
+  /** The cluster must keep everything that it acknowledged with acks=all, even with one replica. */
+  readonly durableCluster?: boolean
+  readonly secondCluster?: boolean
+}
+
+/** A program for which `samsa chaos --with` can generate plans. */
+export interface Service extends Program {
   readonly slot: number
-  readonly needsSecondCluster?: boolean
-  readonly operationKinds: readonly string[]
-  /** Every setting that a plan gives it. */
-  readonly settings: Readonly<Record<string, Check>>
-  /** What its nodes ask of brokers; faults strike at these requests and their answers. */
-  readonly asks: readonly Api[]
-  /** What else is wrong with a service that has the right shape. Any operation may be missing, and any count halved. */
-  problem?(service: PlannedService, at: JsonPath): Problem | undefined
-  /** How long a silent node keeps its work before another takes over. With it, plans also get faults that make zombies. */
-  sessionMsOf?(service: PlannedService): number
-  /** Draws its part of a plan. Ids of operations are below 10 000; the plan adds a multiple of that. */
+  /** The APIs that its nodes call. Faults are triggered by these requests; a repeated entry is drawn more often. */
+  readonly apis: readonly Api[]
+  /** How long a silent node keeps its work before another takes over. If present, plans also create zombies. */
+  sessionMsOf?(planned: PlannedService): number
+  /** Generates its part of a plan. Operation ids must be below 10 000. */
   generate(draw: PlanDraw): Omit<PlannedService, 'kind'>
-  /** Once for each run. What it returns holds the ghost state, which outlives every crash. */
-  start(stage: Stage): RunningService
 }
 
-export interface RunningService {
-  /** Beside which cluster a machine stands when the two are cut apart. Default: the first. */
-  homeOf?(machine: string): ClusterIndex
-  /** One life of a node. The node starts again when this resolves or a fault kills it; a rejection is a broken promise. */
-  run(node: Machine): Promise<void>
-  /** Does the operations of one user, in order, each not before its time. Users are not killed. */
-  act(user: Machine, operations: readonly PlannedOperation[]): Promise<void>
-  /** A replica has appended a batch, which may never commit. `partition` is `topic-0`; the bytes are borrowed. */
+export interface RunningProgram {
+  /** Each runs on its own machine. They start in this order once the topics exist. */
+  readonly processes: readonly ProgramProcess[]
+  /** Runs on a new machine after healing, when `main` has returned in every process that does not restart `always`. */
+  readonly finalCheck?: Pick<ProgramProcess, 'name' | 'main'>
+  /** How long its processes may idle on purpose, which extends their deadline. Default 0. */
+  readonly idleMs?: number
+  /** The operations that its clients recorded, for the result of the run. */
+  readonly history?: History
+  /** A replica has appended a batch, which may never commit. The bytes are borrowed. */
   onAppended?(cluster: ClusterIndex, partition: string, batch: Uint8Array): void
-  /** All is healed and the users have ended: waits until the service has caught up, and judges what it left. */
-  finish(judge: Machine): Promise<void>
+  /** Closes its clients after the final check. Default: its processes are killed. */
+  close?(): void
+  /** The last step of the run. It also runs after damage, so it must check only what holds despite `isDamaged`. */
+  checkHistory?(): void
 }
 
-/** One life of a machine. Await only promises of its world (`promised`, clients, `sleep`): the loop drains no others. */
-export interface Machine {
-  /** Its host name, and the id of its clients. */
+export interface ProgramProcess {
+  /** The host name and client id. A fault names it as its `client`. */
   readonly name: string
-  readonly world: SimWorld
-  /** A new client of a cluster; default: the first. */
+  /** Faults kill only processes that restart. A rejection of `main` is a crash for `on-failure`, and otherwise fails the run. */
+  readonly restart: RestartPolicy
+  /** Its side of a cut between two clusters. Default 0. */
+  readonly cluster?: ClusterIndex
+  main(machine: Machine): Promise<void>
+}
+
+/** One incarnation of a process. It must await only promises of its world, because the event loop drains no others. */
+export interface Machine extends Process {
+  readonly name: string
+  /** Opens a client. Default: of the first cluster. */
   client(cluster?: ClusterIndex, options?: Partial<ClientOptions>): Client
   sleep(ms: number): Promise<void>
-  /** Resolves at a time of the plan, or at once where that has passed. */
+  /** Resolves at a time of the plan, or at once if that time has passed. */
   sleepUntil(atMs: number): Promise<void>
-  /** Adds a line to the timeline, from which stories are made: `commits offset 7 of orders-0`. */
-  say(what: string): void
+  /** Adds a clause to the timeline, such as `commits offset 7 of orders-0`. */
+  log(what: string): void
 }
 
-/** What a service gets of the run. */
-export interface Stage {
+/** What a program can use of its run. */
+export interface ProgramContext {
+  readonly plan: Plan
+  /** This program's part of the plan. A workload has no nodes or settings. */
   readonly planned: PlannedService
-  /** With the plan's mutant in them. */
+  /** The rules with the plan's mutant applied. */
   readonly rules: Rules
+  readonly writeTransaction: TransactionWriter
   /** Virtual time. */
   nowUs(): number
-  /** A safety invariant is broken; the run ends. Its name needs words in `reporters/promises.ts`. */
-  broken(invariant: string, message: string, where?: Pick<Violation, 'partition' | 'offset'>): void
-  /** The same for progress that did not come. */
-  late(invariant: string, message: string): void
-  /** Counts that the run reached something worth reaching, for the campaign's coverage. */
+  /** Counts an occurrence for the campaign's coverage. */
   covered(what: string): void
+  /** Whether a fault outside the durability contract was injected. */
+  isDamaged(): boolean
+  /** What the first cluster was allowed to lose or repeat, for the history checker. */
+  excuses(): Excuses
 }

@@ -1,14 +1,48 @@
-/** All kinds of services, by name. */
+/** The built-in programs, and the look-up of the programs that a plan names. */
 
+import { workloads } from '../../workloads/table.ts'
+import type { Plan, PlannedService } from '../plan/plan.ts'
 import { mirrorService } from './mirror/mirror.ts'
 import { processors } from './processors/processors.ts'
-import type { ServiceKind } from './program.ts'
+import type { Program, Service } from './program.ts'
 import { registryService } from './registry/registry.ts'
+import { workloadProgram } from './workload-program.ts'
 
-/** By slot: 1 registry, 2 mirror, 3 processors. */
-export const serviceKinds: readonly ServiceKind[] = [registryService, mirrorService, processors]
+/** In the order of their slots. */
+export const serviceKinds: readonly Service[] = [registryService, mirrorService, processors]
 
-/** Undefined where there is none of that name. */
-export function serviceNamed(name: string): ServiceKind | undefined {
-  return serviceKinds.find((kind) => kind.name === name)
+/** Returns undefined if no service has this name. */
+export function serviceNamed(name: string): Service | undefined {
+  return serviceKinds.find((service) => service.name === name)
+}
+
+/** The programs that a plan may name in each of the two places. The first with a name is used. */
+export interface Catalog {
+  readonly workloads: readonly Program[]
+  readonly services: readonly Program[]
+}
+
+/** The given programs, followed by the built-in ones. */
+export function catalogWith(given: readonly Program[]): Catalog {
+  return { workloads: [...given, ...workloads.map(workloadProgram)], services: [...given, ...serviceKinds] }
+}
+
+/** A program with its part of a plan. */
+export interface PlannedProgram {
+  readonly program: Program
+  readonly planned: PlannedService
+}
+
+/** The workload of a plan. The catalog must have it. */
+export function workloadOf({ workload, topics, operations }: Plan, catalog: Catalog): PlannedProgram {
+  const program = catalog.workloads.find(({ name }) => name === workload)!
+  return { program, planned: { kind: workload, nodes: [], settings: {}, topics, operations } }
+}
+
+/** The workload of a valid plan, followed by its services. */
+export function programsOf(plan: Plan, catalog: Catalog): readonly PlannedProgram[] {
+  const services = (plan.services ?? []).map((planned) => {
+    return { program: catalog.services.find(({ name }) => name === planned.kind)!, planned }
+  })
+  return [workloadOf(plan, catalog), ...services]
 }

@@ -9,11 +9,8 @@
 import { NEVER } from '../loop/event-loop.ts'
 import type { LeftBroken } from '../plan/plan.ts'
 import { fetchTimeoutMs, isCluster, majorityOf } from '../plan/topology.ts'
-import { actorsOf, FIRST_CLIENT_NODE } from '../programs/client-options.ts'
-import { reliesOnRecords } from '../programs/cluster-plans.ts'
 import type { Run } from './run.ts'
 import type { Server } from './server.ts'
-import type { Site } from './site.ts'
 
 /** Ends the safety phase; returns the core of all sites, in the plan's order. Nothing new strikes afterwards. */
 export function healCore(run: Run): readonly Server[] {
@@ -27,7 +24,7 @@ export function healCore(run: Run): readonly Server[] {
   let core = run.servers.filter(({ process }) => !process.isGone)
   for (const left of plan.leftBroken ?? []) {
     const rest = core.filter(({ id }) => id !== left.node)
-    const isDeclined = rest.length === core.length || !canProgress(run.sites[0], rest)
+    const isDeclined = rest.length === core.length || !canProgress(run, rest)
     run.leftBroken(left, isDeclined)
     if (isDeclined) continue
     core = rest
@@ -41,12 +38,12 @@ export function healCore(run: Run): readonly Server[] {
   return core
 }
 
-function canProgress({ plan, servers }: Site, left: readonly Server[]): boolean {
+function canProgress({ sites: [{ plan, servers }], reliesOnRecords }: Run, left: readonly Server[]): boolean {
   const core = servers.filter((server) => left.includes(server))
   const inRole = (of: readonly Server[], role: 'controller' | 'broker') =>
     of.filter(({ planned }) => planned.roles.includes(role)).length
   const brokers = inRole(servers, 'broker')
-  const brokersNeeded = reliesOnRecords(plan) ? brokers : Math.min(brokers, 1)
+  const brokersNeeded = reliesOnRecords ? brokers : Math.min(brokers, 1)
   return inRole(core, 'controller') >= majorityOf(plan) && inRole(core, 'broker') >= brokersNeeded
 }
 
@@ -61,10 +58,7 @@ function leave(run: Run, { node, how }: LeftBroken): void {
     if (how !== 'mute') network.partition(id, node, 'aToB', NEVER)
     if (how !== 'deaf') network.partition(node, id, 'aToB', NEVER)
   }
-  const clients = actorsOf(run.plan.operations).length + 2
-  for (let client = FIRST_CLIENT_NODE; client < FIRST_CLIENT_NODE + clients; client++) {
-    network.partition(client, node, 'both', NEVER)
-  }
+  for (const client of run.programs.machineIds) network.partition(client, node, 'both', NEVER)
 }
 
 /** How long an operation of a disk that was slowed down before the healing may still take, in microseconds. */

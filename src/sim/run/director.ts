@@ -8,10 +8,7 @@
  * comes late.
  */
 
-import { History } from '../../workloads/history/history.ts'
-import { judgeHistory } from '../../workloads/judge-history.ts'
-import { workloadNamed } from '../../workloads/table.ts'
-import type { ActorSession, Workload } from '../../workloads/workload.ts'
+import type { Client } from '../../client/client.ts'
 import { WorkloadStuck } from '../../workloads/workload-errors.ts'
 import { LEADS } from '../invariants/cluster/l3-leadership.ts'
 import { CONVERGES } from '../invariants/cluster/l4-convergence.ts'
@@ -20,7 +17,7 @@ import { EventKind } from '../loop/event-kinds.ts'
 import { nobody } from '../loop/event-queue.ts'
 import { allOperations } from '../plan/all-operations.ts'
 import { isCluster, nodesIn } from '../plan/topology.ts'
-import { actorsOf, concurrencyOf } from '../programs/client-options.ts'
+import { CheckFailed } from '../programs/check-failed.ts'
 import { aftermathUs, healCore, slownessUs } from './core.ts'
 import type { Run } from './run.ts'
 import type { Server } from './server.ts'
@@ -56,9 +53,6 @@ const LOOK_US = 100_000
 const ANSWERED = 'L2 everything is answered'
 const TOPICS_CREATED = 'the topics of the plan can be created'
 
-/** Damage may take what was written. It makes nobody read what was not. */
-const neverExcused: ReadonlySet<string> = new Set(['unwritten-read', 'G1a'])
-
 /** What nodes of a cluster hold for one another. */
 const ofNodes: ReadonlySet<string> = new Set(['connections', 'waitingDecisions', 'requestBytes'])
 
@@ -82,23 +76,13 @@ class NoProgress extends Error {
 
 export class Director {
   readonly #run: Run
-  readonly #workload: Workload
-  readonly #actors: readonly string[]
   readonly #readyUs: number
-  readonly history: History
+  #setupClient: Client | undefined
 
   constructor(run: Run) {
-    const workload = workloadNamed(run.plan.workload)
-    if (workload === undefined) throw new Error(`no workload is named ${run.plan.workload}`)
     this.#run = run
-    this.#workload = workload
-    this.#actors = actorsOf(run.plan.operations)
     const syncsUs = run.servers.map(({ node }) => Math.max(node.disk.profile.syncMinUs, node.disk.profile.syncMeanUs))
     this.#readyUs = READY_US + SYNCS_MAX * Math.max(...syncsUs)
-    this.history = new History({
-      concurrency: concurrencyOf(this.#actors),
-      nowUs: () => run.machines.loop.nowUs,
-    })
   }
 
   /** Goes through the run. Broken promises are noted in the run; only bugs of the simulator reject. */
@@ -118,31 +102,29 @@ export class Director {
   }
 
   async #live(): Promise<void> {
-    const { servers, clients, services, plan } = this.#run
+    const { servers, programs, plan } = this.#run
     for (const { process } of servers) process.start()
     await this.#allReady(servers, 'after its first start')
     if (plan.eligibleLeaders === false && this.#hasBrokers) await this.#turnOffEligibleLeaders()
     await this.#createTopics()
     this.#run.begin()
-    const acting = Promise.all(this.#startActors())
-    const using = services.start()
-    const busy = using === undefined ? this.#busy(acting) : Promise.all([acting, using])
+    const acting = programs.start()
+    const busy = this.#busy(acting)
     await Promise.race([busy, this.#sleep(this.#lastOperationUs() + SAFETY_US)])
     const healed = healCore(this.#run)
     const core = this.#site.servers.filter((server) => healed.includes(server))
     await this.#allReady(healed, 'although all faults are healed')
-    if (using !== undefined) await this.#finishServices(using)
+    if (plan.services !== undefined) await this.#finishServices(acting)
     if (isCluster(plan)) await this.#settle(core)
     else if (!this.#hasBrokers) await this.#sleep(slownessUs(this.#run, core))
-    const finishUs = FINISH_US + (this.#workload.idleMs?.(plan.operations) ?? 0) * 1000 + this.#extraStepsUs()
+    const finishUs = FINISH_US + programs.idleMs * 1000 + this.#extraStepsUs()
     await this.#within(finishUs, acting, 'operations have not finished although all faults are healed')
     await this.#catchUp(this.#site, core)
-    // Services read and judge their own topics.
-    if (this.#hasBrokers && using === undefined) {
-      const reader = clients.session('final-reader', this.#actors.length + 1, this.history)
-      await this.#within(READ_ALL_US, this.#workload.readAll(reader), 'the logs cannot be read to the end')
+    if (plan.services === undefined) {
+      await this.#within(READ_ALL_US, programs.runFinalChecks(), 'the logs cannot be read to the end')
     }
-    clients.closeAll()
+    this.#setupClient?.close()
+    programs.close()
     await this.#sleep(REST_US)
     await this.#decisionsEnd(core)
     for (const server of core) this.#checkLeaks(server)
@@ -157,9 +139,10 @@ export class Director {
 
   /** Services end before the cluster is watched at rest, and a second cluster with them: idle programs only cost events. */
   async #finishServices(using: Promise<unknown>): Promise<void> {
-    const { services, sites } = this.#run
+    const { programs, sites } = this.#run
     await this.#within(FINISH_US, using, 'the users of services have not finished although all faults are healed')
-    await this.#within(READ_ALL_US, services.finish(), 'the services do not finish their work')
+    await this.#within(READ_ALL_US, programs.runFinalChecks(), 'the services do not finish their work')
+    programs.close()
     for (const site of sites.slice(1)) {
       await this.#catchUp(site, site.servers)
       for (const { watch } of site.servers) watch.recomputeAll()
@@ -173,7 +156,7 @@ export class Director {
 
   /** With nobody to act for, the faults have the time that they were planned for. */
   #busy(acting: Promise<unknown>): Promise<unknown> {
-    if (this.#actors.length > 0) return acting
+    if (this.#run.programs.unfinished.length > 0 || this.#run.plan.services !== undefined) return acting
     return Promise.all([acting, this.#sleep(this.#lastFaultUs() + REST_US)])
   }
 
@@ -233,11 +216,13 @@ export class Director {
   }
 
   async #createTopics(): Promise<void> {
-    const { clients } = this.#run
     const { plan } = this.#site
     // The machine is there all the same, so that leaving topics out changes nothing else.
     if (!this.#hasBrokers) return
-    const { client } = clients.session('first-topics', this.#actors.length, this.history)
+    await this.#run.programs.setUp(async (machine) => {
+      this.#setupClient = machine.client()
+    })
+    const client = this.#setupClient!
     if (plan.topics.length === 0) return
     const topics = plan.topics.map(({ name, partitions, settings }) => ({
       name,
@@ -259,17 +244,6 @@ export class Director {
         throw new NoProgress(ANSWERED, `topic ${outcome.name} could not be created: ${outcome.message}`)
       }
     }
-  }
-
-  #startActors(): Promise<void>[] {
-    const { plan, clients } = this.#run
-    return this.#actors.map((actor, slot) => {
-      const session: ActorSession = clients.session(actor, slot, this.history)
-      return this.#workload.act(
-        session,
-        plan.operations.filter((operation) => operation.actor === actor),
-      )
-    })
   }
 
   #lastOperationUs(): number {
@@ -326,22 +300,20 @@ export class Director {
   async #restartCleanly(servers: readonly Server[]): Promise<void> {
     for (const { process, name } of servers) {
       const who = name === 'broker' ? 'the broker' : name
-      await this.#within(this.#readyUs, process.stop(), `${who} does not stop`)
-      await this.#within(this.#readyUs, process.whenReady(), `${who} is not ready after a clean stop`)
+      process.stop()
+      await this.#within(this.#readyUs, process.whenReady(), `${who} does not stop and start again`)
     }
   }
 
   #judge(): void {
     const run = this.#run
     if (run.violations.length > 0) return
-    const findings = judgeHistory(this.#workload, this.history.operations, this.#site.excuses())
-    const first = findings.find(({ anomaly }) => !run.isDamaged || neverExcused.has(anomaly))
-    if (first === undefined) return
-    const offset = first.offsets[0]
-    run.violated('safety', first.anomaly, first.message, {
-      ...(first.key === undefined ? {} : { partition: first.key }),
-      ...(offset === undefined ? {} : { offset }),
-    })
+    try {
+      run.programs.checkHistories()
+    } catch (error) {
+      if (!(error instanceof CheckFailed)) throw error
+      run.failed(error)
+    }
   }
 
   #sleep(us: number): Promise<void> {

@@ -16,15 +16,16 @@ import { PROTOCOL } from '../invariants/s24-protocol.ts'
 import type { Rules } from '../mutants/rules.ts'
 import type { Fault, LeftBroken, Plan } from '../plan/plan.ts'
 import { isCluster } from '../plan/topology.ts'
-import { Clients } from '../programs/client-options.ts'
-import { clusterPlansOf, reliesOnRecords } from '../programs/cluster-plans.ts'
+import type { CheckFailed } from '../programs/check-failed.ts'
+import { anyNeeds, clusterPlansOf } from '../programs/cluster-plans.ts'
+import { RunningPrograms } from '../programs/running-programs.ts'
+import type { PlannedProgram } from '../programs/table.ts'
 import { Timeline } from '../story/timeline.ts'
 import { Arrivals } from './arrivals.ts'
 import { requestCounter } from './features.ts'
 import type { Moment, Onlooker } from './onlooker.ts'
 import { OPERATOR, Operator } from './operator.ts'
 import type { Server } from './server.ts'
-import { ServiceMachines } from './service-machines.ts'
 import { type RunContext, Site, type Where } from './site.ts'
 import { Transactions } from './transactions.ts'
 import type { Violation, ViolationKind } from './verdict.ts'
@@ -39,8 +40,9 @@ export class Run implements RunContext {
   readonly sites: readonly [Site, ...Site[]]
   /** Of all sites, in the plan's order. */
   readonly servers: readonly Server[]
-  readonly clients: Clients
-  readonly services: ServiceMachines
+  readonly programs: RunningPrograms
+  /** Whether a program relies on the records in partitions, so that no broker may be lost permanently. */
+  readonly reliesOnRecords: boolean
   readonly operator: Operator
   readonly faults: FaultEngine
   readonly struck = new Map<string, number>()
@@ -53,7 +55,7 @@ export class Run implements RunContext {
   /** What faults do to the messages that are being sent. */
   #verdict: SegmentVerdict | undefined
 
-  constructor(plan: Plan, rules: Rules, record: boolean, onlooker?: Onlooker) {
+  constructor(plan: Plan, programs: readonly PlannedProgram[], rules: Rules, record: boolean, onlooker?: Onlooker) {
     this.plan = plan
     this.#onlooker = onlooker
     if (onlooker !== undefined) {
@@ -69,21 +71,20 @@ export class Run implements RunContext {
     })
     const { loop, network } = this.machines
     this.timeline = record ? new Timeline(() => this.moment) : undefined
-    const [first, ...others] = clusterPlansOf(plan)
+    const [first, ...others] = clusterPlansOf(plan, programs)
+    this.reliesOnRecords = anyNeeds(programs, 'records')
+    this.programs = this.#newPrograms(programs, [first, ...others], rules)
     const site = new Site(this, first, rules, onlooker)
     this.sites = [site, ...others.map((other) => new Site(this, other, rules))]
     this.servers = this.sites.flatMap(({ servers }) => servers)
     for (const each of this.sites)
       for (const server of each.servers) this.#byNode.set(server.id, { site: each, server })
-    const serving = () => site.servers.flatMap(({ process: { partitions } }) => partitions ?? [])
-    this.clients = new Clients(this.machines, plan, new Transactions(loop, serving).write, rules.client)
-    this.services = new ServiceMachines(this, this.sites, rules)
     this.operator = new Operator(this.machines, plan)
     this.faults = new FaultEngine({
       plan,
-      reliesOnRecords: reliesOnRecords(plan),
       machines: this.machines,
-      services: this.services,
+      services: this.programs,
+      reliesOnRecords: this.reliesOnRecords,
       operator: this.operator,
       victims: new Map(this.servers.map((server) => [server.id, server.process])),
       leader: () => site.cluster.leader ?? plan.nodes[0]!.id,
@@ -153,13 +154,44 @@ export class Run implements RunContext {
     this.timeline?.add('verdict', `${invariant}: ${message}`)
   }
 
+  /** Records the violation of a failed check. */
+  failed({ invariant, message, details: { kind = 'safety', ...where } }: CheckFailed): void {
+    this.violated(kind, invariant, message, where)
+  }
+
   covered(what: string): void {
     count(this.coverage, what)
   }
 
   clientNameOf(node: number): string | undefined {
     if (node === OPERATOR.id) return OPERATOR.hostName
-    return this.clients.nameOf(node) ?? this.services.nameOf(node)
+    return this.programs.nameOf(node)
+  }
+
+  #newPrograms(programs: readonly PlannedProgram[], clusters: readonly Plan[], rules: Rules): RunningPrograms {
+    const { plan, machines, timeline } = this
+    const serving = () => this.sites[0].servers.flatMap(({ process: { partitions } }) => partitions ?? [])
+    return new RunningPrograms({
+      machines,
+      programs,
+      clusters,
+      timeline,
+      context: {
+        plan,
+        rules,
+        writeTransaction: new Transactions(machines.loop, serving).write,
+        nowUs: () => machines.loop.nowUs,
+        covered: (what) => this.covered(what),
+        isDamaged: () => this.isDamaged,
+        excuses: () => this.sites[0].excuses(),
+      },
+      onCheckFailed: (failure) =>
+        this.isDamaged ? this.covered(`excused ${failure.invariant}`) : this.failed(failure),
+      onThrown: (failure, error) => {
+        this.failed(failure)
+        if (error instanceof Error && error.stack !== undefined) timeline?.add('verdict', error.stack)
+      },
+    })
   }
 
   #newTap(): WireTap {
@@ -192,7 +224,7 @@ export class Run implements RunContext {
     const site = this.#byNode.get(node)?.site
     if (site === undefined) return
     site.onEvent(node, event as BrokerEvent)
-    this.services.onEvent(site, event as BrokerEvent)
+    this.programs.onEvent(site === this.sites[0] ? 0 : 1, event as BrokerEvent)
     this.faults.onEvent(node, event as BrokerEvent)
   }
 

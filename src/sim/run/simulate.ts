@@ -10,9 +10,11 @@ import type { Host } from '../loop/host.ts'
 import { SimulatorStuck } from '../loop/simulator-stuck.ts'
 import { allRules } from '../mutants/rules.ts'
 import { mutantNamed } from '../mutants/table.ts'
-import { parsePlan } from '../parse/parse.ts'
+import { parsePlanWith } from '../parse/parse.ts'
 import { canonicalPlan } from '../plan/canonical.ts'
 import type { Plan } from '../plan/plan.ts'
+import type { Program } from '../programs/program.ts'
+import { catalogWith, programsOf } from '../programs/table.ts'
 import { Director } from './director.ts'
 import { featureCounter, featuresOf } from './features.ts'
 import type { Onlooker } from './onlooker.ts'
@@ -28,6 +30,8 @@ export interface SimulateOptions {
   readonly untilUs?: number
   /** Is told what happens, as it happens. Default: nobody. */
   readonly onlooker?: Onlooker
+  /** Programs that the plan may name, in addition to or in place of the built-in ones. Default: none. */
+  readonly programs?: readonly Program[]
 }
 
 const fields: FieldKinds<SimulateOptions> = {
@@ -35,6 +39,7 @@ const fields: FieldKinds<SimulateOptions> = {
   recordEvents: 'an object',
   untilUs: 'a number',
   onlooker: 'an object',
+  programs: 'a list',
 }
 
 /**
@@ -43,12 +48,19 @@ const fields: FieldKinds<SimulateOptions> = {
  */
 export async function simulate(planned: Plan, host: Host, given: SimulateOptions = {}): Promise<RunResult> {
   const options = checkedOptions(given, 'the options object of simulate', fields)
-  const parsed = parsePlan(planned)
+  const { programs = [] } = options
+  const parsed = parsePlanWith(planned, programs)
   if ('problem' in parsed) throw new TypeError(`this plan cannot be simulated: ${parsed.problem}`)
   if (typeof host?.drain !== 'function') throw new TypeError('simulate takes a plan and a host; nodeHost() makes one')
   const plan = canonicalPlan(parsed.plan)
   const mutant = plan.mutant === null ? undefined : mutantNamed(plan.mutant)
-  const run = new Run(plan, mutant?.replace(allRules) ?? allRules, options.record ?? false, options.onlooker)
+  const run = new Run(
+    plan,
+    programsOf(plan, catalogWith(programs)),
+    mutant?.replace(allRules) ?? allRules,
+    options.record ?? false,
+    options.onlooker,
+  )
   const { loop, hash } = run.machines
   if (options.recordEvents !== undefined) hash.recordRange(options.recordEvents.from, options.recordEvents.to)
   const { untilUs = Number.MAX_SAFE_INTEGER } = options
@@ -85,7 +97,7 @@ export async function simulate(planned: Plan, host: Host, given: SimulateOptions
     coverage: run.coverage,
     timeline: run.timeline?.entries ?? [],
     recordedEvents: hash.recorded,
-    history: director.history.operations,
+    history: run.programs.history,
   }
 }
 

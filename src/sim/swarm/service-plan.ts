@@ -26,7 +26,7 @@ export function generateServicePlan(
   })
   const services = drawServices(draw, topology.services ?? [])
   const kinds = services.map(({ kind }) => serviceNamed(kind)!)
-  const secondCluster = kinds.some((kind) => kind.needsSecondCluster) ? drawSecondCluster(draw) : undefined
+  const secondCluster = kinds.some((kind) => kind.needs?.secondCluster) ? drawSecondCluster(draw) : undefined
   const lastMs = Math.max(1000, ...services.flatMap(({ operations }) => operations.map(({ atMs }) => atMs)))
   const replication = drawReplication(draw, nodes)
   const ofCluster = generateClusterFaults(draw, {
@@ -34,7 +34,7 @@ export function generateServicePlan(
     lastMs,
     nodes: nodes.map(({ id }) => id),
     brokers: nodesIn({ nodes }, 'broker'),
-    asked: kinds.flatMap(({ asks }) => asks),
+    asked: kinds.flatMap((kind) => kind.apis),
     topics: [...services.flatMap(({ topics }) => topics), { name: '__consumer_offsets', partitions: 1, settings: {} }],
     fetchTimeoutMs: fetchTimeoutMs({}),
     replicaTimes: replicaTimesOf(replication),

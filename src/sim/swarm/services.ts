@@ -38,7 +38,7 @@ export function serviceFaults(outer: PlanDraw, service: PlannedService, lastMs: 
             on: 'event',
             client,
             type: oneOf(draw, 'event', ['RequestStarted', 'RequestAnswered'], ordinal),
-            api: oneOf(draw, 'api', serviceNamed(service.kind)!.asks, ordinal).key,
+            api: oneOf(draw, 'api', serviceNamed(service.kind)!.apis, ordinal).key,
             nth: 1 + draw('nth', ordinal, 2 << draw('scale', ordinal, 4)),
           }
     return { id: firstIdOf(service.kind) + ordinal, trigger, client, strike: drawStrike(draw, ordinal) }

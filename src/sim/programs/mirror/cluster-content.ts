@@ -1,4 +1,4 @@
-/** What a cluster holds of the mirror's topics, as a client reads it. */
+/** The contents of the mirror's topics in one cluster, as a client reads them. */
 
 import type { Client } from '../../../client/client.ts'
 import { resultOf } from '../../../mirror/mirror-error.ts'
@@ -17,7 +17,7 @@ export class ClusterContent {
   /** By partition, as are the group's positions. */
   readonly logs = new Map<string, Entry[]>()
   readonly positions = new Map<string, number>()
-  /** All that were ever written, in order. */
+  /** Every checkpoint that was written, in order. */
   readonly checkpoints: Checkpoint[] = []
   readonly #client: Client
   readonly #read = new Map<string, number>()
@@ -54,7 +54,7 @@ export class ClusterContent {
   }
 }
 
-/** Of a topic's name, or a partition's. */
+/** Whether this names a checkpoint topic or one of its partitions. */
 export function isCheckpoints(name: string): boolean {
   return name.includes('.checkpoints.internal')
 }

@@ -1,7 +1,4 @@
-/**
- * Judges the mirrors of a run. A checkpoint is judged when a broker appends it; all else at the end, by reading both clusters
- * until the mirrors have caught up.
- */
+/** The final check of the mirrors. It reads both clusters until the mirrors have caught up, and then compares the logs. */
 
 import { failureOf } from '../../../mirror/mirror-error.ts'
 import { decodeCheckpoint } from '../../../mirror/records.ts'
@@ -9,7 +6,8 @@ import type { MirrorSettings } from '../../../mirror/settings.ts'
 import { partitionName, remoteTopic } from '../../../mirror/topic-names.ts'
 import { batchLastOffset } from '../../../protocol/record-batch.ts'
 import { decodeRecords } from '../../../protocol/records.ts'
-import type { ClusterIndex, Machine, Stage } from '../program.ts'
+import { CheckFailed } from '../check-failed.ts'
+import type { ClusterIndex, Machine, ProgramContext } from '../program.ts'
 import { ClusterContent, isCheckpoints } from './cluster-content.ts'
 import {
   CATCHES_UP,
@@ -34,20 +32,20 @@ interface Pair extends Logs {
   readonly hasSameSettings: boolean
 }
 
-/** Longer than a request, a delivery and the longest back-off of a mirror, one after the other. */
+/** Longer than the sum of a mirror's request time-out, delivery time-out and longest back-off. */
 const CAUGHT_UP_US = 200_000_000
-const LOOK_MS = 1000
+const POLL_MS = 1000
 
-export class MirrorJudge {
-  readonly #stage: Stage
+export class MirrorCheck {
+  readonly #context: ProgramContext
   /** By the index of their source. */
   readonly #mirrors: readonly MirrorSettings[]
   readonly #processed: ReadonlySet<string>
   /** The highest end that any replica has had, by cluster and partition. */
   readonly #ends = [new Map<string, number>(), new Map<string, number>()] as const
 
-  constructor(stage: Stage, mirrors: readonly MirrorSettings[], processed: ReadonlySet<string>) {
-    this.#stage = stage
+  constructor(context: ProgramContext, mirrors: readonly MirrorSettings[], processed: ReadonlySet<string>) {
+    this.#context = context
     this.#mirrors = mirrors
     this.#processed = processed
   }
@@ -62,23 +60,24 @@ export class MirrorJudge {
       const end = ends.get(partition) ?? 0
       if (offset <= end) continue
       const message = `a checkpoint puts group ${GROUP} at offset ${offset} of ${partition} in the ${ALIASES[cluster]}, which ends at ${end}`
-      return this.#stage.broken(RECORDS_FIRST, message, { partition, offset })
+      throw new CheckFailed(RECORDS_FIRST, message, { partition, offset })
     }
   }
 
-  async finish(judge: Machine): Promise<void> {
-    const stage = this.#stage
-    const clusters = [new ClusterContent(judge.client(0)), new ClusterContent(judge.client(1))] as const
-    const deadlineUs = stage.nowUs() + CAUGHT_UP_US
+  async run(machine: Machine): Promise<void> {
+    const context = this.#context
+    const clusters = [new ClusterContent(machine.client(0)), new ClusterContent(machine.client(1))] as const
+    const deadlineUs = context.nowUs() + CAUGHT_UP_US
     for (;;) {
-      await judge.sleep(LOOK_MS)
+      await machine.sleep(POLL_MS)
       const failure = (await failureOf(clusters[1].update())) ?? (await failureOf(clusters[0].update()))
       const pairs = this.#pairsOf(clusters)
-      if (this.#findsLoop(clusters, pairs)) return
+      this.#checkLoops(clusters, pairs)
       const missing = failure?.message ?? pairs.map((pair) => this.#missingOf(pair)).find((text) => text !== undefined)
-      if (missing !== undefined && stage.nowUs() < deadlineUs) continue
-      if (missing !== undefined) return stage.late(CATCHES_UP, `${missing}, long after the last fault`)
-      for (const pair of pairs) this.#judge(pair)
+      if (missing !== undefined && context.nowUs() < deadlineUs) continue
+      if (missing !== undefined)
+        throw new CheckFailed(CATCHES_UP, `${missing}, long after the last fault`, { kind: 'liveness' })
+      for (const pair of pairs) this.#compare(pair)
       return
     }
   }
@@ -96,7 +95,7 @@ export class MirrorJudge {
     })
   }
 
-  #findsLoop(clusters: readonly ClusterContent[], pairs: readonly Pair[]): boolean {
+  #checkLoops(clusters: readonly ClusterContent[], pairs: readonly Pair[]): void {
     const [problem] = [
       ...clusters.flatMap(({ topics }, index) => {
         const returned = [...topics.keys()].filter((name) => name.includes(`${ALIASES[index]}.`))
@@ -109,8 +108,7 @@ export class MirrorJudge {
           : [`offset ${again.offset} of ${name} has ${again.value}, which came from its copy`]
       }),
     ]
-    if (problem !== undefined) this.#stage.broken(NO_LOOPS, problem)
-    return problem !== undefined
+    if (problem !== undefined) throw new CheckFailed(NO_LOOPS, problem)
   }
 
   /** What the mirrors still have to do for a partition. */
@@ -118,7 +116,7 @@ export class MirrorJudge {
     const { source, target, name, copyName, original, copy } = pair
     if (!target.logs.has(copyName)) return `there is no ${copyName}`
     if (!pair.hasSameSettings) return `${copyName} does not have the settings of ${name}`
-    // The last record shows how far the mirror is. One that is missing before it is no matter of time.
+    // The last record shows the mirror's progress. Waiting would not bring an earlier record that is missing.
     const last = original.at(-1)?.value
     if (last !== undefined && !copy.some(({ value }) => value === last)) return `${copyName} lacks ${last}`
     const forward = positionProblem(source.positions.get(name), target, copyName, repeated(copy) === undefined)
@@ -126,20 +124,20 @@ export class MirrorJudge {
     return positionProblem(target.positions.get(copyName), source, name, false)
   }
 
-  #judge(pair: Pair): void {
+  #compare(pair: Pair): void {
     const { source, target, name, copyName } = pair
     const disorder = orderProblem(pair)
-    if (disorder !== undefined) return this.#stage.broken(IN_ORDER, `${copyName}: ${disorder}`, { partition: copyName })
+    if (disorder !== undefined) throw new CheckFailed(IN_ORDER, `${copyName}: ${disorder}`, { partition: copyName })
     if (new Set(pair.copy.map(({ value }) => value)).size < pair.copy.length)
-      this.#stage.covered('a mirror doubled records')
+      this.#context.covered('a mirror doubled records')
     const unprocessed = { ...pair, original: pair.original.filter(({ value }) => !this.#processed.has(value)) }
     for (const [cluster, partition, skippedBy] of [
       [target, copyName, skippedForward],
       [source, name, skippedBackward],
     ] as const) {
-      const skips = (offset: number, why: string, value: string): void => {
+      const skips = (offset: number, why: string, value: string): never => {
         const message = `group ${GROUP} resumes at offset ${offset} of ${partition} ${why}, and never reads ${value}`
-        this.#stage.broken(NEVER_SKIPS, message, { partition, offset })
+        throw new CheckFailed(NEVER_SKIPS, message, { partition, offset })
       }
       for (const { upstream, downstream } of cluster.checkpoints.filter((each) => partitionName(each) === partition)) {
         const skipped = skippedBy(pair, upstream, downstream)
@@ -153,7 +151,7 @@ export class MirrorJudge {
   }
 }
 
-/** Whether the group's position on the other cluster has arrived at this one; exactly, where both logs are the same. */
+/** Checks that the group's position on the other cluster has reached this one. It must be exact if both logs are equal. */
 function positionProblem(
   position: number | undefined,
   here: ClusterContent,

@@ -1,5 +1,5 @@
 /**
- * What a mirror promises, as functions of what two logs hold. Every value is written once, so a value names its record.
+ * The guarantees of a mirror, as functions of two logs. Every value is written once, so it identifies its record.
  * Source: KIP-382; KAFKA-12468 and KAFKA-13659 for translated offsets.
  */
 
@@ -12,7 +12,7 @@ export const NEVER_SKIPS = 'translated offsets skip nothing'
 export const RECORDS_FIRST = 'checkpoints follow their records'
 export const NO_LOOPS = 'mirrored records do not come back'
 
-/** Values of records that somebody wrote into a copy begin with this. */
+/** Values of records that another producer wrote into a copy begin with this. */
 export const FOREIGN = 'foreign'
 
 export interface Entry {
@@ -34,7 +34,7 @@ export function entryOf({ offset, key, value, timestampMs, headers }: ConsumedRe
   return { offset, value: text(value), rest }
 }
 
-/** Without its repetitions and foreign records, the copy is the beginning of the original, unchanged. */
+/** Checks that the copy, without duplicates and foreign records, is an unchanged prefix of the original. */
 export function orderProblem({ original, copy }: Logs): string | undefined {
   const seen = new Set<string>()
   for (const { offset, value, rest } of copy) {
@@ -47,7 +47,7 @@ export function orderProblem({ original, copy }: Logs): string | undefined {
   return undefined
 }
 
-/** The first record that a reader misses who read the original below one offset, and reads the copy from another. */
+/** The first record that a consumer misses if it reads the original below one offset and the copy from another. */
 export function skippedForward({ original, copy }: Logs, inOriginal: number, inCopy: number): Entry | undefined {
   const ahead = new Set(copy.filter(({ offset }) => offset >= inCopy).map(({ value }) => value))
   return original.find(({ offset, value }) => offset >= inOriginal && !ahead.has(value))
@@ -59,7 +59,7 @@ export function skippedBackward({ original, copy }: Logs, inCopy: number, inOrig
   return original.find(({ offset, value }) => offset < inOriginal && !read.has(value))
 }
 
-/** The first record of a log that is there twice, or that was written to a copy. */
+/** The first record of a log that is a duplicate, or that was written to a copy. */
 export function repeated(log: readonly Entry[]): Entry | undefined {
   const seen = new Set<string>()
   return log.find(({ value }) => value.startsWith(FOREIGN) || seen.size === seen.add(value).size)

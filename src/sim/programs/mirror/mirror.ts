@@ -1,22 +1,23 @@
-/** Mirrors between the two clusters of a run: their nodes, their users (`users.ts`) and their judge (`judge.ts`). */
+/** Mirrors between the two clusters of a run: their processes, their users (`users.ts`) and the checks (`final-check.ts`). */
 
 import { Mirror } from '../../../mirror/mirror.ts'
 import { failureOf } from '../../../mirror/mirror-error.ts'
 import { type MirrorSettings, mirrorDefaults } from '../../../mirror/settings.ts'
 import { apis } from '../../../protocol/apis.ts'
 import { wrong } from '../../checks/checks.ts'
-import type { ClusterIndex, Machine, ServiceKind, Stage } from '../program.ts'
-import { MirrorJudge } from './final-check.ts'
+import { actorProcesses } from '../actors.ts'
+import type { ClusterIndex, Machine, ProgramContext, Service } from '../program.ts'
+import { MirrorCheck } from './final-check.ts'
 import { ALIASES, GROUP, generateMirror, homeOf, operationKinds, settingChecks, TOPICS } from './plan.ts'
 import { Users } from './users.ts'
 
-export const mirrorService: ServiceKind = {
+export const mirrorService: Service = {
   name: 'mirror',
   slot: 2,
-  needsSecondCluster: true,
+  needs: { records: true, durableCluster: true, secondCluster: true },
   operationKinds,
   settings: settingChecks,
-  asks: [apis.produce, apis.produce, apis.produce, apis.fetch, apis.listOffsets, apis.offsetFetch, apis.offsetCommit],
+  apis: [apis.produce, apis.produce, apis.produce, apis.fetch, apis.listOffsets, apis.offsetFetch, apis.offsetCommit],
   generate: generateMirror,
   problem({ nodes, topics }, at) {
     if (!['1', '1,0'].includes(nodes.map(homeOf).join())) {
@@ -24,21 +25,24 @@ export const mirrorService: ServiceKind = {
     }
     return topics[0]?.name === TOPICS[0] ? undefined : wrong(topics[0]?.name, [...at, 'topics', 0, 'name'], TOPICS[0])
   },
-  start(stage) {
-    const mirrors = stage.planned.nodes.map((node) => settingsOf(stage, homeOf(node)))
-    const users = new Users(stage, mirrors[0]!)
-    const judge = new MirrorJudge(stage, mirrors, users.processed)
+  start(context) {
+    const mirrors = context.planned.nodes.map((node) => settingsOf(context, homeOf(node)))
+    const users = new Users(context, mirrors[0]!)
+    const check = new MirrorCheck(context, mirrors, users.processed)
+    const main = (machine: Machine) => runMirror(context, machine)
+    const processes = [
+      ...context.planned.nodes.map((name) => ({ name, restart: 'always', main }) as const),
+      ...actorProcesses(context.planned.operations, (machine, own) => users.act(machine, own)),
+    ]
     return {
-      homeOf,
-      run: (node) => runMirror(stage, node),
-      act: (user, operations) => users.act(user, operations),
-      onAppended: (cluster, partition, batch) => judge.onAppended(cluster, partition, batch),
-      finish: (machine) => judge.finish(machine),
+      processes: processes.map((process) => ({ ...process, cluster: homeOf(process.name) })),
+      onAppended: (cluster, partition, batch) => check.onAppended(cluster, partition, batch),
+      finalCheck: { name: 'mirror-judge', main: (machine) => check.run(machine) },
     }
   },
 }
 
-function settingsOf({ planned }: Stage, target: ClusterIndex): MirrorSettings {
+function settingsOf({ planned }: ProgramContext, target: ClusterIndex): MirrorSettings {
   return {
     ...mirrorDefaults,
     ...planned.settings,
@@ -46,23 +50,23 @@ function settingsOf({ planned }: Stage, target: ClusterIndex): MirrorSettings {
     targetAlias: ALIASES[target],
     syncGroups: true,
     failback: target === 0,
-    // Copies match too, so that only the mirror's own rules keep records from going round.
+    // Copies match too, so that only the mirror's own rules prevent loops.
     topics: `.*(${TOPICS.join('|')})`,
     groups: GROUP,
   }
 }
 
-async function runMirror(stage: Stage, node: Machine): Promise<void> {
+async function runMirror(context: ProgramContext, node: Machine): Promise<void> {
   const home = homeOf(node.name)
   const mirror = new Mirror({
     world: node.world,
     source: node.client(home === 0 ? 1 : 0),
     target: node.client(home),
-    settings: settingsOf(stage, home),
-    rules: stage.rules.mirror,
-    log: (_level, message) => node.say(message),
+    settings: settingsOf(context, home),
+    rules: context.rules.mirror,
+    log: (_level, message) => node.log(message),
   })
   const failure = await failureOf(mirror.start())
   if (failure === undefined) await mirror.failed
-  else node.say(`cannot start: ${failure.message}`)
+  else node.log(`cannot start: ${failure.message}`)
 }

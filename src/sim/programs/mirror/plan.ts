@@ -1,6 +1,6 @@
 /**
  * The mirror's part of a plan. The first cluster is `east`, the second `west`. A group reads `invoices` in the east, fails over
- * to its copy in the west, and fails back. Where a second mirror runs the other way, the west has a topic of its own too.
+ * to its copy in the west, and fails back. If a second mirror runs the other way, the west has a topic of its own too.
  */
 
 import type { PlannedOperation } from '../../../workloads/workload.ts'
@@ -15,8 +15,8 @@ export const TOPICS = ['invoices', 'refunds'] as const
 export const GROUP = 'billing'
 
 /**
- * - `send`: records to the topic of the user's cluster. `intrude`: records of somebody else to the copy in the west.
- * - `process`: the group reads and commits at the user's cluster, which is a failover if it last did at the other.
+ * - `send`: records to the topic of the user's cluster. `intrude`: another producer's records to the copy in the west.
+ * - `process`: the group reads and commits at the user's cluster, which is a failover if it last used the other one.
  * - `grow`: the east's topic gets partitions up to this one. `configure`: it gets another setting.
  */
 export const operationKinds = ['send', 'intrude', 'process', 'grow', 'configure']
@@ -33,7 +33,7 @@ export const settingChecks: Readonly<Record<string, Check>> = {
   saveIntervalMs: interval,
 }
 
-/** Machines are named for the cluster that they stand beside; a mirror stands beside its target. */
+/** A machine's name starts with the alias of its cluster. A mirror runs at its target. */
 export function homeOf(machine: string): ClusterIndex {
   return machine.startsWith(ALIASES[1]) ? 1 : 0
 }

@@ -1,11 +1,11 @@
-/** The users of mirrored clusters. An operation that fails is left at that: the judge goes by what the logs hold. */
+/** The users of mirrored clusters. A failed operation is not retried, because the final check reads the logs. */
 
 import type { Client } from '../../../client/client.ts'
 import type { Producer } from '../../../client/producer.ts'
 import type { MirrorSettings } from '../../../mirror/settings.ts'
 import { remoteTopic } from '../../../mirror/topic-names.ts'
 import type { PlannedOperation } from '../../../workloads/workload.ts'
-import type { ClusterIndex, Machine, Stage } from '../program.ts'
+import type { ClusterIndex, Machine, ProgramContext } from '../program.ts'
 import { entryOf, FOREIGN } from './invariants.ts'
 import { ALIASES, GROUP, homeOf, TOPICS } from './plan.ts'
 
@@ -15,13 +15,13 @@ export const SETTING = 'max.message.bytes'
 export class Users {
   /** The values that the group has processed, at either cluster. */
   readonly processed = new Set<string>()
-  readonly #stage: Stage
+  readonly #context: ProgramContext
   /** The name of the east's topic in the west. */
   readonly #copy: string
   #groupIsAt: ClusterIndex = 0
 
-  constructor(stage: Stage, westward: MirrorSettings) {
-    this.#stage = stage
+  constructor(context: ProgramContext, westward: MirrorSettings) {
+    this.#context = context
     this.#copy = remoteTopic(westward, TOPICS[0])
   }
 
@@ -52,8 +52,8 @@ export class Users {
     if (committed.kind === 'failed') return
     if (this.#groupIsAt !== home) {
       this.#groupIsAt = home
-      this.#stage.covered(home === 0 ? 'a group failed back' : 'a group failed over')
-      user.say(`moves group ${GROUP} to the ${ALIASES[home]}`)
+      this.#context.covered(home === 0 ? 'a group failed back' : 'a group failed over')
+      user.log(`moves group ${GROUP} to the ${ALIASES[home]}`)
     }
     const from = committed.value.find((at) => at.topic === topic && at.partition === partition)?.offset ?? 0
     const consumer = client.consumer({ maxPollRecords: count })
@@ -63,7 +63,7 @@ export class Users {
     if (polled.kind === 'failed' || polled.records.length === 0) return
     for (const record of polled.records) this.processed.add(entryOf(record).value)
     const offset = polled.records.at(-1)!.offset + 1
-    user.say(`processes ${topic}-${partition} from offset ${from}, and commits offset ${offset} for group ${GROUP}`)
+    user.log(`processes ${topic}-${partition} from offset ${from}, and commits offset ${offset} for group ${GROUP}`)
     await client.setCommittedOffsets(GROUP, [{ topic, partition, offset }])
   }
 }

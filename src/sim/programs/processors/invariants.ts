@@ -1,7 +1,8 @@
 /** What processors guarantee, checked against the application's model and the final input log. */
 
 import type { ConsumedRecord } from '../../../client/fetched-records.ts'
-import type { Stage } from '../program.ts'
+import { CheckFailed } from '../check-failed.ts'
+import type { ProgramContext } from '../program.ts'
 import { type Application, INPUT, type LoggedEvent, textOf } from './applications.ts'
 
 export const TABLE_IS_FOLD = 'a table equals the fold of its log'
@@ -24,26 +25,21 @@ export interface PartitionEvidence {
   readonly input: readonly LoggedEvent[]
 }
 
-/** Every table, a zombie's too, equals the model's table at its offset. */
-export function checkTables(
-  stage: Stage,
-  { model }: Application,
-  { partition, tables, input }: PartitionEvidence,
-): void {
+/** Checks that every table, including a zombie's, equals the model's table at its offset. */
+export function checkTables({ model }: Application, { partition, tables, input }: PartitionEvidence): void {
   for (const { node, offset, table } of tables) {
     const expected = model(input.filter((event) => event.offset < offset)).table
     for (const key of new Set([...expected.keys(), ...table.keys()])) {
       const [actual, wanted] = [table, expected].map((rows) => JSON.stringify(rows.get(key)) ?? 'no row')
       if (actual === wanted) continue
       const message = `at offset ${offset} of ${INPUT}-${partition}, ${node} has ${actual} for ${key}, but replaying the log gives ${wanted}`
-      stage.broken(TABLE_IS_FOLD, message, { partition: `${INPUT}-${partition}`, offset })
-      return
+      throw new CheckFailed(TABLE_IS_FOLD, message, { partition: `${INPUT}-${partition}`, offset })
     }
   }
 }
 
-/** The output has every result of checkpointed input and no other. Duplicates, and only they, share a source header. */
-export function checkOutput(stage: Stage, { model }: Application, evidence: PartitionEvidence): void {
+/** Checks that the output has every result of checkpointed input and no other, and that only duplicates share a source header. */
+export function checkOutput(context: ProgramContext, { model }: Application, evidence: PartitionEvidence): void {
   const { partition, tables, input, output } = evidence
   const where = { partition: `${INPUT}-${partition}` }
   const values = new Set(output.map(({ value }) => textOf(value!)))
@@ -54,17 +50,21 @@ export function checkOutput(stage: Stage, { model }: Application, evidence: Part
   const sources = new Set(output.map(sourceOf))
   const pairs = new Set(output.map((record) => `${sourceOf(record)} ${textOf(record.value!)}`))
   if (extra !== undefined) {
-    stage.broken(OUTPUT_FOLLOWS, `the output has "${extra}", which does not follow from ${where.partition}`, where)
+    throw new CheckFailed(
+      OUTPUT_FOLLOWS,
+      `the output has "${extra}", which does not follow from ${where.partition}`,
+      where,
+    )
   } else if (missing !== undefined) {
-    stage.broken(
+    throw new CheckFailed(
       OUTPUT_AT_LEAST_ONCE,
       `${where.partition} is checkpointed at offset ${checkpointed}, but the output lacks "${missing}"`,
       where,
     )
   } else if (pairs.size !== values.size || pairs.size !== sources.size) {
-    stage.broken(OUTPUT_FOLLOWS, `the source headers do not identify the results of ${where.partition}`, where)
+    throw new CheckFailed(OUTPUT_FOLLOWS, `the source headers do not identify the results of ${where.partition}`, where)
   }
-  if (output.length > values.size) stage.covered('processor repeated output')
+  if (output.length > values.size) context.covered('processor repeated output')
 }
 
 /** The header `samsa.source`, the only one that these applications' output has. */

@@ -1,7 +1,7 @@
 /**
  * The service `processors`: one to three instances of a stream processing application, and users who produce its input.
  *
- * Sessions are shorter than many pauses and cuts, so instances become zombies. The changelog has small segments, so the cleaner
+ * Sessions are shorter than many pauses and network partitions, so instances become zombies. The changelog has small segments, so the cleaner
  * runs during restores. The only operation is `send`: `count` events to one partition of the input.
  */
 
@@ -9,13 +9,14 @@ import { apis } from '../../../protocol/apis.ts'
 import { numbered } from '../../../workloads/choices/operation-order.ts'
 import { first, integer, milliseconds, oneOf as mustBeOneOf, wrong } from '../../checks/checks.ts'
 import { oneOf } from '../../draws/plan-draw.ts'
-import type { ServiceKind } from '../program.ts'
+import type { Service } from '../program.ts'
 import { applications, INPUT, OUTPUT } from './applications.ts'
 import { KEPT_MS, type ProcessorsSettings, RunningProcessors } from './running-processors.ts'
 
-export const processors: ServiceKind = {
+export const processors: Service = {
   name: 'processors',
   slot: 3,
+  needs: { records: true, durableCluster: true },
   operationKinds: ['send'],
   settings: {
     application: mustBeOneOf(...Object.keys(applications)),
@@ -25,7 +26,7 @@ export const processors: ServiceKind = {
     tombstoneMs: integer(0),
     redeployMs: milliseconds,
   },
-  asks: [apis.produce, apis.produce, apis.produce, apis.fetch, apis.offsetCommit, apis.syncGroup],
+  apis: [apis.produce, apis.produce, apis.produce, apis.fetch, apis.offsetCommit, apis.syncGroup],
   sessionMsOf: ({ settings }) => (settings as ProcessorsSettings).sessionMs,
   problem({ topics, operations }, at) {
     const names = topics.map(({ name }) => name)
@@ -58,5 +59,5 @@ export const processors: ServiceKind = {
       operations: numbered(sends),
     }
   },
-  start: (stage) => new RunningProcessors(stage),
+  start: (context) => new RunningProcessors(context),
 }

@@ -1,34 +1,34 @@
-/** One life of a registry instance in a simulated run. */
+/** One incarnation of a registry instance in a simulated run. */
 
 import { coreFormats } from '../../../registry/formats/table.ts'
 import { Registry } from '../../../registry/registry.ts'
 import { answer } from '../../../registry/requests/answers.ts'
 import { promised } from '../../../world/promises.ts'
-import type { Machine, Stage } from '../program.ts'
+import type { Machine, ProgramContext } from '../program.ts'
 import { addressOf, send, serve } from './transport.ts'
 
 /** A request with this method stands for SIGTERM. */
 export const STOP = 'STOP'
 
 /** Resolves when the instance has stopped, or has failed to start. */
-export async function runInstance(node: Machine, stage: Stage): Promise<void> {
+export async function runInstance(node: Machine, context: ProgramContext): Promise<void> {
   const { world } = node
-  const { settings } = stage.planned
+  const { settings } = context.planned
   const address = addressOf(node.name)
   const started = await Registry.start(world, node.client(), {
     address,
     formats: coreFormats,
-    rules: stage.rules.registry,
+    rules: context.rules.registry,
     ...(settings['groups'] === 'separate' ? { group: node.name } : {}),
     sessionTimeoutMs: Number(settings['sessionTimeoutMs']),
     changeTimeoutMs: Number(settings['changeTimeoutMs']),
-    log: (_, message) => node.say(message),
+    log: (_, message) => node.log(message),
     forward: (to, request, timeoutMs) => {
-      stage.covered('registry: a change is forwarded')
+      context.covered('registry: a change is forwarded')
       return send(world, to, request, timeoutMs)
     },
   })
-  if (started.kind === 'failed') return node.say(`does not start: ${started.message}`)
+  if (started.kind === 'failed') return node.log(`does not start: ${started.message}`)
   const registry = started.value
   await promised<void>(world.promises, (stop) => {
     serve(world, address, async (request) => {
@@ -37,6 +37,6 @@ export async function runInstance(node: Machine, stage: Stage): Promise<void> {
       return answer({})
     }).catch(stop as (error: Error) => void)
   })
-  node.say('stops')
+  node.log('stops')
   await registry.close()
 }

@@ -1,6 +1,6 @@
-/** The invariants of the registry, checked against the answers that users receive from any instance. */
+/** A model of the registry, which checks the responses that users receive from any instance. */
 
-import type { Stage } from '../program.ts'
+import { CheckFailed } from '../check-failed.ts'
 import { mayFollow, schemaWords, subjects } from './schemas.ts'
 
 export const ONE_SCHEMA_PER_ID = 'no id means two schemas'
@@ -18,18 +18,16 @@ export interface ListedVersion extends Registration {
   readonly version: number
 }
 
-/** Ghost state. Users never delete the subjects of `schemas.ts`; of other subjects only the ids are checked. */
-export class RegistryInvariants {
-  readonly #stage: Pick<Stage, 'broken'>
+/**
+ * Each method throws `CheckFailed` if the response contradicts an earlier one. Users never delete the subjects of `schemas.ts`.
+ * For other subjects, only the ids are checked.
+ */
+export class RegistryModel {
   readonly #schemaOfId = new Map<number, string>()
   readonly #versions = new Map(subjects.map((subject) => [subject, new Map<number, string>()]))
   readonly #registrations: Registration[] = []
 
-  constructor(stage: Pick<Stage, 'broken'>) {
-    this.#stage = stage
-  }
-
-  /** Those that must stay, oldest first. */
+  /** The registrations that must not be lost, oldest first. */
   get registrations(): readonly Registration[] {
     return this.#registrations
   }
@@ -43,7 +41,10 @@ export class RegistryInvariants {
     const known = this.#schemaOfId.get(id) ?? schema
     this.#schemaOfId.set(id, known)
     if (known !== schema) {
-      this.#stage.broken(ONE_SCHEMA_PER_ID, `id ${id} meant ${schemaWords(known)} and now means ${schemaWords(schema)}`)
+      throw new CheckFailed(
+        ONE_SCHEMA_PER_ID,
+        `id ${id} meant ${schemaWords(known)} and now means ${schemaWords(schema)}`,
+      )
     }
   }
 
@@ -55,8 +56,8 @@ export class RegistryInvariants {
     else if (known.id !== id) this.onLost(known, `now has id ${id}`)
   }
 
-  onLost({ subject, id, schema }: Registration, how: string): void {
-    this.#stage.broken(REGISTRATIONS_STAY, `${schemaWords(schema)}, registered in ${subject} with id ${id}, ${how}`)
+  onLost({ subject, id, schema }: Registration, how: string): never {
+    throw new CheckFailed(REGISTRATIONS_STAY, `${schemaWords(schema)}, registered in ${subject} with id ${id}, ${how}`)
   }
 
   /** A listing may be out of date. */
@@ -69,7 +70,7 @@ export class RegistryInvariants {
         this.onLost(this.find(subject, other)!, `was replaced as version ${version} by ${schemaWords(schema)}`)
       } else if (number < version && !mayFollow(subject, other, schema, version - number)) {
         const pair = `${schemaWords(schema)} as version ${version} after ${schemaWords(other)} as version ${number}`
-        this.#stage.broken(ONLY_COMPATIBLE, `a subject with the level ${subject} accepted ${pair}`)
+        throw new CheckFailed(ONLY_COMPATIBLE, `a subject with the level ${subject} accepted ${pair}`)
       }
     }
     versions?.set(version, schema)

@@ -2,23 +2,26 @@
 
 import { apis } from '../../../protocol/apis.ts'
 import { first, integer, oneOf } from '../../checks/checks.ts'
-import type { Machine, ServiceKind, Stage } from '../program.ts'
+import { actorProcesses } from '../actors.ts'
+import { CheckFailed } from '../check-failed.ts'
+import type { Machine, ProgramContext, Service } from '../program.ts'
 import { runInstance } from './instance.ts'
-import { REGISTRY_ANSWERS, RegistryInvariants } from './invariants.ts'
+import { REGISTRY_ANSWERS, RegistryModel } from './invariants.ts'
 import { generateRegistry, operationWeights } from './plan.ts'
 import { schemaNumbered, subjects } from './schemas.ts'
-import { type Patience, RegistryUser } from './user.ts'
+import { RegistryUser, type Retries } from './user.ts'
 
 const USER_ATTEMPTS = 3
-const JUDGE: Patience = { attempts: 200, timeoutMs: 15_000 }
+const FINAL_RETRIES: Retries = { attempts: 200, timeoutMs: 15_000 }
 /** Time for a segment to roll, or for a fast cleaner to run. */
 const CLEANER_MS = 500
 /** Above the number of every schema of a plan. */
 const LAST_SCHEMA = 1_000_000
 
-export const registryService: ServiceKind = {
+export const registryService: Service = {
   name: 'registry',
   slot: 1,
+  needs: { records: true, durableCluster: true },
   operationKinds: Object.keys(operationWeights),
   settings: {
     groups: oneOf('shared', 'separate'),
@@ -26,7 +29,7 @@ export const registryService: ServiceKind = {
     sessionTimeoutMs: integer(100, 60_000),
     changeTimeoutMs: integer(1000, 60_000),
   },
-  asks: [
+  apis: [
     apis.produce,
     apis.produce,
     apis.produce,
@@ -39,48 +42,47 @@ export const registryService: ServiceKind = {
   problem: ({ operations }, at) =>
     first(operations, ({ topic }, index) => oneOf(...subjects)(topic, [...at, 'operations', index, 'topic'])),
   generate: generateRegistry,
-  start(stage) {
-    const invariants = new RegistryInvariants(stage)
+  start(context) {
+    const { nodes, settings, operations } = context.planned
+    const model = new RegistryModel()
+    const retries = { attempts: USER_ATTEMPTS, timeoutMs: Number(settings['userTimeoutMs']) }
+    const users = actorProcesses(operations, async (machine, own) => {
+      const user = new RegistryUser(machine, context, model, retries)
+      for (const operation of own) {
+        await machine.sleepUntil(operation.atMs)
+        await user.perform(operation)
+      }
+    })
+    const main = (machine: Machine) => runInstance(machine, context)
     return {
-      run: (node) => runInstance(node, stage),
-      async act(machine, operations) {
-        const user = new RegistryUser(machine, stage, invariants, {
-          attempts: USER_ATTEMPTS,
-          timeoutMs: Number(stage.planned.settings['userTimeoutMs']),
-        })
-        for (const operation of operations) {
-          await machine.sleepUntil(operation.atMs)
-          await user.perform(operation)
-        }
-      },
-      finish: (machine) => judge(machine, stage, invariants),
+      processes: [...nodes.map((name) => ({ name, restart: 'always', main }) as const), ...users],
+      finalCheck: { name: 'registry-judge', main: (machine) => checkInstances(machine, context, model) },
     }
   },
 }
 
 /** Checks the instances as the faults left them, and again after all have restarted from the compacted topic. */
-async function judge(machine: Machine, stage: Stage, invariants: RegistryInvariants): Promise<void> {
-  const { nodes } = stage.planned
+async function checkInstances(machine: Machine, context: ProgramContext, model: RegistryModel): Promise<void> {
+  const { nodes } = context.planned
   const userOf = (node: string): RegistryUser => {
-    const user = new RegistryUser(machine, stage, invariants, JUDGE)
+    const user = new RegistryUser(machine, context, model, FINAL_RETRIES)
     user.nodes = [node]
     return user
   }
   /** An instance has caught up once it has acknowledged a change. */
-  const checkAll = async (change: (user: RegistryUser) => Promise<boolean>): Promise<boolean> => {
+  const checkAll = async (change: (user: RegistryUser) => Promise<boolean>): Promise<void> => {
     for (const node of nodes) {
       const user = userOf(node)
       const listing = (await change(user)) ? await user.list() : undefined
       if (listing === undefined) {
-        stage.late(REGISTRY_ANSWERS, `${node} accepts no change although all faults are healed`)
-        return false
+        const message = `${node} accepts no change although all faults are healed`
+        throw new CheckFailed(REGISTRY_ANSWERS, message, { kind: 'liveness' })
       }
-      invariants.onCompleteListing(node, listing)
+      model.onCompleteListing(node, listing)
     }
-    return true
   }
   await machine.sleep(CLEANER_MS)
-  if (!(await checkAll((user) => user.configure('NONE')))) return
+  await checkAll((user) => user.configure('NONE'))
   await machine.sleep(CLEANER_MS)
   await Promise.all(nodes.map((node) => userOf(node).restart(node)))
   await checkAll((user) => user.register('NONE', schemaNumbered(LAST_SCHEMA)))

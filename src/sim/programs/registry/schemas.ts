@@ -43,7 +43,7 @@ export function schemaWords(schema: string): string {
   return `schema ${JSON.parse(schema).doc} (${shape})`
 }
 
-/** Whether the level of a subject allows `later` so many versions after `earlier`. */
+/** Whether the level of a subject allows `later` to be `distance` versions after `earlier`. */
 export function mayFollow(subject: string, earlier: string, later: string, distance: number): boolean {
   if (distance > 1 && !subject.endsWith('TRANSITIVE')) return true
   if (/^(BACKWARD|FULL)/.test(subject) && !reads(fieldOf(later), fieldOf(earlier))) return false

@@ -20,8 +20,8 @@ import {
   ONLY_COMPATIBLE,
   REGISTRATIONS_STAY,
 } from '../../../../src/sim/programs/registry/invariants.ts'
+import { SERVICES_DO_NOT_THROW } from '../../../../src/sim/programs/running-programs.ts'
 import { STARTS } from '../../../../src/sim/run/server.ts'
-import { SERVICES_DO_NOT_THROW } from '../../../../src/sim/run/service-machines.ts'
 import { anomalies } from '../../../../src/workloads/checker/anomalies.ts'
 import { oracleAnomalies } from '../../../../src/workloads/oracles/oracle-anomalies.ts'
 

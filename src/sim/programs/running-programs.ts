@@ -1,0 +1,205 @@
+/** The programs of one run: assigns machines to their processes, supervises them, and reports their failures. */
+
+import type { BrokerEvent } from '../../broker/observe/events.ts'
+import { Client } from '../../client/client.ts'
+import type { Operation } from '../../workloads/history/operation.ts'
+import { sleep } from '../../world/sleep.ts'
+import type { SimulatedMachines } from '../devices/simulated-machines.ts'
+import type { Plan } from '../plan/plan.ts'
+import { NODE_ID_MAX } from '../plan/topology.ts'
+import type { Timeline } from '../story/timeline.ts'
+import { CheckFailed } from './check-failed.ts'
+import { clientOptionsOf } from './client-options.ts'
+import type { ClusterIndex, Machine, ProgramContext, ProgramProcess, RunningProgram } from './program.ts'
+import { type Process, Supervisor } from './supervisor.ts'
+import type { PlannedProgram } from './table.ts'
+
+/** The check that a process that is always restarted handles every failure that it meets. */
+export const SERVICES_DO_NOT_THROW = 'services do not throw'
+
+/** Random draws are keyed by machine ids, so stored plans depend on how they are assigned. */
+const FIRST_WORKLOAD_ID = NODE_ID_MAX + 1
+const IDS_PER_SLOT = 1000
+/** Above the slots of the built-in services. */
+const FIRST_FREE_SLOT = 20
+
+export interface RunningProgramsOptions {
+  readonly machines: SimulatedMachines
+  /** The workload comes first. */
+  readonly programs: readonly PlannedProgram[]
+  readonly clusters: readonly Plan[]
+  readonly context: Omit<ProgramContext, 'planned'>
+  readonly timeline: Timeline | undefined
+  /** A check failed. It does not count if a node was damaged. */
+  onCheckFailed(failure: CheckFailed): void
+  /** A process threw an error that no fault justifies. */
+  onThrown(failure: CheckFailed, error: unknown): void
+}
+
+/** A program with the ids of its machines. */
+interface Placed {
+  readonly running: RunningProgram
+  readonly firstId: number
+  readonly finalCheckId: number
+}
+
+interface Launched {
+  readonly process: ProgramProcess
+  readonly supervisor: Supervisor
+  readonly owner: RunningProgram | undefined
+  hasReturned: boolean
+}
+
+export class RunningPrograms {
+  readonly #options: RunningProgramsOptions
+  readonly #placed: readonly Placed[]
+  readonly #launched = new Map<number, Launched>()
+  #startUs = 0
+
+  constructor(options: RunningProgramsOptions) {
+    this.#options = options
+    this.#placed = options.programs.map(({ program, planned }, index) => {
+      const running = program.start({ ...options.context, planned })
+      const firstId = index === 0 ? FIRST_WORKLOAD_ID : IDS_PER_SLOT * (program.slot ?? FIRST_FREE_SLOT + index)
+      // The setup client has the id after the workload's processes.
+      return { running, firstId, finalCheckId: firstId + running.processes.length + (index === 0 ? 1 : 0) }
+    })
+  }
+
+  /** The ids of all machines, including those that have not started yet. */
+  get machineIds(): readonly number[] {
+    return this.#placed.flatMap(({ firstId, finalCheckId }) =>
+      Array.from({ length: finalCheckId - firstId + 1 }, (_, index) => firstId + index),
+    )
+  }
+
+  /** The longest time for which a process may idle on purpose. */
+  get idleMs(): number {
+    return Math.max(...this.#placed.map(({ running }) => running.idleMs ?? 0))
+  }
+
+  /** The history of the workload. */
+  get history(): readonly Operation[] {
+    return this.#placed[0]!.running.history?.operations ?? []
+  }
+
+  /** The names of the processes that `start` or `runFinalChecks` still waits for. */
+  get unfinished(): readonly string[] {
+    const waited = [...this.#launched.values()].filter(({ process }) => process.restart !== 'always')
+    return waited.filter(({ hasReturned }) => !hasReturned).map(({ process }) => process.name)
+  }
+
+  /** Runs `main` on the machine of the setup client, before the programs start. */
+  setUp(main: ProgramProcess['main']): Promise<void> {
+    return this.#launch(this.#placed[0]!.finalCheckId - 1, { name: 'first-topics', restart: 'never', main }, undefined)
+  }
+
+  /** Starts all processes. Resolves when `main` has returned in each that does not restart `always`. */
+  start(): Promise<unknown> {
+    this.#startUs = this.#options.machines.loop.nowUs
+    return Promise.all(
+      this.#placed.flatMap(({ running, firstId }) =>
+        running.processes.map((process, index) => this.#launch(firstId + index, process, running)),
+      ),
+    )
+  }
+
+  runFinalChecks(): Promise<unknown> {
+    return Promise.all(
+      this.#placed.map(({ running, finalCheckId }) => {
+        const { finalCheck } = running
+        return finalCheck && this.#launch(finalCheckId, { ...finalCheck, restart: 'never' }, running)
+      }),
+    )
+  }
+
+  close(): void {
+    for (const { running } of this.#placed) running.close?.()
+    for (const { owner, supervisor } of this.#launched.values()) {
+      if (owner !== undefined && owner.close === undefined) supervisor.retire()
+    }
+  }
+
+  /** @throws {CheckFailed} */
+  checkHistories(): void {
+    for (const { running } of this.#placed) running.checkHistory?.()
+  }
+
+  nameOf(node: number): string | undefined {
+    return this.#launched.get(node)?.process.name
+  }
+
+  /** Returns undefined if the machine runs no process that faults may kill. */
+  processOn(node: number): { kill(downMs: number): void } | undefined {
+    const launched = this.#launched.get(node)
+    if (launched === undefined || launched.process.restart === 'never') return undefined
+    return { kill: (downMs) => launched.supervisor.crash('process-kill', downMs) }
+  }
+
+  /** Whether a machine is a node of the second cluster, or runs a process on its side. */
+  isAtSecondCluster(node: number): boolean {
+    const isNode = this.#options.clusters[1]?.nodes.some(({ id }) => id === node) ?? false
+    return isNode || this.#launched.get(node)?.process.cluster === 1
+  }
+
+  onEvent(cluster: ClusterIndex, event: BrokerEvent): void {
+    if (event.type !== 'BatchAppended') return
+    try {
+      for (const { running } of this.#placed) running.onAppended?.(cluster, event.partition, event.batch)
+    } catch (error) {
+      if (!(error instanceof CheckFailed)) throw error
+      this.#options.onCheckFailed(error)
+    }
+  }
+
+  /** Resolves when `main` has returned, or at once if the process is always restarted. */
+  #launch(id: number, process: ProgramProcess, owner: RunningProgram | undefined): Promise<void> {
+    const { machines, timeline, onCheckFailed, onThrown } = this.#options
+    const { name, restart } = process
+    return new Promise((resolve, reject) => {
+      const finish = (): void => {
+        launched.hasReturned = true
+        resolve()
+      }
+      const supervisor: Supervisor = new Supervisor({
+        loop: machines.loop,
+        node: machines.addNode({ id, hostName: name }),
+        restart,
+        main: async (incarnation) => {
+          if (incarnation.world.incarnation > 1) timeline?.add(name, 'restarts')
+          await process.main(this.#machineOf(id, name, incarnation))
+          if (incarnation.world.alive) finish()
+        },
+        onError: (error) => {
+          if (error instanceof CheckFailed) {
+            onCheckFailed(error)
+            finish()
+          } else if (restart === 'on-failure') {
+            timeline?.add(name, `exits: ${error}`)
+            supervisor.crash('process-kill')
+          } else if (restart === 'always') onThrown(new CheckFailed(SERVICES_DO_NOT_THROW, `${name}: ${error}`), error)
+          else reject(error)
+        },
+      })
+      const launched: Launched = { process, supervisor, owner, hasReturned: false }
+      this.#launched.set(id, launched)
+      supervisor.start()
+      if (restart === 'always') resolve()
+    })
+  }
+
+  #machineOf(id: number, name: string, process: Process): Machine {
+    const { machines, clusters, context, timeline } = this.#options
+    const { world } = process
+    const rotation = id < IDS_PER_SLOT ? id - FIRST_WORKLOAD_ID : id
+    return {
+      ...process,
+      name,
+      client: (cluster = 0, options = {}) =>
+        new Client(world, { ...clientOptionsOf(clusters[cluster]!, name, rotation), ...options }, context.rules.client),
+      sleep: (ms) => sleep(world, ms),
+      sleepUntil: (atMs) => sleep(world, Math.max(0, atMs - Math.floor((machines.loop.nowUs - this.#startUs) / 1000))),
+      log: (what) => world.alive && timeline?.add(name, what),
+    }
+  }
+}

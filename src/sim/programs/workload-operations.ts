@@ -1,0 +1,38 @@
+/** Validates the operations of a plan against its workload and its topics. */
+
+import type { Workload } from '../../workloads/workload.ts'
+import { first, integer, type JsonPath, type Problem, similar, wrong } from '../checks/checks.ts'
+import type { Plan } from '../plan/plan.ts'
+
+/** Topics that workloads create during a run. Shrinking may have removed the operation that creates one. */
+const createdOnTheWay = /^(campaign-\d+-kind-\d+|orders-late-\d+-\d+)$/
+
+/** Returns the first problem of operations that have the right shape. */
+export function workloadOperationsProblem(
+  { operationProblem, usesAnyTopic = false }: Workload,
+  { topics, operations: planned }: Pick<Plan, 'topics' | 'operations'>,
+  path: JsonPath,
+): Problem | undefined {
+  const ids = new Set<number>()
+  const partitions = new Map(topics.map((each) => [each.name, each.partitions]))
+  const created = new Set(planned.flatMap((each) => (each.kind === 'create-topic' ? [each.topic] : [])))
+  return first(planned, (operation, index) => {
+    const { id, topic: used, partition } = operation
+    const at = [...path, 'operations', index]
+    if (ids.has(id)) return wrong(id, [...at, 'id'], 'unique among the operations')
+    ids.add(id)
+    const invalid = operationProblem?.(operation)
+    if (invalid !== undefined) return wrong(operation[invalid.field], [...at, invalid.field], invalid.expected)
+    if (usesAnyTopic || used === '') return undefined
+    const count = partitions.get(used)
+    if (count !== undefined) return integer(0, count - 1, `a partition of ${used}`)(partition, [...at, 'partition'])
+    if (created.has(used) || createdOnTheWay.test(used)) return undefined
+    const names = [...partitions.keys()]
+    return wrong(
+      used,
+      [...at, 'topic'],
+      `a topic of the plan (${names.join(', ') || 'it has none'})`,
+      similar(used, names),
+    )
+  })
+}

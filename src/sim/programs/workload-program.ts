@@ -1,0 +1,74 @@
+/** Runs a workload as a program. Workloads do not depend on the simulator, because they also run against real clusters. */
+
+import type { Client } from '../../client/client.ts'
+import { History } from '../../workloads/history/history.ts'
+import { judgeHistory } from '../../workloads/judge-history.ts'
+import type { ActorSession, Workload } from '../../workloads/workload.ts'
+import { nodesIn } from '../plan/topology.ts'
+import { actorProcesses, actorsOf, concurrencyOf } from './actors.ts'
+import { CheckFailed } from './check-failed.ts'
+import type { Machine, Program, ProgramContext, RunningProgram } from './program.ts'
+import { workloadOperationsProblem } from './workload-operations.ts'
+
+/** Damage may destroy records, but it must never make a client read a record that was not written. */
+const CHECKED_DESPITE_DAMAGE: ReadonlySet<string> = new Set(['unwritten-read', 'G1a'])
+
+/** Returns the program whose processes are the workload's actors. */
+export function workloadProgram(workload: Workload): Program {
+  return {
+    name: workload.name,
+    operationKinds: workload.operationKinds,
+    needs: { records: workload.writesRecords, durableCluster: workload.needsDurableCluster ?? false },
+    problem: (planned, at) => workloadOperationsProblem(workload, planned, at),
+    start: (context) => startWorkload(workload, context),
+  }
+}
+
+function startWorkload(workload: Workload, context: ProgramContext): RunningProgram {
+  const { plan, planned } = context
+  const actors = actorsOf(planned.operations)
+  const history = new History({ concurrency: concurrencyOf(actors), nowUs: context.nowUs })
+  const clients: Client[] = []
+  const openSession = (machine: Machine, process: number): ActorSession => {
+    const { world } = machine
+    const client = machine.client()
+    clients.push(client)
+    return {
+      world,
+      client,
+      connect: () => machine.client(),
+      history,
+      process,
+      topics: planned.topics,
+      startUs: world.clock.monotonicUs(),
+      transactions: context.writeTransaction,
+      ...(plan.producers === undefined ? {} : { producerOptions: plan.producers }),
+    }
+  }
+  const readAll = (machine: Machine) => workload.readAll(openSession(machine, actors.length + 1))
+  // Services read their own topics.
+  const hasFinalRead = nodesIn(plan, 'broker').length > 0 && plan.services === undefined
+  return {
+    processes: actorProcesses(planned.operations, (machine, own, index) =>
+      workload.act(openSession(machine, index), own),
+    ),
+    ...(hasFinalRead ? { finalCheck: { name: 'final-reader', main: readAll } } : {}),
+    idleMs: workload.idleMs?.(planned.operations) ?? 0,
+    history,
+    close() {
+      for (const client of clients.splice(0)) client.close()
+    },
+    checkHistory: () => checkHistory(workload, history, context),
+  }
+}
+
+function checkHistory(workload: Workload, history: History, context: ProgramContext): void {
+  const findings = judgeHistory(workload, history.operations, context.excuses())
+  const first = findings.find(({ anomaly }) => !context.isDamaged() || CHECKED_DESPITE_DAMAGE.has(anomaly))
+  if (first === undefined) return
+  const [offset] = first.offsets
+  throw new CheckFailed(first.anomaly, first.message, {
+    ...(first.key === undefined ? {} : { partition: first.key }),
+    ...(offset === undefined ? {} : { offset }),
+  })
+}
