@@ -6,15 +6,15 @@
 import type { HuntOutcome } from '../campaign/hunt.ts'
 import { openWorkPool } from '../campaign/open-work-pool.ts'
 import { realSimulator } from '../campaign/real-simulator.ts'
+import { sizeLine, summaryLine, verdictLines } from '../reporters/campaign/tally.ts'
 import type { ChaosReport, Provenance } from '../reporters/chaos-report.ts'
 import { counted } from '../reporters/figures.ts'
 import { storyLines } from '../reporters/story.ts'
-import { sizeLine, summaryLine, verdictLines } from '../reporters/tally.ts'
 import { writeReport } from '../reporters/write-report.ts'
 import { directoryNotSynced } from '../sim/mutants/kafka-3919-directory-not-synced.ts'
 import type { Mutant } from '../sim/mutants/mutant.ts'
-import { campaignReport, exitCodeOf, print, printPage, printReport, titleOf } from './chaos.ts'
-import { chaosReport, shrunkFailure } from './chaos-report.ts'
+import { campaignReport, exitCodeOf, print, printPage, printReport, titleOf } from './campaign/chaos.ts'
+import { chaosReport, shrunkFailure } from './campaign/chaos-report.ts'
 import { ExitCode } from './exit-codes.ts'
 
 export interface DemoOptions {

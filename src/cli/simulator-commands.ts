@@ -3,7 +3,7 @@
 import { availableParallelism } from 'node:os'
 import type { Command } from 'commander'
 import { BROKERS_MAX, CONTROLLERS_MAX } from '../sim/swarm/nodes.ts'
-import type { ChaosOptions } from './chaos.ts'
+import type { ChaosOptions } from './campaign/chaos.ts'
 import type { DemoOptions } from './demo.ts'
 import type { ExitCode } from './exit-codes.ts'
 import type { MutantsOptions } from './mutants.ts'
@@ -36,7 +36,7 @@ export function addChaos(program: Command, argv: readonly string[], done: Done):
     .option('--with <services>', 'also run these services, separated by commas: registry, mirror, processors')
     .option('--json <file>', 'write the result as JSON')
     .action(async (options: ChaosOptions) => {
-      const { chaos } = await import('./chaos.ts')
+      const { chaos } = await import('./campaign/chaos.ts')
       done(await chaos(options, provenanceOf(argv)))
     })
 }

@@ -4,12 +4,12 @@
  */
 
 import { mutantNamed } from '../../sim/mutants/table.ts'
+import { differenceLines, sizeLine, summaryLine, unseen, verdictLines } from '../campaign/tally.ts'
 import type { ChaosReport, ShrunkFailure } from '../chaos-report.ts'
 import { type CheckedInvariant, checkedInvariants, neverCalled } from '../checked.ts'
 import { counted, grouped, instant } from '../figures.ts'
 import { promiseOf } from '../promises.ts'
 import { reproducedClause, sentence, shrinkingClause, storyEntries, violationHeadline, whatIsWrong } from '../story.ts'
-import { differenceLines, sizeLine, summaryLine, unseen, verdictLines } from '../tally.ts'
 import { timelineLines } from '../timeline.ts'
 import { eventWords, strikeWords } from '../words.ts'
 import type { Charts } from './count-charts.ts'

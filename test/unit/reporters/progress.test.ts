@@ -1,7 +1,7 @@
 import { PassThrough } from 'node:stream'
 import FakeTimers, { type Clock } from '@sinonjs/fake-timers'
 import { afterEach, beforeEach, expect, test } from 'vitest'
-import { startProgress } from '../../../src/reporters/progress.ts'
+import { startProgress } from '../../../src/reporters/campaign/progress.ts'
 
 let clock: Clock
 

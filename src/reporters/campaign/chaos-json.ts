@@ -3,8 +3,8 @@
  * sorted by name. `hash` combines the runs' hashes in seed order and does not depend on the number of jobs.
  */
 
-import type { BrokenSeed, ChaosReport } from './chaos-report.ts'
-import { checkedInvariants, neverCalled } from './checked.ts'
+import type { BrokenSeed, ChaosReport } from '../chaos-report.ts'
+import { checkedInvariants, neverCalled } from '../checked.ts'
 import { neverHappened } from './tally.ts'
 
 /** Returns the report as a value for `JSON.stringify`. */

@@ -6,8 +6,8 @@ import {
   sizeLine,
   tallyLines,
   verdictLines,
-} from '../../../src/reporters/tally.ts'
-import { brokenReport, chaosReport } from './made-up-report.ts'
+} from '../../../../src/reporters/campaign/tally.ts'
+import { brokenReport, chaosReport } from '../made-up-report.ts'
 
 test('a campaign that found nothing says what struck, most often first, and what never happened', () => {
   const report = chaosReport()

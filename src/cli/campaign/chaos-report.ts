@@ -1,11 +1,11 @@
 /** Converts the result of a campaign or a mutant search into a `ChaosReport`. */
 
-import type { CampaignTotals } from '../campaign/campaign-fold.ts'
-import type { Investigation } from '../campaign/investigate.ts'
-import type { Simulator } from '../campaign/simulator.ts'
-import type { BrokenSeed, ChaosReport, Provenance, ShrunkFailure } from '../reporters/chaos-report.ts'
-import type { Topology } from '../sim/swarm/nodes.ts'
-import { withFailure } from './plan-file.ts'
+import type { CampaignTotals } from '../../campaign/campaign-fold.ts'
+import type { Investigation } from '../../campaign/investigate.ts'
+import type { Simulator } from '../../campaign/simulator.ts'
+import type { BrokenSeed, ChaosReport, Provenance, ShrunkFailure } from '../../reporters/chaos-report.ts'
+import type { Topology } from '../../sim/swarm/nodes.ts'
+import { withFailure } from '../plan-file.ts'
 
 /** Plans are large, so a report keeps them for at most this many failed seeds. */
 const PLANS_KEPT_MAX = 200

@@ -3,10 +3,10 @@
  * that passes is evidence only for what it exercised.
  */
 
-import type { BrokenSeed, ChaosReport } from './chaos-report.ts'
-import { checkedInvariants, neverCalled, servedApis } from './checked.ts'
-import { counted, duration, grouped } from './figures.ts'
-import { beyondThePromise, clusterEvents, clusterStrikes, eventWords, strikeWords } from './words.ts'
+import type { BrokenSeed, ChaosReport } from '../chaos-report.ts'
+import { checkedInvariants, neverCalled, servedApis } from '../checked.ts'
+import { counted, duration, grouped } from '../figures.ts'
+import { beyondThePromise, clusterEvents, clusterStrikes, eventWords, strikeWords } from '../words.ts'
 
 /** The verdict, one sentence per line. */
 export function verdictLines(report: ChaosReport): readonly string[] {

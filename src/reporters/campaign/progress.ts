@@ -1,9 +1,9 @@
 /** Shows the progress of a campaign: a bar on a terminal, and otherwise a line every few seconds. */
 
-/// <reference path="./cli-progress.d.ts" />
+/// <reference path="../cli-progress.d.ts" />
 
 import { SingleBar } from 'cli-progress'
-import { counted, duration, grouped } from './figures.ts'
+import { counted, duration, grouped } from '../figures.ts'
 
 interface ProgressState {
   readonly seeds: number
