@@ -34,9 +34,9 @@ import { groupFrom } from './classic/group-record.ts'
 import { NO_ASSIGNMENT, refuseWaiting, type Surroundings } from './classic/group-step.ts'
 import { admitCommit } from './classic/members.ts'
 import { refuseRequest, step } from './classic/step.ts'
-import { encoded } from './encoded.ts'
-import type { GroupLines } from './group-lines.ts'
-import type { Committer, GroupMembers } from './group-members.ts'
+import { encoded } from './records/encoded.ts'
+import type { GroupLines } from './members/group-reporter.ts'
+import type { Committer, GroupMembers } from './group-kind.ts'
 import type { GroupRules } from './rules.ts'
 
 export interface ClassicGroupsOptions {

@@ -5,7 +5,7 @@ import type { Written } from '../coordinator/shard.ts'
 import { writeInBatches } from '../coordinator/write-in-batches.ts'
 import { groupTombstone } from './classic-groups.ts'
 import { groupTombstones } from './consumer/group-records.ts'
-import { encoded } from './encoded.ts'
+import { encoded } from './records/encoded.ts'
 import type { GroupShard } from './group-shard.ts'
 import { offsetTombstone } from './offsets/offset-records.ts'
 

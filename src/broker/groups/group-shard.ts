@@ -14,13 +14,13 @@ import type { Observer } from '../observe/observer.ts'
 import type { ClassicGroups } from './classic-groups.ts'
 import { type ConsumerGroupRecord, isConsumerGroupRecord } from './consumer/consumer-group.ts'
 import type { ConsumerGroups, ConsumerGroupsOptions } from './consumer-groups.ts'
-import { type Committer, type GroupMembers, problemWithoutMembers } from './group-members.ts'
+import { type Committer, type GroupMembers, problemWithoutMembers } from './group-kind.ts'
 import { CommittedOffsets } from './offsets/committed-offsets.ts'
 import { offsetFrom } from './offsets/offset-records.ts'
 import { OffsetUpkeep } from './offsets/offset-upkeep.ts'
 import { ReplicatedOffsets } from './offsets/replicated-offsets.ts'
 import type { OffsetsRules } from './offsets/rules.ts'
-import { UnreadableRecords } from './unreadable-records.ts'
+import { UnreadableRecords } from './records/unreadable-records.ts'
 
 export interface GroupShardOptions {
   readonly world: World

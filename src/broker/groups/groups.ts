@@ -11,10 +11,10 @@ import type { AskController } from '../replication/ask-controller.ts'
 import type { Partitions } from '../replication/partitions.ts'
 import { ClassicGroups } from './classic-groups.ts'
 import { ConsumerGroups } from './consumer-groups.ts'
-import { GroupLines } from './group-lines.ts'
+import { GroupLines } from './members/group-reporter.ts'
 import { GroupShard, type GroupShardOptions } from './group-shard.ts'
 import type { OffsetsRules } from './offsets/rules.ts'
-import { OFFSETS_TOPIC, OffsetsTopic } from './offsets-topic.ts'
+import { OFFSETS_TOPIC, OffsetsTopic } from '../coordinator/internal-topic.ts'
 import type { GroupRules } from './rules.ts'
 
 export interface GroupsOptions {

@@ -10,7 +10,7 @@
 import { apis } from '../../protocol/apis.ts'
 import { type ErrorCode, errorCode, errorMessage } from '../../protocol/errors.ts'
 import { partitionOfId } from '../coordinator/partition-of-id.ts'
-import { OFFSETS_TOPIC } from '../groups/offsets-topic.ts'
+import { OFFSETS_TOPIC } from '../coordinator/internal-topic.ts'
 import { endpointAt } from '../metadata/broker-image.ts'
 import { handler, type Services } from './services.ts'
 

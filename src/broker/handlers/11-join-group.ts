@@ -7,7 +7,7 @@ import { apis } from '../../protocol/apis.ts'
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
 import type { JoinGroupRequest } from '../../protocol/messages/11-join-group.ts'
 import type { JoinRequest } from '../groups/classic/group-events.ts'
-import { newMemberId } from '../groups/member-id.ts'
+import { newMemberId } from '../groups/members/member-id.ts'
 import { takeJoin } from '../groups/protocol-change.ts'
 import { handler, type RequestContext, type Services } from './services.ts'
 

@@ -10,7 +10,7 @@ import { ALL_GROUP_OPERATIONS, NO_AUTHORIZED_OPERATIONS } from '../../protocol/a
 import { errorCode } from '../../protocol/errors.ts'
 import type { DescribeGroupsResponseInput } from '../../protocol/messages/15-describe-groups.ts'
 import { describeGroup } from '../groups/classic/group-description.ts'
-import { shortened } from '../groups/shortened.ts'
+import { shortened } from '../groups/members/shortened.ts'
 import { limitRepeats } from './repeats.ts'
 import { handler, type Services } from './services.ts'
 

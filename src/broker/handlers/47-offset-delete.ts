@@ -7,7 +7,7 @@
 
 import { apis } from '../../protocol/apis.ts'
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
-import { encoded } from '../groups/encoded.ts'
+import { encoded } from '../groups/records/encoded.ts'
 import type { GroupShard } from '../groups/group-shard.ts'
 import { type OffsetKey, offsetTombstone } from '../groups/offsets/offset-records.ts'
 import { handler, type Services } from './services.ts'

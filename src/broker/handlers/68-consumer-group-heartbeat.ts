@@ -13,7 +13,7 @@ import { drawBytes } from '../../world/random.ts'
 import { listed } from '../groups/consumer/assignment.ts'
 import { servedAssignors } from '../groups/consumer/assignors/table.ts'
 import { takeHeartbeat } from '../groups/protocol-change.ts'
-import { shortened } from '../groups/shortened.ts'
+import { shortened } from '../groups/members/shortened.ts'
 import { GROUP_VERSION } from '../metadata/features.ts'
 import { handler } from './services.ts'
 

@@ -1,7 +1,7 @@
 /** The building blocks of the state machine of a classic group. A step is the next state with its effects. */
 
 import { type ErrorCode, errorCode } from '../../../protocol/errors.ts'
-import { memberLabel } from '../group-lines.ts'
+import { memberLabel } from '../members/group-reporter.ts'
 import type { GroupRules } from '../rules.ts'
 import type { ClassicGroup, Phase } from './classic-group.ts'
 import type { ClassicMember } from './classic-member.ts'

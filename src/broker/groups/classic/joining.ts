@@ -8,7 +8,7 @@
  */
 
 import { type ErrorCode, errorCode } from '../../../protocol/errors.ts'
-import { memberLabel, withClientReason } from '../group-lines.ts'
+import { memberLabel, withClientReason } from '../members/group-reporter.ts'
 import { type ClassicGroup, emptyGroup } from './classic-group.ts'
 import type { ClassicMember } from './classic-member.ts'
 import type { GroupEffect, JoinRequest } from './group-events.ts'

@@ -4,7 +4,7 @@
  * Members are immutable values; the table is changed in place.
  */
 
-import { count, TopicLists } from '../topic-lists.ts'
+import { count, TopicLists } from '../members/topic-lists.ts'
 import type { ClassicMember } from './classic-member.ts'
 import { subscribedTopics } from './consumer-metadata.ts'
 import { areSameProtocols, protocolNames } from './group-protocols.ts'

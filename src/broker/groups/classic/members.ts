@@ -6,7 +6,7 @@
  */
 
 import { type ErrorCode, errorCode } from '../../../protocol/errors.ts'
-import { leaveReason, memberLabel, timeoutReasons } from '../group-lines.ts'
+import { leaveReason, memberLabel, timeoutReasons } from '../members/group-reporter.ts'
 import type { GroupRules } from '../rules.ts'
 import { type ClassicGroup, hasEverybodyJoined } from './classic-group.ts'
 import type { GroupEffect, HeartbeatRequest, LeaveAnswer, LeavingMember, MemberName } from './group-events.ts'

@@ -7,7 +7,7 @@
 
 import { type ErrorCode, errorCode } from '../../../protocol/errors.ts'
 import { assert } from '../../../world/assert.ts'
-import { memberCount, timeoutReasons } from '../group-lines.ts'
+import { memberCount, timeoutReasons } from '../members/group-reporter.ts'
 import { type ClassicGroup, hasEverybodyJoined, rebalanceTimeoutMs } from './classic-group.ts'
 import type { ClassicMember } from './classic-member.ts'
 import type { GroupEffect, JoinAnswer, JoinedMember } from './group-events.ts'

@@ -6,8 +6,8 @@
  */
 
 import { type ErrorCode, errorCode } from '../../../protocol/errors.ts'
-import { memberLabel } from '../group-lines.ts'
-import { shortened } from '../shortened.ts'
+import { memberLabel } from '../members/group-reporter.ts'
+import { shortened } from '../members/shortened.ts'
 import type { ClassicGroup } from './classic-group.ts'
 import type { ClassicMember } from './classic-member.ts'
 import type { GroupWrite, JoinAnswer, JoinRequest } from './group-events.ts'

@@ -5,8 +5,8 @@
  */
 
 import { type ErrorCode, errorCode, errorName } from '../../../protocol/errors.ts'
-import { memberCount } from '../group-lines.ts'
-import { shortened } from '../shortened.ts'
+import { memberCount } from '../members/group-reporter.ts'
+import { shortened } from '../members/shortened.ts'
 import type { ClassicGroup } from './classic-group.ts'
 import type { ClassicMember } from './classic-member.ts'
 import type { GroupEffect, GroupWrite, SyncRequest } from './group-events.ts'

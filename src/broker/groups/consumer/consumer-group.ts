@@ -10,7 +10,7 @@ import type { GroupRecord, GroupRecordInput } from '../../../protocol/group-reco
 import type { Uuid } from '../../../protocol/uuid.ts'
 import type { MemberProtocol } from '../classic/classic-member.ts'
 import { protocolNames } from '../classic/group-protocols.ts'
-import { count, TopicLists } from '../topic-lists.ts'
+import { count, TopicLists } from '../members/topic-lists.ts'
 import { type Assignment, assignmentFrom, keyOf, nothing } from './assignment.ts'
 
 /**

@@ -1,7 +1,7 @@
 /** The state name of a consumer group, and the validation of offset commits and fetches. */
 
 import { type ErrorCode, errorCode } from '../../../protocol/errors.ts'
-import type { Committer } from '../group-members.ts'
+import type { Committer } from '../group-kind.ts'
 import type { GroupRules } from '../rules.ts'
 import type { ConsumerGroup, ConsumerMember } from './consumer-group.ts'
 import { isReconciled } from './reconciling.ts'

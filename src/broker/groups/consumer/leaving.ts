@@ -7,8 +7,8 @@
 
 import { errorCode } from '../../../protocol/errors.ts'
 import type { LeaveAnswer, LeavingMember, MemberName } from '../classic/group-events.ts'
-import { leaveReason, memberLabel, timeoutReasons } from '../group-lines.ts'
-import { downgrade, mayDowngradeWith } from '../mixed/downgrade.ts'
+import { leaveReason, memberLabel, timeoutReasons } from '../members/group-reporter.ts'
+import { downgrade, mayDowngradeWith } from './downgrade.ts'
 import { nothing } from './assignment.ts'
 import { AWAY_EPOCH, type ConsumerGroup, type ConsumerMember } from './consumer-group.ts'
 import { groupRecord, holdingRecord, memberTombstones } from './group-records.ts'

@@ -1,6 +1,6 @@
 /** The subscriptions of members: the topics that they name, and those that their patterns match. */
 
-import { count } from '../topic-lists.ts'
+import { count } from '../members/topic-lists.ts'
 import type { ConsumerGroup, ConsumerGroupRecordInput, Subscriber } from './consumer-group.ts'
 import { patternTombstone } from './group-records.ts'
 

@@ -14,8 +14,8 @@ import { advanced } from '../consumer/heartbeat.ts'
 import { type Identified, nextIncarnation, staticMember } from '../consumer/membership.ts'
 import { isReconciled } from '../consumer/reconciling.ts'
 import { membersWith } from '../consumer/target.ts'
-import { downgrade, type Remaining } from './downgrade.ts'
-import { CONSUMERS, type Subscription, subscriptionIn } from './subscription.ts'
+import { downgrade, type Remaining } from '../consumer/downgrade.ts'
+import { CONSUMERS, type Subscription, subscriptionIn } from '../consumer/classic-subscription.ts'
 
 /** `hasNewTopics`: the cluster's topics may have changed since the group last checked them. */
 export function onJoin(

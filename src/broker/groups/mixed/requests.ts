@@ -15,7 +15,7 @@ import { sessionOf } from '../consumer/heartbeat.ts'
 import { staticMember } from '../consumer/membership.ts'
 import { epochToReach } from '../consumer/target.ts'
 import type { GroupRules } from '../rules.ts'
-import { assignmentFor, CONSUMERS } from './subscription.ts'
+import { assignmentFor, CONSUMERS } from '../consumer/classic-subscription.ts'
 
 type ClassicConsumer = ConsumerMember & { readonly classic: ClassicSide }
 

@@ -28,7 +28,7 @@ import {
 } from '../consumer/group-records.ts'
 import type { Surroundings, TopicsOfCluster } from '../consumer/group-step.ts'
 import { hashOf } from '../consumer/target.ts'
-import { CONSUMERS, subscriptionIn, withIds } from './subscription.ts'
+import { CONSUMERS, subscriptionIn, withIds } from '../consumer/classic-subscription.ts'
 
 /** The records of the upgraded group in Kafka's order, or Kafka's message for why it cannot be upgraded. */
 export function upgraded(

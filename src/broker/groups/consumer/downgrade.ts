@@ -11,11 +11,11 @@ import type { ClassicMember } from '../classic/classic-member.ts'
 import { chooseProtocol } from '../classic/group-protocols.ts'
 import { metadataToWrite } from '../classic/group-record.ts'
 import { MemberTable } from '../classic/member-table.ts'
-import type { Assignment } from '../consumer/assignment.ts'
-import type { ConsumerGroup, ConsumerMember } from '../consumer/consumer-group.ts'
-import { groupTombstones } from '../consumer/group-records.ts'
-import type { Change, Migration, Surroundings, TopicsOfCluster } from '../consumer/group-step.ts'
-import { assignmentFor, CONSUMERS } from './subscription.ts'
+import type { Assignment } from './assignment.ts'
+import type { ConsumerGroup, ConsumerMember } from './consumer-group.ts'
+import { groupTombstones } from './group-records.ts'
+import type { Change, Migration, Surroundings, TopicsOfCluster } from './group-step.ts'
+import { assignmentFor, CONSUMERS } from './classic-subscription.ts'
 
 /** The members that remain. */
 export interface Remaining {

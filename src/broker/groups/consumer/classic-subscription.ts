@@ -10,9 +10,9 @@ import {
 } from '../../../protocol/consumer-protocol.ts'
 import type { MemberProtocol } from '../classic/classic-member.ts'
 import { readSubscription } from '../classic/consumer-metadata.ts'
-import { type Assignment, listed, type TopicPartitions } from '../consumer/assignment.ts'
-import type { ClassicSide } from '../consumer/consumer-group.ts'
-import type { TopicsOfCluster } from '../consumer/group-step.ts'
+import { type Assignment, listed, type TopicPartitions } from './assignment.ts'
+import type { ClassicSide } from './consumer-group.ts'
+import type { TopicsOfCluster } from './group-step.ts'
 
 /** The protocol type of consumers. Groups of other types cannot be upgraded. */
 export const CONSUMERS = 'consumer'

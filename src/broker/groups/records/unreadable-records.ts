@@ -5,12 +5,12 @@
  * The checksum of their batch was valid, so another program wrote them this way, for example a newer version of Kafka.
  */
 
-import { decodeGroupRecord, type GroupRecord } from '../../protocol/group-records/table.ts'
-import { ProtocolError } from '../../protocol/protocol-error.ts'
-import type { LoggedRecord } from '../coordinator/shard.ts'
-import type { Observer } from '../observe/observer.ts'
-import { OFFSETS_TOPIC } from './offsets-topic.ts'
-import { shortened } from './shortened.ts'
+import { decodeGroupRecord, type GroupRecord } from '../../../protocol/group-records/table.ts'
+import { ProtocolError } from '../../../protocol/protocol-error.ts'
+import type { LoggedRecord } from '../../coordinator/shard.ts'
+import type { Observer } from '../../observe/observer.ts'
+import { OFFSETS_TOPIC } from '../../coordinator/internal-topic.ts'
+import { shortened } from '../members/shortened.ts'
 
 /** Skipped records of a partition that get a log line each. */
 const LINES_MAX = 10

@@ -1,10 +1,10 @@
 /** Log lines about groups: every rebalance and every removed member, with the reason. */
 
-import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
-import type { Clock } from '../../world/clock.ts'
-import { Complaints } from '../observe/complaints.ts'
-import type { Observer } from '../observe/observer.ts'
-import { OFFSETS_TOPIC } from './offsets-topic.ts'
+import { type ErrorCode, errorCode } from '../../../protocol/errors.ts'
+import type { Clock } from '../../../world/clock.ts'
+import { Complaints } from '../../observe/complaints.ts'
+import type { Observer } from '../../observe/observer.ts'
+import { OFFSETS_TOPIC } from '../../coordinator/internal-topic.ts'
 import { shortened } from './shortened.ts'
 
 export class GroupLines {

@@ -1,6 +1,6 @@
 /** Generates member ids in Kafka's format: a name followed by a UUID. */
 
-import { drawBytes, type Random } from '../../world/random.ts'
+import { drawBytes, type Random } from '../../../world/random.ts'
 import { shortened } from './shortened.ts'
 
 /** `name` is the client id, or the instance id of a static member. */
