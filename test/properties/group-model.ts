@@ -153,7 +153,14 @@ export class GroupModel {
   }
 
   get #around(): Surroundings {
-    return { rules: this.#rules, nowMs: this.nowMs, initialDelayMs: 3000, sizeMax: 100 }
+    return {
+      rules: this.#rules,
+      nowMs: this.nowMs,
+      initialDelayMs: 3000,
+      sizeMax: 100,
+      expectedMax: 10_000,
+      newMemberTimeoutMs: 300_000,
+    }
   }
 
   #take(event: GroupEvent): void {

@@ -9,6 +9,7 @@
 
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
 import type { World } from '../../world/world.ts'
+import type { BrokerSettings } from '../config/broker-settings.ts'
 import type { MetadataImage } from '../metadata/image.ts'
 import type { Observer } from '../observe/observer.ts'
 import type { Partition } from '../replication/partition.ts'
@@ -21,6 +22,7 @@ import { Term, type TermOptions } from './term.ts'
 export interface CoordinatorOptions<S extends Shard> {
   readonly world: World
   readonly observer: Observer
+  readonly settings: BrokerSettings
   readonly rules: CoordinatorRules
   readonly image: MetadataImage
   readonly partitions: Pick<Partitions, 'get' | 'watch' | 'completeWaiting'>

@@ -1,7 +1,7 @@
 /**
- * The topic `__consumer_offsets`, which stores groups and their offsets in Kafka's format. The first FindCoordinator creates it.
+ * Creates an internal topic when it is first needed, and finds the broker that coordinates an id.
  *
- * It gets `offsets.topic.replication.factor` replicas. Until there are that many brokers, creation fails and the next request
+ * The topic gets the configured number of replicas. Until there are that many brokers, creation fails and the next request
  * retries it, because a factor that was lowered for late brokers would stay low. The default factor is lowered to the number of
  * registered brokers, with a warning, unless this broker is one of several voters and therefore knows that more nodes will come.
  *
@@ -14,13 +14,13 @@ import type { BrokerSettings } from '../config/broker-settings.ts'
 import type { MetadataImage } from '../metadata/image.ts'
 import type { Observer } from '../observe/observer.ts'
 import type { AskController } from '../replication/ask-controller.ts'
+import type { InternalTopicKind } from './internal-topics.ts'
+import { partitionOfId } from './partition-of-id.ts'
 
-export const OFFSETS_TOPIC = '__consumer_offsets'
-
-export interface OffsetsTopicOptions {
+export interface InternalTopicOptions {
   readonly observer: Observer
   readonly settings: BrokerSettings
-  readonly image: Pick<MetadataImage, 'brokers'>
+  readonly image: Pick<MetadataImage, 'brokers' | 'topic'>
   /** Whether this node is one of several voters of the quorum. */
   readonly hasFellowVoters: boolean
   readonly askController: AskController
@@ -31,14 +31,23 @@ const CREATE_MS = 30_000
 /** Apache Kafka does not start if a topic has a smaller `segment.bytes`. */
 const SEGMENT_BYTES_MIN = 2 ** 20
 
-export class OffsetsTopic {
-  readonly #options: OffsetsTopicOptions
+export class InternalTopic {
+  readonly #options: InternalTopicOptions
+  readonly #kind: InternalTopicKind
   #isRequested = false
   /** The last reason for a failed creation that was logged. */
   #loggedProblem: string | undefined
 
-  constructor(options: OffsetsTopicOptions) {
+  constructor(kind: InternalTopicKind, options: InternalTopicOptions) {
+    this.#kind = kind
     this.#options = options
+  }
+
+  /** The broker that coordinates the id, or −1 if there is none. Requests the creation of the topic if it does not exist. */
+  leaderOf(id: string): number {
+    const topic = this.#options.image.topic(this.#kind.name)
+    if (topic === undefined) this.create()
+    return topic?.partitions[partitionOfId(id, topic.partitions.length)]?.leader ?? -1
   }
 
   /**
@@ -61,10 +70,10 @@ export class OffsetsTopic {
 
   #topic() {
     const { settings } = this.#options
-    const segmentBytes = settings.value('offsets.topic.segment.bytes')
+    const segmentBytes = settings.value(this.#kind.segmentBytes)
     return {
-      name: OFFSETS_TOPIC,
-      numPartitions: settings.value('offsets.topic.num.partitions'),
+      name: this.#kind.name,
+      numPartitions: settings.value(this.#kind.partitions),
       replicationFactor: this.#replicationFactor(),
       assignments: [],
       configs: [
@@ -80,8 +89,8 @@ export class OffsetsTopic {
 
   #replicationFactor(): number {
     const { settings, hasFellowVoters, image } = this.#options
-    const factor = settings.value('offsets.topic.replication.factor')
-    if (settings.isSet('offsets.topic.replication.factor') || hasFellowVoters) return factor
+    const factor = settings.value(this.#kind.replicationFactor)
+    if (settings.isSet(this.#kind.replicationFactor) || hasFellowVoters) return factor
     return Math.max(1, Math.min(factor, [...image.brokers()].length))
   }
 
@@ -89,10 +98,10 @@ export class OffsetsTopic {
     const { settings, observer } = this.#options
     // A node without `controller.quorum.voters` cannot have other brokers.
     const isStandalone = settings.value('controller.quorum.voters') === ''
-    if (isStandalone || replicas === settings.value('offsets.topic.replication.factor')) return
+    if (isStandalone || replicas === settings.value(this.#kind.replicationFactor)) return
     observer.warn(
-      `${OFFSETS_TOPIC} was created with replication factor ${replicas}, because no more brokers are registered and ` +
-        'offsets.topic.replication.factor is not set; if you add brokers, reassign its partitions to give them more replicas',
+      `${this.#kind.name} was created with replication factor ${replicas}, because no more brokers are registered and ` +
+        `${this.#kind.replicationFactor} is not set; if you add brokers, reassign its partitions to give them more replicas`,
     )
   }
 
@@ -100,10 +109,8 @@ export class OffsetsTopic {
   #warn(problem: string): void {
     if (problem === this.#loggedProblem) return
     this.#loggedProblem = problem
-    const toDo =
-      'start as many brokers as offsets.topic.replication.factor requires, or lower that setting on all brokers'
-    this.#options.observer.warn(
-      `groups are not served yet, because ${OFFSETS_TOPIC} cannot be created: ${problem}; ${toDo}`,
-    )
+    const { name, stores, replicationFactor } = this.#kind
+    const toDo = `start as many brokers as ${replicationFactor} requires, or lower that setting on all brokers`
+    this.#options.observer.warn(`${stores} are not served yet, because ${name} cannot be created: ${problem}; ${toDo}`)
   }
 }

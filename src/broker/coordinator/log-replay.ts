@@ -25,10 +25,6 @@ import { inSlices } from '../delayed/slices.ts'
 import type { PartitionLog } from '../log/partition-log.ts'
 import type { Shard } from './shard.ts'
 
-/** The size of one read, unless a single batch is larger. */
-const PIECE_BYTES = 256 * 1024
-/** Records applied in one event: about two milliseconds. */
-const EVENT_RECORDS = 1000
 /** A failed read may succeed later, so it is tried this many times before the log counts as damaged. */
 const READ_ATTEMPTS = 10
 const READ_PAUSE_US = 200_000
@@ -37,6 +33,10 @@ export interface Replay {
   readonly world: Pick<World, 'clock' | 'codecs'>
   readonly log: Pick<PartitionLog, 'startOffset' | 'endOffset' | 'segments' | 'read'>
   readonly shard: Pick<Shard, 'apply' | 'transactionEnded'>
+  /** The size of one read, unless a single batch is larger. */
+  readonly pieceBytes: number
+  /** The number of records that are applied in one event. */
+  readonly sliceRecords: number
   /** If this returns false, loading stops and `done` is never called. */
   readonly goesOn: () => boolean
 }
@@ -55,7 +55,7 @@ function replayFrom(replay: Replay, from: number, done: (problem: string | undef
   // The log start offset may advance during loading.
   const offset = Math.max(from, log.startOffset)
   if (offset >= upTo) return done(undefined)
-  log.read({ offset, upTo, maxBytes: PIECE_BYTES, atLeastOne: true }, (error, batches) => {
+  log.read({ offset, upTo, maxBytes: replay.pieceBytes, atLeastOne: true }, (error, batches) => {
     if (!goesOn()) return
     if (error !== undefined) {
       if (attempt === READ_ATTEMPTS) return done(error.message)
@@ -64,7 +64,7 @@ function replayFrom(replay: Replay, from: number, done: (problem: string | undef
       })
     }
     if (batches.length === 0) return done(hasBatchAt(log, offset) ? unreadable(offset) : undefined)
-    const slices = { clock: world.clock, stepsMax: EVENT_RECORDS, goesOn }
+    const slices = { clock: world.clock, stepsMax: replay.sliceRecords, goesOn }
     inSlices(slices, applyBatches(replay, batches, offset), (end) =>
       typeof end === 'string' ? done(end) : replayFrom(replay, end, done),
     )

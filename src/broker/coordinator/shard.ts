@@ -33,6 +33,8 @@ export interface Shard {
   started(): void
   /** Called when the term ends, after pending writes have failed with NOT_COORDINATOR. The shard must cancel its timers. */
   stopped(): void
+  /** Asserts what must hold between the shard's fields. Called after loading and after each write, if the world checks state. */
+  check(): void
 }
 
 export interface NewRecord {
@@ -45,8 +47,8 @@ export type Written = (error: ErrorCode) => void
 
 /** The partition that a shard writes to. */
 export interface ShardLog {
-  /** Its index in the internal topic. */
-  readonly partition: number
+  /** The name of the partition, such as `__consumer_offsets-0`. */
+  readonly name: string
   /** The largest batch that the partition accepts. */
   readonly batchBytesMax: number
   /** Whether the records below `endOffset` are committed. */

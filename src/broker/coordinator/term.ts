@@ -12,6 +12,7 @@ import { encodeBatch } from '../../protocol/record-batch-encode.ts'
 import { assert } from '../../world/assert.ts'
 import type { Timer } from '../../world/clock.ts'
 import type { World } from '../../world/world.ts'
+import type { BrokerSettings } from '../config/broker-settings.ts'
 import type { Observer } from '../observe/observer.ts'
 import type { Partition } from '../replication/partition.ts'
 import { Fifo } from './fifo.ts'
@@ -22,6 +23,7 @@ import type { NewRecord, Shard, ShardLog, Written } from './shard.ts'
 export interface TermOptions<S extends Shard> {
   readonly world: World
   readonly observer: Observer
+  readonly settings: BrokerSettings
   readonly rules: CoordinatorRules
   readonly newShard: (log: ShardLog) => S
   /** How long a write may wait to be committed before it fails. */
@@ -44,7 +46,7 @@ interface Waiting {
 
 export class Term<S extends Shard> implements ShardLog {
   readonly shard: S
-  readonly partition: number
+  readonly name: string
   readonly #options: TermOptions<S>
   readonly #partition: Partition
   readonly #since: number
@@ -60,7 +62,7 @@ export class Term<S extends Shard> implements ShardLog {
     this.#options = options
     this.#partition = partition
     this.#since = partition.ledSince
-    this.partition = partition.index
+    this.name = `${partition.topic}-${partition.index}`
     this.shard = options.newShard(this)
   }
 
@@ -78,20 +80,18 @@ export class Term<S extends Shard> implements ShardLog {
 
   /** Loads the shard from the log. */
   start(): void {
-    const { world, observer } = this.#options
-    const { log } = this.#partition
-    replayLog({ world, log, shard: this.shard, goesOn: () => this.isLasting }, (problem) => {
-      if (problem !== undefined) {
-        this.#state = 'failed'
-        observer.error(
-          `${log.directory} cannot be loaded, so the groups that are stored in it are not served: ${problem}. ${REMEDY}`,
-        )
-        return
-      }
-      this.#state = 'serving'
-      this.#appliedEnd = log.endOffset
-      this.shard.started()
-    })
+    const { world, observer, settings } = this.#options
+    observer.tell({ type: 'CoordinatorLoading', partition: this.name })
+    observer.enter('coordinator-loading', { partition: this.name })
+    const replay = {
+      world,
+      log: this.#partition.log,
+      shard: this.shard,
+      pieceBytes: settings.value('internal.coordinator.load.bytes'),
+      sliceRecords: settings.value('internal.coordinator.slice.records'),
+      goesOn: () => this.isLasting,
+    }
+    replayLog(replay, (problem) => (problem === undefined ? this.#loaded() : this.#loadFailed(problem)))
   }
 
   get batchBytesMax(): number {
@@ -104,9 +104,19 @@ export class Term<S extends Shard> implements ShardLog {
   }
 
   write(records: Iterable<NewRecord>, done: Written): boolean {
+    const { world, observer } = this.#options
+    const baseOffset = this.#appliedEnd
     const refusal = this.refusal ?? this.#append(records)
+    if (observer.watching) {
+      const written = { baseOffset, endOffset: this.#appliedEnd, error: refusal ?? errorCode.NONE }
+      observer.tell({ type: 'CoordinatorWrote', partition: this.name, ...written })
+      if (!this.isCommitted(this.#appliedEnd) && baseOffset < this.#appliedEnd) {
+        observer.enter('coordinator-write-pending', { partition: this.name })
+      }
+    }
     if (refusal === undefined) this.#wait(done)
     else this.#later(() => done(refusal))
+    if (world.checksState) this.#check()
     return refusal === undefined
   }
 
@@ -125,9 +135,39 @@ export class Term<S extends Shard> implements ShardLog {
     assert(this.#state !== 'over', 'a term ends once')
     const wasServing = this.#state === 'serving'
     this.#state = 'over'
+    this.#options.observer.tell({ type: 'CoordinatorResigned', partition: this.name })
     this.#deadline?.cancel()
     while (this.#waiting.size > 0) this.#waiting.shift()!.done(errorCode.NOT_COORDINATOR)
     if (wasServing) this.shard.stopped()
+  }
+
+  #loaded(): void {
+    const { world, observer } = this.#options
+    const { endOffset } = this.#partition.log
+    this.#state = 'serving'
+    this.#appliedEnd = endOffset
+    observer.tell({ type: 'CoordinatorLoaded', partition: this.name, endOffset })
+    if (!this.isCommitted(endOffset)) observer.enter('coordinator-loaded-uncommitted', { partition: this.name })
+    this.shard.started()
+    if (world.checksState) this.#check()
+  }
+
+  #loadFailed(problem: string): void {
+    const { observer } = this.#options
+    this.#state = 'failed'
+    observer.tell({ type: 'CoordinatorLoadFailed', partition: this.name, problem })
+    observer.error(
+      `${this.#partition.log.directory} cannot be loaded, so the groups that are stored in it are not served: ${problem}. ${REMEDY}`,
+    )
+  }
+
+  #check(): void {
+    if (this.#state !== 'serving') return
+    const { first } = this.#waiting
+    assert(this.#appliedEnd <= this.#partition.log.endOffset, 'only appended records are applied')
+    assert(first === undefined || first.endOffset <= this.#appliedEnd, 'a write waits only for applied records')
+    assert(first === undefined || this.#deadline !== undefined, 'a waiting write has a deadline')
+    this.shard.check()
   }
 
   /** Appends and applies the records. Returns an error if it appended nothing. */

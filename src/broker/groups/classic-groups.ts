@@ -13,8 +13,9 @@ import type { Timer } from '../../world/clock.ts'
 import type { World } from '../../world/world.ts'
 import type { BrokerSettings } from '../config/broker-settings.ts'
 import type { ShardLog } from '../coordinator/shard.ts'
+import { checkGroup } from './classic/check-group.ts'
 import { type ClassicGroup, emptyGroup } from './classic/classic-group.ts'
-import { isSubscribed } from './classic/group-description.ts'
+import { isSubscribed, summarizeGroup } from './classic/group-description.ts'
 import type {
   Answer,
   GroupEffect,
@@ -30,21 +31,21 @@ import type {
   SyncAnswer,
   SyncRequest,
 } from './classic/group-events.ts'
-import { groupFrom } from './classic/group-record.ts'
+import { groupFrom, groupTombstone } from './classic/group-record.ts'
 import { NO_ASSIGNMENT, refuseWaiting, type Surroundings } from './classic/group-step.ts'
 import { admitCommit } from './classic/members.ts'
 import { refuseRequest, step } from './classic/step.ts'
+import type { Committer, GroupKind, GroupSummary } from './group-kind.ts'
+import type { GroupReporter } from './members/group-reporter.ts'
 import { encoded } from './records/encoded.ts'
-import type { GroupLines } from './members/group-reporter.ts'
-import type { Committer, GroupMembers } from './group-kind.ts'
 import type { GroupRules } from './rules.ts'
 
 export interface ClassicGroupsOptions {
-  readonly world: Pick<World, 'clock'>
+  readonly world: Pick<World, 'clock' | 'checksState'>
   readonly settings: BrokerSettings
   readonly rules: GroupRules
   readonly log: ShardLog
-  readonly lines: GroupLines
+  readonly reporter: GroupReporter
   /** Whether the group has committed offsets. If so, it exists even without members. */
   readonly hasOffsets: (groupId: string) => boolean
 }
@@ -54,7 +55,7 @@ interface Served {
   readonly timers: Map<string, Timer>
 }
 
-export class ClassicGroups implements GroupMembers {
+export class ClassicGroups implements GroupKind {
   readonly #options: ClassicGroupsOptions
   readonly #groups = new Map<string, Served>()
   /** The callbacks of pending requests, by token. */
@@ -124,6 +125,19 @@ export class ClassicGroups implements GroupMembers {
 
   ids(): IterableIterator<string> {
     return this.#groups.keys()
+  }
+
+  summaryOf(groupId: string): GroupSummary {
+    return { groupType: 'classic', ...summarizeGroup(this.get(groupId)!) }
+  }
+
+  tombstonesOf(groupId: string): readonly GroupRecordInput[] | undefined {
+    return this.get(groupId)?.phase.kind === 'empty' ? [groupTombstone(groupId)] : undefined
+  }
+
+  /** Each group is also checked with its timers after each of its steps. */
+  check(): void {
+    for (const { group } of this.#groups.values()) group.members.check()
   }
 
   /** Applies a GroupMetadata record, or its tombstone if `metadata` is null. Its bytes are borrowed. */
@@ -218,6 +232,12 @@ export class ClassicGroups implements GroupMembers {
     if (served !== undefined && group !== undefined) served.group = group
     else if (group !== undefined && group !== before) this.#groups.set(groupId, { group, timers: new Map() })
     this.#perform(groupId, effects)
+    if (this.#options.world.checksState) this.#checkGroup(groupId)
+  }
+
+  #checkGroup(groupId: string): void {
+    const served = this.#groups.get(groupId)
+    if (served !== undefined && !this.#isOver) checkGroup(served.group, (timer) => served.timers.has(keyOf(timer)))
   }
 
   #around(): Surroundings {
@@ -226,6 +246,8 @@ export class ClassicGroups implements GroupMembers {
       rules,
       nowMs: world.clock.wallMs(),
       sizeMax: settings.value('group.max.size'),
+      expectedMax: settings.value('internal.group.pending.members'),
+      newMemberTimeoutMs: settings.value('internal.group.new.member.timeout.ms'),
       initialDelayMs: Math.max(0, settings.value('group.initial.rebalance.delay.ms')),
     }
   }
@@ -243,8 +265,8 @@ export class ClassicGroups implements GroupMembers {
         case 'write':
           this.#write(groupId, effect)
           break
-        case 'log':
-          this.#options.lines.info(groupId, effect.message)
+        case 'report':
+          this.#options.reporter.report(groupId, effect.change)
           break
         case 'set-timer':
           this.#setTimer(groupId, effect.timer, effect.delayMs)
@@ -260,10 +282,11 @@ export class ClassicGroups implements GroupMembers {
     this.#isWriting = true
     this.#options.log.write(records, (error) => {
       this.#isSettled ||= error === errorCode.NONE
-      this.#options.lines.written(groupId, error)
+      this.#options.reporter.written(groupId, error)
       this.#take(groupId, { type: 'written', write, error })
     })
     this.#isWriting = false
+    if (write.reason === 'assigned') this.#options.reporter.enter(groupId, 'assignment-uncommitted')
   }
 
   #setTimer(groupId: string, timer: GroupTimer, delayMs: number): void {
@@ -289,11 +312,6 @@ export class ClassicGroups implements GroupMembers {
     for (const timer of this.#groups.get(groupId)?.timers.values() ?? []) timer.cancel()
     this.#groups.delete(groupId)
   }
-}
-
-/** The record that deletes a group. */
-export function groupTombstone(groupId: string): GroupRecordInput {
-  return { type: 'GroupMetadata', key: { group: groupId }, value: null }
 }
 
 function keyOf(timer: GroupTimer): string {

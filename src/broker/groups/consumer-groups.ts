@@ -5,7 +5,7 @@
  */
 
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
-import { decodeGroupRecord, encodeGroupRecord } from '../../protocol/group-records/table.ts'
+import { decodeGroupRecord, encodeGroupRecord, type GroupRecordInput } from '../../protocol/group-records/table.ts'
 import type { Timer } from '../../world/clock.ts'
 import type { World } from '../../world/world.ts'
 import type { BrokerSettings } from '../config/broker-settings.ts'
@@ -25,11 +25,12 @@ import type {
   SyncAnswer,
   SyncRequest,
 } from './classic/group-events.ts'
+import { groupTombstone } from './classic/group-record.ts'
 import { failedJoin, failedSync } from './classic/group-step.ts'
 import { defersAssignment } from './consumer/assignment-pace.ts'
 import { servedAssignors } from './consumer/assignors/table.ts'
 import { ConsumerGroup, type ConsumerGroupRecord, type ConsumerGroupRecordInput } from './consumer/consumer-group.ts'
-import { commitProblem, fetchProblem } from './consumer/group-description.ts'
+import { commitProblem, fetchProblem, stateOf } from './consumer/group-description.ts'
 import { groupTombstones } from './consumer/group-records.ts'
 import {
   type Change,
@@ -43,12 +44,12 @@ import {
 } from './consumer/group-step.ts'
 import { onHeartbeat, onStarted } from './consumer/heartbeat.ts'
 import { onLeave, onRemoval, onTimeout } from './consumer/leaving.ts'
-import { encoded } from './records/encoded.ts'
-import type { GroupLines } from './members/group-reporter.ts'
-import type { Committer, GroupMembers } from './group-kind.ts'
+import type { Committer, GroupKind, GroupSummary } from './group-kind.ts'
+import type { GroupReporter } from './members/group-reporter.ts'
 import { onJoin } from './mixed/joining.ts'
 import { onHeartbeat as onClassicHeartbeat, onSync } from './mixed/requests.ts'
 import { upgraded } from './mixed/upgrade.ts'
+import { encoded } from './records/encoded.ts'
 import type { GroupRules } from './rules.ts'
 import { TopicMatching } from './topic-matching.ts'
 
@@ -59,7 +60,7 @@ export interface ConsumerGroupsOptions {
   readonly rules: GroupRules
   readonly image: MetadataImage
   readonly log: ShardLog
-  readonly lines: GroupLines
+  readonly reporter: GroupReporter
   /** Receives a group that was downgraded to the classic protocol. */
   readonly becameClassic: (groupId: string, group: ClassicGroup) => void
 }
@@ -76,7 +77,7 @@ interface Served {
   assignedAtUs: number
 }
 
-export class ConsumerGroups implements GroupMembers {
+export class ConsumerGroups implements GroupKind {
   readonly #options: ConsumerGroupsOptions
   readonly #groups = new Map<string, Served>()
   readonly #matching: TopicMatching
@@ -120,12 +121,12 @@ export class ConsumerGroups implements GroupMembers {
     const group = new ConsumerGroup(groupId)
     for (const record of upgrade) group.apply(reread(record))
     const step = onHeartbeat(group, heartbeat, true, around)
-    const tombstone = { type: 'GroupMetadata' as const, key: { group: groupId }, value: null }
+    const conversion = upgrade.length === 0 ? [] : [{ type: 'GroupConverted', groupType: 'consumer' } as const]
     const whole = {
-      records: [tombstone, ...upgrade, ...step.records],
+      records: [groupTombstone(groupId), ...upgrade, ...step.records],
       timers: [...onStarted(group, around), ...step.timers],
       answer: step.answer,
-      lines: [...(upgrade.length === 0 ? [] : ['upgraded to the consumer protocol']), ...(step.lines ?? [])],
+      reports: [...conversion, ...(step.reports ?? [])],
     }
     this.#perform(groupId, whole, answered, (error) => refused(error).answer)
   }
@@ -168,6 +169,19 @@ export class ConsumerGroups implements GroupMembers {
 
   ids(): IterableIterator<string> {
     return this.#groups.keys()
+  }
+
+  summaryOf(groupId: string): GroupSummary {
+    return { groupType: 'consumer', groupState: stateOf(this.get(groupId)!), protocolType: 'consumer' }
+  }
+
+  tombstonesOf(groupId: string): readonly GroupRecordInput[] | undefined {
+    const group = this.get(groupId)!
+    return group.members.size === 0 ? groupTombstones(group) : undefined
+  }
+
+  check(): void {
+    for (const { group } of this.#groups.values()) group.check()
   }
 
   /** Applies a record. Its bytes are borrowed. */
@@ -240,9 +254,11 @@ export class ConsumerGroups implements GroupMembers {
     const own = image.settings(GROUP_RESOURCE, groupId)
     const served = this.#groups.get(groupId)
     const nowUs = world.clock.monotonicUs()
+    const smallSize = settings.value('internal.group.small.members')
     return {
       rules,
-      defersAssignment: served !== undefined && defersAssignment(served.group, (nowUs - served.assignedAtUs) / 1000),
+      defersAssignment:
+        served !== undefined && defersAssignment(served.group, (nowUs - served.assignedAtUs) / 1000, smallSize),
       topics: image,
       patterns: world.patterns,
       sizeMax: settings.value('group.consumer.max.size'),
@@ -277,14 +293,18 @@ export class ConsumerGroups implements GroupMembers {
     if (!isTaken) answered(answer)
   }
 
-  #write(groupId: string, { records, classic, lines: messages = [] }: Change, done: (error: ErrorCode) => void): void {
-    const { log, lines, becameClassic } = this.#options
+  #write(groupId: string, { records, classic, reports = [] }: Change, done: (error: ErrorCode) => void): void {
+    const { log, reporter, becameClassic } = this.#options
     const isApplied = log.write(encoded(records), (error) => {
-      lines.written(groupId, error)
+      reporter.written(groupId, error)
       done(error)
     })
     if (!isApplied) return
-    for (const message of messages) lines.info(groupId, message)
+    for (const change of reports) reporter.report(groupId, change)
+    const group = reports.length > 0 ? this.get(groupId) : undefined
+    if (group !== undefined && reports.at(-1)?.type === 'MemberReconciled' && group.epoch > group.targetEpoch) {
+      reporter.enter(groupId, 'assignment-deferred')
+    }
     if (classic !== undefined) becameClassic(groupId, classic)
   }
 

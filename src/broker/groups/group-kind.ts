@@ -1,10 +1,11 @@
 /**
- * What offset management needs to know about group membership. Classic groups and consumer groups both implement it.
- *
- * A group that has offsets but never had members is not known through this interface.
+ * A kind of group: classic, consumer (KIP-848), or simple (only offsets). Each shard has a table with one object of each kind,
+ * which holds the shard's groups of that kind. Offsets, listing and deletion work through this interface.
  */
 
-import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
+import type { ErrorCode } from '../../protocol/errors.ts'
+import type { GroupRecordInput } from '../../protocol/group-records/table.ts'
+import type { GroupType } from '../observe/group-events.ts'
 
 /** The sender of an OffsetCommit. A client outside the group sends generation −1 and no member id. */
 export interface Committer {
@@ -16,15 +17,27 @@ export interface Committer {
   readonly knowsEpochs: boolean
 }
 
-export interface GroupMembers {
+/** A group as ListGroups shows it. */
+export interface GroupSummary {
+  readonly groupType: GroupType
+  readonly groupState: string
+  readonly protocolType: string
+}
+
+/** The methods that take a group id require that `has` returns true for it, unless they say otherwise. */
+export interface GroupKind {
   /** As in `Shard`. */
   started(): void
   stopped(): void
-  /** Whether the group has or had members, and has not been deleted. */
+  check(): void
   has(groupId: string): boolean
-  /** The error for a commit to a known group, if any. In a classic group, an accepted commit also counts as a heartbeat. */
+  ids(): Iterable<string>
+  summaryOf(groupId: string): GroupSummary
+  /** The records that delete the group, except for its offsets. Returns undefined if it has members. */
+  tombstonesOf(groupId: string): readonly GroupRecordInput[] | undefined
+  /** The error for a commit to the group, if any. In a classic group, an accepted commit also counts as a heartbeat. */
   commitProblem(groupId: string, committer: Committer): ErrorCode | undefined
-  /** The error for deleting offsets of the group, if any. An unknown group has none. */
+  /** The error for deleting offsets of the group, if any. */
   deletionProblem(groupId: string): ErrorCode | undefined
   /** Whether a member subscribes to the topic, so that its offsets are in use. */
   isSubscribed(groupId: string, topic: string): boolean
@@ -33,11 +46,6 @@ export interface GroupMembers {
    * ms since the Unix epoch. Returns undefined if the offset cannot expire at present.
    */
   retainedSinceMs(groupId: string, committedMs: number): number | undefined
-  /** Deletes the group if it is known here and has no members, and returns whether it did. */
+  /** Deletes the group if it has no members, and returns whether it wrote tombstones for it. */
   deleteIfEmpty(groupId: string): boolean
-}
-
-/** The error for a commit to a group that only has offsets: the sender must not claim to be a member. */
-export function problemWithoutMembers({ generation }: Committer): ErrorCode | undefined {
-  return generation < 0 ? undefined : errorCode.UNKNOWN_MEMBER_ID
 }

@@ -1,7 +1,7 @@
 /**
  * The state of one partition of `__consumer_offsets`: its groups with their members and offsets.
  *
- * A group is either a classic group or a consumer group (KIP-848), which can have members of both protocols. Records of
+ * Each group belongs to one kind of the table `#kinds`. A consumer group (KIP-848) can have members of both protocols. Records of
  * share groups and streams groups are ignored and stay in the log.
  */
 
@@ -14,13 +14,14 @@ import type { Observer } from '../observe/observer.ts'
 import type { ClassicGroups } from './classic-groups.ts'
 import { type ConsumerGroupRecord, isConsumerGroupRecord } from './consumer/consumer-group.ts'
 import type { ConsumerGroups, ConsumerGroupsOptions } from './consumer-groups.ts'
-import { type Committer, type GroupMembers, problemWithoutMembers } from './group-kind.ts'
+import type { Committer, GroupKind } from './group-kind.ts'
 import { CommittedOffsets } from './offsets/committed-offsets.ts'
 import { offsetFrom } from './offsets/offset-records.ts'
 import { OffsetUpkeep } from './offsets/offset-upkeep.ts'
 import { ReplicatedOffsets } from './offsets/replicated-offsets.ts'
 import type { OffsetsRules } from './offsets/rules.ts'
 import { UnreadableRecords } from './records/unreadable-records.ts'
+import { SimpleGroups } from './simple-groups.ts'
 
 export interface GroupShardOptions {
   readonly world: World
@@ -28,7 +29,7 @@ export interface GroupShardOptions {
   readonly settings: BrokerSettings
   readonly rules: OffsetsRules
   readonly image: MetadataImage
-  readonly newMembers: (log: ShardLog, hasOffsets: (groupId: string) => boolean) => ClassicGroups
+  readonly newClassic: (log: ShardLog, hasOffsets: (groupId: string) => boolean) => ClassicGroups
   readonly newConsumers: (log: ShardLog, becameClassic: ConsumerGroupsOptions['becameClassic']) => ConsumerGroups
 }
 
@@ -36,31 +37,33 @@ export class GroupShard implements Shard {
   readonly log: ShardLog
   readonly offsets: CommittedOffsets
   readonly replicatedOffsets: ReplicatedOffsets
-  /** The classic groups. */
-  readonly members: ClassicGroups
-  /** The consumer groups. */
+  readonly classic: ClassicGroups
   readonly consumers: ConsumerGroups
   readonly upkeep: OffsetUpkeep
-  /**
-   * Groups that were created by an offset commit. As in Kafka, they outlive their last offset until the next retention
-   * check.
-   */
-  readonly #simple = new Set<string>()
+  readonly #simple: SimpleGroups
+  /** A group belongs to the first kind that has it. */
+  readonly #kinds: readonly GroupKind[]
   readonly #unreadable: UnreadableRecords
   #isLoaded = false
 
   constructor(options: GroupShardOptions, log: ShardLog) {
     this.log = log
     this.offsets = new CommittedOffsets(options.rules)
-    this.replicatedOffsets = new ReplicatedOffsets(this.offsets, log)
-    this.#unreadable = new UnreadableRecords(options.observer, log.partition)
-    this.members = options.newMembers(log, (group) => this.#simple.has(group))
-    this.consumers = options.newConsumers(log, (groupId, group) => this.members.takeOver(groupId, group))
+    this.replicatedOffsets = new ReplicatedOffsets(
+      this.offsets,
+      log,
+      options.settings.value('internal.offsets.unreplicated.changes'),
+    )
+    this.#unreadable = new UnreadableRecords(options.observer, log.name)
+    this.#simple = new SimpleGroups(this.offsets)
+    this.classic = options.newClassic(log, (group) => this.#simple.has(group))
+    this.consumers = options.newConsumers(log, (groupId, group) => this.classic.takeOver(groupId, group))
+    this.#kinds = [this.consumers, this.classic, this.#simple]
     this.upkeep = new OffsetUpkeep({
       ...options,
       log,
       offsets: this.offsets,
-      membersOf: (group) => this.membersOf(group),
+      kindOf: (group) => this.kindOf(group),
       groupIds: () => this.ids(),
       deleteIfUnused: (group) => this.#deleteIfUnused(group),
     })
@@ -71,8 +74,8 @@ export class GroupShard implements Shard {
     if (record === undefined) return
     if (record.type === 'GroupMetadata') {
       const { group } = record.key
-      if (record.value === null && !this.offsets.has(group)) this.#simple.delete(group)
-      return this.members.apply(group, record.value)
+      if (record.value === null) this.#simple.deleteIfEmpty(group)
+      return this.classic.apply(group, record.value)
     }
     if (isConsumerGroupRecord(record)) return this.#applyToConsumers(record)
     const { offset: recordOffset, producerId } = logged
@@ -92,39 +95,39 @@ export class GroupShard implements Shard {
   started(): void {
     this.#isLoaded = true
     this.#unreadable.loaded()
-    this.members.started()
-    this.consumers.started()
+    for (const kind of this.#kinds.toReversed()) kind.started()
     this.upkeep.start()
   }
 
   stopped(): void {
     this.upkeep.stop()
-    this.members.stopped()
-    this.consumers.stopped()
+    for (const kind of this.#kinds.toReversed()) kind.stopped()
+  }
+
+  check(): void {
+    this.offsets.check()
+    this.replicatedOffsets.check()
+    for (const kind of this.#kinds) kind.check()
   }
 
   /** The id of every group, each once. */
   *ids(): Generator<string, void> {
-    yield* this.consumers.ids()
-    for (const group of this.members.ids()) if (!this.consumers.has(group)) yield group
-    for (const group of this.#simple) if (!this.membersOf(group).has(group)) yield group
+    for (const kind of this.#kinds) for (const group of kind.ids()) if (this.kindOf(group) === kind) yield group
   }
 
   /** Whether the group exists: it has or had members or offsets. */
   has(group: string): boolean {
-    return this.membersOf(group).has(group) || this.#simple.has(group)
+    return this.kindOf(group).has(group)
   }
 
-  /** The membership that is responsible for the group's protocol. */
-  membersOf(group: string): GroupMembers {
-    return this.consumers.has(group) ? this.consumers : this.members
+  /** The kind of a group. A group that does not exist would be a simple one. */
+  kindOf(group: string): GroupKind {
+    return this.#kinds.find((kind) => kind.has(group)) ?? this.#simple
   }
 
   /** The error for a commit, if any. It is GROUP_ID_NOT_FOUND if a member commits for a group that does not exist. */
   commitProblem(group: string, committer: Committer): ErrorCode | undefined {
-    const members = this.membersOf(group)
-    if (members.has(group)) return members.commitProblem(group, committer)
-    if (this.#simple.has(group)) return problemWithoutMembers(committer)
+    if (this.has(group)) return this.kindOf(group).commitProblem(group, committer)
     if (committer.generation >= 0) return errorCode.GROUP_ID_NOT_FOUND
     this.#simple.add(group)
     return undefined
@@ -132,13 +135,13 @@ export class GroupShard implements Shard {
 
   #deleteIfUnused(group: string): boolean {
     if (this.offsets.has(group)) return false
-    this.#simple.delete(group)
-    return this.membersOf(group).deleteIfEmpty(group)
+    this.#simple.deleteIfEmpty(group)
+    return this.kindOf(group).deleteIfEmpty(group)
   }
 
   #applyToConsumers(record: ConsumerGroupRecord): void {
     const isGone = record.type === 'ConsumerGroupMetadata' && record.value === null
-    if (isGone && !this.offsets.has(record.key.groupId)) this.#simple.delete(record.key.groupId)
+    if (isGone) this.#simple.deleteIfEmpty(record.key.groupId)
     this.consumers.apply(record)
   }
 }

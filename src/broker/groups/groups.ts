@@ -4,6 +4,8 @@ import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
 import type { World } from '../../world/world.ts'
 import type { BrokerSettings } from '../config/broker-settings.ts'
 import { Coordinator } from '../coordinator/coordinator.ts'
+import { InternalTopic } from '../coordinator/internal-topic.ts'
+import { internalTopics, OFFSETS_TOPIC } from '../coordinator/internal-topics.ts'
 import type { CoordinatorRules } from '../coordinator/rules.ts'
 import type { MetadataImage } from '../metadata/image.ts'
 import type { Observer } from '../observe/observer.ts'
@@ -11,10 +13,9 @@ import type { AskController } from '../replication/ask-controller.ts'
 import type { Partitions } from '../replication/partitions.ts'
 import { ClassicGroups } from './classic-groups.ts'
 import { ConsumerGroups } from './consumer-groups.ts'
-import { GroupLines } from './members/group-reporter.ts'
 import { GroupShard, type GroupShardOptions } from './group-shard.ts'
+import { GroupReporter } from './members/group-reporter.ts'
 import type { OffsetsRules } from './offsets/rules.ts'
-import { OFFSETS_TOPIC, OffsetsTopic } from '../coordinator/internal-topic.ts'
 import type { GroupRules } from './rules.ts'
 
 export interface GroupsOptions {
@@ -36,20 +37,24 @@ export interface GroupsOptions {
 const LOADING_POLL_US = 1000
 
 export class Groups {
-  readonly topic: OffsetsTopic
+  readonly topic: InternalTopic
   readonly #coordinator: Coordinator<GroupShard>
   readonly #clock: World['clock']
 
   /** Must be constructed before the partitions are loaded. */
   constructor(options: GroupsOptions) {
     const { rules, image, settings } = options
-    this.topic = new OffsetsTopic(options)
+    this.topic = new InternalTopic(internalTopics.offsets, options)
     this.#clock = options.world.clock
-    const ofMembers = { ...options, rules: rules.groups, lines: new GroupLines(options.world.clock, options.observer) }
+    const ofMembers = {
+      ...options,
+      rules: rules.groups,
+      reporter: new GroupReporter(options.world.clock, options.observer),
+    }
     const shardOptions: GroupShardOptions = {
       ...options,
       rules: rules.offsets,
-      newMembers: (log, hasOffsets) => new ClassicGroups({ ...ofMembers, log, hasOffsets }),
+      newClassic: (log, hasOffsets) => new ClassicGroups({ ...ofMembers, log, hasOffsets }),
       newConsumers: (log, becameClassic) => new ConsumerGroups({ ...ofMembers, log, becameClassic }),
     }
     this.#coordinator = new Coordinator({

@@ -10,6 +10,8 @@ import type {
   HeartbeatRequest,
   JoinAnswer,
   JoinRequest,
+  LeaveAnswer,
+  LeavingMember,
   SyncAnswer,
   SyncRequest,
 } from './classic/group-events.ts'
@@ -19,24 +21,24 @@ import type { GroupShard } from './group-shard.ts'
 
 /** Handles ConsumerGroupHeartbeat. */
 export function takeHeartbeat(
-  { members, consumers }: GroupShard,
+  { classic, consumers }: GroupShard,
   groupId: string,
   heartbeat: Heartbeat,
   answered: (answer: HeartbeatAnswer) => void,
 ): void {
-  members.inTurn(() => {
-    const classic = consumers.has(groupId) ? undefined : members.get(groupId)
-    if (classic === undefined) return consumers.heartbeat(groupId, heartbeat, answered)
+  classic.inTurn(() => {
+    const group = consumers.has(groupId) ? undefined : classic.get(groupId)
+    if (group === undefined) return consumers.heartbeat(groupId, heartbeat, answered)
     if (heartbeat.memberEpoch !== 0) {
       return answered(refused(errorCode.GROUP_ID_NOT_FOUND, `Group ${groupId} is not a consumer group.`).answer)
     }
-    consumers.takeOver(groupId, classic, heartbeat, answered)
-    if (consumers.has(groupId)) members.handedOver(groupId, classic)
+    consumers.takeOver(groupId, group, heartbeat, answered)
+    if (consumers.has(groupId)) classic.handedOver(groupId, group)
   })
 }
 
 export function takeJoin(
-  { members, consumers }: GroupShard,
+  { classic, consumers }: GroupShard,
   groupId: string,
   request: JoinRequest,
   answered: (answer: JoinAnswer) => void,
@@ -47,25 +49,35 @@ export function takeJoin(
   if (group !== undefined && request.memberId === '' && !consumers.deleteIfEmpty(groupId)) {
     return answered(failedJoin(errorCode.COORDINATOR_NOT_AVAILABLE))
   }
-  members.join(groupId, request, answered)
+  classic.join(groupId, request, answered)
 }
 
 export function takeSync(
-  { members, consumers }: GroupShard,
+  { classic, consumers }: GroupShard,
   groupId: string,
   request: SyncRequest,
   answered: (answer: SyncAnswer) => void,
 ): void {
   if (consumers.has(groupId)) consumers.sync(groupId, request, answered)
-  else members.sync(groupId, request, answered)
+  else classic.sync(groupId, request, answered)
 }
 
 export function takeClassicHeartbeat(
-  { members, consumers }: GroupShard,
+  { classic, consumers }: GroupShard,
   groupId: string,
   request: HeartbeatRequest,
   answered: (answer: ClassicHeartbeatAnswer) => void,
 ): void {
   if (consumers.has(groupId)) consumers.classicHeartbeat(groupId, request, answered)
-  else members.heartbeat(groupId, request, answered)
+  else classic.heartbeat(groupId, request, answered)
+}
+
+export function takeLeave(
+  { classic, consumers }: GroupShard,
+  groupId: string,
+  members: readonly LeavingMember[],
+  answered: (answer: LeaveAnswer) => void,
+): void {
+  if (consumers.has(groupId)) consumers.remove(groupId, members, answered)
+  else classic.leave(groupId, members, answered)
 }

@@ -8,6 +8,7 @@
 
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
 import type { World } from '../../world/world.ts'
+import type { BrokerSettings } from '../config/broker-settings.ts'
 import type { Written } from '../coordinator/shard.ts'
 import { inSlices } from '../delayed/slices.ts'
 import type { MetadataImage } from '../metadata/image.ts'
@@ -16,15 +17,10 @@ import type { ConsumerGroup } from './consumer/consumer-group.ts'
 import type { Change } from './consumer/group-step.ts'
 import { matchTopics, onMatched } from './consumer/patterns.ts'
 
-/**
- * The minimum time between two refreshes of a group, so that many new topics cause one rebalance. Kafka's
- * `REGEX_BATCH_REFRESH_MIN_INTERVAL_MS`.
- */
-const INTERVAL_US = 10_000_000
-
 export interface TopicMatchingOptions {
   readonly world: Pick<World, 'clock' | 'patterns'>
   readonly observer: Observer
+  readonly settings: BrokerSettings
   readonly image: MetadataImage
   readonly groupOf: (groupId: string) => ConsumerGroup | undefined
   readonly write: (groupId: string, change: Change, done: Written) => void
@@ -76,7 +72,9 @@ export class TopicMatching {
     const last = this.#refreshes.get(id)
     // After loading, the coordinator does not know which topics existed at the last refresh.
     if (last === undefined) return true
-    if (this.#options.world.clock.monotonicUs() - last.atUs <= INTERVAL_US) return false
+    const { world, settings } = this.#options
+    // Kafka's `REGEX_BATCH_REFRESH_MIN_INTERVAL_MS`.
+    if (world.clock.monotonicUs() - last.atUs <= settings.value('internal.group.regex.interval.ms') * 1000) return false
     if (last.hasFailed) return true
     return last.creations < this.#creations || [...patterns.keys()].some((pattern) => !matches.has(pattern))
   }
@@ -95,6 +93,7 @@ export class TopicMatching {
     const names = Array.from(image.topics(), ({ name }) => name)
     const wanted = [...(groupOf(groupId)?.patterns.keys() ?? [])]
     this.#refreshes.set(groupId, { atUs: clock.monotonicUs(), creations: this.#creations })
+    this.#options.observer.enter('matching-patterns', { group: groupId })
     const slices = { clock, stepsMax: 1, goesOn: () => !this.#isOver }
     inSlices(slices, matchTopics(wanted, names, patterns), (found) => {
       this.#waiting.delete(groupId)

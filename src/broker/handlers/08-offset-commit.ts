@@ -9,8 +9,8 @@ import { apis } from '../../protocol/apis.ts'
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
 import type { OffsetCommitRequest } from '../../protocol/messages/08-offset-commit.ts'
 import { nearestSafeInteger } from '../../protocol/schema.ts'
-import { encoded } from '../groups/records/encoded.ts'
 import { offsetRecord } from '../groups/offsets/offset-records.ts'
+import { encoded } from '../groups/records/encoded.ts'
 import { handler, type Services } from './services.ts'
 
 /** The first version that names topics by id. */

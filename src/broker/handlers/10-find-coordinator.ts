@@ -9,8 +9,6 @@
 
 import { apis } from '../../protocol/apis.ts'
 import { type ErrorCode, errorCode, errorMessage } from '../../protocol/errors.ts'
-import { partitionOfId } from '../coordinator/partition-of-id.ts'
-import { OFFSETS_TOPIC } from '../coordinator/internal-topic.ts'
 import { endpointAt } from '../metadata/broker-image.ts'
 import { handler, type Services } from './services.ts'
 
@@ -45,9 +43,7 @@ function coordinatorOf({ image, groups }: Services, listener: string, keyType: n
     return { ...nobody(errorCode.UNSUPPORTED_VERSION), errorMessage: 'this broker does not serve transactions' }
   }
   if (keyType !== GROUP) return nobody(errorCode.INVALID_REQUEST)
-  const topic = image.topic(OFFSETS_TOPIC)
-  if (topic === undefined) groups.topic.create()
-  const leader = topic?.partitions[partitionOfId(id, topic.partitions.length)]?.leader ?? -1
+  const leader = groups.topic.leaderOf(id)
   const broker = image.broker(leader)
   const endpoint = broker?.fenced === false ? endpointAt(broker, listener) : undefined
   if (endpoint === undefined) return nobody(errorCode.COORDINATOR_NOT_AVAILABLE)

@@ -7,6 +7,7 @@
 import { apis } from '../../protocol/apis.ts'
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
 import type { LeaveAnswer } from '../groups/classic/group-events.ts'
+import { takeLeave } from '../groups/protocol-change.ts'
 import { handler } from './services.ts'
 
 /** The first version that names several members. */
@@ -33,6 +34,5 @@ export const handleLeaveGroup = handler(apis.leaveGroup, ({ groups }, { apiVersi
       })),
     })
   }
-  if (shard.consumers.has(groupId)) shard.consumers.remove(groupId, names, answered)
-  else shard.members.leave(groupId, names, answered)
+  takeLeave(shard, groupId, names, answered)
 })

@@ -32,7 +32,7 @@ function describe({ groups }: Services, groupId: string, apiVersion: number): De
   const unknown = { groupId, groupState: '', protocolType: '', protocolData: '', members: [] }
   const shard = groups.shardOf(groupId)
   if (typeof shard === 'number') return { ...unknown, errorCode: shard }
-  const group = shard.members.get(groupId)
+  const group = shard.classic.get(groupId)
   if (group !== undefined) return { groupId, errorCode: errorCode.NONE, ...describeGroup(group) }
   const isNew = shard.consumers.has(groupId)
   if (shard.has(groupId) && !isNew) return { ...unknown, errorCode: errorCode.NONE, groupState: 'Empty' }

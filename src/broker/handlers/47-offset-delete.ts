@@ -7,9 +7,9 @@
 
 import { apis } from '../../protocol/apis.ts'
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
-import { encoded } from '../groups/records/encoded.ts'
 import type { GroupShard } from '../groups/group-shard.ts'
 import { type OffsetKey, offsetTombstone } from '../groups/offsets/offset-records.ts'
+import { encoded } from '../groups/records/encoded.ts'
 import { handler, type Services } from './services.ts'
 
 export const handleOffsetDelete = handler(apis.offsetDelete, (services, _context, request, answer) => {
@@ -19,7 +19,7 @@ export const handleOffsetDelete = handler(apis.offsetDelete, (services, _context
   const shard = services.groups.shardOf(group)
   if (typeof shard === 'number') return refuse(shard)
   if (!shard.has(group)) return refuse(errorCode.GROUP_ID_NOT_FOUND)
-  const problem = shard.membersOf(group).deletionProblem(group)
+  const problem = shard.kindOf(group).deletionProblem(group)
   if (problem !== undefined) return refuse(problem)
   const deleted: OffsetKey[] = []
   const topics = request.topics.map(({ name: topic, partitions }) => ({
@@ -39,7 +39,7 @@ export const handleOffsetDelete = handler(apis.offsetDelete, (services, _context
 
 function problemOf({ image }: Services, shard: GroupShard, { group, topic, partition }: OffsetKey): ErrorCode {
   if (image.topic(topic)?.partitions[partition] === undefined) return errorCode.UNKNOWN_TOPIC_OR_PARTITION
-  return shard.membersOf(group).isSubscribed(group, topic) ? errorCode.GROUP_SUBSCRIBED_TO_TOPIC : errorCode.NONE
+  return shard.kindOf(group).isSubscribed(group, topic) ? errorCode.GROUP_SUBSCRIBED_TO_TOPIC : errorCode.NONE
 }
 
 function isThere({ offsets }: GroupShard, key: OffsetKey): boolean {

@@ -4,9 +4,12 @@
  */
 
 import type { Uuid } from '../../protocol/uuid.ts'
+import type { CoordinatorEvent, GroupEvent } from './group-events.ts'
 import type { StateName, StateSubject } from './states.ts'
 
 export type BrokerEvent =
+  | CoordinatorEvent
+  | GroupEvent
   | { readonly type: 'BrokerStarting'; readonly clean: boolean }
   | { readonly type: 'BrokerReady'; readonly partitions: number }
   | { readonly type: 'BrokerStopping' }

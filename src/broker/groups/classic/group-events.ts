@@ -7,6 +7,7 @@
 
 import type { ErrorCode } from '../../../protocol/errors.ts'
 import type { GroupRecord, GroupRecordInput } from '../../../protocol/group-records/table.ts'
+import type { GroupChange } from '../../observe/group-events.ts'
 import type { ClassicMember, MemberProtocol } from './classic-member.ts'
 
 /** The sender of a request: its member id, and its instance id if it is a static member. */
@@ -139,5 +140,5 @@ export type GroupEffect =
   | { readonly type: 'answer'; readonly token: number; readonly answer: Answer }
   | { readonly type: 'write'; readonly write: GroupWrite; readonly metadata: GroupMetadata }
   | { readonly type: 'set-timer'; readonly timer: GroupTimer; readonly delayMs: number }
-  | { readonly type: 'log'; readonly message: string }
+  | { readonly type: 'report'; readonly change: GroupChange }
   | { readonly type: 'cancel-timer'; readonly timer: GroupTimer }

@@ -6,6 +6,7 @@
  * version 4.
  */
 
+import type { GroupRecordInput } from '../../../protocol/group-records/table.ts'
 import { assert } from '../../../world/assert.ts'
 import type { ClassicGroup } from './classic-group.ts'
 import type { ClassicMember } from './classic-member.ts'
@@ -41,6 +42,11 @@ export function metadataToWrite(group: ClassicGroup, assignments: ReadonlyMap<st
       }
     }),
   }
+}
+
+/** The record that deletes a group. */
+export function groupTombstone(groupId: string): GroupRecordInput {
+  return { type: 'GroupMetadata', key: { group: groupId }, value: null }
 }
 
 /** The group that a record describes. Bytes are copied. */

@@ -1,7 +1,8 @@
 /** The building blocks of the state machine of a classic group. A step is the next state with its effects. */
 
 import { type ErrorCode, errorCode } from '../../../protocol/errors.ts'
-import { memberLabel } from '../members/group-reporter.ts'
+import type { GroupChange } from '../../observe/group-events.ts'
+import { memberRemoved, type Removal } from '../members/group-reporter.ts'
 import type { GroupRules } from '../rules.ts'
 import type { ClassicGroup, Phase } from './classic-group.ts'
 import type { ClassicMember } from './classic-member.ts'
@@ -21,6 +22,10 @@ export interface Surroundings {
   readonly initialDelayMs: number
   /** Kafka's `group.max.size`. */
   readonly sizeMax: number
+  /** The maximum number of pending member ids. Beyond it the oldest is dropped, and its owner gets UNKNOWN_MEMBER_ID. */
+  readonly expectedMax: number
+  /** The session timeout of a new member, which cannot send heartbeats yet. */
+  readonly newMemberTimeoutMs: number
 }
 
 /** A step that results in this group, with these effects. */
@@ -44,9 +49,8 @@ export function sessionOf(memberId: string, delayMs: number): GroupEffect {
   return { type: 'set-timer', timer: { memberId }, delayMs }
 }
 
-/** A line for the broker's log. */
-export function logged(message: string): GroupEffect {
-  return { type: 'log', message }
+export function reported(change: GroupChange): GroupEffect {
+  return { type: 'report', change }
 }
 
 /** An error response to JoinGroup. */
@@ -93,15 +97,18 @@ export function refuseWaiting({ joining, syncing, id }: ClassicMember, error: Er
  * Removes a member or a pending member id. Its pending requests get UNKNOWN_MEMBER_ID, so that it rejoins if it is
  * alive. If it was the leader, the oldest remaining member becomes the leader.
  */
-export function remove(group: ClassicGroup, memberId: string, reason: string): Step {
+export function remove(group: ClassicGroup, memberId: string, removal: Removal): Step {
   const { members, expected } = group
   const member = members.get(memberId)
   const cancel: GroupEffect = { type: 'cancel-timer', timer: { memberId } }
-  if (member === undefined) return expected.delete(memberId) ? unchanged(group, cancel) : unchanged(group)
+  if (expected.delete(memberId)) {
+    return unchanged(group, cancel, reported({ type: 'MemberIdDropped', memberId, cause: removal.cause }))
+  }
+  if (member === undefined) return unchanged(group)
   members.delete(memberId)
   const leaderId = group.leaderId === memberId ? (members.keys().next().value ?? null) : group.leaderId
-  const line = logged(`removed ${memberLabel(member)}: ${reason}`)
-  return unchanged({ ...group, leaderId }, cancel, line, ...refuseWaiting(member, errorCode.UNKNOWN_MEMBER_ID))
+  const report = reported(memberRemoved(member, removal))
+  return unchanged({ ...group, leaderId }, cancel, report, ...refuseWaiting(member, errorCode.UNKNOWN_MEMBER_ID))
 }
 
 /** Takes a step for each item. Unlike a chain of `andThen`, it does not copy the effects each time. */

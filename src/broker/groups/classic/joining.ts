@@ -8,7 +8,7 @@
  */
 
 import { type ErrorCode, errorCode } from '../../../protocol/errors.ts'
-import { memberLabel, withClientReason } from '../members/group-reporter.ts'
+import { identityOf, memberLabel, withClientReason } from '../members/group-reporter.ts'
 import { type ClassicGroup, emptyGroup } from './classic-group.ts'
 import type { ClassicMember } from './classic-member.ts'
 import type { GroupEffect, JoinRequest } from './group-events.ts'
@@ -20,6 +20,7 @@ import {
   NO_ASSIGNMENT,
   refusedJoin,
   remove,
+  reported,
   type Step,
   type Surroundings,
   sessionOf,
@@ -28,12 +29,6 @@ import {
 import { memberProblem } from './members.ts'
 import { completeIfJoined, joinedAnswer, rebalance } from './rebalance.ts'
 import { replaceStaticMember } from './static-members.ts'
-
-/** The session timeout of a new member, which cannot send heartbeats yet. The value is Kafka's. */
-const NEW_MEMBER_TIMEOUT_MS = 5 * 60 * 1000
-
-/** The maximum number of pending member ids. Beyond it the oldest is dropped, and its owner gets UNKNOWN_MEMBER_ID. */
-const EXPECTED_MAX = 10_000
 
 /** Creates a group for a client that joins without a member id. */
 export function joinNewGroup(token: number, request: JoinRequest, around: Surroundings): Step {
@@ -48,7 +43,7 @@ export function onJoin(group: ClassicGroup, token: number, request: JoinRequest,
   const { memberId } = request
   if (isFull(group, memberId, around)) {
     const refused = andThen(unchanged(group, refusedJoin(token, errorCode.GROUP_MAX_SIZE_REACHED)), (next) =>
-      remove(next, memberId, `the group has reached group.max.size (${around.sizeMax})`),
+      remove(next, memberId, { cause: 'size', reason: `the group has reached group.max.size (${around.sizeMax})` }),
     )
     return andThen(refused, (next) => completeIfJoined(next, around))
   }
@@ -81,14 +76,15 @@ function joinWithoutId(group: ClassicGroup, token: number, request: JoinRequest,
     const previous = around.rules.replacesStaticMembers ? group.members.idOfInstance(instanceId) : undefined
     if (previous !== undefined) return replaceStaticMember(group, previous, token, request, around)
   } else if (canJoinAgain) {
-    const isCrowded = group.expected.size >= EXPECTED_MAX
+    const isCrowded = group.expected.size >= around.expectedMax
     const room = isCrowded
-      ? remove(group, group.expected.values().next().value!, 'too many ids are pending')
+      ? remove(group, group.expected.values().next().value!, { cause: 'size', reason: 'too many ids are pending' })
       : unchanged(group)
     return andThen(room, (next) =>
       unchanged(
         { ...next, expected: next.expected.add(freshId) },
         sessionOf(freshId, sessionTimeoutMs),
+        reported({ type: 'MemberIdIssued', memberId: freshId, clientId: request.clientId }),
         refusedJoin(token, errorCode.MEMBER_ID_REQUIRED, freshId),
       ),
     )
@@ -124,7 +120,10 @@ function addMember(group: ClassicGroup, id: string, token: number, request: Join
         : phase,
   }
   const reason = withClientReason(`${memberLabel(member)} joined`, request.reason)
-  return andThen(unchanged(joined, sessionOf(id, NEW_MEMBER_TIMEOUT_MS)), (next) => rebalance(next, reason, around))
+  const report = reported({ type: 'MemberJoined', ...identityOf(member) })
+  return andThen(unchanged(joined, sessionOf(id, around.newMemberTimeoutMs), report), (next) =>
+    rebalance(next, reason, around),
+  )
 }
 
 /** The fields of a member that every JoinGroup updates. */

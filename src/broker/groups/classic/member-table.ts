@@ -4,7 +4,8 @@
  * Members are immutable values; the table is changed in place.
  */
 
-import { count, TopicLists } from '../members/topic-lists.ts'
+import { assert } from '../../../world/assert.ts'
+import { areSameCounts, count, TopicLists } from '../members/topic-lists.ts'
 import type { ClassicMember } from './classic-member.ts'
 import { subscribedTopics } from './consumer-metadata.ts'
 import { areSameProtocols, protocolNames } from './group-protocols.ts'
@@ -94,6 +95,23 @@ export class MemberTable {
     this.#members.delete(id)
     this.#countWaiting(member, -1)
     this.#unindex(member)
+  }
+
+  /** Asserts that the counts and indexes agree with the members. */
+  check(): void {
+    const members = [...this.#members.values()]
+    assert(this.#joined === members.filter(({ joining }) => joining !== undefined).length, 'joined members are counted')
+    assert(this.#owingSync === members.filter(({ owesSync }) => owesSync).length, 'owed syncs are counted')
+    const supporters = new Map<string, number>()
+    for (const { protocols } of members) count(supporters, protocolNames(protocols), 1)
+    assert(areSameCounts(supporters, this.#supporters), 'the supporters of each protocol are counted')
+    const instances = members.filter(({ instanceId }) => instanceId !== null)
+    assert([...this.#instances.values()].flat().length === instances.length, 'only members have instance ids')
+    for (const { id, instanceId } of instances) {
+      assert(this.#instances.get(instanceId!)?.includes(id) === true, 'a static member is found by its instance id')
+    }
+    for (const id of this.#topicsOf.keys()) assert(this.#members.has(id), 'only members have subscriptions')
+    this.#topicLists.check([...this.#topicsOf.values()])
   }
 
   #countWaiting({ joining, owesSync }: ClassicMember, by: 1 | -1): void {

@@ -6,7 +6,7 @@
  */
 
 import { type ErrorCode, errorCode } from '../../../protocol/errors.ts'
-import { leaveReason, memberLabel, timeoutReasons } from '../members/group-reporter.ts'
+import { byLeave, byTimeout, memberLabel, type Removal } from '../members/group-reporter.ts'
 import type { GroupRules } from '../rules.ts'
 import { type ClassicGroup, hasEverybodyJoined } from './classic-group.ts'
 import type { GroupEffect, HeartbeatRequest, LeaveAnswer, LeavingMember, MemberName } from './group-events.ts'
@@ -62,7 +62,7 @@ export function onLeave(
     if (error !== undefined) return unchanged(next)
     const member = next.members.get(id)
     labels.push(member === undefined ? 'a member that had not finished joining' : memberLabel(member))
-    return remove(next, id, leaveReason(request))
+    return remove(next, id, byLeave(request))
   })
   const answered = andThen(step, (next) =>
     unchanged(next, { type: 'answer', token, answer: { kind: 'leave', error: errorCode.NONE, members } }),
@@ -78,10 +78,10 @@ export function onSessionTimeout(group: ClassicGroup, memberId: string, around: 
   // A member with a pending request cannot send heartbeats. Its session restarts with the response.
   const isWaiting = member?.joining !== undefined || member?.syncing !== undefined
   if (member !== undefined && isWaiting && !member.isNew) return unchanged(group)
-  const reason = member?.isNew
-    ? 'the rebalance that it joined took too long'
-    : timeoutReasons.session(member?.sessionTimeoutMs ?? 0)
-  return andThen(remove(group, memberId, reason), (next) => {
+  const removal: Removal = member?.isNew
+    ? { cause: 'first-rebalance', reason: 'the rebalance that it joined took too long' }
+    : byTimeout('session', member?.sessionTimeoutMs ?? 0)
+  return andThen(remove(group, memberId, removal), (next) => {
     if (next.phase.kind === 'preparing') return hasEverybodyJoined(next) ? completeJoin(next, around) : unchanged(next)
     return member === undefined
       ? unchanged(next)

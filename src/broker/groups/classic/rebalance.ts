@@ -7,7 +7,7 @@
 
 import { type ErrorCode, errorCode } from '../../../protocol/errors.ts'
 import { assert } from '../../../world/assert.ts'
-import { memberCount, timeoutReasons } from '../members/group-reporter.ts'
+import { byTimeout, memberCount } from '../members/group-reporter.ts'
 import { type ClassicGroup, hasEverybodyJoined, rebalanceTimeoutMs } from './classic-group.ts'
 import type { ClassicMember } from './classic-member.ts'
 import type { GroupEffect, JoinAnswer, JoinedMember } from './group-events.ts'
@@ -17,10 +17,10 @@ import {
   andThen,
   enter,
   forEach,
-  logged,
   NO_ASSIGNMENT,
   refusedSync,
   remove,
+  reported,
   type Step,
   type Surroundings,
   sessionOf,
@@ -34,8 +34,8 @@ const GENERATION_MAX = 2 ** 31 - 1
 /** Starts a rebalance for this reason. If one is in progress, completes it if all members have joined. */
 export function rebalance(group: ClassicGroup, reason: string, around: Surroundings): Step {
   if (group.phase.kind === 'preparing') return completeIfJoined(group, around)
-  const line = logged(`rebalancing after generation ${group.generation}, because ${reason}`)
-  return andThen(unchanged(group, line), (next) => prepare(next, around))
+  const report = reported({ type: 'RebalanceBegun', groupType: 'classic', generation: group.generation, reason })
+  return andThen(unchanged(group, report), (next) => prepare(next, around))
 }
 
 /** Makes all members rejoin. Members that wait in SyncGroup learn it now, the others with their next heartbeat. */
@@ -94,9 +94,9 @@ export function completeJoin(group: ClassicGroup, around: Surroundings): Step {
   const late = [...group.members.values()].filter(
     (member) => member.joining === undefined && member.instanceId === null,
   )
-  const reason = timeoutReasons.join(rebalanceTimeoutMs(group))
+  const removal = byTimeout('join', rebalanceTimeoutMs(group))
   const left = andThen(unchanged(group, { type: 'cancel-timer', timer: 'rebalance' }), (next) =>
-    forEach(next, late, (rest, { id }) => remove(rest, id, reason)),
+    forEach(next, late, (rest, { id }) => remove(rest, id, removal)),
   )
   return andThen(left, (next) => {
     if (next.members.size === 0) return becomeEmpty(next, around)
@@ -116,11 +116,11 @@ function becomeEmpty(group: ClassicGroup, around: Surroundings): Step {
   const generation = nextGeneration(group)
   const empty = enter({ ...group, generation, protocol: null, leaderId: null }, around, { kind: 'empty' })
   const metadata = metadataToWrite(empty, new Map())
-  return unchanged(
-    empty,
-    { type: 'write', write: { reason: 'empty' }, metadata },
-    logged(`generation ${generation} is empty`),
-  )
+  return unchanged(empty, reported({ type: 'GroupEmptied', groupType: 'classic', generation }), {
+    type: 'write',
+    write: { reason: 'empty' },
+    metadata,
+  })
 }
 
 /** The current leader if it has joined, otherwise the oldest member that has. Undefined if none has. */
@@ -144,8 +144,19 @@ function beginGeneration(group: ClassicGroup, around: Surroundings): Step {
   chosen.members.update((member) => ({ ...member, joining: undefined, isNew: false, owesSync: true }))
   return {
     group: enter(chosen, around, { kind: 'completing', isAssigning: false }),
-    effects: [...effects, { type: 'set-timer', timer: 'sync', delayMs: rebalanceTimeoutMs(chosen) }],
+    effects: [
+      generationReport('GenerationBegun', chosen),
+      ...effects,
+      { type: 'set-timer', timer: 'sync', delayMs: rebalanceTimeoutMs(chosen) },
+    ],
   }
+}
+
+export function generationReport(
+  type: 'GenerationBegun' | 'GenerationCompleted',
+  { generation, protocol, leaderId, members }: ClassicGroup,
+): GroupEffect {
+  return reported({ type, generation, protocol: protocol ?? '', leaderId: leaderId ?? '', members: members.size })
 }
 
 /** The JoinGroup response for the current generation. Only the leader gets the member list. */
@@ -177,8 +188,8 @@ export function joinedMembers({ members, protocol }: ClassicGroup): readonly Joi
 export function onSyncTimeout(group: ClassicGroup, around: Surroundings): Step {
   const silent = [...group.members.values()].filter(({ owesSync }) => owesSync).map(({ id }) => id)
   if (silent.length === 0 || !around.rules.removesWhoNeverSyncs) return unchanged(group)
-  const reason = timeoutReasons.sync(rebalanceTimeoutMs(group))
-  const left = forEach(group, silent, (next, id) => remove(next, id, reason))
+  const removal = byTimeout('sync', rebalanceTimeoutMs(group))
+  const left = forEach(group, silent, (next, id) => remove(next, id, removal))
   return andThen(left, (next) => rebalance(next, `${memberCount(silent.length)} did not send SyncGroup`, around))
 }
 

@@ -6,14 +6,13 @@
  */
 
 import { type ErrorCode, errorCode } from '../../../protocol/errors.ts'
-import { memberLabel } from '../members/group-reporter.ts'
-import { shortened } from '../members/shortened.ts'
+import { identityOf, memberLabel, memberRemoved, memberReplaced } from '../members/group-reporter.ts'
 import type { ClassicGroup } from './classic-group.ts'
 import type { ClassicMember } from './classic-member.ts'
-import type { GroupWrite, JoinAnswer, JoinRequest } from './group-events.ts'
+import type { GroupEffect, GroupWrite, JoinAnswer, JoinRequest } from './group-events.ts'
 import { chooseProtocol } from './group-protocols.ts'
 import { metadataToWrite } from './group-record.ts'
-import { andThen, logged, refuseWaiting, type Step, type Surroundings, sessionOf, unchanged } from './group-step.ts'
+import { andThen, refuseWaiting, reported, type Step, type Surroundings, sessionOf, unchanged } from './group-step.ts'
 import { joinedAnswer, joinedMembers, rebalance } from './rebalance.ts'
 
 type Replacement = Extract<GroupWrite, { readonly reason: 'replaced' }>
@@ -43,7 +42,7 @@ export function replaceStaticMember(
     ...refuseWaiting(previous, errorCode.FENCED_INSTANCE_ID),
     { type: 'cancel-timer', timer: { memberId: previousId } },
     sessionOf(freshId, sessionTimeoutMs),
-    logged(`removed ${memberLabel(previous)}: member ${shortened(freshId)} joined with its instance id`),
+    ...memberReplaced(previous, member).map(reported),
   )
   return andThen(replaced, (next) => {
     // A leader that is assigning uses the old id, so the new id would get nothing without another rebalance.
@@ -78,6 +77,7 @@ export function onReplaced(group: ClassicGroup, write: Replacement, error: Error
     const kept = error === errorCode.COORDINATOR_NOT_AVAILABLE ? member : previous
     return unchanged(
       inPlaceOf(group, id, { ...kept, joining: undefined, syncing: undefined }),
+      ...(kept === member ? [] : restoration(previous, member)),
       { type: 'answer', token, answer: refusal },
       { type: 'cancel-timer', timer: { memberId: id } },
       sessionOf(kept.id, kept.sessionTimeoutMs),
@@ -91,6 +91,13 @@ export function onReplaced(group: ClassicGroup, write: Replacement, error: Error
     { type: 'answer', token, answer: { ...answer, leaderId, skipAssignment, members } },
     sessionOf(id, sessionTimeoutMs),
   )
+}
+
+function restoration(previous: ClassicMember, member: ClassicMember): readonly GroupEffect[] {
+  return [
+    reported(memberRemoved(member, { cause: 'write-failure', reason: 'its id could not be stored' })),
+    reported({ type: 'MemberJoined', ...identityOf(previous), replacedId: member.id }),
+  ]
 }
 
 /** Replaces the member with this id. If it was the leader, so is its replacement. */

@@ -5,8 +5,6 @@
  */
 
 import { type ErrorCode, errorCode, errorName } from '../../../protocol/errors.ts'
-import { memberCount } from '../members/group-reporter.ts'
-import { shortened } from '../members/shortened.ts'
 import type { ClassicGroup } from './classic-group.ts'
 import type { ClassicMember } from './classic-member.ts'
 import type { GroupEffect, GroupWrite, SyncRequest } from './group-events.ts'
@@ -15,7 +13,6 @@ import {
   andThen,
   enter,
   forEach,
-  logged,
   NO_ASSIGNMENT,
   refusedSync,
   type Step,
@@ -24,7 +21,7 @@ import {
   unchanged,
 } from './group-step.ts'
 import { memberProblem } from './members.ts'
-import { rebalance, refuseSyncs } from './rebalance.ts'
+import { generationReport, rebalance, refuseSyncs } from './rebalance.ts'
 
 type Assigned = Extract<GroupWrite, { readonly reason: 'assigned' }>
 
@@ -65,11 +62,9 @@ export function onAssigned(group: ClassicGroup, write: Assigned, error: ErrorCod
     const reason = `the assignment could not be stored (${errorName(error)})`
     return andThen(refuseSyncs(group, error), (next) => rebalance(next, reason, around))
   }
-  const { members, generation, protocol, leaderId } = group
+  const { members } = group
   members.update((member) => ({ ...member, assignment: write.assignments.get(member.id) ?? NO_ASSIGNMENT }))
-  const about = `protocol ${shortened(protocol ?? '')}, leader ${shortened(leaderId ?? '')}`
-  const line = logged(`generation ${generation} is stable with ${memberCount(members.size)} (${about})`)
-  const stable = unchanged(enter(group, around, { kind: 'stable' }), line)
+  const stable = unchanged(enter(group, around, { kind: 'stable' }), generationReport('GenerationCompleted', group))
   return andThen(stable, (next) => forEach(next, members.keys(), answerSync))
 }
 

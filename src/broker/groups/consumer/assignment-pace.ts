@@ -8,12 +8,15 @@
 
 import type { ConsumerGroup } from './consumer-group.ts'
 
-/** Groups up to this size get a new target with every change. */
-const SMALL_GROUP_MEMBERS = 100
 const INTERVAL_MS = 1000
 const MEMBERS_PER_CHANGE = 10
 
-export function defersAssignment({ members, epoch, targetEpoch }: ConsumerGroup, msSinceAssignment: number): boolean {
-  if (members.size <= SMALL_GROUP_MEMBERS || msSinceAssignment >= INTERVAL_MS) return false
+/** Groups of up to `smallSize` members get a new target with every change. */
+export function defersAssignment(
+  { members, epoch, targetEpoch }: ConsumerGroup,
+  msSinceAssignment: number,
+  smallSize: number,
+): boolean {
+  if (members.size <= smallSize || msSinceAssignment >= INTERVAL_MS) return false
   return (epoch - targetEpoch) * MEMBERS_PER_CHANGE < members.size
 }

@@ -8,9 +8,10 @@
 
 import type { GroupRecord, GroupRecordInput } from '../../../protocol/group-records/table.ts'
 import type { Uuid } from '../../../protocol/uuid.ts'
+import { assert } from '../../../world/assert.ts'
 import type { MemberProtocol } from '../classic/classic-member.ts'
 import { protocolNames } from '../classic/group-protocols.ts'
-import { count, TopicLists } from '../members/topic-lists.ts'
+import { areSameCounts, count, TopicLists } from '../members/topic-lists.ts'
 import { type Assignment, assignmentFrom, keyOf, nothing } from './assignment.ts'
 
 /**
@@ -216,6 +217,28 @@ export class ConsumerGroup {
         break
       }
     }
+  }
+
+  /** Asserts that the indexes agree with the members. Whether the records make sense is not checked, because they are input. */
+  check(): void {
+    const members = [...this.#members.values()]
+    const [patterns, supporters] = [new Map<string, number>(), new Map<string, number>()]
+    for (const { pattern, classic } of members) {
+      if (pattern !== '') count(patterns, [pattern], 1)
+      count(supporters, protocolNames(classic?.protocols ?? []), 1)
+    }
+    assert(areSameCounts(patterns, this.#patterns), 'the users of each pattern are counted')
+    assert(areSameCounts(supporters, this.#supporters), 'the supporters of each protocol are counted')
+    assert(
+      this.#classicMembers === members.filter(({ classic }) => classic !== null).length,
+      'classic members are counted',
+    )
+    this.#topicLists.check([...members.map(({ topics }) => topics), ...this.#matches.values()])
+    for (const [instanceId, id] of this.#instances) {
+      assert(this.#members.get(id)?.instanceId === instanceId, 'an instance id belongs to its member')
+    }
+    const held = new Map(members.map((member) => [member.id, new Set(keysOf(member))]))
+    for (const [key, id] of this.#owners) assert(held.get(id)?.has(key) === true, 'an owner holds its partition')
   }
 
   #known(memberId: string): ConsumerMember {

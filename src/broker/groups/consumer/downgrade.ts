@@ -12,10 +12,10 @@ import { chooseProtocol } from '../classic/group-protocols.ts'
 import { metadataToWrite } from '../classic/group-record.ts'
 import { MemberTable } from '../classic/member-table.ts'
 import type { Assignment } from './assignment.ts'
+import { assignmentFor, CONSUMERS } from './classic-subscription.ts'
 import type { ConsumerGroup, ConsumerMember } from './consumer-group.ts'
 import { groupTombstones } from './group-records.ts'
 import type { Change, Migration, Surroundings, TopicsOfCluster } from './group-step.ts'
-import { assignmentFor, CONSUMERS } from './classic-subscription.ts'
 
 /** The members that remain. */
 export interface Remaining {
@@ -59,7 +59,7 @@ export function downgrade(
   return {
     records: [...groupTombstones(group), { type: 'GroupMetadata', key: { group: group.id }, value }],
     classic,
-    lines: ['downgraded to the classic protocol, because no member uses the consumer protocol any more'],
+    reports: [{ type: 'GroupConverted', groupType: 'classic' }],
   }
 }
 

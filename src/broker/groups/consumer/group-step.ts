@@ -7,6 +7,7 @@ import { type ErrorCode, errorCode } from '../../../protocol/errors.ts'
 import type { GroupRecordInput } from '../../../protocol/group-records/table.ts'
 import type { Uuid } from '../../../protocol/uuid.ts'
 import type { Patterns } from '../../../world/patterns.ts'
+import type { GroupChange, MemberTimeout } from '../../observe/group-events.ts'
 import type { ClassicGroup } from '../classic/classic-group.ts'
 import type { GroupRules } from '../rules.ts'
 import type { Assignment, TopicPartitions } from './assignment.ts'
@@ -53,7 +54,7 @@ export interface TopicsOfCluster {
  * Setting a timer restarts it, except for `join`, which runs from the first time the member was asked to rejoin.
  */
 export interface GroupTimer {
-  readonly kind: 'session' | 'rebalance' | 'join' | 'sync'
+  readonly kind: MemberTimeout
   readonly memberId: string
   /** Undefined cancels the timer. A timer that fires may no longer be relevant. */
   readonly delayMs: number | undefined
@@ -75,8 +76,8 @@ export interface Change {
   readonly records: readonly GroupRecordInput[]
   /** The resulting classic group, if the records downgrade the group. */
   readonly classic?: ClassicGroup | undefined
-  /** Lines for the broker's log, if the records are written. */
-  readonly lines?: readonly string[]
+  /** What to report if the records are written. */
+  readonly reports?: readonly GroupChange[]
 }
 
 /** A change, and the response to send when it is committed. */

@@ -8,9 +8,9 @@
 
 import { errorCode } from '../../../protocol/errors.ts'
 import type { Uuid } from '../../../protocol/uuid.ts'
+import type { GroupChange } from '../../observe/group-events.ts'
 import { areSameProtocols } from '../classic/group-protocols.ts'
-import { memberLabel } from '../members/group-reporter.ts'
-import { shortened } from '../members/shortened.ts'
+import { identityOf, memberLabel, memberReplaced } from '../members/group-reporter.ts'
 import { isSame } from './assignment.ts'
 import type { ClassicSide, ConsumerGroup, ConsumerGroupRecordInput, ConsumerMember } from './consumer-group.ts'
 import { sorted } from './consumer-group.ts'
@@ -26,7 +26,7 @@ import {
 } from './group-step.ts'
 import { type Identified, identify } from './membership.ts'
 import { patternProblem } from './patterns.ts'
-import { isReconciled, reconciled } from './reconciling.ts'
+import { isReconciled, reconciled, reconciliationOf } from './reconciling.ts'
 import { isSameList, type Resubscription, resubscription, subscriptionAfter, topicsReadBy } from './subscriptions.ts'
 import { epochToReach, hashOf, newTarget } from './target.ts'
 
@@ -77,7 +77,7 @@ export interface News {
 }
 
 /** The updated member, with the change to its group. */
-export interface Advance extends Pick<Step, 'records' | 'timers' | 'lines'> {
+export interface Advance extends Pick<Step, 'records' | 'timers' | 'reports'> {
   readonly member: ConsumerMember
 }
 
@@ -124,27 +124,27 @@ export function advanced(
       ...(hasNewHolding ? [holdingRecord(group.id, member)] : []),
     ],
     timers: [sessionOf(member, around), ...(hasNewHolding ? rebalanceOf(member) : [])],
-    lines: linesOf(group, { ...identified, member }, reads, epoch.value),
+    reports: [
+      ...reportsOf(group, { ...identified, member }, reads, epoch.value),
+      ...(hasNewHolding ? [reconciliationOf(member)] : []),
+    ],
   }
 }
 
-function linesOf(
+function reportsOf(
   group: ConsumerGroup,
   { member, replacedId }: Identified,
   reads: Resubscription,
   epoch: number,
-): readonly string[] {
-  const lines: string[] = []
-  if (replacedId !== undefined) {
-    lines.push(
-      `removed ${memberLabel(group.members.get(replacedId)!)}: member ${shortened(member.id)} joined with its instance id`,
-    )
-  }
-  if (epoch === group.epoch) return lines
+): readonly GroupChange[] {
+  const reports: GroupChange[] = []
+  if (replacedId !== undefined) reports.push(...memberReplaced(group.members.get(replacedId)!, member))
+  else if (!group.members.has(member.id)) reports.push({ type: 'MemberJoined', ...identityOf(member) })
+  if (epoch === group.epoch) return reports
   let reason = 'subscribed topics were created, deleted or given more partitions'
   if (!group.members.has(replacedId ?? member.id)) reason = `${memberLabel(member)} joined`
   else if (reads.isKnown) reason = `${memberLabel(member)} changed its subscription`
-  return [...lines, `rebalancing to epoch ${epoch}, because ${reason}`]
+  return [...reports, { type: 'RebalanceBegun', groupType: 'consumer', generation: epoch, reason }]
 }
 
 /** The timers of a loaded group. Every member gets a full session, because the time of its last heartbeat is not known. */

@@ -7,10 +7,10 @@
 
 import { errorCode } from '../../../protocol/errors.ts'
 import type { LeaveAnswer, LeavingMember, MemberName } from '../classic/group-events.ts'
-import { leaveReason, memberLabel, timeoutReasons } from '../members/group-reporter.ts'
-import { downgrade, mayDowngradeWith } from './downgrade.ts'
+import { byLeave, byTimeout, memberLabel, memberRemoved, type Removal } from '../members/group-reporter.ts'
 import { nothing } from './assignment.ts'
 import { AWAY_EPOCH, type ConsumerGroup, type ConsumerMember } from './consumer-group.ts'
+import { downgrade, mayDowngradeWith } from './downgrade.ts'
 import { groupRecord, holdingRecord, memberTombstones } from './group-records.ts'
 import {
   accepted,
@@ -22,6 +22,7 @@ import {
   type Surroundings,
 } from './group-step.ts'
 import { staticMember } from './membership.ts'
+import { reconciliationOf } from './reconciling.ts'
 import { subscriptionAfter } from './subscriptions.ts'
 import { hashOf } from './target.ts'
 
@@ -35,11 +36,11 @@ export function onLeave(group: ConsumerGroup, heartbeat: Heartbeat, around: Surr
   if ('answer' in member) return member
   const answer = accepted(memberId, memberEpoch)
   if (memberEpoch !== AWAY_EPOCH) {
-    return { ...removed(group, new Map([[member, 'it left the group']]), around), timers: [], answer }
+    return { ...removed(group, new Map([[member, byLeave({ memberId })]]), around), timers: [], answer }
   }
   // A static member keeps its partitions until its session expires.
   const away = { ...member, epoch: AWAY_EPOCH, revoking: nothing() }
-  return { records: [holdingRecord(group.id, away)], timers: [], answer }
+  return { records: [holdingRecord(group.id, away)], timers: [], answer, reports: [reconciliationOf(away)] }
 }
 
 /** Handles LeaveGroup from members or from an administrator. Each named member gets its own error code. */
@@ -48,12 +49,12 @@ export function onRemoval(
   names: readonly LeavingMember[],
   around: Surroundings,
 ): Change & Pick<LeaveAnswer, 'members'> {
-  const reasons = new Map<ConsumerMember, string>()
+  const reasons = new Map<ConsumerMember, Removal>()
   const members = names.map((request) => {
     const { memberId, instanceId } = request
     const member = named(group, request)
     if ('answer' in member) return { memberId, instanceId, error: member.answer.error }
-    reasons.set(member, leaveReason(request))
+    reasons.set(member, byLeave(request))
     return { memberId, instanceId, error: errorCode.NONE }
   })
   return { ...(reasons.size === 0 ? { records: [] } : removed(group, reasons, around)), members }
@@ -65,16 +66,16 @@ function named(group: ConsumerGroup, { memberId, instanceId }: MemberName): Cons
 }
 
 /** Removes the members and bumps the epoch, or downgrades the group if only classic members remain. */
-function removed(group: ConsumerGroup, reasons: ReadonlyMap<ConsumerMember, string>, around: Surroundings): Change {
+function removed(group: ConsumerGroup, reasons: ReadonlyMap<ConsumerMember, Removal>, around: Surroundings): Change {
   const leaving = [...reasons.keys()]
   const memberIds = new Set(leaving.map(({ id }) => id))
-  const lines = [...reasons].map(([member, reason]) => `removed ${memberLabel(member)}: ${reason}`)
+  const reports = [...reasons].map(([member, removal]) => memberRemoved(member, removal))
   const remaining = group.members.size - leaving.length
   const remainingClassic = group.classicMembers - leaving.filter(({ classic }) => classic !== null).length
   if (remaining === remainingClassic && mayDowngradeWith(remaining, around.migration)) {
     const members = [...group.members.values()].filter(({ id }) => !memberIds.has(id))
     const classic = downgrade(group, { members, targetOf: (id) => group.targetOf(id), isSettled: false }, around)
-    if (classic !== undefined) return { ...classic, lines: [...lines, ...(classic.lines ?? [])] }
+    if (classic !== undefined) return { ...classic, reports: [...reports, ...(classic.reports ?? [])] }
   }
   const { topics, tombstones } = subscriptionAfter(group, memberIds)
   const epoch = around.rules.epochWithout(group.epoch)
@@ -85,9 +86,11 @@ function removed(group: ConsumerGroup, reasons: ReadonlyMap<ConsumerMember, stri
       ...tombstones,
       groupRecord(group.id, epoch, hashOf(topics, around.topics)),
     ],
-    lines: [
-      ...lines,
-      remaining === 0 ? `epoch ${epoch} is empty` : `rebalancing to epoch ${epoch}, because ${who} removed`,
+    reports: [
+      ...reports,
+      remaining === 0
+        ? { type: 'GroupEmptied', groupType: 'consumer', generation: epoch }
+        : { type: 'RebalanceBegun', groupType: 'consumer', generation: epoch, reason: `${who} removed` },
     ],
   }
 }
@@ -108,6 +111,6 @@ export function onTimeout(
   }
   if (member === undefined || !isOver[kind]) return { records: [] }
   const sessionMs = member.classic?.sessionTimeoutMs ?? around.sessionTimeoutMs
-  const reason = timeoutReasons[kind](kind === 'session' ? sessionMs : member.rebalanceTimeoutMs)
-  return removed(group, new Map([[member, reason]]), around)
+  const removal = byTimeout(kind, kind === 'session' ? sessionMs : member.rebalanceTimeoutMs)
+  return removed(group, new Map([[member, removal]]), around)
 }

@@ -84,8 +84,11 @@ export function onMatched(
   const hash = hashOf(topicsReadBy(group.members.values(), matches), topics)
   if (!readsOthers && hash === group.topicsHash) return { records }
   const epoch = group.epoch + 1
-  const lines = [`rebalancing to epoch ${epoch}, because the topics that match its patterns changed`]
-  return { records: [...records, groupRecord(group.id, epoch, hash)], lines }
+  const reason = 'the topics that match its patterns changed'
+  return {
+    records: [...records, groupRecord(group.id, epoch, hash)],
+    reports: [{ type: 'RebalanceBegun', groupType: 'consumer', generation: epoch, reason }],
+  }
 }
 
 /**

@@ -7,9 +7,11 @@
  */
 
 import type { Uuid } from '../../../protocol/uuid.ts'
+import type { GroupChange } from '../../observe/group-events.ts'
+import { identityOf } from '../members/group-reporter.ts'
 import type { GroupRules } from '../rules.ts'
 import { type Assignment, includes, joined, meets, nothing, type TopicPartitions, where } from './assignment.ts'
-import { type ConsumerMember, memberState } from './consumer-group.ts'
+import { AWAY_EPOCH, type ConsumerMember, memberState } from './consumer-group.ts'
 
 export interface Reconciling {
   readonly rules: Pick<GroupRules, 'isFree' | 'hasGivenBack'>
@@ -47,6 +49,13 @@ export function reconciled(member: ConsumerMember, about: Reconciling): Consumer
 /** Whether the member has reached the target. */
 export function isReconciled({ state, epoch }: ConsumerMember, targetEpoch: number): boolean {
   return state === memberState.stable && epoch === targetEpoch
+}
+
+/** The report that the member has a new current assignment. */
+export function reconciliationOf(member: ConsumerMember): GroupChange {
+  const { epoch } = member
+  const state = (['stable', 'revoking', 'waiting'] as const)[member.state] ?? 'waiting'
+  return { type: 'MemberReconciled', ...identityOf(member), epoch, state: epoch === AWAY_EPOCH ? 'away' : state }
 }
 
 function next(member: ConsumerMember, about: Reconciling): ConsumerMember {

@@ -1,13 +1,15 @@
-/** Log lines about groups: every rebalance and every removed member, with the reason. */
+/** Reports the decisions about groups: as trace events and named states, and as log lines with the reason. */
 
 import { type ErrorCode, errorCode } from '../../../protocol/errors.ts'
 import type { Clock } from '../../../world/clock.ts'
+import { OFFSETS_TOPIC } from '../../coordinator/internal-topics.ts'
 import { Complaints } from '../../observe/complaints.ts'
+import type { GroupChange, MemberIdentity, MemberTimeout, RemovalCause } from '../../observe/group-events.ts'
 import type { Observer } from '../../observe/observer.ts'
-import { OFFSETS_TOPIC } from '../../coordinator/internal-topic.ts'
+import type { StateName } from '../../observe/states.ts'
 import { shortened } from './shortened.ts'
 
-export class GroupLines {
+export class GroupReporter {
   readonly #observer: Observer
   readonly #complaints: Complaints
 
@@ -16,8 +18,17 @@ export class GroupLines {
     this.#complaints = new Complaints(clock, observer, 'groups')
   }
 
-  info(groupId: string, message: string): void {
-    this.#observer.info(`group ${shortened(groupId)}: ${message}`)
+  report(group: string, change: GroupChange): void {
+    const line = lineOf(change)
+    if (line !== undefined) this.#observer.info(`group ${shortened(group)}: ${line}`)
+    if (!this.#observer.watching) return
+    this.#observer.tell({ ...change, group })
+    const state = stateAfter(change)
+    if (state !== undefined) this.enter(group, state)
+  }
+
+  enter(group: string, state: StateName): void {
+    this.#observer.enter(state, { group })
   }
 
   /** Warns if a write failed because of its size. Clients only see UNKNOWN_SERVER_ERROR, and retrying does not help. */
@@ -30,15 +41,67 @@ export class GroupLines {
   }
 }
 
-interface Identity {
+/** The log line for a change. Returns undefined if it has none. */
+export function lineOf(change: GroupChange): string | undefined {
+  switch (change.type) {
+    case 'MemberRemoved':
+      return `removed ${memberLabel({ ...change, id: change.memberId })}: ${change.reason}`
+    case 'RebalanceBegun': {
+      const when = change.groupType === 'classic' ? 'after generation' : 'to epoch'
+      return `rebalancing ${when} ${change.generation}, because ${change.reason}`
+    }
+    case 'GenerationCompleted': {
+      const about = `protocol ${shortened(change.protocol)}, leader ${shortened(change.leaderId)}`
+      return `generation ${change.generation} is stable with ${memberCount(change.members)} (${about})`
+    }
+    case 'GroupEmptied':
+      return `${change.groupType === 'classic' ? 'generation' : 'epoch'} ${change.generation} is empty`
+    case 'GroupConverted':
+      return change.groupType === 'consumer'
+        ? 'upgraded to the consumer protocol'
+        : 'downgraded to the classic protocol, because no member uses the consumer protocol any more'
+    default:
+      return undefined
+  }
+}
+
+const memberStates = {
+  stable: undefined,
+  revoking: 'member-revoking',
+  waiting: 'member-awaiting-partitions',
+  away: 'static-member-away',
+} as const
+
+function stateAfter(change: GroupChange): StateName | undefined {
+  switch (change.type) {
+    case 'MemberIdIssued':
+      return 'member-id-pending'
+    case 'MemberJoined':
+      return change.replacedId === undefined ? undefined : 'static-member-replaced'
+    case 'RebalanceBegun':
+      return change.groupType === 'classic' ? 'awaiting-joins' : undefined
+    case 'GenerationBegun':
+      return 'awaiting-assignment'
+    case 'MemberReconciled':
+      return memberStates[change.state]
+    case 'GroupConverted':
+      return 'group-converted'
+    default:
+      return undefined
+  }
+}
+
+/** A member of either protocol. */
+interface Member extends Omit<MemberIdentity, 'memberId'> {
   readonly id: string
-  readonly instanceId: string | null
-  readonly clientId: string
-  readonly clientHost: string
+}
+
+export function identityOf({ id, instanceId, clientId, clientHost }: Member): MemberIdentity {
+  return { memberId: id, instanceId, clientId, clientHost }
 }
 
 /** A member as log lines name it. */
-export function memberLabel({ id, instanceId, clientId, clientHost }: Identity): string {
+export function memberLabel({ id, instanceId, clientId, clientHost }: Member): string {
   const instance = instanceId === null ? '' : `, instance id ${shortened(instanceId)}`
   return `member ${shortened(id)} (client id ${shortened(clientId)}, host ${clientHost.replace(/^\//, '')}${instance})`
 }
@@ -52,16 +115,38 @@ export function withClientReason(reason: string, clientReason: string | null | u
   return clientReason ? `${reason} (the client says: ${shortened(clientReason)})` : reason
 }
 
-/** Why a member is removed by LeaveGroup. Only administrators name a member by its instance id alone. */
-export function leaveReason(request: { readonly memberId: string; readonly reason?: string | null }): string {
-  return withClientReason(request.memberId === '' ? 'an administrator removed it' : 'it left the group', request.reason)
+/** Why a member is removed. */
+export interface Removal {
+  readonly cause: RemovalCause
+  /** A clause for the log. */
+  readonly reason: string
 }
 
-/** Why a member is removed when one of its timeouts expires. */
-export const timeoutReasons = Object.freeze({
-  session: (ms: number) => `it sent no heartbeat within its session timeout of ${ms} ms`,
-  join: (ms: number) => `it did not rejoin within the rebalance timeout of ${ms} ms (max.poll.interval.ms)`,
-  sync: (ms: number) => `it did not send SyncGroup within the rebalance timeout of ${ms} ms`,
-  rebalance: (ms: number) =>
-    `it did not revoke partitions within its rebalance timeout of ${ms} ms (max.poll.interval.ms)`,
-})
+export function memberRemoved(member: Member, removal: Removal): GroupChange {
+  return { type: 'MemberRemoved', ...identityOf(member), ...removal }
+}
+
+/** A static member takes the place of its previous incarnation. */
+export function memberReplaced(previous: Member, member: Member): readonly GroupChange[] {
+  const reason = `member ${shortened(member.id)} joined with its instance id`
+  return [
+    memberRemoved(previous, { cause: 'replacement', reason }),
+    { type: 'MemberJoined', ...identityOf(member), replacedId: previous.id },
+  ]
+}
+
+/** A removal by LeaveGroup. Only administrators name a member by its instance id alone. */
+export function byLeave(request: { readonly memberId: string; readonly reason?: string | null }): Removal {
+  const reason = request.memberId === '' ? 'an administrator removed it' : 'it left the group'
+  return { cause: 'leave', reason: withClientReason(reason, request.reason) }
+}
+
+export function byTimeout(cause: MemberTimeout, ms: number): Removal {
+  const reasons = {
+    session: `it sent no heartbeat within its session timeout of ${ms} ms`,
+    join: `it did not rejoin within the rebalance timeout of ${ms} ms (max.poll.interval.ms)`,
+    sync: `it did not send SyncGroup within the rebalance timeout of ${ms} ms`,
+    rebalance: `it did not revoke partitions within its rebalance timeout of ${ms} ms (max.poll.interval.ms)`,
+  }
+  return { cause, reason: reasons[cause] }
+}

@@ -5,6 +5,8 @@
  * was the last one with its list.
  */
 
+import { assert } from '../../../world/assert.ts'
+
 interface Entry {
   readonly key: string
   readonly list: readonly string[]
@@ -47,6 +49,18 @@ export class TopicLists {
     return remaining.keys()
   }
 
+  /** Asserts that exactly these shared lists are in use, each as often as it is given. */
+  check(used: readonly (readonly string[])[]): void {
+    const users = new Map<readonly string[], number>()
+    count(users, used, 1)
+    const stored = new Map([...this.#byList].map(([list, entry]) => [list, entry.users]))
+    assert(areSameCounts(users, stored), 'the users of each topic list are counted')
+    assert(this.#byKey.size === stored.size, 'each topic list is stored once')
+    const topics = new Map<string, number>()
+    for (const list of users.keys()) count(topics, list, 1)
+    assert(areSameCounts(topics, this.#topics), 'the topics are those of the lists')
+  }
+
   #entryFor(list: readonly string[]): Entry {
     const key = JSON.stringify(list)
     const known = this.#byKey.get(key)
@@ -66,4 +80,8 @@ export function count<K>(counts: Map<K, number>, keys: Iterable<K>, by: 1 | -1):
     if (next === 0) counts.delete(key)
     else counts.set(key, next)
   }
+}
+
+export function areSameCounts<K>(one: ReadonlyMap<K, number>, other: ReadonlyMap<K, number>): boolean {
+  return one.size === other.size && [...one].every(([key, times]) => other.get(key) === times)
 }

@@ -8,14 +8,15 @@
 import { type ErrorCode, errorCode } from '../../../protocol/errors.ts'
 import type { JoinAnswer, JoinRequest } from '../classic/group-events.ts'
 import { failedJoin } from '../classic/group-step.ts'
+import { CONSUMERS, type Subscription, subscriptionIn } from '../consumer/classic-subscription.ts'
 import { type ConsumerGroup, type ConsumerMember, newMember, sorted } from '../consumer/consumer-group.ts'
+import { downgrade, type Remaining } from '../consumer/downgrade.ts'
 import type { GroupTimer, Step, Surroundings } from '../consumer/group-step.ts'
 import { advanced } from '../consumer/heartbeat.ts'
 import { type Identified, nextIncarnation, staticMember } from '../consumer/membership.ts'
 import { isReconciled } from '../consumer/reconciling.ts'
 import { membersWith } from '../consumer/target.ts'
-import { downgrade, type Remaining } from '../consumer/downgrade.ts'
-import { CONSUMERS, type Subscription, subscriptionIn } from '../consumer/classic-subscription.ts'
+import { memberReplaced } from '../members/group-reporter.ts'
 
 /** `hasNewTopics`: the cluster's topics may have changed since the group last checked them. */
 export function onJoin(
@@ -56,7 +57,11 @@ export function onJoin(
   if (remaining !== undefined && classic !== undefined) {
     // If the group must rebalance, the member gets its old epoch. It then sees a different generation and rejoins.
     const { epoch } = remaining.isSettled ? next.member : identified.member
-    return { ...classic, timers: [], answer: joined(epoch) }
+    const reports = [
+      ...memberReplaced(group.members.get(identified.replacedId!)!, next.member),
+      ...(classic.reports ?? []),
+    ]
+    return { ...classic, reports, timers: [], answer: joined(epoch) }
   }
   return {
     ...next,

@@ -9,13 +9,13 @@ import { type ErrorCode, errorCode } from '../../../protocol/errors.ts'
 import type { HeartbeatAnswer, HeartbeatRequest, SyncAnswer, SyncRequest } from '../classic/group-events.ts'
 import { failedSync } from '../classic/group-step.ts'
 import { includes, where } from '../consumer/assignment.ts'
+import { assignmentFor, CONSUMERS } from '../consumer/classic-subscription.ts'
 import { type ClassicSide, type ConsumerGroup, type ConsumerMember, memberState } from '../consumer/consumer-group.ts'
 import type { GroupTimer, Step, Surroundings } from '../consumer/group-step.ts'
 import { sessionOf } from '../consumer/heartbeat.ts'
 import { staticMember } from '../consumer/membership.ts'
 import { epochToReach } from '../consumer/target.ts'
 import type { GroupRules } from '../rules.ts'
-import { assignmentFor, CONSUMERS } from '../consumer/classic-subscription.ts'
 
 type ClassicConsumer = ConsumerMember & { readonly classic: ClassicSide }
 

@@ -12,6 +12,7 @@ import type { ClassicGroup } from '../classic/classic-group.ts'
 import type { ClassicMember } from '../classic/classic-member.ts'
 import { readAssignment } from '../classic/consumer-metadata.ts'
 import { assignmentFrom, keyOf, where } from '../consumer/assignment.ts'
+import { CONSUMERS, subscriptionIn, withIds } from '../consumer/classic-subscription.ts'
 import {
   type ConsumerGroupRecordInput,
   type ConsumerMember,
@@ -28,7 +29,6 @@ import {
 } from '../consumer/group-records.ts'
 import type { Surroundings, TopicsOfCluster } from '../consumer/group-step.ts'
 import { hashOf } from '../consumer/target.ts'
-import { CONSUMERS, subscriptionIn, withIds } from '../consumer/classic-subscription.ts'
 
 /** The records of the upgraded group in Kafka's order, or Kafka's message for why it cannot be upgraded. */
 export function upgraded(

@@ -7,6 +7,7 @@
  * record wins. Source: Kafka's `OffsetMetadataManager`; KIP-98, KIP-447.
  */
 
+import { assert } from '../../../world/assert.ts'
 import type { LoggedOffset, OffsetKey } from './offset-records.ts'
 import { OffsetTable } from './offset-table.ts'
 import type { OffsetsRules } from './rules.ts'
@@ -94,6 +95,17 @@ export class CommittedOffsets {
   delete(key: OffsetKey): void {
     this.#committed.delete(key)
     for (const producer of this.#producers.get(key.group) ?? []) this.#pending.get(producer)?.offsets.delete(key)
+  }
+
+  check(): void {
+    for (const [, { recordOffset }] of this.#committed.entries()) {
+      assert(recordOffset <= this.#newestRecord, 'no offset is newer than the newest record')
+    }
+    for (const [group, producers] of this.#producers) {
+      assert(producers.size > 0, 'a group without open transactions is not listed')
+      for (const id of producers)
+        assert(this.#pending.get(id)?.groups.has(group) === true, 'a listed transaction is open')
+    }
   }
 
   transactionEnded(producerId: number, isCommitted: boolean): void {

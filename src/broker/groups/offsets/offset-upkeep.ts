@@ -13,18 +13,20 @@ import type { ShardLog } from '../../coordinator/shard.ts'
 import { writeInBatches } from '../../coordinator/write-in-batches.ts'
 import { inSlices } from '../../delayed/slices.ts'
 import type { MetadataImage } from '../../metadata/image.ts'
+import type { Observer } from '../../observe/observer.ts'
+import type { GroupKind } from '../group-kind.ts'
 import { encoded } from '../records/encoded.ts'
-import type { GroupMembers } from '../group-kind.ts'
 import type { CommittedOffsets } from './committed-offsets.ts'
 import { isOfEarlierTopic, type LoggedOffset, type OffsetKey, offsetTombstone } from './offset-records.ts'
 
 export interface OffsetUpkeepOptions {
   readonly world: Pick<World, 'clock'>
+  readonly observer: Observer
   readonly settings: BrokerSettings
   readonly image: Pick<MetadataImage, 'topic'>
   readonly log: ShardLog
   readonly offsets: CommittedOffsets
-  readonly membersOf: (group: string) => GroupMembers
+  readonly kindOf: (group: string) => GroupKind
   /** The ids of all groups. Groups may come and go during the iteration. */
   readonly groupIds: () => Iterable<string>
   /** Deletes the group if it has neither members nor offsets, and returns whether it did. */
@@ -32,10 +34,9 @@ export interface OffsetUpkeepOptions {
 }
 
 /**
- * The cost of a slice, where checking an offset or a group costs 1. It takes about half a millisecond, because the checks of all
- * partitions on a broker can run at the same time.
+ * Checking an offset or a group costs 1. By default a slice takes about half a millisecond, because the checks of all partitions
+ * on a broker can run at the same time.
  */
-const SLICE_COST = 1000
 const OFFSET_DELETION_COST = 20
 const GROUP_DELETION_COST = 100
 const MINUTE_MS = 60_000
@@ -80,6 +81,10 @@ export class OffsetUpkeep {
     this.#run(this.#deleteOffsets(({ topic }, { recordOffset }) => names.has(topic) && recordOffset <= before))
   }
 
+  get #sliceCost(): number {
+    return this.#options.settings.value('internal.coordinator.slice.records')
+  }
+
   #arm(): void {
     const { world, settings } = this.#options
     this.#timer = world.clock.setTimer(settings.value('offsets.retention.check.interval.ms') * 1000, () =>
@@ -93,13 +98,14 @@ export class OffsetUpkeep {
   }
 
   *#deleteExpired(): Generator<void, void> {
-    const { world, settings, offsets, membersOf, groupIds, deleteIfUnused } = this.#options
+    const { world, settings, offsets, kindOf, groupIds, deleteIfUnused } = this.#options
     const nowMs = world.clock.wallMs()
-    const retentionMs = settings.value('offsets.retention.minutes') * MINUTE_MS
+    const shorterMs = settings.value('internal.offsets.retention.ms')
+    const retentionMs = shorterMs < 0 ? settings.value('offsets.retention.minutes') * MINUTE_MS : shorterMs
     const isExpired: IsUnneeded = (key, { expiresMs, committedMs }) => {
-      const members = membersOf(key.group)
-      if (members.isSubscribed(key.group, key.topic) || offsets.isPending(key)) return false
-      const sinceMs = members.retainedSinceMs(key.group, committedMs)
+      const kind = kindOf(key.group)
+      if (kind.isSubscribed(key.group, key.topic) || offsets.isPending(key)) return false
+      const sinceMs = kind.retainedSinceMs(key.group, committedMs)
       if (sinceMs === undefined) return false
       return expiresMs < 0 ? nowMs - sinceMs >= retentionMs : nowMs >= expiresMs
     }
@@ -107,7 +113,7 @@ export class OffsetUpkeep {
     let cost = 0
     for (const group of groupIds()) {
       cost += deleteIfUnused(group) ? GROUP_DELETION_COST : 1
-      if (cost < SLICE_COST) continue
+      if (cost < this.#sliceCost) continue
       cost = 0
       yield
     }
@@ -124,7 +130,7 @@ export class OffsetUpkeep {
     let checked = 0
     for (const [key, offset] of this.#options.offsets.entries()) {
       if (isUnneeded(key, offset)) unneeded.push(key)
-      if (++checked + unneeded.length * OFFSET_DELETION_COST < SLICE_COST) continue
+      if (++checked + unneeded.length * OFFSET_DELETION_COST < this.#sliceCost) continue
       this.#writeTombstones(unneeded.splice(0))
       checked = 0
       yield
@@ -133,6 +139,10 @@ export class OffsetUpkeep {
   }
 
   #writeTombstones(keys: readonly OffsetKey[]): void {
-    if (keys.length > 0) writeInBatches(this.#options.log, encoded(keys.map(offsetTombstone)), () => undefined)
+    if (keys.length === 0) return
+    const { log, observer } = this.#options
+    observer.tell({ type: 'OffsetsExpired', partition: log.name, offsets: keys.length })
+    observer.enter('offsets-expiring', { partition: log.name })
+    writeInBatches(log, encoded(keys.map(offsetTombstone)), () => undefined)
   }
 }

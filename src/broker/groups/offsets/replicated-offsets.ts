@@ -5,14 +5,12 @@
  * that those records changed. Source: Kafka's `OffsetMetadataManager.fetchOffsets` with `lastCommittedOffset`.
  */
 
+import { assert } from '../../../world/assert.ts'
 import { Fifo } from '../../coordinator/fifo.ts'
 import type { ShardLog } from '../../coordinator/shard.ts'
 import type { CommittedOffsets } from './committed-offsets.ts'
 import type { LoggedOffset, OffsetKey } from './offset-records.ts'
 import { OffsetTable } from './offset-table.ts'
-
-/** Unreplicated changes that are tracked at most. Beyond that, readers wait until the followers have caught up. */
-const CHANGES_MAX = 100_000
 
 interface Change {
   readonly key: OffsetKey
@@ -29,12 +27,15 @@ interface Earlier {
 export class ReplicatedOffsets {
   readonly #latest: CommittedOffsets
   readonly #log: Pick<ShardLog, 'isCommitted'>
+  readonly #changesMax: number
   #changes = new Fifo<Change>()
   #earlier = new OffsetTable<Earlier>()
   /** Changes below this offset are not tracked. */
   #trackedFrom = 0
 
-  constructor(latest: CommittedOffsets, log: Pick<ShardLog, 'isCommitted'>) {
+  /** Beyond `changesMax` unreplicated changes, readers wait until the followers have caught up. */
+  constructor(latest: CommittedOffsets, log: Pick<ShardLog, 'isCommitted'>, changesMax: number) {
+    this.#changesMax = changesMax
     this.#latest = latest
     this.#log = log
   }
@@ -67,7 +68,7 @@ export class ReplicatedOffsets {
   /** Notes a change that this coordinator has appended. Call it before the change is applied to the latest offsets. */
   appended(change: Change): void {
     this.#advance()
-    if (this.#changes.size === CHANGES_MAX) {
+    if (this.#changes.size === this.#changesMax) {
       this.#changes = new Fifo()
       this.#earlier = new OffsetTable()
       this.#trackedFrom = change.recordOffset
@@ -76,6 +77,16 @@ export class ReplicatedOffsets {
     const earlier = this.#earlier.get(key) ?? { value: this.#latest.get(key), unreplicatedChanges: 0 }
     if (earlier.unreplicatedChanges++ === 0) this.#earlier.set(key, earlier)
     this.#changes.push(change)
+  }
+
+  check(): void {
+    let changes = 0
+    for (const [, { unreplicatedChanges }] of this.#earlier.entries()) {
+      assert(unreplicatedChanges > 0, 'an earlier value is kept only while a change is not replicated')
+      changes += unreplicatedChanges
+    }
+    assert(changes === this.#changes.size, 'every unreplicated change has an earlier value')
+    assert(changes <= this.#changesMax, 'the tracked changes are bounded')
   }
 
   #advance(): void {

@@ -9,7 +9,6 @@ import { decodeGroupRecord, type GroupRecord } from '../../../protocol/group-rec
 import { ProtocolError } from '../../../protocol/protocol-error.ts'
 import type { LoggedRecord } from '../../coordinator/shard.ts'
 import type { Observer } from '../../observe/observer.ts'
-import { OFFSETS_TOPIC } from '../../coordinator/internal-topic.ts'
 import { shortened } from '../members/shortened.ts'
 
 /** Skipped records of a partition that get a log line each. */
@@ -20,9 +19,9 @@ export class UnreadableRecords {
   readonly #partition: string
   #skipped = 0
 
-  constructor(observer: Observer, partition: number) {
+  constructor(observer: Observer, partition: string) {
     this.#observer = observer
-    this.#partition = `${OFFSETS_TOPIC}-${partition}`
+    this.#partition = partition
   }
 
   /** Returns undefined if the record has an unknown type or cannot be decoded. */

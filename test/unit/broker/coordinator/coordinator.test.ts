@@ -41,14 +41,18 @@ class Words implements Shard {
   stopped(): void {
     this.state = 'stopped'
   }
+
+  check(): void {
+    expect(this.state).toBe('started')
+  }
 }
 
 let coordinator: Coordinator<Words>
 
 function start(options: InternalTopicOptions = {}): Promise<InternalTopic> {
-  return InternalTopic.start(options, ({ machine, observer, image, partitions }) => {
+  return InternalTopic.start(options, ({ machine, observer, settings, image, partitions }) => {
     coordinator = new Coordinator({
-      ...{ world: machine.world, observer, rules: coordinatorRules, image, partitions, topic: TOPIC },
+      ...{ world: machine.world, observer, settings, rules: coordinatorRules, image, partitions, topic: TOPIC },
       commitTimeoutMs: () => COMMIT_MS,
       newShard: (log) => new Words(log),
     })

@@ -128,7 +128,7 @@ describe('older versions', () => {
     expect(joined).toMatchObject({ errorCode: 0, generationId: 1, protocolName: 'range' })
     const group = broker.groups.shards()
     if (typeof group === 'number') throw new Error('the groups are loaded')
-    expect([...group[0]!.members.get('g')!.members.values()]).toMatchObject([{ rebalanceTimeoutMs: SESSION_MS }])
+    expect([...group[0]!.classic.get('g')!.members.values()]).toMatchObject([{ rebalanceTimeoutMs: SESSION_MS }])
   })
 
   it('of JoinGroup are refused with an empty protocol', async () => {

@@ -14,11 +14,17 @@ export class GroupBroker {
   groups!: Groups
   topic!: InternalTopic
 
-  static async start(replicas: readonly number[] = [1]): Promise<GroupBroker> {
+  /** Checking the state visits every member, so measurements of cost turn it off. */
+  static async start(replicas: readonly number[] = [1], checksState = true): Promise<GroupBroker> {
     const broker = new GroupBroker()
     broker.topic = await InternalTopic.start({ replicas }, (topic) => {
       broker.groups = new Groups({
-        ...{ world: topic.machine.world, observer: topic.observer, settings: topic.settings, rules: correctRules },
+        ...{
+          world: { ...topic.machine.world, checksState },
+          observer: topic.observer,
+          settings: topic.settings,
+          rules: correctRules,
+        },
         ...{ image: topic.image, partitions: topic.partitions, hasFellowVoters: false },
         askController: () => undefined,
       })

@@ -55,7 +55,7 @@ export async function runGroupOperations(size: GroupSize, measure: Measure, only
   }
   for (const [kind, scenario] of Object.entries(scenarios).filter(([name]) => name.startsWith(only))) {
     await scenario(
-      new LargeGroup(await startMixed(), size, (operation) =>
+      new LargeGroup(await startMixed({}, false), size, (operation) =>
         measure({ ...operation, name: `${kind}: ${operation.name}` }),
       ),
     )

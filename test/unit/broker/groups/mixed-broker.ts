@@ -14,8 +14,11 @@ import { GroupBroker, joining } from './group-broker.ts'
 
 const topicId = topicIdOf(2)
 
-export async function startMixed(settings: Readonly<Record<string, string>> = {}): Promise<GroupBroker> {
-  const broker = await GroupBroker.start()
+export async function startMixed(
+  settings: Readonly<Record<string, string>> = {},
+  checksState = true,
+): Promise<GroupBroker> {
+  const broker = await GroupBroker.start([1], checksState)
   broker.topic.settings.changeDynamic(new Map(Object.entries(settings)), new Map())
   broker.topic.commit(
     topicRecord('a', topicId),

@@ -189,7 +189,7 @@ describe('a group whose last member of the new protocol leaves', () => {
     await beat(broker, 'n', -1)
     await broker.topic.restart()
     expect(await look(broker)).toBe('classic PreparingRebalance')
-    expect((broker.groups.shardOf('g') as GroupShard).members.get('g')?.leaderId).toBe(classic)
+    expect((broker.groups.shardOf('g') as GroupShard).classic.get('g')?.leaderId).toBe(classic)
     expect(await broker.heartbeat(classic, 2)).toBe('REBALANCE_IN_PROGRESS')
     expect(await rejoin(broker, classic)).toBe('3')
   })

@@ -14,6 +14,7 @@ import type {
 } from '../../../../../src/broker/groups/classic/group-events.ts'
 import type { Surroundings } from '../../../../../src/broker/groups/classic/group-step.ts'
 import { step } from '../../../../../src/broker/groups/classic/step.ts'
+import { lineOf } from '../../../../../src/broker/groups/members/group-reporter.ts'
 import { groupRules } from '../../../../../src/broker/groups/rules.ts'
 import { type ErrorCode, errorCode, errorName } from '../../../../../src/protocol/errors.ts'
 
@@ -34,7 +35,15 @@ export class GroupScene {
   #token = 0
 
   constructor(around: Partial<Surroundings> = {}) {
-    this.around = { rules: groupRules, nowMs: 1000, initialDelayMs: DELAY_MS, sizeMax: 10, ...around }
+    this.around = {
+      rules: groupRules,
+      nowMs: 1000,
+      initialDelayMs: DELAY_MS,
+      sizeMax: 10,
+      expectedMax: 10_000,
+      newMemberTimeoutMs: 300_000,
+      ...around,
+    }
   }
 
   /** Its phase and generation: `stable 2`. */
@@ -103,7 +112,7 @@ export class GroupScene {
       if (effect.type === 'write') this.writes.push(effect)
       else if (effect.type === 'set-timer') this.timers.set(keyOf(effect.timer), effect.delayMs)
       else if (effect.type === 'cancel-timer') this.timers.delete(keyOf(effect.timer))
-      else if (effect.type === 'log') this.lines.push(effect.message)
+      else if (effect.type === 'report') this.lines.push(...[lineOf(effect.change) ?? []].flat())
       else if (this.#answers.has(effect.token)) throw new Error(`request ${effect.token} is answered twice`)
       else this.#answers.set(effect.token, effect.answer)
     }
