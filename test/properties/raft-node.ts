@@ -14,6 +14,7 @@ import type {
 import type { ElectionState, RaftState } from '../../src/broker/quorum/raft/raft-state.ts'
 import type { Surroundings } from '../../src/broker/quorum/raft/raft-surroundings.ts'
 import { begin, step } from '../../src/broker/quorum/raft/step.ts'
+import { checkStep } from '../../src/broker/quorum/raft/step-check.ts'
 import type { Step } from '../../src/broker/quorum/raft/transitions.ts'
 import type { QuorumRules } from '../../src/broker/quorum/rules.ts'
 import { uuidOf } from '../support/broker/raft-fixture.ts'
@@ -184,7 +185,10 @@ export class ModelNode {
 
   #run(): void {
     while (this.#pending === undefined && this.#events.length > 0) {
-      this.#take(step(this.state!, this.#events.shift()!, this.#surroundings()))
+      const [state, event, around] = [this.state!, this.#events.shift()!, this.#surroundings()]
+      const next = step(state, event, around)
+      checkStep(state, event, next, around)
+      this.#take(next)
     }
   }
 

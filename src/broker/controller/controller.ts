@@ -166,6 +166,7 @@ export class Controller {
     }
     const writing = new TransactionWriting(options, records, done)
     this.#underWay = writing
+    this.options.observer.enter('metadata-transaction')
     writing.start()
   }
 
@@ -188,6 +189,7 @@ export class Controller {
     while (this.#waiting.length > 0 && this.#waiting[0]!.offset <= batch.endOffset) {
       this.#waiting.shift()!.done(undefined)
     }
+    this.#check()
   }
 
   /** Replaces the state when the snapshot is complete. Only followers receive snapshots. */
@@ -230,6 +232,7 @@ export class Controller {
     if (this.state.isInTransaction && this.options.rules.openTransaction() === 'abort')
       this.decide([abortTransaction('The active controller changed during the transaction.')], () => undefined)
     upkeep.start()
+    this.#check()
   }
 
   /** Becomes a standby and reverts uncommitted records. */
@@ -249,6 +252,7 @@ export class Controller {
     for (const done of waiting) done(notController())
     underWay?.resigned()
     this.#performPostponed()
+    this.#check()
   }
 
   /** Makes sure that the session timer runs. Called when a session starts or is extended. */
@@ -268,7 +272,23 @@ export class Controller {
     this.#apply(this.state, records, (index) => appended.baseOffset + index)
     this.#appliedEnd = appended.endOffset
     this.#term?.idleRecords.appended()
+    if (done !== undefined) this.options.observer.enter('decision-uncommitted')
     return undefined
+  }
+
+  /** Asserts what must hold between the fields, if the world asks for that. */
+  #check(): void {
+    if (this.options.world.checksState !== true || this.#isHalted) return
+    assert(this.#committedEnd <= this.#appliedEnd, 'the controller has applied all committed records')
+    assert(this.#underWay !== undefined || this.#postponed.length === 0, 'operations wait only for one in progress')
+    let offset = this.#committedEnd + 1
+    for (const waiting of this.#waiting) {
+      assert(offset <= waiting.offset && waiting.offset <= this.#appliedEnd, 'responses wait for uncommitted records')
+      offset = waiting.offset
+    }
+    if (this.#term !== undefined) return this.#term.fencing.check()
+    assert(this.#appliedEnd === this.#committedEnd, 'a standby has applied only committed records')
+    assert(this.#underWay === undefined, 'a standby has no operation in progress')
   }
 
   /** Failures are ignored. If the disk is full, the next NoOp may fit. */

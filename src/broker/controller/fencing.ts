@@ -3,6 +3,7 @@
  * heartbeats do not move it. KIP-631.
  */
 
+import { assert } from '../../world/assert.ts'
 import type { Timer } from '../../world/clock.ts'
 import type { BrokerSessions } from './broker-sessions.ts'
 import type { Controller } from './controller.ts'
@@ -36,6 +37,12 @@ export class Fencing {
     this.#state = 'over'
   }
 
+  /** Asserts that every session will be checked for expiry. */
+  check(): void {
+    assert(this.#state !== 'over', 'fencing lasts as long as the term')
+    assert(this.#state !== 'idle' || this.#sessions.size === 0, 'a timer runs while there are sessions')
+  }
+
   #wait(delayUs: number): void {
     this.#state = 'waiting'
     this.#timer = this.#controller.options.world.clock.setTimer(delayUs, () => {
@@ -63,6 +70,7 @@ export class Fencing {
         `broker ${brokerId} is fenced: no heartbeat for ${sessionMs} ms (broker.session.timeout.ms); its partitions get new leaders`,
       )
     }
+    options.observer.enter('fencing')
     const brokerIds = expired.map(({ brokerId }) => brokerId)
     fenceBrokers(this.#controller, brokerIds, (refusal) => {
       if (this.#state === 'over') return

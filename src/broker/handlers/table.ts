@@ -58,24 +58,25 @@ import { handleAssignReplicasToDirs } from './73-assign-replicas-to-dirs.ts'
 import { handleListConfigResources } from './74-list-config-resources.ts'
 import { handleDescribeTopicPartitions } from './75-describe-topic-partitions.ts'
 import type { Handler, HandlerTable } from './services.ts'
+import { traced } from './traced-decisions.ts'
 
 /** Clients and other brokers connect to a broker listener. Brokers and voters connect to a controller listener. */
 export type ListenerKind = 'broker' | 'controller'
 
 /** The broker checks these itself, and forwards the rest of the request to the controller. */
-const alterations: readonly Handler[] = [handleAlterConfigs, handleIncrementalAlterConfigs]
+const alterations: readonly Handler[] = [traced(handleAlterConfigs), traced(handleIncrementalAlterConfigs)]
 
 /** The active controller handles these, whichever broker receives them (KIP-590). */
 const administration: ReadonlySet<Handler> = new Set([
-  handleCreateTopics,
-  handleDeleteTopics,
-  handleCreatePartitions,
-  handleElectLeaders,
-  handleAlterPartitionReassignments,
+  traced(handleCreateTopics),
+  traced(handleDeleteTopics),
+  traced(handleCreatePartitions),
+  traced(handleElectLeaders),
+  traced(handleAlterPartitionReassignments),
   handleListPartitionReassignments,
   handleDescribeQuorum,
-  handleUpdateFeatures,
-  handleUnregisterBroker,
+  traced(handleUpdateFeatures),
+  traced(handleUnregisterBroker),
 ])
 
 const brokerHandlers: HandlerTable = tableOf([
@@ -119,7 +120,7 @@ export const controllerHandlers: HandlerTable = tableOf([
   handleDescribeConfigs,
   describeClusterHandler(2),
   handleControllerRegistration,
-  handleAssignReplicasToDirs,
+  traced(handleAssignReplicasToDirs),
   ...alterations,
   ...administration,
   handleVote,
@@ -127,10 +128,10 @@ export const controllerHandlers: HandlerTable = tableOf([
   handleBeginQuorumEpoch,
   handleEndQuorumEpoch,
   envelopeHandler(() => controllerHandlers),
-  handleBrokerRegistration,
-  handleBrokerHeartbeat,
-  handleAllocateProducerIds,
-  handleAlterPartition,
+  traced(handleBrokerRegistration),
+  traced(handleBrokerHeartbeat),
+  traced(handleAllocateProducerIds),
+  traced(handleAlterPartition),
 ])
 
 export function handlersOf(listener: ListenerKind): HandlerTable {

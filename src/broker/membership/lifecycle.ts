@@ -11,6 +11,7 @@ import { apis } from '../../protocol/apis.ts'
 import { errorCode, errorName } from '../../protocol/errors.ts'
 import type { BrokerHeartbeatResponse } from '../../protocol/messages/63-broker-heartbeat.ts'
 import type { Uuid } from '../../protocol/uuid.ts'
+import { assert } from '../../world/assert.ts'
 import type { Timer } from '../../world/clock.ts'
 import type { World } from '../../world/world.ts'
 import type { BrokerSettings } from '../config/broker-settings.ts'
@@ -119,6 +120,7 @@ export class BrokerLifecycle {
    */
   shutDown(done: () => void): void {
     const { world, settings } = this.#options
+    this.#options.observer.enter('controlled-shutdown')
     this.#isShuttingDown = true
     const limit = world.clock.setTimer(settings.value('broker.session.timeout.ms') * 1000, () => this.#gone())
     this.#whenGone = () => {
@@ -154,6 +156,7 @@ export class BrokerLifecycle {
     this.#epoch = epoch
     this.#refusal = undefined
     if (observer.watching) observer.tell({ type: 'BrokerRegistered', brokerId: nodeId, brokerEpoch: epoch })
+    observer.enter('registered-but-fenced')
     this.#heartbeat()
     this.applied()
   }
@@ -200,7 +203,15 @@ export class BrokerLifecycle {
       const isNews = this.#isFenced && this.#isKnown && (sentAt <= this.#epoch || this.#isReady !== wasReady)
       const pauseMs = isNews ? 0 : this.#isShuttingDown ? SHUTDOWN_HEARTBEAT_MS : heartbeatIntervalMs(settings)
       this.#schedule(pauseMs * 1000, () => this.#heartbeat())
+      if (this.#options.world.checksState) this.#check()
     })
+  }
+
+  /** Asserts what must hold between the fields after a heartbeat. */
+  #check(): void {
+    assert(this.#isFenced || this.#epoch >= 0, 'only a registered broker is unfenced')
+    assert(this.#isFenced || this.#isReady, 'a broker is unfenced only after it has loaded its logs')
+    assert(this.#isFenced || this.#waiting.length === 0, 'an unfenced broker has finished its startup')
   }
 
   #isUnknown({ errorCode: code }: BrokerHeartbeatResponse): boolean {

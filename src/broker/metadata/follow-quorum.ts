@@ -53,6 +53,7 @@ export function followQuorum(image: MetadataImage, quorum: Quorum, options: Foll
       isApplied(`the metadata records [${baseOffset}, ${endOffset})`, () => {
         for (const record of committed.records) refuseUnsupported(record)
         image.apply(committed, beforeApply)
+        if (world.checksState) image.check()
       })
     },
     snapshotBegun: (id) => {

@@ -153,6 +153,13 @@ export class MetadataImage {
     return { endOffset, epoch, hash: state.hash, records: () => recordsOfState(state) }
   }
 
+  /** Asserts what must hold between the offsets and the open transaction. */
+  check(): void {
+    assert(this.#endOffset <= this.#nextOffset, 'the image has only records that it was given')
+    const isInTransaction = this.#held.length > 0
+    assert(isInTransaction === this.#endOffset < this.#nextOffset, 'only a transaction keeps records out of the image')
+  }
+
   #publish(delta: MetadataDelta, { endOffset, epoch }: SnapshotId): void {
     this.#endOffset = endOffset
     this.#epoch = epoch

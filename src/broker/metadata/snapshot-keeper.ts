@@ -3,6 +3,7 @@
  * replayed many records (docs/decisions/0016). Retention runs after each snapshot and once a minute.
  */
 
+import { assert } from '../../world/assert.ts'
 import type { Timer } from '../../world/clock.ts'
 import type { World } from '../../world/world.ts'
 import type { BrokerSettings } from '../config/broker-settings.ts'
@@ -126,6 +127,8 @@ export class SnapshotKeeper {
   #take(): void {
     const { world, observer, rules, directory, quorum, image } = this.#options
     const [bytes, records, lastUs] = [this.#bytesSince, this.#recordsSince, this.#lastUs]
+    assert(!this.#isWriting, 'one snapshot is written at a time')
+    observer.enter('writing-snapshot')
     this.#isWriting = true
     this.#bytesSince = 0
     this.#recordsSince = 0

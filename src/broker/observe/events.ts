@@ -84,6 +84,44 @@ export type BrokerEvent =
       /** Each replica with its broker epoch, or −1 if that is unknown. */
       readonly isr: readonly { readonly brokerId: number; readonly brokerEpoch: number }[]
     }
+  /**
+   * As the leader, this broker now counts on this ISR, from the metadata or from a response of the controller. It has no
+   * pending ISR change.
+   */
+  | {
+      readonly type: 'IsrAdopted'
+      readonly partition: string
+      readonly partitionEpoch: number
+      readonly isr: readonly number[]
+    }
+  /** As the leader, this broker has accepted a fetch as proof that the follower has all records below `offset`. */
+  | {
+      readonly type: 'FollowerFetched'
+      readonly partition: string
+      readonly follower: number
+      /** −1 if the fetch has none. */
+      readonly brokerEpoch: number
+      readonly offset: number
+      readonly logStartOffset: number
+      /** Where the leader took the follower's log to end before this fetch, or −1 if it did not know. */
+      readonly previousOffset: number
+    }
+  /** A replica's log has these effective settings, a `LogConfig`, from now on. */
+  | { readonly type: 'ReplicaConfigured'; readonly partition: string; readonly config: object }
+  /** This node's controller has received a request, directly, in an envelope or from its own broker. */
+  | {
+      readonly type: 'ControllerRequestStarted'
+      readonly api: number
+      readonly version: number
+      readonly request: object
+    }
+  /** The controller has responded. `request` is the same object as when it started. */
+  | {
+      readonly type: 'ControllerRequestAnswered'
+      readonly api: number
+      readonly request: object
+      readonly response: unknown
+    }
   /** Committed records below `endOffset` are being delivered to this node. */
   | { readonly type: 'MetadataCommitted'; readonly endOffset: number }
   /** The image holds exactly the committed records below `endOffset`, and `hash` is its incremental hash. */
@@ -104,6 +142,8 @@ export type BrokerEvent =
       readonly candidateId: number
       readonly isPreVote: boolean
       readonly isGranted: boolean
+      /** The last epoch and the end offset of the candidate's log. Absent for a candidate's own vote. */
+      readonly candidateLog?: { readonly epoch: number; readonly endOffset: number }
     }
   /** This node's controller has become the active one in this epoch. */
   | { readonly type: 'ControllerElected'; readonly epoch: number }

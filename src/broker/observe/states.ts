@@ -30,8 +30,39 @@ export const namedStates = {
   // Replication
 
   'isr-change-pending': { area: 'replication', description: 'A leader waits for the result of its ISR change.' },
+  'isr-change-in-doubt': {
+    area: 'replication',
+    description: 'A leader cannot tell whether its ISR change took effect.',
+  },
+  'high-watermark-lagging': {
+    area: 'replication',
+    description: "A new leader's high watermark is below the start of its epoch.",
+  },
+  'under-min-isr': { area: 'replication', description: "A leader's ISR is too small to commit records." },
+  truncating: { area: 'replication', description: 'A follower is truncating its log, or restarting it at an offset.' },
+  'offset-out-of-range': { area: 'replication', description: "A follower asks for the range of its leader's log." },
+  'removing-replica': { area: 'replication', description: 'A broker is removing a replica that it no longer has.' },
+  reassigning: {
+    area: 'replication',
+    description: 'The controller is starting, changing or cancelling a reassignment.',
+  },
 
   // The quorum, the controller and membership
+
+  'epoch-uncommitted': { area: 'quorum', description: 'A new quorum leader has not committed a record of its epoch.' },
+  'truncating-metadata': { area: 'quorum', description: 'A follower is truncating its metadata log.' },
+  'fetching-snapshot': { area: 'quorum', description: "A follower is downloading its leader's snapshot." },
+  'installing-snapshot': { area: 'quorum', description: 'A follower is replacing its log with a snapshot.' },
+  'writing-snapshot': { area: 'quorum', description: 'A node is writing a snapshot of its image.' },
+  'decision-uncommitted': {
+    area: 'controller',
+    description: 'The controller has appended records and awaits the commit.',
+  },
+  'metadata-transaction': { area: 'controller', description: 'The controller is writing a change as several batches.' },
+  'change-in-slices': { area: 'controller', description: 'The controller has changed only a part of the partitions.' },
+  fencing: { area: 'controller', description: 'The controller is fencing a broker whose session has expired.' },
+  'registered-but-fenced': { area: 'membership', description: 'A broker has registered and is not unfenced yet.' },
+  'controlled-shutdown': { area: 'membership', description: 'A broker has asked for a controlled shutdown.' },
 
   // Coordinators and groups
 

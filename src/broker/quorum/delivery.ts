@@ -89,6 +89,12 @@ export class Delivery {
     return this.#isWaiting
   }
 
+  /** Asserts that exactly the committed records are delivered, or are going to be. */
+  check(highWatermark: number): void {
+    assert(Math.max(this.#end, this.#wanted) === highWatermark, 'delivery follows the high watermark')
+    assert(this.#end >= this.#wanted || this.#isWaiting || this.#hasFailed, 'committed records are delivered at once')
+  }
+
   /** Returns the next batch if it is available without a disk read. */
   #nextInMemory(): CommittedBatch | undefined {
     const read = this.#read?.next()

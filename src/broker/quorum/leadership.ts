@@ -6,6 +6,7 @@
  * node stops. Elections themselves are in `raft/`.
  */
 
+import { assert } from '../../world/assert.ts'
 import type { Observer } from '../observe/observer.ts'
 import type { QuorumLeader, QuorumListener } from './quorum.ts'
 import type { RaftState } from './raft/raft-state.ts'
@@ -85,6 +86,15 @@ export class Leadership {
   checkCaughtUp(state: RaftState, delivered: Delivered): void {
     if (this.#waitingToCatchUp.length === 0 || !this.#isCaughtUp(state, delivered)) return
     for (const done of this.#waitingToCatchUp.splice(0)) done()
+  }
+
+  /** Asserts that the listeners know the current leader. */
+  check({ role, election }: RaftState, deliveredEnd: number): void {
+    const isActive = role.kind === 'leader' && deliveredEnd > role.epochStart
+    assert(this.#leads === (isActive ? election.epoch : undefined), 'a leader is active once its epoch is delivered')
+    assert(this.#announced.epoch === election.epoch, 'the listeners know the current epoch')
+    const leaderId = role.kind === 'resigned' ? -1 : election.leaderId
+    assert(this.#announced.leaderId === leaderId, 'the listeners know the current leader')
   }
 
   /** Whether the first record of the leader's epoch, and everything below the leader's high watermark, is delivered. */

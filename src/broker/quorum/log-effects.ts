@@ -58,7 +58,8 @@ export class LogEffects {
 
   /** Appends the leader-change record that starts this leader's epoch. */
   openEpoch(epoch: number, granted: readonly number[]): RaftEvent {
-    const { log, directory, voters } = this.#options
+    const { log, directory, voters, observer } = this.#options
+    observer.enter('epoch-uncommitted')
     const result = log.appendLeaderChange(directory.meta.nodeId, epoch, voters, granted)
     if (result.kind === 'appended') return { type: 'log-moved' }
     directory.haltUnlessFull(result.error)

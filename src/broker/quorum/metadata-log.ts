@@ -246,6 +246,18 @@ export class MetadataLog implements LogView {
     return committed
   }
 
+  /** Asserts what must hold between the cache, the snapshots and the log. */
+  check(): void {
+    const cachedEnd = this.#cache.at(-1)?.endOffset ?? this.endOffset
+    assert(cachedEnd === this.endOffset, 'the cache ends with the last batch of the log')
+    const cachedBytes = this.#cache.reduce((sum, { batch }) => sum + batch.length, 0)
+    assert(this.#cacheBytes === cachedBytes, 'the size of the cache is the sum of its batches')
+    const isAscending = this.#snapshots.every(
+      (id, at) => at === 0 || compareSnapshots(this.#snapshots[at - 1]!, id) < 0,
+    )
+    assert(isAscending, 'the snapshots are distinct and in order')
+  }
+
   #exceeds({ bytesMax, ageMaxMs }: MetadataLimits): boolean {
     let bytes = this.#log.segments.reduce((sum, segment) => sum + segment.bytes, 0)
     for (const id of this.#snapshots) bytes += this.#facts.get(id)?.bytes ?? 0

@@ -3,8 +3,10 @@
  * maximum wait is over.
  */
 
+import { assert } from '../../world/assert.ts'
 import type { Clock, Timer } from '../../world/clock.ts'
 import type { FetchRequest, PeerAnswer, RaftEvent } from './raft/raft-events.ts'
+import type { RaftState } from './raft/raft-state.ts'
 
 interface Open {
   readonly reply: (answer: PeerAnswer) => void
@@ -68,6 +70,16 @@ export class RequestDesk {
   /** Retries all held fetches, after the current step. */
   releaseHeld(): void {
     for (const token of [...this.#held.keys()]) this.#release(token, false)
+  }
+
+  /** Asserts that a fetch is held only by its leader, and only while the replica knows all that is committed. */
+  check({ role, election, highWatermark }: RaftState): void {
+    for (const [token, { request }] of this.#held) {
+      assert(this.#open.has(token), 'a held fetch has no response yet')
+      assert(role.kind === 'leader' && request.epoch === election.epoch, 'only the leader holds a fetch')
+      const isCurrent = request.highWatermark >= Math.min(highWatermark, request.offset)
+      assert(isCurrent, 'a fetch is not held after the high watermark has advanced')
+    }
   }
 
   #release(token: number, isLast: boolean): void {

@@ -1,5 +1,6 @@
 /** The timer for a role's deadline. If the deadline is postponed, the old timer still fires and is then set again. */
 
+import { assert } from '../../world/assert.ts'
 import type { Clock, Timer } from '../../world/clock.ts'
 
 export class RoleDeadline {
@@ -24,6 +25,12 @@ export class RoleDeadline {
       this.#onPassed()
     })
     this.#armed = { atUs, timer }
+  }
+
+  /** Asserts that the timer fires by `atUs`. */
+  check(atUs: number): void {
+    const firesUs = this.#armed?.atUs ?? Number.MAX_SAFE_INTEGER
+    assert(this.#hasEnded || firesUs <= atUs, "a timer runs for the role's deadline")
   }
 
   cancel(): void {

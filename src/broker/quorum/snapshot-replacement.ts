@@ -62,6 +62,7 @@ export class SnapshotReplacement {
     const { epoch } = state().election
     if (this.#isDownloading) return queue.post({ type: 'snapshot-given-up', turn })
     this.#isDownloading = true
+    this.#options.observer.enter('fetching-snapshot')
     downloadSnapshot({
       id,
       place: { world, rules, directory: METADATA_DIRECTORY, name: snapshotFileName(id), isDownloaded: true },
@@ -97,6 +98,7 @@ export class SnapshotReplacement {
       return
     }
     queue.hold()
+    this.#options.observer.enter('installing-snapshot')
     const isReplaced = (): void => {
       queue.followAtOnce({ type: 'snapshot-loaded', snapshot: id })
       queue.release()

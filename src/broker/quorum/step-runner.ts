@@ -21,6 +21,7 @@ import type { Effect, RaftEvent } from './raft/raft-events.ts'
 import type { ElectionState, RaftState, ReplicaKey } from './raft/raft-state.ts'
 import type { Surroundings } from './raft/raft-surroundings.ts'
 import { begin, step } from './raft/step.ts'
+import { checkStep } from './raft/step-check.ts'
 import type { Step } from './raft/transitions.ts'
 import type { RequestDesk } from './request-desk.ts'
 import { RoleDeadline } from './role-deadline.ts'
@@ -96,7 +97,10 @@ export class StepRunner {
 
   /** Runs the step for an event. The queue must be held. */
   step(event: RaftEvent): void {
-    this.#take(step(this.#state!, event, this.#surroundings()))
+    const [state, around] = [this.#state!, this.#surroundings()]
+    const next = step(state, event, around)
+    if (this.#options.node.world.checksState) checkStep(state, event, next, around)
+    this.#take(next)
   }
 
   /**
@@ -140,11 +144,23 @@ export class StepRunner {
     }
     this.#deadline.arm(this.#state!.role.deadlineUs)
     this.checkCaughtUp()
+    if (this.#options.node.world.checksState) this.#check(this.#state!)
     this.#options.queue.release()
+  }
+
+  /** Asserts that the effects of a step have brought the node's other parts in line with its state. */
+  #check(state: RaftState): void {
+    const { desk, leadership, log } = this.#options
+    this.#delivery.check(state.highWatermark)
+    this.#deadline.check(state.role.deadlineUs)
+    leadership.check(state, this.#delivery.end)
+    desk.check(state)
+    log.check()
   }
 
   #doDurably(effect: DurableEffect, resume: () => void): void {
     if (effect.type === 'persist') return this.#effects.persist(effect.election, resume)
+    this.#options.node.observer.enter('truncating-metadata')
     this.#effects.truncate(effect.endOffset, () => {
       this.#options.queue.followAtOnce({ type: 'truncated' })
       resume()
@@ -180,9 +196,10 @@ export class StepRunner {
   #answer({ token, request, answer }: Extract<Effect, { type: 'answer' }>): void {
     const { node, desk, queue } = this.#options
     if (request.kind === 'vote' && node.observer.watching) {
-      const { epoch, candidate, isPreVote } = request
+      const { epoch, candidate, isPreVote, lastEpoch, lastOffset } = request
+      const candidateLog = { epoch: lastEpoch, endOffset: lastOffset }
       const isGranted = answer.granted === true
-      node.observer.tell({ type: 'VoteAnswered', epoch, candidateId: candidate.id, isPreVote, isGranted })
+      node.observer.tell({ type: 'VoteAnswered', epoch, candidateId: candidate.id, isPreVote, isGranted, candidateLog })
     }
     const { turn } = this.#state!
     this.#effects.fillIn(request, answer, (whole) => {

@@ -6,6 +6,8 @@
  * keeps a follower in sync under a constant stream of records. Source: Kafka's `Replica`.
  */
 
+import { assert } from '../../world/assert.ts'
+
 /** The follower's state as reported in a fetch. */
 export interface FollowerFetch {
   /** The epoch of the follower's broker, or −1 if the fetch has none. */
@@ -70,6 +72,13 @@ export class FollowerProgress {
     this.#brokerEpoch = brokerEpoch
     this.#fetchedUs = nowUs
     this.#leaderEndThen = leaderEnd
+  }
+
+  /** Asserts what must hold between the fields. */
+  check(leaderEnd: number): void {
+    assert(this.#endOffset <= leaderEnd, "a follower's log ends within the leader's")
+    assert(this.#caughtUpUs <= this.#fetchedUs, 'a follower is caught up only by a fetch')
+    assert(this.#endOffset === UNKNOWN || this.#brokerEpoch !== undefined, "a follower's position comes from a fetch")
   }
 
   /** Whether the follower is caught up, or was at most `lagUs` ago. */

@@ -1,5 +1,6 @@
 /** Assigns each followed partition to the fetcher for its leader. A fetcher stops when it has no partitions left. */
 
+import { assert } from '../../world/assert.ts'
 import { type FetcherOptions, LeaderFetcher } from './leader-fetcher.ts'
 import type { Partition } from './partition.ts'
 
@@ -36,6 +37,18 @@ export class Followers {
     if (leader === undefined) return
     this.#leaders.set(partition, leader)
     if (this.#state === 'running') this.#fetcherOf(leader).follow(partition)
+  }
+
+  /** Asserts that a partition is assigned to the fetcher for its leader, and to no other. */
+  check(partition: Partition): void {
+    if (this.#state !== 'running') return
+    const leader = partition.leaderToFollow
+    assert(this.#leaders.get(partition) === leader, 'a partition is assigned to its leader')
+    assert(leader === undefined || this.#fetchers.has(leader), 'each followed leader has a fetcher')
+    for (const [id, fetcher] of this.#fetchers) {
+      assert(!fetcher.isEmpty, 'a fetcher without partitions is stopped')
+      assert(fetcher.follows(partition) === (id === leader), 'a partition is fetched from its leader only')
+    }
   }
 
   #leave(partition: Partition, leader: number): void {

@@ -10,6 +10,7 @@ import { apis } from '../../protocol/apis.ts'
 import { errorCode } from '../../protocol/errors.ts'
 import type { AlterPartitionResponse } from '../../protocol/messages/56-alter-partition.ts'
 import type { Uuid } from '../../protocol/uuid.ts'
+import { assert } from '../../world/assert.ts'
 import type { Clock } from '../../world/clock.ts'
 import type { AskController } from './ask-controller.ts'
 
@@ -87,6 +88,11 @@ export class IsrChanges {
     this.#waiting.clear()
   }
 
+  /** Asserts that no change waits without a request or a timer. */
+  check(): void {
+    assert(this.#state !== 'idle' || this.#waiting.size === 0, 'a queued ISR change is going to be sent')
+  }
+
   #askSoon(delayUs: number): void {
     if (this.#state !== 'idle' || this.#waiting.size === 0) return
     this.#state = 'pausing'
@@ -104,9 +110,9 @@ export class IsrChanges {
     askController(apis.alterPartition, body, ASK_MS, (response, attempts) => {
       if (this.#state === 'over') return
       for (const waiting of asked.values()) waiting.attempts += attempts
-      this.#state = 'idle'
       const isAnswered = response?.errorCode === errorCode.NONE
       const isDone = isAnswered && this.#answer(asked, response)
+      this.#state = 'idle'
       this.#askSoon(isDone ? 0 : RETRY_US)
     })
   }

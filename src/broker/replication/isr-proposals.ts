@@ -89,6 +89,9 @@ export class IsrProposals {
 
   #onResponse(role: LeaderRole, change: IsrChange, answer: IsrAnswer): void {
     if (!this.#isPending(role, change)) return
+    if (answer.kind === 'unknown' || (answer.kind === 'refused' && answer.wasRetried)) {
+      this.#around.observer.enter('isr-change-in-doubt', { partition: this.#owner.partition.log.directory })
+    }
     if (answer.kind !== 'refused') return this.#adopt(role, answer)
     const isFinal = role.isr.state !== 'growing' || this.#around.rules.isRefusalFinal(answer.wasRetried)
     if (isFinal) this.#withdraw(role, change)

@@ -13,6 +13,7 @@ import { apis } from '../../protocol/apis.ts'
 import { errorCode } from '../../protocol/errors.ts'
 import type { FetchResponse } from '../../protocol/messages/01-fetch.ts'
 import type { Peers } from '../../wire/peers.ts'
+import { assert } from '../../world/assert.ts'
 import type { Timer } from '../../world/clock.ts'
 import type { Address } from '../../world/network.ts'
 import type { World } from '../../world/world.ts'
@@ -88,6 +89,10 @@ export class LeaderFetcher {
     return this.#followed.size === 0
   }
 
+  follows(partition: Partition): boolean {
+    return this.#followed.get(keyOf(partition))?.partition === partition
+  }
+
   /** Adds a partition, or resumes one that can fetch again. */
   follow(partition: Partition): void {
     const key = keyOf(partition)
@@ -113,6 +118,7 @@ export class LeaderFetcher {
     this.#timer = this.#options.world.clock.setTimer(delayUs, () => {
       this.#timer = undefined
       this.#fetch()
+      if (this.#options.world.checksState) this.#check()
     })
   }
 
@@ -126,6 +132,19 @@ export class LeaderFetcher {
       if (beside.size > 0) this.#fetchBeside(beside)
     }
     this.#waitForPause()
+  }
+
+  /** Asserts that no partition is left waiting: it is being fetched, or something will wake the fetcher. */
+  #check(): void {
+    const nowUs = this.#options.world.clock.monotonicUs()
+    for (const [key, followed] of this.#followed) {
+      assert(followed.partition.leaderToFollow === this.#leaderId, "a fetcher has only its leader's partitions")
+      if (followed.readyUs > nowUs) {
+        assert(this.#timer !== undefined || this.#underWay !== undefined, 'a fetcher wakes up after a backoff')
+      } else if (followed.partition.fetchPosition !== undefined) {
+        assert(this.#underWay?.get(key)?.followed === followed || this.#besideUnderWay, 'a ready partition is fetched')
+      }
+    }
   }
 
   #isUnderWay(key: string, { followed }: Asked): boolean {
@@ -212,6 +231,7 @@ export class LeaderFetcher {
     this.#pause(followed)
     const address = this.#options.addressOf(this.#leaderId)
     if (address === undefined) return
+    observer.enter('offset-out-of-range', { partition: partition.log.directory })
     askRange({ peers: peersBeside, address, nodeId, timeoutMs: this.#timeoutMs }, partition, (range) => {
       const now = partition.fetchPosition
       if (range === undefined || now === undefined || !rules.isAnswerTo(position, now) || this.#isStopped) return

@@ -128,6 +128,19 @@ export class LeaderRole {
     return best?.id
   }
 
+  /** Asserts what must hold between the fields, for a log that ends at `endOffset`. */
+  check(endOffset: number): void {
+    const { state, committed, asked } = this.#isr
+    const isReplica = (id: number): boolean => id === this.#nodeId || this.#followers.has(id)
+    assert(this.since <= this.#epoch && this.#epochStart <= endOffset, 'the epoch of a leader starts within its log')
+    assert(committed.includes(this.#nodeId) && asked.includes(this.#nodeId), 'a leader is in its ISR')
+    assert(committed.every(isReplica) && asked.every(isReplica), 'the ISR consists of replicas')
+    const growth = Math.sign(asked.length - committed.length)
+    assert(growth === { shrinking: -1, committed: 0, growing: 1 }[state], 'a pending ISR change changes the ISR')
+    assert(!this.#followers.has(this.#nodeId), 'a leader is not its own follower')
+    for (const progress of this.#followers.values()) progress.check(endOffset)
+  }
+
   #assign({ replicas }: Assignment): void {
     for (const id of [...this.#followers.keys()]) if (!replicas.includes(id)) this.#followers.delete(id)
     for (const id of replicas) {

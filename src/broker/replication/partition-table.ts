@@ -1,5 +1,6 @@
 /** The partitions that have a log on this broker, by topic and index. */
 
+import { assert } from '../../world/assert.ts'
 import type { Partition } from './partition.ts'
 
 export class PartitionTable {
@@ -26,6 +27,7 @@ export class PartitionTable {
   add(partition: Partition): void {
     const { topic, index } = partition
     const siblings = this.#byTopic.get(topic)
+    assert(siblings?.has(index) !== true, 'a broker has one replica of a partition')
     if (siblings === undefined) this.#byTopic.set(topic, new Map([[index, partition]]))
     else siblings.set(index, partition)
   }

@@ -97,7 +97,7 @@ export class Partition {
       leadsIn: (role) => this.#role === role && !this.#isRemoved,
       isrSettled: (partitionEpoch) => {
         this.#partitionEpoch = partitionEpoch
-        this.#advance()
+        this.#isrChanged()
         options.changed(this)
       },
     })
@@ -288,6 +288,11 @@ export class Partition {
     const isOld = fetch.brokerEpoch >= 0 && registered?.fenced === false && registered.brokerEpoch > fetch.brokerEpoch
     if (isOld) return errorCode.NOT_LEADER_OR_FOLLOWER
     const before = { endOffset: progress.endOffset, logStartOffset: progress.logStartOffset }
+    const { observer } = this.#around
+    if (observer.watching) {
+      const about = { partition: this.log.directory, follower, previousOffset: before.endOffset }
+      observer.tell({ type: 'FollowerFetched', ...about, ...fetch })
+    }
     progress.fetched(fetch, this.log.endOffset, this.#around.clock.monotonicUs())
     this.#proposals.grow(role, follower, progress)
     // Also without progress: a follower that held the high watermark back may have stopped counting.
@@ -353,6 +358,7 @@ export class Partition {
     )
     this.#isCutting = true
     const { log } = this
+    this.#around.observer.enter('truncating', { partition: log.directory })
     const isOver = (): void => {
       this.#isCutting = false
       this.#highWatermark = Math.min(Math.max(this.#highWatermark, log.startOffset), log.endOffset)
@@ -369,6 +375,16 @@ export class Partition {
       if (!(error instanceof DiskError)) throw error
       this.#around.clock.setTimer(CUT_AGAIN_US, isOver)
     })
+  }
+
+  /** Asserts what must hold between the fields at the end of a step. */
+  check(): void {
+    const [role, { startOffset, endOffset }] = [this.#role, this.log]
+    if (this.#isCutting) return assert(role.kind === 'follower', 'a leader does not truncate its log')
+    assert(this.#postponed === undefined, 'metadata is postponed only during a truncation')
+    assert(startOffset <= this.#highWatermark && this.#highWatermark <= endOffset, 'the high watermark is in the log')
+    if (role.kind === 'leader') role.check(endOffset)
+    else assert(role.leaderId !== this.#around.nodeId, 'a replica does not follow itself')
   }
 
   /** Handles the events that arrived during the truncation. */
@@ -400,7 +416,19 @@ export class Partition {
       this.#tellRole()
       this.#around.followingChanged(this)
     }
+    this.#isrChanged()
+  }
+
+  /** Called when a leader has adopted an ISR. */
+  #isrChanged(): void {
+    const [role, partition, { observer }] = [this.#role, this.log.directory, this.#around]
+    assert(role.kind === 'leader', 'only a leader has an ISR')
+    if (observer.watching) {
+      observer.tell({ type: 'IsrAdopted', partition, partitionEpoch: this.#partitionEpoch, isr: role.isr.committed })
+    }
     this.#advance()
+    if (!this.#hasEnoughInSync) observer.enter('under-min-isr', { partition })
+    if (this.isHighWatermarkLagging) observer.enter('high-watermark-lagging', { partition })
   }
 
   #followLeader({ leader, leaderEpoch }: Assignment): void {

@@ -10,6 +10,7 @@
 
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
 import type { Uuid } from '../../protocol/uuid.ts'
+import { assert } from '../../world/assert.ts'
 import type { Timer } from '../../world/clock.ts'
 import type { World } from '../../world/world.ts'
 import type { BrokerSettings } from '../config/broker-settings.ts'
@@ -204,6 +205,7 @@ export class Partitions {
       this.fetches.check(partition)
       this.deletions.check(partition)
       this.#watchers.get(partition.topic)?.(partition)
+      if (this.#options.world.checksState) this.#check(partition)
     }
   }
 
@@ -249,6 +251,15 @@ export class Partitions {
   /** Retries creating the logs that could not be created. */
   retryFailedLogs(): void {
     for (const directory of [...this.#unmade.keys()]) this.#makeAgain(directory)
+  }
+
+  /** Asserts what must hold for a partition that has changed. */
+  #check(partition: Partition): void {
+    const isInTable = this.#made.get(partition.topic, partition.index) === partition
+    assert(isInTable !== partition.isRemoved, 'a partition is in the table until it is removed')
+    if (isInTable) partition.check()
+    this.#followers.check(partition)
+    this.#isrChanges.check()
   }
 
   async #loadLogs(): Promise<void> {
@@ -345,13 +356,22 @@ export class Partitions {
   #configure(name: string): void {
     const topic = this.#options.image.topic(name)
     if (topic === undefined) return
-    for (const { log } of this.#made.of(name)) log.configure(this.#configOf(topic))
+    for (const { log } of this.#made.of(name)) {
+      log.configure(this.#configOf(topic))
+      this.#traceConfig(log)
+    }
+  }
+
+  #traceConfig({ directory: partition, config }: PartitionLog): void {
+    const { observer } = this.#options
+    if (observer.watching) observer.tell({ type: 'ReplicaConfigured', partition, config })
   }
 
   /** Removes a partition and its log, and completes its delayed operations. */
   #remove(partition: Partition): void {
     const { log } = partition
     this.#made.remove(partition)
+    this.#options.observer.enter('removing-replica', { partition: log.directory })
     partition.remove(() => {
       log.onFlushed(() => undefined)
       this.#options.directory.remove(log, log.config.fileDeleteDelayMs, () => this.#makeAgain(log.directory))
@@ -399,6 +419,7 @@ export class Partitions {
     const about = { topic: topic.name, topicId: topic.id, index, assignment: topic.partitions[index]! }
     const partition = new Partition({ ...this.#around, ...about, log, highWatermark })
     this.#made.add(partition)
+    this.#traceConfig(log)
     log.onFlushed(() => {
       partition.flushed()
       this.completeWaiting()

@@ -130,7 +130,9 @@ function inSlices(
     controller.decide(slice, (refusal) => {
       if (isLast || refusal !== undefined) end(refusal)
     })
-    if (!isLast) controller.options.world.clock.setTimer(0, () => controller.perform(step))
+    if (isLast) return
+    controller.options.observer.enter('change-in-slices')
+    controller.options.world.clock.setTimer(0, () => controller.perform(step))
   }
   controller.perform(step)
 }

@@ -72,6 +72,7 @@ export function alterReassignments(
         return { partitionIndex, errorCode: errorCode.NONE, errorMessage: null }
       }),
     }))
+    if (records.length > 0) controller.options.observer.enter('reassigning')
     controller.decide(records, (refusal) => done(refusal ?? outcomes))
   })
 }

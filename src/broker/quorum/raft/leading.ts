@@ -8,7 +8,7 @@
 import { errorCode } from '../../../protocol/errors.ts'
 import { answerOf } from './elections.ts'
 import type { FetchRequest, LogEnd, PeerAnswer } from './raft-events.ts'
-import type { Leader, RaftState } from './raft-state.ts'
+import { type Leader, OBSERVERS_MAX, type RaftState, type ReplicaProgress } from './raft-state.ts'
 import { isMajority, otherVoters, type Surroundings } from './raft-surroundings.ts'
 import { andThen, beginEpoch, checkQuorumDeadline, resign, type Step, sendTo, unchanged } from './transitions.ts'
 
@@ -117,7 +117,10 @@ function heardFrom(role: Leader, around: Surroundings, id: number): Leader {
   return { ...role, heard: [], deadlineUs: checkQuorumDeadline(around) }
 }
 
-function withProgress(role: Leader, { log, nowUs }: Surroundings, { replica, offset }: FetchRequest): Leader {
+/** Records a replica's position. A fetch with a negative id comes from a client that is no replica. */
+function withProgress(role: Leader, around: Surroundings, { replica, offset }: FetchRequest): Leader {
+  if (replica.id < 0) return role
+  const { log, nowUs, voters } = around
   const known = role.replicas.get(replica.id)
   const isCaughtUp = offset >= log.endOffset
   const progress = {
@@ -126,7 +129,17 @@ function withProgress(role: Leader, { log, nowUs }: Surroundings, { replica, off
     lastFetchUs: nowUs,
     lastCaughtUpUs: isCaughtUp ? nowUs : (known?.lastCaughtUpUs ?? -1),
   }
-  return { ...role, replicas: new Map(role.replicas).set(replica.id, progress) }
+  const replicas = new Map(role.replicas).set(replica.id, progress)
+  if (known === undefined) dropExcessObserver(replicas, voters)
+  return { ...role, replicas }
+}
+
+/** If there are too many observers, forgets the one that has been silent for the longest time. */
+function dropExcessObserver(replicas: Map<number, ReplicaProgress>, voters: readonly number[]): void {
+  const observers = [...replicas].filter(([id]) => !voters.includes(id))
+  if (observers.length <= OBSERVERS_MAX) return
+  const [id] = observers.reduce((oldest, each) => (each[1].lastFetchUs < oldest[1].lastFetchUs ? each : oldest))
+  replicas.delete(id)
 }
 
 function answerFetch(state: RaftState, token: number, request: FetchRequest, answer: PeerAnswer): Step {

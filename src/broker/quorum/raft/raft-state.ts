@@ -65,6 +65,9 @@ export interface Leader {
   readonly heard: readonly number[]
 }
 
+/** The most observers whose progress a leader tracks. Only DescribeQuorum needs it. */
+export const OBSERVERS_MAX = 1000
+
 /** A replica's progress: it has flushed everything below `endOffset`. Times are on the leader's clock. */
 export interface ReplicaProgress {
   readonly directoryId: Uuid

@@ -20,8 +20,8 @@ beforeEach(async () => {
   const image = new MetadataImage()
   cluster.follow(image)
   const { controller, clusterId } = cluster
-  const { settings } = controller.options
-  services = { controller, image, settings, clusterId, nodeId: 2 } as unknown as Services
+  const { settings, observer } = controller.options
+  services = { controller, image, settings, observer, clusterId, nodeId: 2 } as unknown as Services
   await cluster.join(2, 3)
 })
 

@@ -39,7 +39,7 @@ it('a broker tells of its part in a partition when it gets, leads, follows or lo
     return events.flatMap((event) => (event.type === 'ReplicaRoleChanged' ? [[event.role, event.leaderEpoch]] : []))
   }
   const ledBy = (leader: number): MetadataRecord =>
-    decoded({ type: 'PartitionChangeRecord', version: 0, topicId, partitionId: 0, leader })
+    decoded({ type: 'PartitionChangeRecord', version: 0, topicId, partitionId: 0, leader, isr: [1, 2] })
 
   expect(roles(topicRecord('orders', topicId), partitionRecord(topicId, 0, [1, 2]))).toEqual([['leader', 0]])
   expect(roles(ledBy(2))).toEqual([['follower', 1]])

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import type { FetchRequest } from '../../../../../src/broker/quorum/raft/raft-events.ts'
-import type { RaftState } from '../../../../../src/broker/quorum/raft/raft-state.ts'
+import { OBSERVERS_MAX, type RaftState } from '../../../../../src/broker/quorum/raft/raft-state.ts'
 import type { Surroundings } from '../../../../../src/broker/quorum/raft/raft-surroundings.ts'
 import { step } from '../../../../../src/broker/quorum/raft/step.ts'
 import { quorumRules } from '../../../../../src/broker/quorum/rules.ts'
@@ -77,6 +77,18 @@ describe('a fetch', () => {
     const taken = asks(leader, around, fetchRequest({ offset, lastEpoch }))
     expect(answerIn(taken)).toMatchObject({ error: errorCode.NONE, fetched: { diverging } })
     expect(taken.state.role).toMatchObject({ replicas: new Map() })
+  })
+
+  it('from a client that is no replica is served, but not tracked', () => {
+    expect(fetches(leader, -1, 3).state.role).toMatchObject({ replicas: new Map() })
+  })
+
+  it('from one observer too many makes the leader forget the most silent one, and never a voter', () => {
+    let { state } = fetches(leader, 2, 3)
+    for (let id = 10; id <= 10 + OBSERVERS_MAX; id++) state = fetches(state, id, 3, {}, { ...around, nowUs: id }).state
+    const ids = state.role.kind === 'leader' ? [...state.role.replicas.keys()] : []
+    expect(ids).toHaveLength(1 + OBSERVERS_MAX)
+    expect(ids.slice(0, 2)).toEqual([2, 11])
   })
 
   it('tells who fetches: directory, offset, and when it last had everything', () => {

@@ -1,0 +1,18 @@
+/** Traces the requests that the controller decides on, whether they arrive directly, in an envelope or from this node. */
+
+import type { Handler } from './services.ts'
+
+/** The same handler, which also reports each request and its response. */
+export function traced(inner: Handler): Handler {
+  const api = inner.api.key
+  const handle: Handler['handle'] = (services, context, request, answer) => {
+    const { observer } = services
+    if (!observer.watching) return inner.handle(services, context, request, answer)
+    observer.tell({ type: 'ControllerRequestStarted', api, version: context.apiVersion, request })
+    inner.handle(services, context, request, (response) => {
+      observer.tell({ type: 'ControllerRequestAnswered', api, request, response })
+      answer(response)
+    })
+  }
+  return { api: inner.api, handle }
+}

@@ -1,0 +1,195 @@
+/**
+ * The postconditions of a Raft step: every change of the state has a cause in the event, and the effects that it needs.
+ * A lost effect or a wrong deadline usually costs only a timeout, so nothing outside the node would notice it.
+ *
+ * The safety rules in `../rules.ts` are not repeated here.
+ */
+
+import { errorCode } from '../../../protocol/errors.ts'
+import { assert } from '../../../world/assert.ts'
+import { type Effect, NOBODY, type PeerRequest, type RaftEvent } from './raft-events.ts'
+import type { Follower, Leader, RaftState } from './raft-state.ts'
+import { isMajority, isVoter, otherVoters, type Surroundings } from './raft-surroundings.ts'
+import { checkState } from './state-check.ts'
+import type { Step } from './transitions.ts'
+
+interface Transition {
+  readonly before: RaftState
+  readonly event: RaftEvent
+  readonly after: RaftState
+  readonly effects: readonly Effect[]
+  readonly around: Surroundings
+}
+
+/** Call it before the effects are executed. @throws {AssertionFailed} */
+export function checkStep(before: RaftState, event: RaftEvent, step: Step, around: Surroundings): void {
+  const { state: after, effects } = step
+  const transition = { before, event, after, effects, around }
+  checkState(after, around)
+  checkDurableState(transition)
+  checkResponse(transition)
+  if (after.turn !== before.turn) return checkNewRole(transition)
+  assert(after.role.kind === before.role.kind, 'a new role starts a new turn')
+  checkNoChangeWasDue(transition)
+  if (before.role.kind === 'leader' && after.role.kind === 'leader') checkLeading(transition, before.role, after.role)
+  if (before.role.kind === 'follower' && after.role.kind === 'follower') {
+    checkFetchTimeout(transition, before.role, after.role)
+    checkFetching(transition, before.role, after.role)
+  }
+}
+
+function checkDurableState({ before, event, after, effects }: Transition): void {
+  const [old, next] = [before.election, after.election]
+  assert(next.epoch >= old.epoch, 'the epoch of a node never decreases')
+  if (next.epoch === old.epoch) {
+    assert(old.votedFor === undefined || old.votedFor.id === next.votedFor?.id, 'a vote lasts for its epoch')
+    assert(old.leaderId === NOBODY || old.leaderId === next.leaderId, 'a known leader lasts for its epoch')
+  }
+  const isChanged = next.epoch > old.epoch || next.leaderId !== old.leaderId || next.votedFor?.id !== old.votedFor?.id
+  assert(has(effects, 'persist') === isChanged, 'the election state is persisted if and only if it changes')
+  assert(has(effects, 'role-changed') === (after.turn !== before.turn), 'each new role is announced')
+  assert(after.highWatermark >= before.highWatermark, 'the metadata high watermark never decreases')
+  if (event.type === 'snapshot-loaded') {
+    return assert(after.highWatermark >= event.snapshot.endOffset, 'the records of a snapshot are committed')
+  }
+  const isRaised = after.highWatermark > before.highWatermark
+  assert(has(effects, 'commit') === isRaised, 'records are delivered if and only if the high watermark rises')
+}
+
+function checkResponse({ before, event, after, effects }: Transition): void {
+  const responses = effects.filter((effect) => effect.type === 'answer' || effect.type === 'hold')
+  if (event.type !== 'request') return assert(responses.length === 0, 'only a request gets a response')
+  const [response] = responses
+  assert(responses.length === 1 && response?.token === event.token, 'a request gets one response, or is held')
+  if (response.type === 'hold') return assert(!event.isLast, 'a fetch is not held beyond its maximum wait')
+  const { request } = event
+  const { error, epoch, leaderId, granted } = response.answer
+  assert(epoch === after.election.epoch && leaderId === after.election.leaderId, 'a response names the current leader')
+  if (error === errorCode.FENCED_LEADER_EPOCH) assert(request.epoch < epoch, 'only an older epoch is fenced')
+  if (error !== errorCode.NONE) return assert(after.turn === before.turn, 'a refused request changes no role')
+  assert(request.epoch <= epoch, 'a node adopts the epoch of a request that it accepts')
+  if (request.kind !== 'vote' || !request.isPreVote || granted !== true) return
+  const { role } = after
+  const knowsLiveLeader = role.kind === 'leader' || (role.kind === 'follower' && role.hasFetched)
+  assert(!knowsLiveLeader, 'a node that has a live leader grants no pre-vote')
+}
+
+/** The step has kept the role, so the event must not have called for another. */
+function checkNoChangeWasDue({ before, event, after, around }: Transition): void {
+  const { election, role } = before
+  if (event.type === 'deadline' && around.nowUs >= role.deadlineUs) {
+    assert(after.role.deadlineUs > around.nowUs, 'a deadline that has passed is acted on')
+  }
+  if (event.type === 'resign') assert(role.kind !== 'leader' || election.epoch !== event.epoch, 'a leader can resign')
+  if (event.type !== 'answered' || event.answer === undefined) return
+  const { epoch, leaderId } = event.answer
+  assert(epoch <= election.epoch, 'a node adopts a later epoch from any response')
+  const namesLeader = epoch === election.epoch && otherVoters(around).includes(leaderId)
+  assert(!namesLeader || election.leaderId !== NOBODY, 'a node without a leader follows the one that a response names')
+}
+
+function checkNewRole(transition: Transition): void {
+  const { before, event, after, effects, around } = transition
+  const { role } = after
+  const { nowUs, timeouts, log } = around
+  const reachesAll = (kind: PeerRequest['kind']): boolean =>
+    otherVoters(around).every((id) => sent(effects, kind).some(({ to, turn }) => to === id && turn === after.turn))
+  if (event.type === 'deadline') assert(nowUs >= before.role.deadlineUs, 'a role does not time out early')
+  switch (role.kind) {
+    case 'prospective':
+    case 'candidate':
+      assert(event.type === 'deadline' || winsMajority(transition), 'an election follows a timeout or a pre-vote')
+      assert(reachesAll('vote'), 'a node asks every other voter for its vote')
+      return assert(role.deadlineUs >= nowUs + timeouts.electionUs, 'an election lasts for an election timeout')
+    case 'leader':
+      assert(isMajority(around, 1) || winsMajority(transition), 'a leader has the votes of a majority')
+      assert(role.epochStart === log.endOffset, 'an epoch starts at the log end')
+      assert(has(effects, 'append-leader-change') && reachesAll('begin-epoch'), 'a leader announces its epoch')
+      return assert(role.deadlineUs > nowUs + timeouts.fetchUs, 'a new leader waits for its followers')
+    case 'resigned':
+      assert(before.role.kind === 'leader', 'only a leader resigns')
+      assert(event.type === 'deadline' || event.type === 'resign', 'a leader resigns on request or after a timeout')
+      return assert(reachesAll('end-epoch'), 'a leader announces its resignation')
+    case 'follower':
+      assert(!role.hasFetched, 'a new follower has not heard from its leader')
+      return assert(role.isFetching === log.heldEnd >= log.endOffset, 'a new follower fetches when its log is flushed')
+    case 'unattached':
+      return assert(isVoter(around) || role.deadlineUs <= nowUs, 'an observer looks for a leader at once')
+  }
+}
+
+/** Whether the event is the vote that completes a majority. */
+function winsMajority({ before, event, around }: Transition): boolean {
+  const { role, turn } = before
+  if (role.kind !== 'prospective' && role.kind !== 'candidate') return false
+  if (event.type !== 'answered' || event.turn !== turn || event.answer?.granted !== true) return false
+  return isMajority(around, new Set([...role.granted, event.by]).size)
+}
+
+function checkLeading({ event, after, effects, around }: Transition, old: Leader, next: Leader): void {
+  const { self, log, voters, rules, nowUs, timeouts } = around
+  const isRefused = effects.some((effect) => effect.type === 'answer' && effect.answer.error !== errorCode.NONE)
+  const fetch = event.type === 'request' && event.request.kind === 'fetch' && !isRefused ? event.request : undefined
+  const contact = event.type === 'asked-for-snapshot' ? event.replicaId : fetch?.replica.id
+  if (contact !== undefined && otherVoters(around).includes(contact)) {
+    const isRenewed = next.deadlineUs > nowUs + timeouts.fetchUs && next.heard.length === 0
+    const isEnough = isMajority(around, new Set([self.id, contact, ...old.heard]).size)
+    assert(isEnough ? isRenewed : next.heard.includes(contact), "a voter's fetch counts for check-quorum")
+    assert(isEnough || next.deadlineUs === old.deadlineUs, 'only a majority renews check-quorum')
+  } else if (event.type !== 'deadline') assert(next.deadlineUs === old.deadlineUs, 'only voters renew check-quorum')
+  if (event.type !== 'log-moved' && next.replicas === old.replicas) return
+  const ends = voters.map((id) => (id === self.id ? log.heldEnd : (next.replicas.get(id)?.endOffset ?? 0)))
+  for (const end of ends) {
+    const isOnMajority = isMajority(around, ends.filter((other) => other >= end).length)
+    const isCommittable = isOnMajority && rules.mayCommit(end, next.epochStart)
+    assert(!isCommittable || end <= after.highWatermark, 'a leader commits all that a majority has flushed')
+  }
+}
+
+function checkFetchTimeout({ before, event, effects, around }: Transition, old: Follower, next: Follower): void {
+  const isCurrent = 'turn' in event && (event.turn === before.turn || !around.rules.ignoresStaleFetches)
+  const isFetched = isCurrent && event.type === 'answered' && event.answer?.fetched !== undefined
+  if (isFetched || (event.type === 'snapshot-goes-on' && event.turn === before.turn)) {
+    assert(next.hasFetched || !isFetched, 'a successful fetch shows that the leader is alive')
+    return assert(next.deadlineUs === around.nowUs + around.timeouts.fetchUs, 'a live leader renews the fetch timeout')
+  }
+  const isAccepted = effects.some((effect) => effect.type === 'answer' && effect.answer.error === errorCode.NONE)
+  if (event.type !== 'request' || event.request.kind !== 'end-epoch' || !isAccepted) {
+    return assert(next.deadlineUs === old.deadlineUs, 'only the leader changes the fetch timeout')
+  }
+  const isSuccessor = event.request.successors[0] === around.self.id
+  const waitUs = isSuccessor ? 0 : around.timeouts.electionBackoffMaxUs
+  assert(!next.hasFetched && next.deadlineUs <= around.nowUs + waitUs, 'a resignation leads to an election')
+}
+
+function checkFetching({ before, event, after, effects, around }: Transition, old: Follower, next: Follower): void {
+  const { log, rules } = around
+  const fetches = sent(effects, 'fetch')
+  const isCurrent = 'turn' in event && event.turn === before.turn
+  const hasResponse = isCurrent && event.type === 'answered' && event.request.kind === 'fetch'
+  const endsFetch = hasResponse || (isCurrent && event.type === 'snapshot-given-up') || event.type === 'snapshot-loaded'
+  const endsWrite = event.type === 'log-moved' || event.type === 'append-refused' || event.type === 'truncated'
+  if (endsFetch || (endsWrite && !old.isFetching)) {
+    const continues = (['append-fetched', 'truncate', 'fetch-snapshot', 'fail'] as const).some((t) => has(effects, t))
+    const awaitsFlush = log.heldEnd < log.endOffset
+    assert(continues || awaitsFlush || fetches.length === 1, 'a follower keeps fetching')
+  } else if (rules.ignoresStaleFetches && event.type !== 'truncated') {
+    assert(fetches.length === 0, 'a follower has one fetch in flight')
+  }
+  for (const { request, delayUs } of fetches) {
+    assert(next.isFetching && log.heldEnd === log.endOffset, 'a follower fetches only after it has flushed its log')
+    assert(request.kind === 'fetch' && request.offset === log.endOffset, 'a follower fetches at its log end')
+    const isKnown = after.highWatermark >= Math.min(next.leaderHighWatermark, log.endOffset)
+    assert(isKnown || delayUs > 0, "a follower adopts the leader's high watermark before it fetches again")
+    const hasFailed = hasResponse && event.answer?.fetched === undefined
+    assert(!hasFailed || delayUs === around.timeouts.retryBackoffUs, 'a follower backs off after a failed fetch')
+  }
+}
+
+function has(effects: readonly Effect[], type: Effect['type']): boolean {
+  return effects.some((effect) => effect.type === type)
+}
+
+function sent(effects: readonly Effect[], kind: PeerRequest['kind']): Extract<Effect, { type: 'send' }>[] {
+  return effects.filter((effect) => effect.type === 'send').filter(({ request }) => request.kind === kind)
+}
