@@ -1,0 +1,85 @@
+/**
+ * Finds out which changes `samsa chaos` would catch within a budget of CPU time, seed by seed.
+ *
+ * Each seed first runs on the normal build, which gives its cost, and then on the planted build with all switches off,
+ * which must give the same hash and shows which changes the seed reaches. Only those are run. Every change is charged
+ * for every seed, whether it was run or not.
+ *
+ * Changes that rarely alter a run are tried together. If that run has the normal hash and no violation, it counts for
+ * all of them; otherwise the group is halved. So a change is only ever caught in a run of its own.
+ */
+
+import type { Change } from './changes.ts'
+import type { RunSeed, SeedRun } from './seed-runner.ts'
+
+/** A run is given up after this CPU time, or after ten times its normal cost if that is more. */
+const RUN_SECONDS_MAX = 15
+/** A change runs alone until it has been in this many runs for each one that it altered, and this many more. */
+const RUNS_PER_ALTERED = 3
+
+export interface Trial extends Change {
+  /** How many seeds have reached the change, and how many of them had another hash because of it. */
+  reached: number
+  altered: number
+  /** What the altered runs cost beyond the normal ones. It may be negative. */
+  extraSeconds: number
+  /** `seconds` includes all earlier seeds. Without a violation, the run exceeded its CPU time or its memory. */
+  end?: { readonly seed: number; readonly seconds: number; readonly violation: string | null }
+}
+
+/** Plain data, so that it can be saved after each seed and resumed. */
+export interface Measurement {
+  readonly commit: string
+  readonly sampleSeed: number
+  /** How many changes were possible. */
+  readonly sites: number
+  /** Seeds 1 to `seeds` are done, and cost `seconds` on the normal build. */
+  seeds: number
+  seconds: number
+  readonly trials: readonly Trial[]
+}
+
+export interface Builds {
+  readonly normal: RunSeed
+  readonly planted: RunSeed
+}
+
+/** Runs the next seed and updates the measurement. Throws if the seed fails without a change. */
+export async function measureNextSeed(measurement: Measurement, builds: Builds): Promise<void> {
+  const seed = measurement.seeds + 1
+  const unchanged = { seed, on: [], secondsMax: 600 }
+  const normal = await builds.normal(unchanged)
+  if (normal?.violation !== null)
+    throw new Error(`Seed ${seed} fails without a change: ${normal?.violation ?? 'it does not end'}`)
+  const probe = await builds.planted(unchanged)
+  if (probe?.hash !== normal.hash)
+    throw new Error(`Seed ${seed} has another hash on the planted build with all switches off.`)
+
+  const { trials } = measurement
+  const open = probe.reached.filter((index) => trials[index]!.end === undefined).sort((a, b) => a - b)
+  const isQuiet = (index: number) => trials[index]!.reached >= RUNS_PER_ALTERED * (trials[index]!.altered + 1)
+  const groups = [open.filter(isQuiet), ...open.filter((index) => !isQuiet(index)).map((index) => [index])]
+  const secondsMax = Math.max(RUN_SECONDS_MAX, 10 * normal.seconds)
+  for (let on = groups.pop(); on !== undefined; on = groups.pop()) {
+    if (on.length === 0) continue
+    const run = await builds.planted({ seed, on, secondsMax })
+    // One change can keep the run from reaching another one.
+    const isNormal =
+      run?.hash === normal.hash && run.violation === null && on.every((index) => run.reached.includes(index))
+    if (isNormal) for (const index of on) trials[index]!.reached++
+    else if (on.length > 1) groups.push(on.slice(0, on.length >> 1), on.slice(on.length >> 1))
+    else noteRun(measurement, trials[on[0]!]!, normal, run)
+  }
+  measurement.seeds = seed
+  measurement.seconds += normal.seconds
+}
+
+function noteRun(measurement: Measurement, trial: Trial, normal: SeedRun, run: SeedRun | undefined): void {
+  trial.reached++
+  trial.altered++
+  // The planted process is often cold, so the normal run is the better measure of what an event costs.
+  if (run !== undefined) trial.extraSeconds += normal.seconds * (run.events / normal.events - 1)
+  if (run?.violation === null) return
+  const seconds = measurement.seconds + normal.seconds + trial.extraSeconds
+  trial.end = { seed: measurement.seeds + 1, seconds, violation: run?.violation ?? null }
+}

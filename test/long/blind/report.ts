@@ -1,0 +1,79 @@
+/** The report of a blind measurement: the survivors with their labels, and the share of changes that were caught. */
+
+import { FOLDERS, folderOf } from './build.ts'
+import type { Measurement, Trial } from './measurement.ts'
+
+/**
+ * Why a change survives.
+ *
+ * - `equivalent`: no client or operator could tell the changed broker from the correct one.
+ * - `harmless`: the broker behaves differently but is still correct, such as a timer that fires a microsecond later.
+ * - `never reached`: it is a bug, and no plan creates the situation in which it shows.
+ * - `not judged`: it is a bug that shows in a run, and no invariant objects.
+ */
+export type SurvivorClass = 'equivalent' | 'harmless' | 'never reached' | 'not judged'
+
+/** By the id of the change. */
+export type Labels = Readonly<Record<string, { readonly class: SurvivorClass; readonly reason: string }>>
+
+export interface Report {
+  readonly lines: readonly string[]
+  /** Of the changes that are not labelled as equivalent. */
+  readonly caughtPercent: number
+}
+
+/** A run that never ends or exhausts the memory is not caught, because `samsa chaos --jobs 1` would print no failure. */
+export function reportOf(measurement: Measurement, labels: Labels, budgetSeconds: number): Report {
+  const { trials, seeds, seconds } = measurement
+  const isCaught = ({ end }: Trial) => end !== undefined && end.violation !== null && end.seconds <= budgetSeconds
+  const without = (...classes: readonly (SurvivorClass | undefined)[]) =>
+    trials.filter((trial) => isCaught(trial) || !classes.includes(labels[trial.id]?.class))
+  const percent = (some: readonly Trial[]) => (100 * some.filter(isCaught).length) / Math.max(some.length, 1)
+  const row = (name: string, some: readonly Trial[]) =>
+    `  ${name.padEnd(32)} ${percent(some).toFixed(1).padStart(5)} %  ${some.filter(isCaught).length} of ${some.length}`
+
+  const survivors = trials.filter((trial) => !isCaught(trial))
+  const unlabelled = survivors.filter(({ id }) => labels[id] === undefined).length
+  const counted = without('equivalent')
+  const kinds = [...new Set(trials.map(({ kind }) => kind))].sort()
+  const lines = [
+    ...survivors.flatMap((trial) => survivorLines(trial, labels)),
+    `Sample ${measurement.sampleSeed}: ${trials.length} of ${measurement.sites} possible changes at commit ${measurement.commit}.`,
+    `Seeds 1 to ${seeds} cost ${seconds.toFixed(1)} s of CPU. Caught within ${budgetSeconds} s:`,
+    row('all changes', trials),
+    row('without equivalent ones', counted),
+    ...FOLDERS.map((name) =>
+      row(
+        `  ${name}`,
+        counted.filter(({ path }) => folderOf(path) === name),
+      ),
+    ),
+    ...kinds.map((name) =>
+      row(
+        `  ${name}`,
+        counted.filter(({ kind }) => kind === name),
+      ),
+    ),
+    row('without harmless ones as well', without('equivalent', 'harmless')),
+    `The classes are model-labelled. ${unlabelled} of ${survivors.length} survivors have no label and count as missed bugs.`,
+  ]
+  return { lines, caughtPercent: percent(counted) }
+}
+
+function survivorLines(trial: Trial, labels: Labels): readonly string[] {
+  const label = labels[trial.id]
+  const marked = (mark: string, text: string) => text.split('\n').map((line) => `  ${mark} ${line}`)
+  return [
+    `${trial.path}:${trial.line} ${trial.kind} (${trial.id}): ${observed(trial)}`,
+    ...marked('-', trial.before),
+    ...marked('+', trial.after),
+    ...(label === undefined ? [] : [`  ${label.class}: ${label.reason}`]),
+    '',
+  ]
+}
+
+function observed({ reached, altered, end }: Trial): string {
+  if (end?.violation === null) return `seed ${end.seed} runs out of time or memory`
+  if (end !== undefined) return `caught too late, by seed ${end.seed} after ${end.seconds.toFixed(1)} s`
+  return reached === 0 ? 'no seed reaches it' : `it alters ${altered} of the ${reached} runs that reach it`
+}

@@ -1,0 +1,82 @@
+/** Runs default seeds in a child process on a copy of the build, and replaces the process if a run kills it. */
+
+import { type ChildProcess, fork } from 'node:child_process'
+import { once } from 'node:events'
+import { join } from 'node:path'
+
+/** About ten times what the correct broker needs. */
+const HEAP_MEGABYTES_MAX = 2048
+
+export interface SeedRequest {
+  readonly seed: number
+  /** The changes to switch on. */
+  readonly on: readonly number[]
+  /** The CPU time after which the run is given up. */
+  readonly secondsMax: number
+}
+
+export interface SeedRun {
+  readonly hash: string
+  readonly events: number
+  /** CPU time of all threads. */
+  readonly seconds: number
+  /** The changes that made a difference in this run, or would have. */
+  readonly reached: readonly number[]
+  /** The names of the run's coverage counters. */
+  readonly counters: readonly string[]
+  /** What `samsa chaos` would report. */
+  readonly violation: string | null
+}
+
+/** Resolves with undefined if the run exceeded its CPU time or its memory. */
+export type RunSeed = (request: SeedRequest) => Promise<SeedRun | undefined>
+
+export class SeedRunner {
+  readonly #build: string
+  readonly #env: NodeJS.ProcessEnv
+  #child: ChildProcess | undefined
+
+  constructor(build: string, env: NodeJS.ProcessEnv = {}) {
+    this.#build = build
+    this.#env = { ...process.env, ...env }
+    process.once('exit', () => this.#child?.kill('SIGKILL'))
+  }
+
+  /** Calls must not overlap. */
+  readonly run: RunSeed = async (request) => {
+    const child = this.#child ?? (await this.#start())
+    child.send(request)
+    const run = await nextMessage<SeedRun>(child)
+    if (run === undefined) this.#child = undefined
+    return run
+  }
+
+  /** Lets the process exit by itself, so that it writes its coverage. */
+  async close(): Promise<void> {
+    const child = this.#child
+    if (child === undefined) return
+    child.disconnect()
+    await once(child, 'exit')
+    this.#child = undefined
+  }
+
+  async #start(): Promise<ChildProcess> {
+    const program = join(this.#build, 'seed-process.js')
+    const execArgv = [`--max-old-space-size=${HEAP_MEGABYTES_MAX}`]
+    this.#child = fork(program, { execArgv, env: this.#env, stdio: ['ignore', 'ignore', 'ignore', 'ipc'] })
+    if ((await nextMessage(this.#child)) === undefined) throw new Error(`${program} does not start. Run it to see why.`)
+    return this.#child
+  }
+}
+
+/** Resolves with undefined if the process exits first. */
+function nextMessage<T>(child: ChildProcess): Promise<T | undefined> {
+  return new Promise((resolve) => {
+    const settle = (message: T | undefined): void => {
+      child.off('message', settle).off('exit', onExit)
+      resolve(message)
+    }
+    const onExit = (): void => settle(undefined)
+    child.on('message', settle).on('exit', onExit)
+  })
+}

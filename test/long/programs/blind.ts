@@ -1,0 +1,79 @@
+/**
+ * Plants random small bugs in the broker, and measures how many of them the default seeds catch.
+ *
+ * It fails if less than 80 % of the changes that are not labelled as equivalent are caught. `blind/changes.ts` describes
+ * the changes, `blind/measurement.ts` the method, and `blind/report.ts` the labels in `blind/labels.json`.
+ */
+
+import { execFileSync } from 'node:child_process'
+import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
+import { join, resolve } from 'node:path'
+import { copyBuild, measuredSources, ROOT } from '../blind/build.ts'
+import { planted, sampleOf, sitesIn } from '../blind/changes.ts'
+import { type Measurement, measureNextSeed } from '../blind/measurement.ts'
+import { type Labels, reportOf } from '../blind/report.ts'
+import { SeedRunner } from '../blind/seed-runner.ts'
+import { count, endWhenInterrupted, print, program, seed } from './program.ts'
+
+const PERCENT_MIN = 80
+
+const command = program('blind', 'Plants random small bugs, and measures how many the default seeds catch.')
+  .option('--sample <seed>', 'the seed that draws the changes', seed, 1)
+  .option('--changes <count>', 'how many changes to draw', count, 240)
+  .option('--seconds <count>', 'the CPU time within which a change must be caught', count, 60)
+  .option('--out <folder>', 'where to keep the builds and results.json', 'reports/blind')
+  .option('--resume', 'continue the measurement in that folder, on its builds, or report it again')
+  .parse()
+const options = command.opts<{ sample: number; changes: number; seconds: number; out: string; resume?: true }>()
+endWhenInterrupted()
+
+const results = join(options.out, 'results.json')
+const normalBuild = resolve(options.out, 'normal')
+const plantedBuild = resolve(options.out, 'planted')
+
+function prepare(): Measurement {
+  const sources = measuredSources()
+  const sites = sources.flatMap(sitesIn)
+  const sample = sampleOf(sites, options.sample, options.changes)
+  const changed = sources.filter((source) => sample.some(({ path }) => path === source.path))
+  copyBuild(normalBuild)
+  copyBuild(
+    plantedBuild,
+    changed.map((source) => planted(source, sample)),
+  )
+  const describe = ['describe', '--always', '--dirty', '--exclude=*']
+  return {
+    commit: execFileSync('git', describe, { cwd: ROOT, encoding: 'utf8' }).trim(),
+    sampleSeed: options.sample,
+    sites: sites.length,
+    seeds: 0,
+    seconds: 0,
+    trials: sample.map(({ plant: _, ...change }) => ({ ...change, reached: 0, altered: 0, extraSeconds: 0 })),
+  }
+}
+
+function save(measurement: Measurement): void {
+  writeFileSync(`${results}.part`, `${JSON.stringify(measurement, null, 2)}\n`)
+  renameSync(`${results}.part`, results)
+}
+
+if (options.resume && !existsSync(results))
+  command.error(`There is no ${results} to resume. Leave out --resume to start.`)
+const measurement: Measurement = options.resume ? JSON.parse(readFileSync(results, 'utf8')) : prepare()
+save(measurement)
+print(`Sample ${measurement.sampleSeed} has ${measurement.trials.length} changes. Another --sample draws other ones.`)
+
+const runners = { normal: new SeedRunner(normalBuild), planted: new SeedRunner(plantedBuild) }
+const openCount = () => measurement.trials.filter(({ end }) => end === undefined).length
+while (measurement.seconds < options.seconds && openCount() > 0) {
+  await measureNextSeed(measurement, { normal: runners.normal.run, planted: runners.planted.run })
+  save(measurement)
+  print(`seed ${measurement.seeds}, ${measurement.seconds.toFixed(1)} s: ${openCount()} changes are left`)
+}
+await runners.normal.close()
+await runners.planted.close()
+
+const labels: Labels = JSON.parse(readFileSync(new URL('../blind/labels.json', import.meta.url), 'utf8'))
+const { lines, caughtPercent } = reportOf(measurement, labels, options.seconds)
+print(`\n${lines.join('\n')}`)
+process.exitCode = caughtPercent >= PERCENT_MIN ? 0 : 1
