@@ -126,6 +126,8 @@ export function parsePlanWith(json: unknown, programs: readonly Program[]): Pars
 function namesProblem(json: Json, catalog: Catalog): Problem | undefined {
   const { nodes, settings, leftBroken = [], services, secondCluster } = json as unknown as Plan
   const ids = nodes.map(({ id }) => id)
+  // Faults do not kill the actors of the built-in workloads.
+  const mayKillClients = services !== undefined || catalog.hasOwnPrograms
   return (
     clusterProblem({ nodes, settings }, []) ??
     (secondCluster && clusterProblem(secondCluster, ['secondCluster'])) ??
@@ -135,7 +137,7 @@ function namesProblem(json: Json, catalog: Catalog): Problem | undefined {
     brokerProblem(json as unknown as Plan) ??
     servicesProblem(json as unknown as Plan, catalog.services) ??
     totalsProblem(json as unknown as Plan) ??
-    faultsProblem(json['faults'], [...ids, ...(secondCluster?.nodes ?? []).map(({ id }) => id)], services !== undefined)
+    faultsProblem(json['faults'], [...ids, ...(secondCluster?.nodes ?? []).map(({ id }) => id)], mayKillClients)
   )
 }
 

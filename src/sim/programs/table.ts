@@ -20,11 +20,17 @@ export function serviceNamed(name: string): Service | undefined {
 export interface Catalog {
   readonly workloads: readonly Program[]
   readonly services: readonly Program[]
+  /** Whether it has programs that are not built in. */
+  readonly hasOwnPrograms: boolean
 }
 
 /** The given programs, followed by the built-in ones. */
 export function catalogWith(given: readonly Program[]): Catalog {
-  return { workloads: [...given, ...workloads.map(workloadProgram)], services: [...given, ...serviceKinds] }
+  return {
+    workloads: [...given, ...workloads.map(workloadProgram)],
+    services: [...given, ...serviceKinds],
+    hasOwnPrograms: given.length > 0,
+  }
 }
 
 /** A program with its part of a plan. */
