@@ -6,6 +6,7 @@
  * `leader-epoch-checkpoint`, and recovery completes it from the batches. Source: Kafka's `LeaderEpochFileCache`.
  */
 
+import { assert } from '../../world/assert.ts'
 import type { EpochEntry } from './checkpoint-text.ts'
 
 export class LeaderEpochs {
@@ -75,5 +76,16 @@ export class LeaderEpochs {
     const first = { epoch: this.#entries[covering]!.epoch, startOffset }
     this.#entries = [first, ...this.#entries.slice(covering + 1)]
     return true
+  }
+
+  /** Asserts that the entries ascend and fit a log with these offsets. */
+  check(startOffset: number, endOffset: number): void {
+    let previous = { epoch: -1, startOffset: startOffset - 1 }
+    for (const entry of this.#entries) {
+      assert(entry.epoch > previous.epoch, 'leader epochs ascend')
+      assert(entry.startOffset > previous.startOffset, 'the start offsets of leader epochs ascend from the log start')
+      previous = entry
+    }
+    assert(previous.startOffset <= endOffset, 'no leader epoch starts after the log end')
   }
 }

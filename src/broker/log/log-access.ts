@@ -12,8 +12,10 @@ import { promised } from '../../world/promises.ts'
 import type { LogFlusher } from './log-flusher.ts'
 import type { LogParts } from './log-parts.ts'
 
+type AccessParts = Pick<LogParts, 'world' | 'observer' | 'directory' | 'onFailed'>
+
 export class LogAccess {
-  readonly #parts: Pick<LogParts, 'world' | 'onFailed'>
+  readonly #parts: AccessParts
   readonly #flusher: LogFlusher
   #state: 'open' | 'truncating' | 'removed' = 'open'
   #failure: DiskError | undefined
@@ -21,7 +23,7 @@ export class LogAccess {
   #afterCleaning: (() => void)[] | undefined
   #interruptions = 0
 
-  constructor(parts: Pick<LogParts, 'world' | 'onFailed'>, flusher: LogFlusher) {
+  constructor(parts: AccessParts, flusher: LogFlusher) {
     this.#parts = parts
     this.#flusher = flusher
   }
@@ -49,9 +51,11 @@ export class LogAccess {
   async whileTruncating(truncate: () => Promise<void>): Promise<void> {
     assert(this.isOpen, 'a truncation starts in an open log')
     this.#state = 'truncating'
+    this.#parts.observer.enter('truncating-log', { partition: this.#parts.directory })
     await promised<void>(this.#parts.world.promises, (done) =>
       this.interruptCleaner(() => this.#flusher.hold(() => done(undefined, undefined))),
     )
+    assert(!this.isBeingCleaned, 'the cleaner has stopped before a log is truncated')
     try {
       await truncate()
     } finally {
@@ -84,6 +88,7 @@ export class LogAccess {
   closeForRemoval(done: () => void): void {
     assert(this.isOpen, 'a log is removed once, and not while it is truncated')
     this.#state = 'removed'
+    this.#parts.observer.enter('removing-log', { partition: this.#parts.directory })
     this.interruptCleaner(() => this.#flusher.hold(done))
   }
 

@@ -49,7 +49,7 @@ export class LogAppender {
     const { clock, codecs } = this.#parts.world
     const producerSide = readBatchHeader(batch, 0)
     if (producerSide.producerId >= 0 && !producerSide.isControl) {
-      const verdict = this.#parts.producers.check(producerSide)
+      const verdict = this.#parts.producers.checkSequence(producerSide)
       if (verdict.kind !== 'append') return verdict
     }
     const nowMs = clock.wallMs()

@@ -51,7 +51,11 @@ export class LogCompaction {
     const { all } = this.#segments
     if (!this.#access.isOpen || !old.every((segment) => all.includes(segment))) return false
     const { world, rules, observer, directory } = this.#parts
+    assert(cleaned.baseOffset === old[0]!.baseOffset, 'a cleaned segment starts where the replaced ones did')
+    assert(cleaned.endOffset === old.at(-1)!.endOffset, 'a cleaned segment ends where the replaced ones did')
+    if (world.checksState) cleaned.check()
     this.#isSwapping = true
+    observer.enter('swapping-segments', { partition: directory })
     let isSetAside = false
     const setOldAside = (): void => {
       isSetAside = true

@@ -8,7 +8,9 @@
  */
 
 import { assert } from '../../world/assert.ts'
+import type { Timer } from '../../world/clock.ts'
 import type { DiskError, DiskFile } from '../../world/disk.ts'
+import type { LogConfig } from '../config/topic-settings.ts'
 import { checkpointEpochs } from './epoch-checkpoint.ts'
 import { type FlushWork, runFlush, syncFiles } from './flush-operation.ts'
 import type { LogParts } from './log-parts.ts'
@@ -16,6 +18,9 @@ import type { Segment } from './segments/segment.ts'
 
 /** The retry interval for a step that found the disk full. */
 const RETRY_US = 1_000_000
+
+/** A `flush.ms` of a year or more means never. */
+const NEVER_MS = 31_536_000_000
 
 interface FlushRequest {
   readonly target: number
@@ -27,9 +32,12 @@ export class LogFlusher {
   #flushedEnd: number
   #waiting: FlushRequest[] = []
   #underWay = false
+  /** True while the callers of a finished flush are notified, before the next flush starts. */
+  #isCompleting = false
   #held = false
   #recoveryPointMax = Number.MAX_SAFE_INTEGER
-  #timerSet = false
+  /** The flush that `flush.ms` requires, and its monotonic time. */
+  #scheduled: { readonly timer: Timer; readonly dueUs: number } | undefined
   #listener: () => void = () => undefined
   /**
    * Small files that are written but not synced (producer snapshots, `partition.metadata`). They are closed after the
@@ -113,15 +121,31 @@ export class LogFlusher {
     if (!this.#underWay && !this.#held) this.#start()
   }
 
-  /** Schedules a flush within `delayMs`. */
+  /** Schedules a flush within `delayMs`, unless one is due by then. */
   flushWithin(delayMs: number): void {
-    // A year or more means "never".
-    if (this.#timerSet || delayMs >= 31_536_000_000) return
-    this.#timerSet = true
-    this.#parts.world.clock.setTimer(delayMs * 1000, () => {
-      this.#timerSet = false
+    if (delayMs >= NEVER_MS) return
+    const { clock } = this.#parts.world
+    const dueUs = clock.monotonicUs() + delayMs * 1000
+    if (this.#scheduled !== undefined && this.#scheduled.dueUs <= dueUs) return
+    this.#scheduled?.timer.cancel()
+    const timer = clock.setTimer(delayMs * 1000, () => {
+      this.#scheduled = undefined
       this.flushTo(this.#endOffset, () => undefined)
     })
+    this.#scheduled = { timer, dueUs }
+  }
+
+  /** Asserts that nothing waits without a flush to end the wait. With `config`, also that the flushes it requires are due. */
+  check(config?: Pick<LogConfig, 'flushMessages' | 'flushMs'>): void {
+    if (this.#held) return
+    const unflushed = this.#endOffset - this.#flushedEnd
+    assert(unflushed >= 0, 'the flushed end is within the log')
+    assert(this.#recoveryPointMax === Number.MAX_SAFE_INTEGER, 'the recovery point is capped only during a truncation')
+    if (this.#underWay || this.#isCompleting) return
+    assert(this.#waiting.length === 0, 'a flush is running if one was requested')
+    if (config === undefined || unflushed === 0) return
+    assert(unflushed < config.flushMessages, 'a flush is running if flush.messages records are unflushed')
+    assert(config.flushMs >= NEVER_MS || this.#scheduled !== undefined, 'flush.ms has a timer if records are unflushed')
   }
 
   #start(): void {
@@ -142,10 +166,13 @@ export class LogFlusher {
         this.#underWay = false
         if (error !== undefined) return this.#parts.onFailed(error)
         this.#finished = this.#finished.filter((segment) => !finished.includes(segment))
+        this.#isCompleting = true
         this.#flushed(target)
         for (const request of requests) request.done()
         this.#listener()
+        this.#isCompleting = false
         if (this.#waiting.length > 0 && !this.#underWay && !this.#held) this.#start()
+        if (this.#parts.world.checksState) this.check()
       },
     )
   }

@@ -12,6 +12,7 @@
  * in `recovery/`. Source: Kafka's `UnifiedLog`.
  */
 
+import { batchProducerId } from '../../protocol/record-batch.ts'
 import { assert } from '../../world/assert.ts'
 import { promised } from '../../world/promises.ts'
 import type { LogConfig } from '../config/topic-settings.ts'
@@ -64,6 +65,7 @@ export class PartitionLog {
     this.#access = new LogAccess(parts, this.#flusher)
     this.#appender = new LogAppender(parts, this.#segments, this.#flusher, this.#access)
     this.#compaction = new LogCompaction(parts, this.#segments, this.#access)
+    this.#checkIfEnabled()
   }
 
   get config(): LogConfig {
@@ -113,13 +115,16 @@ export class PartitionLog {
    * epoch in place.
    */
   append(batch: Uint8Array, leaderEpoch: number): AppendResult {
-    return this.#appender.appendAsLeader(batch, leaderEpoch, this.#config)
+    const result = this.#appender.appendAsLeader(batch, leaderEpoch, this.#config)
+    this.#checkIfEnabled(batch)
+    return result
   }
 
   /** Starts a leader epoch at the log end, before the leader serves requests. It becomes durable with the next flush. */
   beginEpoch(epoch: number): void {
     assert(this.#access.isOpen, 'no epoch begins while the log is being truncated or removed')
     if (this.epochs.assign(epoch, this.endOffset)) this.#flusher.epochsChanged()
+    this.#checkIfEnabled()
   }
 
   /**
@@ -127,7 +132,9 @@ export class PartitionLog {
    * leader's log was compacted. The leader has already checked its producer.
    */
   appendReplicated(batch: Uint8Array): WriteResult {
-    return this.#appender.appendAsFollower(batch, this.#config)
+    const result = this.#appender.appendAsFollower(batch, this.#config)
+    this.#checkIfEnabled(batch)
+    return result
   }
 
   /**
@@ -206,6 +213,7 @@ export class PartitionLog {
       await this.#lowerRecoveryPoint(cut.endOffset)
       await this.#cutAt(parts, cut, { type: 'LogTruncated', partition: this.directory, endOffset: cut.endOffset })
     })
+    this.#checkIfEnabled()
   }
 
   /**
@@ -227,6 +235,7 @@ export class PartitionLog {
       await this.#cutAt({ ...this.#parts, startOffset: offset }, cut, event)
       this.#startOffset = offset
     })
+    this.#checkIfEnabled()
     // Otherwise the next start would conclude that the log has lost its first segments.
     if (isAbove) await persistCheckpoints(this.#parts)
   }
@@ -260,6 +269,8 @@ export class PartitionLog {
     const { observer, directory, rules } = this.#parts
     if (rules.forgetsEpochsBelowStart && this.epochs.truncateFromStart(offset)) this.#flusher.epochsChanged()
     if (observer.watching) observer.tell({ type: 'LogStartMoved', partition: directory, startOffset: offset })
+    observer.enter('deleting-segments', { partition: directory })
+    this.#checkIfEnabled()
   }
 
   /** Whether some segments are entirely below the start offset and can be removed now. */
@@ -275,6 +286,7 @@ export class PartitionLog {
   removeBelow(offset: number): void {
     assert(offset <= this.#startOffset, 'only what lies below the start is removed')
     if (!this.#compaction.isSwapping) this.#segments.removeBelow(offset)
+    this.#checkIfEnabled()
   }
 
   /**
@@ -298,6 +310,7 @@ export class PartitionLog {
   cleaned(offset: number): void {
     assert(offset <= this.recoveryPoint, 'only what is durable is cleaned')
     this.#compaction.cleaned(offset)
+    this.#checkIfEnabled()
   }
 
   /** Prepares a clean shutdown, by writing what the next start needs to avoid scanning the batches. */
@@ -312,6 +325,8 @@ export class PartitionLog {
   configure(config: LogConfig): void {
     this.#config = config
     if (this.endOffset - this.flushedEnd >= config.flushMessages) this.flush()
+    else if (this.endOffset > this.flushedEnd) this.#flusher.flushWithin(config.flushMs)
+    this.#checkIfEnabled()
   }
 
   /** Closes the log for removal, and calls `done` once no I/O is in progress. Nothing may be appended afterwards. */
@@ -324,6 +339,27 @@ export class PartitionLog {
 
   close(): void {
     this.#segments.close()
+  }
+
+  /**
+   * Asserts that the parts of an open log agree with each other. After an append, only what its batch can have changed is
+   * checked.
+   */
+  check(appended?: Uint8Array): void {
+    if (!this.isOpen || this.#access.failure !== undefined) return
+    const { startOffset, endOffset, segments } = this
+    assert(segments[0]!.baseOffset <= startOffset, 'the log start is not before the first segment')
+    assert(startOffset <= endOffset, 'the log start is not after the log end')
+    assert(this.cleanedTo <= endOffset, 'a log is not compacted beyond its end')
+    assert(!this.#compaction.isSwapping || this.#access.isBeingCleaned, 'only a cleaner swaps segments')
+    this.#segments.check(appended === undefined ? segments.length : 2)
+    this.#flusher.check(this.#config)
+    this.epochs.check(startOffset, endOffset)
+    this.producers.check(endOffset, appended && batchProducerId(appended, 0))
+  }
+
+  #checkIfEnabled(appended?: Uint8Array): void {
+    if (this.#parts.world.checksState) this.check(appended)
   }
 
   /** Must precede a truncation, because the next start trusts everything below the persisted recovery point. */

@@ -25,6 +25,16 @@ export interface NamedState {
 export const namedStates = {
   // Logs and the cleaner
 
+  'recovering-log': { area: 'log', description: 'A log is being recovered after an unclean shutdown.' },
+  'rolling-segment': { area: 'log', description: 'A segment was rolled, and the finished one is not durable yet.' },
+  'deleting-segments': { area: 'log', description: 'The log start has advanced, but is not persisted yet.' },
+  'truncating-log': { area: 'log', description: 'A log is being truncated or reset.' },
+  'removing-log': { area: 'log', description: 'A log is being removed, and its name cannot be reused yet.' },
+  'closing-logs': { area: 'log', description: 'A broker flushes its logs before it writes the clean-shutdown marker.' },
+  'swapping-segments': {
+    area: 'cleaner',
+    description: 'A cleaned segment is replacing the segments it was made from.',
+  },
   cleaning: { area: 'cleaner', description: 'The cleaner is rewriting the segments of a log.' },
 
   // Replication

@@ -8,6 +8,7 @@
  * log is tried again after the backoff. Source: Kafka's `LogCleaner`, `LogCleanerManager`.
  */
 
+import { assert } from '../../../world/assert.ts'
 import { DiskError } from '../../../world/disk.ts'
 import type { World } from '../../../world/world.ts'
 import type { BrokerSettings } from '../../config/broker-settings.ts'
@@ -112,10 +113,20 @@ export class Cleaner {
     }
     if (this.#inProgress.size === 0) for (const done of this.#awaitingIdle.splice(0)) done()
     if (!this.#isStopped) this.#pause()
+    if (this.#options.world.checksState) this.#check()
+  }
+
+  #check(): void {
+    const isIdle = this.#inProgress.size === 0
+    assert(this.#isStopped || this.#isPausing, 'a running cleaner has a timer for its next scan')
+    assert(!isIdle || this.#awaitingIdle.length === 0, 'nobody waits for a cleaner that is idle')
+    assert(!isIdle || this.#isStopped || this.#queue.length === 0, 'an idle cleaner has no logs in its queue')
+    for (const log of this.#inProgress) assert(!this.#uncleanable.has(log), 'a damaged log is not cleaned')
   }
 
   #begin(dirty: DirtyLog): void {
     const { log } = dirty
+    assert(!this.#inProgress.has(log), 'one round at a time cleans a log')
     this.#inProgress.add(log)
     const end = (): void => {
       this.#inProgress.delete(log)

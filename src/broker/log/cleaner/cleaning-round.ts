@@ -88,6 +88,8 @@ export class CleaningRound {
     const map = this.#newMap()
     const mappedEnd = await this.#mapKeys(map)
     if (mappedEnd === undefined) return false
+    assert(mappedEnd > dirtiness.fromOffset, 'each round makes progress')
+    assert(mappedEnd <= dirtiness.segments.at(-1)!.endOffset, 'only the keys of cleanable segments are mapped')
     const segments = dirtiness.segments.filter(({ baseOffset }) => baseOffset < mappedEnd)
     const transactions = new CleanedTransactions()
     for (const group of groupSegments(segments, log.config)) {

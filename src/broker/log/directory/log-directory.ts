@@ -230,6 +230,7 @@ export class LogDirectory {
     assert(this.#logs.get(log.directory) === log, 'a log is removed once')
     this.#logs.delete(log.directory)
     this.#removal.remove(log, delayMs, done)
+    if (this.#options.world.checksState) this.#check(log.directory)
   }
 
   /** Deletes the directories that an earlier incarnation had renamed for removal. */
@@ -317,11 +318,13 @@ export class LogDirectory {
     const { world, observer, room } = this.#options
     this.#isStopping = true
     observer.tell({ type: 'LogsClosing' })
+    observer.enter('closing-logs')
     const waitsUntilUs = world.clock.monotonicUs() + STOP_WAIT_US
     let isFlushed = true
     for (const log of this.#logs.values()) {
       await log.prepareClose()
       isFlushed = (await this.#flushed(log, waitsUntilUs)) && isFlushed
+      assert(!isFlushed || log.recoveryPoint === log.endOffset, 'a log needs no recovery after a clean shutdown')
     }
     // Without the marker, the next start trusts only the checkpoints.
     if (!isFlushed || !(await this.#leaveInOrder(brokerEpoch))) {
@@ -398,7 +401,14 @@ export class LogDirectory {
 
   #hold(log: PartitionLog): PartitionLog {
     this.#logs.set(log.directory, log)
+    if (this.#options.world.checksState) this.#check(log.directory)
     return log
+  }
+
+  /** Asserts that a directory name has one owner: a log, a removal, or the checkpoint entries of a log that is not loaded. */
+  #check(directory: string): void {
+    assert(this.#logs.has(directory) !== this.#removal.isLeaving(directory), 'a log is either in use or being removed')
+    assert(!this.#known.some((known) => known.has(directory)), 'the checkpoint entries of an earlier log are dropped')
   }
 
   /** The entries for one checkpoint. `known` has those of logs that are not loaded yet, which must survive a crash too. */

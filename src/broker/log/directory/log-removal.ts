@@ -8,6 +8,7 @@
  */
 
 import { uuidToBytes } from '../../../protocol/uuid.ts'
+import { assert } from '../../../world/assert.ts'
 import { DiskError } from '../../../world/disk.ts'
 import type { World } from '../../../world/world.ts'
 import { inSlices } from '../../delayed/slices.ts'
@@ -60,6 +61,7 @@ export class LogRemoval {
   /** Removes a log, and deletes its files after `delayMs`. Calls `done` when its name can be reused. */
   remove(log: PartitionLog, delayMs: number, done: () => void): void {
     const { directory } = log
+    assert(!this.#leaving.has(directory), 'a name is not reused while its log is being removed')
     this.#leaving.add(directory)
     log.discard(() => this.#rename({ directory, delayMs, done }))
   }
@@ -83,6 +85,7 @@ export class LogRemoval {
     this.#removeLater(renamed, leaving.delayMs)
     this.#renamed.push(leaving)
     this.#forgetRenamed()
+    if (world.checksState) this.#check()
   }
 
   /** Syncs the renames, and then writes the checkpoints without those logs. Their names cannot be reused before that. */
@@ -107,7 +110,14 @@ export class LogRemoval {
       this.#isForgetting = false
       inSlices({ clock: this.#options.world.clock, stepsMax: EVENT_NAMES }, this.#free(group), () => undefined)
       this.#forgetRenamed()
+      if (this.#options.world.checksState) this.#check()
     })
+  }
+
+  #check(): void {
+    assert(this.#isForgetting || this.#renamed.length === 0, 'a renamed log waits only for the previous checkpoint')
+    for (const { directory } of this.#renamed)
+      assert(this.isLeaving(directory), 'the name of a renamed log is reserved')
   }
 
   /** Releases the names for new logs. */

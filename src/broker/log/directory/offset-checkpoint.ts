@@ -5,6 +5,7 @@
  * the next one. A full disk only postpones a checkpoint; callers that depend on it wait for `done`.
  */
 
+import { assert } from '../../../world/assert.ts'
 import type { DiskError } from '../../../world/disk.ts'
 import { promised } from '../../../world/promises.ts'
 import type { World } from '../../../world/world.ts'
@@ -58,6 +59,7 @@ export class OffsetCheckpoint {
   }
 
   #start(): void {
+    assert(!this.#underWay, 'one write of a checkpoint runs at a time')
     const waiting = this.#waiting
     this.#waiting = []
     const offsets = this.#current()
@@ -77,7 +79,14 @@ export class OffsetCheckpoint {
       }
       for (const done of waiting) done(error)
       if (this.#waiting.length > 0 && !this.#underWay) this.#start()
+      if (this.#world.checksState) this.#check()
     })
+  }
+
+  #check(): void {
+    assert(this.#underWay || this.#waiting.length === 0, 'a checkpoint is being written if one was requested')
+    const isWritten = this.#persistedOffsets.size === 0 || contentOf(this.#persistedOffsets) === this.#written
+    assert(isWritten, 'the persisted offsets are those of the last write')
   }
 }
 

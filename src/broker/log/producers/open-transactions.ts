@@ -65,4 +65,21 @@ export class OpenTransactions {
     this.#open = new Map([...open].sort(([, a], [, b]) => a - b))
     this.#decided = this.#decided.filter(({ markerOffset }) => markerOffset < endOffset)
   }
+
+  /** Asserts that the transactions are in order, and that they belong to known producers of a log that ends at `endOffset`. */
+  check(endOffset: number, producers: ReadonlyMap<number, unknown>): void {
+    let previous = -1
+    for (const [producerId, firstOffset] of this.#open) {
+      assert(producers.has(producerId), 'the producer of an open transaction is known')
+      assert(firstOffset > previous && firstOffset < endOffset, 'open transactions ascend within the log')
+      previous = firstOffset
+    }
+    const [before, last] = [this.#decided.at(-2), this.#decided.at(-1)]
+    if (last === undefined) return
+    assert(
+      last.firstOffset < last.markerOffset && last.markerOffset < endOffset,
+      'a marker follows its records in the log',
+    )
+    assert(before === undefined || before.firstOffset < last.firstOffset, 'decided transactions ascend')
+  }
 }

@@ -12,6 +12,7 @@
 
 import type { EndTxnMarker } from '../../../protocol/control-records.ts'
 import { type BatchHeader, isSequenceRewound, NONE, REMEMBERED_BATCHES } from '../../../protocol/record-batch.ts'
+import { assert } from '../../../world/assert.ts'
 import type { LogRules, SequenceRange } from '../rules.ts'
 import type { TransactionEntry } from '../segments/transaction-index.ts'
 import { OpenTransactions } from './open-transactions.ts'
@@ -80,7 +81,7 @@ export class ProducerState {
   }
 
   /** Whether a batch of a producer (`producerId` ≥ 0) may be appended next. */
-  check(header: BatchHeader): SequenceVerdict {
+  checkSequence(header: BatchHeader): SequenceVerdict {
     const entry = this.#entries.get(header.producerId)
     if (entry === undefined) return append
     if (this.#rules.isFenced(header.producerEpoch, entry.epoch))
@@ -164,6 +165,21 @@ export class ProducerState {
       if (isOpen || mayRetry || nowMs - lastTimestamp < expirationMs) continue
       this.#entries.delete(producerId)
     }
+  }
+
+  /** Asserts that the state fits a log that ends at `endOffset`. With `producerId`, the other producers are skipped. */
+  check(endOffset: number, producerId?: number): void {
+    for (const id of producerId === undefined ? this.#entries.keys() : [producerId]) {
+      const batches = this.#entries.get(id)?.batches ?? []
+      assert(batches.length <= REMEMBERED_BATCHES, 'a producer has at most five cached batches')
+      let previousOffset = -1
+      for (const { lastOffset, offsetDelta } of batches) {
+        assert(lastOffset - offsetDelta > previousOffset, 'the cached batches of a producer ascend')
+        previousOffset = lastOffset
+      }
+      assert(previousOffset < endOffset, 'a cached batch is below the log end')
+    }
+    this.#transactions.check(endOffset, this.#entries)
   }
 
   /** Returns the entry for a batch's producer. A new epoch starts a new entry without batches. */

@@ -78,6 +78,7 @@ class LogLoader {
 
   async load(): Promise<PartitionLog> {
     const { world, observer, rules, directory, config, isClean, onFailed, checkpoint } = this.#options
+    if (!isClean) observer.enter('recovering-log', { partition: directory })
     const checkpointed = await readEpochs(world, directory)
     await this.#loadSegments(await this.#segmentBases(checkpointed?.[0]?.startOffset))
     const endOffset = this.#segments.at(-1)!.endOffset

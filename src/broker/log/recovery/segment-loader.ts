@@ -80,10 +80,15 @@ export interface TrustedSegment {
 export async function trustSegment(load: SegmentLoad): Promise<TrustedSegment> {
   const { segment } = load
   const indexBytes = segment.offsets.bytes + segment.times.bytes
-  const isTrue = await readIndexes(load)
-  if (!isTrue) segment.beginRebuild(undefined, undefined)
-  const surplus = await walkTail(load, segment.offsets.lastValue ?? 0)
-  return { surplus, isReindexed: !isTrue || segment.offsets.bytes + segment.times.bytes !== indexBytes }
+  let isValid = await readIndexes(load)
+  let surplus = isValid ? await walkTail(load, segment.offsets.lastValue ?? 0) : 0
+  // The time index can only be compared with the end of the segment once the tail is known.
+  isValid &&= (segment.times.lastValue ?? -1) < segment.batchesEnd
+  if (!isValid) {
+    segment.beginRebuild(undefined, undefined)
+    surplus += await walkTail(load, 0)
+  }
+  return { surplus, isReindexed: !isValid || segment.offsets.bytes + segment.times.bytes !== indexBytes }
 }
 
 /** Accounts for the batches from `from` on, the batch of the last index entry. */

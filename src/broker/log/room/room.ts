@@ -117,6 +117,7 @@ export class Room {
 
   #goOn(): void {
     assert(this.#shortSinceUs !== undefined, 'room comes back to a full disk')
+    assert(this.#heldBytes === this.#reserveBytes, 'records are accepted again only with the whole reserve')
     const { clock, observer } = this.#options
     const seconds = Math.ceil((clock.monotonicUs() - this.#shortSinceUs) / 1_000_000)
     this.#shortSinceUs = undefined
@@ -162,6 +163,7 @@ export class Room {
       this.#withFile((file) => {
         if (bytes < file.size) file.truncate(bytes)
         else file.append(patternOf(bytes - file.size))
+        assert(file.size === bytes, 'the reserve has the size that was requested')
         this.#heldBytes = bytes
       })
       return true

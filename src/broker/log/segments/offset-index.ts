@@ -13,6 +13,7 @@
 
 import { writeInt32, writeInt64 } from '../../../protocol/record-batch-patch.ts'
 import { nearestSafeInteger } from '../../../protocol/schema.ts'
+import { assert } from '../../../world/assert.ts'
 import { DiskError, type DiskFile } from '../../../world/disk.ts'
 
 export const OFFSET_ENTRY_BYTES = 8
@@ -128,6 +129,16 @@ export class SparseIndex {
     this.#keys.length = Math.min(this.#keys.length, entries)
     this.#values.length = Math.min(this.#values.length, entries)
     this.#cutFile()
+  }
+
+  /** Asserts that memory and file agree. Only the last two entries are compared, because entries are only added at the end. */
+  check(): void {
+    const [keys, values, last] = [this.#keys, this.#values, this.#keys.length - 1]
+    assert(this.#inFile === undefined, 'an index is not in use during its rebuild')
+    assert(keys.length === values.length, 'each key of an index has a value')
+    assert(this.bytes === keys.length * this.#entryBytes, 'an index file has exactly the entries in memory')
+    assert(last < 1 || keys[last - 1]! < keys[last]!, 'the keys of an index ascend')
+    assert(last < 1 || values[last - 1]! <= values[last]!, 'the values of an index do not descend')
   }
 
   /** Truncates the file to the entries in memory. */

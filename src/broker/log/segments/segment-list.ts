@@ -53,6 +53,7 @@ export class SegmentList {
     }
     this.#flusher.entriesChanged()
     if (observer.watching) observer.tell({ type: 'SegmentRolled', partition: directory, baseOffset })
+    observer.enter('rolling-segment', { partition: directory })
     this.#flusher.flushTo(baseOffset, () => undefined)
   }
 
@@ -104,6 +105,19 @@ export class SegmentList {
   close(): void {
     for (const segment of this.#segments) segment.close()
     for (const segment of [...this.#replaced.values()]) this.#delete(segment)
+  }
+
+  /** Asserts that the last `count` segments are consistent and in order. */
+  check(count: number): void {
+    const segments = this.#segments
+    for (let index = Math.max(0, segments.length - count); index < segments.length; index++) {
+      const [previous, segment] = [segments[index - 1], segments[index]!]
+      segment.check()
+      assert(this.#replaced.get(segment.baseOffset) !== segment, 'a replaced segment is not in the log')
+      if (previous === undefined) continue
+      assert(previous.baseOffset < segment.baseOffset, 'base offsets ascend')
+      assert(previous.endOffset <= segment.baseOffset, 'segments do not overlap')
+    }
   }
 
   /** Deletes a replaced segment. If that fails, the next start deletes it. */

@@ -277,6 +277,24 @@ export class Segment {
     for (const { path } of [this.file, ...this.indexFiles]) disk.remove(path)
   }
 
+  /** Asserts that the offsets, timestamps and indexes of an open segment agree with its batches. */
+  check(): void {
+    const { baseOffset, batchesEnd, bytes, offsets, times, maxTimestamp, maxTimestampOffset } = this
+    assert(!this.#closed, 'a segment in a log is open')
+    assert(baseOffset <= batchesEnd && batchesEnd <= this.#endOffset, 'the batches of a segment are within its offsets')
+    assert((bytes === 0) === (batchesEnd === baseOffset), 'a segment has bytes exactly if it has batches')
+    assert((bytes === 0) === (this.#firstTimestamp === undefined), 'a segment has an age exactly if it has batches')
+    const isWithin = maxTimestampOffset >= baseOffset && maxTimestampOffset < batchesEnd
+    assert(maxTimestamp < 0 || isWithin, 'the largest timestamp of a segment belongs to one of its batches')
+    offsets.check()
+    assert((offsets.lastKey ?? -1) < batchesEnd, 'an indexed offset is in its segment')
+    assert((offsets.lastValue ?? -1) < bytes, 'an indexed position is in its segment')
+    times.check()
+    assert((times.lastKey ?? -1) <= maxTimestamp, 'no indexed timestamp exceeds the largest one')
+    assert((times.lastValue ?? -1) < batchesEnd, 'an indexed timestamp is in its segment')
+    this.transactions.check(baseOffset, this.#endOffset)
+  }
+
   #pathOf(kind: SegmentFileKind): string {
     return joinPath(this.directory, offsetFileName(this.baseOffset, kind) + this.#suffix)
   }

@@ -173,6 +173,23 @@ export class TransactionIndex {
     this.#file!.truncate(at * BLOCK_BYTES + kept.length * ENTRY_BYTES)
   }
 
+  /** Asserts that memory and file agree, and that the markers are in `[fromOffset, endOffset)`. */
+  check(fromOffset: number, endOffset: number): void {
+    let entries = 0
+    let nextOffset = fromOffset
+    for (const block of this.#blocks) {
+      assert(entries % BLOCK_ENTRIES === 0, 'only the last block of a transaction index is incomplete')
+      assert(block.lastOffset >= nextOffset, 'the markers in a transaction index ascend from the base of its segment')
+      entries += block.entries
+      nextOffset = block.lastOffset + 1
+    }
+    assert(nextOffset <= endOffset, 'an indexed marker is in its segment')
+    assert(
+      (this.#file?.size ?? 0) === entries * ENTRY_BYTES,
+      'a transaction index file has exactly the summarized entries',
+    )
+  }
+
   #readBlock(index: number, fileBytes: number, done: Parameters<TransactionIndex['readBlock']>[1]): void {
     const from = index * BLOCK_BYTES
     const bytes = new Uint8Array(Math.min(BLOCK_BYTES, fileBytes - from))

@@ -5,6 +5,7 @@ import { decodeRecords } from '../../../../src/protocol/records.ts'
 import {
   appendAll,
   batchOf,
+  configOf,
   createLog,
   DIRECTORY,
   file,
@@ -381,6 +382,17 @@ describe('a flush', () => {
     expect(byTime.flushedEnd).toBe(1)
     expect(machine.machines.loop.nowUs).toBeGreaterThanOrEqual(50_000)
   })
+
+  it.each([{}, { 'flush.ms': '3600000' }])(
+    'follows a lowered flush.ms without another append (before: %j)',
+    async (before) => {
+      const log = logOf(1, before)
+      log.configure(configOf({ 'flush.ms': '50' }))
+      await machine.runAll()
+      expect(log.flushedEnd).toBe(1)
+      expect(machine.machines.loop.nowUs).toBeLessThan(1_000_000)
+    },
+  )
 
   it('that fails is not tried again: the life ends', async () => {
     const log = logOf(3)

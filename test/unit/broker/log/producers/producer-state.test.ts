@@ -29,7 +29,7 @@ function batch(baseSequence: number, { records = 1, epoch = 0, timestamp = 1000 
 }
 
 function append(header: BatchHeader): void {
-  expect(state.check(header)).toEqual({ kind: 'append' })
+  expect(state.checkSequence(header)).toEqual({ kind: 'append' })
   state.remember(header)
   nextOffset = header.lastOffset + 1
 }
@@ -41,12 +41,12 @@ describe('batches of a producer', () => {
     append(batch(0, { records: 3 }))
     append(batch(3))
     append(batch(4, { records: 10 }))
-    expect(state.check(batch(14))).toEqual({ kind: 'append' })
+    expect(state.checkSequence(batch(14))).toEqual({ kind: 'append' })
   })
 
   it('are refused after a gap', () => {
     append(batch(0, { records: 3 }))
-    expect(state.check(batch(4))).toEqual(outOfOrder)
+    expect(state.checkSequence(batch(4))).toEqual(outOfOrder)
   })
 
   it('may begin with any number where the producer is not known', () => {
@@ -57,19 +57,19 @@ describe('batches of a producer', () => {
   it('that repeat one of the last five are duplicates of it', () => {
     for (let sequence = 0; sequence < 6; sequence++) append(batch(sequence))
     for (let sequence = 1; sequence < 6; sequence++) {
-      expect(state.check(batch(sequence))).toMatchObject({ kind: 'duplicate', batch: { lastOffset: sequence } })
+      expect(state.checkSequence(batch(sequence))).toMatchObject({ kind: 'duplicate', batch: { lastOffset: sequence } })
     }
   })
 
   it('that repeat an older one are refused', () => {
     for (let sequence = 0; sequence < 6; sequence++) append(batch(sequence))
-    expect(state.check(batch(0))).toEqual(outOfOrder)
+    expect(state.checkSequence(batch(0))).toEqual(outOfOrder)
   })
 
   it('that repeat only a part of one are refused', () => {
     append(batch(0, { records: 3 }))
-    expect(state.check(batch(0, { records: 2 }))).toEqual(outOfOrder)
-    expect(state.check(batch(2, { records: 1 }))).toEqual(outOfOrder)
+    expect(state.checkSequence(batch(0, { records: 2 }))).toEqual(outOfOrder)
+    expect(state.checkSequence(batch(2, { records: 1 }))).toEqual(outOfOrder)
   })
 
   it('go on at 0 after the largest number', () => {
@@ -80,7 +80,7 @@ describe('batches of a producer', () => {
   it('may wrap within a batch, and are recognised when repeated', () => {
     append(batch(LAST, { records: 3 }))
     expect(state.entries()[0]!.batches).toMatchObject([{ firstSequence: LAST, lastSequence: 1, offsetDelta: 2 }])
-    expect(state.check(batch(LAST, { records: 3 }))).toMatchObject({ kind: 'duplicate' })
+    expect(state.checkSequence(batch(LAST, { records: 3 }))).toMatchObject({ kind: 'duplicate' })
     append(batch(2))
   })
 })
@@ -88,7 +88,7 @@ describe('batches of a producer', () => {
 describe('epochs of a producer', () => {
   it('begin with sequence number 0', () => {
     append(batch(0, { records: 3 }))
-    expect(state.check(batch(3, { epoch: 1 }))).toEqual(outOfOrder)
+    expect(state.checkSequence(batch(3, { epoch: 1 }))).toEqual(outOfOrder)
     append(batch(0, { epoch: 1 }))
     expect(state.entries()).toMatchObject([{ epoch: 1, batches: [{ lastSequence: 0 }] }])
   })
@@ -96,7 +96,10 @@ describe('epochs of a producer', () => {
   it('fence the ones before, whatever their sequence number', () => {
     append(batch(0, { epoch: 1 }))
     for (const sequence of [0, 1, 5]) {
-      expect(state.check(batch(sequence, { epoch: 0 }))).toEqual({ kind: 'refused', error: 'INVALID_PRODUCER_EPOCH' })
+      expect(state.checkSequence(batch(sequence, { epoch: 0 }))).toEqual({
+        kind: 'refused',
+        error: 'INVALID_PRODUCER_EPOCH',
+      })
     }
   })
 
@@ -104,7 +107,7 @@ describe('epochs of a producer', () => {
     append(batch(0))
     append(batch(0, { epoch: 1 }))
     append(batch(1, { epoch: 1 }))
-    expect(state.check(batch(0, { epoch: 1 }))).toMatchObject({ kind: 'duplicate', batch: { lastOffset: 1 } })
+    expect(state.checkSequence(batch(0, { epoch: 1 }))).toMatchObject({ kind: 'duplicate', batch: { lastOffset: 1 } })
   })
 })
 
@@ -176,7 +179,7 @@ describe('a transaction', () => {
     end(9, 11, { epoch: 1 })
     expect(state.entries()).toMatchObject([{ epoch: 1, batches: [] }])
     const next = (baseSequence: number) =>
-      state.check(readBatchHeader(batchOf({ producerId: 9, producerEpoch: 1, baseSequence }), 0))
+      state.checkSequence(readBatchHeader(batchOf({ producerId: 9, producerEpoch: 1, baseSequence }), 0))
     expect(next(1)).toEqual(outOfOrder)
     expect(next(0)).toEqual({ kind: 'append' })
   })
