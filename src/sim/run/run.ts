@@ -20,6 +20,7 @@ import type { CheckFailed } from '../programs/check-failed.ts'
 import { anyNeeds, clusterPlansOf } from '../programs/cluster-plans.ts'
 import { RunningPrograms } from '../programs/running-programs.ts'
 import type { PlannedProgram } from '../programs/table.ts'
+import type { Reached } from '../shrink/unreached.ts'
 import { Timeline } from '../story/timeline.ts'
 import { Arrivals } from './arrivals.ts'
 import { requestCounter } from './features.ts'
@@ -49,6 +50,9 @@ export class Run implements RunContext {
   readonly coverage = new Map<string, number>()
   readonly violations: Violation[] = []
   readonly timeline: Timeline | undefined
+  readonly #injectedFaults: number[] = []
+  /** When the times of the plan started. */
+  #beginUs = 0
   readonly #onlooker: Onlooker | undefined
   readonly #arrivals: Arrivals | undefined
   readonly #byNode = new Map<number, { readonly site: Site; readonly server: Server }>()
@@ -113,6 +117,10 @@ export class Run implements RunContext {
     loop.afterEvent = () => this.#afterEvent()
   }
 
+  get reached(): Reached {
+    return { faults: this.#injectedFaults, atMs: Math.ceil((this.machines.loop.nowUs - this.#beginUs) / 1000) }
+  }
+
   get moment(): Moment {
     const { nowUs, events } = this.machines.loop
     return { atUs: nowUs, event: events }
@@ -120,6 +128,7 @@ export class Run implements RunContext {
 
   /** Faults strike from now on, and the actors begin. */
   begin(): void {
+    this.#beginUs = this.machines.loop.nowUs
     this.#onlooker?.onBegun(this.moment)
     this.faults.arm()
   }
@@ -230,6 +239,7 @@ export class Run implements RunContext {
 
   #struck(fault: Fault, isDeclined: boolean, node: number): void {
     if (!isDeclined) this.#byNode.get(node)?.site.disturbances.struck(node, fault.strike, this.machines.loop.nowUs)
+    if (!isDeclined) this.#injectedFaults.push(fault.id)
     count(this.struck, isDeclined ? `declined ${fault.strike.kind}` : fault.strike.kind)
     const name = this.#byNode.get(node)?.server.name ?? this.clientNameOf(node)
     this.#onlooker?.onFault(this.moment, fault, isDeclined, node)

@@ -91,6 +91,7 @@ export async function simulate(planned: Plan, host: Host, given: SimulateOptions
     violations: run.violations,
     hash: hash.digest,
     chain: hash.chain(),
+    reached: run.reached,
     events: loop.events,
     virtualUs: loop.nowUs,
     struck: run.struck,

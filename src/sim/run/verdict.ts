@@ -5,6 +5,7 @@
 import type { Operation } from '../../workloads/history/operation.ts'
 import type { HashChain } from '../loop/hash-chain.ts'
 import type { RecordedEvent } from '../loop/recorded-range.ts'
+import type { Reached } from '../shrink/unreached.ts'
 
 /**
  * - `safety`: an invariant, an anomaly of the history, or an assertion inside the broker.
@@ -68,6 +69,8 @@ export interface RunResult extends RunTallies {
   /** The event-hash chain's last state, 16 hexadecimal digits. */
   readonly hash: string
   readonly chain: HashChain
+  /** How far the run got in its plan. */
+  readonly reached: Reached
   /** Empty unless the run was recorded. */
   readonly timeline: readonly TimelineEntry[]
   readonly recordedEvents: readonly RecordedEvent[]

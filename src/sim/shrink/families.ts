@@ -1,26 +1,38 @@
 /**
- * The families of things that a plan can do without: faults, services, operations, topics that nobody uses any more, and
- * everything that is set where a default would do. Leaving one item out disturbs no other, since every draw is keyed by
- * its item; that is what lets items be tried one at a time.
+ * The kinds of items that shrinking can remove from a plan: faults, services, operations, unused topics, and settings that
+ * have a default. Random draws are keyed by item, so removing one item does not change the draws of the others.
  */
 
 import { settingsRefusal } from '../../broker/config/broker-settings.ts'
 import { allOperations, withOperations } from '../plan/all-operations.ts'
-import type { Plan } from '../plan/plan.ts'
+import type { Fault, Plan } from '../plan/plan.ts'
 
 /** Items of one kind, each with a key that is unique in its family. */
 export interface Family {
-  /** Keys of the items that the plan holds, in its order. */
+  /** The keys of the plan's items, in order. */
   keys(plan: Plan): readonly string[]
   /** The plan without these items. */
   without(plan: Plan, keys: ReadonlySet<string>): Plan
 }
 
-/** Every family, in the order in which shrinking goes through them: what matters most to a reader first. */
+/** A fault that followed a removed one follows that fault's predecessor instead. */
+export const faults: Family = {
+  keys: (plan) => plan.faults.map(({ id }) => String(id)),
+  without: (plan, keys) => {
+    const removed = plan.faults.filter(({ id }) => keys.has(String(id)))
+    return { ...plan, faults: removed.reduce((rest, { id }) => withoutFault(rest, id), plan.faults) }
+  },
+}
+
+/** Every family, in the order in which shrinking tries them. Those that matter most to a reader come first. */
 export const families: readonly Family[] = [
+  faults,
   {
-    keys: (plan) => plan.faults.map(({ id }) => String(id)),
-    without: (plan, keys) => ({ ...plan, faults: plan.faults.filter(({ id }) => !keys.has(String(id))) }),
+    keys: (plan) => plan.leftBroken?.map(({ node }) => String(node)) ?? [],
+    without: (plan, keys) => ({
+      ...plan,
+      leftBroken: plan.leftBroken?.filter(({ node }) => !keys.has(String(node))) ?? [],
+    }),
   },
   {
     keys: (plan) => plan.services?.map(({ kind }) => kind) ?? [],
@@ -56,12 +68,19 @@ export const families: readonly Family[] = [
   },
 ]
 
-/** The settings that a broker starts without. A short session, for one, needs its short heartbeat interval. */
+/** The settings without which a broker still starts. For example, a short session needs its short heartbeat interval. */
 export function optionalSettings({ settings }: Pick<Plan, 'settings'>): readonly string[] {
   return Object.keys(settings).filter((name) => settingsRefusal(omit(settings, new Set([name]))) === undefined)
 }
 
-/** At least one topic stays: a workload reads its topics at the end. */
+function withoutFault(all: readonly Fault[], id: number): readonly Fault[] {
+  const after = all.find((fault) => fault.id === id)?.after
+  return all
+    .filter((fault) => fault.id !== id)
+    .map((fault) => (fault.after === id && after !== undefined && after !== fault.id ? { ...fault, after } : fault))
+}
+
+/** At least one topic is kept, because a workload reads its topics at the end. */
 function unusedTopics(plan: Plan): readonly string[] {
   const used = new Set(plan.operations.map(({ topic }) => topic))
   const unused = plan.topics.map(({ name }) => name).filter((name) => !used.has(name))
@@ -76,7 +95,7 @@ function withoutTopicSettings(plan: Plan, keys: ReadonlySet<string>): Plan {
   return { ...plan, topics }
 }
 
-/** A copy without the keys. Sound for records in which every key is optional. */
+/** Returns a copy without the keys. Every key of the record must be optional. */
 function omit<T extends object>(record: T, keys: ReadonlySet<string>): T {
   return Object.fromEntries(Object.entries(record).filter(([key]) => !keys.has(key))) as T
 }

@@ -1,19 +1,18 @@
-/** How large a plan is: what shrinking makes smaller, and what is told of it. */
+/** The size of a plan, which reports show before and after shrinking. */
 
 import { allOperations } from '../plan/all-operations.ts'
 import type { Plan } from '../plan/plan.ts'
 
-/** Counts of what a plan holds. */
 export interface PlanSize {
   readonly faults: number
   readonly operations: number
   /** Records sent, or polls made, by all operations together. */
   readonly steps: number
-  /** Settings that are not left at their defaults: of broker, topics, network, disk and clock. */
+  /** Settings of the broker, topics, network, disk and clock that the plan sets. */
   readonly settings: number
 }
 
-/** Counts what the plan holds. */
+/** Counts the items of a plan. */
 export function planSize(plan: Plan): PlanSize {
   const topicSettings = plan.topics.reduce((sum, topic) => sum + Object.keys(topic.settings).length, 0)
   const records = [plan.settings, plan.network, plan.disk, plan.clock]

@@ -1,35 +1,35 @@
 /**
- * Shrinking: from a plan that breaks a promise to one that breaks the same promise and holds nothing that could be left
- * out. First whole chunks of each family are left out (all, halves, quarters, …), then single items, and the counts of
- * operations are halved, round after round until a whole round changes nothing. The result is 1-minimal: without any
- * one of its items the promise holds, or another is broken.
+ * Reduces a failing plan by delta debugging (Zeller and Hildebrandt, "Simplifying and Isolating Failure-Inducing Input", 2002).
  *
- * The same plan and the same judge give the same result. Not here: running a plan (the judge does), and changes other
- * than leaving out and halving. Source: Zeller and Hildebrandt, "Simplifying and Isolating Failure-Inducing Input" (2002).
+ * For each family of items, it removes everything, then halves, quarters and so on. It then removes single items, halves the
+ * counts of operations and weakens faults until nothing changes. The result is 1-minimal: it passes without any one item.
+ * Faults come first and are tried again after every family, so that a search that runs out of budget still ends with few.
+ * The result is a function of the plan and the predicate.
  */
 
 import { checkedOptions } from '../../world/checked-options.ts'
 import type { FieldKinds } from '../../world/field-problem.ts'
+import { simplerStrikes } from '../faults/kinds/table.ts'
 import { allOperations, withHalfCount } from '../plan/all-operations.ts'
 import type { Plan } from '../plan/plan.ts'
 import type { Violation } from '../run/verdict.ts'
-import { type Family, families } from './families.ts'
+import { type Family, families, faults } from './families.ts'
 import { type PlanSize, planSize } from './plan-size.ts'
 
 export interface ShrinkOptions {
-  /** Does the plan break the same promise? Asked once per candidate, one at a time. */
+  /** Whether a candidate fails in the same way. It is called once per candidate, and calls do not overlap. */
   readonly fails: (candidate: Plan) => Promise<boolean>
-  /** Told after each run. */
+  /** Called after each run. */
   readonly onProgress?: (progress: ShrinkProgress) => void
-  /** After so many runs the smallest plan so far is given back, minimal or not. Default 2 000. */
+  /** After this many runs, the smallest plan so far is returned. Default 2 000. */
   readonly runsMax?: number
-  /** Asked before each run; true ends the search as the bound on runs does. Default: never. */
+  /** Called before each run. Returning true ends the search as `runsMax` does. Default: never. */
   readonly shouldStop?: () => boolean
 }
 
 export interface ShrinkProgress {
   readonly runs: number
-  /** Of the smallest plan so far. */
+  /** The size of the smallest plan so far. */
   readonly size: PlanSize
 }
 
@@ -38,18 +38,18 @@ export interface ShrinkResult {
   readonly runs: number
   readonly before: PlanSize
   readonly after: PlanSize
-  /** False when the search was ended before every item had been tried. */
+  /** False if the search ended before every item had been tried. */
   readonly isMinimal: boolean
 }
 
-/** Is this very promise among those that were broken? What a judge of candidates compares. */
+/** Whether one of the violations has the same kind and invariant, and concerns the same part of the invariant. */
 export function breaksSamePromise(
   violations: readonly Violation[],
-  promise: Pick<Violation, 'kind' | 'invariant' | 'about'>,
+  wanted: Pick<Violation, 'kind' | 'invariant' | 'about'>,
 ): boolean {
   return violations.some(({ kind, invariant, about }) => {
-    const isSamePart = promise.about === undefined || promise.about === about
-    return kind === promise.kind && invariant === promise.invariant && isSamePart
+    const isSamePart = wanted.about === undefined || wanted.about === about
+    return kind === wanted.kind && invariant === wanted.invariant && isSamePart
   })
 }
 
@@ -60,84 +60,99 @@ const fields: FieldKinds<ShrinkOptions> = {
   shouldStop: 'a function',
 }
 
-/** Shrinks a plan that `fails`; the caller has seen it fail. Rejects with a `TypeError` options that there are not. */
+/** Shrinks a plan that is known to fail. Rejects with a `TypeError` if an option is unknown or has the wrong type. */
 export async function shrink(plan: Plan, given: ShrinkOptions): Promise<ShrinkResult> {
   const options = checkedOptions(given, 'the options object of shrink', fields)
   if (options.fails === undefined)
     throw new TypeError('shrink needs the function fails, which runs a plan and judges it')
-  const search = new Search(plan, options)
-  for (const family of families) await search.leaveOutChunks(family)
-  let changed = true
-  while (changed) {
-    changed = false
-    for (const family of families) if (await search.leaveOutSingly(family)) changed = true
-    if (await search.halveCounts()) changed = true
-  }
-  return {
-    plan: search.plan,
-    runs: search.runs,
-    before: planSize(plan),
-    after: planSize(search.plan),
-    isMinimal: !search.isExhausted,
-  }
+  return await new Search(plan, options).run()
 }
 
-/** The smallest failing plan so far, and the budget that is left. */
-class Search {
-  plan: Plan
-  runs = 0
-  isExhausted = false
+/** One search, which holds the smallest failing plan so far. */
+export class Search {
+  readonly #original: Plan
   readonly #options: ShrinkOptions
+  readonly #shortcuts: readonly ((plan: Plan) => Plan)[]
+  /** The candidates that have run, as JSON. */
+  readonly #tried: Set<string>
+  #plan: Plan
+  #runs = 0
+  #isExhausted = false
 
-  constructor(plan: Plan, options: ShrinkOptions) {
-    this.plan = plan
+  /** A shortcut proposes a smaller plan that is likely to fail. Shortcuts are tried before each family. */
+  constructor(plan: Plan, options: ShrinkOptions, shortcuts: readonly ((plan: Plan) => Plan)[] = []) {
+    this.#original = plan
+    this.#plan = plan
     this.#options = options
+    this.#shortcuts = shortcuts
+    this.#tried = new Set([JSON.stringify(plan)])
   }
 
-  /** Everything at once, then halves, quarters, … down to pairs. */
-  async leaveOutChunks(family: Family): Promise<void> {
-    let keys = family.keys(this.plan)
-    for (let size = keys.length; size > 1; size = size >>> 1) {
-      for (let start = 0; start < keys.length; ) {
-        const candidate = family.without(this.plan, new Set(keys.slice(start, start + size)))
-        if (await this.#accepts(candidate)) keys = [...keys.slice(0, start), ...keys.slice(start + size)]
-        else start += size
+  async run(): Promise<ShrinkResult> {
+    for (const family of families) {
+      for (const shortcut of this.#shortcuts) await this.#accepts(shortcut(this.#plan))
+      await this.#removeChunks(family)
+      await this.#untilUnchanged(() => this.#removeSingly(faults))
+    }
+    await this.#untilUnchanged(async () => {
+      for (const family of families) await this.#removeSingly(family)
+      await this.#halveCounts()
+      await this.#weakenFaults()
+    })
+    const [plan, runs] = [this.#plan, this.#runs]
+    return { plan, runs, before: planSize(this.#original), after: planSize(plan), isMinimal: !this.#isExhausted }
+  }
+
+  async #untilUnchanged(pass: () => Promise<void>): Promise<void> {
+    for (let before: Plan | undefined; before !== this.#plan; await pass()) before = this.#plan
+  }
+
+  /** Tries all items at once, then halves, quarters and so on, down to pairs. */
+  async #removeChunks(family: Family): Promise<void> {
+    let keys = family.keys(this.#plan)
+    for (let size = keys.length; size > 1; size >>>= 1) {
+      // Later items go first, because removing them does not change what happens before them.
+      for (let end = keys.length; end > 0; end -= size) {
+        const chunk = new Set(keys.slice(Math.max(0, end - size), end))
+        if (await this.#accepts(family.without(this.#plan, chunk))) keys = keys.filter((key) => !chunk.has(key))
       }
     }
   }
 
-  /** Tries every item of the family once; true when one was left out. */
-  async leaveOutSingly(family: Family): Promise<boolean> {
-    let changed = false
-    for (const key of family.keys(this.plan)) {
-      if (await this.#accepts(family.without(this.plan, new Set([key])))) changed = true
+  async #removeSingly(family: Family): Promise<void> {
+    for (const key of family.keys(this.#plan).toReversed()) {
+      await this.#accepts(family.without(this.#plan, new Set([key])))
     }
-    return changed
   }
 
-  /** Halves each operation's count as often as the plan still fails; true when one was halved. */
-  async halveCounts(): Promise<boolean> {
-    let changed = false
-    for (const { id } of allOperations(this.plan)) {
-      while (await this.#acceptsHalf(id)) changed = true
+  async #halveCounts(): Promise<void> {
+    for (const { id, count } of allOperations(this.#plan)) {
+      for (let left = count; left > 1 && (await this.#accepts(withHalfCount(this.#plan, id))); ) left >>>= 1
     }
-    return changed
   }
 
-  async #acceptsHalf(id: number): Promise<boolean> {
-    const operation = allOperations(this.plan).find((one) => one.id === id)
-    if (operation === undefined || operation.count <= 1) return false
-    return await this.#accepts(withHalfCount(this.plan, id))
+  /** Replaces each fault by the mildest version with which the plan still fails. */
+  async #weakenFaults(): Promise<void> {
+    for (const fault of this.#plan.faults) {
+      for (const strike of simplerStrikes(fault.strike)) {
+        const weakened = this.#plan.faults.map((each) => (each === fault ? { ...fault, strike } : each))
+        if (await this.#accepts({ ...this.#plan, faults: weakened })) break
+      }
+    }
   }
 
   async #accepts(candidate: Plan): Promise<boolean> {
-    const { runsMax = 2_000, shouldStop } = this.#options
-    if (this.runs >= runsMax || shouldStop?.() === true) this.isExhausted = true
-    if (this.isExhausted) return false
-    this.runs++
-    const fails = await this.#options.fails(candidate)
-    if (fails) this.plan = candidate
-    this.#options.onProgress?.({ runs: this.runs, size: planSize(this.plan) })
-    return fails
+    const { runsMax = 2_000, shouldStop, fails, onProgress } = this.#options
+    if (this.#isExhausted) return false
+    const json = JSON.stringify(candidate)
+    if (this.#tried.has(json)) return false
+    this.#isExhausted = this.#runs >= runsMax || shouldStop?.() === true
+    if (this.#isExhausted) return false
+    this.#tried.add(json)
+    this.#runs++
+    const isFailing = await fails(candidate)
+    if (isFailing) this.#plan = candidate
+    onProgress?.({ runs: this.#runs, size: planSize(this.#plan) })
+    return isFailing
   }
 }

@@ -32,6 +32,7 @@ export function madeUpResult(plan: Plan, violations: readonly Violation[] = []):
     ...{ violations, hash: digest, events: 100 + plan.seed, virtualUs: 1_000_000 + plan.seed },
     chain: { events: 100 + plan.seed, digest, interval: 256, checkpoints: [] },
     struck: new Map(strikes.toSorted().map((kind) => [kind, strikes.filter((other) => other === kind).length])),
+    reached: { faults: plan.faults.map(({ id }) => id), atMs: 1000 },
     coverage: new Map([['BatchAppended', 3 + plan.seed]]),
     timeline: [
       { atUs: 0, event: 0, who: 'producer-1', what: 'sends record 1 to orders-0' },

@@ -4,6 +4,7 @@ import type { Fault, Plan } from '../../../../src/sim/plan/plan.ts'
 import type { Violation } from '../../../../src/sim/run/verdict.ts'
 import { families } from '../../../../src/sim/shrink/families.ts'
 import { breaksSamePromise, shrink } from '../../../../src/sim/shrink/shrink.ts'
+import { type RunPlan, shrinkFailure } from '../../../../src/sim/shrink/shrink-failure.ts'
 import type { PlannedOperation } from '../../../../src/workloads/workload.ts'
 
 const fault = (id: number): Fault => ({
@@ -119,14 +120,45 @@ describe('shrinking', () => {
   })
 })
 
-describe('the same promise', () => {
+test('a fault whose predecessor is removed follows the one before that', async () => {
+  const chain = [fault(1), { ...fault(2), after: 1 }, { ...fault(3), after: 2 }]
+  const result = await shrink({ ...plan, faults: chain }, { fails: needs([1, 3], []) })
+  expect(result.plan.faults).toEqual([fault(1), { ...fault(3), after: 1 }])
+})
+
+test('a fault is weakened as far as the failure allows', async () => {
+  const faults: Fault[] = [{ ...fault(1), strike: { kind: 'power-loss', downMs: 7321 } }]
+  const result = await shrink({ ...plan, faults }, { fails: needs([1], []) })
+  expect(result.plan.faults[0]!.strike.kind).toBe('process-kill')
+})
+
+describe('shrinking a violation', () => {
+  const violation: Violation = { kind: 'safety', invariant: 'S1', message: '', atUs: 20_000, event: 0 }
+  const run: RunPlan = async (candidate) => ({
+    violations: (await needs([3, 30], [12])(candidate)) ? [violation] : [],
+    events: 1000,
+    reached: { faults: [3, 7, 30], atMs: 20 },
+  })
+
+  test('removes the faults and operations that the run never reached in two runs', async () => {
+    const { after } = await shrinkFailure(plan, violation, run, { runsMax: 2 })
+    expect(after).toMatchObject({ faults: 3, operations: 21 })
+  })
+
+  test('spends its budget of events on faults first', async () => {
+    const { runs, after, isMinimal } = await shrinkFailure(plan, violation, run, { eventsMax: 10_000 })
+    expect([runs, after.faults, isMinimal]).toEqual([9, 2, false])
+  })
+})
+
+describe('the same violation', () => {
   const violation: Violation = { kind: 'safety', invariant: 'S1', message: '', atUs: 0, event: 0 }
 
-  test('is one of the same kind and name, wherever it stands among the broken ones', () => {
+  test('has the same kind and name, wherever it is in the list', () => {
     expect(breaksSamePromise([{ ...violation, invariant: 'S5' }, violation], violation)).toBe(true)
   })
 
-  test('is not another promise, nor the same name of another kind', () => {
+  test('is not another invariant, nor the same name of another kind', () => {
     expect(breaksSamePromise([{ ...violation, invariant: 'S5' }], violation)).toBe(false)
     expect(breaksSamePromise([{ ...violation, kind: 'liveness' }], violation)).toBe(false)
     expect(breaksSamePromise([{ ...violation, about: 'time index' }], { ...violation, about: 'offset index' })).toBe(
