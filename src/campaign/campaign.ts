@@ -7,7 +7,7 @@
  * run again one by one. A seed that crashes again is reported as a simulator bug, and the campaign continues.
  */
 
-import type { Topology } from '../sim/swarm/nodes.ts'
+import type { Topology } from '../sim/plan/topology.ts'
 import { CampaignFold, type CampaignTotals } from './campaign-fold.ts'
 import { crashedOutcome, type SeedOutcome } from './outcome.ts'
 import type { SeedBatch } from './run-seeds.ts'

@@ -9,8 +9,8 @@
  */
 
 import { mutantNamed } from '../sim/mutants/table.ts'
+import type { Topology } from '../sim/plan/topology.ts'
 import type { PlanSize } from '../sim/shrink/plan-size.ts'
-import type { Topology } from '../sim/swarm/nodes.ts'
 import { CampaignFold, type CampaignTotals } from './campaign-fold.ts'
 import { type Investigation, investigate } from './investigate.ts'
 import { runSeeds } from './run-seeds.ts'

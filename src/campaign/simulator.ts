@@ -4,8 +4,8 @@
  */
 
 import type { Plan } from '../sim/plan/plan.ts'
+import type { Topology } from '../sim/plan/topology.ts'
 import type { RunResult } from '../sim/run/verdict.ts'
-import type { Topology } from '../sim/swarm/nodes.ts'
 
 interface RunOptions {
   /** Keep the readable timeline. Default: no. */

@@ -1,7 +1,7 @@
 /** The options of `samsa chaos` and `samsa replay` that determine which plan a seed generates. */
 
+import type { Topology } from '../sim/plan/topology.ts'
 import { serviceKinds } from '../sim/programs/table.ts'
-import type { Topology } from '../sim/swarm/nodes.ts'
 import { workloads } from '../workloads/table.ts'
 import { wrongUsage } from './command-error.ts'
 

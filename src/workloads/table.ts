@@ -10,14 +10,17 @@ import { streamProcessing } from './stream-processing/stream-processing.ts'
 import { topicAdministration } from './topic-administration/topic-administration.ts'
 import type { Workload } from './workload.ts'
 
-/** The workloads that seeds choose from by default. Adding one changes the plans of existing seeds. */
-export const defaultWorkloads: readonly Workload[] = [
-  ...[activityTracking, messaging, orderProcessing],
-  ...[expiringEvents, topicAdministration, changingTables],
-]
-
 /** All that `--workload` and plan files can name. */
-export const workloads: readonly Workload[] = [...defaultWorkloads, metricsAndLogs, streamProcessing]
+export const workloads: readonly Workload[] = [
+  activityTracking,
+  messaging,
+  orderProcessing,
+  expiringEvents,
+  topicAdministration,
+  changingTables,
+  metricsAndLogs,
+  streamProcessing,
+]
 
 /** Returns undefined if no workload has this name. */
 export function workloadNamed(name: string): Workload | undefined {

@@ -4,7 +4,7 @@ import type { CampaignTotals } from '../../campaign/campaign-fold.ts'
 import type { Investigation } from '../../campaign/investigate.ts'
 import type { Simulator } from '../../campaign/simulator.ts'
 import type { BrokenSeed, ChaosReport, Provenance, ShrunkFailure } from '../../reporters/chaos-report.ts'
-import type { Topology } from '../../sim/swarm/nodes.ts'
+import type { Topology } from '../../sim/plan/topology.ts'
 import { withFailure } from '../plan-file.ts'
 
 /** Plans are large, so a report keeps them for at most this many failed seeds. */

@@ -17,7 +17,7 @@ import type { ChaosReport, Provenance, ShrunkFailure } from '../../reporters/cha
 import { counted } from '../../reporters/figures.ts'
 import { storyLines } from '../../reporters/story.ts'
 import { type WrittenReport, withoutCharts, writeJson, writeReport } from '../../reporters/write-report.ts'
-import type { Topology } from '../../sim/swarm/nodes.ts'
+import type { Topology } from '../../sim/plan/topology.ts'
 import { ExitCode, exitCodeFor } from '../exit-codes.ts'
 import { Interruption } from '../interruption.ts'
 import { knownMutant } from '../known-mutant.ts'

@@ -32,7 +32,7 @@ export type NodeTarget = number | 'leader' | 'same'
 /** When a fault fires: at a time, or at the n-th occurrence of something. */
 export type Trigger = { readonly on: 'time'; readonly atMs: number } | CountingTrigger
 
-export type CountingTrigger =
+type CountingTrigger =
   /** A trace event of a broker, such as `SegmentRolled`. The optional fields restrict which events count. */
   | (Counting & {
       readonly on: 'event'

@@ -1,6 +1,6 @@
 /** A known bug, expressed as a replacement of one or more rules. */
 
-import type { Topology } from '../swarm/nodes.ts'
+import type { Topology } from '../plan/topology.ts'
 import type { Rules } from './rules.ts'
 
 export interface Mutant {

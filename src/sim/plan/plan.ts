@@ -111,9 +111,3 @@ export interface LeftBroken {
    */
   readonly how: 'down' | 'deaf' | 'mute' | 'cut-off'
 }
-
-/** What operators do to a cluster with replicas. */
-export type MaintenanceKind = 'replaced-disk' | 'reassignment' | 'preferred-election'
-
-/** Kinds that need several nodes. */
-export type ClusterStrikeKind = 'network-split' | 'deaf' | 'mute' | 'held-messages' | 'power-outage' | 'lost-disk'

@@ -3,6 +3,18 @@
 import type { Address } from '../../world/network.ts'
 import type { NodeRole, Plan, PlannedNode } from './plan.ts'
 
+/** What is fixed in generated plans of a cluster. The rest is drawn. */
+export interface Topology {
+  /** 1 to 5. Default: any of these, usually an odd number. */
+  readonly controllers?: number
+  /** 0 to 5. Default: any of these. */
+  readonly brokers?: number
+  /** Names of workloads, of which each plan draws one. Default: the usual mix. */
+  readonly workloads?: readonly string[]
+  /** Names of services that run beside the cluster, instead of a workload. Default: none. */
+  readonly services?: readonly string[]
+}
+
 /** Where brokers listen for clients and other brokers. */
 export const BROKER_PORT = 9092
 /** Where controllers listen for the quorum and for brokers. */

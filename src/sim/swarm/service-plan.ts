@@ -1,68 +1,91 @@
 /**
- * A plan in which services and their users are the only clients. Its clusters are small unless somebody asks otherwise: what
- * is tested is the service, and the cluster only has to fail in all the ways that a client can see.
+ * Generates plans in which services and their users are the only clients. The clusters are small by default, because they
+ * only have to fail in all the ways that a client can observe.
  */
 
 import { messaging } from '../../workloads/messaging/messaging.ts'
-import { oneOf, type PlanDraw } from '../draws/plan-draw.ts'
-import { type Plan, SERVICES_PLAN_VERSION } from '../plan/plan.ts'
-import { fetchTimeoutMs, nodesIn } from '../plan/topology.ts'
-import { serviceNamed } from '../programs/table.ts'
-import { generateClusterFaults } from './faults/cluster-faults.ts'
-import { drawNodes, type Topology } from './nodes.ts'
-import { drawSecondCluster, drawServices, secondClusterFaults, serviceFaults, zombieFaults } from './services.ts'
-import { drawReplication, replicaTimesOf } from './settings/replication.ts'
-import { drawLateness, generateDisk, generateNetwork } from './single-broker-plan.ts'
+import type { Chooser } from '../draws/chooser.ts'
+import { type Plan, type PlannedNode, type PlannedService, SERVICES_PLAN_VERSION } from '../plan/plan.ts'
+import { SECOND_CLUSTER_BASE, type Topology } from '../plan/topology.ts'
+import { serviceKinds } from '../programs/table.ts'
+import { drawDevices } from './devices.ts'
+import type { PlanHead } from './draft.ts'
+import { numberChains } from './faults/chain.ts'
+import { drawChains } from './faults/draw-chains.ts'
+import { faultScopeOf } from './faults/scope.ts'
+import { drawSecondClusterFaults, drawServiceFaults } from './faults/service-faults.ts'
+import { drawNodes } from './nodes.ts'
+import { drawReplicationSettings } from './settings/replication.ts'
+import { always } from './settings/values.ts'
+
+/** The ids of each kind's operations start at a multiple of this. */
+const OPERATION_IDS_PER_KIND = 10_000
 
 /** `topology.services` names the services. */
-export function generateServicePlan(
-  draw: PlanDraw,
-  topology: Topology,
-  head: Pick<Plan, 'seed' | 'profile' | 'mutant'>,
-): Plan {
-  const nodes = drawNodes(draw, {
+export function generateServicePlan(choose: Chooser, head: PlanHead, topology: Topology): Plan {
+  const nodes = drawNodes(choose.within('nodes'), {
     controllers: topology.controllers ?? 1,
-    brokers: topology.brokers ?? oneOf(draw, 'topology.brokers', [1, 1, 2, 3]),
+    brokers: topology.brokers ?? choose.pick('brokers', [1, 1, 2, 3]),
   })
-  const services = drawServices(draw, topology.services ?? [])
-  const kinds = services.map(({ kind }) => serviceNamed(kind)!)
-  const secondCluster = kinds.some((kind) => kind.needs?.secondCluster) ? drawSecondCluster(draw) : undefined
+  const kinds = serviceKinds.filter(({ name }) => topology.services?.includes(name))
+  const services = kinds.map(({ name, slot, generate }): PlannedService => {
+    const service = generate(choose.within(name).draw)
+    const operations = service.operations.map((each) => ({ ...each, id: OPERATION_IDS_PER_KIND * slot + each.id }))
+    return { kind: name, ...service, operations }
+  })
+  const secondCluster = kinds.some((kind) => kind.needs?.secondCluster) ? drawSecondCluster(choose) : undefined
+  const settings = {
+    ...always(choose, { 'metadata.max.idle.interval.ms': [0], 'log.cleaner.backoff.ms': [200, 200, 15_000] }),
+    ...drawReplicationSettings(choose.within('replication'), { nodes }),
+  }
   const lastMs = Math.max(1000, ...services.flatMap(({ operations }) => operations.map(({ atMs }) => atMs)))
-  const replication = drawReplication(draw, nodes)
-  const ofCluster = generateClusterFaults(draw, {
-    profile: head.profile,
-    lastMs,
-    nodes: nodes.map(({ id }) => id),
-    brokers: nodesIn({ nodes }, 'broker'),
-    asked: kinds.flatMap((kind) => kind.apis),
-    topics: [...services.flatMap(({ topics }) => topics), { name: '__consumer_offsets', partitions: 1, settings: {} }],
-    fetchTimeoutMs: fetchTimeoutMs({}),
-    replicaTimes: replicaTimesOf(replication),
-  })
-  // A cluster that is down for most of the run lets no service do anything: plans keep all, a few or none of its faults.
-  const keptOneIn = oneOf(draw, 'services.cluster-faults', [1, 4, 4, 1000])
+  const topics = [
+    ...services.flatMap((service) => service.topics),
+    { name: '__consumer_offsets', partitions: 1, settings: {} },
+  ]
+  const draft = { ...head, nodes, settings, workload: messaging, topics, operations: [], lastMs }
+  // Services can do nothing while the cluster is down, so a plan keeps all, a few or none of the cluster's faults.
+  const keptOneIn = choose.pick('cluster-faults', [1, 4, 4, 1000])
+  const ofCluster = drawChains(
+    choose.within('faults'),
+    draft,
+    kinds.flatMap((kind) => kind.apis),
+  )
+  const scope = faultScopeOf(choose, draft)
   return {
     version: SERVICES_PLAN_VERSION,
     ...head,
     nodes,
-    settings: {
-      'metadata.max.idle.interval.ms': '0',
-      'log.cleaner.backoff.ms': String(oneOf(draw, 'services.cleaner-backoff', [200, 15_000])),
-      ...replication,
-    },
-    network: generateNetwork(draw),
-    disk: generateDisk(draw),
-    clock: drawLateness(draw),
+    settings,
+    ...drawDevices(choose.within('devices')),
     workload: messaging.name,
     topics: [],
     operations: [],
     services,
     ...(secondCluster === undefined ? {} : { secondCluster }),
-    faults: [
-      ...ofCluster.filter(({ id }) => draw('services.cluster-fault', id, keptOneIn) === 0),
-      ...services.flatMap((service) => serviceFaults(draw, service, lastMs)),
-      ...services.flatMap((service) => zombieFaults(draw, service)),
-      ...(secondCluster === undefined ? [] : secondClusterFaults(draw, secondCluster.nodes, lastMs)),
-    ],
+    faults: numberChains([
+      ...ofCluster.filter((_, index) => choose.within(index).oneIn('kept', keptOneIn)),
+      ...services.flatMap((service) => drawServiceFaults(choose.within(`${service.kind}.faults`), scope, service)),
+      ...(secondCluster === undefined
+        ? []
+        : drawSecondClusterFaults(choose.within('second'), scope, secondCluster.nodes)),
+    ]),
   }
+}
+
+/** One node, or in one of four plans three nodes with three replicas. */
+function drawSecondCluster(choose: Chooser): NonNullable<Plan['secondCluster']> {
+  const count = choose.pick('second-cluster', [1, 1, 1, 3])
+  const nodes = Array.from({ length: count }, (_, index): PlannedNode => {
+    return { id: SECOND_CLUSTER_BASE + 1 + index, roles: index === 0 ? ['controller', 'broker'] : ['broker'] }
+  })
+  const settings = {
+    'default.replication.factor': String(count),
+    'min.insync.replicas': String(Math.min(count, 2)),
+    'replica.lag.time.max.ms': '2000',
+    'broker.heartbeat.interval.ms': '500',
+    'broker.session.timeout.ms': '2000',
+    'metadata.max.idle.interval.ms': '0',
+  }
+  return { nodes, settings }
 }

@@ -1,9 +1,11 @@
 import { describe, expect, test } from 'vitest'
+import { namedStates } from '../../../../src/broker/observe/states.ts'
 import { parsePlan } from '../../../../src/sim/parse/parse.ts'
 import type { Plan } from '../../../../src/sim/plan/plan.ts'
 import { nodesIn, settingsOf } from '../../../../src/sim/plan/topology.ts'
 import { generateClusterPlan } from '../../../../src/sim/swarm/cluster-plan.ts'
 import { defaultPlan } from '../../../../src/sim/swarm/default-plan.ts'
+import { hasCompactedTopics, membersOf } from '../../../../src/sim/swarm/draft.ts'
 import { generatePlan } from '../../../../src/sim/swarm/single-broker-plan.ts'
 
 const seeds = Array.from({ length: 200 }, (_, seed) => seed)
@@ -28,7 +30,7 @@ describe('the plan of a cluster', () => {
     expect([nodesIn(fixed, 'controller'), nodesIn(fixed, 'broker').length]).toEqual([[1, 2, 3], 2])
   })
 
-  test('has every kind of fault between nodes, struck at a number, the leader, or where the trigger is met', () => {
+  test('has every kind of fault between nodes, with a node id, the leader, or the node of the trigger as the target', () => {
     const faults = plans.flatMap((plan) => plan.faults)
     const kinds = new Set(faults.map(({ strike }) => strike.kind))
     for (const kind of ['network-split', 'deaf', 'mute', 'held-messages', 'power-outage', 'lost-disk', 'power-loss']) {
@@ -43,45 +45,36 @@ describe('the plan of a cluster', () => {
     }
   })
 
-  test('has chains of faults in some plans, each link waiting for the one before, and ids of their own', () => {
+  test('gives every fault its own id, and lets faults follow only earlier ones', () => {
     for (const { faults } of plans) {
-      const ids = faults.map(({ id }) => id)
-      expect(new Set(ids).size).toBe(ids.length)
-      for (const { after } of faults) if (after !== undefined) expect(ids).toContain(after)
+      expect(faults.map(({ id }) => id)).toEqual(faults.map((_, index) => index + 1))
+      for (const { id, after } of faults) expect(after ?? 0).toBeLessThan(id)
     }
-    const withChain = (first: number) => plans.filter(({ faults }) => faults.some(({ id }) => id === first)).length
-    for (const first of [17, 33, 49, 65, 81, 113]) {
-      expect(withChain(first)).toBeGreaterThan(30)
-      expect(withChain(first)).toBeLessThan(100)
-    }
-    const again = plans
-      .flatMap(({ faults }) => faults)
-      .filter(({ trigger }) => 'node' in trigger && trigger.node === 'same')
-    expect(again.length).toBeGreaterThan(30)
   })
 
-  test('strikes replicas in chains, where partitions have several, and leaders among them', () => {
-    const chains = plans.flatMap(({ faults, settings }) => {
-      const links = faults.filter(({ id }) => id >= 97 && id < 113)
-      if (links.length > 0) expect(settings).toHaveProperty(['default.replication.factor'])
-      return links.length > 0 ? [links] : []
-    })
-    expect(chains.length).toBeGreaterThan(40)
-    for (const links of chains) {
-      expect(links.length).toBeGreaterThan(1)
-      expect(links.slice(1).every(({ id, after }) => after === id - 1)).toBe(true)
-    }
-    const isOfLeader = ({ trigger, node }: Plan['faults'][number]): boolean =>
-      trigger.on === 'event' && trigger.api === 0 && node === undefined
-    expect(chains.filter((links) => links.every(isOfLeader)).length).toBeGreaterThan(10)
+  test('usually has replicas, often together with groups or compaction, and rarely has no broker', () => {
+    const replicated = plans.filter(({ settings }) => 'default.replication.factor' in settings)
+    expect(replicated.length).toBeGreaterThan(plans.length * 0.6)
+    expect(replicated.filter((plan) => membersOf(plan).length > 0).length).toBeGreaterThan(plans.length / 8)
+    expect(replicated.filter(hasCompactedTopics).length).toBeGreaterThan(plans.length / 16)
+    expect(plans.filter((plan) => nodesIn(plan, 'broker').length === 0).length).toBeLessThan(plans.length / 12)
   })
 
-  test('lets groups process records in one plan of four, with coordinators that faults can find', () => {
+  test('has faults on every named state, and in some plans nothing else follows them', () => {
+    const more = Array.from({ length: 400 }, (_, seed) => generateClusterPlan(200 + seed, {}))
+    const statesOf = ({ faults }: Plan) =>
+      faults.flatMap(({ trigger }) => (trigger.on === 'state' ? [trigger.state] : []))
+    expect(new Set([...plans, ...more].flatMap(statesOf))).toEqual(new Set(Object.keys(namedStates)))
+    const quiet = plans.filter((plan) => statesOf(plan).length > 0 && statesOf(plan).length >= plan.faults.length - 1)
+    expect(quiet.length).toBeGreaterThan(4)
+  })
+
+  test('has groups in many plans, with coordinators that faults can find', () => {
     const ofGroups = [...plans, ...seeds.map((seed) => generatePlan(seed))].filter(({ operations }) =>
       operations.some(({ member }) => member !== undefined),
     )
     expect(ofGroups.length).toBeGreaterThan(60)
-    expect(ofGroups.length).toBeLessThan(120)
+    expect(ofGroups.length).toBeLessThan(200)
     for (const { settings, nodes } of ofGroups) {
       expect(Number(settings['offsets.topic.num.partitions'])).toBeLessThan(4)
       const brokers = nodes.filter(({ roles }) => roles.includes('broker')).length
@@ -94,40 +87,9 @@ describe('the plan of a cluster', () => {
   })
 
   test('has operators at work in some, and no eligible leader replicas in some', () => {
-    const work = plans.flatMap(({ faults }) =>
-      faults.filter(({ id }) => id >= 300 && id < 400).map(({ strike }) => strike.kind),
-    )
-    expect(new Set(work)).toEqual(new Set(['reassignment', 'preferred-election', 'clean-restart', 'replaced-disk']))
+    const kinds = new Set(plans.flatMap(({ faults }) => faults.map(({ strike }) => strike.kind)))
+    for (const kind of ['reassignment', 'preferred-election', 'replaced-disk']) expect(kinds).toContain(kind)
     expect(new Set(plans.map(({ eligibleLeaders }) => eligibleLeaders))).toEqual(new Set([undefined, false]))
-  })
-
-  test('fills the disk of a node in some, and has its broker stop and fall meanwhile', () => {
-    const full = plans
-      .map(({ faults }) => faults.filter(({ id }) => id >= 161 && id < 300))
-      .filter(({ length }) => length > 0)
-    expect(full.length).toBeGreaterThan(plans.length / 12)
-    expect(full.every(([first]) => first!.strike.kind === 'full-disk')).toBe(true)
-    expect(new Set(full.flatMap((chain) => chain.slice(1).map(({ strike }) => strike.kind)))).toEqual(
-      new Set(['clean-restart', 'process-kill', 'power-loss']),
-    )
-    expect(full.every((chain) => new Set(chain.map(({ node }) => node)).size === 1)).toBe(true)
-  })
-
-  test('strikes members of groups, and coordinators at what members ask', () => {
-    const ofGroups = plans.filter(({ workload }) => workload === 'order-processing')
-    const chains = ofGroups
-      .map(({ faults }) => faults.filter(({ id }) => id >= 129 && id < 161))
-      .filter(({ length }) => length > 0)
-    expect(chains.length).toBeGreaterThan(15)
-    const [ofClients, ofNodes] = [true, false].map((isOfClient) =>
-      chains.flat().filter(({ client }) => (client !== undefined) === isOfClient),
-    )
-    expect(new Set(ofClients!.map(({ strike }) => strike.kind))).toEqual(
-      new Set(['pause', 'partition', 'stall', 'reset-connections']),
-    )
-    const ends = ofNodes!.filter(({ strike }) => strike.kind !== 'slow-operation')
-    expect(ends.length).toBeGreaterThan(10)
-    expect(ofNodes!.length).toBe(2 * ends.length)
   })
 
   test('has groups in some that move to the other protocol while they work, and back, as brokers allow it or not', () => {
@@ -145,7 +107,7 @@ describe('the plan of a cluster', () => {
     expect(new Set(moving.map(({ policy }) => policy)).size).toBeGreaterThan(1)
   })
 
-  test('is what a seed gives where nobody asks for a topology, but for every fourth, which is a broker alone', () => {
+  test('is the default plan, except for every fourth seed, which has a single broker', () => {
     expect(defaultPlan(5)).toEqual(generateClusterPlan(5, {}))
     expect(defaultPlan(8)).toEqual(generatePlan(8))
     const mutant = 'kafka-1112-torn-tail-trusted'
@@ -158,7 +120,7 @@ describe('the plan of a cluster', () => {
     expect(plans.filter(({ leftBroken = [] }) => leftBroken.length === 0).length).toBeGreaterThan(50)
   })
 
-  test('tells each node its id, its roles and the voters; a node alone is told of no quorum', () => {
+  test('gives each node its id, its roles and the voters, unless it is the only node', () => {
     const plan = generateClusterPlan(1, { controllers: 3, brokers: 1 })
     const voters = '1@node-1:9093,2@node-2:9093,3@node-3:9093'
     const { rack: _, ...second } = plan.nodes[1]!

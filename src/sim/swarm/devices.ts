@@ -1,0 +1,51 @@
+/** Draws the behaviour of the network, the disks and the clocks. */
+
+import type { Chooser } from '../draws/chooser.ts'
+import type { Plan, PlannedProducers } from '../plan/plan.ts'
+
+/** What a power loss does to unsynced pages; the rest are lost. A page is written sector by sector, so it often tears. */
+const pageOutcomes = [
+  { pageKeptPerMillion: 400_000, pageTornPerMillion: 200_000 },
+  { pageKeptPerMillion: 600_000, pageTornPerMillion: 400_000 },
+  { pageKeptPerMillion: 800_000, pageTornPerMillion: 100_000 },
+  { pageKeptPerMillion: 200_000, pageTornPerMillion: 600_000 },
+  { pageKeptPerMillion: 0, pageTornPerMillion: 1_000_000 },
+] as const
+
+export function drawDevices(choose: Chooser): Pick<Plan, 'network' | 'disk' | 'clock'> {
+  // The timers of a busy process fire late, so deferred work meets the messages that arrive meanwhile.
+  const timersLateUs = choose.pick('timers-late', [0, 0, 1000, 10_000])
+  return {
+    network: {
+      latencyMeanUs: choose.pick('latency', [300, 500, 2000, 15_000]),
+      splitPerMillion: choose.pick('split', [0, 50_000, 400_000]),
+      segmentBytesMax: choose.pick('segment', [65_536, 65_536, 1460, 100]),
+      receiveWindowBytes: choose.pick('window', [262_144, 262_144, 4096]),
+      sendBufferBytes: choose.pick('send-buffer', [65_536, 65_536, 2048]),
+    },
+    disk: {
+      syncMeanUs: choose.pick('sync', [700, 1500, 8000, 40_000]),
+      ...choose.pick('pages', pageOutcomes),
+      tornInOrderPerMillion: choose.pick('torn-in-order', [0, 500_000, 1_000_000]),
+      sizeKeptPerMillion: choose.pick('size-kept', [0, 500_000, 1_000_000]),
+      // No recovery can cope with a kernel that still shows pages that it failed to write (docs/decisions/0004-failed-sync.md).
+      droppedRevertsPerMillion: 1_000_000,
+      // Only a probability strictly between 0 and 1 reorders the changes of a directory.
+      entryKeptPerMillion: choose.pick('entry-kept', [500_000, 500_000, 500_000, 700_000, 0, 1_000_000]),
+    },
+    clock: timersLateUs === 0 ? {} : { timersLateUs },
+  }
+}
+
+export function drawWallClock(choose: Chooser): Plan['clock'] {
+  return {
+    skewMs: choose.pick('skew', [0, 0, -3000, 250, 60_000]),
+    driftPpm: choose.pick('drift', [0, 0, 50, -200, 1000]),
+  }
+}
+
+/** Lost packets are sent again later. They matter most to producers with a short delivery timeout. */
+export function drawPacketLoss(choose: Chooser, { deliveryTimeoutMs }: PlannedProducers): Plan['network'] {
+  const isLossy = deliveryTimeoutMs === undefined ? choose.oneIn('lossy', 8) : !choose.oneIn('lossy', 4)
+  return isLossy ? { resentPerMillion: choose.pick('rate', [40_000, 120_000, 300_000]) } : {}
+}

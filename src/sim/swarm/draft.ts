@@ -1,0 +1,44 @@
+/** A plan while it is being generated. Settings and faults are drawn to suit it. */
+
+import type { MemberProfile } from '../../workloads/history/operation.ts'
+import type { Workload } from '../../workloads/workload.ts'
+import { Chooser } from '../draws/chooser.ts'
+import { KeyedDraws } from '../draws/keyed-draws.ts'
+import type { Plan } from '../plan/plan.ts'
+
+export type PlanHead = Pick<Plan, 'profile' | 'seed' | 'mutant'>
+
+/** Broker settings by Kafka's names. */
+export type Settings = Plan['settings']
+
+export interface Draft extends Pick<Plan, 'profile' | 'nodes' | 'topics' | 'operations' | 'settings'> {
+  readonly workload: Workload
+  /** When the last operation begins, in milliseconds. */
+  readonly lastMs: number
+}
+
+/** The source of all choices for the plan of a seed. */
+export function chooserOf(seed: number): Chooser {
+  const draws = new KeyedDraws(seed)
+  return new Chooser((purpose, ordinal, below) => draws.of(`plan.${purpose}`, 0, 0).below(below, ordinal))
+}
+
+export function replicationFactorOf({ settings }: Pick<Draft, 'settings'>): number {
+  return Number(settings['default.replication.factor'] ?? 1)
+}
+
+/** An actor that is a member of a consumer group. */
+export interface Member {
+  readonly actor: string
+  readonly profile: MemberProfile
+}
+
+/** One entry for each operation of a member, so busy members are listed more often. */
+export function membersOf({ operations }: Pick<Draft, 'operations'>): readonly Member[] {
+  return operations.flatMap(({ actor, member }) => (member === undefined ? [] : [{ actor, profile: member }]))
+}
+
+/** Whether one of the workload's topics is compacted from the start. */
+export function hasCompactedTopics({ topics }: Pick<Draft, 'topics'>): boolean {
+  return topics.some(({ settings }) => settings['cleanup.policy']?.includes('compact'))
+}

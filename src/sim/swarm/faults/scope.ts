@@ -1,0 +1,127 @@
+/** What scenarios need to know about a plan, and how they draw the effect of a fault. */
+
+import type { GroupProtocol } from '../../../client/group/group-options.ts'
+import { type Api, apis } from '../../../protocol/apis.ts'
+import type { PlannedTopic } from '../../../workloads/workload.ts'
+import type { Chooser } from '../../draws/chooser.ts'
+import type { DrawScope } from '../../faults/fault-kind.ts'
+import { type AnyFaultKind, faultKinds, kindOf, type Strike, type StrikeKind } from '../../faults/kinds/table.ts'
+import { fetchTimeoutMs, nodesIn } from '../../plan/topology.ts'
+import { type Draft, type Member, membersOf, replicationFactorOf } from '../draft.ts'
+
+export interface FaultScope extends DrawScope {
+  readonly draft: Draft
+  readonly controllers: readonly number[]
+  /** The plan's topics, and `__consumer_offsets` if it has groups. */
+  readonly topics: readonly PlannedTopic[]
+  readonly members: readonly Member[]
+  /** The APIs that the plan's clients call. More frequent ones are listed several times. */
+  readonly clientApis: readonly Api[]
+  /** How long a broker may miss heartbeats before it is fenced, in milliseconds. */
+  readonly sessionMs: number
+  /** How long a follower may lag before it is removed from the ISR, in milliseconds. */
+  readonly lagMs: number
+  /** How long a voter waits for its leader before it starts an election, in milliseconds. */
+  readonly electionMs: number
+  /** Whether the cleaner has work and runs often enough to be hit. */
+  readonly compacts: boolean
+  /** The kinds of this plan's random faults. Preferred ones are listed several times. */
+  readonly kinds: readonly StrikeKind[]
+}
+
+/** What members send to their coordinators. */
+export const memberApis: Readonly<Record<GroupProtocol, readonly Api[]>> = {
+  classic: [
+    ...[apis.joinGroup, apis.joinGroup, apis.syncGroup, apis.syncGroup, apis.heartbeat],
+    ...[apis.offsetCommit, apis.offsetCommit, apis.offsetCommit, apis.offsetFetch],
+  ],
+  consumer: [
+    ...[apis.consumerGroupHeartbeat, apis.consumerGroupHeartbeat, apis.consumerGroupHeartbeat],
+    ...[apis.offsetCommit, apis.offsetCommit, apis.offsetFetch],
+  ],
+}
+
+/** `serviceApis` are the APIs that the plan's services call. */
+export function faultScopeOf(choose: Chooser, draft: Draft, serviceApis: readonly Api[] = []): FaultScope {
+  const { settings } = draft
+  const offsetPartitions = settings['offsets.topic.num.partitions']
+  const offsets = { name: '__consumer_offsets', partitions: Number(offsetPartitions), settings: {} }
+  const members = membersOf(draft)
+  const protocols = new Set(members.map(({ profile }) => profile.protocol ?? 'classic'))
+  const scope = {
+    draft,
+    nodes: draft.nodes.map(({ id }) => id),
+    brokers: nodesIn(draft, 'broker'),
+    controllers: nodesIn(draft, 'controller'),
+    topics: offsetPartitions === undefined ? draft.topics : [...draft.topics, offsets],
+    replicationFactor: replicationFactorOf(draft),
+    members,
+    clientApis: [...workloadApis(draft), ...[...protocols].flatMap((protocol) => memberApis[protocol]), ...serviceApis],
+    sessionMs: Number(settings['broker.session.timeout.ms'] ?? 9000),
+    lagMs: Number(settings['replica.lag.time.max.ms'] ?? 30_000),
+    electionMs: fetchTimeoutMs(settings),
+    compacts: Number(settings['log.cleaner.backoff.ms'] ?? 15_000) <= 1000,
+  }
+  return { ...scope, kinds: drawKinds(choose.within('kinds'), scope) }
+}
+
+/** Kinds that end a process and start it again. */
+export const restarts: readonly StrikeKind[] = ['power-loss', 'process-kill', 'clean-restart']
+/** Kinds that end a process without warning. */
+export const crashes: readonly StrikeKind[] = ['power-loss', 'power-loss', 'process-kill']
+/** Kinds that separate a running node from the others. */
+export const separations: readonly StrikeKind[] = ['mute', 'deaf', 'pause', 'network-split', 'held-messages']
+
+/** Draws the effect of a fault of one of the kinds that the plan can have. `durationMs` overrides the kind's own choice. */
+export function drawStrike(
+  choose: Chooser,
+  scope: FaultScope,
+  kinds: readonly StrikeKind[],
+  durationMs?: number,
+): Strike {
+  const possible = kinds.filter((kind) => isPossible(kindOf({ kind }), scope))
+  const { kind, draw } = kindOf({ kind: choose.pick('kind', possible) })
+  return {
+    kind,
+    ...draw(choose.within('fields'), durationMs === undefined ? scope : { ...scope, durationMs }),
+  } as Strike
+}
+
+/** A restart after which the process is back before anyone misses it. */
+export function drawQuickRestart(choose: Chooser, scope: FaultScope, kinds = restarts): Strike {
+  return drawStrike(choose, scope, kinds, choose.pick('down', [1, 50, 500]))
+}
+
+/** The name of a random partition's directory, such as `orders-0`. The plan must have topics. */
+export function drawPartition(choose: Chooser, { topics }: FaultScope): string {
+  const { name, partitions } = choose.pick('topic', topics)
+  return `${name}-${choose.between('partition', 0, partitions - 1)}`
+}
+
+/** Half of the kinds, and a favourite. Leaving kinds out finds bugs that they would mask (Groce et al., "Swarm Testing"). */
+function drawKinds(choose: Chooser, scope: Omit<FaultScope, 'kinds'>): readonly StrikeKind[] {
+  const possible = faultKinds.filter((each) => each.weight > 0 && isPossible(each, scope))
+  const favourite = choose.weighted('favourite', possible, ({ weight }) => weight).kind
+  const enabled = possible.filter(({ kind }) => choose.oneIn(kind, 2))
+  return [
+    ...enabled.flatMap(({ kind, weight }) => Array<StrikeKind>(weight).fill(kind)),
+    ...Array<StrikeKind>(choose.between('preference', 1, 12)).fill(favourite),
+  ]
+}
+
+function isPossible(
+  { needs }: AnyFaultKind,
+  { nodes, topics, replicationFactor, draft }: Omit<FaultScope, 'kinds'>,
+): boolean {
+  if (needs === 'several-nodes') return nodes.length > 1
+  if (needs === 'replicas') return replicationFactor > 1 && topics.length > 0
+  return needs !== 'beyond-the-promise' || draft.profile === needs
+}
+
+function workloadApis({ workload }: Draft): readonly Api[] {
+  const writes = workload.writesRecords
+    ? [apis.produce, apis.produce, apis.produce]
+    : [apis.createTopics, apis.createTopics]
+  const deletes = workload.keepsEverything ? [] : [apis.deleteRecords, apis.deleteRecords, apis.deleteRecords]
+  return [...writes, ...deletes, apis.initProducerId, apis.fetch, apis.listOffsets, apis.metadata]
+}

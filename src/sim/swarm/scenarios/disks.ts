@@ -1,0 +1,121 @@
+/** Scenarios about what a disk holds at the moment of a crash, and about disks that fail or fill up. */
+
+import { hasCompactedTopics } from '../draft.ts'
+import { afterMs, atResponse, type Link } from '../faults/chain.ts'
+import type { Scenario } from '../faults/scenario.ts'
+import { crashes, drawQuickRestart, drawStrike, type FaultScope, restarts } from '../faults/scope.ts'
+
+const hasTopics = ({ topics }: FaultScope): boolean => topics.length > 0
+
+/** A node crashes while it has unsynced data, and may crash again while it recovers or soon after. */
+export const crashesWhileWriting: Scenario = {
+  weight: (scope) => (!hasTopics(scope) ? 0 : scope.replicationFactor > 1 ? 3 : 10),
+  roundMs: 1500,
+  draw: (choose, scope) =>
+    choose.several('links', 1, 3, (each, index) => {
+      const operation = each.pick('operation', ['append', 'append', 'append', 'sync', 'sync', 'create', 'rename'])
+      const path = each.oneIn('any-file', 3) ? {} : { path: each.pick('topic', scope.topics).name }
+      const node = index === 0 ? {} : { node: 'same' as const }
+      const trigger = { on: 'disk', operation, nth: each.upTo('nth', 8), ...path, ...node } as const
+      return { trigger, strike: drawQuickRestart(each, scope, index === 0 ? [...restarts, ...crashes] : crashes) }
+    }),
+}
+
+/**
+ * A sync is slow, its client may lose the connection and retry, and the node crashes after one of its next responses. That
+ * exposes a response that did not wait for the sync, which is otherwise too short to hit. Sources: KIP-98; Rebello et al.,
+ * "Can Applications Recover from fsync Failures?", ATC 2020.
+ */
+export const crashAfterSlowSync: Scenario = {
+  weight: ({ brokers }) => (brokers.length > 1 ? 3 : 6),
+  roundMs: 2500,
+  draw: (choose, scope) => {
+    const flushed = scope.topics.filter(({ settings }) => settings['flush.messages'] === '1')
+    const deletes = !scope.draft.workload.keepsEverything
+    const others = ['__cluster_metadata', ...(deletes ? ['checkpoint', 'checkpoint'] : [])]
+    const path = choose.pick('path', [...flushed.flatMap(({ name }) => [name, name, name]), ...others])
+    const retry: Link = {
+      node: 'same',
+      trigger: afterMs(choose.upTo('reset', 64)),
+      strike: { kind: 'reset-connections' },
+    }
+    const response = atResponse(choose.pick('api', scope.clientApis), choose.upTo('response', 4))
+    return [
+      {
+        trigger: { on: 'disk', operation: 'sync', nth: choose.upTo('nth', 4), path },
+        strike: { kind: 'slow-operation', byMs: choose.pick('slow', [300, 1500, 4000]) },
+      },
+      ...(choose.oneIn('retries', 2) ? [retry] : []),
+      {
+        node: 'same',
+        trigger: choose.oneIn('by-time', 4) ? afterMs(choose.upTo('crash', 2000)) : { ...response, node: 'same' },
+        strike: drawStrike(choose, scope, crashes),
+      },
+    ]
+  },
+}
+
+/** A node crashes right after it has responded to a client, before anything else can make the response true. */
+export const crashAfterResponse: Scenario = {
+  weight: ({ brokers }) => (brokers.length > 0 ? 4 : 0),
+  roundMs: 1200,
+  draw: (choose, scope) => [
+    {
+      trigger: atResponse(choose.pick('api', scope.clientApis), choose.upTo('nth', 3)),
+      strike: drawQuickRestart(choose, scope, [...crashes, 'reset-connections']),
+    },
+  ],
+}
+
+/** The steps in which the cleaner replaces segments. Together they take only a few milliseconds. */
+const cleanerSteps = [
+  { operation: 'append', path: '.log.cleaned' },
+  { operation: 'sync', path: '.log.cleaned' },
+  { operation: 'rename', path: '.cleaned' },
+  { operation: 'rename', path: '.log' },
+  { operation: 'rename', path: '.log.swap' },
+  { operation: 'rename', path: '.swap' },
+]
+
+/** A node crashes while the cleaner replaces segments, and again when the cleaner repeats that work. */
+export const crashesWhileCleaning: Scenario = {
+  weight: ({ compacts, draft }) => (!compacts ? 0 : hasCompactedTopics(draft) ? 24 : 3),
+  roundMs: 2000,
+  draw: (choose, scope) =>
+    choose.several('links', 1, 3, (each) => ({
+      trigger: each.oneIn('when-done', 6)
+        ? { on: 'event', type: each.pick('event', ['SegmentsCleaned', 'LogCleaned']), nth: 1 }
+        : { on: 'disk', ...each.pick('step', cleanerSteps), nth: each.upTo('nth', 3) },
+      strike: drawQuickRestart(each, scope, [...crashes, 'power-loss']),
+    })),
+}
+
+/** A disk stays full for a long time, and its broker must stop and start meanwhile. */
+export const restartsOnFullDisk: Scenario = {
+  weight: () => 2,
+  roundMs: 10_000,
+  draw: (choose, scope) => {
+    const node = choose.pick('node', scope.nodes)
+    const forMs = choose.pick('for', [3000, 8000, 20_000])
+    return [
+      { node, trigger: afterMs(0), strike: drawStrike(choose, scope, ['full-disk'], forMs) },
+      ...choose.several('restarts', 0, 3, (each) => ({
+        node,
+        trigger: afterMs(each.between('wait', 1, forMs >> 1)),
+        strike: drawQuickRestart(each, scope, [...restarts, 'clean-restart']),
+      })),
+    ]
+  },
+}
+
+/** A read of a log fails once. Neither a fetch, nor the cleaner, nor a loading coordinator may give up the log. */
+export const failedRead: Scenario = {
+  weight: (scope) => (hasTopics(scope) ? 2 : 0),
+  roundMs: 1500,
+  draw: (choose, { topics }) => [
+    {
+      trigger: { on: 'disk', operation: 'read', nth: choose.upTo('nth', 16), path: choose.pick('topic', topics).name },
+      strike: { kind: 'disk-error' },
+    },
+  ],
+}

@@ -1,0 +1,52 @@
+/**
+ * Scenarios about consumer groups. Sources: KIP-62, KIP-345; Kleppmann, "How to do distributed locking", 2016, on processes
+ * that sleep through the loss of what they hold.
+ */
+
+import type { MemberProfile } from '../../../workloads/history/operation.ts'
+import type { Chooser } from '../../draws/chooser.ts'
+import type { Trigger } from '../../faults/fault.ts'
+import type { Strike } from '../../faults/kinds/table.ts'
+import { afterMs, aroundRequest } from '../faults/chain.ts'
+import type { Scenario } from '../faults/scenario.ts'
+import { drawStrike, type FaultScope, memberApis, restarts } from '../faults/scope.ts'
+
+/** A member is paused or cut off, usually for longer than its group waits, and then continues as if nothing had happened. */
+export const absentMember: Scenario = {
+  weight: ({ members }) => (members.length > 0 ? 40 : 0),
+  roundMs: 1500,
+  draw: (choose, scope) => {
+    const { actor, profile } = choose.pick('member', scope.members)
+    const strike = drawAbsence(choose, scope, profile)
+    if (choose.oneIn('by-time', 4)) return [{ trigger: afterMs(0), client: actor, strike }]
+    return [{ trigger: atMemberRequest(choose, profile), client: 'asker', strike }]
+  },
+}
+
+/** A coordinator fails while it serves a member, and its successor is slow to load the groups. */
+export const slowCoordinatorFailover: Scenario = {
+  weight: ({ members }) => (members.length > 0 ? 24 : 0),
+  roundMs: 4000,
+  draw: (choose, scope) => [
+    {
+      trigger: atMemberRequest(choose, choose.pick('member', scope.members).profile),
+      strike: drawStrike(choose, scope, restarts),
+    },
+    // Recovery and followers read the same log, so it takes several slow reads to hit the load.
+    ...choose.several('reads', 1, 4, (each) => ({
+      trigger: { on: 'disk', operation: 'read', nth: each.upTo('nth', 4), path: '__consumer_offsets' } as const,
+      strike: { kind: 'slow-operation', byMs: each.pick('by', [300, 1500, 4000]) } as const,
+    })),
+  ],
+}
+
+/** Draws how a member is absent. Some absences end before the group can notice them. */
+export function drawAbsence(choose: Chooser, scope: FaultScope, { sessionMs, pollMs }: MemberProfile): Strike {
+  const noticedMs = choose.pick('noticed', [0, sessionMs, sessionMs, pollMs, sessionMs + pollMs])
+  const forMs = noticedMs + choose.pick('for', [50, 300, 1000, 3000])
+  return drawStrike(choose, scope, ['pause', 'pause', 'partition', 'stall', 'reset-connections'], forMs)
+}
+
+function atMemberRequest(choose: Chooser, { protocol }: MemberProfile): Trigger {
+  return aroundRequest(choose, choose.pick('api', memberApis[protocol ?? 'classic']), choose.upTo('nth', 4))
+}

@@ -1,0 +1,98 @@
+/**
+ * Scenarios about single messages and links. A late message belongs to an incarnation or a state that has ended by the time
+ * it arrives. Sources: KIP-380, KIP-497, KIP-903.
+ */
+
+import { apis } from '../../../protocol/apis.ts'
+import type { Chooser } from '../../draws/chooser.ts'
+import { afterMs, aroundRequest } from '../faults/chain.ts'
+import type { Scenario } from '../faults/scenario.ts'
+import { drawQuickRestart, drawStrike, restarts } from '../faults/scope.ts'
+import { withReplicas } from './replicas.ts'
+
+/** Requests from brokers to the controller are the most frequent here, because a late one can change the metadata. */
+const lateApis = [
+  ...[apis.alterPartition, apis.alterPartition, apis.alterPartition, apis.brokerHeartbeat, apis.brokerHeartbeat],
+  ...[apis.brokerRegistration, apis.envelope, apis.fetch, apis.produce, apis.vote],
+]
+
+/** A node restarts, a message is delayed, and that node or the sender restarts before the message arrives. */
+export const messageOutlivesRestart: Scenario = {
+  weight: ({ nodes }) => (nodes.length > 1 ? 7 : 0),
+  roundMs: 4000,
+  draw: (choose, scope) => {
+    const node = choose.pick('node', scope.brokers.length > 0 ? scope.brokers : scope.nodes)
+    const api = choose.pick('api', choose.oneIn('of-client', 4) ? scope.clientApis : lateApis).key
+    const restart = (each: Chooser) => drawQuickRestart(each, scope, [...restarts, 'clean-restart'])
+    return [
+      { node, trigger: afterMs(0), strike: restart(choose.within('first')) },
+      {
+        trigger: { on: choose.oneIn('response', 4) ? 'response' : 'request', api, nth: choose.upTo('nth', 3) },
+        strike: drawStrike(choose, scope, ['late-message'], choose.pick('by', [300, 1500, 1500, 4000, 4000, 10_000])),
+      },
+      {
+        node: choose.pick('victim', [node, 'same']),
+        trigger: afterMs(choose.upTo('soon', 256)),
+        strike: restart(choose.within('second')),
+      },
+    ]
+  },
+}
+
+/** A broker restarts, and stops again when its leader asks to add it to an ISR. The leader's retry overtakes that request. */
+export const flappingFollower: Scenario = {
+  weight: withReplicas(5),
+  roundMs: 5000,
+  draw: (choose, scope) => {
+    const node = choose.pick('node', scope.brokers)
+    const awayMs = choose.pick('away', [1, 500, 3000])
+    return [
+      { node, trigger: afterMs(0), strike: { kind: 'clean-restart', downMs: choose.pick('down', [1, 50]) } },
+      {
+        trigger: { on: 'request', api: apis.alterPartition.key, nth: 1 },
+        strike: { kind: 'late-message', byMs: awayMs + choose.pick('late', [500, 2000]), resetsSender: true },
+      },
+      {
+        node,
+        trigger: afterMs(0),
+        strike: drawStrike(choose, scope, ['clean-restart', 'clean-restart', 'power-loss', 'replaced-disk'], awayMs),
+      },
+    ]
+  },
+}
+
+/**
+ * One link between two nodes fails until all faults are healed, while every other link works. Later, a node restarts and
+ * must rejoin a cluster whose members disagree about who is reachable.
+ */
+export const brokenLink: Scenario = {
+  weight: ({ nodes }) => (nodes.length > 2 ? 3 : 0),
+  roundMs: 20_000,
+  draw: (choose, scope) => {
+    const [a, b] = choose.shuffled('nodes', scope.nodes) as readonly [number, number]
+    const direction = choose.pick('direction', ['both', 'aToB'])
+    return [
+      {
+        trigger: afterMs(0),
+        strike: { kind: 'network-split', a: [a], b: [b], direction, forMs: scope.draft.lastMs + 20_000 },
+      },
+      ...choose.several('restarts', 0, 2, (each) => ({
+        node: each.pick('node', scope.nodes),
+        trigger: afterMs(each.between('wait', 0, 5000)),
+        strike: drawQuickRestart(each, scope),
+      })),
+    ]
+  },
+}
+
+/** The requests or responses of clients are held for longer than an impatient client waits, so retries overtake them. */
+export const stalledClients: Scenario = {
+  weight: ({ brokers }) => (brokers.length === 0 ? 0 : brokers.length === 1 ? 5 : 1),
+  roundMs: 1500,
+  draw: (choose, scope) => [
+    {
+      trigger: aroundRequest(choose, choose.pick('api', scope.clientApis), choose.upTo('nth', 4)),
+      strike: drawStrike(choose, scope, ['stall', 'stall', 'reset-connections'], choose.pick('for', [300, 1200, 2500])),
+    },
+  ],
+}

@@ -1,0 +1,42 @@
+/** Draws the settings of logs, fetches and the cleaner. Sizes and periods are so small that a short run reaches them. */
+
+import type { Chooser } from '../../draws/chooser.ts'
+import { type Draft, hasCompactedTopics, type Settings } from '../draft.ts'
+import { always, sometimes } from './values.ts'
+
+export function drawLogSettings(choose: Chooser, draft: Draft): Settings {
+  return {
+    ...sometimes(choose, 2, {
+      'log.segment.bytes': [600, 1500, 4096, 16_384],
+      'log.index.interval.bytes': [0, 100, 700],
+      'log.index.size.max.bytes': [16, 96],
+      'log.flush.offset.checkpoint.interval.ms': [200, 1000, 5000],
+      'replica.high.watermark.checkpoint.interval.ms': [100, 1000],
+      'num.partitions': [1, 2, 3],
+      'max.incremental.fetch.session.cache.slots': [0, 1, 3],
+      'internal.fetch.piece.bytes': [100, 1000, 4096],
+    }),
+    ...sometimes(choose, 4, {
+      // These are rare, because a power loss has little to destroy if everything is flushed at once.
+      'log.flush.interval.messages': [1, 3, 20],
+      'log.flush.interval.ms': [5, 100, 1000],
+      'connections.max.idle.ms': [1000, 3000],
+      'fetch.max.bytes': [1024, 8192],
+    }),
+    ...(draft.workload.keepsEverything ? {} : always(choose, { 'log.retention.check.interval.ms': [50, 200, 1000] })),
+    ...(hasCompactedTopics(draft) ? drawCleanerSettings(choose) : {}),
+    // The clocks of machines differ by more than the default allows.
+    'log.message.timestamp.after.max.ms': '9000000000',
+  }
+}
+
+function drawCleanerSettings(choose: Chooser): Settings {
+  return {
+    ...always(choose, { 'log.cleaner.backoff.ms': [20, 100, 500] }),
+    ...sometimes(choose, 2, {
+      'log.cleaner.dedupe.buffer.size': [96, 240],
+      'log.cleaner.io.buffer.size': [200, 3000],
+      'log.cleaner.threads': [2, 4],
+    }),
+  }
+}

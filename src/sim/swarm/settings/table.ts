@@ -1,0 +1,24 @@
+/** The groups of broker settings that plans draw. A new group takes one file and one line here. */
+
+import type { Chooser } from '../../draws/chooser.ts'
+import type { Draft, Settings } from '../draft.ts'
+import { drawGroupSettings } from './groups.ts'
+import { drawLogSettings } from './logs.ts'
+import { drawQuorumSettings } from './quorum.ts'
+import { drawReplicationSettings } from './replication.ts'
+
+/** In order. Each group sees the settings of those before it in the draft, and may override them. */
+const table: Readonly<Record<string, (choose: Chooser, draft: Draft) => Settings>> = {
+  logs: drawLogSettings,
+  quorum: drawQuorumSettings,
+  replication: drawReplicationSettings,
+  groups: drawGroupSettings,
+}
+
+export function withSettings(choose: Chooser, start: Draft): Draft {
+  let draft = start
+  for (const [name, draw] of Object.entries(table)) {
+    draft = { ...draft, settings: { ...draft.settings, ...draw(choose.within(name), draft) } }
+  }
+  return draft
+}

@@ -1,0 +1,36 @@
+/** How often default plans run each workload. A new workload takes one line here. */
+
+import { activityTracking } from '../../workloads/activity-tracking/activity-tracking.ts'
+import { changingTables } from '../../workloads/changing-tables/changing-tables.ts'
+import { expiringEvents } from '../../workloads/expiring-events/expiring-events.ts'
+import { messaging } from '../../workloads/messaging/messaging.ts'
+import { orderProcessing } from '../../workloads/order-processing/order-processing.ts'
+import { workloadNamed } from '../../workloads/table.ts'
+import { topicAdministration } from '../../workloads/topic-administration/topic-administration.ts'
+import type { Workload } from '../../workloads/workload.ts'
+import type { Chooser } from '../draws/chooser.ts'
+
+interface Share {
+  readonly workload: Workload
+  /** Its weight in plans with one broker. */
+  readonly oneBroker: number
+  /** Its weight in plans with several brokers. */
+  readonly severalBrokers: number
+}
+
+export const workloadMix: readonly Share[] = [
+  { workload: activityTracking, oneBroker: 2, severalBrokers: 2 },
+  { workload: messaging, oneBroker: 2, severalBrokers: 3 },
+  { workload: expiringEvents, oneBroker: 3, severalBrokers: 2 },
+  { workload: changingTables, oneBroker: 4, severalBrokers: 4 },
+  { workload: orderProcessing, oneBroker: 6, severalBrokers: 5 },
+  { workload: topicAdministration, oneBroker: 1, severalBrokers: 3 },
+]
+
+/** Draws one of the `named` workloads, or one of the mix if no names are given. */
+export function drawWorkload(choose: Chooser, brokers: number, named?: readonly string[]): Workload {
+  if (brokers === 0) return topicAdministration
+  if (named !== undefined) return workloadNamed(choose.pick('workload', named))!
+  return choose.weighted('workload', workloadMix, (share) => (brokers > 1 ? share.severalBrokers : share.oneBroker))
+    .workload
+}

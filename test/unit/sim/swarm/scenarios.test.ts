@@ -1,0 +1,101 @@
+import { describe, expect, test } from 'vitest'
+import { parsePlan } from '../../../../src/sim/parse/parse.ts'
+import type { Plan } from '../../../../src/sim/plan/plan.ts'
+import { generateClusterPlan } from '../../../../src/sim/swarm/cluster-plan.ts'
+import { chooserOf } from '../../../../src/sim/swarm/draft.ts'
+import { afterMs, type Chain, delayedBy, numberChains } from '../../../../src/sim/swarm/faults/chain.ts'
+import type { Scenario } from '../../../../src/sim/swarm/faults/scenario.ts'
+import { type FaultScope, faultScopeOf } from '../../../../src/sim/swarm/faults/scope.ts'
+import { crashAfterSlowSync, restartsOnFullDisk } from '../../../../src/sim/swarm/scenarios/disks.ts'
+import { absentMember, slowCoordinatorFailover } from '../../../../src/sim/swarm/scenarios/groups.ts'
+import { failingPartitionLeaders } from '../../../../src/sim/swarm/scenarios/replicas.ts'
+import { scenarios } from '../../../../src/sim/swarm/scenarios/table.ts'
+import { workloadNamed } from '../../../../src/workloads/table.ts'
+
+interface Round {
+  readonly plan: Plan
+  readonly scope: FaultScope
+  readonly chain: Chain
+}
+
+const plans = Array.from({ length: 60 }, (_, seed) => generateClusterPlan(seed, {}))
+
+/** One round of the scenario for each plan that it suits. */
+function roundsOf({ weight, draw }: Scenario): readonly Round[] {
+  const rounds = plans.flatMap((plan) => {
+    const choose = chooserOf(plan.seed)
+    const scope = faultScopeOf(choose, { ...plan, workload: workloadNamed(plan.workload)!, lastMs: 10_000 })
+    return weight(scope) > 0 ? [{ plan, scope, chain: draw(choose, scope) }] : []
+  })
+  expect(rounds.length).toBeGreaterThan(0)
+  return rounds
+}
+
+const kindsOf = (chain: Chain) => chain.map(({ strike }) => strike.kind)
+
+describe('chains', () => {
+  const link = { trigger: afterMs(5), strike: { kind: 'reset-connections' } } as const
+
+  test('get consecutive ids, and each link follows the one before unless it names another', () => {
+    const faults = numberChains([[link], [link, link, { ...link, follows: 0 }]])
+    expect(faults.map(({ id, after }) => `${id} after ${after}`)).toEqual([
+      '1 after undefined',
+      '2 after undefined',
+      '3 after 2',
+      '4 after 2',
+    ])
+  })
+
+  test('are delayed at their first link only', () => {
+    const counting = { ...link, trigger: { on: 'disk', operation: 'sync', nth: 1 } } as const
+    expect(delayedBy(10, [link, link])).toEqual([{ ...link, trigger: afterMs(15) }, link])
+    expect(delayedBy(10, [counting, link])).toEqual([{ ...counting, waitMs: 10 }, link])
+  })
+})
+
+describe('scenarios', () => {
+  test('draw valid faults for every plan that they suit', () => {
+    const rounds = scenarios.flatMap(roundsOf)
+    for (const plan of plans) {
+      const faults = numberChains(rounds.filter((round) => round.plan === plan).map(({ chain }) => chain))
+      expect(parsePlan({ ...plan, faults })).toHaveProperty('plan')
+    }
+  })
+
+  test('a slow sync is followed by a crash of the same node, in about half of the rounds after a retry', () => {
+    const chains = roundsOf(crashAfterSlowSync).map(({ chain }) => chain)
+    for (const chain of chains) {
+      expect(kindsOf(chain).join(' ')).toMatch(/^slow-operation (reset-connections )?(power-loss|process-kill)$/)
+      expect(chain.at(-1)!.node).toBe('same')
+    }
+    expect(Math.abs(chains.filter(({ length }) => length === 3).length - chains.length / 2)).toBeLessThan(
+      chains.length / 5,
+    )
+  })
+
+  test('a node with a full disk is stopped and crashed', () => {
+    const chains = roundsOf(restartsOnFullDisk).map(({ chain }) => chain)
+    expect(new Set(chains.map((chain) => kindsOf(chain)[0]))).toEqual(new Set(['full-disk']))
+    expect(new Set(chains.flatMap((chain) => kindsOf(chain).slice(1)))).toEqual(
+      new Set(['clean-restart', 'process-kill', 'power-loss']),
+    )
+    for (const chain of chains) expect(new Set(chain.map(({ node }) => node)).size).toBe(1)
+  })
+
+  test('several leaders of replicated partitions fail while they handle a Produce request', () => {
+    for (const { scope, chain } of roundsOf(failingPartitionLeaders)) {
+      expect(Math.min(scope.replicationFactor, chain.length)).toBeGreaterThan(1)
+      for (const { trigger, node } of chain)
+        expect([trigger, node]).toEqual([expect.objectContaining({ api: 0 }), undefined])
+    }
+  })
+
+  test('members are absent in every way, and a failed coordinator is followed by slow reads', () => {
+    const absences = roundsOf(absentMember).flatMap(({ chain }) => chain)
+    expect(absences.every(({ client }) => client !== undefined)).toBe(true)
+    expect(new Set(kindsOf(absences))).toEqual(new Set(['pause', 'partition', 'stall', 'reset-connections']))
+    for (const { chain } of roundsOf(slowCoordinatorFailover)) {
+      expect(kindsOf(chain).join(' ')).toMatch(/^(power-loss|process-kill|clean-restart)( slow-operation)+$/)
+    }
+  })
+})
