@@ -2,8 +2,8 @@
  * Runs the classic groups of one partition of `__consumer_offsets`: it feeds events to the state machine in `classic/`
  * and performs the effects.
  *
- * Steps never overlap. A response may trigger the next request synchronously, and that request waits until the effects
- * of the current step are done.
+ * A response may start the next request of its connection synchronously. Responses are therefore sent last, when all other
+ * effects of a step are done, so that every request sees a consistent group and is handled at once.
  */
 
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
@@ -12,6 +12,7 @@ import { assert } from '../../world/assert.ts'
 import type { Timer } from '../../world/clock.ts'
 import type { World } from '../../world/world.ts'
 import type { BrokerSettings } from '../config/broker-settings.ts'
+import { Fifo } from '../coordinator/fifo.ts'
 import type { ShardLog } from '../coordinator/shard.ts'
 import { checkGroup } from './classic/check-group.ts'
 import { type ClassicGroup, emptyGroup } from './classic/classic-group.ts'
@@ -61,9 +62,9 @@ export class ClassicGroups implements GroupKind {
   /** The callbacks of pending requests, by token. */
   readonly #waiting = new Map<number, (answer: Answer) => void>()
   #nextToken = 1
-  /** Steps that were triggered while the effects of another step were performed. */
-  readonly #due: (() => void)[] = []
-  #isBusy = false
+  /** Responses that are ready to be sent. */
+  readonly #responses = new Fifo<() => void>()
+  #isResponding = false
   #isWriting = false
   /** Whether all loaded records are committed. */
   #isSettled = false
@@ -90,15 +91,6 @@ export class ClassicGroups implements GroupKind {
     this.#take(groupId, { type: 'leave', token: this.#await(answered), members })
   }
 
-  /** Runs `act` now, or after the current step if there is one. */
-  inTurn(act: () => void): void {
-    this.#due.push(act)
-    if (this.#isBusy) return
-    this.#isBusy = true
-    for (let next = this.#due.shift(); next !== undefined; next = this.#due.shift()) next()
-    this.#isBusy = false
-  }
-
   /** Called after an upgrade to the consumer protocol. Members with a pending request must rejoin. */
   handedOver(groupId: string, { members }: ClassicGroup): void {
     const waiting = [...members.values()]
@@ -106,6 +98,7 @@ export class ClassicGroups implements GroupKind {
       groupId,
       waiting.flatMap((member) => refuseWaiting(member, errorCode.REBALANCE_IN_PROGRESS)),
     )
+    this.#respond()
   }
 
   /** Takes over a downgraded group, whose record has already been written. */
@@ -158,6 +151,7 @@ export class ClassicGroups implements GroupKind {
       this.#perform(groupId, step(group, { type: 'stopped' }, this.#around()).effects)
       this.#forget(groupId)
     }
+    this.#respond()
   }
 
   commitProblem(groupId: string, committer: Committer): ErrorCode | undefined {
@@ -217,7 +211,16 @@ export class ClassicGroups implements GroupKind {
   }
 
   #take(groupId: string, event: GroupEvent): void {
-    this.inTurn(() => this.#step(groupId, event))
+    this.#step(groupId, event)
+    this.#respond()
+  }
+
+  /** A request that a response starts only adds to the queue, so the stack does not grow with the group. */
+  #respond(): void {
+    if (this.#isResponding) return
+    this.#isResponding = true
+    while (this.#responses.size > 0) this.#responses.shift()!()
+    this.#isResponding = false
   }
 
   #step(groupId: string, event: GroupEvent): void {
@@ -259,7 +262,7 @@ export class ClassicGroups implements GroupKind {
           const answered = this.#waiting.get(effect.token)
           assert(answered !== undefined, 'a request is answered once')
           this.#waiting.delete(effect.token)
-          answered(effect.answer)
+          this.#responses.push(() => answered(effect.answer))
           break
         }
         case 'write':

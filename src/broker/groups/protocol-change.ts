@@ -26,15 +26,13 @@ export function takeHeartbeat(
   heartbeat: Heartbeat,
   answered: (answer: HeartbeatAnswer) => void,
 ): void {
-  classic.inTurn(() => {
-    const group = consumers.has(groupId) ? undefined : classic.get(groupId)
-    if (group === undefined) return consumers.heartbeat(groupId, heartbeat, answered)
-    if (heartbeat.memberEpoch !== 0) {
-      return answered(refused(errorCode.GROUP_ID_NOT_FOUND, `Group ${groupId} is not a consumer group.`).answer)
-    }
-    consumers.takeOver(groupId, group, heartbeat, answered)
-    if (consumers.has(groupId)) classic.handedOver(groupId, group)
-  })
+  const group = consumers.has(groupId) ? undefined : classic.get(groupId)
+  if (group === undefined) return consumers.heartbeat(groupId, heartbeat, answered)
+  if (heartbeat.memberEpoch !== 0) {
+    return answered(refused(errorCode.GROUP_ID_NOT_FOUND, `Group ${groupId} is not a consumer group.`).answer)
+  }
+  consumers.takeOver(groupId, group, heartbeat, answered)
+  if (consumers.has(groupId)) classic.handedOver(groupId, group)
 }
 
 export function takeJoin(
