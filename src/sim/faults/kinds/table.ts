@@ -12,9 +12,11 @@ import { stalledAppend } from './disk/stalled-append.ts'
 import { tornAppend } from './disk/torn-append.ts'
 import { wipedDisk } from './disk/wiped-disk.ts'
 import { clusterCut } from './network/cluster-cut.ts'
+import { cutOff } from './network/cut-off.ts'
 import { deaf } from './network/deaf.ts'
 import { heldMessages } from './network/held-messages.ts'
 import { lateMessage } from './network/late-message.ts'
+import { lostMessage } from './network/lost-message.ts'
 import { mute } from './network/mute.ts'
 import { networkSplit } from './network/network-split.ts'
 import { partition } from './network/partition.ts'
@@ -47,6 +49,7 @@ const table = [
   stalledAppend,
   slowOperation,
   lateMessage,
+  lostMessage,
   clockJump,
   failedApply,
   rot,
@@ -54,6 +57,7 @@ const table = [
   networkSplit,
   deaf,
   mute,
+  cutOff,
   heldMessages,
   powerOutage,
   lostDisk,

@@ -1,4 +1,4 @@
-import { describe, expect, test } from 'vitest'
+import { describe, expect, test, vi } from 'vitest'
 import type { BrokerEvent } from '../../../../src/broker/observe/events.ts'
 import type { DiskOperation, DiskOperationKind } from '../../../../src/sim/devices/sim-disk/disk-faults.ts'
 import { createSimulatedMachines } from '../../../../src/sim/devices/simulated-machines.ts'
@@ -78,6 +78,25 @@ describe('when faults strike', () => {
       undefined,
     ])
     expect(struck).toEqual(['4 at 0'])
+  })
+
+  test('a lost message resets its connection, even if another fault delays it', () => {
+    const trigger: Trigger = { on: 'response', api: 0, nth: 1 }
+    const { engine, struck } = newEngine([
+      { id: 1, trigger, strike: { kind: 'lost-message' } },
+      { id: 2, trigger, strike: { kind: 'late-message', byMs: 30 } },
+    ])
+    engine.arm()
+    expect(engine.onMessage({ kind: 'response', api: 0, node: 1 })).toEqual({ kind: 'reset' })
+    expect(struck).toEqual(['1 at 0', '2 at 0'])
+  })
+
+  test('a node that is cut off loses its links to other nodes, but not to clients', () => {
+    const { engine, machines, runOn } = newEngine([{ id: 1, trigger: atMs(1), strike: { kind: 'cut-off', forMs: 30 } }])
+    const partition = vi.spyOn(machines.network, 'partition')
+    engine.arm()
+    runOn()
+    expect(partition.mock.calls).toEqual([[2, 1, 'both', 31_000]])
   })
 
   test('any other strike that a message sets off hits its node after the event', () => {
