@@ -36,9 +36,14 @@ export type ClusterFault =
   | { readonly fault: 'late-answer'; readonly api: ApiName; readonly delayMs: number }
   /**
    * A broker is killed after `afterMs` and restarted `downMs` later, while the next steps run. If both are absent, the next
-   * step waits for the restart.
+   * step waits for the restart. `process-kill` is its name in plans, and means the same.
    */
-  | { readonly fault: 'restart'; readonly broker: number; readonly afterMs?: number; readonly downMs?: number }
+  | {
+      readonly fault: 'restart' | 'process-kill'
+      readonly broker: number
+      readonly afterMs?: number
+      readonly downMs?: number
+    }
   /** The other brokers cannot reach this one for `forMs`, while the next steps run. Clients still reach it. */
   | { readonly fault: 'cut-off'; readonly broker: number; readonly forMs: number }
   /** The brokers' wall clock moves forward, as with `cluster.advance`. */
@@ -87,12 +92,14 @@ export const FAILOVER_BROKERS = 3
 const KILL_AFTER_MS_MAX = 10
 
 const ofLeaders = { topic: 'text', coordinator: 'true or false' } as const
+const ofRestarts = { broker: 'a number', afterMs: 'a number', downMs: 'a number' } as const
 const fieldsOfFaults: Readonly<Record<ClusterFaultKind, FieldKinds<Record<string, unknown>>>> = {
   'lost-answer': { api: 'text' },
   'lost-request': { api: 'text' },
   error: { api: 'text', error: 'text' },
   'late-answer': { api: 'text', delayMs: 'a number' },
-  restart: { broker: 'a number', afterMs: 'a number', downMs: 'a number' },
+  restart: ofRestarts,
+  'process-kill': ofRestarts,
   'cut-off': { broker: 'a number', forMs: 'a number' },
   'time-passes': { minutes: 'a number' },
   failover: ofLeaders,
@@ -101,9 +108,14 @@ const fieldsOfFaults: Readonly<Record<ClusterFaultKind, FieldKinds<Record<string
 }
 const OPTIONAL_FIELDS = ['afterMs', 'downMs', 'topic', 'coordinator']
 
-export const faultKinds = Object.keys(fieldsOfFaults) as readonly ClusterFaultKind[]
+const faultKinds = Object.keys(fieldsOfFaults) as readonly ClusterFaultKind[]
 export const leaderKinds = ['failover', 'isolate-leader', 'move-leader'] as const
 const requestKinds = ['lost-answer', 'lost-request', 'error', 'late-answer'] as const
+
+/** The kinds that the options allow, by the names under which faults are generated. */
+export function kindsIn({ kinds = faultKinds }: FaultOptions): readonly ClusterFaultKind[] {
+  return kinds.map((kind) => (kind === 'process-kill' ? 'restart' : kind))
+}
 
 export function isLeaderFault(fault: ClusterFault): fault is LeaderFault {
   return leaderKinds.some((kind) => kind === fault.fault)
@@ -142,7 +154,7 @@ export function faults(options: FaultOptions = {}): fc.Arbitrary<ClusterFault> {
 /** As `faults`, but returns undefined if the options leave no fault. */
 export function faultsIfAny(options: FaultOptions): fc.Arbitrary<ClusterFault> | undefined {
   checkFaultOptions(options)
-  const { kinds = faultKinds } = options
+  const kinds = kindsIn(options)
   const weighted = [
     ...requestFaults(options, kinds).map((arbitrary) => ({ arbitrary, weight: 4 })),
     ...[...brokerFaults(options, kinds), ...leaderFaults(options)].map((arbitrary) => ({ arbitrary, weight: 1 })),

@@ -88,6 +88,7 @@ export class Trouble {
 
   async #inject(fault: Exclude<ClusterFault, { api: ApiName }>): Promise<boolean> {
     switch (fault.fault) {
+      case 'process-kill':
       case 'restart': {
         const { broker, afterMs = 0, downMs = 0 } = fault
         this.#checkBroker(broker)

@@ -41,7 +41,7 @@ export function isSizeOpen({ brokers, port = 0, settings = {} }: Options = {}): 
 /** How many brokers a run with these faults has. */
 export function brokersFor(options: Options | undefined, faults: readonly ClusterFault[]): number {
   const needsSeveral = (fault: ClusterFault): boolean =>
-    isLeaderFault(fault) || fault.fault === 'cut-off' || (fault.fault === 'restart' && fault.broker > 1)
+    isLeaderFault(fault) || fault.fault === 'cut-off' || ('broker' in fault && fault.broker > 1)
   return isSizeOpen(options) && faults.some(needsSeveral) ? FAILOVER_BROKERS : (options?.brokers ?? 1)
 }
 

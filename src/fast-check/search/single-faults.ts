@@ -10,7 +10,7 @@ import {
   FAILOVER_BROKERS,
   type FaultOptions,
   faultDefaults,
-  faultKinds,
+  kindsIn,
 } from '../faults/cluster-faults.ts'
 import { transientErrors } from '../faults/transient-errors.ts'
 
@@ -38,7 +38,7 @@ export function usedApis(requests: readonly RequestCounts[], { errors }: FaultOp
 
 /** The faults of the requests that the application sends while it acts. */
 export function singleRequestFaults(options: FaultOptions, used: UsedApis): readonly ClusterFault[] {
-  const { apis = used.whileActing, kinds = faultKinds, delayMsMax = faultDefaults.delayMsMax } = options
+  const { apis = used.whileActing, delayMsMax = faultDefaults.delayMsMax } = options
   const errors = { ...transientErrors, ...options.errors }
   const ranked = apis.flatMap((api) => {
     const [common, ...rare] = (errors[api] ?? []).map((error): ClusterFault => ({ fault: 'error', api, error }))
@@ -59,7 +59,7 @@ export function singleRequestFaults(options: FaultOptions, used: UsedApis): read
   return ranked
     .sort((a, b) => a.rank - b.rank)
     .map(({ fault }) => fault)
-    .filter(({ fault }) => kinds.includes(fault))
+    .filter(({ fault }) => kindsIn(options).includes(fault))
 }
 
 /**
@@ -70,7 +70,7 @@ export function singleBrokerFaults(
   options: FaultOptions & { readonly brokersMax: number },
   used: UsedApis,
 ): readonly (readonly ClusterFault[])[] {
-  const { kinds = faultKinds, topics = [], brokers = 1, brokersMax } = options
+  const { topics = [], brokers = 1, brokersMax } = options
   const { downMsMax: downMs = OUTAGE_MS, minutesMax: minutes = faultDefaults.minutesMax } = options
   const coordinators = used.all.includes('FindCoordinator') ? [{ coordinator: true }] : []
   const targets = brokersMax < FAILOVER_BROKERS ? [] : [...topics.map((topic) => ({ topic })), ...coordinators]
@@ -86,5 +86,5 @@ export function singleBrokerFaults(
     ...ofTopics('move-leader').slice(0, 1),
     [{ fault: 'time-passes', minutes }],
   ]
-  return entries.filter(([first]) => kinds.includes(first!.fault))
+  return entries.filter(([first]) => kindsIn(options).includes(first!.fault))
 }

@@ -4,6 +4,7 @@
  */
 
 import { apis } from '../../protocol/apis.ts'
+import type { StrikeKind } from '../../sim/faults/kinds/table.ts'
 import { type Bilingual, inBoth } from '../bilingual.ts'
 import { CLUSTER, clientsOf, type Scene, TOPIC } from '../scenes/scene.ts'
 import { type Act, type Action, lasts, PARTITIONS_MAX } from './act.ts'
@@ -68,6 +69,15 @@ const grammar: Readonly<Record<Action['kind'], readonly Parameter[]>> = {
   partitions: [oneOf('who', () => [TOPIC]), integer('count', 1, PARTITIONS_MAX)],
 }
 
+/** The names that the same faults have in plans. A script accepts them too. */
+const planNames: ReadonlyMap<string, Action['kind']> = new Map<StrikeKind, Action['kind']>([
+  ['process-kill', 'kill'],
+  ['clean-restart', 'stop'],
+  ['power-loss', 'power'],
+  ['clock-jump', 'clock'],
+  ['lost-message', 'drop'],
+])
+
 export function isActKind(word: string): word is Action['kind'] {
   return Object.hasOwn(grammar, word)
 }
@@ -96,7 +106,8 @@ function usageOf(kind: Action['kind'], scene: Scene): string {
 export type ReadAct = { readonly act: Act } | { readonly problem: Bilingual }
 
 export function readAct(words: readonly string[], scene: Scene, atMs: number, untilMs?: number): ReadAct {
-  const [kind = '', ...rest] = words
+  const [name = '', ...rest] = words
+  const kind = planNames.get(name) ?? name
   if (!isActKind(kind)) {
     const kinds = Object.keys(grammar).join(', ')
     return { problem: inBoth(`Unknown action. Use one of: ${kinds}.`, `알 수 없는 동작입니다. 가능한 동작: ${kinds}.`) }

@@ -26,7 +26,7 @@ test('a broker that is down for a while comes back while other things happen', a
   const trouble = new Trouble(cluster)
   await trouble.strike({ fault: 'restart', broker: 1 })
   expect(broker!.isRunning).toBe(true)
-  await trouble.strike({ fault: 'restart', broker: 1, downMs: 20 })
+  await trouble.strike({ fault: 'process-kill', broker: 1, downMs: 20 })
   await trouble.strike({ fault: 'restart', broker: 1, afterMs: 1, downMs: 1 })
   await trouble.strike({ fault: 'time-passes', minutes: 3 })
   await expect.poll(() => broker!.isRunning, { interval: 1 }).toBe(false)
