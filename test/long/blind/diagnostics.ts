@@ -5,7 +5,7 @@
 
 import ts from 'typescript'
 
-const DIAGNOSTIC_FILE = /(-lines|-reporter|\/check-[\w-]+)\.ts$/
+const DIAGNOSTIC_FILE = /(-lines|-reporter|-check|\/check-[\w-]+)\.ts$/
 const DIAGNOSTIC_FUNCTION = /^#?(tellRole|warn\w*)$/
 const DIAGNOSTIC_CALLS = [
   /^(assert|reported)\(/,

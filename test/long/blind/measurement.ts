@@ -21,7 +21,7 @@ export interface Trial extends Change {
   /** How many seeds have reached the change, and how many of them had another hash because of it. */
   reached: number
   altered: number
-  /** What the altered runs cost beyond the normal ones. It may be negative. */
+  /** What the altered runs cost beyond the normal ones. If it is negative, it is not credited. */
   extraSeconds: number
   /** `seconds` includes all earlier seeds. Without a violation, the run exceeded its CPU time or its memory. */
   end?: { readonly seed: number; readonly seconds: number; readonly violation: string | null }
@@ -80,6 +80,6 @@ function noteRun(measurement: Measurement, trial: Trial, normal: SeedRun, run: S
   // The planted process is often cold, so the normal run is the better measure of what an event costs.
   if (run !== undefined) trial.extraSeconds += normal.seconds * (run.events / normal.events - 1)
   if (run?.violation === null) return
-  const seconds = measurement.seconds + normal.seconds + trial.extraSeconds
+  const seconds = measurement.seconds + normal.seconds + Math.max(trial.extraSeconds, 0)
   trial.end = { seed: measurement.seeds + 1, seconds, violation: run?.violation ?? null }
 }
