@@ -46,7 +46,12 @@ const workers = {
   execArgv: ['--min-semi-space-size=32', '--max-semi-space-size=64'],
   // Node parses these certificates at every start, which takes 60 ms, and the tests start hundreds of processes.
   // Only npm needs them: `test/support/processes/packed.ts` restores the variable.
-  env: { NODE_EXTRA_CA_CERTS: '', SAMSA_EXTRA_CA_CERTS: process.env['NODE_EXTRA_CA_CERTS'] ?? '' },
+  env: {
+    NODE_EXTRA_CA_CERTS: '',
+    SAMSA_EXTRA_CA_CERTS: process.env['NODE_EXTRA_CA_CERTS'] ?? '',
+    // Otherwise the campaigns that tests start would print annotations in CI.
+    GITHUB_ACTIONS: '',
+  },
 }
 
 export function projects({ mode, exclude = [], timeoutMs }: ProjectOptions) {

@@ -2,8 +2,7 @@
  * The running totals of a campaign: counters, the combined hash and the failures. Memory does not grow with the number
  * of seeds that pass.
  *
- * Outcomes may be added in any order. The combined hash is SHA-256 over the runs' hashes as text, in seed order,
- * truncated to 16 hexadecimal digits.
+ * Outcomes may be added in any order.
  */
 
 import { createHash } from 'node:crypto'
@@ -23,8 +22,22 @@ export interface CampaignTotals extends RunTallies {
   readonly differences: readonly SeedDifference[]
 }
 
+/** The hash of a campaign: SHA-256 over the runs' hashes as text, in seed order, truncated to 16 hexadecimal digits. */
+export class CampaignHash {
+  readonly #sha256 = createHash('sha256')
+
+  add(runHash: string): void {
+    this.#sha256.update(runHash)
+  }
+
+  digest(): string {
+    return this.#sha256.copy().digest('hex').slice(0, 16)
+  }
+}
+
 export class CampaignFold {
-  readonly #hash = createHash('sha256')
+  readonly #hash = new CampaignHash()
+  readonly #onRunHash: ((hash: string) => void) | undefined
   #nextSeed: number
   /** Hashes of seeds that finished before a lower seed did. */
   readonly #ahead = new Map<number, string>()
@@ -38,9 +51,13 @@ export class CampaignFold {
   #firstFailure: number | undefined
   readonly #differences: SeedDifference[] = []
 
-  /** `from` is the first seed. Each seed must be added once, with no gaps at the end. */
-  constructor(from: number) {
+  /**
+   * `from` is the first seed. Each seed must be added once, with no gaps at the end. `onRunHash` receives the hash of
+   * each run in seed order.
+   */
+  constructor(from: number, onRunHash?: (hash: string) => void) {
     this.#nextSeed = from
+    this.#onRunHash = onRunHash
   }
 
   get seeds(): number {
@@ -86,7 +103,7 @@ export class CampaignFold {
     assert(this.#ahead.size === 0, 'no seed is missing before one that was folded')
     return {
       seeds: this.#seeds,
-      hash: this.#hash.copy().digest('hex').slice(0, 16),
+      hash: this.#hash.digest(),
       events: this.#events,
       virtualUs: this.#virtualUs,
       struck: byName(this.#struck),
@@ -102,16 +119,19 @@ export class CampaignFold {
       const hash = this.#ahead.get(this.#nextSeed)
       if (hash === undefined) return
       this.#ahead.delete(this.#nextSeed)
-      this.#hash.update(hash)
+      this.#hash.add(hash)
+      this.#onRunHash?.(hash)
       this.#nextSeed++
     }
   }
 }
 
-function addCounts(sums: Map<string, number>, counts: ReadonlyMap<string, number>): void {
+/** Adds each count to the sum with the same name. */
+export function addCounts(sums: Map<string, number>, counts: ReadonlyMap<string, number>): void {
   for (const [name, count] of counts) sums.set(name, (sums.get(name) ?? 0) + count)
 }
 
-function byName(counts: ReadonlyMap<string, number>): ReadonlyMap<string, number> {
+/** Returns the counts sorted by name. */
+export function byName(counts: ReadonlyMap<string, number>): ReadonlyMap<string, number> {
   return new Map([...counts].sort(([a], [b]) => (a < b ? -1 : 1)))
 }

@@ -31,6 +31,8 @@ export interface CampaignOptions {
   /** Called before each batch; true stops handing out batches. Default: never. */
   readonly shouldStop?: () => boolean
   readonly onProgress?: (progress: CampaignProgress) => void
+  /** Receives the hash of each run in seed order. */
+  readonly onRunHash?: (hash: string) => void
 }
 
 interface CampaignProgress {
@@ -67,7 +69,7 @@ class Campaign {
   #seedMs = BATCH_MS
 
   constructor(options: CampaignOptions) {
-    this.fold = new CampaignFold(options.from)
+    this.fold = new CampaignFold(options.from, options.onRunHash)
     this.#options = options
     this.#next = options.from
     this.#end = Math.min(options.from + options.seeds, Number.MAX_SAFE_INTEGER)

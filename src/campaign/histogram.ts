@@ -12,9 +12,14 @@ const BARS_PER_DOUBLING = 4
 export class Histogram {
   readonly #counts = new Map<number, number>()
 
-  add(value: number): void {
+  add(value: number, count = 1): void {
     const bar = Math.floor(Math.log2(Math.max(1, value)) * BARS_PER_DOUBLING)
-    this.#counts.set(bar, (this.#counts.get(bar) ?? 0) + 1)
+    this.#counts.set(bar, (this.#counts.get(bar) ?? 0) + count)
+  }
+
+  /** Adds the values of another histogram. */
+  addBars(bars: readonly HistogramBar[]): void {
+    for (const { from, count } of bars) if (count > 0) this.add(from, count)
   }
 
   /** Returns the bars from the lowest to the highest non-empty one, including empty bars in between. */

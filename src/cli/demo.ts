@@ -13,8 +13,9 @@ import { storyLines } from '../reporters/story.ts'
 import { writeReport } from '../reporters/write-report.ts'
 import { directoryNotSynced } from '../sim/mutants/kafka-3919-directory-not-synced.ts'
 import type { Mutant } from '../sim/mutants/mutant.ts'
-import { campaignReport, exitCodeOf, print, printPage, printReport, titleOf } from './campaign/chaos.ts'
+import { campaignReport } from './campaign/chaos.ts'
 import { chaosReport, shrunkFailure } from './campaign/chaos-report.ts'
+import { exitCodeOf, print, printPage, printReport, reportFolder, titleOf } from './campaign/outputs.ts'
 import { ExitCode } from './exit-codes.ts'
 
 export interface DemoOptions {
@@ -41,10 +42,10 @@ export async function demo(options: DemoOptions, provenance: Provenance): Promis
   await writeReport(FOLDER, [titled(hunted)])
   print('')
   print('2. The correct broker under the same kinds of faults.')
-  const { report, folder } = await campaignReport({ ...options, from: FIRST_SEED }, null, provenance)
+  const { report } = await campaignReport({ ...options, from: FIRST_SEED }, null, provenance)
   if (exitCodeOf(report) !== ExitCode.ok) {
     printReport(report)
-    await printPage(await writeReport(folder, [titled(report)]))
+    await printPage(await writeReport(reportFolder({}, report), [titled(report)]))
     return exitCodeOf(report)
   }
   for (const line of [...verdictLines(report), sizeLine(report), summaryLine(report), '']) print(line)

@@ -78,6 +78,17 @@ export function positiveMinutes(text: string): number {
   throw new InvalidArgumentError('It takes a number of minutes greater than 0, such as 5 or 0.5.')
 }
 
+const SHARDS_MAX = 10_000
+
+/** Parses `I/N`: shard I of N, counted from 1. */
+export function shardOfCount(text: string): { readonly index: number; readonly count: number } {
+  const [index = Number.NaN, count = Number.NaN] =
+    /^(\d{1,9})\/(\d{1,9})$/.exec(text.trim())?.slice(1).map(Number) ?? []
+  if (index >= 1 && index <= count && count <= SHARDS_MAX) return { index, count }
+  if (index === 0) throw new InvalidArgumentError('Shards are counted from 1; add 1 to an index that starts at 0.')
+  throw new InvalidArgumentError(`It takes I/N, such as 2/4, with I from 1 to N and N up to ${SHARDS_MAX}.`)
+}
+
 /** A parser of seconds greater than 0, fractions allowed. */
 export function secondsUpTo(max: number): (text: string) => number {
   return (text) => {

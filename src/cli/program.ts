@@ -32,7 +32,7 @@ import {
 } from './option-values.ts'
 import { packageVersion, provenanceOf } from './provenance.ts'
 import { addRegistry } from './registry/command.ts'
-import { addChaos, addDemo, addMutants, addReplay } from './simulator-commands.ts'
+import { addChaos, addDemo, addMerge, addMutants, addReplay } from './simulator-commands.ts'
 import { typedOnly } from './typed-options.ts'
 
 const EXIT_CODES = `
@@ -50,6 +50,7 @@ export function samsaProgram(argv: readonly string[], done: (code: ExitCode) => 
     .addHelpText('after', EXIT_CODES)
     .exitOverride()
   addChaos(program, argv, done)
+  addMerge(program, argv, done)
   addReplay(program, done)
   addMutants(program, argv, done)
   addUp(program, done)

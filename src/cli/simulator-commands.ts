@@ -1,13 +1,14 @@
-/** The commands and options of the simulator: `chaos`, `replay`, `mutants` and `demo`. Each is loaded when it is run. */
+/** The commands and options of the simulator: `chaos`, `merge`, `replay`, `mutants` and `demo`. Each is loaded when it is run. */
 
 import { availableParallelism } from 'node:os'
 import type { Command } from 'commander'
 import { BROKERS_MAX, CONTROLLERS_MAX } from '../sim/swarm/nodes.ts'
 import type { ChaosOptions } from './campaign/chaos.ts'
+import type { OutputOptions } from './campaign/outputs.ts'
 import type { DemoOptions } from './demo.ts'
 import type { ExitCode } from './exit-codes.ts'
 import type { MutantsOptions } from './mutants.ts'
-import { integerIn, positiveMinutes } from './option-values.ts'
+import { integerIn, positiveMinutes, shardOfCount } from './option-values.ts'
 import { provenanceOf } from './provenance.ts'
 import type { ReplayOptions } from './replay.ts'
 
@@ -34,10 +35,27 @@ export function addChaos(program: Command, argv: readonly string[], done: Done):
     .option('--brokers <n>', 'only clusters with this many brokers (0 to 5)', integerIn(0, BROKERS_MAX))
     .option('--workload <names>', 'only clusters that run one of these workloads, separated by commas')
     .option('--with <services>', 'also run these services, separated by commas: registry, mirror, processors')
+    .option('--shard <i/n>', 'run only the i-th of n equal parts of the seeds, for "samsa merge"', shardOfCount)
     .option('--json <file>', 'write the result as JSON')
+    .option('--junit <file>', 'write the result as JUnit XML')
+    .option('--report <dir>', 'the folder of the report (default: a folder in reports/chaos)')
     .action(async (options: ChaosOptions) => {
       const { chaos } = await import('./campaign/chaos.ts')
       done(await chaos(options, provenanceOf(argv)))
+    })
+}
+
+export function addMerge(program: Command, argv: readonly string[], done: Done): void {
+  program
+    .command('merge')
+    .description('combine the shards of a campaign into one result')
+    .argument('<files...>', 'the --json file, or the --report folder, of each "samsa chaos --shard"')
+    .option('--json <file>', 'write the result as JSON')
+    .option('--junit <file>', 'write the result as JUnit XML')
+    .option('--report <dir>', 'the folder of the report (default: a folder in reports/chaos)')
+    .action(async (files: readonly string[], options: OutputOptions) => {
+      const { merge } = await import('./campaign/merge.ts')
+      done(await merge(files, options, provenanceOf(argv)))
     })
 }
 

@@ -9,21 +9,24 @@ import { messageOf, systemCodeOf, wrongUsage } from './command-error.ts'
 /** Room for a plan at all its limits, indented and in UTF-16. */
 const TEXT_FILE_BYTES_MAX = 8 * 2 ** 20
 
-/**
- * Returns the text of a file without its byte-order mark. `advice` is appended to error messages. `otherwise` is the
- * fallback encoding for a file that is neither UTF-8 nor UTF-16. @throws {CommandError}
- */
-export function readTextFile(path: string, advice: string, otherwise?: 'latin1'): string {
+interface TextFileOptions {
+  /** The fallback encoding for a file that is neither UTF-8 nor UTF-16. Default: such a file is refused. */
+  readonly otherwise?: 'latin1'
+  /** Default: 8 MiB. */
+  readonly bytesMax?: number
+}
+
+/** Returns the text of a file without its byte-order mark. `advice` is appended to error messages. @throws {CommandError} */
+export function readTextFile(path: string, advice: string, options: TextFileOptions = {}): string {
+  const { otherwise, bytesMax = TEXT_FILE_BYTES_MAX } = options
   let bytes: Uint8Array
   try {
-    bytes = readAtMost(path, TEXT_FILE_BYTES_MAX + 1)
+    bytes = readAtMost(path, bytesMax + 1)
   } catch (error) {
     throw wrongUsage(`cannot read ${path}: ${reasonOf(error)}; ${advice}`)
   }
-  if (bytes.length > TEXT_FILE_BYTES_MAX) {
-    throw wrongUsage(
-      `cannot read ${path}: it is larger than the limit of ${TEXT_FILE_BYTES_MAX / 2 ** 20} MiB; ${advice}`,
-    )
+  if (bytes.length > bytesMax) {
+    throw wrongUsage(`cannot read ${path}: it is larger than the limit of ${bytesMax / 2 ** 20} MiB; ${advice}`)
   }
   const encoding = encodingOf(bytes)
   try {

@@ -22,6 +22,12 @@ export function counted(count: number, noun: string): string {
   return `${grouped(count)} ${noun}${count === 1 ? '' : 's'}`
 }
 
+/** At most `shownMax` items of a list: `a, b, c and 12 more`. */
+export function abridged(items: readonly (string | number)[], shownMax: number): string {
+  const shown = items.slice(0, shownMax).join(', ')
+  return items.length > shownMax ? `${shown} and ${grouped(items.length - shownMax)} more` : shown
+}
+
 /** Virtual time as `12.345678 s`, to the microsecond. */
 export function instant(us: number): string {
   return `${Math.floor(us / 1_000_000)}.${String(us % 1_000_000).padStart(6, '0')} s`

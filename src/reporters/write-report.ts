@@ -29,14 +29,14 @@ export interface WrittenReport {
 
 const FAILURE_PAGE = 'failure.html'
 
-/** Writes the reports as one page into `folder`, creating it if necessary. */
+/** Writes the reports as one page into `folder`, creating it if necessary. `json` is the content of `result.json`. */
 export async function writeReport(
   folder: string,
   reports: readonly { readonly title: string; readonly report: ChaosReport }[],
+  json: readonly object[] = reports.map(({ report }) => chaosJson(report)),
 ): Promise<WrittenReport> {
   const charts = await loadCharts()
   const shrunk = reports.find(({ report }) => report.shrunk !== undefined)?.report.shrunk
-  const json = reports.map(({ report }) => chaosJson(report))
   makeDirectories(folder)
   writeJson(join(folder, 'result.json'), json.length === 1 ? json[0] : json)
   for (const name of ['plan.json', FAILURE_PAGE]) rmSync(join(folder, name), { force: true })
@@ -46,6 +46,13 @@ export async function writeReport(
   const page = join(folder, 'index.html')
   writeFileSync(page, chaosPage(reports, charts, failure && FAILURE_PAGE))
   return { page, failure }
+}
+
+/** Returns the name of a file in `folder` that a report would replace, unless an earlier report is in that folder. */
+export function fileInTheWay(folder: string): string | undefined {
+  const has = (name: string) => existsSync(join(folder, name))
+  const isReport = has('index.html') && readFileSync(join(folder, 'index.html'), 'utf8').includes('<title>samsa: ')
+  return isReport ? undefined : ['index.html', 'result.json', 'plan.json', FAILURE_PAGE].find(has)
 }
 
 /** The page of the lab, as `npm run build` makes it. */

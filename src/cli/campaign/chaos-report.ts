@@ -1,11 +1,13 @@
 /** Converts the result of a campaign or a mutant search into a `ChaosReport`. */
 
+import { posix } from 'node:path'
 import type { CampaignTotals } from '../../campaign/campaign-fold.ts'
 import type { Investigation } from '../../campaign/investigate.ts'
 import type { Simulator } from '../../campaign/simulator.ts'
 import type { BrokenSeed, ChaosReport, Provenance, ShrunkFailure } from '../../reporters/chaos-report.ts'
 import type { Topology } from '../../sim/plan/topology.ts'
 import { withFailure } from '../plan-file.ts'
+import { asTyped } from '../provenance.ts'
 
 /** Plans are large, so a report keeps them for at most this many failed seeds. */
 const PLANS_KEPT_MAX = 200
@@ -43,5 +45,10 @@ export function chaosReport(parts: ReportParts): ChaosReport {
 /** Prepares a shrunk failure for the report. Its plan will be written to `folder`. */
 export function shrunkFailure(seed: number, investigation: Investigation, folder: string): ShrunkFailure {
   const plan = withFailure(investigation.plan, investigation)
-  return { ...investigation, plan, seed, command: `npx samsa replay ${folder}/plan.json` }
+  return { ...investigation, plan, seed, command: replayShrunkCommand(folder) }
+}
+
+/** The command that replays the shrunk plan of the report in `folder`. */
+export function replayShrunkCommand(folder: string): string {
+  return `npx samsa replay ${asTyped(posix.join(folder, 'plan.json'))}`
 }

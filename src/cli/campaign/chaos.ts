@@ -1,55 +1,101 @@
 /**
- * `samsa chaos`: runs a campaign, writes its report, and explains the first failure.
+ * `samsa chaos`: runs a campaign or one shard of it, writes its report, and explains the first failure.
  *
- * The result goes to standard output, progress to standard error, and the page to `reports/chaos`.
+ * The result goes to standard output, and progress to standard error.
  */
 
+import { join } from 'node:path'
 import { runCampaign } from '../../campaign/campaign.ts'
 import type { CampaignTotals } from '../../campaign/campaign-fold.ts'
 import { investigate } from '../../campaign/investigate.ts'
 import { openWorkPool } from '../../campaign/open-work-pool.ts'
 import { CRASHED } from '../../campaign/outcome.ts'
 import { realSimulator } from '../../campaign/real-simulator.ts'
+import { type SeedRange, type Shard, seedsOfShard } from '../../campaign/shards.ts'
 import { chaosJson } from '../../reporters/campaign/chaos-json.ts'
 import { startProgress } from '../../reporters/campaign/progress.ts'
-import { brokenLines, differenceLines, sizeLine, tallyLines, verdictLines } from '../../reporters/campaign/tally.ts'
 import type { ChaosReport, Provenance, ShrunkFailure } from '../../reporters/chaos-report.ts'
 import { counted } from '../../reporters/figures.ts'
-import { storyLines } from '../../reporters/story.ts'
-import { type WrittenReport, withoutCharts, writeJson, writeReport } from '../../reporters/write-report.ts'
+
 import type { Topology } from '../../sim/plan/topology.ts'
-import { ExitCode, exitCodeFor } from '../exit-codes.ts'
+import { wrongUsage } from '../command-error.ts'
+import type { ExitCode } from '../exit-codes.ts'
+
 import { Interruption } from '../interruption.ts'
 import { knownMutant } from '../known-mutant.ts'
-import { checkWritable } from '../option-values.ts'
 import { type PlanOptions, seedOptions, topologyOf } from '../plan-options.ts'
+import { asTyped } from '../provenance.ts'
 import { chaosReport, shrunkFailure } from './chaos-report.ts'
+import { annotate, exitCodeOf, type OutputOptions, prepareOutputs, print, publish, reportFolder } from './outputs.ts'
+import { SHARD_SEEDS_MAX, withShard } from './shard-file.ts'
 
-export interface ChaosOptions extends PlanOptions {
-  /** Default 200, or as many as `minutes` allow. */
+export interface ChaosOptions extends PlanOptions, OutputOptions {
+  /** Default 200, or as many as `minutes` allow. With `shard`, the seeds of all shards together. */
   readonly seeds?: number
   readonly from: number
   readonly jobs: number
   readonly minutes?: number
   readonly mutant?: string
   readonly twice?: boolean
-  /** Where to write the result as JSON. */
-  readonly json?: string
+  readonly shard?: Shard
+}
+
+/** A campaign that has ended. */
+interface FinishedCampaign {
+  readonly report: ChaosReport
+  readonly totals: CampaignTotals
+  readonly topology: Topology | undefined
 }
 
 const SEEDS_DEFAULT = 200
 
 /** Runs the command and returns its exit code. */
 export async function chaos(options: ChaosOptions, provenance: Provenance): Promise<ExitCode> {
-  if (options.json !== undefined) checkWritable(options.json)
-  const mutant = options.mutant === undefined ? undefined : knownMutant(options.mutant)
-  if (mutant !== undefined) print(`The bug that is put back: ${mutant.story} (${mutant.source})`)
-  const { report, folder } = await campaignReport(options, mutant?.name ?? null, provenance)
-  if (options.json !== undefined) writeJson(options.json, chaosJson(report))
-  const written = await writeReport(folder, [{ title: titleOf(report), report }])
-  printReport(report)
-  await printPage(written)
+  if (options.shard !== undefined) return await runShard(options, options.shard, provenance)
+  const { report } = await campaignReport(options, prepare(options), provenance)
+  await publish(report, chaosJson(report), options)
+  annotate(report)
   return exitCodeOf(report)
+}
+
+/** A shard writes no annotations, because `samsa merge` writes one for each cause. */
+async function runShard(options: ChaosOptions, shard: Shard, provenance: Provenance): Promise<ExitCode> {
+  const whole = seedsOfAllShards(options, shard)
+  const mutant = prepare(options)
+  print(`Shard ${shard.index}/${shard.count} of ${counted(whole.seeds, 'seed')} from ${whole.from}.`)
+  const runHashes: string[] = []
+  const own = { ...options, ...seedsOfShard(whole, shard) }
+  const { report, totals, topology } = await campaignReport(own, mutant, provenance, (hash) => runHashes.push(hash))
+  const { twice, wallMs, wasInterrupted, shrunk } = report
+  const campaign = { ...whole, mutant, topology, twice }
+  const result = { ...shard, campaign, totals, runHashes, wallMs, wasInterrupted, shrunk }
+  await publish(report, withShard(chaosJson(report), result), options)
+  const file = options.json ?? join(reportFolder(options, report), 'result.json')
+  print(`For "samsa merge": ${asTyped(file)}`)
+  return exitCodeOf(report)
+}
+
+function seedsOfAllShards({ from, seeds = SEEDS_DEFAULT, minutes }: ChaosOptions, { count }: Shard): SeedRange {
+  if (minutes !== undefined) {
+    throw wrongUsage(
+      '--shard and --minutes cannot be combined, because the seeds would depend on the speed of each machine; give --seeds instead',
+    )
+  }
+  if (seeds < count) {
+    throw wrongUsage(`${counted(seeds, 'seed')} cannot be split into ${count} shards; give more seeds or fewer shards`)
+  }
+  if (seeds > count * SHARD_SEEDS_MAX) {
+    throw wrongUsage(`a shard runs at most ${counted(SHARD_SEEDS_MAX, 'seed')}; give fewer seeds or more shards`)
+  }
+  return { from, seeds }
+}
+
+/** Checks the options and introduces the mutant. Returns its name, or null for the correct broker. */
+function prepare(options: ChaosOptions): string | null {
+  const mutant = options.mutant === undefined ? undefined : knownMutant(options.mutant)
+  prepareOutputs(options)
+  if (mutant !== undefined) print(`The bug that is put back: ${mutant.story} (${mutant.source})`)
+  return mutant?.name ?? null
 }
 
 /** Runs the campaign and shrinks its first failure. Prints only the header and progress. */
@@ -57,21 +103,22 @@ export async function campaignReport(
   options: ChaosOptions,
   mutant: string | null,
   provenance: Provenance,
-): Promise<{ readonly report: ChaosReport; readonly folder: string }> {
+  onRunHash: (hash: string) => void = () => undefined,
+): Promise<FinishedCampaign> {
   const { from, jobs, twice = false, minutes } = options
   // A mutant runs in the topology in which it shows, unless the options override that.
   const topology = topologyOf(options, mutant === null ? undefined : knownMutant(mutant).topology)
   const seeds = options.seeds ?? (minutes === undefined ? SEEDS_DEFAULT : undefined)
   // A user who gives a number of seeds or minutes wants to know how often the mutant is caught.
   const untilFailure = mutant !== null && options.seeds === undefined && minutes === undefined
-  const bounds = { from, jobs, minutes, twice, seeds, topology, untilFailure }
+  const bounds = { from, jobs, minutes, twice, seeds, topology, untilFailure, onRunHash }
   const interruption = new Interruption()
   const startedMs = performance.now()
   print(`Seeds from ${from}, ${described(bounds)}, ${mutant ?? 'the correct broker'}${seedOptions(topology)}.`)
   try {
     const totals = await runSeeds(bounds, mutant, interruption)
     const wallMs = performance.now() - startedMs
-    const folder = `reports/chaos/${reportNameOf(totals, mutant, from)}`
+    const folder = reportFolder(options, { mutant, from, seeds: totals.seeds })
     const shrunk = await shrinkFirstFailure(totals, { mutant, topology }, folder, interruption)
     const wasInterrupted = interruption.wasAsked
     const parts = {
@@ -86,44 +133,10 @@ export async function campaignReport(
       provenance,
       shrunk,
     }
-    return { report: chaosReport({ ...parts, simulator: realSimulator() }), folder }
+    return { report: chaosReport({ ...parts, simulator: realSimulator() }), totals, topology }
   } finally {
     interruption.dispose()
   }
-}
-
-/** Prints the paths of the report and the failure page, and how to add charts if they are missing. */
-export async function printPage({ page, failure }: WrittenReport): Promise<void> {
-  if (failure !== undefined) print(`Watch it happen in a browser: ${failure}`)
-  print(`Report: ${page}`)
-  const missing = await withoutCharts()
-  if (missing !== undefined) print(missing)
-}
-
-/** Prints the result and what was covered. */
-export function printReport(report: ChaosReport): void {
-  for (const line of [...verdictLines(report), ...brokenLines(report)]) print(line)
-  print(sizeLine(report))
-  for (const line of tallyLines(report)) print(line)
-  for (const line of differenceLines(report)) print(line)
-  if (report.shrunk !== undefined) for (const line of ['', ...storyLines(report.shrunk), '']) print(line)
-}
-
-/** Returns the exit code of a campaign. An interruption takes precedence over failures. */
-export function exitCodeOf(report: ChaosReport): ExitCode {
-  if (report.wasInterrupted) return ExitCode.interrupted
-  const kinds = report.broken.map(({ violation }) => violation.kind)
-  return exitCodeFor(kinds, report.differences.length)
-}
-
-/** The title of a report. */
-export function titleOf({ mutant, seeds, from }: ChaosReport): string {
-  return `${counted(seeds, 'seed')} from ${from} of ${mutant === null ? 'the correct broker' : `the mutant ${mutant}`}`
-}
-
-/** One line on standard output. */
-export function print(line: string): void {
-  process.stdout.write(`${line}\n`)
 }
 
 type Bounds = Pick<ChaosOptions, 'from' | 'jobs'> & {
@@ -132,10 +145,11 @@ type Bounds = Pick<ChaosOptions, 'from' | 'jobs'> & {
   readonly seeds: number | undefined
   readonly topology: Topology | undefined
   readonly untilFailure: boolean
+  readonly onRunHash: (hash: string) => void
 }
 
 async function runSeeds(bounds: Bounds, mutant: string | null, interruption: Interruption): Promise<CampaignTotals> {
-  const { from, jobs, twice, seeds, minutes, topology, untilFailure } = bounds
+  const { from, jobs, twice, seeds, minutes, topology, untilFailure, onRunHash } = bounds
   const nowMs = () => performance.now()
   const deadlineMs = minutes === undefined ? Number.POSITIVE_INFINITY : nowMs() + minutes * 60_000
   const pool = openWorkPool(seeds === undefined ? jobs : Math.min(jobs, seeds))
@@ -148,6 +162,7 @@ async function runSeeds(bounds: Bounds, mutant: string | null, interruption: Int
       topology,
       twice,
       untilFailure,
+      onRunHash,
       pool,
       nowMs,
       shouldStop: () => interruption.wasAsked || nowMs() >= deadlineMs,
@@ -179,10 +194,6 @@ async function shrinkFirstFailure(
     },
   )
   return shrunkFailure(first.seed, investigation, folder)
-}
-
-function reportNameOf(totals: CampaignTotals, mutant: string | null, from: number): string {
-  return `${mutant ?? 'correct'}-seeds-${from}-to-${from + Math.max(totals.seeds, 1) - 1}`
 }
 
 function described({ seeds, minutes, twice, jobs, untilFailure }: Bounds): string {

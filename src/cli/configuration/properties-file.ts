@@ -10,7 +10,7 @@ import type { GivenSettings } from './source.ts'
 export function readPropertiesFile(path: string): GivenSettings {
   const name = basename(path)
   // Java reads these files as ISO-8859-1.
-  const text = readTextFile(path, 'give the path of a file such as server.properties', 'latin1')
+  const text = readTextFile(path, 'give the path of a file such as server.properties', { otherwise: 'latin1' })
   try {
     const properties = parseProperties(text)
     return Object.fromEntries(

@@ -105,7 +105,7 @@ function linesOf(path: string): { readonly lines: readonly string[] } | { readon
   }
   try {
     // Attempt lines are ASCII, so Latin-1 reads them correctly from any other single-byte encoding.
-    const lines = attemptLinesIn(readTextFile(path, ADVICE, 'latin1'))
+    const lines = attemptLinesIn(readTextFile(path, ADVICE, { otherwise: 'latin1' }))
     if (lines.length === 0) {
       return { problem: `${path}: there is no attempt in it; ask for the text file that "Hand in" on the page saves` }
     }

@@ -5,6 +5,7 @@
 
 import type { BrokenSeed, ChaosReport } from '../chaos-report.ts'
 import { checkedInvariants, neverCalled } from '../checked.ts'
+import { type Cause, causesOf } from './causes.ts'
 import { neverHappened } from './tally.ts'
 
 /** Returns the report as a value for `JSON.stringify`. */
@@ -17,6 +18,7 @@ export function chaosJson(report: ChaosReport): object {
     twice: report.twice,
     interrupted: report.wasInterrupted,
     violations: broken.map(violationJson),
+    causes: causesOf(report).map(causeJson),
     differences,
     events: report.events,
     virtualMs: Math.round(report.virtualUs / 1_000),
@@ -36,6 +38,11 @@ export function chaosJson(report: ChaosReport): object {
 function violationJson({ seed, mutant, violation, plan }: BrokenSeed): object {
   const { kind, invariant, message, atUs, event, partition, offset } = violation
   return { seed, mutant, invariant, kind, message, event, virtualMs: Math.round(atUs / 1_000), partition, offset, plan }
+}
+
+function causeJson({ name, violation, seeds, command }: Cause): object {
+  const { kind, invariant, message } = violation
+  return { name, invariant, kind, message, seeds, command }
 }
 
 function shrunkJson(shrunk: NonNullable<ChaosReport['shrunk']>): object {

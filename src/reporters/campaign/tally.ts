@@ -3,10 +3,11 @@
  * that passes is evidence only for what it exercised.
  */
 
-import type { BrokenSeed, ChaosReport } from '../chaos-report.ts'
+import type { ChaosReport } from '../chaos-report.ts'
 import { checkedInvariants, neverCalled, servedApis } from '../checked.ts'
 import { counted, duration, grouped } from '../figures.ts'
 import { beyondThePromise, clusterEvents, clusterStrikes, eventWords, strikeWords } from '../words.ts'
+import { causesOf, planOptions } from './causes.ts'
 
 /** The verdict, one sentence per line. */
 export function verdictLines(report: ChaosReport): readonly string[] {
@@ -18,6 +19,7 @@ export function verdictLines(report: ChaosReport): readonly string[] {
   if (broken > 0) lines.push(`${counted(broken, 'seed')} violated an invariant.`)
   if (stuck > 0) lines.push(`${counted(stuck, 'seed')} made no progress.`)
   if (simulator > 0) lines.push(`${counted(simulator, 'seed')} hit a bug in the simulator itself.`)
+  if (report.broken.length > 1) lines.push(`These failures have ${counted(causesOf(report).length, 'cause')}.`)
   if (report.differences.length > 0) {
     lines.push(`${counted(report.differences.length, 'seed')} did not run the same way twice.`)
   }
@@ -86,23 +88,11 @@ export function neverHappened(report: Pick<ChaosReport, 'struck' | 'coverage'>):
   return unseen(report).filter((name) => !impossible.includes(name))
 }
 
-/** For each violated invariant: the number of seeds, the first message, and the command that replays it. */
-export function brokenLines({
-  broken,
-  mutant,
-  seedOptions = '',
-}: Pick<ChaosReport, 'broken' | 'mutant' | 'seedOptions'>): readonly string[] {
-  const first = new Map<string, BrokenSeed>()
-  const counts = new Map<string, number>()
-  for (const one of broken) {
-    const promise = `${one.violation.kind}: ${one.violation.invariant}`
-    if (!first.has(promise)) first.set(promise, one)
-    counts.set(promise, (counts.get(promise) ?? 0) + 1)
-  }
-  const option = mutant === null ? '' : ` --mutant ${mutant}`
-  return [...first].flatMap(([promise, { seed, violation }]) => [
-    `  ${grouped(counts.get(promise) ?? 0).padStart(9)}  ${violation.message} (${violation.invariant})`,
-    `             npx samsa replay ${seed}${seedOptions}${option}`,
+/** For each cause: the number of seeds, the first message, and the command that replays it. */
+export function brokenLines(report: Pick<ChaosReport, 'broken' | 'mutant' | 'seedOptions'>): readonly string[] {
+  return causesOf(report).flatMap(({ seeds, violation, command }) => [
+    `  ${grouped(seeds.length).padStart(9)}  ${violation.message} (${violation.invariant})`,
+    `             ${command}`,
   ])
 }
 
@@ -110,7 +100,6 @@ export function brokenLines({
 export function differenceLines(
   report: Pick<ChaosReport, 'differences' | 'mutant' | 'seedOptions'>,
 ): readonly string[] {
-  const mutant = report.mutant === null ? '' : ` --mutant ${report.mutant}`
   return report.differences.map(({ seed, from, to, left, right }) => {
     const shown = (event: typeof left) =>
       event === undefined ? 'the run has ended' : `${event.kind} of node ${event.node} at ${event.timeUs} us`
@@ -118,6 +107,6 @@ export function differenceLines(
       left === undefined && right === undefined
         ? `somewhere in events [${from}, ${to}); two further runs agreed there`
         : `first at event ${left?.index ?? right?.index}: ${shown(left)} / ${shown(right)}`
-    return `Seed ${seed}: two runs differ, ${where}. Try it: npx samsa chaos --from ${seed} --seeds 1 --twice${report.seedOptions ?? ''}${mutant}`
+    return `Seed ${seed}: two runs differ, ${where}. Try it: npx samsa chaos --from ${seed} --seeds 1 --twice${planOptions(report)}`
   })
 }

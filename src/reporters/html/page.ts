@@ -4,10 +4,11 @@
  */
 
 import { mutantNamed } from '../../sim/mutants/table.ts'
+import { causesOf } from '../campaign/causes.ts'
 import { differenceLines, sizeLine, summaryLine, unseen, verdictLines } from '../campaign/tally.ts'
 import type { ChaosReport, ShrunkFailure } from '../chaos-report.ts'
 import { type CheckedInvariant, checkedInvariants, neverCalled } from '../checked.ts'
-import { counted, grouped, instant } from '../figures.ts'
+import { abridged, counted, grouped, instant } from '../figures.ts'
 import { promiseOf } from '../promises.ts'
 import { reproducedClause, sentence, shrinkingClause, storyEntries, violationHeadline, whatIsWrong } from '../story.ts'
 import { timelineLines } from '../timeline.ts'
@@ -118,18 +119,15 @@ ${folded(`The full timeline, ${counted(shrunk.timeline.length, 'line')}`, [
 ${folded('The smallest plan', [`<pre>${escapeHtml(JSON.stringify(shrunk.plan, null, 2))}</pre>`])}`
 }
 
-const BROKEN_SHOWN_MAX = 50
-
-function brokenSection({ broken, mutant, seedOptions = '' }: ChaosReport): string {
-  if (broken.length === 0) return ''
-  const option = mutant === null ? '' : ` --mutant ${mutant}`
-  const rows = broken.slice(0, BROKEN_SHOWN_MAX).map(({ seed, violation }) => {
-    const replay = `npx samsa replay ${seed}${seedOptions}${option}`
-    return `<tr><td>${prose(violation.message)}</td><td>${prose(whatIsWrong(violation))} <span class="soft">(${escapeHtml(violation.invariant)})</span></td><td><code>${escapeHtml(replay)}</code></td></tr>`
+/** One row for each cause. */
+function brokenSection(report: ChaosReport): string {
+  const causes = causesOf(report)
+  if (causes.length === 0) return ''
+  const rows = causes.map(({ violation, seeds, command }) => {
+    return `<tr><td>${prose(counted(seeds.length, 'run'))} <span class="soft">(${abridged(seeds, 20)})</span></td><td>${prose(violation.message)}</td><td>${prose(whatIsWrong(violation))} <span class="soft">(${escapeHtml(violation.invariant)})</span></td><td><code>${escapeHtml(command)}</code></td></tr>`
   })
-  const more = broken.length > BROKEN_SHOWN_MAX ? `<p>${broken.length - BROKEN_SHOWN_MAX} more are not shown.</p>` : ''
-  return folded(`All failed runs (${grouped(broken.length)})`, [
-    `<table><thead><tr><th>observed</th><th>invariant</th><th>replay</th></tr></thead><tbody>${rows.join('\n')}</tbody></table>${more}`,
+  return folded(`All failed runs (${grouped(report.broken.length)}), by cause (${grouped(causes.length)})`, [
+    `<table><thead><tr><th>seeds</th><th>observed</th><th>invariant</th><th>replay</th></tr></thead><tbody>${rows.join('\n')}</tbody></table>`,
   ])
 }
 

@@ -1,5 +1,8 @@
 /** A simulator of made-up runs, whose results are a function of the plan. */
+import { runCampaign } from '../../../src/campaign/campaign.ts'
+import type { SeedRange, ShardTotals } from '../../../src/campaign/shards.ts'
 import type { Simulator } from '../../../src/campaign/simulator.ts'
+import { poolInThisThread } from '../../../src/campaign/work-pool.ts'
 import type { Fault, Plan } from '../../../src/sim/plan/plan.ts'
 import type { RunResult, Violation } from '../../../src/sim/run/verdict.ts'
 
@@ -51,4 +54,14 @@ export function madeUpSimulator(isBroken: (plan: Plan) => boolean = () => false)
       return madeUpResult(plan, needed && isBroken(plan) ? [lostRecord] : [])
     },
   }
+}
+
+/** Runs a campaign in this thread. */
+export async function fakeCampaign(range: SeedRange, simulator: Simulator): Promise<ShardTotals> {
+  const runHashes: string[] = []
+  const totals = await runCampaign({
+    ...{ ...range, mutant: null, twice: false, nowMs: () => 0, pool: poolInThisThread(simulator) },
+    onRunHash: (hash) => runHashes.push(hash),
+  })
+  return { totals, runHashes }
 }

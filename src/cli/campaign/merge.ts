@@ -1,0 +1,72 @@
+/** `samsa merge`: combines the results of all shards into the result that one campaign over their seeds would have had. */
+
+import { existsSync } from 'node:fs'
+import { join, resolve } from 'node:path'
+import { realSimulator } from '../../campaign/real-simulator.ts'
+import { mergeShards } from '../../campaign/shards.ts'
+import { chaosJson } from '../../reporters/campaign/chaos-json.ts'
+import type { ChaosReport, Provenance } from '../../reporters/chaos-report.ts'
+import { counted } from '../../reporters/figures.ts'
+import { wrongUsage } from '../command-error.ts'
+import type { ExitCode } from '../exit-codes.ts'
+import { seedOptions } from '../plan-options.ts'
+import { chaosReport, replayShrunkCommand } from './chaos-report.ts'
+import {
+  annotate,
+  exitCodeOf,
+  type OutputOptions,
+  prepareOutputs,
+  print,
+  publish,
+  reportFolder,
+  titleOf,
+} from './outputs.ts'
+import { readShardFile, type ShardResult, thisBuild } from './shard-file.ts'
+import { completeShards } from './shard-set.ts'
+
+/** Runs the command and returns its exit code. Each of `given` is a shard's JSON file or its report folder. */
+export async function merge(
+  given: readonly string[],
+  options: OutputOptions,
+  provenance: Provenance,
+): Promise<ExitCode> {
+  const paths = given.map((path) => (existsSync(join(path, 'result.json')) ? join(path, 'result.json') : path))
+  const build = thisBuild()
+  const shards = completeShards(paths.map((path) => ({ path, shard: readShardFile(path, build) })))
+  const report = mergedReport(shards, options, provenance)
+  refuseToReplace(paths, [options.json, options.junit, join(reportFolder(options, report), 'result.json')])
+  prepareOutputs(options)
+  print(`Merged ${counted(shards.length, 'shard')}: ${titleOf(report)}${report.seedOptions}.`)
+  await publish(report, chaosJson(report), options)
+  annotate(report)
+  return exitCodeOf(report)
+}
+
+function mergedReport(shards: readonly ShardResult[], options: OutputOptions, provenance: Provenance): ChaosReport {
+  const { campaign } = shards[0]!
+  const { from, mutant, topology, twice } = campaign
+  // Each shard has shrunk its first failure, and the shards are in seed order.
+  const shrunk = shards.find(({ shrunk }) => shrunk !== undefined)?.shrunk
+  return chaosReport({
+    totals: mergeShards(shards),
+    from,
+    mutant,
+    topology,
+    seedOptions: seedOptions(topology),
+    twice,
+    wallMs: shards.reduce((sum, { wallMs }) => sum + wallMs, 0),
+    wasInterrupted: false,
+    provenance,
+    shrunk: shrunk && { ...shrunk, command: replayShrunkCommand(reportFolder(options, campaign)) },
+    simulator: realSimulator(),
+  })
+}
+
+function refuseToReplace(inputs: readonly string[], outputs: readonly (string | undefined)[]): void {
+  const written = outputs.flatMap((path) => (path === undefined ? [] : [resolve(path)]))
+  const replaced = inputs.find((path) => written.includes(resolve(path)))
+  if (replaced === undefined) return
+  throw wrongUsage(
+    `the merged result would replace the shard ${replaced}; give --json, --junit or --report another path`,
+  )
+}

@@ -1,0 +1,106 @@
+/**
+ * The file that a shard writes and `samsa merge` reads: the ordinary JSON result with the additional field `shard`.
+ *
+ * The field names the build that wrote it, and has a checksum of the whole document. A file is accepted only if it
+ * comes from this build and is unchanged, so its structure needs no further validation and can change between
+ * versions. The checksum covers the values, not the text, so a file may be reformatted. It is not a signature.
+ */
+
+import { createHash } from 'node:crypto'
+import { buildId } from '../../campaign/build-id.ts'
+import type { CampaignTotals } from '../../campaign/campaign-fold.ts'
+import type { SeedRange, Shard, ShardTotals } from '../../campaign/shards.ts'
+import type { ShrunkFailure } from '../../reporters/chaos-report.ts'
+import { isObject, type Json, shown } from '../../sim/checks/checks.ts'
+import type { Topology } from '../../sim/plan/topology.ts'
+import { wrongUsage } from '../command-error.ts'
+import { parseJson } from '../json-text.ts'
+import { printable } from '../printable.ts'
+import { packageVersion } from '../provenance.ts'
+import { readTextFile } from '../text-file.ts'
+
+/** The options that all shards of a campaign share. */
+export interface ShardedCampaign extends SeedRange {
+  readonly mutant: string | null
+  readonly topology: Topology | undefined
+  readonly twice: boolean
+}
+
+/** Everything that `samsa merge` needs from one shard. */
+export interface ShardResult extends Shard, ShardTotals {
+  readonly campaign: ShardedCampaign
+  readonly wallMs: number
+  readonly wasInterrupted: boolean
+  readonly shrunk: ShrunkFailure | undefined
+}
+
+type Counts = Readonly<Record<string, number>>
+
+/** A `ShardResult` with objects instead of maps. */
+interface StoredShard extends Omit<ShardResult, 'totals'> {
+  readonly build: string
+  readonly totals: Omit<CampaignTotals, 'struck' | 'coverage'> & { readonly struck: Counts; readonly coverage: Counts }
+}
+
+/** The file has a line for each seed, and must fit in memory. */
+export const SHARD_SEEDS_MAX = 1_000_000
+const FILE_BYTES_MAX = 256 * 2 ** 20
+
+const ADVICE = 'give the files that "samsa chaos --shard I/N --json FILE" wrote'
+
+/** Identifies the code that runs, as in `0.1.0+3fa1c09e5b7d2468`. */
+export function thisBuild(): string {
+  return `${packageVersion()}+${buildId()}`
+}
+
+/** Adds the field `shard` to the JSON result of a shard. */
+export function withShard(json: object, result: ShardResult, build = thisBuild()): object {
+  const { struck, coverage } = result.totals
+  const totals = { ...result.totals, struck: Object.fromEntries(struck), coverage: Object.fromEntries(coverage) }
+  const shard: StoredShard = { build, ...result, totals }
+  return { ...json, shard: { ...shard, checksum: checksumOf({ ...json, shard }) } }
+}
+
+/** Reads a shard that `build` wrote. @throws {CommandError} if the file is anything else. */
+export function readShardFile(path: string, build: string): ShardResult {
+  const parsed = parseJson(readTextFile(path, ADVICE, { bytesMax: FILE_BYTES_MAX }))
+  const refusal = (problem: string) => wrongUsage(printable(`${path} ${problem}`))
+  if ('problem' in parsed) throw refusal(`is not JSON: ${parsed.problem}; copy the file again, or run its shard again`)
+  const json = isObject(parsed.value) ? parsed.value : {}
+  if (!isObject(json['shard'])) throw refusal(`${whatInstead(json)}; ${ADVICE}`)
+  const { checksum, ...shard } = json['shard']
+  if (typeof shard['build'] === 'string' && shard['build'] !== build) {
+    throw refusal(
+      `was written by samsa ${shown(shard['build'])}, but this is "${build}"; the same seeds may give different runs, so use one build for all shards and for the merge`,
+    )
+  }
+  if (!isUnchanged({ ...json, shard }, checksum)) {
+    throw refusal('was changed after samsa wrote it: its checksum is wrong; use the original, or run its shard again')
+  }
+  const { totals, build: _, ...rest } = shard as unknown as StoredShard
+  const counts = { struck: new Map(Object.entries(totals.struck)), coverage: new Map(Object.entries(totals.coverage)) }
+  return { ...rest, totals: { ...totals, ...counts } }
+}
+
+function whatInstead(json: Json): string {
+  if ('violations' in json) return 'is the result of a whole campaign or of a merge, not of a shard'
+  return 'faults' in json ? 'is a plan, not the result of a shard' : 'is not the result of a shard'
+}
+
+function isUnchanged(json: Json, checksum: unknown): boolean {
+  try {
+    return checksumOf(json) === checksum
+  } catch (error) {
+    // The value is nested too deeply for `JSON.stringify`.
+    if (error instanceof RangeError) return false
+    throw error
+  }
+}
+
+/** Does not depend on the order of fields. */
+function checksumOf(json: object): string {
+  const text = JSON.stringify(json, (_name, value: unknown) =>
+    isObject(value) ? Object.fromEntries(Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1))) : value,
+  )
+  return createHash('sha256').update(text).digest('hex').slice(0, 16)
+}

@@ -1,0 +1,80 @@
+/** Checks that shard files together are exactly one campaign, so that a merge never passes with seeds missing. */
+
+import { seedsOfShard } from '../../campaign/shards.ts'
+import { planOptions } from '../../reporters/campaign/causes.ts'
+import { abridged, counted } from '../../reporters/figures.ts'
+import { wrongUsage } from '../command-error.ts'
+import { seedOptions } from '../plan-options.ts'
+import { printable } from '../printable.ts'
+import type { ShardResult } from './shard-file.ts'
+
+export interface ShardFile {
+  readonly path: string
+  readonly shard: ShardResult
+}
+
+const MISSING_SHOWN_MAX = 20
+
+/** Returns the shards in order. `files` is not empty. @throws {CommandError} unless each shard is there once, and complete. */
+export function completeShards(files: readonly ShardFile[]): readonly ShardResult[] {
+  const sorted = files.toSorted((a, b) => a.shard.index - b.shard.index)
+  const problem = foreignShard(files) ?? duplicateShard(sorted) ?? interruptedShard(sorted) ?? missingShards(sorted)
+  if (problem !== undefined) throw wrongUsage(printable(problem))
+  return sorted.map(({ shard }) => shard)
+}
+
+function foreignShard(files: readonly ShardFile[]): string | undefined {
+  const first = files[0]!
+  const other = files.find(({ shard }) => optionsOf(shard, 1) !== optionsOf(first.shard, 1))
+  if (other === undefined) return undefined
+  const [one, another] = [first, other].map(({ path, shard }) => `${path} ran "${optionsOf(shard, shard.index)}"`)
+  return `the files belong to different campaigns: ${one}, but ${another}; give all shards the same options and the same number of shards`
+}
+
+function duplicateShard(sorted: readonly ShardFile[]): string | undefined {
+  const at = sorted.findIndex(({ shard }, at) => shard.index === sorted[at + 1]?.shard.index)
+  if (at < 0) return undefined
+  const { path, shard } = sorted[at]!
+  return `shard ${shard.index}/${shard.count} is given twice, as ${path} and as ${sorted[at + 1]!.path}; give each shard once`
+}
+
+function interruptedShard(files: readonly ShardFile[]): string | undefined {
+  const file = files.find(({ shard }) => shard.wasInterrupted || shard.totals.seeds !== plannedSeeds(shard))
+  if (file === undefined) return undefined
+  const { path, shard } = file
+  const progress = `${shard.totals.seeds} of ${counted(plannedSeeds(shard), 'seed')}`
+  return `${path}: shard ${shard.index}/${shard.count} was interrupted after ${progress}${failureNote(files)}; run it again: ${commandOf(shard, shard.index)}`
+}
+
+function missingShards(files: readonly ShardFile[]): string | undefined {
+  const { shard } = files[0]!
+  const present = new Set(files.map(({ shard }) => shard.index))
+  const missing = Array.from({ length: shard.count }, (_, at) => at + 1).filter((index) => !present.has(index))
+  if (missing.length === 0) return undefined
+  const names = missing.map((index) => `${index}/${shard.count}`)
+  const which = missing.length === 1 ? `shard ${names[0]} is` : `shards ${abridged(names, MISSING_SHOWN_MAX)} are`
+  return `${which} missing${failureNote(files)}; give every shard's file, or run what is missing: ${commandOf(shard, missing[0]!)}`
+}
+
+/** An incomplete campaign has no verdict, but the failures that it found are real. */
+function failureNote(files: readonly ShardFile[]): string {
+  const failed = files.filter(({ shard }) => shard.totals.failures.length + shard.totals.differences.length > 0)
+  if (failed.length === 0) return ''
+  const paths = failed.map(({ path }) => path)
+  return `, and there are already failed seeds in ${abridged(paths, MISSING_SHOWN_MAX)}`
+}
+
+function plannedSeeds(shard: ShardResult): number {
+  return seedsOfShard(shard.campaign, shard).seeds
+}
+
+function commandOf(shard: ShardResult, index: number): string {
+  return `npx samsa chaos ${optionsOf(shard, index)} --json shard-${index}.json`
+}
+
+/** The options of shard `index` of the same campaign. */
+function optionsOf({ campaign, count }: ShardResult, index: number): string {
+  const { from, seeds, mutant, topology, twice } = campaign
+  const plans = planOptions({ mutant, seedOptions: seedOptions(topology) })
+  return `--from ${from} --seeds ${seeds}${plans}${twice ? ' --twice' : ''} --shard ${index}/${count}`
+}
