@@ -80,6 +80,7 @@ export function makeParts(options: PartsOptions): Parts {
   const quorum = new QuorumNode({
     ...{ world, observer, rules: rules.quorum, directory, voters: [...voters.keys()] },
     timeouts: quorumTimeouts(settings),
+    sliceRecords: settings.value('internal.metadata.slice.records'),
     snapshotRules: rules.snapshots,
     askForPiece: (to, asked, done) =>
       askForPiece(quorumPeers, voters.get(to)!, clusterId, requestTimeoutMs, asked, done),

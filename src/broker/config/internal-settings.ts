@@ -21,6 +21,20 @@ export const internalSettings = {
     isHiddenUnlessSet: true,
     doc: 'How many partitions a broker updates at a time after a metadata change. Other work runs between the slices.',
   },
+  'internal.metadata.slice.records': {
+    type: 'int',
+    default: 500,
+    min: 1,
+    isHiddenUnlessSet: true,
+    doc: 'After how many committed metadata records a node that is catching up lets other work run.',
+  },
+  'internal.controller.slice.partitions': {
+    type: 'int',
+    default: 400,
+    min: 1,
+    isHiddenUnlessSet: true,
+    doc: 'How many partitions the controller places or changes at a time, for example when it fences a broker.',
+  },
   'internal.fetch.piece.bytes': {
     type: 'int',
     default: 1_048_576,

@@ -66,16 +66,12 @@ export class BrokerSessions {
 
   /** Ends the session of this registration. The session of a later registration is kept. */
   end(brokerId: number, epoch: number): void {
-    if (this.#byBroker.get(brokerId)?.epoch === epoch) this.remove(brokerId)
+    if (this.#byBroker.get(brokerId)?.epoch === epoch) this.#byBroker.delete(brokerId)
   }
 
   /** Ends an expired session, unless a heartbeat has renewed it since. */
   endUnlessRenewed({ brokerId, epoch, lastContactUs }: Expired): void {
     if (this.#byBroker.get(brokerId)?.lastContactUs === lastContactUs) this.end(brokerId, epoch)
-  }
-
-  remove(brokerId: number): void {
-    this.#byBroker.delete(brokerId)
   }
 
   /** −1 if the broker has sent no heartbeat in this term. */

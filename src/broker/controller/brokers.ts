@@ -47,15 +47,22 @@ function registerNow(
     const record = registerBrokerRecord({ ...asked, brokerEpoch, fenced, inControlledShutdown })
     return controller.decide([record], (problem) => done(problem, brokerEpoch))
   }
-  controller.sessions.remove(brokerId)
   let epoch = -1
-  const register = () => {
+  const register = (leaving: readonly number[]) => {
+    if (leaving.length === 0) return []
     epoch = controller.nextOffset
     return [registerBrokerRecord({ ...asked, brokerEpoch: epoch, fenced: true, inControlledShutdown: false })]
   }
   const isClean = existing !== undefined && rules.wasStoppedCleanly(existing.brokerEpoch, request.previousBrokerEpoch)
   const isUnsafe = !isClean && controller.state.featureLevel(ELIGIBLE_LEADER_REPLICAS) > 0
-  leave(controller, [brokerId], { finish: register, isUnsafe }, (problem) => done(problem, epoch))
+  leave(controller, [brokerId], { finish: register, isUnsafe }, (problem) => {
+    if (problem !== undefined) return done(problem, -1)
+    // Another request changed the registration between two slices.
+    if (epoch < 0) return registerBroker(controller, request, done)
+    // Until now the old session had to remain, so that the old process is fenced if this registration fails.
+    if (existing !== undefined) controller.sessions.end(brokerId, existing.brokerEpoch)
+    done(undefined, epoch)
+  })
 }
 
 /** Removes a broker's registration without contacting the broker. It may register again. */
@@ -67,12 +74,17 @@ function unregisterNow(controller: Controller, brokerId: number, done: Decided):
   if (!controller.isActive) return done(notController())
   const existing = controller.state.broker(brokerId)
   if (existing === undefined) return done(unknownBroker(brokerId))
-  const remove = () => {
-    const now = controller.state.broker(brokerId)
-    if (now === undefined) return []
-    return [{ type: 'UnregisterBrokerRecord' as const, version: 0, brokerId, brokerEpoch: now.brokerEpoch }]
+  const record = { type: 'UnregisterBrokerRecord' as const, version: 0, brokerId, brokerEpoch: existing.brokerEpoch }
+  let isSuperseded = false
+  const remove = (leaving: readonly number[]) => {
+    isSuperseded = leaving.length === 0
+    return isSuperseded ? [] : [record]
   }
-  leave(controller, [brokerId], { finish: remove }, done)
+  leave(controller, [brokerId], { finish: remove }, (problem) => {
+    if (problem === undefined && isSuperseded) return unregisterBroker(controller, brokerId, done)
+    if (problem === undefined) controller.sessions.end(brokerId, existing.brokerEpoch)
+    done(problem)
+  })
 }
 
 /** Records a controller's endpoints and supported features. KIP-919. */

@@ -104,7 +104,7 @@ function alter(
   const all = [...records, ...afterChangedSettings(controller.state, records)]
   controller.decide(validateOnly ? [] : all, (refusal) => {
     if (refusal === undefined) return done(outcomes)
-    done(outcomes.map((outcome) => (outcome.errorCode === 0 ? outcomeOf(outcome, refusal) : outcome)))
+    done(outcomes.map((outcome) => outcomeOf(outcome, refusal)))
   })
 }
 

@@ -24,7 +24,7 @@ import { IdleRecords } from './idle-records.ts'
 import { LeaderUpkeep } from './partitions/leader-upkeep.ts'
 import { type Decided, notController, Refusal } from './refusal.ts'
 import type { ControllerRules } from './rules.ts'
-import { abortTransaction, TransactionWriting } from './transaction-writing.ts'
+import { TransactionWriting } from './transaction-writing.ts'
 
 export interface ControllerOptions {
   readonly world: World
@@ -52,9 +52,6 @@ interface Term {
   readonly idleRecords: IdleRecords
   readonly upkeep: LeaderUpkeep
 }
-
-/** Planning steps per event, such as partitions placed or topics looked up. About two milliseconds of work. */
-const LOOK_STEPS = 1000
 
 interface Waiting {
   /** Exclusive. The response waits until all lower offsets are committed. */
@@ -106,6 +103,11 @@ export class Controller {
     return this.#waiting.length
   }
 
+  /** How many partitions are placed or changed in one event. */
+  get slicePartitions(): number {
+    return this.options.settings.value('internal.controller.slice.partitions')
+  }
+
   /** The offset of the next record. Only the active controller appends records. */
   get nextOffset(): number {
     return this.#appliedEnd
@@ -130,7 +132,7 @@ export class Controller {
       if (term === undefined) return decide(undefined)
       this.#underWay = { resigned: () => decide(undefined) }
       let hasPaused = false
-      inSlices({ ...this.#slices(term), stepsMax: LOOK_STEPS }, look(), (found) => {
+      inSlices({ ...this.#slices(term), stepsMax: this.slicePartitions }, look(), (found) => {
         this.#underWay = undefined
         decide(found)
         if (hasPaused) this.#performPostponed()
@@ -155,19 +157,8 @@ export class Controller {
       if (refusal !== undefined) done(refusal)
       return
     }
-    const options = {
-      ...this.#slices(term),
-      batchRecords,
-      append: (batch: readonly MetadataRecord[], told: Decided | undefined) => this.#append(batch, told),
-      ended: () => {
-        this.#underWay = undefined
-        this.#performPostponed()
-      },
-    }
-    const writing = new TransactionWriting(options, records, done)
-    this.#underWay = writing
     this.options.observer.enter('metadata-transaction')
-    writing.start()
+    this.#newTransaction(term, records, done).start()
   }
 
   /** Calls `done` when all decisions so far are committed, which may be immediately. */
@@ -229,8 +220,11 @@ export class Controller {
     fencing.arm()
     idleRecords.start()
     // The previous leader failed in the middle of a transaction, so its records must not take effect.
-    if (this.state.isInTransaction && this.options.rules.openTransaction() === 'abort')
-      this.decide([abortTransaction('The active controller changed during the transaction.')], () => undefined)
+    if (this.state.isInTransaction && this.options.rules.openTransaction() === 'abort') {
+      this.#newTransaction(this.#term, [], () => undefined).abort(
+        'The active controller changed during the transaction.',
+      )
+    }
     upkeep.start()
     this.#check()
   }
@@ -255,9 +249,30 @@ export class Controller {
     this.#check()
   }
 
+  /** Elects leaders soon, because an earlier attempt could not be appended. */
+  retryElections(): void {
+    this.#term?.upkeep.retry()
+  }
+
   /** Makes sure that the session timer runs. Called when a session starts or is extended. */
   watchSessions(): void {
     this.#term?.fencing.arm()
+  }
+
+  /** Makes other operations wait until the transaction is ended or aborted. */
+  #newTransaction(term: Term, records: readonly MetadataRecord[], done: Decided): TransactionWriting {
+    const options = {
+      ...this.#slices(term),
+      batchRecords: this.options.settings.value('internal.metadata.batch.records'),
+      append: (batch: readonly MetadataRecord[], told: Decided | undefined) => this.#append(batch, told),
+      ended: () => {
+        this.#underWay = undefined
+        this.#performPostponed()
+      },
+    }
+    const writing = new TransactionWriting(options, records, done)
+    this.#underWay = writing
+    return writing
   }
 
   /** Appends and applies one batch. Unless a refusal is returned, `done` is called at the commit. */

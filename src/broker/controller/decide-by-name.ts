@@ -57,7 +57,8 @@ export function decideByName<
       const { records, outcomes } = planned
       controller.decide(validateOnly ? [] : records, (refusal) => {
         if (refusal === undefined) return done(outcomes)
-        done(outcomes.map((outcome) => (outcome.errorCode === 0 ? refused(outcome.name, refusal) : outcome)))
+        // Errors such as TOPIC_ALREADY_EXISTS may come from decisions that are never committed.
+        done(outcomes.map(({ name }) => refused(name, refusal)))
       })
     },
   )

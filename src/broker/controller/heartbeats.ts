@@ -153,7 +153,7 @@ function loseDirectories(controller: Controller, request: BrokerHeartbeatRequest
   const lost = registration?.logDirs.filter((id) => offlineLogDirs.includes(id)) ?? []
   if (registration === undefined || lost.length === 0) return controller.whenCommitted(done)
   const logDirs = registration.logDirs.filter((id) => !offlineLogDirs.includes(id))
-  const finish = () => [registrationChange(registration, { logDirs })]
+  const finish = (leaving: readonly number[]) => leaving.map(() => registrationChange(registration, { logDirs }))
   leave(controller, [brokerId], { finish, isMeant: (partition) => liesIn(partition, brokerId, lost) }, done)
 }
 

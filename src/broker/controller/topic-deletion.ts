@@ -53,7 +53,7 @@ export function deleteTopics(
       const { records, outcomes } = planned
       controller.decide(records, (refusal) => {
         if (refusal === undefined) return done(outcomes)
-        done(outcomes.map((outcome) => (outcome.errorCode === errorCode.NONE ? outcomeOf(outcome, refusal) : outcome)))
+        done(outcomes.map((outcome) => outcomeOf(outcome, refusal)))
       })
     },
   )

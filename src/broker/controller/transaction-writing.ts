@@ -22,11 +22,6 @@ export interface TransactionOptions {
 /** The retry delay for an abort when the disk is full. */
 const ABORT_RETRY_US = 1_000_000
 
-/** An AbortTransaction record with a reason for people who read the log. */
-export function abortTransaction(reason: string): MetadataRecord {
-  return { type: 'AbortTransactionRecord', version: 0, reason }
-}
-
 export class TransactionWriting {
   readonly #options: TransactionOptions
   readonly #records: readonly MetadataRecord[]
@@ -44,6 +39,13 @@ export class TransactionWriting {
     this.#writeFrom(0)
   }
 
+  /** Aborts the open transaction, retrying until the record can be appended. `reason` is for people who read the log. */
+  abort(reason: string): void {
+    const { append, ended } = this.#options
+    if (append([{ type: 'AbortTransactionRecord', version: 0, reason }], undefined) === undefined) ended()
+    else this.#later(ABORT_RETRY_US, () => this.abort(reason))
+  }
+
   /** The term has ended. Nothing more is written, and the outcome is unknown. */
   resigned(): void {
     this.#tell(notController())
@@ -59,17 +61,10 @@ export class TransactionWriting {
     const refusal = append(batch, isLast ? this.#done : undefined)
     if (refusal !== undefined) {
       this.#tell(refusal)
-      return index === 0 ? ended() : this.#abort()
+      return index === 0 ? ended() : this.abort('The transaction could not be written completely.')
     }
     if (isLast) ended()
     else this.#later(0, () => this.#writeFrom(end))
-  }
-
-  /** Aborts the transaction, retrying until the record can be appended. */
-  #abort(): void {
-    const { append, ended } = this.#options
-    if (append([abortTransaction('The transaction could not be written completely.')], undefined) === undefined) ended()
-    else this.#later(ABORT_RETRY_US, () => this.#abort())
   }
 
   #later(delayUs: number, step: () => void): void {

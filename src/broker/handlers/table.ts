@@ -73,7 +73,7 @@ const administration: ReadonlySet<Handler> = new Set([
   traced(handleCreatePartitions),
   traced(handleElectLeaders),
   traced(handleAlterPartitionReassignments),
-  handleListPartitionReassignments,
+  traced(handleListPartitionReassignments),
   handleDescribeQuorum,
   traced(handleUpdateFeatures),
   traced(handleUnregisterBroker),

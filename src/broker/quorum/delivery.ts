@@ -15,12 +15,11 @@ import { batchesIn, type MetadataLog } from './metadata-log.ts'
 import type { CommittedBatch, QuorumListener, SnapshotReceiver } from './quorum.ts'
 import type { SnapshotId } from './snapshots/snapshot-id.ts'
 
-/** Delivery yields to the event loop after this many records. */
-const EVENT_RECORDS = 500
-
 export interface DeliveryOptions {
   readonly clock: Pick<Clock, 'setTimer'>
   readonly log: MetadataLog
+  /** Delivery yields to the event loop after this many records. */
+  readonly sliceRecords: number
   readonly observer: Observer
   readonly listeners: readonly QuorumListener[]
   /** Called after each batch or snapshot has reached all listeners. */
@@ -52,7 +51,7 @@ export class Delivery {
     this.#wanted = Math.max(this.#wanted, highWatermark)
     let records = 0
     while (!this.#isWaiting && !this.#hasFailed && this.#end < this.#wanted) {
-      if (records >= EVENT_RECORDS) return this.#pause()
+      if (records >= this.#options.sliceRecords) return this.#pause()
       const batch = this.#decodeOrFail(() => this.#nextInMemory())
       if (batch === 'failed') return
       if (batch === undefined) this.#readMore()

@@ -39,6 +39,8 @@ export interface QuorumNodeOptions {
   /** Ids of the voters, ascending. */
   readonly voters: readonly number[]
   readonly timeouts: QuorumTimeouts
+  /** How many committed records are delivered in one event. Default: all. */
+  readonly sliceRecords?: number
   readonly send: SendToPeer
   readonly askForPiece: AskVoterForPiece
 }

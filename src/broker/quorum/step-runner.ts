@@ -61,6 +61,7 @@ export class StepRunner {
     const delivery = new Delivery({
       clock: world.clock,
       log,
+      sliceRecords: node.sliceRecords ?? Infinity,
       observer,
       listeners: options.listeners,
       onDelivered: () => this.#onDelivered(),

@@ -13,6 +13,9 @@ import type { Controller } from '../controller.ts'
 import { pursue } from './leaders.ts'
 import type { PartitionGoal } from './partition-change.ts'
 
+/** The delay after elections could not be appended. */
+const RETRY_US = 1_000_000
+
 type GoalOf = (partition: PartitionImage) => PartitionGoal | undefined
 
 const ledBySomebody: GoalOf = ({ leader }) => (leader === NO_LEADER ? {} : undefined)
@@ -21,7 +24,7 @@ const ledByPreferred: GoalOf = ({ leader, replicas }) =>
 
 export class LeaderUpkeep {
   readonly #controller: Controller
-  readonly #timers = new Map<GoalOf, Timer>()
+  readonly #timers = new Map<GoalOf | 'retry', Timer>()
 
   constructor(controller: Controller) {
     this.#controller = controller
@@ -30,16 +33,29 @@ export class LeaderUpkeep {
   /** Called when the term starts. */
   start(): void {
     const { settings } = this.#controller.options
-    pursue(this.#controller, ledBySomebody, () => undefined)
+    this.#electMissing()
     this.#repeat(ledBySomebody, settings.value('unclean.leader.election.interval.ms') * 1000)
     if (!settings.value('auto.leader.rebalance.enable')) return
     this.#repeat(ledByPreferred, settings.value('leader.imbalance.check.interval.seconds') * 1_000_000)
+  }
+
+  /** Checks the leaderless partitions soon, instead of at the next interval. */
+  retry(): void {
+    this.#timers.get('retry')?.cancel()
+    this.#timers.set(
+      'retry',
+      this.#controller.options.world.clock.setTimer(RETRY_US, () => this.#electMissing()),
+    )
   }
 
   /** Called when the term ends. */
   stop(): void {
     for (const timer of this.#timers.values()) timer.cancel()
     this.#timers.clear()
+  }
+
+  #electMissing(): void {
+    pursue(this.#controller, ledBySomebody, (refusal) => refusal && this.#controller.retryElections())
   }
 
   #repeat(goalOf: GoalOf, intervalUs: number): void {

@@ -19,42 +19,48 @@ import { type Decided, notController } from '../refusal.ts'
 import type { PartitionGoal } from './partition-change.ts'
 import { changesOfTopic, type Serves } from './surroundings.ts'
 
-/** Partition changes per batch. */
-const SLICE = 400
-
 /**
  * Fences brokers and moves their leaderships away. Brokers that expire together are fenced together, so that one does
  * not hand its partitions to another ([0019](../../../../docs/decisions/0019-silent-brokers-together.md)).
  */
 export function fenceBrokers(controller: Controller, brokerIds: readonly number[], done: Decided): void {
-  const finish = () => brokerIds.flatMap((brokerId) => changeOf(controller, brokerId, { fenced: FENCE }))
+  const finish = (leaving: readonly number[]) =>
+    leaving.flatMap((brokerId) => changeOf(controller, brokerId, { fenced: FENCE }))
   leave(controller, brokerIds, { finish }, done)
 }
 
 /** Moves leaderships away from a broker that wants to stop. It stays a follower until it may stop. */
 export function beginControlledShutdown(controller: Controller, brokerId: number, done: Decided): void {
-  leave(controller, [brokerId], { finish: () => changeOf(controller, brokerId, { inControlledShutdown: 1 }) }, done)
+  const finish = (leaving: readonly number[]) =>
+    leaving.flatMap((id) => changeOf(controller, id, { inControlledShutdown: 1 }))
+  leave(controller, [brokerId], { finish }, done)
 }
 
 /** Unfences a broker, so that it may lead again. */
 export function unfenceBroker(controller: Controller, brokerId: number, done: Decided): void {
   let records = changeOf(controller, brokerId, { fenced: UNFENCE })
-  inSlices(
-    controller,
-    () => {
-      const changes = changesOnReturn(controller, brokerId, SLICE)
-      const slice = [...records, ...changes]
-      records = []
-      return { slice, isLast: changes.length < SLICE }
-    },
-    done,
-  )
+  const next = (max: number) => {
+    // After the first slice the state says whether the broker is active. It may have been fenced again.
+    const serves = (id: number): boolean =>
+      (id === brokerId && records.length > 0) || isActive(controller.state.broker(id))
+    const changes = changesWhere(controller, max, serves, ({ leader }) => (leader === NO_LEADER ? {} : undefined))
+    const slice = [...records, ...changes]
+    records = []
+    return { slice, isLast: changes.length < max }
+  }
+  inSlices(controller, next, (refusal) => {
+    if (refusal !== undefined) controller.retryElections()
+    done(refusal)
+  })
 }
 
 /** How brokers leave their partitions. */
 export interface Departure {
-  /** The records that describe the cause. They start the last slice. */
-  readonly finish: () => readonly MetadataRecord[]
+  /**
+   * The records that describe the cause. They start the last slice. `leaving` omits the brokers that were registered again or
+   * unregistered between two slices.
+   */
+  readonly finish: (leaving: readonly number[]) => readonly MetadataRecord[]
   /** Whether the brokers may have lost records, which also removes them from the ELR. Default: false. */
   readonly isUnsafe?: boolean
   /** Which partitions they leave. Default: all. */
@@ -63,15 +69,15 @@ export interface Departure {
 
 /** Removes brokers from every ISR that they may leave. */
 export function leave(controller: Controller, brokerIds: readonly number[], departure: Departure, done: Decided): void {
-  inSlices(
-    controller,
-    () => {
-      const changes = changesOnLeave(controller, brokerIds, SLICE, departure)
-      const isLast = changes.length < SLICE
-      return { slice: isLast ? [...departure.finish(), ...changes] : changes, isLast }
-    },
-    done,
-  )
+  const epochOf = (id: number) => controller.state.broker(id)?.brokerEpoch
+  const epochs = brokerIds.map(epochOf)
+  const next = (max: number) => {
+    const leaving = brokerIds.filter((id, at) => epochOf(id) === epochs[at])
+    const changes = changesOnLeave(controller, leaving, max, departure)
+    const isLast = changes.length < max
+    return { slice: isLast ? [...departure.finish(leaving), ...changes] : changes, isLast }
+  }
+  inSlices(controller, next, done)
 }
 
 /** Moves each partition for which `goalOf` returns a goal as close to that goal as currently possible. */
@@ -81,9 +87,9 @@ export function pursue(
   done: Decided,
 ): void {
   const serves = (id: number): boolean => isActive(controller.state.broker(id))
-  const next = () => {
-    const slice = changesWhere(controller, SLICE, serves, goalOf)
-    return { slice, isLast: slice.length < SLICE }
+  const next = (max: number) => {
+    const slice = changesWhere(controller, max, serves, goalOf)
+    return { slice, isLast: slice.length < max }
   }
   inSlices(controller, next, done)
 }
@@ -105,15 +111,13 @@ function changeOf(
   brokerId: number,
   change: Parameters<typeof registrationChange>[1],
 ): readonly MetadataRecord[] {
-  const registration = state.broker(brokerId)
-  // The broker may have been unregistered between two slices.
-  return registration === undefined ? [] : [registrationChange(registration, change)]
+  return [registrationChange(state.broker(brokerId)!, change)]
 }
 
 /** Decides one slice per event. `done` gets the result of the last slice, or the first refusal. */
 function inSlices(
   controller: Controller,
-  next: () => { readonly slice: readonly MetadataRecord[]; readonly isLast: boolean },
+  next: (max: number) => { readonly slice: readonly MetadataRecord[]; readonly isLast: boolean },
   done: Decided,
 ): void {
   const { epoch } = controller
@@ -126,7 +130,7 @@ function inSlices(
   const step = (): void => {
     if (isOver) return
     if (controller.epoch !== epoch) return end(notController())
-    const { slice, isLast } = next()
+    const { slice, isLast } = next(controller.slicePartitions)
     controller.decide(slice, (refusal) => {
       if (isLast || refusal !== undefined) end(refusal)
     })
@@ -158,11 +162,6 @@ function changesOnLeave(
       tracksEligible || left.length > 0 ? [] : isr.filter((id, _, { length }) => length === 1 || id === leader)
     return { isr: [...left, ...last], ...unsafe }
   })
-}
-
-function changesOnReturn(controller: Controller, brokerId: number, max: number): PartitionChange[] {
-  const serves = (id: number): boolean => id === brokerId || isActive(controller.state.broker(id))
-  return changesWhere(controller, max, serves, ({ leader }) => (leader === NO_LEADER ? {} : undefined))
 }
 
 /** Up to `max` changes for partitions that have not reached their goal. */

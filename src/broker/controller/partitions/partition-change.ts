@@ -104,7 +104,7 @@ export function changeTowards(
     ),
     eligibleLeaderReplicas:
       isUnclean || isKept || isEnough(inSync, replicas, around) ? [] : eligible.filter((id) => id !== leader),
-    lastKnownElr: lastKnownLeader(partition, leader, around),
+    lastKnownElr: lastKnownLeader(partition, { leader, isr: inSync }, around),
   }
   assert(leader === NO_LEADER || next.isr.includes(leader), 'the leader is in the ISR')
   assert(
@@ -169,12 +169,14 @@ function elect(
 
 /** Kept from when the partition loses its leader until it has one again. */
 function lastKnownLeader(
-  { leader: before, lastKnownElr }: PartitionImage,
-  leader: number,
+  { leader: before, isr, lastKnownElr }: PartitionImage,
+  { leader, isr: inSync }: Pick<PartitionImage, 'leader' | 'isr'>,
   { tracksEligible }: PartitionSurroundings,
 ): readonly number[] {
   if (!tracksEligible || leader !== NO_LEADER) return []
-  return before === NO_LEADER ? lastKnownElr : [before]
+  if (before !== NO_LEADER) return [before]
+  // If the partition lost its leader before the ELR was enabled, that leader has stayed in the ISR until now.
+  return isr.length === 1 && inSync.length === 0 ? isr : lastKnownElr
 }
 
 function directoryIn({ replicas, directories }: PartitionImage, brokerId: number): Uuid | undefined {

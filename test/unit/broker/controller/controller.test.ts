@@ -287,7 +287,7 @@ it('a transaction that a dead leader left open is aborted by the next', () => {
 })
 
 describe('a look at the state that takes long', () => {
-  const steps = 2500
+  const steps = 1000
 
   /** Looks for so many steps, then creates a topic of the name. */
   function lookAndCreate(name: string): void {

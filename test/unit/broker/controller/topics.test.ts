@@ -145,11 +145,11 @@ describe('deleting topics', () => {
     expect(cluster.controller.state.topicNamed('a')).toBeDefined()
   })
 
-  it('is refused where the disk is full', async () => {
+  it('is refused as a whole if the disk is full', async () => {
     await cluster.create(newTopic('a'))
     cluster.machine.node.disk.capacityBytes = 0
     expect((await remove(named('a'), named('x'))).map(([, , error]) => error)).toEqual([
-      ...['KAFKA_STORAGE_ERROR', 'UNKNOWN_TOPIC_OR_PARTITION'],
+      ...['KAFKA_STORAGE_ERROR', 'KAFKA_STORAGE_ERROR'],
     ])
     expect(cluster.controller.state.topicNamed('a')).toBeDefined()
   })

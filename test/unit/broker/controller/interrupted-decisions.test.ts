@@ -1,0 +1,144 @@
+import { beforeEach, describe, expect, it } from 'vitest'
+import { BrokerSettings } from '../../../../src/broker/config/broker-settings.ts'
+import { registerBroker } from '../../../../src/broker/controller/brokers.ts'
+import { Controller } from '../../../../src/broker/controller/controller.ts'
+import { fenceBrokers, unfenceBroker } from '../../../../src/broker/controller/partitions/leaders.ts'
+import { partitionChange, partitionRecord } from '../../../../src/broker/controller/records.ts'
+import { controllerRules } from '../../../../src/broker/controller/rules.ts'
+import { createTopics } from '../../../../src/broker/controller/topic-creation.ts'
+import { REGISTERED_FEATURES } from '../../../../src/broker/metadata/features.ts'
+import { Observer } from '../../../../src/broker/observe/observer.ts'
+import { errorName } from '../../../../src/protocol/errors.ts'
+import { silentTrace } from '../../../../src/world/trace.ts'
+import { SimulatedMachine } from '../../../support/worlds/simulated-machine.ts'
+import { newTopic, uuidOf } from './controller-fixture.ts'
+import { ScriptedQuorum } from './scripted-quorum.ts'
+
+let machine: SimulatedMachine
+let quorum: ScriptedQuorum
+let controller: Controller
+let epochs: number[]
+
+const topicId = uuidOf(9)
+const ignore = (): void => undefined
+const leaders = (): readonly number[] => controller.state.topic(topicId)!.partitions.map(({ leader }) => leader)
+const feature = (name: string, featureLevel: number) =>
+  ({ type: 'FeatureLevelRecord', version: 0, name, featureLevel }) as const
+
+/** Broker 2 is unfenced and leads three partitions. The controller changes one partition at a time. */
+beforeEach(() => {
+  ;[machine, quorum, epochs] = [new SimulatedMachine(), new ScriptedQuorum(), []]
+  const settings = new BrokerSettings({ 'internal.controller.slice.partitions': '1' })
+  const options = {
+    world: machine.world,
+    observer: new Observer(silentTrace),
+    settings,
+    rules: controllerRules,
+    quorum,
+  }
+  controller = new Controller({ ...options, clusterId: 'cluster', nodeId: 1 })
+  quorum.listen(controller)
+  quorum.elect()
+  controller.decide([feature('metadata.version', 25)], ignore)
+  register(1)
+  unfenceBroker(controller, 2, ignore)
+  const assignment = { replicas: [2], isr: [2], directories: [uuidOf(1002)] }
+  const partitions = [0, 1, 2].map((index) => partitionRecord(topicId, index, assignment))
+  controller.decide([{ type: 'TopicRecord', version: 0, name: 'orders', topicId }, ...partitions], ignore)
+  // A new term gives the broker a session without a heartbeat.
+  quorum.commit()
+  quorum.depose(0)
+  epochs = []
+  quorum.elect()
+})
+
+function register(incarnation: number): void {
+  const request = {
+    ...{ brokerId: 2, clusterId: 'cluster', incarnationId: uuidOf(incarnation), rack: null, listeners: [] },
+    ...{ features: REGISTERED_FEATURES, isMigratingZkBroker: false, logDirs: [uuidOf(1002)], previousBrokerEpoch: -1 },
+  }
+  registerBroker(controller, request, (refusal, epoch) => refusal ?? epochs.push(epoch))
+}
+
+/** Lets time pass, and commits what was appended. */
+async function pass(ms: number): Promise<void> {
+  const { clock, promises } = machine.world
+  await machine.run(new Promise((resolve) => clock.setTimer(ms * 1000, () => resolve(promises.mark()))))
+  quorum.commit()
+}
+
+describe('between the slices of a change', () => {
+  it('a retried registration gets the epoch of the first copy', async () => {
+    register(2)
+    register(2)
+    await pass(10)
+    await pass(10)
+    expect(epochs).toEqual([epochs[0], epochs[0]])
+    expect(controller.state.broker(2)?.brokerEpoch).toBe(epochs[0])
+  })
+
+  it('a broker that is fenced again gets no more leaderships', async () => {
+    fenceBrokers(controller, [2], ignore)
+    await pass(10)
+    unfenceBroker(controller, 2, ignore)
+    const first = controller.state.partition(topicId, 0)!
+    controller.decide([partitionChange(first, { leader: -1 })], ignore)
+    fenceBrokers(controller, [2], ignore)
+    await pass(10)
+    expect(controller.state.broker(2)?.fenced).toBe(true)
+    expect(leaders()).toEqual([-1, -1, -1])
+  })
+
+  it('a full disk delays the elections for a returning broker only until it has space', async () => {
+    fenceBrokers(controller, [2], ignore)
+    await pass(10)
+    unfenceBroker(controller, 2, ignore)
+    quorum.isFull = true
+    await pass(1500)
+    expect(leaders()).toEqual([2, -1, -1])
+    quorum.isFull = false
+    await pass(1500)
+    expect(leaders()).toEqual([2, 2, 2])
+  })
+})
+
+describe('after an append has failed', () => {
+  it('the old process of a broker that could not register again is still fenced', async () => {
+    quorum.isFull = true
+    register(2)
+    quorum.isFull = false
+    await pass(10_000)
+    expect(controller.state.broker(2)).toMatchObject({ incarnationId: uuidOf(1), fenced: true })
+  })
+
+  it("nothing is decided until the last controller's transaction is aborted", async () => {
+    quorum.depose(0)
+    quorum.replicate([{ type: 'BeginTransactionRecord', version: 0, name: null }])
+    quorum.isFull = true
+    quorum.elect()
+    quorum.isFull = false
+    controller.perform(() => controller.decide([feature('group.version', 1)], ignore))
+    await pass(1500)
+    const types = quorum.committed.slice(-2).map(({ records }) => records[0]?.type)
+    expect(types).toEqual(['AbortTransactionRecord', 'FeatureLevelRecord'])
+  })
+})
+
+it('an error that follows from a decision which is rolled back is not reported', () => {
+  const errors: string[] = []
+  const request = { topics: [newTopic('new')], validateOnly: false }
+  for (const _ of [1, 2]) createTopics(controller, request, ([outcome]) => errors.push(errorName(outcome!.errorCode)))
+  quorum.depose(0)
+  expect(errors).toEqual(['NOT_CONTROLLER', 'NOT_CONTROLLER'])
+})
+
+it('a partition that lost its leader before the ELR was enabled gets it back after an unclean shutdown', async () => {
+  fenceBrokers(controller, [2], ignore)
+  await pass(10)
+  controller.decide([feature('eligible.leader.replicas.version', 1)], ignore)
+  register(2)
+  await pass(10)
+  unfenceBroker(controller, 2, ignore)
+  await pass(10)
+  expect(leaders()).toEqual([2, 2, 2])
+})
