@@ -43,6 +43,9 @@ jobs:
       SAMSA_CHROMIUM: google-chrome
     steps:
       - uses: actions/checkout@v4
+        with:
+          # mutant-times builds an earlier commit.
+          fetch-depth: 0
       - uses: actions/setup-node@v4
         with:
           node-version: 20

@@ -7,10 +7,10 @@
  * run again one by one. A seed that crashes again is reported as a simulator bug, and the campaign continues.
  */
 
-import type { Topology } from '../sim/plan/topology.ts'
 import { CampaignFold, type CampaignTotals } from './campaign-fold.ts'
 import { crashedOutcome, type SeedOutcome } from './outcome.ts'
 import type { SeedBatch } from './run-seeds.ts'
+import type { PlanChoice } from './simulator.ts'
 import type { WorkPool } from './work-pool.ts'
 
 export interface CampaignOptions {
@@ -19,8 +19,7 @@ export interface CampaignOptions {
   readonly seeds: number
   /** Null for the correct broker. */
   readonly mutant: string | null
-  /** If given, all plans are clusters of this shape. */
-  readonly topology?: Topology | undefined
+  readonly topology?: PlanChoice | undefined
   /** Run each seed twice and compare. */
   readonly twice: boolean
   /** End with the lowest seed that violates an invariant, and drop the results of later seeds. Default: false. */

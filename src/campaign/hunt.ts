@@ -9,12 +9,11 @@
  */
 
 import { mutantNamed } from '../sim/mutants/table.ts'
-import type { Topology } from '../sim/plan/topology.ts'
 import type { PlanSize } from '../sim/shrink/plan-size.ts'
 import { CampaignFold, type CampaignTotals } from './campaign-fold.ts'
 import { type Investigation, investigate } from './investigate.ts'
 import { runSeeds } from './run-seeds.ts'
-import type { Simulator } from './simulator.ts'
+import type { PlanChoice, Simulator } from './simulator.ts'
 
 export interface HuntTask {
   readonly mutant: string
@@ -22,8 +21,7 @@ export interface HuntTask {
   readonly from: number
   /** The maximum number of seeds. */
   readonly seeds: number
-  /** If given, all plans are clusters of this shape. */
-  readonly topology?: Topology | undefined
+  readonly topology?: PlanChoice | undefined
   /** If false, the search ends at the first seed that catches the mutant, and its plan is not shrunk. Default: true. */
   readonly shrinks?: boolean
 }
@@ -34,6 +32,8 @@ export interface HuntOutcome {
   readonly totals: CampaignTotals
   /** The catch with the smallest plan; undefined if the mutant survived. */
   readonly caught: Catch | undefined
+  /** A seed that also fails without the mutant. It is not a catch, and it ends the search. */
+  readonly withoutMutant?: Catch
   /** The cost of the seeds up to the first catch, or of all seeds if there was none. */
   readonly effort: Effort
 }
@@ -68,9 +68,19 @@ export async function hunt(task: HuntTask, simulator: Simulator): Promise<HuntOu
     fold.add(outcome!)
     const violation = outcome!.failure?.violations[0]
     if (violation === undefined || violation.kind === 'simulator') continue
-    effort ??= effortSoFar()
+    const effortBeforeShrinking = effortSoFar()
     const plan = simulator.plan(seed, mutant, topology)
     const investigation = await investigate(plan, violation, simulator, shrinks ? {} : { runsMax: 0 })
+    if (investigation.plan.mutant === null) {
+      return {
+        mutant,
+        totals: fold.totals(),
+        caught,
+        effort: effort ?? effortBeforeShrinking,
+        withoutMutant: { seed, investigation },
+      }
+    }
+    effort ??= effortBeforeShrinking
     if (caught === undefined || sizeOf({ investigation }) < sizeOf(caught)) caught = { seed, investigation }
     if (!shrinks || isReadable(caught.investigation.after, mutant) || ++catches === CATCHES_MAX) break
   }

@@ -10,8 +10,10 @@ import type { Simulator } from './simulator.ts'
 export function realSimulator(): Simulator {
   const host = nodeHost()
   return {
-    plan: (seed, mutant, topology) =>
-      topology === undefined ? defaultPlan(seed, { mutant }) : generateClusterPlan(seed, topology, { mutant }),
+    plan(seed, mutant, topology) {
+      if (topology === 'default') return { ...defaultPlan(seed), mutant }
+      return topology === undefined ? defaultPlan(seed, { mutant }) : generateClusterPlan(seed, topology, { mutant })
+    },
     run: (plan, options = {}) => simulate(plan, host, options),
   }
 }

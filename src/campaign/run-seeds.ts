@@ -7,18 +7,16 @@
 import { firstDifference } from '../sim/loop/hash-chain.ts'
 import { firstDifferentEvent } from '../sim/loop/recorded-range.ts'
 import type { Plan } from '../sim/plan/plan.ts'
-import type { Topology } from '../sim/plan/topology.ts'
 import type { RunResult, SeedDifference } from '../sim/run/verdict.ts'
 import { crashedOutcome, type SeedOutcome } from './outcome.ts'
-import type { Simulator } from './simulator.ts'
+import type { PlanChoice, Simulator } from './simulator.ts'
 
 /** Seeds `[from, from + count)`. */
 export interface SeedBatch {
   readonly from: number
   readonly count: number
   readonly mutant: string | null
-  /** If given, all plans are clusters of this shape. */
-  readonly topology?: Topology | undefined
+  readonly topology?: PlanChoice | undefined
   /** Run each seed a second time and compare the hash chains. */
   readonly twice: boolean
 }

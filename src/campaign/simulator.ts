@@ -16,12 +16,15 @@ interface RunOptions {
   readonly untilUs?: number
 }
 
+/**
+ * Which plans seeds generate: clusters of a topology, or with `default` the plans of the correct broker, whatever the
+ * mutant is. Without a choice, the correct broker gets its default plans, and a mutant gets a single broker.
+ */
+export type PlanChoice = Topology | 'default'
+
 export interface Simulator {
-  /**
-   * Generates the plan of a seed, for the correct broker (null) or a mutant. With a topology, the plan is a cluster of
-   * that shape.
-   */
-  plan(seed: number, mutant: string | null, topology?: Topology): Plan
+  /** Generates the plan of a seed, for the correct broker (null) or a mutant. */
+  plan(seed: number, mutant: string | null, topology?: PlanChoice): Plan
   /** Runs a plan. Rejects only on a bug in the simulator itself. */
   run(plan: Plan, options?: RunOptions): Promise<RunResult>
 }

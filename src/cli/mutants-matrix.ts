@@ -31,6 +31,7 @@ function medianLines(rows: readonly MatrixRow[]): readonly string[] {
 function resultOf({ outcome, error }: MatrixRow): string {
   if (error !== undefined) return 'ERROR     the search failed'
   if (outcome === undefined) return 'not finished'
+  if (outcome.withoutMutant !== undefined) return `VIOLATED  seed ${outcome.withoutMutant.seed} fails without it`
   if (outcome.caught === undefined) return `SURVIVED  ${counted(outcome.totals.seeds, 'seed')}`
   const { seed, investigation } = outcome.caught
   const { after, violation } = investigation

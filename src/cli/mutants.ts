@@ -6,6 +6,7 @@
 
 import { availableParallelism } from 'node:os'
 import type { HuntOutcome } from '../campaign/hunt.ts'
+import type { Investigation } from '../campaign/investigate.ts'
 import { openWorkPool } from '../campaign/open-work-pool.ts'
 import type { WorkPool } from '../campaign/work-pool.ts'
 import { makeDirectories } from '../real/make-directories.ts'
@@ -29,6 +30,8 @@ export interface MutantsOptions {
   readonly jobs: number
   readonly shrink: boolean
   readonly only?: string
+  /** Search with the plans of the correct broker, instead of each mutant's own topology. */
+  readonly defaultPlans?: boolean
   /** Only print the mutants. */
   readonly list?: boolean
   readonly json?: string
@@ -60,12 +63,13 @@ export async function mutants(options: MutantsOptions, provenance: Provenance): 
     if (results.length > 1) for (const line of ['', ...matrixLines(results)]) print(line)
     print(`${counted(caught, 'mutant')} of ${results.length} caught.`)
     if (options.json !== undefined) {
-      const { seeds } = options
-      writeJson(options.json, { seeds, mutants: results.map(resultJson), wallMs, ...provenance })
+      const { seeds, defaultPlans = false } = options
+      writeJson(options.json, { seeds, defaultPlans, mutants: results.map(resultJson), wallMs, ...provenance })
     }
     if (interruption.wasAsked) return ExitCode.interrupted
     if (results.some(isSimulatorAtFault)) return ExitCode.simulatorBug
-    return caught < results.length ? ExitCode.promiseBroken : ExitCode.ok
+    const failsWithoutMutant = results.some(({ outcome }) => outcome?.withoutMutant !== undefined)
+    return caught < results.length || failsWithoutMutant ? ExitCode.promiseBroken : ExitCode.ok
   } finally {
     interruption.dispose()
   }
@@ -106,8 +110,13 @@ async function huntAll(
   return hunted.map((mutant) => results.get(mutant) ?? { mutant })
 }
 
-async function huntOne(mutant: Mutant, { seeds, shrink }: MutantsOptions, pool: WorkPool): Promise<Hunted> {
-  const { name, topology } = mutant
+async function huntOne(
+  mutant: Mutant,
+  { seeds, shrink, defaultPlans }: MutantsOptions,
+  pool: WorkPool,
+): Promise<Hunted> {
+  const { name } = mutant
+  const topology = defaultPlans === true ? 'default' : mutant.topology
   try {
     const outcome = await pool.hunt({ mutant: name, from: FIRST_SEED, seeds, topology, shrinks: shrink })
     return { mutant, outcome }
@@ -116,25 +125,32 @@ async function huntOne(mutant: Mutant, { seeds, shrink }: MutantsOptions, pool: 
   }
 }
 
-function writeCaughtPlan({ mutant, caught }: HuntOutcome): string | undefined {
-  if (caught === undefined) return undefined
-  const folder = `reports/mutants/${mutant}`
+/** Writes the shrunk plan into the mutant's folder, and returns its path. */
+function writeShrunkPlan({ name }: Mutant, investigation: Investigation): string {
+  const folder = `reports/mutants/${name}`
   makeDirectories(folder)
-  writePlan(`${folder}/plan.json`, withFailure(caught.investigation.plan, caught.investigation))
+  writePlan(`${folder}/plan.json`, withFailure(investigation.plan, investigation))
   return `${folder}/plan.json`
 }
 
 /** Describes the result of a mutant, and writes the plan that caught it. */
 function outcomeLines({ mutant, outcome, error }: Hunted): readonly string[] {
   if (outcome === undefined) return [`ERROR     ${mutant.name}: the search failed: ${error}`]
-  const { caught, effort: took } = outcome
+  const { caught, withoutMutant, effort: took } = outcome
+  if (withoutMutant !== undefined) {
+    const { seed, investigation } = withoutMutant
+    return [
+      `VIOLATED  ${mutant.name}: seed ${seed} also fails without the mutant: ${investigation.violation.invariant}`,
+      `          npx samsa replay ${writeShrunkPlan(mutant, investigation)}`,
+    ]
+  }
   const effort = `${counted(took.seeds, 'seed')}, ${(took.virtualUs / 1_000_000).toFixed(1)} s of virtual time in ${duration(took.wallMs)}`
   if (caught === undefined) return [`SURVIVED  ${mutant.name}: not caught in ${effort}`]
   const { violation, after, before } = caught.investigation
   const from = `seed ${caught.seed}, from ${before.faults} and ${before.operations}`
   return [
     `caught    ${mutant.name}: ${violation.invariant}, after ${effort}`,
-    `          ${counted(after.faults, 'fault')} and ${counted(after.operations, 'operation')} (${from}): npx samsa replay ${writeCaughtPlan(outcome)}`,
+    `          ${counted(after.faults, 'fault')} and ${counted(after.operations, 'operation')} (${from}): npx samsa replay ${writeShrunkPlan(mutant, caught.investigation)}`,
   ]
 }
 
@@ -156,6 +172,7 @@ function resultJson({ mutant, outcome, error }: Hunted): object {
     virtualMs: Math.round(took.virtualUs / 1_000),
     events: took.events,
     wallMs: took.wallMs,
+    seedThatFailsWithoutMutant: outcome.withoutMutant?.seed,
   }
   if (caught === undefined) return { ...about, caught: false, ...effort }
   const { violation, after, before, plan, hash, runs, reproduced, isMinimal } = caught.investigation

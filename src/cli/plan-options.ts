@@ -1,12 +1,15 @@
 /** The options of `samsa chaos` and `samsa replay` that determine which plan a seed generates. */
 
+import type { PlanChoice } from '../campaign/simulator.ts'
 import type { Topology } from '../sim/plan/topology.ts'
 import { serviceKinds } from '../sim/programs/table.ts'
 import { workloads } from '../workloads/table.ts'
 import { wrongUsage } from './command-error.ts'
 
-/** If any of them is given, all plans are clusters. */
+/** If any option other than `defaultPlans` is given, all plans are clusters. */
 export interface PlanOptions {
+  /** A mutant gets the plans of the correct broker, instead of those in which it shows soonest. */
+  readonly defaultPlans?: boolean
   readonly controllers?: number
   readonly brokers?: number
   /** Names, separated by commas. */
@@ -19,8 +22,12 @@ export interface PlanOptions {
  * Applies the options to `base`. Returns undefined if the topology is unconstrained. @throws {CommandError} on unknown
  * names
  */
-export function topologyOf(options: PlanOptions, base?: Topology): Topology | undefined {
+export function topologyOf(options: PlanOptions, base?: Topology): PlanChoice | undefined {
   const { controllers, brokers, workload, with: services } = options
+  if (options.defaultPlans === true) {
+    if ((controllers ?? brokers ?? workload ?? services) === undefined) return 'default'
+    throw wrongUsage('--default-plans cannot be combined with --controllers, --brokers, --workload or --with; omit one')
+  }
   const topology: Topology = {
     ...base,
     ...(controllers === undefined ? {} : { controllers }),
@@ -40,7 +47,8 @@ export function topologyOf(options: PlanOptions, base?: Topology): Topology | un
 }
 
 /** The command-line options that make a seed generate the same plan again, each with a leading space. */
-export function seedOptions(topology: Topology = {}): string {
+export function seedOptions(topology: PlanChoice = {}): string {
+  if (topology === 'default') return ' --default-plans'
   const { controllers, brokers } = topology
   return Object.entries({ controllers, brokers, workload: topology.workloads, with: topology.services })
     .map(([name, value]) => (value === undefined ? '' : ` --${name} ${value}`))

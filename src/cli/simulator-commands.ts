@@ -35,6 +35,7 @@ export function addChaos(program: Command, argv: readonly string[], done: Done):
     .option('--brokers <n>', 'only clusters with this many brokers (0 to 5)', integerIn(0, BROKERS_MAX))
     .option('--workload <names>', 'only clusters that run one of these workloads, separated by commas')
     .option('--with <services>', 'also run these services, separated by commas: registry, mirror, processors')
+    .option('--default-plans', 'give a mutant the same plans as the correct broker')
     .option('--shard <i/n>', 'run only the i-th of n equal parts of the seeds, for "samsa merge"', shardOfCount)
     .option('--json <file>', 'write the result as JSON')
     .option('--junit <file>', 'write the result as JUnit XML')
@@ -69,6 +70,7 @@ export function addReplay(program: Command, done: Done): void {
     .option('--brokers <n>', 'only clusters with this many brokers (0 to 5)', integerIn(0, BROKERS_MAX))
     .option('--workload <names>', 'only clusters that run one of these workloads, separated by commas')
     .option('--with <services>', 'also run these services, separated by commas: registry, mirror, processors')
+    .option('--default-plans', 'give a mutant the same plans as the correct broker')
     .option('--search [runs]', 'if the plan does not fail, try nearby fault timings (default: 500 runs)', count)
     .option('--json', 'print one JSON object instead of the timeline')
     .option('--html <file>', 'write a page that shows the run in a browser, step by step')
@@ -86,6 +88,7 @@ export function addMutants(program: Command, argv: readonly string[], done: Done
     .option('--jobs <n>', 'number of mutants tested in parallel', jobs, availableParallelism())
     .option('--list', 'print the name and description of each mutant, and run nothing')
     .option('--only <name>', 'test only this mutant')
+    .option('--default-plans', 'give each mutant the same plans as the correct broker')
     .option('--no-shrink', 'stop at the first seed that catches a mutant, and do not shrink its plan')
     .option('--json <file>', 'write the result as JSON')
     .action(async (options: MutantsOptions) => {

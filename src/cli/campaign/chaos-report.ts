@@ -3,9 +3,8 @@
 import { posix } from 'node:path'
 import type { CampaignTotals } from '../../campaign/campaign-fold.ts'
 import type { Investigation } from '../../campaign/investigate.ts'
-import type { Simulator } from '../../campaign/simulator.ts'
+import type { PlanChoice, Simulator } from '../../campaign/simulator.ts'
 import type { BrokenSeed, ChaosReport, Provenance, ShrunkFailure } from '../../reporters/chaos-report.ts'
-import type { Topology } from '../../sim/plan/topology.ts'
 import { withFailure } from '../plan-file.ts'
 import { asTyped } from '../provenance.ts'
 
@@ -15,7 +14,7 @@ const PLANS_KEPT_MAX = 200
 export interface ReportParts {
   readonly totals: CampaignTotals
   readonly mutant: string | null
-  readonly topology?: Topology | undefined
+  readonly topology?: PlanChoice | undefined
   /** See `ChaosReport`. */
   readonly seedOptions?: string
   readonly from: number

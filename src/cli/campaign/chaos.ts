@@ -12,12 +12,11 @@ import { openWorkPool } from '../../campaign/open-work-pool.ts'
 import { CRASHED } from '../../campaign/outcome.ts'
 import { realSimulator } from '../../campaign/real-simulator.ts'
 import { type SeedRange, type Shard, seedsOfShard } from '../../campaign/shards.ts'
+import type { PlanChoice } from '../../campaign/simulator.ts'
 import { chaosJson } from '../../reporters/campaign/chaos-json.ts'
 import { startProgress } from '../../reporters/campaign/progress.ts'
 import type { ChaosReport, Provenance, ShrunkFailure } from '../../reporters/chaos-report.ts'
 import { counted } from '../../reporters/figures.ts'
-
-import type { Topology } from '../../sim/plan/topology.ts'
 import { wrongUsage } from '../command-error.ts'
 import type { ExitCode } from '../exit-codes.ts'
 
@@ -44,7 +43,7 @@ export interface ChaosOptions extends PlanOptions, OutputOptions {
 interface FinishedCampaign {
   readonly report: ChaosReport
   readonly totals: CampaignTotals
-  readonly topology: Topology | undefined
+  readonly topology: PlanChoice | undefined
 }
 
 const SEEDS_DEFAULT = 200
@@ -143,7 +142,7 @@ type Bounds = Pick<ChaosOptions, 'from' | 'jobs'> & {
   readonly minutes: number | undefined
   readonly twice: boolean
   readonly seeds: number | undefined
-  readonly topology: Topology | undefined
+  readonly topology: PlanChoice | undefined
   readonly untilFailure: boolean
   readonly onRunHash: (hash: string) => void
 }
@@ -177,7 +176,7 @@ async function runSeeds(bounds: Bounds, mutant: string | null, interruption: Int
 /** Shrinks the first failure that is not a crash of the simulator. */
 async function shrinkFirstFailure(
   totals: CampaignTotals,
-  { mutant, topology }: { readonly mutant: string | null; readonly topology: Topology | undefined },
+  { mutant, topology }: { readonly mutant: string | null; readonly topology: PlanChoice | undefined },
   folder: string,
   interruption: Interruption,
 ): Promise<ShrunkFailure | undefined> {

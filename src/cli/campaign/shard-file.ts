@@ -10,9 +10,9 @@ import { createHash } from 'node:crypto'
 import { buildId } from '../../campaign/build-id.ts'
 import type { CampaignTotals } from '../../campaign/campaign-fold.ts'
 import type { SeedRange, Shard, ShardTotals } from '../../campaign/shards.ts'
+import type { PlanChoice } from '../../campaign/simulator.ts'
 import type { ShrunkFailure } from '../../reporters/chaos-report.ts'
 import { isObject, type Json, shown } from '../../sim/checks/checks.ts'
-import type { Topology } from '../../sim/plan/topology.ts'
 import { wrongUsage } from '../command-error.ts'
 import { parseJson } from '../json-text.ts'
 import { printable } from '../printable.ts'
@@ -22,7 +22,7 @@ import { readTextFile } from '../text-file.ts'
 /** The options that all shards of a campaign share. */
 export interface ShardedCampaign extends SeedRange {
   readonly mutant: string | null
-  readonly topology: Topology | undefined
+  readonly topology: PlanChoice | undefined
   readonly twice: boolean
 }
 

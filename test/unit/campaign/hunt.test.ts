@@ -5,6 +5,10 @@ import { investigate } from '../../../src/campaign/investigate.ts'
 import type { Plan } from '../../../src/sim/plan/plan.ts'
 import { lostRecord, madeUpPlan, madeUpResult, madeUpSimulator } from './fake-simulator.ts'
 
+/** Like `madeUpSimulator`, but the correct broker never fails. */
+const withMutant = (isBroken: (plan: Plan) => boolean) =>
+  madeUpSimulator((plan) => plan.mutant !== null && isBroken(plan))
+
 const task = { mutant: 'marker-left-behind', from: 10, seeds: 20 }
 
 test('a mutant is caught by the first seed that breaks a promise, and its plan is shrunk', async () => {
@@ -25,13 +29,13 @@ test('a mutant is caught by the first seed that breaks a promise, and its plan i
 test('a plan that stays large is told only where no later seed gives a smaller one', async () => {
   // Before seed 17 every fault is needed; from there on one of them, as in every other made-up run.
   const needsAll = (plan: Plan) => plan.seed < 17 && plan.faults.length < 4
-  const simulator = madeUpSimulator((plan) => plan.seed >= 15 && !needsAll(plan))
+  const simulator = withMutant((plan) => plan.seed >= 15 && !needsAll(plan))
   const { totals, caught, effort } = await hunt(task, simulator)
   expect([totals.seeds, totals.failures.length, caught?.seed]).toEqual([8, 3, 17])
   // Seen is seen, however long the hunt then goes on for a plan that can be told.
   expect([effort.seeds, effort.failures.length]).toEqual([6, 1])
 
-  const alwaysLarge = madeUpSimulator((plan) => plan.seed >= 15 && plan.faults.length === 4)
+  const alwaysLarge = withMutant((plan) => plan.seed >= 15 && plan.faults.length === 4)
   const large = await hunt(task, alwaysLarge)
   expect([large.totals.seeds, large.caught?.seed, large.caught?.investigation.after.faults]).toEqual([13, 15, 4])
 })
@@ -46,7 +50,7 @@ test('without shrinking a hunt ends at the first catch, however large its plan i
 test('the time until a mutant is seen leaves out the shrinking', async () => {
   const clock = FakeTimers.install({ toFake: ['performance'] })
   onTestFinished(() => void clock.uninstall())
-  const fast = madeUpSimulator(({ seed }) => seed >= 14)
+  const fast = withMutant(({ seed }) => seed >= 14)
   const run = (plan: Plan) => {
     clock.tick(100)
     return fast.run(plan)
@@ -59,8 +63,16 @@ test('a mutant that no seed sees survives', async () => {
   expect(outcome).toMatchObject({ totals: { seeds: 20, failures: [] }, caught: undefined, effort: { seeds: 20 } })
 })
 
+test('a seed that also fails without the mutant is not a catch', async () => {
+  const outcome = await hunt(
+    task,
+    madeUpSimulator(({ seed }) => seed === 12),
+  )
+  expect(outcome).toMatchObject({ caught: undefined, withoutMutant: { seed: 12 }, totals: { seeds: 3 } })
+})
+
 test('a run on which the simulator fails catches nothing and is told apart', async () => {
-  const fine = madeUpSimulator(({ seed }) => seed === 12)
+  const fine = withMutant(({ seed }) => seed === 12)
   const outcome = await hunt(task, {
     ...fine,
     run: (plan, options) => (plan.seed === 11 ? Promise.reject(new Error('no end')) : fine.run(plan, options)),
