@@ -116,6 +116,14 @@ export default {
       to: { circular: true, viaOnly: { dependencyTypesNot: ['type-only'] } },
     },
     {
+      name: 'no-circular-types',
+      comment:
+        'A file that imports its importer, even as a type, can call back into it. Depend on an interface instead.',
+      severity: 'error',
+      from: { path: '^src/', pathNot: '^src/(sim|workloads/checker)/' },
+      to: { circular: true },
+    },
+    {
       name: 'no-orphans',
       severity: 'error',
       from: { orphan: true, path: '^src/' },

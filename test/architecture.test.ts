@@ -34,6 +34,7 @@ describe('the import rules', { timeout: 120_000 }, () => {
       'broker-has-a-place-for-it: src/broker/pantry/unknown-room.ts',
       'broker-has-a-place-for-what-is-imported: src/broker/log/imports-an-unknown-room.ts',
       'broker-log-looks-down-only: src/broker/log/looks-up.ts',
+      'no-circular-types: src/client/owner.ts',
       'no-circular: src/sim/goes-round-again.ts',
       'no-node-in-the-core: src/broker/log/reads-a-file.ts',
       'no-orphans: src/sim/nobody-uses-it.ts',

@@ -3,7 +3,7 @@
 import type { Percentile } from '../bench/figures/histogram.ts'
 import type { WorkloadBenchmark, WorkloadBenchmarkOptions } from '../bench/workload/run-workload-benchmark.ts'
 import { trafficProfiles } from '../workloads/traffic/profiles.ts'
-import type { BenchOptions } from './bench.ts'
+import type { BenchOptions } from './bench-options.ts'
 import { wrongUsage } from './command-error.ts'
 import { printColumns } from './kafka/columns.ts'
 import { namesIn } from './plan-options.ts'

@@ -12,7 +12,6 @@ import { quickSettings, usualSettings } from '../bench/cluster/settings.ts'
 import type { ImageBenchmark } from '../bench/image/image-benchmark.ts'
 import { quickImageSettings, usualImageSettings } from '../bench/image/image-settings.ts'
 import { runImageBenchmark } from '../bench/image/run-image-benchmark.ts'
-import type { LoadCodec } from '../bench/load/load-jobs.ts'
 import { runWorkloadBenchmark } from '../bench/workload/run-workload-benchmark.ts'
 import { benchFindings } from '../reporters/bench-findings.ts'
 import { startBenchProgress } from '../reporters/bench-progress.ts'
@@ -26,42 +25,12 @@ import {
   writeImageReport,
   writeJson,
 } from '../reporters/write-report.ts'
-import type { Address } from '../world/network.ts'
+import type { BenchOptions } from './bench-options.ts'
 import { printWorkloadRuns, workloadChoice } from './bench-workload.ts'
 import { messageOf, operatingFailure, wrongUsage } from './command-error.ts'
 import { ExitCode } from './exit-codes.ts'
 import { Interruption } from './interruption.ts'
 import { checkWritable } from './option-values.ts'
-
-export interface BenchOptions {
-  readonly bootstrap?: Address
-  readonly against?: Address
-  readonly againstName?: string
-  readonly batchBytes?: readonly number[]
-  readonly tailBatchBytes?: readonly number[]
-  readonly acks?: '1' | 'all'
-  readonly codecs?: readonly LoadCodec[]
-  readonly recordBytes?: readonly number[]
-  readonly partitions?: readonly number[]
-  readonly producers?: readonly number[]
-  readonly replicas?: number
-  readonly inFlight?: number
-  readonly repeats?: number
-  readonly seconds?: number
-  readonly loads?: readonly number[]
-  /** False skips the latency measurement. */
-  readonly latency: boolean
-  readonly floor: boolean
-  /** Measures a metadata image of these sizes instead. True selects the default sizes. */
-  readonly image?: readonly number[] | true
-  /** Measures these workloads instead. True selects all five. */
-  readonly workload?: string | true
-  readonly rate?: number
-  readonly quick?: boolean
-  readonly json?: string
-  readonly report?: string
-  readonly svg?: string
-}
 
 /** Runs the command and returns its exit code. `command` is the command line, for the report. */
 export async function bench(options: BenchOptions, command: string): Promise<ExitCode> {

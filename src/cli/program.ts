@@ -5,7 +5,7 @@
 
 import { Command, Option } from 'commander'
 import type { Address } from '../world/network.ts'
-import type { BenchOptions } from './bench.ts'
+import type { BenchOptions } from './bench-options.ts'
 import type { UpFlags } from './configuration/configured.ts'
 import type { DoctorOptions } from './doctor/doctor.ts'
 import type { ExitCode } from './exit-codes.ts'

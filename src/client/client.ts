@@ -16,7 +16,7 @@ import {
   type TopicDescription,
   type TopicOutcome,
 } from './admin.ts'
-import { Consumer, type EndOffset, type TopicPartition } from './consumer.ts'
+import { Consumer } from './consumer.ts'
 import type { CommittedOffset } from './group/committed-offsets.ts'
 import {
   committedOffsets,
@@ -59,6 +59,7 @@ import {
   setTopicConfigs,
   type TopicConfigs,
 } from './topic-changes.ts'
+import type { EndOffset, TopicPartition } from './topic-partition.ts'
 
 export class Client {
   readonly #world: World

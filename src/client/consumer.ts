@@ -18,6 +18,7 @@ import { lookUpOffsets, OffsetQuery, type OffsetTarget } from './offset-query.ts
 import { type ConsumerOptions, type ConsumerSettings, consumerSettings } from './options.ts'
 import { clientFailure, type Failure, type Outcome } from './outcomes.ts'
 import { type Services, wantedUntilUs } from './services.ts'
+import type { EndOffset, TopicPartition } from './topic-partition.ts'
 
 /** A partition to read, and where to start. */
 export interface Assignment {
@@ -29,16 +30,6 @@ export interface Assignment {
    * out of range.
    */
   readonly leaderEpoch?: number
-}
-
-export interface TopicPartition {
-  readonly topic: string
-  readonly partition: number
-}
-
-/** The offset after the last record that can be read. */
-export interface EndOffset extends TopicPartition {
-  readonly offset: number
 }
 
 /** The result of a poll: records (none if it timed out), or a failure that the caller must handle. */

@@ -25,7 +25,6 @@ import { type Decompressor, decompressBatch } from '../protocol/record-batch-com
 import { checkBatchFrame } from '../protocol/record-batch-validation.ts'
 import { RecordCursor, type RecordHeader } from '../protocol/records.ts'
 import { CompressionError } from '../world/codecs.ts'
-import type { AssignedPartition } from './assigned-partition.ts'
 import type { Failure } from './outcomes.ts'
 
 /**
@@ -82,6 +81,15 @@ interface AbortedTransaction {
 /** Whether more records remain, all were returned, or the rest cannot be decoded. */
 export type Handout = 'more' | 'all' | Failure
 
+/** The part of an `AssignedPartition` that advances as records are returned. */
+interface ReadPosition {
+  readonly topic: string
+  readonly partition: number
+  offset: number
+  lastEpoch: number
+  readEpoch: number
+}
+
 /** The records of one partition in one fetch response. */
 export class FetchedRecords {
   readonly #bytes: Uint8Array
@@ -111,7 +119,7 @@ export class FetchedRecords {
   }
 
   /** Adds records to `into` until it is full, and moves the partition's position past each. */
-  handOut(partition: AssignedPartition, into: PollBuffer): Handout {
+  handOut(partition: ReadPosition, into: PollBuffer): Handout {
     for (;;) {
       if (into.isFull) return 'more'
       if (this.#cursor === undefined) {
@@ -133,7 +141,7 @@ export class FetchedRecords {
   }
 
   /** Moves to the next batch, and sets the cursor if it has records to return. */
-  #begin(partition: AssignedPartition): 'begun' | Handout {
+  #begin(partition: ReadPosition): 'begun' | Handout {
     const bytes = this.#bytes
     const at = this.#at
     if (at >= bytes.length) return 'all'
@@ -173,7 +181,7 @@ export class FetchedRecords {
   }
 
   /** Moves the position past the batch. Compaction may have removed its last records, but their offsets still count. */
-  #finish(partition: AssignedPartition): void {
+  #finish(partition: ReadPosition): void {
     const lastOffset = batchLastOffset(this.#bytes, this.#at)
     if (lastOffset >= partition.offset) partition.offset = lastOffset + 1
     partition.lastEpoch = batchLeaderEpoch(this.#bytes, this.#at)
@@ -182,7 +190,7 @@ export class FetchedRecords {
   }
 }
 
-function unreadable({ topic, partition, offset }: AssignedPartition, code: number, detail: string): Failure {
+function unreadable({ topic, partition, offset }: ReadPosition, code: number, detail: string): Failure {
   const message = `records of ${topic}-${partition} at offset ${offset} cannot be read: ${detail}`
   return { kind: 'failed', certainty: 'definite', error: errorName(code), message }
 }

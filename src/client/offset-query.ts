@@ -11,9 +11,9 @@ import type { ListOffsetsRequestInput, ListOffsetsResponse } from '../protocol/m
 import { promised } from '../world/promises.ts'
 import type { StartingPoint } from './assigned-partition.ts'
 import { backoffMs } from './backoff.ts'
-import type { EndOffset, TopicPartition } from './consumer.ts'
 import { clientFailure, type Failure, failureOfCode, type Outcome } from './outcomes.ts'
 import { type Services, wantedUntilUs } from './services.ts'
+import type { EndOffset, TopicPartition } from './topic-partition.ts'
 
 /** What to look up. */
 export interface OffsetTarget {

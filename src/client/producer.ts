@@ -11,23 +11,10 @@ import { type ProducerOptions, type ProducerSettings, producerSettings } from '.
 import { clientFailure } from './outcomes.ts'
 import { partitionOfKey, StickyPartitions } from './partitioner.ts'
 import { recordSizeBound, type SendOutcome, type Settle } from './producer-batch.ts'
-import { recordToSend } from './record-to-send.ts'
+import { type ProducerRecord, recordToSend } from './record-to-send.ts'
 import { Sender } from './sender.ts'
 import { type Services, wantedUntilUs } from './services.ts'
 import { type Target, TopicArrivals } from './topic-arrivals.ts'
-
-/** A record to send. */
-export interface ProducerRecord<Json = never> {
-  readonly topic: string
-  /** Default: chosen by the key, or the topic's sticky partition if there is no key. */
-  readonly partition?: number
-  /** Text is written as UTF-8 and an object as JSON, here and in the value and the headers. Default null. */
-  readonly key?: Uint8Array | string | null | Json
-  readonly value: Uint8Array | string | null | Json
-  readonly headers?: readonly { readonly key: string; readonly value: Uint8Array | string | null | Json }[]
-  /** Milliseconds since the Unix epoch. Default: now, by the wall clock. */
-  readonly timestampMs?: number
-}
 
 export class Producer {
   readonly #services: Services

@@ -2,7 +2,19 @@
 
 import type { RecordInput } from '../protocol/record-batch-encode.ts'
 import { utf8Length, writeUtf8 } from '../protocol/utf8.ts'
-import type { ProducerRecord } from './producer.ts'
+
+/** A record to send. */
+export interface ProducerRecord<Json = never> {
+  readonly topic: string
+  /** Default: chosen by the key, or the topic's sticky partition if there is no key. */
+  readonly partition?: number
+  /** Text is written as UTF-8 and an object as JSON, here and in the value and the headers. Default null. */
+  readonly key?: Uint8Array | string | null | Json
+  readonly value: Uint8Array | string | null | Json
+  readonly headers?: readonly { readonly key: string; readonly value: Uint8Array | string | null | Json }[]
+  /** Milliseconds since the Unix epoch. Default: now, by the wall clock. */
+  readonly timestampMs?: number
+}
 
 /** Returns the converted record, or the reason why it cannot be sent. JavaScript callers can pass anything. */
 export function recordToSend(record: ProducerRecord<object>, timestamp: number): RecordInput | string {

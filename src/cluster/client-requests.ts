@@ -4,7 +4,9 @@ import type { InterceptedRequest } from '../broker/handlers/interceptor.ts'
 import { apis } from '../protocol/apis.ts'
 import type { FetchRequest } from '../protocol/messages/01-fetch.ts'
 import type { JoinGroupRequest } from '../protocol/messages/11-join-group.ts'
-import type { ApiName } from './scripted-answers.ts'
+
+/** Kafka's name of an API: `Produce`, `Fetch`, `Metadata`, … Only APIs that brokers serve to clients can be scripted. */
+export type ApiName = Capitalize<keyof typeof apis & string>
 
 /** The client id of the cluster's own requests. */
 export const OWN_CLIENT_ID = 'samsa-cluster'

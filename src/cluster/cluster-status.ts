@@ -3,7 +3,7 @@
 import { nearestName } from '../broker/config/nearest-name.ts'
 import type { Client } from '../client/client.ts'
 import type { GroupMember } from '../client/group/group-admin.ts'
-import type { Cluster } from './cluster.ts'
+import type { ClusterView } from './cluster-view.ts'
 
 /** What a test was waiting for. */
 export interface StatusSubject {
@@ -16,7 +16,7 @@ export interface StatusSubject {
 const LISTED_MAX = 10
 
 /** Returns one sentence for each finding. `client` should have a short timeout, because brokers may be down. */
-export async function clusterStatus(cluster: Cluster, client: Client, subject: StatusSubject): Promise<string[]> {
+export async function clusterStatus(cluster: ClusterView, client: Client, subject: StatusSubject): Promise<string[]> {
   const stopped = cluster.brokers.filter(({ isRunning }) => !isRunning).map(({ id }) => `Broker ${id} is not running.`)
   if (stopped.length === cluster.brokers.length) return stopped
   const topics = await topicStatus(cluster, subject.topic)
@@ -29,7 +29,7 @@ export function suggestion(name: string, names: readonly string[]): string {
   return meant === undefined || meant === name ? '' : `; did you mean ${meant}?`
 }
 
-async function topicStatus(cluster: Cluster, topic: string | undefined): Promise<string[]> {
+async function topicStatus(cluster: ClusterView, topic: string | undefined): Promise<string[]> {
   if (topic === undefined) return []
   const topics = await cluster.topics()
   const found = topics.find(({ name }) => name === topic)

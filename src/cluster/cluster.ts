@@ -14,10 +14,11 @@ import type { Outcome } from '../client/outcomes.ts'
 import { createRealWorld, type RealWorld } from '../real/world.ts'
 import type { World } from '../world/world.ts'
 import { checkFields } from './checked-fields.ts'
-import { type ClientRequests, OWN_CLIENT_ID, type RequestCounts } from './client-requests.ts'
+import { type ApiName, type ClientRequests, OWN_CLIENT_ID, type RequestCounts } from './client-requests.ts'
 import { type ClusterBroker, STOP_MS_MAX } from './cluster-broker.ts'
 import { ClusterError } from './cluster-error.ts'
 import { clusterStatus, type StatusSubject, suggestion } from './cluster-status.ts'
+import type { ClusterTopic } from './cluster-view.ts'
 import { compareTopic, equalsDeeply } from './compare-topic.ts'
 import { createTopics, type TopicsToCreate } from './create-topics.ts'
 import { type Duration, millisecondsOf } from './duration.ts'
@@ -27,7 +28,7 @@ import { groupLag } from './group-lag.ts'
 import type { BrokerGroup, NetworkCuts } from './network-cuts.ts'
 import { type NewRecord, produceRecords } from './produce-records.ts'
 import { readTopic } from './read-topic.ts'
-import type { ApiName, Script, ScriptedAnswer, ScriptedAnswers } from './scripted-answers.ts'
+import type { Script, ScriptedAnswer, ScriptedAnswers } from './scripted-answers.ts'
 import { ShiftedClock, type WallShift } from './shifted-clock.ts'
 import { OUTSIDE } from './two-listeners.ts'
 
@@ -50,18 +51,6 @@ export interface ClusterParts {
   readonly stopsCleanly: boolean
   /** Whether writing to a missing topic creates it. */
   readonly createsTopics: boolean
-}
-
-/** A topic, as `topics` returns it. */
-export interface ClusterTopic {
-  readonly name: string
-  readonly partitions: readonly {
-    readonly partition: number
-    /** The leader's id, or -1 if there is no leader. */
-    readonly leader: number
-    readonly replicas: readonly number[]
-    readonly isr: readonly number[]
-  }[]
 }
 
 /** A consumer group and its committed offsets. */

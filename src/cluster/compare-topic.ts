@@ -1,7 +1,7 @@
 /** Checks whether a topic has the records that a test expects, and no others. */
 
 import { isDeepStrictEqual } from 'node:util'
-import type { Cluster } from './cluster.ts'
+import type { ClusterView } from './cluster-view.ts'
 import { checkExpected, type Equals, type ExpectedRecord, isMatcher, shownAs, wanted } from './expected-record.ts'
 import { pairUp } from './pair-up.ts'
 
@@ -16,7 +16,7 @@ export interface TopicComparison {
 
 /** The order matters only if the topic has one partition. A missing topic never matches. @throws {ClusterError} */
 export async function compareTopic(
-  cluster: Cluster,
+  cluster: ClusterView,
   topic: string,
   expected: readonly ExpectedRecord[],
   equals: Equals,

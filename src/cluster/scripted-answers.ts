@@ -15,11 +15,8 @@ import type { ProduceRequest } from '../protocol/messages/00-produce.ts'
 import type { MetadataResponseInput } from '../protocol/messages/03-metadata.ts'
 import type { Encodable, Message } from '../protocol/schema.ts'
 import { checkFields, type FieldKinds } from './checked-fields.ts'
-import { isFromBroker, OWN_CLIENT_ID } from './client-requests.ts'
+import { type ApiName, isFromBroker, OWN_CLIENT_ID } from './client-requests.ts'
 import { ClusterError } from './cluster-error.ts'
-
-/** Kafka's name of an API: `Produce`, `Fetch`, `Metadata`, … Only APIs that brokers serve to clients can be scripted. */
-export type ApiName = Capitalize<keyof typeof apis & string>
 
 /** Which requests are affected, and how. It needs at least one of `error`, `closeConnection` and `delayMs`. */
 export interface ScriptedAnswer {

@@ -1,6 +1,6 @@
 /** What a test that passed has tried, as data and as text. A pass means only as much as this report says. */
 
-import type { ApiName } from '../cluster/scripted-answers.ts'
+import type { ApiName } from '../cluster/client-requests.ts'
 import type { ClusterFault, ClusterFaultKind } from './faults/cluster-faults.ts'
 import type { RunResult } from './run/run-steps.ts'
 

@@ -7,7 +7,7 @@
  * KIP-382.
  */
 
-import type { TopicPartition } from '../client/consumer.ts'
+import type { TopicPartition } from '../client/topic-partition.ts'
 import { ZERO_UUID } from '../protocol/uuid.ts'
 import { Checkpoints } from './checkpoints.ts'
 import type { MirrorContext } from './context.ts'

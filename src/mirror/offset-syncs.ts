@@ -4,7 +4,7 @@
  */
 
 import type { Client } from '../client/client.ts'
-import type { TopicPartition } from '../client/consumer.ts'
+import type { TopicPartition } from '../client/topic-partition.ts'
 import { ZERO_UUID } from '../protocol/uuid.ts'
 import { OffsetMap } from './offset-map.ts'
 import { decodeOffsetSync, encodeOffsetSync, mayBeSameTopics, type Run, type TopicIds } from './records.ts'

@@ -1,8 +1,8 @@
 /** Reads a known range of offsets from one partition. */
 
 import type { Client } from '../client/client.ts'
-import type { TopicPartition } from '../client/consumer.ts'
 import type { ConsumedRecord } from '../client/fetched-records.ts'
+import type { TopicPartition } from '../client/topic-partition.ts'
 import { MirrorError, resultOf } from './mirror-error.ts'
 import { partitionName } from './topic-names.ts'
 

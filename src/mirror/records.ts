@@ -10,21 +10,12 @@
  * Checkpoints have `samsa.topic`, the id of the topic that their downstream offset belongs to.
  */
 
-import type { TopicPartition } from '../client/consumer.ts'
+import type { TopicPartition } from '../client/topic-partition.ts'
 import { decodeMessage, encodeMessage } from '../protocol/codec.ts'
+import type { Fields } from '../protocol/field.ts'
 import { ProtocolError } from '../protocol/protocol-error.ts'
 import type { DecodedRecord } from '../protocol/records.ts'
-import {
-  type Decoded,
-  type Fields,
-  int16,
-  int32,
-  int64,
-  type Message,
-  message,
-  string,
-  uuid,
-} from '../protocol/schema.ts'
+import { type Decoded, int16, int32, int64, type Message, message, string, uuid } from '../protocol/schema.ts'
 import { type Uuid, ZERO_UUID } from '../protocol/uuid.ts'
 
 /** Records that have consecutive offsets in both the source and the target. The offsets are those of the first record. */

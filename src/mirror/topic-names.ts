@@ -3,7 +3,7 @@
  * that its records came through (`b.a.orders`), and no topic is copied to a cluster in that list. Source: KIP-382.
  */
 
-import type { TopicPartition } from '../client/consumer.ts'
+import type { TopicPartition } from '../client/topic-partition.ts'
 import type { MirrorSettings } from './settings.ts'
 
 type Naming = Pick<MirrorSettings, 'sourceAlias' | 'targetAlias' | 'policy'>

@@ -4,8 +4,8 @@
  */
 
 import type { TopicDescription } from '../client/admin.ts'
-import type { TopicPartition } from '../client/consumer.ts'
 import type { TopicConfigs } from '../client/topic-changes.ts'
+import type { TopicPartition } from '../client/topic-partition.ts'
 import { type MirrorContext, nameFilter } from './context.ts'
 import { HeartbeatTopics } from './heartbeat-topics.ts'
 import { allSucceed, failureOf, MirrorError, resultOf } from './mirror-error.ts'

@@ -5,6 +5,7 @@
  * Source: Kafka 4.2's `ApiKeys` and message definitions. Missing keys are not implemented.
  */
 
+import type { VersionRange } from './field.ts'
 import { produceRequest, produceResponse } from './messages/00-produce.ts'
 import { fetchRequest, fetchResponse } from './messages/01-fetch.ts'
 import { listOffsetsRequest, listOffsetsResponse } from './messages/02-list-offsets.ts'
@@ -73,7 +74,7 @@ import {
   describeTopicPartitionsRequest,
   describeTopicPartitionsResponse,
 } from './messages/75-describe-topic-partitions.ts'
-import { ANY_LATER, type Message, type VersionRange } from './schema.ts'
+import { ANY_LATER, type Message } from './schema.ts'
 
 /** One API. */
 export interface Api<Request extends Message = Message, Response extends Message = Message> {

@@ -5,10 +5,11 @@
  * fields are views of the input. Each version is compiled on first use and cached with its schema.
  */
 
-import { compileStruct, type MessageCodec } from './compile.ts'
+import { compileStruct } from './compile.ts'
 import { ProtocolError } from './protocol-error.ts'
 import { Reader } from './reader.ts'
 import { type Decoded, type Encodable, hasVersion, type Message } from './schema.ts'
+import type { MessageCodec } from './value-codec.ts'
 import { inMemory, Writer } from './writer.ts'
 
 /** Decodes bytes `[start, end)`, which must hold the message and nothing after it. */

@@ -5,20 +5,12 @@
  */
 
 import type { StoredBytes } from '../world/stored-bytes.ts'
+import type { Primitive } from './field.ts'
 import { located } from './protocol-error.ts'
 import type { Reader } from './reader.ts'
-import type { Primitive } from './schema.ts'
 import type { Uuid } from './uuid.ts'
+import type { ValueCodec } from './value-codec.ts'
 import type { Writer } from './writer.ts'
-
-/** Reads and writes one type of value, including `null` if it was compiled as nullable. */
-export interface ValueCodec {
-  /** The size of the shortest value, used to reject array lengths that cannot fit in the input. */
-  readonly bytesMin: number
-  read(reader: Reader): unknown
-  /** Bad values are a `ProtocolError`. */
-  write(writer: Writer, value: unknown): void
-}
 
 /** Whether lengths are compact, and whether null is allowed. */
 export interface ValueShape {

@@ -10,15 +10,14 @@
  * and accepted in any order.
  */
 
-import { arrayCodec, nullableStructCodec, primitiveCodec, type ValueCodec } from './compile-values.ts'
+import { arrayCodec, nullableStructCodec, primitiveCodec } from './compile-values.ts'
+import type { Field, Fields } from './field.ts'
 import { located } from './protocol-error.ts'
 import { MAX_STRING_BYTES, type Reader } from './reader.ts'
-import { type Field, type Fields, hasVersion, UNBOUNDED } from './schema.ts'
+import { hasVersion, UNBOUNDED } from './schema.ts'
 import { defaultsOf } from './schema-defaults.ts'
+import type { ValueCodec } from './value-codec.ts'
 import type { Writer } from './writer.ts'
-
-/** One version of a message. */
-export type MessageCodec = ValueCodec
 
 type Values = Record<string, unknown>
 

@@ -10,7 +10,8 @@
 
 import type { Api } from './apis.ts'
 import type { ErrorCode } from './errors.ts'
-import { type Decoded, type Encodable, type Field, type Fields, hasVersion, type Message } from './schema.ts'
+import type { Field, Fields } from './field.ts'
+import { type Decoded, type Encodable, hasVersion, type Message } from './schema.ts'
 import { implicitDefault } from './schema-defaults.ts'
 
 type Values = Readonly<Record<string, unknown>>

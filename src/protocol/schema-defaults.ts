@@ -4,7 +4,7 @@
  * All decoded messages share these values, so they are frozen or empty.
  */
 
-import type { Fields, FieldType } from './schema.ts'
+import type { Fields, FieldType } from './field.ts'
 import { ZERO_UUID } from './uuid.ts'
 
 /** The default of a `hash64`. */

@@ -8,9 +8,10 @@ import type {
   ClusterBenchmark,
   LatencyResult,
   RatioResult,
+  SweepPoint,
   ThroughputResult,
 } from '../bench/cluster/cluster-benchmark.ts'
-import { basePoint, type SweepPoint, variationOf } from '../bench/cluster/sweep-points.ts'
+import { basePoint, variationOf } from '../bench/cluster/sweep-points.ts'
 import type { Difference } from '../bench/figures/statistics.ts'
 import { mebibytes, milliseconds, pointName, rate, ratioText, sizeName } from './bench-words.ts'
 

@@ -12,8 +12,8 @@
  */
 
 import type { Client } from '../client/client.ts'
-import type { TopicPartition } from '../client/consumer.ts'
 import type { Producer } from '../client/producer.ts'
+import type { TopicPartition } from '../client/topic-partition.ts'
 import { assert } from '../world/assert.ts'
 import {
   type ChangelogRecord,

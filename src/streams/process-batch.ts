@@ -6,7 +6,7 @@
  */
 
 import type { ConsumedRecord } from '../client/fetched-records.ts'
-import type { ProducerRecord } from '../client/producer.ts'
+import type { ProducerRecord } from '../client/record-to-send.ts'
 import type { Changelog, TaskServices } from './changelog.ts'
 import type { Process, StateTable } from './process.ts'
 import { ProcessorError } from './processor-error.ts'

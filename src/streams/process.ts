@@ -1,7 +1,7 @@
 /** The function that an application writes, and what it may use: one record in, table changes and records out. */
 
 import type { ConsumedRecord } from '../client/fetched-records.ts'
-import type { ProducerRecord } from '../client/producer.ts'
+import type { ProducerRecord } from '../client/record-to-send.ts'
 
 /** The state of one input partition. Values are stored as JSON: `get` returns a copy, and only `set` changes a row. */
 export interface StateTable<Value = unknown> {

@@ -1,7 +1,8 @@
 /** Sends any number of records without overflowing the producer's buffer. */
 
-import type { Producer, ProducerRecord } from '../client/producer.ts'
+import type { Producer } from '../client/producer.ts'
 import type { SendOutcome } from '../client/producer-batch.ts'
+import type { ProducerRecord } from '../client/record-to-send.ts'
 import { succeeded } from './processor-error.ts'
 
 /** One call waits for acknowledgements after about this much. Text is counted in characters. */

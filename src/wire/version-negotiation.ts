@@ -8,11 +8,12 @@
 
 import { type Api, apis } from '../protocol/apis.ts'
 import { errorCode, errorName } from '../protocol/errors.ts'
+import type { VersionRange } from '../protocol/field.ts'
 import { decodeResponse } from '../protocol/headers.ts'
 import type { ApiVersionsResponse } from '../protocol/messages/18-api-versions.ts'
 import { ProtocolError } from '../protocol/protocol-error.ts'
 import { Reader } from '../protocol/reader.ts'
-import type { Message, VersionRange } from '../protocol/schema.ts'
+import type { Message } from '../protocol/schema.ts'
 import { unsent, type WireError } from './wire-error.ts'
 
 /** The version of the first attempt. */

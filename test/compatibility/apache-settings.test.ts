@@ -5,12 +5,12 @@
 
 import { fileURLToPath } from 'node:url'
 import { describe, expect, it } from 'vitest'
-import { brokerSettings } from '../../src/broker/config/broker-settings.ts'
+import { brokerSettings } from '../../src/broker/config/broker-setting-table.ts'
 import { refusedSettings } from '../../src/broker/config/refused-settings.ts'
+import type { UnservedSetting } from '../../src/broker/config/setting.ts'
 import { type Setting, settingText } from '../../src/broker/config/setting.ts'
 import { settingAliases } from '../../src/broker/config/setting-aliases.ts'
 import { settingsWithoutEffect } from '../../src/broker/config/settings-without-effect.ts'
-import type { UnservedSetting } from '../../src/broker/config/unserved-settings.ts'
 import { apacheKafka, output } from '../support/processes/commands.ts'
 
 const program = fileURLToPath(new URL('programs/BrokerConfig.java', import.meta.url))

@@ -6,7 +6,7 @@
 import { expect } from 'vitest'
 import { isCompacted } from '../../src/broker/config/topic-settings.ts'
 import type { PartitionLog } from '../../src/broker/log/partition-log.ts'
-import type { ProducerEntry } from '../../src/broker/log/producers/producer-state.ts'
+import type { ProducerEntry } from '../../src/broker/log/producers/producer-entry.ts'
 import { parseOffsetIndex, parseTimeIndex } from '../../src/broker/log/segments/offset-index.ts'
 import type { Segment } from '../../src/broker/log/segments/segment.ts'
 import { type BatchHeader, nextSequence, readBatchHeader } from '../../src/protocol/record-batch.ts'

@@ -6,7 +6,8 @@
  */
 
 import { type Api, apis } from '../../src/protocol/apis.ts'
-import { type Field, type Fields, hasVersion, type Message } from '../../src/protocol/schema.ts'
+import type { Field, Fields } from '../../src/protocol/field.ts'
+import { hasVersion, type Message } from '../../src/protocol/schema.ts'
 import { type BatchDescription, batchOf } from '../support/protocol/batch.ts'
 
 export type ApiName = keyof typeof apis

@@ -11,8 +11,7 @@ import { tallyProblem } from '../load/tally-keeper.ts'
 import { clusterLayout } from '../targets/cluster-layout.ts'
 import type { Target } from '../targets/target.ts'
 import { BenchTopics } from '../targets/topics.ts'
-import type { BenchSettings } from './cluster-benchmark.ts'
-import type { SweepPoint } from './sweep-points.ts'
+import type { BenchSettings, SweepPoint } from './cluster-benchmark.ts'
 
 /** Observes a running benchmark. */
 export interface BenchWatcher {

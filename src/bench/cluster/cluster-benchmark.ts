@@ -6,7 +6,15 @@
 import type { Percentile } from '../figures/histogram.ts'
 import type { Difference, Interval, Summary } from '../figures/statistics.ts'
 import type { BatchShape, LoadCodec } from '../load/load-jobs.ts'
-import type { SweepPoint } from './sweep-points.ts'
+
+/** One point of a sweep. */
+export interface SweepPoint {
+  readonly shape: BatchShape
+  readonly acks: '1' | 'all'
+  readonly partitions: number
+  /** The number of producing connections. */
+  readonly producers: number
+}
 
 /** The dimensions and durations of the sweep. `settings.ts` has the defaults, and `sweep-points.ts` combines the lists. */
 export interface BenchSettings {

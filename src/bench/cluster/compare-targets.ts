@@ -1,8 +1,7 @@
 /** Compares the first target with the second: the ratio of their rates in each repeat, and the verdict over all repeats. */
 
 import { differenceOf, medianInterval } from '../figures/statistics.ts'
-import type { RatioResult } from './cluster-benchmark.ts'
-import type { SweepPoint } from './sweep-points.ts'
+import type { RatioResult, SweepPoint } from './cluster-benchmark.ts'
 import type { RunRates } from './throughput-sweep.ts'
 
 /** Returns the ratios of every point for which both targets have figures. */

@@ -6,16 +6,7 @@
 
 import { recordsPerBatch } from '../load/batch-pool.ts'
 import type { BatchShape } from '../load/load-jobs.ts'
-import type { BenchSettings } from './cluster-benchmark.ts'
-
-/** One point of a sweep. */
-export interface SweepPoint {
-  readonly shape: BatchShape
-  readonly acks: '1' | 'all'
-  readonly partitions: number
-  /** The number of producing connections. */
-  readonly producers: number
-}
+import type { BenchSettings, SweepPoint } from './cluster-benchmark.ts'
 
 /** Record sizes, partitions and producers are varied at this batch size if it is requested, else at the last one. */
 const BASE_BATCH_BYTES = 16_384

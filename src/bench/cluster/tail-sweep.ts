@@ -8,8 +8,8 @@ import { summaryOf } from '../figures/statistics.ts'
 import type { MeasuredPart, ProduceOutcome } from '../load/load-jobs.ts'
 import type { Target } from '../targets/target.ts'
 import { type BenchSession, mustAgree } from './bench-session.ts'
-import type { TailResult } from './cluster-benchmark.ts'
-import { basePoint, pointLabel, type SweepPoint } from './sweep-points.ts'
+import type { SweepPoint, TailResult } from './cluster-benchmark.ts'
+import { basePoint, pointLabel } from './sweep-points.ts'
 
 interface TailRun {
   readonly target: Target

@@ -9,8 +9,8 @@ import { recordsPerBatch } from '../load/batch-pool.ts'
 import type { ProduceOutcome, ReadOutcome } from '../load/load-jobs.ts'
 import type { Target } from '../targets/target.ts'
 import { type BenchSession, mustAgree, type Run } from './bench-session.ts'
-import type { ThroughputResult } from './cluster-benchmark.ts'
-import { pointLabel, type SweepPoint, sweepPoints, variationOf } from './sweep-points.ts'
+import type { SweepPoint, ThroughputResult } from './cluster-benchmark.ts'
+import { pointLabel, sweepPoints, variationOf } from './sweep-points.ts'
 
 interface PointRun {
   readonly repeat: number

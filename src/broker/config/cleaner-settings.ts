@@ -1,6 +1,5 @@
 /** The log cleaner's part of `brokerSettings`. Some of these are the defaults of topic settings. */
 
-import type { BrokerSettingName } from './broker-settings.ts'
 import type { Setting } from './setting.ts'
 
 /** Kafka's names and defaults. */
@@ -83,4 +82,4 @@ export const DYNAMIC_CLEANER_SETTINGS: readonly string[] = [
   'log.cleaner.io.buffer.load.factor',
   'log.cleaner.io.buffer.size',
   'log.cleaner.io.max.bytes.per.second',
-] satisfies readonly BrokerSettingName[]
+] satisfies readonly (keyof typeof cleanerSettings)[]

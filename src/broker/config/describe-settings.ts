@@ -3,7 +3,8 @@
  * the documentation, and whether it is read-only. The numbers are Kafka's `ConfigSource` and `ConfigType`.
  */
 
-import { type BrokerSettingName, type BrokerSettings, brokerSetting, brokerSettings } from './broker-settings.ts'
+import { type BrokerSettingName, brokerSettings } from './broker-setting-table.ts'
+import { type BrokerSettings, brokerSetting } from './broker-settings.ts'
 import { DYNAMIC_CLEANER_SETTINGS } from './cleaner-settings.ts'
 import { groupResourceSettings, groupResourceValue } from './group-resource-settings.ts'
 import { parseSetting, type Setting, type SettingType, settingText } from './setting.ts'

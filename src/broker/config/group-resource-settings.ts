@@ -3,7 +3,8 @@
  * bounds. Settings of share groups and streams groups are not supported.
  */
 
-import type { BrokerSettingName, BrokerSettings } from './broker-settings.ts'
+import type { BrokerSettingName } from './broker-setting-table.ts'
+import type { BrokerSettings } from './broker-settings.ts'
 import { parseSetting, type Setting } from './setting.ts'
 
 /** The broker settings that serve as defaults and bounds. All are numbers. */

@@ -7,14 +7,9 @@
 
 import type { Address } from '../../world/network.ts'
 import type { BrokerSettings } from './broker-settings.ts'
-import {
-  CONTROLLER_LISTENER,
-  type Endpoint,
-  endpointsIn,
-  namesIn,
-  protocolsOf,
-  type SecurityProtocol,
-} from './listener-settings.ts'
+import type { SecurityProtocol } from './listener-parsing.ts'
+import { type Endpoint, endpointsIn, namesIn, protocolsOf } from './listener-parsing.ts'
+import { CONTROLLER_LISTENER } from './listener-settings.ts'
 import type { ReportProblem, SettingProblem } from './setting.ts'
 
 export interface NodeListener {

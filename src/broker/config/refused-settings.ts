@@ -3,7 +3,7 @@
  * sets one relies on it: ignoring it could, for example, leave a broker open that was meant to be secured.
  */
 
-import type { UnservedSettings } from './unserved-settings.ts'
+import type { UnservedSettings } from './setting.ts'
 
 /** Kafka's names and defaults. The default is null if Kafka has none. */
 export const refusedSettings: readonly UnservedSettings[] = [

@@ -3,6 +3,19 @@
  * into a value of that type, or into a message that says what is wrong.
  */
 
+/** Kafka's type, bounds and default. The default is null if Kafka has none. */
+export type UnservedSetting = Pick<Setting, 'type' | 'min' | 'max'> & {
+  readonly default: SettingValue | null
+  /** Other values that ask only for supported behaviour. */
+  readonly alsoTaken?: readonly string[]
+}
+
+/** Settings that are not applied, all for the same reason. */
+export interface UnservedSettings {
+  readonly because: string
+  readonly settings: Readonly<Record<string, UnservedSetting>>
+}
+
 export type SettingType = 'short' | 'int' | 'long' | 'double' | 'boolean' | 'string' | 'list'
 
 export type SettingValue = number | boolean | string

@@ -4,7 +4,7 @@
  * such as a password, an access rule or a limit, are in `refused-settings.ts`.
  */
 
-import type { UnservedSettings } from './unserved-settings.ts'
+import type { UnservedSettings } from './setting.ts'
 
 /** Kafka's names and defaults. The default is null if Kafka has none. */
 export const settingsWithoutEffect: readonly UnservedSettings[] = [

@@ -5,7 +5,7 @@
 
 import type { Compression } from '../../protocol/record-batch.ts'
 import type { CompressionCodec } from '../../world/codecs.ts'
-import type { BrokerSettingName, BrokerSettings } from './broker-settings.ts'
+import type { BrokerSettingName, BrokerValues } from './broker-setting-table.ts'
 import { parseAsked, parseSetting, type Setting, type SettingValue } from './setting.ts'
 import { topicSettingsWithoutEffect } from './topic-settings-without-effect.ts'
 
@@ -327,7 +327,7 @@ export function topicSettingProblem(name: string, value: string | null): string 
 }
 
 /** Applies a topic's overrides to the broker's settings. Invalid overrides are ignored. */
-export function logConfigOf(broker: BrokerSettings, overrides: ReadonlyMap<string, string>): LogConfig {
+export function logConfigOf(broker: BrokerValues, overrides: ReadonlyMap<string, string>): LogConfig {
   const config: Record<string, SettingValue> = {}
   for (const setting of table) {
     const own = overrides.get(setting.name)
@@ -343,7 +343,7 @@ export function logConfigOf(broker: BrokerSettings, overrides: ReadonlyMap<strin
 }
 
 /** Returns a message if the effective settings of a topic contradict each other. */
-export function topicConflict(broker: BrokerSettings, overrides: ReadonlyMap<string, string>): string | undefined {
+export function topicConflict(broker: BrokerValues, overrides: ReadonlyMap<string, string>): string | undefined {
   const { minCompactionLagMs: min, maxCompactionLagMs: max } = logConfigOf(broker, overrides)
   if (min <= max) return undefined
   return `conflict topic config setting min.compaction.lag.ms (${min}) > max.compaction.lag.ms (${max})`

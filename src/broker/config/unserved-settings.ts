@@ -6,23 +6,16 @@
 import { whyForeign } from './foreign-settings.ts'
 import { nearestName } from './nearest-name.ts'
 import { refusedSettings } from './refused-settings.ts'
-import { parseSetting, type Setting, type SettingProblem, type SettingValue } from './setting.ts'
+import {
+  parseSetting,
+  type Setting,
+  type SettingProblem,
+  type UnservedSetting,
+  type UnservedSettings,
+} from './setting.ts'
 import { settingAliases } from './setting-aliases.ts'
 import { settingsWithoutEffect } from './settings-without-effect.ts'
 import { topicSetting } from './topic-settings.ts'
-
-/** Kafka's type, bounds and default. The default is null if Kafka has none. */
-export type UnservedSetting = Pick<Setting, 'type' | 'min' | 'max'> & {
-  readonly default: SettingValue | null
-  /** Other values that ask only for supported behaviour. */
-  readonly alsoTaken?: readonly string[]
-}
-
-/** Settings that are not applied, all for the same reason. */
-export interface UnservedSettings {
-  readonly because: string
-  readonly settings: Readonly<Record<string, UnservedSetting>>
-}
 
 /** The prefix of a per-listener setting, such as `listener.name.internal.ssl.keystore.location`. */
 const OF_LISTENER = /^listener\.name\.[^.]+\./

@@ -10,7 +10,8 @@
  * to undo the change.
  */
 
-import type { BrokerSettingName, BrokerSettings } from '../config/broker-settings.ts'
+import type { BrokerSettingName } from '../config/broker-setting-table.ts'
+import type { BrokerSettings } from '../config/broker-settings.ts'
 import type { SettingValue } from '../config/setting.ts'
 import type { ListenerKind } from '../handlers/table.ts'
 

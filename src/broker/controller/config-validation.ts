@@ -8,7 +8,7 @@ import { parseAsked, type Setting } from '../config/setting.ts'
 import { topicConflict, topicSetting } from '../config/topic-settings.ts'
 import { BROKER_RESOURCE, GROUP_RESOURCE, TOPIC_RESOURCE } from '../metadata/config-table.ts'
 import type { ClusterState } from './cluster-state.ts'
-import type { ConfigChange, ConfigResource } from './configs.ts'
+import type { ConfigChange, ConfigResource } from './config-change.ts'
 import { Refusal } from './refusal.ts'
 import { topicNameProblem } from './topic-name.ts'
 

@@ -11,6 +11,7 @@ import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
 import type { MetadataRecord } from '../../protocol/metadata-records/table.ts'
 import { parseSetting } from '../config/setting.ts'
 import { BROKER_RESOURCE } from '../metadata/config-table.ts'
+import type { ConfigChange, ConfigResource } from './config-change.ts'
 import {
   problemOfAbsence,
   problemOfConflict,
@@ -24,19 +25,6 @@ import type { Controller } from './controller.ts'
 import { afterChangedSettings, problemOfMinInSync } from './eligible-replicas-settings.ts'
 import { configRecord } from './records.ts'
 import { notController, Refusal } from './refusal.ts'
-
-/** A resource, with Kafka's type number. An empty broker name means all brokers. */
-export interface ConfigResource {
-  readonly resourceType: number
-  readonly resourceName: string
-}
-
-/** A change of one setting. `operation` is 0 to set, 1 to delete, 2 to append to a list and 3 to subtract from one. */
-export interface ConfigChange {
-  readonly name: string
-  readonly operation: number
-  readonly value: string | null
-}
 
 export interface ConfigOutcome extends ConfigResource {
   readonly errorCode: ErrorCode

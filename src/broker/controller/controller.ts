@@ -11,38 +11,17 @@
 import { errorCode } from '../../protocol/errors.ts'
 import type { MetadataRecord } from '../../protocol/metadata-records/table.ts'
 import { assert } from '../../world/assert.ts'
-import type { World } from '../../world/world.ts'
-import type { BrokerSettings } from '../config/broker-settings.ts'
 import { inSlices } from '../delayed/slices.ts'
-import type { Observer } from '../observe/observer.ts'
-import type { CommittedRecords, Quorum, SnapshotReceiver } from '../quorum/quorum.ts'
+import type { CommittedRecords, SnapshotReceiver } from '../quorum/quorum.ts'
 import type { SnapshotId } from '../quorum/snapshots/snapshot-id.ts'
 import { BrokerSessions } from './broker-sessions.ts'
 import { ClusterState } from './cluster-state.ts'
+import type { ControllerOptions, Decider } from './decider.ts'
 import { Fencing } from './fencing.ts'
 import { IdleRecords } from './idle-records.ts'
 import { LeaderUpkeep } from './partitions/leader-upkeep.ts'
 import { type Decided, notController, Refusal } from './refusal.ts'
-import type { ControllerRules } from './rules.ts'
 import { TransactionWriting } from './transaction-writing.ts'
-
-export interface ControllerOptions {
-  readonly world: World
-  readonly observer: Observer
-  readonly settings: BrokerSettings
-  readonly rules: ControllerRules
-  readonly quorum: Quorum
-  readonly clusterId: string
-  readonly nodeId: number
-  /** The quorum's other voters. Default: none. */
-  readonly otherVoters?: readonly number[]
-  /** The longest time without a record while active, in ms. Default: 0, which means no limit. */
-  readonly idleIntervalMs?: number
-  /** Whether the disk is full, in which case no NoOp records are written. Default: never. */
-  readonly isDiskFull?: () => boolean
-  /** Called before each record is applied. A simulation throws from it to inject a failed apply. */
-  readonly beforeApply?: (type: MetadataRecord['type'], offset: number) => void
-}
 
 /** The soft state of an active controller. */
 interface Term {
@@ -59,7 +38,7 @@ interface Waiting {
   readonly done: Decided
 }
 
-export class Controller {
+export class Controller implements Decider {
   readonly options: ControllerOptions
   #state: ClusterState
   #term: Term | undefined

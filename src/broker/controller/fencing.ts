@@ -6,20 +6,20 @@
 import { assert } from '../../world/assert.ts'
 import type { Timer } from '../../world/clock.ts'
 import type { BrokerSessions } from './broker-sessions.ts'
-import type { Controller } from './controller.ts'
+import type { Decider } from './decider.ts'
 import { fenceBrokers } from './partitions/leaders.ts'
 
 /** The retry delay after the fencing records could not be appended. */
 const RETRY_US = 1_000_000
 
 export class Fencing {
-  readonly #controller: Controller
+  readonly #controller: Decider
   readonly #sessions: BrokerSessions
   #timer: Timer | undefined
   /** idle → waiting (the timer is set) → fencing → idle or waiting. `over` when the term ends. */
   #state: 'idle' | 'waiting' | 'fencing' | 'over' = 'idle'
 
-  constructor(controller: Controller, sessions: BrokerSessions) {
+  constructor(controller: Decider, sessions: BrokerSessions) {
     this.#controller = controller
     this.#sessions = sessions
   }

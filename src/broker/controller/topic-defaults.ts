@@ -8,19 +8,19 @@ import { assert } from '../../world/assert.ts'
 import { parseSetting, type SettingValue } from '../config/setting.ts'
 import { topicSetting } from '../config/topic-settings.ts'
 import { BROKER_RESOURCE, TOPIC_RESOURCE } from '../metadata/config-table.ts'
-import type { Controller } from './controller.ts'
+import type { Decider } from './decider.ts'
 
 /** The topic's effective `min.insync.replicas`. */
-export function minInSyncOf(controller: Controller, topic: string): number {
+export function minInSyncOf(controller: Decider, topic: string): number {
   return Number(topicValue(controller, topic, 'min.insync.replicas'))
 }
 
 /** The topic's effective `unclean.leader.election.enable`. */
-export function mayBeUnclean(controller: Controller, topic: string): boolean {
+export function mayBeUnclean(controller: Decider, topic: string): boolean {
   return topicValue(controller, topic, 'unclean.leader.election.enable') === true
 }
 
-function topicValue({ state, options }: Controller, topic: string, name: string): SettingValue {
+function topicValue({ state, options }: Decider, topic: string, name: string): SettingValue {
   const setting = topicSetting(name)
   assert(setting?.synonym !== undefined, 'every topic setting that the controller uses has a broker default')
   const texts = [

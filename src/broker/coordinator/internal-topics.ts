@@ -1,6 +1,6 @@
 /** The internal topics in which coordinators store their state. A new kind of coordinator adds one entry. */
 
-import type { BrokerSettingName } from '../config/broker-settings.ts'
+import type { BrokerSettingName } from '../config/broker-setting-table.ts'
 
 type TopicSetting<Suffix extends string> = Extract<BrokerSettingName, `offsets.topic.${Suffix}`>
 

@@ -18,7 +18,8 @@ import { appendedIn, appendRequest, refuseRequest, type TopicResult } from '../p
 import { ProduceOperation } from '../produce/produce-operation.ts'
 import { requestProblem } from '../produce/produce-validation.ts'
 import { LeaderHints } from './leader-hints.ts'
-import { handler, type RequestContext, type Services } from './services.ts'
+import type { RequestContext } from './request-context.ts'
+import { handler, type Services } from './services.ts'
 
 /** The first version whose response names the current leader. */
 const HINTS_SINCE = 10

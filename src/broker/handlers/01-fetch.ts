@@ -21,7 +21,8 @@ import type { Fetched } from '../fetch/fetched.ts'
 import { noteFollower } from '../fetch/follower-positions.ts'
 import { noteResponse } from '../fetch/session-response.ts'
 import { LeaderHints } from './leader-hints.ts'
-import { handler, type RequestContext, type Services } from './services.ts'
+import type { RequestContext } from './request-context.ts'
+import { handler, type Services } from './services.ts'
 
 const READ_COMMITTED = 1
 /** The first version in which a consumer sends its rack, and any replica may serve it. */

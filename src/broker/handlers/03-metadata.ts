@@ -15,7 +15,8 @@ import { isInternalTopic, topicNameProblem } from '../controller/topic-name.ts'
 import { OFFSETS_TOPIC } from '../coordinator/internal-topics.ts'
 import { endpointAt } from '../metadata/broker-image.ts'
 import type { TopicImage } from '../metadata/topic-table.ts'
-import { handler, type RequestContext, type Services } from './services.ts'
+import type { RequestContext } from './request-context.ts'
+import { handler, type Services } from './services.ts'
 
 type TopicAnswer = MetadataResponseInput['topics'][number]
 

@@ -9,7 +9,8 @@ import type { JoinGroupRequest } from '../../protocol/messages/11-join-group.ts'
 import type { JoinRequest } from '../groups/classic/group-events.ts'
 import { newMemberId } from '../groups/members/member-id.ts'
 import { takeJoin } from '../groups/protocol-change.ts'
-import { handler, type RequestContext, type Services } from './services.ts'
+import type { RequestContext } from './request-context.ts'
+import { handler, type Services } from './services.ts'
 
 /** The first versions with a separate rebalance timeout, MEMBER_ID_REQUIRED, a nullable protocol and `skipAssignment`. */
 const REBALANCE_TIMEOUT_SINCE = 1

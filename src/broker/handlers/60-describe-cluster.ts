@@ -12,7 +12,8 @@ import { errorCode } from '../../protocol/errors.ts'
 import type { DescribeClusterResponseInput } from '../../protocol/messages/60-describe-cluster.ts'
 import { endpointAt } from '../metadata/broker-image.ts'
 import type { MetadataImage } from '../metadata/image.ts'
-import { type Handler, handler, type RequestContext } from './services.ts'
+import type { RequestContext } from './request-context.ts'
+import { type Handler, handler } from './services.ts'
 
 const BROKERS = 1
 const CONTROLLERS = 2

@@ -4,7 +4,7 @@ import { apis } from '../../protocol/apis.ts'
 import { errorCode, errorMessage } from '../../protocol/errors.ts'
 import type { DescribeProducersResponseInput } from '../../protocol/messages/61-describe-producers.ts'
 import { topicNameProblem } from '../controller/topic-name.ts'
-import type { ProducerEntry } from '../log/producers/producer-state.ts'
+import type { ProducerEntry } from '../log/producers/producer-entry.ts'
 import { localReplica } from './local-replica.ts'
 import { handler, type Services } from './services.ts'
 

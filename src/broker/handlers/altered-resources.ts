@@ -9,10 +9,12 @@
 import type { Api } from '../../protocol/apis.ts'
 import { errorCode } from '../../protocol/errors.ts'
 import type { Decoded, Encodable, Message } from '../../protocol/schema.ts'
-import type { ConfigOutcome, ConfigResource } from '../controller/configs.ts'
+import type { ConfigResource } from '../controller/config-change.ts'
+import type { ConfigOutcome } from '../controller/configs.ts'
 import { BROKER_RESOURCE } from '../metadata/config-table.ts'
 import { forwardBody } from './forwarding.ts'
-import type { Answer, RequestContext, Services } from './services.ts'
+import type { RequestContext } from './request-context.ts'
+import type { Answer, Services } from './services.ts'
 
 interface Alterations {
   readonly resources: readonly ConfigResource[]

@@ -7,7 +7,8 @@ import { decodeResponse, encodeRequest } from '../../protocol/headers.ts'
 import { defaultPrincipalData } from '../../protocol/messages/58-envelope.ts'
 import type { Decoded, Encodable, Message } from '../../protocol/schema.ts'
 import { Writer } from '../../protocol/writer.ts'
-import type { RequestContext, Services } from './services.ts'
+import type { RequestContext } from './request-context.ts'
+import type { Services } from './services.ts'
 
 /** The length prefix of a frame. */
 const LENGTH_BYTES = 4

@@ -6,7 +6,7 @@
 
 import type { Api } from '../../protocol/apis.ts'
 import type { Decoded, Encodable, Message } from '../../protocol/schema.ts'
-import type { RequestContext } from './services.ts'
+import type { RequestContext } from './request-context.ts'
 
 /** Called once for each request, in order, before its handler. Returns undefined to leave the request alone. */
 export type Interceptor = (request: InterceptedRequest) => Interception | undefined

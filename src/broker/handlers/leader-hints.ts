@@ -4,7 +4,8 @@
  */
 
 import { endpointAt } from '../metadata/broker-image.ts'
-import type { RequestContext, Services } from './services.ts'
+import type { RequestContext } from './request-context.ts'
+import type { Services } from './services.ts'
 
 export interface LeaderHint {
   /** −1 if there is no leader or it is unknown. */

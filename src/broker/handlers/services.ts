@@ -1,7 +1,4 @@
-/**
- * What handlers can use, and what they know about a request. The context has a principal and a listener although there
- * is no authentication.
- */
+/** The interface of a handler, and what handlers can use. */
 
 import type { Api } from '../../protocol/apis.ts'
 import type { Decoded, Encodable, Message } from '../../protocol/schema.ts'
@@ -23,6 +20,7 @@ import type { Unserved } from '../observe/unserved.ts'
 import type { QuorumNode } from '../quorum/quorum-node.ts'
 import type { Partitions } from '../replication/partitions.ts'
 import type { Interceptor } from './interceptor.ts'
+import type { RequestContext } from './request-context.ts'
 
 /** The parts of a broker that handlers use. */
 export interface Services {
@@ -53,21 +51,6 @@ export interface Services {
   readonly unserved: Unserved
   /** The memory budget for records that fetches have read and not yet passed on. */
   readonly fetchBytes: ByteBudget
-}
-
-/** Who sent a request, and how. */
-export interface RequestContext {
-  readonly apiVersion: number
-  readonly clientId: string | null
-  /** Always anonymous, because there is no authentication. */
-  readonly principal: string
-  readonly listener: string
-  readonly remote: Address
-  /**
-   * Registers `abandon`, which is called if the client disconnects before the response, so that the handler can stop
-   * waiting. Absent for a node's requests to itself.
-   */
-  readonly whenGone?: (abandon: () => void) => void
 }
 
 /** Ends a request: with a response, without one (acks=0), or by closing the connection (acks=0 that failed). */

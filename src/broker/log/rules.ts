@@ -9,8 +9,8 @@ import { nextSequence, REMEMBERED_BATCHES, type TimestampType } from '../../prot
 import { DELETE_HORIZON_MAX } from '../../protocol/record-batch-selection.ts'
 import { checkBatchFrame } from '../../protocol/record-batch-validation.ts'
 import type { Codecs } from '../../world/codecs.ts'
+import type { BatchMetadata, SequenceRange } from './producers/producer-entry.ts'
 import { isWholeSnapshot } from './producers/producer-snapshot.ts'
-import type { BatchMetadata } from './producers/producer-state.ts'
 
 /** The startup steps that involve the clean-shutdown marker. */
 export type StartStep = 'remove-marker' | 'sync-log-directory' | 'load-logs'
@@ -125,12 +125,6 @@ export interface LogRules {
    * KAFKA-6264, KAFKA-12520.
    */
   readonly swapSteps: readonly SwapStep[]
-}
-
-/** First and last sequence number of a batch, inclusive, each in [0, 2^31). */
-export interface SequenceRange {
-  readonly firstSequence: number
-  readonly lastSequence: number
 }
 
 /** The rules of the correct broker. */

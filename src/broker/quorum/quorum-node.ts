@@ -8,42 +8,20 @@
 
 import { errorCode } from '../../protocol/errors.ts'
 import type { MetadataRecordInput } from '../../protocol/metadata-records/table.ts'
-import type { World } from '../../world/world.ts'
-import type { LogDirectory } from '../log/directory/log-directory.ts'
-import type { Observer } from '../observe/observer.ts'
 import { EventQueue } from './event-queue.ts'
 import { Leadership } from './leadership.ts'
 import { type MetadataLimits, MetadataLog } from './metadata-log.ts'
-import type { SendToPeer } from './outbox.ts'
 import type { AppendResult, Quorum, QuorumLeader, QuorumListener } from './quorum.ts'
+import type { QuorumNodeOptions } from './quorum-node-options.ts'
 import { readQuorumState } from './quorum-state.ts'
 import type { PeerAnswer, PeerRequest } from './raft/raft-events.ts'
 import type { RaftState } from './raft/raft-state.ts'
-import type { QuorumTimeouts } from './raft/raft-surroundings.ts'
 import { RequestDesk } from './request-desk.ts'
-import type { QuorumRules } from './rules.ts'
-import type { AskVoterForPiece } from './snapshot-replacement.ts'
-import type { SnapshotRules } from './snapshots/rules.ts'
 import type { SnapshotId } from './snapshots/snapshot-id.ts'
 import { StepRunner } from './step-runner.ts'
 
 /** How long a stopping leader waits for the voters to acknowledge its resignation. */
 const RESIGN_WAIT_US = 1_000_000
-
-export interface QuorumNodeOptions {
-  readonly world: World
-  readonly observer: Observer
-  readonly rules: QuorumRules
-  readonly directory: LogDirectory
-  readonly snapshotRules: SnapshotRules
-  /** Ids of the voters, ascending. */
-  readonly voters: readonly number[]
-  readonly timeouts: QuorumTimeouts
-  /** How many committed records are delivered in one event. Default: all. */
-  readonly sliceRecords?: number
-  readonly send: SendToPeer
-  readonly askForPiece: AskVoterForPiece
-}
 
 export class QuorumNode implements Quorum {
   readonly #options: QuorumNodeOptions

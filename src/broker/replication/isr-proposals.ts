@@ -10,16 +10,22 @@
  * order, which Apache's controller records as a change. See `docs/decisions/0024-refused-isr-changes.md`.
  */
 
+import type { Uuid } from '../../protocol/uuid.ts'
+import type { PartitionLog } from '../log/partition-log.ts'
 import type { FollowerProgress } from './follower-progress.ts'
 import { growing, type Isr, shrinking } from './isr.ts'
 import type { IsrAnswer, IsrChange } from './isr-changes.ts'
 import type { LeaderRole } from './leader-role.ts'
-import type { Partition } from './partition.ts'
 import type { PartitionSurroundings } from './partition-surroundings.ts'
 
 /** The partition whose ISR is maintained. */
 export interface IsrOwner {
-  readonly partition: Pick<Partition, 'topicId' | 'index' | 'log' | 'highWatermark'>
+  readonly partition: {
+    readonly topicId: Uuid
+    readonly index: number
+    readonly log: PartitionLog
+    readonly highWatermark: number
+  }
   readonly partitionEpoch: () => number
   /** Whether the broker still leads the partition in this role. */
   readonly leadsIn: (role: LeaderRole) => boolean

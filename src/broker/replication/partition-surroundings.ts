@@ -1,11 +1,10 @@
-/** The services and callbacks that a broker gives to its partitions. */
+/** The services that a broker gives to its partitions. */
 
 import type { Clock } from '../../world/clock.ts'
 import type { Promises } from '../../world/promises.ts'
 import type { BrokerImage } from '../metadata/broker-image.ts'
 import type { Observer } from '../observe/observer.ts'
 import type { IsrAnswer, IsrChange } from './isr-changes.ts'
-import type { Partition } from './partition.ts'
 import type { ReplicationRules } from './rules.ts'
 
 export interface PartitionSurroundings {
@@ -21,8 +20,4 @@ export interface PartitionSurroundings {
   readonly broker: (id: number) => BrokerImage | undefined
   /** Proposes an ISR to the controller and calls `done` once with the result. */
   readonly askForIsr: (change: IsrChange, done: (answer: IsrAnswer) => void) => void
-  /** Called when delayed operations on this partition may be able to complete. */
-  readonly changed: (partition: Partition) => void
-  /** Called when the partition's leader has changed or it can fetch again. */
-  readonly followingChanged: (partition: Partition) => void
 }

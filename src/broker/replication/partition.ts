@@ -33,7 +33,15 @@ const CUT_AGAIN_US = 1_000_000
 /** `acks=all`. */
 export const ACKS_ALL = -1
 
-export interface PartitionOptions extends PartitionSurroundings {
+/** The broker's services, and the callbacks by which a partition reports its changes. */
+export interface PartitionHost extends PartitionSurroundings {
+  /** Called when delayed operations on this partition may be able to complete. */
+  readonly changed: (partition: Partition) => void
+  /** Called when the partition's leader has changed or it can fetch again. */
+  readonly followingChanged: (partition: Partition) => void
+}
+
+export interface PartitionOptions extends PartitionHost {
   readonly topic: string
   readonly topicId: Uuid
   readonly index: number
@@ -73,7 +81,7 @@ export class Partition {
   readonly topicId: Uuid
   readonly index: number
   readonly log: PartitionLog
-  readonly #around: PartitionSurroundings
+  readonly #around: PartitionHost
   readonly #proposals: IsrProposals
   #role: LeaderRole | FollowerRole = { kind: 'follower', leaderId: -1, epoch: -1 }
   #partitionEpoch = -1

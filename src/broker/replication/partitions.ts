@@ -36,8 +36,7 @@ import { ImageFollower } from './image-follower.ts'
 import { IsrChanges } from './isr-changes.ts'
 import type { FetcherOptions } from './leader-fetcher.ts'
 import { LeadershipLines } from './leadership-lines.ts'
-import { Partition } from './partition.ts'
-import type { PartitionSurroundings } from './partition-surroundings.ts'
+import { Partition, type PartitionHost } from './partition.ts'
 import { PartitionTable } from './partition-table.ts'
 import { loadManyAtOnce, presentLogs } from './present-logs.ts'
 import { type DeletionDone, deleteRecords } from './record-deletion.ts'
@@ -74,7 +73,7 @@ export class Partitions {
   /** Limits the bytes that this broker sends for throttled replicas. */
   readonly leaderThrottle: Throttle
   readonly #options: PartitionsOptions
-  readonly #around: PartitionSurroundings
+  readonly #around: PartitionHost
   readonly #made = new PartitionTable()
   /** The partitions that have changed since the last `completeWaiting`. */
   readonly #changed = new Set<Partition>()

@@ -5,9 +5,10 @@
 
 import type { TopicDescription } from '../../client/admin.ts'
 import type { Client } from '../../client/client.ts'
-import type { Assignment, EndOffset, TopicPartition } from '../../client/consumer.ts'
+import type { Assignment } from '../../client/consumer.ts'
 import type { ConsumedRecord } from '../../client/fetched-records.ts'
 import type { GroupConsumerOptions, GroupProtocol } from '../../client/group/group-options.ts'
+import type { EndOffset, TopicPartition } from '../../client/topic-partition.ts'
 import { re2Patterns } from '../../patterns.ts'
 import { wrongUsage } from '../command-error.ts'
 import { ExitCode } from '../exit-codes.ts'

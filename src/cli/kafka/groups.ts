@@ -1,9 +1,9 @@
 /** `samsa groups`: lists groups with their lag and members, resets their offsets, and deletes them. */
 
 import type { Client } from '../../client/client.ts'
-import type { EndOffset, TopicPartition } from '../../client/consumer.ts'
 import type { GroupDescription } from '../../client/group/group-admin.ts'
 import type { Outcome } from '../../client/outcomes.ts'
+import type { EndOffset, TopicPartition } from '../../client/topic-partition.ts'
 import { counted } from '../../reporters/figures.ts'
 import { operatingFailure } from '../command-error.ts'
 import { ExitCode } from '../exit-codes.ts'

@@ -5,7 +5,7 @@
  * records are placed by their keys, with a warning.
  */
 
-import type { ProducerRecord } from '../../client/producer.ts'
+import type { ProducerRecord } from '../../client/record-to-send.ts'
 import { sayFailure } from '../log-lines.ts'
 import type { InputLine } from './input-lines.ts'
 import type { LineSender } from './line-sender.ts'

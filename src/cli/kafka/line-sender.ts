@@ -1,7 +1,8 @@
 /** Sends the records of input lines, bounds how many are in flight, and remembers the first line that failed. */
 
 import type { Failure } from '../../client/outcomes.ts'
-import type { Producer, ProducerRecord } from '../../client/producer.ts'
+import type { Producer } from '../../client/producer.ts'
+import type { ProducerRecord } from '../../client/record-to-send.ts'
 import { counted } from '../../reporters/figures.ts'
 import { operatingFailure } from '../command-error.ts'
 import { printable } from '../printable.ts'

@@ -2,7 +2,7 @@
 
 import type { TopicDescription } from '../../client/admin.ts'
 import type { Client } from '../../client/client.ts'
-import type { TopicPartition } from '../../client/consumer.ts'
+import type { TopicPartition } from '../../client/topic-partition.ts'
 import { keyOf, offsetsAt } from './places.ts'
 
 /** Returns the offsets by `keyOf`. Partitions that are not in `topics`, or have no leader, are omitted. */

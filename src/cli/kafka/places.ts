@@ -1,7 +1,7 @@
 /** Positions in a partition as users name them, and their offsets. */
 
 import type { Client } from '../../client/client.ts'
-import type { EndOffset, TopicPartition } from '../../client/consumer.ts'
+import type { EndOffset, TopicPartition } from '../../client/topic-partition.ts'
 import { resultOf } from './connection.ts'
 
 export type Place = 'beginning' | 'end' | number | Date

@@ -1,11 +1,12 @@
 /** The two readers of `samsa consume`: one with assigned partitions, and one that is a member of a group. */
 
 import type { Client } from '../../client/client.ts'
-import type { Assignment, EndOffset } from '../../client/consumer.ts'
+import type { Assignment } from '../../client/consumer.ts'
 import type { ConsumedRecord } from '../../client/fetched-records.ts'
 import type { GroupConsumer } from '../../client/group/group-consumer.ts'
 import type { GroupConsumerOptions } from '../../client/group/group-options.ts'
 import type { Failure } from '../../client/outcomes.ts'
+import type { EndOffset } from '../../client/topic-partition.ts'
 import { sayFailure } from '../log-lines.ts'
 import { printable } from '../printable.ts'
 import { failed, resultOf } from './connection.ts'

@@ -10,7 +10,7 @@
 import { isUtf8 } from 'node:buffer'
 import { nearestName } from '../../broker/config/nearest-name.ts'
 import type { ConsumedRecord } from '../../client/fetched-records.ts'
-import type { ProducerRecord } from '../../client/producer.ts'
+import type { ProducerRecord } from '../../client/record-to-send.ts'
 import { messageOf } from '../command-error.ts'
 import { type JsonMember, jsonMembers } from './json-members.ts'
 

@@ -9,7 +9,7 @@
  * Members are ordered by instance id, or by member id if they have none.
  */
 
-import type { TopicPartition } from '../consumer.ts'
+import type { TopicPartition } from '../topic-partition.ts'
 
 export type AssignorName = 'range' | 'cooperative-sticky'
 

@@ -4,8 +4,8 @@ import { apis } from '../../protocol/apis.ts'
 import { errorCode } from '../../protocol/errors.ts'
 import type { OffsetFetchResponse } from '../../protocol/messages/09-offset-fetch.ts'
 import { nearestSafeInteger } from '../../protocol/schema.ts'
-import type { EndOffset, TopicPartition } from '../consumer.ts'
 import { afterIndefinite, failureOfCode, type Outcome } from '../outcomes.ts'
+import type { EndOffset, TopicPartition } from '../topic-partition.ts'
 import type { CoordinatorCalls } from './coordinator-calls.ts'
 
 /** The offset of the next record to process. */

@@ -14,9 +14,10 @@
 
 import { errorCode } from '../../protocol/errors.ts'
 import { promised } from '../../world/promises.ts'
-import type { Assignment, Consumer, PollOutcome, TopicPartition } from '../consumer.ts'
+import type { Assignment, Consumer, PollOutcome } from '../consumer.ts'
 import { clientFailure, type Failure, failureOfCode, type Outcome } from '../outcomes.ts'
 import type { Services } from '../services.ts'
+import type { TopicPartition } from '../topic-partition.ts'
 import { ClassicMembership } from './classic-membership.ts'
 import { type CommittedOffset, commitOffsets, fetchOffsets } from './committed-offsets.ts'
 import { ConsumerMembership } from './consumer-membership.ts'

@@ -9,7 +9,7 @@ import {
 } from '../../protocol/consumer-protocol.ts'
 import type { JoinGroupResponse } from '../../protocol/messages/11-join-group.ts'
 import { ProtocolError } from '../../protocol/protocol-error.ts'
-import type { TopicPartition } from '../consumer.ts'
+import type { TopicPartition } from '../topic-partition.ts'
 import type { Subscriber } from './assignors.ts'
 
 /** Version 2 has the owned partitions and their generation. Older clients read the fields that they know. */

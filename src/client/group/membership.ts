@@ -5,8 +5,8 @@
  * member that is not polled for `maxPollIntervalMs` leaves.
  */
 
-import type { TopicPartition } from '../consumer.ts'
 import type { Outcome } from '../outcomes.ts'
+import type { TopicPartition } from '../topic-partition.ts'
 
 /** The member's assignment, or `lost` if the group has removed it and other members may own its partitions. */
 export type Joined = Outcome<readonly TopicPartition[]> | 'lost'

@@ -5,8 +5,9 @@
 
 import fc from 'fast-check'
 import { checkFields, type FieldKinds } from '../../cluster/checked-fields.ts'
+import type { ApiName } from '../../cluster/client-requests.ts'
 import { ClusterError } from '../../cluster/cluster-error.ts'
-import { type ApiName, checkScript } from '../../cluster/scripted-answers.ts'
+import { checkScript } from '../../cluster/scripted-answers.ts'
 import type { ErrorName } from '../../protocol/errors.ts'
 import { transientErrors } from './transient-errors.ts'
 

@@ -8,9 +8,10 @@
 import { partitionOfId } from '../../broker/coordinator/partition-of-id.ts'
 import type { Client } from '../../client/client.ts'
 import { OWN_CLIENT_ID } from '../../cluster/client-requests.ts'
-import type { Cluster, ClusterTopic } from '../../cluster/cluster.ts'
+import type { Cluster } from '../../cluster/cluster.ts'
 import type { ClusterBroker } from '../../cluster/cluster-broker.ts'
 import { ClusterError } from '../../cluster/cluster-error.ts'
+import type { ClusterTopic } from '../../cluster/cluster-view.ts'
 import { becomesTrue } from '../polling.ts'
 import { FAILOVER_BROKERS, type LeaderFault } from './cluster-faults.ts'
 

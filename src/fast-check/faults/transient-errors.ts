@@ -6,7 +6,7 @@
  * such as MESSAGE_TOO_LARGE, names it in `faults.errors`.
  */
 
-import type { ApiName } from '../../cluster/scripted-answers.ts'
+import type { ApiName } from '../../cluster/client-requests.ts'
 import type { ErrorName } from '../../protocol/errors.ts'
 
 type Errors = readonly Exclude<ErrorName, 'NONE'>[]

@@ -5,9 +5,10 @@
  * one broker follow one another. Faults that move leaders are in `leader-faults.ts`; they never overlap with other broker faults.
  */
 
+import type { ApiName } from '../../cluster/client-requests.ts'
 import type { Cluster } from '../../cluster/cluster.ts'
 import { ClusterError } from '../../cluster/cluster-error.ts'
-import type { ApiName, Script, ScriptedAnswer } from '../../cluster/scripted-answers.ts'
+import type { Script, ScriptedAnswer } from '../../cluster/scripted-answers.ts'
 import { becomesTrue, pause } from '../polling.ts'
 import { type ClusterFault, checkFault } from './cluster-faults.ts'
 import { LeaderFaults } from './leader-faults.ts'

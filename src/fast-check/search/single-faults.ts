@@ -3,8 +3,7 @@
  * often come first, because a slow application may not get further.
  */
 
-import type { RequestCounts } from '../../cluster/client-requests.ts'
-import type { ApiName } from '../../cluster/scripted-answers.ts'
+import type { ApiName, RequestCounts } from '../../cluster/client-requests.ts'
 import {
   type ClusterFault,
   FAILOVER_BROKERS,

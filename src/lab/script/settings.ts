@@ -1,6 +1,7 @@
 /** Which settings a script may change, what value each has at a moment, and how a change takes effect. */
 
-import { brokerSetting, brokerSettings } from '../../broker/config/broker-settings.ts'
+import { brokerSettings } from '../../broker/config/broker-setting-table.ts'
+import { brokerSetting } from '../../broker/config/broker-settings.ts'
 import { isDynamic } from '../../broker/config/describe-settings.ts'
 import { listenerSettings } from '../../broker/config/listener-settings.ts'
 import { nearestName } from '../../broker/config/nearest-name.ts'

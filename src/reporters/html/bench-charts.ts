@@ -12,7 +12,8 @@ import type {
 import { basePoint, variationOf } from '../../bench/cluster/sweep-points.ts'
 import type { Summary } from '../../bench/figures/statistics.ts'
 import { rate, sizeName } from '../bench-words.ts'
-import type { ChartPoint, ChartSeries, ValueChart } from './value-chart.ts'
+import type { ChartPoint, ChartSeries } from './chart-marks.ts'
+import type { ValueChart } from './value-chart.ts'
 
 /** A chart and its heading. */
 export interface BenchChart {

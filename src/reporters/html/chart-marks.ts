@@ -2,9 +2,43 @@
 
 /// <reference path="./d3-node.d.ts" />
 
-import type { Selection } from 'd3-node'
+import type { LinearScale, Selection } from 'd3-node'
 import { CHARACTER_WIDTH, thingClass } from './chart-style.ts'
-import type { ChartPoint, ChartSeries, Plot } from './value-chart.ts'
+
+/** A point; `low` and `high` are the ends of its whisker. */
+export interface ChartPoint {
+  /** A category name if the chart has `places`, otherwise a number. */
+  readonly x: string | number
+  readonly y: number
+  readonly low?: number
+  readonly high?: number
+  /** Draws the point hollow. The chart's summary explains what that means. */
+  readonly isHollow?: boolean
+}
+
+export interface ChartSeries {
+  readonly name: string
+  /** The index of the subject, from 0. A subject has the same colour on the whole page. */
+  readonly thing: number
+  /** Distinguishes several series of one subject. Default 0. */
+  readonly variant?: number
+  readonly points: readonly ChartPoint[]
+}
+
+/** The plot area within the SVG. */
+export interface Plot {
+  readonly svg: Selection
+  /** The centre of a category. */
+  readonly x: (place: string | number) => number
+  readonly y: LinearScale
+  readonly left: number
+  readonly right: number
+  readonly bottom: number
+  /** The distance between two categories. */
+  readonly step: number
+  /** Whether the horizontal axis has categories instead of numbers. */
+  readonly isOrdered: boolean
+}
 
 const DASHES = ['', '6 3', '2 3', '9 3 2 3'] as const
 

@@ -7,7 +7,7 @@ import { digits } from '../bench-words.ts'
 import { grouped } from '../figures.ts'
 import { HOLD_MS_MAX } from '../image-findings.ts'
 import type { BenchChart } from './bench-charts.ts'
-import type { ChartSeries } from './value-chart.ts'
+import type { ChartSeries } from './chart-marks.ts'
 
 /** Returns the charts for which there are results. */
 export function imageCharts(benchmark: ImageBenchmark): readonly BenchChart[] {

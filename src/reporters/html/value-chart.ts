@@ -7,29 +7,9 @@
 /// <reference path="./d3-node.d.ts" />
 
 import type { D3Node, LinearScale, Selection } from 'd3-node'
-import { drawBars, drawLegend, drawLines, legendRows } from './chart-marks.ts'
+import { type ChartSeries, drawBars, drawLegend, drawLines, legendRows, type Plot } from './chart-marks.ts'
 import { CHARACTER_WIDTH, CHART_WIDTH } from './chart-style.ts'
 import { loadD3 } from './load-d3.ts'
-
-/** A point; `low` and `high` are the ends of its whisker. */
-export interface ChartPoint {
-  /** A category name if the chart has `places`, otherwise a number. */
-  readonly x: string | number
-  readonly y: number
-  readonly low?: number
-  readonly high?: number
-  /** Draws the point hollow. The chart's summary explains what that means. */
-  readonly isHollow?: boolean
-}
-
-export interface ChartSeries {
-  readonly name: string
-  /** The index of the subject, from 0. A subject has the same colour on the whole page. */
-  readonly thing: number
-  /** Distinguishes several series of one subject. Default 0. */
-  readonly variant?: number
-  readonly points: readonly ChartPoint[]
-}
 
 /** The description of a chart. */
 export interface ValueChart {
@@ -64,21 +44,6 @@ const BOTTOM = 48
 const RIGHT = 14
 /** Half of the last tick label extends beyond the plot. */
 const RIGHT_OF_NUMBERS = 28
-
-/** The plot area within the SVG. */
-export interface Plot {
-  readonly svg: Selection
-  /** The centre of a category. */
-  readonly x: (place: string | number) => number
-  readonly y: LinearScale
-  readonly left: number
-  readonly right: number
-  readonly bottom: number
-  /** The distance between two categories. */
-  readonly step: number
-  /** Whether the horizontal axis has categories instead of numbers. */
-  readonly isOrdered: boolean
-}
 
 function draw(node: D3Node, chart: ValueChart, width: number): string {
   const legend = legendRows(chart.series, width)

@@ -6,11 +6,12 @@
  * workloads decide when and why it acts.
  */
 
-import type { Consumer, PollOutcome, TopicPartition } from '../../client/consumer.ts'
+import type { Consumer, PollOutcome } from '../../client/consumer.ts'
 import type { ConsumedRecord } from '../../client/fetched-records.ts'
 import type { Producer } from '../../client/producer.ts'
 import type { SendOutcome } from '../../client/producer-batch.ts'
 import type { ChangeOutcome } from '../../client/topic-changes.ts'
+import type { TopicPartition } from '../../client/topic-partition.ts'
 import type { TimestampType } from '../../protocol/record-batch.ts'
 import { encodeBatch } from '../../protocol/record-batch-encode.ts'
 import { promised } from '../../world/promises.ts'

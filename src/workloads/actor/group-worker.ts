@@ -9,12 +9,12 @@
  * A worker is one incarnation of a member. After it has left or crashed, a new worker takes its place.
  */
 
-import type { EndOffset, TopicPartition } from '../../client/consumer.ts'
 import type { ConsumedRecord } from '../../client/fetched-records.ts'
 import type { AssignorName } from '../../client/group/assignors.ts'
 import type { CommittedOffset } from '../../client/group/committed-offsets.ts'
 import type { GroupConsumer, GroupPollOutcome } from '../../client/group/group-consumer.ts'
 import type { GroupConsumerOptions } from '../../client/group/group-options.ts'
+import type { EndOffset, TopicPartition } from '../../client/topic-partition.ts'
 import { promised } from '../../world/promises.ts'
 import type { Token } from '../history/history.ts'
 import type { ActionName, Fields, GroupNews, MemberProfile, PolledRecord } from '../history/operation.ts'

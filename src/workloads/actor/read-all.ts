@@ -7,7 +7,8 @@
  * retries for `readAllMsMax` and is then reported as stuck.
  */
 
-import type { Consumer, EndOffset, TopicPartition } from '../../client/consumer.ts'
+import type { Consumer } from '../../client/consumer.ts'
+import type { EndOffset, TopicPartition } from '../../client/topic-partition.ts'
 import { partitionsOf } from '../choices/topic-choices.ts'
 import type { TopicShape } from '../history/operation.ts'
 import { lostPositionErrors } from '../oracles/positions-lost.ts'

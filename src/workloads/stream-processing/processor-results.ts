@@ -1,8 +1,8 @@
 /** Waits for processors and reads their topics. Both functions throw a `ProcessorError` if a call fails or the client is closed. */
 
 import type { Client } from '../../client/client.ts'
-import type { TopicPartition } from '../../client/consumer.ts'
 import type { ConsumedRecord } from '../../client/fetched-records.ts'
+import type { TopicPartition } from '../../client/topic-partition.ts'
 import { succeeded } from '../../streams/processor-error.ts'
 import { sleep } from '../../world/sleep.ts'
 import type { World } from '../../world/world.ts'

@@ -1,6 +1,7 @@
 /** Plausible requests that administer topics, configs and the cluster. Config values are extreme at the usual rate. */
 
-import { brokerSetting, brokerSettings } from '../../../src/broker/config/broker-settings.ts'
+import { brokerSettings } from '../../../src/broker/config/broker-setting-table.ts'
+import { brokerSetting } from '../../../src/broker/config/broker-settings.ts'
 import { isDynamic } from '../../../src/broker/config/describe-settings.ts'
 import { groupResourceSettings } from '../../../src/broker/config/group-resource-settings.ts'
 import { type Setting, settingText } from '../../../src/broker/config/setting.ts'

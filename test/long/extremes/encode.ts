@@ -3,7 +3,8 @@
  * well-formed. The codec of `src/protocol` cannot do this, because it refuses most integers beyond 2^53.
  */
 
-import { type Field, type Fields, hasVersion, type Message, type Primitive } from '../../../src/protocol/schema.ts'
+import type { Field, Fields, Primitive } from '../../../src/protocol/field.ts'
+import { hasVersion, type Message } from '../../../src/protocol/schema.ts'
 import { implicitDefault } from '../../../src/protocol/schema-defaults.ts'
 import type { Uuid } from '../../../src/protocol/uuid.ts'
 import { Writer } from '../../../src/protocol/writer.ts'

@@ -7,9 +7,10 @@
 import { handlersOf } from '../../../src/broker/handlers/table.ts'
 import type { Api } from '../../../src/protocol/apis.ts'
 import { crc32c } from '../../../src/protocol/crc32c.ts'
+import type { Field, Fields, Primitive } from '../../../src/protocol/field.ts'
 import { encodeRequest } from '../../../src/protocol/headers.ts'
 import { encodeBatch } from '../../../src/protocol/record-batch-encode.ts'
-import { type Field, type Fields, hasVersion, type Primitive } from '../../../src/protocol/schema.ts'
+import { hasVersion } from '../../../src/protocol/schema.ts'
 import { uuidFromBytes, ZERO_UUID } from '../../../src/protocol/uuid.ts'
 import { Dice } from './dice.ts'
 

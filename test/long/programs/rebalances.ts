@@ -12,9 +12,9 @@
 
 import { setTimeout as pause } from 'node:timers/promises'
 import { Client } from '../../../src/client/client.ts'
-import type { TopicPartition } from '../../../src/client/consumer.ts'
 import type { GroupConsumer } from '../../../src/client/group/group-consumer.ts'
 import type { GroupConsumerOptions } from '../../../src/client/group/group-options.ts'
+import type { TopicPartition } from '../../../src/client/topic-partition.ts'
 import { createRealWorld } from '../../../src/real/world.ts'
 import { count, median, print, program } from './program.ts'
 import { type ComparedBroker, startSideBySide } from './side-by-side.ts'

@@ -1,14 +1,8 @@
 /** Messages drawn from their schema: what a property needs to say something of every message at every version. */
 
 import fc from 'fast-check'
-import {
-  type Decoded,
-  type Field,
-  type Fields,
-  hasVersion,
-  type Message,
-  type Primitive,
-} from '../../../src/protocol/schema.ts'
+import type { Field, Fields, Primitive } from '../../../src/protocol/field.ts'
+import { type Decoded, hasVersion, type Message } from '../../../src/protocol/schema.ts'
 import { uuidFromBytes } from '../../../src/protocol/uuid.ts'
 
 /** Values that this version can carry; fields that it lacks are at their defaults. */

@@ -6,16 +6,8 @@
  * Not compared: descriptions, entity types, names of structures.
  */
 
-import {
-  ANY_LATER,
-  type Field,
-  type Fields,
-  type Message,
-  UNBOUNDED,
-  type VersionRange,
-  type Versions,
-  versionRange,
-} from '../../../src/protocol/schema.ts'
+import type { Field, Fields, VersionRange } from '../../../src/protocol/field.ts'
+import { ANY_LATER, type Message, UNBOUNDED, type Versions, versionRange } from '../../../src/protocol/schema.ts'
 import { ZERO_UUID } from '../../../src/protocol/uuid.ts'
 
 /** A field as Kafka defines it. */

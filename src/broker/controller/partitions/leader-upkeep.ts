@@ -9,7 +9,7 @@
 
 import type { Timer } from '../../../world/clock.ts'
 import { NO_LEADER, type PartitionImage } from '../../metadata/partition-image.ts'
-import type { Controller } from '../controller.ts'
+import type { Decider } from '../decider.ts'
 import { pursue } from './leaders.ts'
 import type { PartitionGoal } from './partition-change.ts'
 
@@ -23,10 +23,10 @@ const ledByPreferred: GoalOf = ({ leader, replicas }) =>
   leader === replicas[0] ? undefined : { election: 'preferred' as const }
 
 export class LeaderUpkeep {
-  readonly #controller: Controller
+  readonly #controller: Decider
   readonly #timers = new Map<GoalOf | 'retry', Timer>()
 
-  constructor(controller: Controller) {
+  constructor(controller: Decider) {
     this.#controller = controller
   }
 

@@ -13,7 +13,7 @@ import { isActive } from '../../metadata/broker-image.ts'
 import { ELIGIBLE_LEADER_REPLICAS } from '../../metadata/features.ts'
 import { NO_LEADER, type PartitionImage } from '../../metadata/partition-image.ts'
 import type { ClusterState } from '../cluster-state.ts'
-import type { Controller } from '../controller.ts'
+import type { Decider } from '../decider.ts'
 import { FENCE, type PartitionChange, registrationChange, UNFENCE } from '../records.ts'
 import { type Decided, notController } from '../refusal.ts'
 import type { PartitionGoal } from './partition-change.ts'
@@ -23,21 +23,21 @@ import { changesOfTopic, type Serves } from './surroundings.ts'
  * Fences brokers and moves their leaderships away. Brokers that expire together are fenced together, so that one does
  * not hand its partitions to another ([0019](../../../../docs/decisions/0019-silent-brokers-together.md)).
  */
-export function fenceBrokers(controller: Controller, brokerIds: readonly number[], done: Decided): void {
+export function fenceBrokers(controller: Decider, brokerIds: readonly number[], done: Decided): void {
   const finish = (leaving: readonly number[]) =>
     leaving.flatMap((brokerId) => changeOf(controller, brokerId, { fenced: FENCE }))
   leave(controller, brokerIds, { finish }, done)
 }
 
 /** Moves leaderships away from a broker that wants to stop. It stays a follower until it may stop. */
-export function beginControlledShutdown(controller: Controller, brokerId: number, done: Decided): void {
+export function beginControlledShutdown(controller: Decider, brokerId: number, done: Decided): void {
   const finish = (leaving: readonly number[]) =>
     leaving.flatMap((id) => changeOf(controller, id, { inControlledShutdown: 1 }))
   leave(controller, [brokerId], { finish }, done)
 }
 
 /** Unfences a broker, so that it may lead again. */
-export function unfenceBroker(controller: Controller, brokerId: number, done: Decided): void {
+export function unfenceBroker(controller: Decider, brokerId: number, done: Decided): void {
   let records = changeOf(controller, brokerId, { fenced: UNFENCE })
   const next = (max: number) => {
     // After the first slice the state says whether the broker is active. It may have been fenced again.
@@ -68,7 +68,7 @@ export interface Departure {
 }
 
 /** Removes brokers from every ISR that they may leave. */
-export function leave(controller: Controller, brokerIds: readonly number[], departure: Departure, done: Decided): void {
+export function leave(controller: Decider, brokerIds: readonly number[], departure: Departure, done: Decided): void {
   const epochOf = (id: number) => controller.state.broker(id)?.brokerEpoch
   const epochs = brokerIds.map(epochOf)
   const next = (max: number) => {
@@ -82,7 +82,7 @@ export function leave(controller: Controller, brokerIds: readonly number[], depa
 
 /** Moves each partition for which `goalOf` returns a goal as close to that goal as currently possible. */
 export function pursue(
-  controller: Controller,
+  controller: Decider,
   goalOf: (partition: PartitionImage) => PartitionGoal | undefined,
   done: Decided,
 ): void {
@@ -107,7 +107,7 @@ export function liesIn(partition: PartitionImage, brokerId: number, directories:
 }
 
 function changeOf(
-  { state }: Controller,
+  { state }: Decider,
   brokerId: number,
   change: Parameters<typeof registrationChange>[1],
 ): readonly MetadataRecord[] {
@@ -116,7 +116,7 @@ function changeOf(
 
 /** Decides one slice per event. `done` gets the result of the last slice, or the first refusal. */
 function inSlices(
-  controller: Controller,
+  controller: Decider,
   next: (max: number) => { readonly slice: readonly MetadataRecord[]; readonly isLast: boolean },
   done: Decided,
 ): void {
@@ -142,7 +142,7 @@ function inSlices(
 }
 
 function changesOnLeave(
-  controller: Controller,
+  controller: Decider,
   brokerIds: readonly number[],
   max: number,
   { isUnsafe = false, isMeant = () => true }: Departure,
@@ -166,7 +166,7 @@ function changesOnLeave(
 
 /** Up to `max` changes for partitions that have not reached their goal. */
 function changesWhere(
-  controller: Controller,
+  controller: Decider,
   max: number,
   serves: Serves,
   goalOf: (partition: PartitionImage) => PartitionGoal | undefined,

@@ -3,7 +3,7 @@
 import { isActive } from '../../metadata/broker-image.ts'
 import { ELIGIBLE_LEADER_REPLICAS } from '../../metadata/features.ts'
 import type { PartitionImage } from '../../metadata/partition-image.ts'
-import type { Controller } from '../controller.ts'
+import type { Decider } from '../decider.ts'
 import { directoryOf, isOnlineDirectory } from '../directories.ts'
 import type { PartitionChange } from '../records.ts'
 import { mayBeUnclean, minInSyncOf } from '../topic-defaults.ts'
@@ -17,7 +17,7 @@ export type Serves = (brokerId: number) => boolean
  * `serves` says which brokers may lead. Default: those that are unfenced and not shutting down.
  */
 export function changesOfTopic(
-  controller: Controller,
+  controller: Decider,
   topic: string,
   serves: Serves = (brokerId) => isActive(controller.state.broker(brokerId)),
 ): (partition: PartitionImage, goal: PartitionGoal) => PartitionChange | undefined {
@@ -37,7 +37,7 @@ export function changesOfTopic(
 
 /** Whether the replica's directory is usable. A new replica has none yet. */
 function isOnline(
-  { state }: Controller,
+  { state }: Decider,
   { replicas, directories }: PartitionImage,
   goal: PartitionGoal,
   replica: number,

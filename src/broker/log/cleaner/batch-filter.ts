@@ -15,7 +15,7 @@ import { type BatchHeader, batchDeleteHorizon } from '../../../protocol/record-b
 import { emptiedBatch, selectRecords } from '../../../protocol/record-batch-selection.ts'
 import type { RecordPlace } from '../../../protocol/records.ts'
 import type { Codecs } from '../../../world/codecs.ts'
-import type { ProducerEntry } from '../producers/producer-state.ts'
+import type { ProducerEntry } from '../producers/producer-entry.ts'
 import type { LogRules } from '../rules.ts'
 import { markerIn } from '../segments/log-walk.ts'
 import type { TransactionEntry } from '../segments/transaction-index.ts'

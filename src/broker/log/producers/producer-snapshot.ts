@@ -15,7 +15,7 @@
 import { NONE, nextSequence, REMEMBERED_BATCHES } from '../../../protocol/record-batch.ts'
 import { nearestSafeInteger } from '../../../protocol/schema.ts'
 import type { Codecs } from '../../../world/codecs.ts'
-import type { BatchMetadata, ProducerEntry } from './producer-state.ts'
+import type { BatchMetadata, ProducerEntry } from './producer-entry.ts'
 
 const HEADER_BYTES = 10
 const CRC_AT = 2

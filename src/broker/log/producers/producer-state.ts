@@ -13,30 +13,10 @@
 import type { EndTxnMarker } from '../../../protocol/control-records.ts'
 import { type BatchHeader, isSequenceRewound, NONE, REMEMBERED_BATCHES } from '../../../protocol/record-batch.ts'
 import { assert } from '../../../world/assert.ts'
-import type { LogRules, SequenceRange } from '../rules.ts'
+import type { LogRules } from '../rules.ts'
 import type { TransactionEntry } from '../segments/transaction-index.ts'
 import { OpenTransactions } from './open-transactions.ts'
-
-export interface BatchMetadata extends SequenceRange {
-  readonly lastOffset: number
-  /** `lastOffset` − base offset. */
-  readonly offsetDelta: number
-  /** The largest timestamp of the batch, in milliseconds. */
-  readonly timestamp: number
-}
-
-export interface ProducerEntry {
-  readonly producerId: number
-  readonly epoch: number
-  /** Up to five batches of this epoch, oldest first. Empty if the epoch has only a marker. */
-  readonly batches: readonly BatchMetadata[]
-  /** The timestamp of the last batch or marker, in milliseconds. */
-  readonly lastTimestamp: number
-  /** −1: no coordinator has written a marker. */
-  readonly coordinatorEpoch: number
-  /** −1: no transaction is open. */
-  readonly currentTransactionFirstOffset: number
-}
+import type { BatchMetadata, ProducerEntry, SequenceRange } from './producer-entry.ts'
 
 export type SequenceVerdict =
   | { readonly kind: 'append' }

@@ -8,8 +8,8 @@ import { type Disk, DiskError, type DiskFile } from '../../../world/disk.ts'
 import type { World } from '../../../world/world.ts'
 import { joinPath, offsetFileName, parseOffsetFileName, readWhole, syncNamed, writeFile } from '../files.ts'
 import type { LogRules } from '../rules.ts'
+import type { ProducerEntry } from './producer-entry.ts'
 import { encodeProducerSnapshot, parseProducerSnapshot } from './producer-snapshot.ts'
-import type { ProducerEntry } from './producer-state.ts'
 
 /**
  * Writes the snapshot at `offset` to the page cache and returns it open, for the next flush to sync and close. Returns

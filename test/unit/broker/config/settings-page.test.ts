@@ -1,12 +1,12 @@
 /** `docs/settings.md` has the same tables as the broker. `npx vitest run settings-page -u` regenerates them. */
 
 import { it } from 'vitest'
-import { brokerSettings } from '../../../../src/broker/config/broker-settings.ts'
+import { brokerSettings } from '../../../../src/broker/config/broker-setting-table.ts'
 import { refusedSettings } from '../../../../src/broker/config/refused-settings.ts'
+import type { UnservedSettings } from '../../../../src/broker/config/setting.ts'
 import { type Setting, settingText } from '../../../../src/broker/config/setting.ts'
 import { settingAliases } from '../../../../src/broker/config/setting-aliases.ts'
 import { settingsWithoutEffect } from '../../../../src/broker/config/settings-without-effect.ts'
-import type { UnservedSettings } from '../../../../src/broker/config/unserved-settings.ts'
 import { UP_DEFAULTS } from '../../../../src/cli/option-values.ts'
 import { endpointOf } from '../../../../src/cluster/endpoint.ts'
 import { expectParts, markdownTable } from '../../../support/page-parts.ts'

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { BrokerSettings, brokerSettings } from '../../../../src/broker/config/broker-settings.ts'
+import { brokerSettings } from '../../../../src/broker/config/broker-setting-table.ts'
+import { BrokerSettings } from '../../../../src/broker/config/broker-settings.ts'
 import { describeTopic } from '../../../../src/broker/config/describe-settings.ts'
 import { parseSetting, type Setting, SettingError } from '../../../../src/broker/config/setting.ts'
 import { logConfigOf, topicConflict, topicSettingProblem } from '../../../../src/broker/config/topic-settings.ts'

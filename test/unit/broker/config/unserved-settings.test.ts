@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { BrokerSettings, brokerSettings } from '../../../../src/broker/config/broker-settings.ts'
+import { brokerSettings } from '../../../../src/broker/config/broker-setting-table.ts'
+import { BrokerSettings } from '../../../../src/broker/config/broker-settings.ts'
 import { refusedSettings } from '../../../../src/broker/config/refused-settings.ts'
 import { overlaid, settingAliases } from '../../../../src/broker/config/setting-aliases.ts'
 import { settingsWithoutEffect } from '../../../../src/broker/config/settings-without-effect.ts'

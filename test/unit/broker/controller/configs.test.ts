@@ -1,10 +1,6 @@
 import { beforeEach, describe, expect, it } from 'vitest'
-import {
-  alterConfigs,
-  type ConfigChange,
-  type ConfigOutcome,
-  incrementalAlterConfigs,
-} from '../../../../src/broker/controller/configs.ts'
+import type { ConfigChange } from '../../../../src/broker/controller/config-change.ts'
+import { alterConfigs, type ConfigOutcome, incrementalAlterConfigs } from '../../../../src/broker/controller/configs.ts'
 import { errorName } from '../../../../src/protocol/errors.ts'
 import { ControllerFixture, newTopic } from './controller-fixture.ts'
 

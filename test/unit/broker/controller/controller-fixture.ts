@@ -2,7 +2,8 @@
 
 import { BrokerSettings } from '../../../../src/broker/config/broker-settings.ts'
 import { registerBroker } from '../../../../src/broker/controller/brokers.ts'
-import { Controller, type ControllerOptions } from '../../../../src/broker/controller/controller.ts'
+import { Controller } from '../../../../src/broker/controller/controller.ts'
+import type { ControllerOptions } from '../../../../src/broker/controller/decider.ts'
 import { type HeartbeatOutcome, heartbeat } from '../../../../src/broker/controller/heartbeats.ts'
 import type { Refusal } from '../../../../src/broker/controller/refusal.ts'
 import { controllerRules } from '../../../../src/broker/controller/rules.ts'

@@ -2,7 +2,8 @@
 
 import { beforeEach, describe, expect, it } from 'vitest'
 import { BrokerSettings } from '../../../../src/broker/config/broker-settings.ts'
-import type { RequestContext, Services } from '../../../../src/broker/handlers/services.ts'
+import type { RequestContext } from '../../../../src/broker/handlers/request-context.ts'
+import type { Services } from '../../../../src/broker/handlers/services.ts'
 import { handlersOf, type ListenerKind } from '../../../../src/broker/handlers/table.ts'
 import { MetadataImage } from '../../../../src/broker/metadata/image.ts'
 import { type Api, apis } from '../../../../src/protocol/apis.ts'

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import type { RequestContext, Services } from '../../../../src/broker/handlers/services.ts'
+import type { RequestContext } from '../../../../src/broker/handlers/request-context.ts'
+import type { Services } from '../../../../src/broker/handlers/services.ts'
 import { handlersOf } from '../../../../src/broker/handlers/table.ts'
 import { MetadataImage } from '../../../../src/broker/metadata/image.ts'
 import { apis } from '../../../../src/protocol/apis.ts'

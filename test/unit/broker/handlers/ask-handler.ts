@@ -1,6 +1,7 @@
 /** A request through the codecs and its handler, and the answer back through the codecs. */
 
-import type { RequestContext, Services } from '../../../../src/broker/handlers/services.ts'
+import type { RequestContext } from '../../../../src/broker/handlers/request-context.ts'
+import type { Services } from '../../../../src/broker/handlers/services.ts'
 import { handlersOf, type ListenerKind } from '../../../../src/broker/handlers/table.ts'
 import type { Api } from '../../../../src/protocol/apis.ts'
 import { decodeMessage, encodeMessage } from '../../../../src/protocol/codec.ts'

@@ -1,7 +1,8 @@
 /** Metadata, through the codecs. */
 
 import { describe, expect, it } from 'vitest'
-import type { RequestContext, Services } from '../../../../src/broker/handlers/services.ts'
+import type { RequestContext } from '../../../../src/broker/handlers/request-context.ts'
+import type { Services } from '../../../../src/broker/handlers/services.ts'
 import { handlersOf } from '../../../../src/broker/handlers/table.ts'
 import { apis } from '../../../../src/protocol/apis.ts'
 import { decodeMessage, encodeMessage } from '../../../../src/protocol/codec.ts'

@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import type { TopicPartition } from '../../../../src/client/consumer.ts'
 import { type Assignments, assignors, type Subscriber } from '../../../../src/client/group/assignors.ts'
+import type { TopicPartition } from '../../../../src/client/topic-partition.ts'
 
 const keyOf = ({ topic, partition }: TopicPartition) => `${topic}-${partition}`
 const keysOf = (assigned: Assignments) =>

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest'
+import type { ProducerEntry } from '../../../../../src/broker/log/producers/producer-entry.ts'
 import {
   encodeProducerSnapshot,
   parseProducerSnapshot,
 } from '../../../../../src/broker/log/producers/producer-snapshot.ts'
-import type { ProducerEntry } from '../../../../../src/broker/log/producers/producer-state.ts'
 import { simCodecs } from '../../../../../src/sim/devices/sim-codecs.ts'
 import { hex } from '../../../../support/broker/log-fixture.ts'
 

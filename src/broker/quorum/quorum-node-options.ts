@@ -1,0 +1,25 @@
+/** What a member of the quorum needs from the rest of its node. */
+
+import type { World } from '../../world/world.ts'
+import type { LogDirectory } from '../log/directory/log-directory.ts'
+import type { Observer } from '../observe/observer.ts'
+import type { SendToPeer } from './outbox.ts'
+import type { QuorumTimeouts } from './raft/raft-surroundings.ts'
+import type { QuorumRules } from './rules.ts'
+import type { AskVoterForPiece } from './snapshot-replacement.ts'
+import type { SnapshotRules } from './snapshots/rules.ts'
+
+export interface QuorumNodeOptions {
+  readonly world: World
+  readonly observer: Observer
+  readonly rules: QuorumRules
+  readonly directory: LogDirectory
+  readonly snapshotRules: SnapshotRules
+  /** Ids of the voters, ascending. */
+  readonly voters: readonly number[]
+  readonly timeouts: QuorumTimeouts
+  /** How many committed records are delivered in one event. Default: all. */
+  readonly sliceRecords?: number
+  readonly send: SendToPeer
+  readonly askForPiece: AskVoterForPiece
+}

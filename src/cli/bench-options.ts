@@ -1,0 +1,34 @@
+/** The options of `samsa bench`. */
+
+import type { LoadCodec } from '../bench/load/load-jobs.ts'
+import type { Address } from '../world/network.ts'
+
+export interface BenchOptions {
+  readonly bootstrap?: Address
+  readonly against?: Address
+  readonly againstName?: string
+  readonly batchBytes?: readonly number[]
+  readonly tailBatchBytes?: readonly number[]
+  readonly acks?: '1' | 'all'
+  readonly codecs?: readonly LoadCodec[]
+  readonly recordBytes?: readonly number[]
+  readonly partitions?: readonly number[]
+  readonly producers?: readonly number[]
+  readonly replicas?: number
+  readonly inFlight?: number
+  readonly repeats?: number
+  readonly seconds?: number
+  readonly loads?: readonly number[]
+  /** False skips the latency measurement. */
+  readonly latency: boolean
+  readonly floor: boolean
+  /** Measures a metadata image of these sizes instead. True selects the default sizes. */
+  readonly image?: readonly number[] | true
+  /** Measures these workloads instead. True selects all five. */
+  readonly workload?: string | true
+  readonly rate?: number
+  readonly quick?: boolean
+  readonly json?: string
+  readonly report?: string
+  readonly svg?: string
+}

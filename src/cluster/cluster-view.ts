@@ -1,0 +1,23 @@
+/** The read-only part of a cluster, for the code that describes it or compares its records. */
+
+import type { ConsumedRecord } from '../client/fetched-records.ts'
+import type { ClusterBroker } from './cluster-broker.ts'
+
+/** A topic, as `topics` returns it. */
+export interface ClusterTopic {
+  readonly name: string
+  readonly partitions: readonly {
+    readonly partition: number
+    /** The leader's id, or -1 if there is no leader. */
+    readonly leader: number
+    readonly replicas: readonly number[]
+    readonly isr: readonly number[]
+  }[]
+}
+
+/** See the members of the same names in `Cluster`. */
+export interface ClusterView {
+  readonly brokers: readonly ClusterBroker[]
+  topics(): Promise<readonly ClusterTopic[]>
+  records(topic: string): Promise<readonly ConsumedRecord[]>
+}
