@@ -13,8 +13,8 @@ import {
   batchRecordCount,
 } from '../../protocol/record-batch.ts'
 import { METADATA_TOPIC_ID, type Uuid } from '../../protocol/uuid.ts'
+import type { ProcessEnd } from '../../sim/facts/facts.ts'
 import type { SeenRequest, SeenResponse } from '../../sim/facts/wire-tap.ts'
-import type { LastEnd } from '../../sim/invariants/ghost.ts'
 import type { Fault } from '../../sim/plan/plan.ts'
 import type { SeenMessage } from '../../sim/run/arrivals.ts'
 import type { Moment, NamedPartition, Onlooker } from '../../sim/run/onlooker.ts'
@@ -63,7 +63,7 @@ export class Recorder implements Onlooker {
     for (const change of changesOf(node, event, this.#options.topic !== undefined)) this.add(moment, change, partition)
   }
 
-  onLifeEnded(moment: Moment, node: number, _how: LastEnd): void {
+  onLifeEnded(moment: Moment, node: number, _how: ProcessEnd): void {
     this.add(moment, { kind: 'node', node, state: 'down' })
   }
 

@@ -1,14 +1,13 @@
 /**
- * What lies in the directories of the broker's disk at one instant, for looking at everything anew. Each directory is
- * listed at most once; nothing is copied, so a view is of no use once the instant is over.
+ * A node's directories at one instant. Each directory is listed at most once and nothing is copied, so a view is valid only
+ * during the current event.
  */
 
-/** The disk, as far as it is looked at. */
 export interface ViewedDisk {
   directories(): readonly string[]
   /** Names of the files in a directory, in the disk's own order. */
   filesIn(directory: string): readonly string[]
-  /** What a file holds, as a view that is good until the file changes; undefined where there is no such file. */
+  /** The content of a file, valid until the file changes. Returns undefined if there is no such file. */
   look(directory: string, name: string): Uint8Array | undefined
 }
 
@@ -55,13 +54,13 @@ export class DiskView {
     return files.sort((left, right) => left.offset - right.offset)
   }
 
-  /** What a file holds; undefined where there is none. Not to be changed. */
+  /** The content of a file, which the caller must not change. Returns undefined if there is no such file. */
   read(directory: string, name: string): Uint8Array | undefined {
     return this.#disk.look(directory, name)
   }
 }
 
-/** Digit by digit: every roll asks this of every file, and a conversion of the text would cost more than all the rest. */
+/** Parses digit by digit, because every roll does this for every file and `Number` is much slower. */
 function offsetOf(name: string): number {
   let offset = 0
   for (let index = 0; index < DIGITS; index++) offset = offset * 10 + name.charCodeAt(index) - 0x30

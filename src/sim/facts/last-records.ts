@@ -3,19 +3,19 @@
 import { plainRecords } from '../../protocol/record-batch-compression.ts'
 import { RecordCursor } from '../../protocol/records.ts'
 import { simCodecs } from '../devices/sim-codecs.ts'
-import type { GhostBatch } from '../invariants/ghost.ts'
+import type { Batch } from './batch.ts'
 import { transactionsIn } from './transactions-in.ts'
 
 /** The last record of a key. */
 interface Last {
   readonly offset: number
   readonly isTombstone: boolean
-  readonly batch: GhostBatch
+  readonly batch: Batch
 }
 
-/** Of each key the last record below an offset; and the offsets of all records from there on. */
+/** Returns the last record of each key below `upTo`, and the offsets of all records from there on. */
 export function lastRecords(
-  batches: readonly GhostBatch[],
+  batches: readonly Batch[],
   aborted: ReadonlySet<number>,
   upTo: number,
 ): { readonly below: ReadonlyMap<string, Last>; readonly above: readonly number[] } {
@@ -29,7 +29,7 @@ export function lastRecords(
     while (cursor.next()) {
       const { offset, keyStart, keyLength, valueLength } = cursor
       if (offset >= upTo) above.push(offset)
-      // A record without a key comes from before the topic was compacted.
+      // A record without a key was written before compaction was enabled.
       else if (keyLength >= 0) {
         const key = (plain ?? bytes).subarray(keyStart, keyStart + keyLength).join()
         below.set(key, { offset, isTombstone: valueLength < 0, batch })
@@ -40,7 +40,7 @@ export function lastRecords(
 }
 
 /** The base offsets of the batches of aborted transactions. */
-export function abortedBatches(batches: readonly GhostBatch[]): ReadonlySet<number> {
+export function abortedBatches(batches: readonly Batch[]): ReadonlySet<number> {
   return new Set(
     transactionsIn(batches)
       .filter(({ isAborted }) => isAborted)

@@ -1,29 +1,26 @@
-/**
- * Reads a partition's directory off the simulated disk, on its own: not with the code of the broker's log, which is what
- * is being judged.
- */
+/** Reads log directories from the simulated disk, independently of the broker's code. */
 
 import { METADATA_DIRECTORY } from '../../broker/log/directory/log-directory.ts'
-import { BATCH_HEADER_BYTES, type BatchHeader, batchBytes, readBatchHeader } from '../../protocol/record-batch.ts'
+import { BATCH_HEADER_BYTES, batchBytes, readBatchHeader } from '../../protocol/record-batch.ts'
 import { checkBatchFrame } from '../../protocol/record-batch-validation.ts'
+import { decodeUtf8 } from '../../protocol/utf8.ts'
 import { simCodecs } from '../devices/sim-codecs.ts'
+import type { Batch } from './batch.ts'
 import type { DiskView } from './disk-view.ts'
 
-export interface DiskBatch {
-  readonly header: BatchHeader
-  /** Where it starts in its segment. */
+export interface DiskBatch extends Batch {
+  /** The position of its first byte in the segment. */
   readonly position: number
-  readonly bytes: Uint8Array
 }
 
 export interface DiskSegment {
   readonly baseOffset: number
   readonly batches: readonly DiskBatch[]
-  /** Bytes behind the last whole batch. */
+  /** The bytes after the last valid batch. */
   readonly garbageBytes: number
 }
 
-/** Names of partition directories, in order; not of those that are put aside or wait to be deleted. */
+/** The names of the partition directories, without stray ones and those that wait to be deleted. */
 export function partitionsOn(disk: DiskView): string[] {
   return disk
     .directories()
@@ -49,12 +46,12 @@ function readSegment(baseOffset: number, bytes: Uint8Array): DiskSegment {
   return { baseOffset, batches, garbageBytes: bytes.length - at }
 }
 
-/** The ends, exclusive, of the metadata snapshots there are under their whole names. */
+/** The exclusive end offsets of the complete metadata snapshots. */
 export function snapshotEndsOn(disk: DiskView): number[] {
   return snapshotNames(disk).map((name) => Number(name.slice(0, name.indexOf('-'))))
 }
 
-/** The batches of the newest metadata snapshot; none where there is none. */
+/** The batches of the newest metadata snapshot, if there is one. */
 export function latestSnapshotOn(disk: DiskView): readonly DiskBatch[] {
   const latest = [...snapshotNames(disk)].sort().at(-1)
   return latest === undefined ? [] : readSegment(0, disk.read(METADATA_DIRECTORY, latest)!).batches
@@ -72,8 +69,8 @@ export function readBatches(disk: DiskView, partition: string, from: number, to:
     .map(({ bytes }) => bytes)
 }
 
-export function sameBytes(a: Uint8Array, b: Uint8Array): boolean {
-  if (a.length !== b.length) return false
-  for (let index = 0; index < a.length; index++) if (a[index] !== b[index]) return false
-  return true
+/** The topic id in a directory's `partition.metadata`, or undefined if the file is missing or incomplete. */
+export function topicIdOn(disk: DiskView, partition: string): string | undefined {
+  const bytes = disk.read(partition, 'partition.metadata')
+  return bytes && /topic_id: ([\w-]{22})/.exec(decodeUtf8(bytes, 0, bytes.length) ?? '')?.[1]
 }

@@ -1,27 +1,27 @@
 /** The transactions of a log, recomputed from its batches. */
 
 import { readEndTxnMarker } from '../../protocol/control-records.ts'
-import type { GhostBatch } from '../invariants/ghost.ts'
+import type { Batch } from './batch.ts'
 
-export interface GhostTransaction {
+export interface Transaction {
   readonly firstOffset: number
-  /** With its records; at least one. */
-  readonly batches: readonly GhostBatch[]
+  /** The batches with its records. There is at least one. */
+  readonly batches: readonly Batch[]
   /** Undefined while it is open. */
-  readonly marker: GhostBatch | undefined
+  readonly marker: Batch | undefined
   readonly isAborted: boolean
 }
 
-interface Begun extends GhostTransaction {
-  readonly batches: GhostBatch[]
-  marker: GhostBatch | undefined
+interface Growing extends Transaction {
+  readonly batches: Batch[]
+  marker: Batch | undefined
   isAborted: boolean
 }
 
-/** In the order in which they began; markers that end nothing are passed over. */
-export function transactionsIn(batches: readonly GhostBatch[]): readonly GhostTransaction[] {
-  const found: Begun[] = []
-  const open = new Map<number, Begun>()
+/** Returns them in the order in which they began. A marker without a transaction is ignored. */
+export function transactionsIn(batches: readonly Batch[]): readonly Transaction[] {
+  const found: Growing[] = []
+  const open = new Map<number, Growing>()
   for (const batch of batches) {
     const { baseOffset, producerId, isTransactional, isControl } = batch.header
     if (!isTransactional) continue
@@ -33,7 +33,7 @@ export function transactionsIn(batches: readonly GhostBatch[]): readonly GhostTr
       transaction.marker = batch
       transaction.isAborted = marker.isAborted
     } else if (transaction === undefined) {
-      const begun: Begun = { firstOffset: baseOffset, batches: [batch], marker: undefined, isAborted: false }
+      const begun: Growing = { firstOffset: baseOffset, batches: [batch], marker: undefined, isAborted: false }
       open.set(producerId, begun)
       found.push(begun)
     } else transaction.batches.push(batch)
@@ -41,7 +41,7 @@ export function transactionsIn(batches: readonly GhostBatch[]): readonly GhostTr
   return found
 }
 
-/** Where the first transaction began that none of these batches ends; undefined where none is open. */
-export function firstOpenOffset(batches: readonly GhostBatch[]): number | undefined {
+/** The first offset of the oldest open transaction, or undefined if none is open. */
+export function firstOpenOffset(batches: readonly Batch[]): number | undefined {
   return transactionsIn(batches).find(({ marker }) => marker === undefined)?.firstOffset
 }

@@ -11,9 +11,6 @@ import { METADATA_DIRECTORY } from '../../broker/log/directory/log-directory.ts'
 import type { BrokerEvent, ReplicaRole } from '../../broker/observe/events.ts'
 import { type BatchHeader, readBatchHeader } from '../../protocol/record-batch.ts'
 import type { Uuid } from '../../protocol/uuid.ts'
-import type { RestoredPrefix } from '../../workloads/checker/deleted-prefix.ts'
-import { Damage } from '../model/nodes/damage.ts'
-import { addToHeaders, addToProducers, type GhostProducer, headersOf, producersOf } from '../model/nodes/producers.ts'
 
 /** A batch as it was appended. */
 export interface GhostBatch {
@@ -59,10 +56,6 @@ export interface GhostPartition {
   epochsFromNext: number
   /** What the last truncation took, while that is told. */
   cutOff: readonly GhostBatch[]
-  /** What its producers have written. */
-  producers: Map<number, GhostProducer>
-  /** The headers of each producer's batches, ascending. */
-  headersOf: Map<number, BatchHeader[]>
 }
 
 /** How the life before ended, as far as the durability of what it wrote goes. */
@@ -91,10 +84,6 @@ export interface Loss {
 export class Ghost {
   readonly partitions = new Map<string, GhostPartition>()
   readonly losses: Loss[] = []
-  /** What struck beyond the promise. */
-  readonly damage = new Damage()
-  /** What retention had deleted and a crash brought back, for the start was not on record yet. */
-  readonly restored: RestoredPrefix[] = []
   /** Names by topic id, as far as responses told them. */
   readonly topicNames = new Map<Uuid, string>()
   /** The node's image holds the metadata records below this offset. */
@@ -164,8 +153,6 @@ export class Ghost {
         wasMovedAway: false,
         epochsLed: new Set(),
         epochsLost: new Set(),
-        producers: new Map(),
-        headersOf: new Map(),
         isFlushedBeforeAnswer: () => this.#isFlushedBeforeAnswer(name),
       }
       this.partitions.set(name, partition)
@@ -181,8 +168,7 @@ export class Ghost {
   }
 
   /** The disk was replaced by an empty one: nothing of what was on it is expected any more. Damage, unless the promise covers it. */
-  diskWiped(isCovered = false): void {
-    if (!isCovered) this.damage.wiped()
+  diskWiped(): void {
     this.partitions.clear()
     this.#leaving.clear()
     this.#lastEnd = 'none'
@@ -236,11 +222,6 @@ export class Ghost {
     }
   }
 
-  /** What the producers of a partition have written. */
-  producers(partition: string): ReadonlyMap<number, GhostProducer> {
-    return this.partition(partition).producers
-  }
-
   /** Batches that a crash let into the log without the broker living to tell. */
   adopt(partition: string, batches: readonly Uint8Array[]): void {
     for (const batch of batches) this.#appended(this.partition(partition), batch)
@@ -285,8 +266,6 @@ export class Ghost {
     const appended = { header, bytes: batch.slice() }
     partition.batches.push(appended)
     partition.isCut = false
-    addToProducers(partition.producers, appended)
-    addToHeaders(partition.headersOf, header)
     partition.knownEnd = header.lastOffset + 1
     partition.endOffset = Math.max(partition.endOffset, partition.knownEnd)
   }
@@ -294,8 +273,6 @@ export class Ghost {
   /** Nothing of the log is left; what comes goes on behind a snapshot, whatever lay below. */
   #begunAnew(partition: GhostPartition, offset: number): void {
     partition.batches = []
-    partition.producers = new Map()
-    partition.headersOf = new Map()
     partition.startOffset = offset
     partition.epochsFrom = 0
     partition.epochsFromNext = 0
@@ -314,8 +291,6 @@ export class Ghost {
     partition.cutOff = partition.batches.splice(kept)
     if (endOffset > partition.endOffset) partition.startOffset = endOffset
     partition.isCut = true
-    partition.producers = producersOf(partition.batches, partition.startOffset)
-    partition.headersOf = headersOf(partition.batches)
     partition.endOffset = endOffset
     partition.knownEnd = Math.min(partition.knownEnd, endOffset)
     partition.flushedEnd = Math.min(partition.flushedEnd, endOffset)
@@ -328,9 +303,6 @@ export class Ghost {
 
   /** The log begins its new life at `endOffset`: what it had beyond is a loss. */
   #loaded(partition: GhostPartition, startOffset: number, endOffset: number): void {
-    if (startOffset < partition.startOffset) {
-      this.restored.push({ key: partition.name, fromOffset: startOffset, endOffset: partition.startOffset })
-    }
     partition.startOffset = startOffset
     partition.epochsFrom = startOffset
     partition.epochsFromNext = startOffset
@@ -347,8 +319,6 @@ export class Ghost {
     partition.knownEnd = Math.min(partition.knownEnd, endOffset)
     partition.verifiedFrom = 0
     partition.activeBase = 0
-    partition.producers = producersOf(partition.batches, startOffset)
-    partition.headersOf = headersOf(partition.batches)
     partition.endOffset = endOffset
     partition.flushedEnd = endOffset
     partition.answeredEnd = Math.min(partition.answeredEnd, endOffset)

@@ -1,55 +1,56 @@
-/** What an invariant is, and what it is shown. */
+/**
+ * The one kind of invariant. It listens to facts and reads the model, but changes only its own state. If it raises a false alarm,
+ * the model lacks something: fix it there.
+ */
 
-import type { LogConfig } from '../../broker/config/topic-settings.ts'
-import type { BrokerEvent } from '../../broker/observe/events.ts'
-import type { TimestampType } from '../../protocol/record-batch.ts'
-import type { Uuid } from '../../protocol/uuid.ts'
-import type { DiskView } from '../facts/disk-view.ts'
-import type { SeenRequest, SeenResponse } from '../facts/wire-tap.ts'
-import type { Ghost } from './ghost.ts'
+import type { FactOf, FactType } from '../model/facts.ts'
+import type { Model } from '../model/model.ts'
 
-/** What an invariant may look at, and whom it tells. */
-export interface Judged {
-  readonly ghost: Ghost
-  /** Whether the broker is up and its logs are loaded: only then do its files hold what they should. */
-  isServing(): boolean
-  /** Wall time of the broker's machine as its process has it now, in milliseconds. */
-  wallMs(): number
-  /** The same when the present event began: earlier where a write of this event held the process up. */
-  wallAtEventMs(): number
-  /** What the plan's settings say of a partition's retention; −1 is without limit. */
-  retentionOf(partition: string): { readonly retentionMs: number; readonly retentionBytes: number }
-  /** What the plan's settings say of a partition's compaction. */
-  compactionOf(partition: string): Pick<LogConfig, 'cleanupPolicy' | 'deleteRetentionMs'>
-  /** Whose clock the timestamps of a partition are from now; undefined where it may be either. */
-  timestampTypeOf(partition: string): TimestampType | undefined
-  /** Whether the committed metadata gives this broker a replica of the partition, which belongs to that topic. */
-  hasReplica(partition: string, topicId: Uuid): boolean
-  /** The highest offset at which any replica of the partition ever began: what lies below may go everywhere. */
-  deletedBelow(partition: string): number
-  /** What lies on the broker's disk now. Listing it costs: ask once per look. */
-  disk(): DiskView
-  /** Says that the promise is broken. The first ends the run. */
-  broken(
-    message: string,
-    where?: { readonly partition?: string; readonly offset?: number; readonly about?: string },
-  ): void
+/** A violation, and what it concerns. Stories and the shrinker use the details. */
+export interface Problem {
+  readonly message: string
+  /** The name of the partition's directory. The default is that of the fact's replica. */
+  readonly partition?: string
+  readonly offset?: number
+  /** Which part of the invariant was violated, if it has several. A plan is shrunk to violate the same part. */
+  readonly about?: string
 }
 
-/** One promise. Hooks are called after the ghost state has taken note, except `onEvent`, which is called before. */
-export interface Invariant {
-  /** `S9 watermarks`: the code of the catalogue and a name. */
+/** `undefined`: the invariant says nothing about this fact. `true`: it was checked and holds. Otherwise it is violated. */
+export type Outcome = undefined | true | string | Problem
+
+/** A listener that only updates its state need not return anything. */
+type Listener<Arguments extends unknown[]> = ((...given: Arguments) => Outcome) | ((...given: Arguments) => void)
+
+export interface Invariant<State = undefined> {
+  /** A code from the catalogue and a few words: `S9 watermarks`. */
   readonly name: string
-  /** Where the promise comes from. */
+  /** What must hold, in one or two sentences. */
+  readonly statement: string
   readonly source: string
-  /** A trace event of the broker. */
-  onEvent?(judged: Judged, event: BrokerEvent): void
-  onRequest?(judged: Judged, request: SeenRequest): void
-  onResponse?(judged: Judged, response: SeenResponse): void
-  /** The broker is ready after a start; its logs are loaded. */
-  onReady?(judged: Judged): void
-  /** After a roll or deletion, and at sampled instants: looks at one partition anew. */
-  recompute?(judged: Judged, disk: DiskView, partition: string): void
-  /** When logs were loaded, and at the end: looks at what is not one partition's. */
-  recomputeAll?(judged: Judged, disk: DiskView): void
+  /** `liveness` if it bounds how long something may take. Default: `safety`. */
+  readonly kind?: 'safety' | 'liveness'
+  /**
+   * With `node`, each node has its own state, which starts again when its disk is replaced, and messages name the node. Default:
+   * one state for the cluster.
+   */
+  readonly scope?: 'cluster' | 'node'
+  /** Whether it also holds for what was damaged beyond the durability contract. Default: no. */
+  readonly survivesDamage?: boolean
+  readonly initial?: () => State
+  readonly on: { readonly [Type in FactType]?: Listener<[state: State, fact: FactOf<Type>, model: Model]> }
+}
+
+/** An invariant with any state. */
+export type AnyInvariant = Omit<Invariant<never>, 'initial'> & { readonly initial?: () => unknown }
+
+/** Returns the first violation among the items, or `true` if one was checked and none is violated. */
+export function checkEach<Item>(items: Iterable<Item>, check: (item: Item) => Outcome): Outcome {
+  let result: Outcome
+  for (const item of items) {
+    const outcome = check(item)
+    if (outcome === true) result = true
+    else if (outcome !== undefined) return outcome
+  }
+  return result
 }

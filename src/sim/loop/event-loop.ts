@@ -8,6 +8,7 @@
  */
 
 import { assert } from '../../world/assert.ts'
+import type { Disturbance } from './disturbance.ts'
 import { EventHash } from './event-hash.ts'
 import { EventKind, eventKindName } from './event-kinds.ts'
 import { type EventOwner, EventQueue, NO_NODE, nobody, ScheduledEvent } from './event-queue.ts'
@@ -38,6 +39,8 @@ export class EventLoop {
   readonly hash: EventHash
   /** Called after each event and its microtasks. It may schedule events, and pause or kill nodes. */
   afterEvent: (() => void) | undefined = undefined
+  /** The devices report here what hinders a machine. It must not act on the simulation. */
+  onDisturbance: ((disturbance: Disturbance) => void) | undefined = undefined
 
   readonly #queue = new EventQueue()
   readonly #pauses: NodePauses
@@ -115,16 +118,20 @@ export class EventLoop {
 
   /** Pauses a node until `untilUs`. Its events are postponed until then and keep their order. */
   pauseNode(node: number, untilUs: number): void {
-    if (untilUs > this.#nowUs) this.#pauses.pause(node, untilUs)
+    if (untilUs <= this.#nowUs) return
+    this.#pauses.pause(node, untilUs)
+    this.onDisturbance?.({ node, resource: 'process', untilUs })
   }
 
   /** Ends a pause early. Does nothing if the node is not paused. */
   resumeNode(node: number): void {
+    if (this.isPaused(node)) this.onDisturbance?.({ node, resource: 'process', untilUs: this.#nowUs, isLifted: true })
     this.#pauses.resumeNow(node)
   }
 
   /** Discards a pause and its postponed events, because the process has died. */
   forgetPause(node: number): void {
+    this.onDisturbance?.({ node, resource: 'process', untilUs: this.#nowUs, isLifted: true })
     this.#pauses.forget(node)
   }
 

@@ -11,8 +11,8 @@ import { correctRules, type Rules } from '../../broker/rules.ts'
 import { DiskError } from '../../world/disk.ts'
 import type { SimNode } from '../devices/sim-node.ts'
 import type { SimulatedMachines } from '../devices/simulated-machines.ts'
+import type { ProcessEnd } from '../facts/facts.ts'
 import type { Victim } from '../faults/target.ts'
-import type { LastEnd } from '../invariants/ghost.ts'
 import { EventKind } from '../loop/event-kinds.ts'
 import { nobody } from '../loop/event-queue.ts'
 import type { Plan, PlannedNode } from '../plan/plan.ts'
@@ -31,7 +31,7 @@ export interface BrokerProcessOptions {
   /** Whether the loss budget allows an unclean exit now. */
   readonly mayEnd: () => boolean
   readonly onReady: () => void
-  readonly onEnded: (how: Exclude<LastEnd, 'none'>) => void
+  readonly onEnded: (how: ProcessEnd) => void
   /** The broker could not start or stop, for a reason other than a disk error. */
   readonly onBroken: (message: string, error: unknown) => void
   readonly onWiped: (isCovered: boolean) => void

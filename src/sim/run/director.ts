@@ -12,7 +12,7 @@ import type { Client } from '../../client/client.ts'
 import { WorkloadStuck } from '../../workloads/workload-errors.ts'
 import { LEADS } from '../invariants/cluster/l3-leadership.ts'
 import { CONVERGES } from '../invariants/cluster/l4-convergence.ts'
-import { CATCHES_UP } from '../invariants/partitions/l1-replicas-catch-up.ts'
+import { catchUpOutcome } from '../invariants/progress/replicas-catch-up.ts'
 import { EventKind } from '../loop/event-kinds.ts'
 import { nobody } from '../loop/event-queue.ts'
 import { allOperations } from '../plan/all-operations.ts'
@@ -129,7 +129,7 @@ export class Director {
     await this.#decisionsEnd(core)
     for (const server of core) this.#checkLeaks(server)
     await this.#restartCleanly(core)
-    for (const { watch } of core) watch.recomputeAll()
+    for (const { id } of core) this.#site.model.applyInspection(id)
   }
 
   /** The cluster that the workload uses. */
@@ -145,7 +145,7 @@ export class Director {
     programs.close()
     for (const site of sites.slice(1)) {
       await this.#catchUp(site, site.servers)
-      for (const { watch } of site.servers) watch.recomputeAll()
+      for (const { id } of site.servers) site.model.applyInspection(id)
       for (const { process } of site.servers) process.keepDown()
     }
   }
@@ -170,7 +170,7 @@ export class Director {
 
   /** L3 and L4: the core finds a leader, keeps it, and every node of it takes its part again. */
   async #settle(core: readonly Server[]): Promise<void> {
-    const { cluster } = this.#site
+    const { cluster } = this.#site.legacy
     const ids = core.map(({ id }) => id)
     await this.#sleep(aftermathUs(this.#run, core))
     await this.#until(LEADER_US, LEADS, () => cluster.leaderProblem(ids))
@@ -202,13 +202,15 @@ export class Director {
   }
 
   /** L1: with nobody writing any more, the replicas of each partition become one. */
-  async #catchUp({ partitions }: Site, core: readonly Server[]): Promise<void> {
+  async #catchUp({ model }: Site, core: readonly Server[]): Promise<void> {
     const brokers = this.#brokersOf(core)
-    await this.#until(CAUGHT_UP_US, CATCHES_UP, () => partitions.catchUpProblem(brokers))
+    const deadlineUs = model.nowUs + CAUGHT_UP_US
+    while (typeof catchUpOutcome(model, brokers) === 'object' && model.nowUs < deadlineUs) await this.#sleep(LOOK_US)
+    model.apply({ type: 'CatchUpDue', brokers })
   }
 
   #turnOffEligibleLeaders(): Promise<void> {
-    const { state } = this.#site.cluster
+    const { metadata: state } = this.#site.model
     this.#run.operator.turnOffEligibleLeaders()
     return this.#until(this.#readyUs, ANSWERED, () =>
       state.tracksEligibleLeaders ? 'eligible leader replicas are not turned off' : undefined,

@@ -62,6 +62,11 @@ export function featureCounter(feature: Feature): string {
   return `runs with ${feature}`
 }
 
+/** The name under which `coverage` counts how often an invariant's condition arose and held. */
+export function checkedCounter({ name }: { readonly name: string }): string {
+  return `checked ${name}`
+}
+
 /** The name under which `coverage` counts the requests of an API. */
 export function requestCounter({ name }: { readonly name: string }): string {
   return `${name} requests`

@@ -4,8 +4,8 @@
  */
 
 import type { BrokerEvent } from '../../broker/observe/events.ts'
+import type { ProcessEnd } from '../facts/facts.ts'
 import type { SeenRequest, SeenResponse } from '../facts/wire-tap.ts'
-import type { LastEnd } from '../invariants/ghost.ts'
 import type { CommittedPartition } from '../model/metadata/cluster-state.ts'
 import type { Fault } from '../plan/plan.ts'
 import type { SeenMessage } from './arrivals.ts'
@@ -27,7 +27,7 @@ export interface Onlooker {
   onBegun(moment: Moment): void
   onBroker(moment: Moment, node: number, event: BrokerEvent): void
   /** A life of a node is over. */
-  onLifeEnded(moment: Moment, node: number, how: LastEnd): void
+  onLifeEnded(moment: Moment, node: number, how: ProcessEnd): void
   /** Metadata was committed that makes or changes these partitions. */
   onPartitions(moment: Moment, partitions: readonly NamedPartition[]): void
   /** Something was sent, by a client or by a node. */

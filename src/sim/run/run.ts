@@ -12,7 +12,7 @@ import type { SegmentVerdict } from '../devices/sim-network/network-faults.ts'
 import { createSimulatedMachines, type SimulatedMachines } from '../devices/simulated-machines.ts'
 import { type SeenRequest, type SeenResponse, WireTap } from '../facts/wire-tap.ts'
 import { FaultEngine } from '../faults/fault-engine.ts'
-import { PROTOCOL } from '../invariants/s24-protocol.ts'
+import { UndisturbedClock } from '../model/clock.ts'
 import type { Rules } from '../mutants/rules.ts'
 import type { Fault, LeftBroken, Plan } from '../plan/plan.ts'
 import { isCluster } from '../plan/topology.ts'
@@ -45,6 +45,7 @@ export class Run implements RunContext {
   /** Whether a program relies on the records in partitions, so that no broker may be lost permanently. */
   readonly reliesOnRecords: boolean
   readonly operator: Operator
+  readonly clock = new UndisturbedClock(() => this.machines.loop.nowUs)
   readonly faults: FaultEngine
   readonly struck = new Map<string, number>()
   readonly coverage = new Map<string, number>()
@@ -74,6 +75,7 @@ export class Run implements RunContext {
       onTrace: (node, _life, event) => this.#traced(node, event),
     })
     const { loop, network } = this.machines
+    loop.onDisturbance = (disturbance) => this.clock.apply(disturbance)
     this.timeline = record ? new Timeline(() => this.moment) : undefined
     const [first, ...others] = clusterPlansOf(plan, programs)
     this.reliesOnRecords = anyNeeds(programs, 'records')
@@ -91,17 +93,12 @@ export class Run implements RunContext {
       reliesOnRecords: this.reliesOnRecords,
       operator: this.operator,
       victims: new Map(this.servers.map((server) => [server.id, server.process])),
-      leader: () => site.cluster.leader ?? plan.nodes[0]!.id,
-      mayLose: (nodes, taker) => this.sites.every(({ partitions }) => partitions.mayLose(nodes, taker)),
+      leader: () => site.model.quorum.lastLeader ?? plan.nodes[0]!.id,
+      mayLose: (nodes, cause) => this.sites.every(({ model }) => model.lossWindows.allows(nodes, cause)),
       onStruck: (fault, isDeclined, node) => this.#struck(fault, isDeclined, node),
     })
     const tap = this.#newTap()
-    for (const { node, obligations } of this.servers) {
-      node.disk.injector = (operation) => {
-        obligations.onDisk(operation)
-        return this.faults.onDisk(operation)
-      }
-    }
+    for (const { node } of this.servers) node.disk.injector = (operation) => this.faults.onDisk(operation)
     network.injector = {
       onConnect: ({ to }) => (this.#byNode.has(to) ? this.faults.onConnect(to) : undefined),
       onSend: (flow, parts) => {
@@ -135,7 +132,7 @@ export class Run implements RunContext {
 
   /** Something beyond the promise has struck a node. */
   get isDamaged(): boolean {
-    return this.sites.some((site) => site.isDamaged)
+    return this.sites.some((site) => site.model.isDamaged)
   }
 
   /** Every broker of a cluster found its disk damaged and said so. */
@@ -192,7 +189,7 @@ export class Run implements RunContext {
         nowUs: () => machines.loop.nowUs,
         covered: (what) => this.covered(what),
         isDamaged: () => this.isDamaged,
-        excuses: () => this.sites[0].excuses(),
+        excuses: () => ({ releases: this.sites[0].model.releases(), copies: this.sites[0].model.requestCopies.copies }),
       },
       onCheckFailed: (failure) =>
         this.isDamaged ? this.covered(`excused ${failure.invariant}`) : this.failed(failure),
@@ -208,7 +205,7 @@ export class Run implements RunContext {
       {
         onRequest: (request) => this.#asked(request),
         onResponse: (response) => this.#answered(response),
-        onBreach: (message) => this.violated('safety', PROTOCOL.name, message),
+        onBreach: (message) => this.sites[0].model.apply({ type: 'ProtocolViolated', message }),
       },
       () => this.machines.loop.nowUs,
     )

@@ -5,21 +5,12 @@
  * never moves back, so the earliest offset in the last look-up bounds everything that was ever deleted. Records below
  * it need not be read, and consumers may have skipped them. Records at or above it must exist.
  *
- * There is one exception: a new log start may not be persisted yet when the broker crashes. The log then starts where
- * it did before, although consumers may have seen the later start and moved there. The simulator's ghost state knows
- * these cases and passes them in.
+ * There is one exception: each replica deletes on its own, and a crash may undo a deletion that was not persisted yet. A leader
+ * may then serve records that consumers have seen deleted. The simulator's releases say when.
  */
 
 import type { Key, Operation } from '../history/operation.ts'
-
-/** The records `[fromOffset, endOffset)` of a partition had been deleted, and a crash undid it. */
-export interface RestoredPrefix {
-  readonly key: Key
-  /** The log start offset after the crash. */
-  readonly fromOffset: number
-  /** The log start offset before the crash. */
-  readonly endOffset: number
-}
+import { type Release, releasedBy } from './releases.ts'
 
 /** The log start offset of each partition, according to the last look-up in the history. */
 export function lastEarliestOffsets(operations: readonly Operation[]): ReadonlyMap<Key, number> {
@@ -32,11 +23,23 @@ export function lastEarliestOffsets(operations: readonly Operation[]): ReadonlyM
 }
 
 /** For each partition, the offset below which retention may have deleted records. This is `CheckOptions.deletedBelow`. */
-export function deletedBelow(
-  operations: readonly Operation[],
-  restored: readonly RestoredPrefix[],
-): ReadonlyMap<Key, number> {
+export function deletedBelow(operations: readonly Operation[], releases: readonly Release[]): ReadonlyMap<Key, number> {
   const floors = new Map(lastEarliestOffsets(operations))
-  for (const { key, endOffset } of restored) floors.set(key, Math.max(floors.get(key) ?? 0, endOffset))
+  for (const { key, endOffset } of releasedBy(releases, 'retention', 'delete-records'))
+    floors.set(key, Math.max(floors.get(key) ?? 0, endOffset))
   return floors
+}
+
+/** Whether a leader served this deleted offset at some time in `[fromUs, toUs]`. */
+export function wasServed(
+  releases: readonly Release[],
+  key: Key,
+  offset: number,
+  [fromUs, toUs]: readonly [number, number],
+): boolean {
+  return releasedBy(releases, 'retention', 'delete-records')
+    .filter((deletion) => deletion.key === key && deletion.fromOffset <= offset && offset < deletion.endOffset)
+    .some(({ servedDuring }) =>
+      servedDuring.some((one) => one.fromOffset <= offset && one.fromUs <= toUs && fromUs <= one.untilUs),
+    )
 }

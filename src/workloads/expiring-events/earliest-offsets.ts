@@ -17,9 +17,10 @@
 
 import { ascending } from '../checker/anomalies.ts'
 import { followConsumers } from '../checker/consumers.ts'
-import { lastEarliestOffsets, type RestoredPrefix } from '../checker/deleted-prefix.ts'
+import { lastEarliestOffsets, wasServed } from '../checker/deleted-prefix.ts'
 import { gatherEvidence } from '../checker/evidence.ts'
 import type { LostSuffix } from '../checker/lost-suffix.ts'
+import type { Release } from '../checker/releases.ts'
 import type { EarliestOffset, Key, Operation, OperationOf } from '../history/operation.ts'
 import { finalReadingOf, missingAtTheEnd } from '../oracles/acknowledged.ts'
 import type { OracleFinding } from '../oracles/oracle-anomalies.ts'
@@ -27,9 +28,9 @@ import type { OracleFinding } from '../oracles/oracle-anomalies.ts'
 export function wrongEarliestOffsets(
   operations: readonly Operation[],
   excuses: readonly LostSuffix[],
-  restored: readonly RestoredPrefix[] = [],
+  releases: readonly Release[] = [],
 ): readonly OracleFinding[] {
-  const lookUps = new LookUps(operations, restored)
+  const lookUps = new LookUps(operations, releases)
   return [
     ...missingAboveStarts(operations, excuses),
     ...deletionsThatFellShort(operations),
@@ -83,46 +84,49 @@ function missingAboveStarts(operations: readonly Operation[], excuses: readonly 
 /** The log start offset of one partition, from a look-up or from the response to a deletion. */
 interface LookUp {
   readonly offset: number
-  readonly invokedIndex: number
+  readonly invocation: Operation
   readonly completion: OperationOf<'earliest-offsets' | 'delete-records'>
 }
 
 /** The successful look-ups and deletions of each partition, in the order of their responses. */
 class LookUps {
   readonly #byKey = new Map<Key, LookUp[]>()
-  readonly #restored: readonly RestoredPrefix[]
+  readonly #releases: readonly Release[]
 
-  constructor(operations: readonly Operation[], restored: readonly RestoredPrefix[]) {
-    this.#restored = restored
-    const invoked = new Map<number, number>()
+  constructor(operations: readonly Operation[], releases: readonly Release[]) {
+    this.#releases = releases
+    const invoked = new Map<number, Operation>()
     for (const operation of operations) {
       if (operation.f !== 'earliest-offsets' && operation.f !== 'delete-records') continue
-      if (operation.type === 'invoke') invoked.set(operation.process, operation.index)
+      if (operation.type === 'invoke') invoked.set(operation.process, operation)
       if (operation.type !== 'ok') continue
-      const invokedIndex = invoked.get(operation.process) ?? 0
+      const invocation = invoked.get(operation.process) ?? operation
       for (const { key, offset } of startsTold(operation)) {
         const lookUps = this.#byKey.get(key)
-        const lookUp = { offset, invokedIndex, completion: operation }
+        const lookUp = { offset, invocation, completion: operation }
         if (lookUps === undefined) this.#byKey.set(key, [lookUp])
         else lookUps.push(lookUp)
       }
     }
   }
 
-  /** Finds a look-up that satisfies `isEarlier` and reported a start above `offset`, unless a crash explains it. */
-  contradicting(key: Key, offset: number, isEarlier: (lookUp: LookUp) => boolean): LookUp | undefined {
-    const isRestored = this.#restored.some(
-      (prefix) => prefix.key === key && prefix.fromOffset <= offset && offset < prefix.endOffset,
-    )
-    if (isRestored) return undefined
+  /** Finds a look-up that satisfies `isEarlier` and reported a start above `offset`, unless a leader still served that offset `during` the later operation. */
+  contradicting(
+    key: Key,
+    offset: number,
+    during: readonly [number, number],
+    isEarlier: (lookUp: LookUp) => boolean,
+  ): LookUp | undefined {
+    if (wasServed(this.#releases, key, offset, during)) return undefined
     return this.#byKey.get(key)?.find((lookUp) => lookUp.offset > offset && isEarlier(lookUp))
   }
 
   thatWentBack(): OracleFinding[] {
     const findings: OracleFinding[] = []
     for (const [key, lookUps] of this.#byKey) {
-      for (const { offset, invokedIndex, completion } of lookUps) {
-        const before = this.contradicting(key, offset, (lookUp) => lookUp.completion.index < invokedIndex)
+      for (const { offset, invocation, completion } of lookUps) {
+        const during = [invocation.timeUs, completion.timeUs] as const
+        const before = this.contradicting(key, offset, during, (lookUp) => lookUp.completion.index < invocation.index)
         if (before === undefined) continue
         findings.push({
           anomaly: 'start-went-back',
@@ -148,7 +152,12 @@ function readBelowStarts(operations: readonly Operation[], lookUps: LookUps): Or
   const findings: OracleFinding[] = []
   followConsumers<true>(operations, ({ record, operation, sinceUs }) => {
     const { key, offset, value } = record
-    const told = lookUps.contradicting(key, offset, ({ completion }) => completion.timeUs <= sinceUs)
+    const told = lookUps.contradicting(
+      key,
+      offset,
+      [sinceUs, operation.timeUs],
+      ({ completion }) => completion.timeUs <= sinceUs,
+    )
     if (told !== undefined) {
       findings.push({
         anomaly: 'read-below-start',

@@ -8,20 +8,16 @@ import { CONVERGES } from '../../../src/sim/invariants/cluster/l4-convergence.ts
 import { newClusterInvariants } from '../../../src/sim/invariants/cluster/table.ts'
 import { newGroupInvariants } from '../../../src/sim/invariants/groups/table.ts'
 import { newObligations } from '../../../src/sim/invariants/obligations/table.ts'
-import { CATCHES_UP } from '../../../src/sim/invariants/partitions/l1-replicas-catch-up.ts'
-import { newPartitionInvariants } from '../../../src/sim/invariants/partitions/table.ts'
-import { PROTOCOL } from '../../../src/sim/invariants/s24-protocol.ts'
-import { newInvariants } from '../../../src/sim/invariants/table.ts'
+import { invariants as watched } from '../../../src/sim/invariants/table.ts'
 import { mutants } from '../../../src/sim/mutants/table.ts'
-import { LIVES_ON, STARTS } from '../../../src/sim/run/server.ts'
 import { anomalies } from '../../../src/workloads/checker/anomalies.ts'
 import { oracleAnomalies } from '../../../src/workloads/oracles/oracle-anomalies.ts'
 
 test('every judge has its promise in plain words', () => {
   const judges = [
-    ...[...newInvariants(), ...newClusterInvariants(), ...newGroupInvariants(), ...newPartitionInvariants()],
-    ...[...newObligations(), PROTOCOL],
-    ...[STARTS, LIVES_ON, LEADS, CONVERGES, CATCHES_UP].map((name) => ({ name })),
+    ...[...watched, ...newClusterInvariants(), ...newGroupInvariants()],
+    ...[...newObligations()],
+    ...[LEADS, CONVERGES].map((name) => ({ name })),
   ]
   expect(judges.length).toBeGreaterThan(40)
   expect(judges.map(({ name }) => name).filter((name) => promiseOf(name) === undefined)).toEqual([])

@@ -45,6 +45,7 @@ export class DiskGate {
    */
   admit(verdict: DiskVerdict, path: string): boolean {
     const { counters, loop, node } = this.#disk
+    loop.onDisturbance?.({ node, resource: 'disk', untilUs: loop.nowUs })
     switch (verdict.kind) {
       case 'delay':
       case 'stall':
@@ -95,6 +96,11 @@ export class DiskGate {
       return
     }
     const extraUs = verdict.kind === 'delay' ? verdict.us : 0
+    loop.onDisturbance?.({
+      node: this.#disk.node,
+      resource: 'disk',
+      untilUs: loop.nowOf(this.incarnation) + latencyUs + extraUs,
+    })
     loop.schedule(latencyUs + extraUs, event, this.incarnation, () => {
       const notify = complete(this.#failureOf(verdict, path))
       if (verdict.kind === 'crash') this.#crash(verdict.how)

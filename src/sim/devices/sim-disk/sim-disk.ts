@@ -7,7 +7,7 @@
 
 import { DiskError, type DiskVolume } from '../../../world/disk.ts'
 import type { DrawKey, KeyedDraws } from '../../draws/keyed-draws.ts'
-import type { EventLoop } from '../../loop/event-loop.ts'
+import { type EventLoop, NEVER } from '../../loop/event-loop.ts'
 import type { Incarnation } from '../incarnation.ts'
 import { type DirectoryInode, DirectoryTree, type Inode } from './directory-tree.ts'
 import {
@@ -57,8 +57,6 @@ export class SimDisk {
   injector: DiskInjector | undefined = undefined
   /** The capacity, which may change during a run. */
   capacityBytes: number
-  /** The space taken by other users of the volume. */
-  othersBytes = 0
   tree = new DirectoryTree()
   /** The holder of each directory lock. */
   readonly lockedBy = new Map<DirectoryInode, Incarnation>()
@@ -69,6 +67,7 @@ export class SimDisk {
   readonly #ordinals = new Map<DiskOperationKind, number>()
   #latencies = 0
   #usedBytes = 0
+  #othersBytes = 0
   #slowByUs = 0
   #slowUntilUs = 0
 
@@ -86,6 +85,18 @@ export class SimDisk {
   /** The total size of all linked files. */
   get usedBytes(): number {
     return this.#usedBytes
+  }
+
+  /** The bytes that other users of the volume take. */
+  get othersBytes(): number {
+    return this.#othersBytes
+  }
+
+  set othersBytes(bytes: number) {
+    const { loop, node } = this
+    if (bytes === this.#othersBytes) return
+    this.#othersBytes = bytes
+    loop.onDisturbance?.({ node, resource: 'space', untilUs: bytes === 0 ? loop.nowUs : NEVER, isLifted: bytes === 0 })
   }
 
   /** The free space. It is negative if other users have taken more than was free. */
@@ -127,7 +138,11 @@ export class SimDisk {
     const least = kind === 'sync' ? syncMinUs : readMinUs
     const mean = kind === 'sync' ? syncMeanUs : readMeanUs
     const beyond = this.#latency.exponentialUs(Math.max(0, mean - least), this.#latencies++)
-    return least + beyond + (this.loop.nowUs < this.#slowUntilUs ? this.#slowByUs : 0)
+    const { loop, node } = this
+    const isSlow = loop.nowUs < this.#slowUntilUs
+    const latencyUs = least + beyond + (isSlow ? this.#slowByUs : 0)
+    loop.onDisturbance?.({ node, resource: isSlow ? 'disk' : 'busy', untilUs: loop.nowUs + latencyUs })
+    return latencyUs
   }
 
   /** Applies a kill. The page cache survives, except for pages that a failed sync dropped. `item` keys the draws. */

@@ -68,6 +68,10 @@ export class Dial {
       return
     }
     const verdict = injector?.onConnect?.({ from, to, connection, port })
+    if (verdict !== undefined) {
+      const lateUs = verdict.kind === 'blackhole' ? profile.connectTimeoutUs : 'us' in verdict ? verdict.us : 0
+      loop.onDisturbance?.({ node: from, peer: to, resource: 'network', untilUs: loop.nowUs + lateUs })
+    }
     if (verdict?.kind === 'blackhole') {
       counters.blackholes++
     } else if (verdict?.kind === 'refuse') {
@@ -88,6 +92,8 @@ export class Dial {
     if (this.endpoint.gone) return
     const { loop } = this.#wire
     if (!target.up || this.#wire.blockedUntilUs(this.#identity.from, this.#identity.to) > loop.nowUs) {
+      const { from: node, to: peer } = this.#identity
+      loop.onDisturbance?.({ node, peer, resource: 'network', untilUs: loop.nowUs + this.#intervalUs })
       this.#sendSyn(target, loop.nowUs + this.#intervalUs)
       this.#intervalUs *= 2
       return

@@ -188,6 +188,8 @@ export class Pipe implements Flow {
     const lifted = untilUs >= NEVER ? NEVER : untilUs + this.#draws.lagUs()
     if (lifted <= this.#heldUntilUs) return
     this.#heldUntilUs = lifted
+    // A hold without an end is reported by its cause: a partition, or a host that is down.
+    if (lifted < NEVER) this.#disturbed(lifted)
     this.#sendTimeout.watch()
     this.arm()
   }
@@ -199,6 +201,7 @@ export class Pipe implements Flow {
     if (this.#heldUntilUs <= nowUs && !late) return
     this.#sendTimeout.cancel()
     this.#heldUntilUs = nowUs + this.#draws.lagUs()
+    this.#disturbed(this.#heldUntilUs)
     this.#buffer.clampArrivals(this.#heldUntilUs)
     this.arm()
   }
@@ -207,6 +210,10 @@ export class Pipe implements Flow {
   arm(): void {
     if (this.#segments.length === 0) this.#alarm.set(NEVER, nobody)
     else this.#alarm.set(this.#nextArrivalUs(), this.receiver.gone ? nobody : this.receiver.incarnation)
+  }
+
+  #disturbed(untilUs: number): void {
+    this.#wire.loop.onDisturbance?.({ node: this.from, peer: this.to, resource: 'network', untilUs })
   }
 
   #nextArrivalUs(): number {
@@ -223,6 +230,7 @@ export class Pipe implements Flow {
   #push(kind: SegmentKind, count: number, departUs: number): void {
     const lateUs = this.#delayUs + (count > 0 && this.unsentBytes === count ? this.#draws.resendingUs() : 0)
     this.#buffer.launch(kind, count, departUs, departUs + this.#draws.latencyUs() + lateUs)
+    if (lateUs > 0) this.#disturbed(this.#buffer.lastArriveUs)
     this.#delayUs = 0
     this.#wire.counters.segments++
     this.#sendTimeout.watch()

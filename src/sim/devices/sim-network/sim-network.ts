@@ -135,7 +135,12 @@ export class SimNetwork implements Wire {
     if (filter.from === undefined && filter.to === undefined) this.isHealed = true
     for (const pair of [...this.#blocked.keys()]) {
       const direction = { from: Math.floor(pair / NODES_MAX), to: pair % NODES_MAX }
-      if (matches(filter, direction)) this.#blocked.delete(pair)
+      if (!matches(filter, direction)) continue
+      const { from: node, to: peer } = direction
+      const { loop } = this
+      if (this.#blocked.get(pair)! > loop.nowUs)
+        loop.onDisturbance?.({ node, peer, resource: 'network', untilUs: loop.nowUs, isLifted: true })
+      this.#blocked.delete(pair)
     }
     for (const pipe of this.#pipes()) if (matches(filter, pipe) && this.isUp(pipe.to)) pipe.release()
   }
@@ -150,6 +155,7 @@ export class SimNetwork implements Wire {
 
   cut(pipe: Pipe): void {
     this.counters.resets++
+    this.loop.onDisturbance?.({ node: pipe.from, peer: pipe.to, resource: 'network', untilUs: this.loop.nowUs })
     pipe.breakOff(this.loop.nowUs)
     pipe.opposite.breakOff(this.loop.nowUs)
   }
@@ -161,6 +167,7 @@ export class SimNetwork implements Wire {
   }
 
   #block(from: number, to: number, untilUs: number): void {
+    this.loop.onDisturbance?.({ node: from, peer: to, resource: 'network', untilUs })
     this.#blocked.set(pairOf(from, to), Math.max(untilUs, this.blockedUntilUs(from, to)))
     for (const pipe of this.#pipes()) if (pipe.from === from && pipe.to === to) pipe.hold(untilUs)
   }

@@ -110,7 +110,11 @@ export class ClusterWatch {
   }
 
   #learn(node: number, endOffset: number): void {
-    for (const batch of this.#committed.learn(node, this.#options.ghostOf(node), endOffset)) {
+    for (const batch of this.#committed.learn(
+      node,
+      this.#options.ghostOf(node).partition(METADATA_DIRECTORY).batches,
+      endOffset,
+    )) {
       const records = this.state.apply(batch)
       for (const { invariant, judged } of this.#watched) invariant.onCommitted?.(judged, node, batch, records)
       this.#options.onRecords?.(records)

@@ -5,7 +5,7 @@
  */
 
 import { METADATA_DIRECTORY } from '../../../broker/log/directory/log-directory.ts'
-import { sameBytes } from '../../facts/log-files.ts'
+import { sameBytes } from '../../facts/batch.ts'
 import type { GhostBatch } from '../ghost.ts'
 import type { ClusterInvariant, ClusterJudged } from './cluster-invariant.ts'
 

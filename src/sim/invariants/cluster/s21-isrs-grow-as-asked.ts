@@ -7,7 +7,6 @@
  */
 
 import type { BrokerEvent } from '../../../broker/observe/events.ts'
-import { indexOfPartition } from '../topic-names.ts'
 import type { ClusterInvariant, ClusterJudged } from './cluster-invariant.ts'
 
 type Asked = Extract<BrokerEvent, { readonly type: 'IsrChangeAsked' }>
@@ -27,7 +26,7 @@ export function isrsGrowAsAsked(): ClusterInvariant {
     source: 'KIP-497; KIP-903',
     onEvent(_judged, _node, event) {
       if (event.type !== 'IsrChangeAsked') return
-      partitions.get(`${event.topicId}/${indexOfPartition(event.partition)}`)?.asked.push(event)
+      partitions.get(`${event.topicId}/${Number(event.partition.split('-').at(-1))}`)?.asked.push(event)
     },
     onCommitted(judged, _node, _batch, records) {
       for (const record of records) {

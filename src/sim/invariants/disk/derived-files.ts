@@ -1,12 +1,13 @@
-/** What the files derived from a log must hold, recomputed from its batches; part of S20. */
+/** Compares the indexes, producer snapshots and epoch checkpoint of a log with its batches, for S20. */
 
 import type { BatchHeader } from '../../../protocol/record-batch.ts'
 import { decodeUtf8 } from '../../../protocol/utf8.ts'
 import { simCodecs } from '../../devices/sim-codecs.ts'
+import { type Batch, firstBatchFrom } from '../../facts/batch.ts'
 import type { DiskView } from '../../facts/disk-view.ts'
 import type { DiskSegment } from '../../facts/log-files.ts'
 import { lastSequenceOf } from '../../model/nodes/producers.ts'
-import { firstBatchFrom, type GhostBatch, type GhostPartition } from '../ghost.ts'
+import type { Replica } from '../../model/nodes/replica.ts'
 
 function fileOf(disk: DiskView, partition: string, offset: number, kind: string): DataView | undefined {
   const bytes = disk.read(partition, `${String(offset).padStart(20, '0')}.${kind}`)
@@ -14,7 +15,7 @@ function fileOf(disk: DiskView, partition: string, offset: number, kind: string)
   return new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength)
 }
 
-/** Every entry: the position at which a batch starts, under that batch's last offset; strictly rising. */
+/** Each entry must map the last offset of a batch to its position, in ascending order. */
 export function indexProblem(disk: DiskView, partition: string, segment: DiskSegment): string | undefined {
   const view = fileOf(disk, partition, segment.baseOffset, 'index')
   if (view === undefined) return undefined
@@ -35,7 +36,7 @@ export function indexProblem(disk: DiskView, partition: string, segment: DiskSeg
   return undefined
 }
 
-/** Every entry: the largest timestamp so far, under the last offset of its batch; timestamps strictly rising. */
+/** Each entry must map a new highest timestamp to the last offset of the first batch that has it. */
 export function timeIndexProblem(disk: DiskView, partition: string, segment: DiskSegment): string | undefined {
   const view = fileOf(disk, partition, segment.baseOffset, 'timeindex')
   if (view === undefined) return undefined
@@ -59,26 +60,26 @@ export function timeIndexProblem(disk: DiskView, partition: string, segment: Dis
 }
 
 /**
- * Every snapshot: the rows of each producer are batches that it wrote below the snapshot's offset, in their order, and end with
- * its last one. Producers that expired may be absent.
+ * A producer's rows must be its batches below the snapshot's offset, in order, ending with its last one. Producers whose
+ * batches were all deleted may be absent.
  */
-export function snapshotProblem(disk: DiskView, ghost: GhostPartition): string | undefined {
-  for (const { offset, name } of disk.numbered(ghost.name, 'snapshot', ghost.verifiedFrom)) {
-    const problem = oneSnapshotProblem(disk.read(ghost.name, name)!, ghost, offset)
+export function snapshotProblem(disk: DiskView, replica: Replica, fromOffset: number): string | undefined {
+  for (const { offset, name } of disk.numbered(replica.name, 'snapshot', fromOffset)) {
+    const problem = oneSnapshotProblem(disk.read(replica.name, name)!, replica, offset)
     if (problem !== undefined) return `the producer snapshot at ${offset} ${problem}`
   }
   return undefined
 }
 
-function oneSnapshotProblem(bytes: Uint8Array, ghost: GhostPartition, offset: number): string | undefined {
+function oneSnapshotProblem(bytes: Uint8Array, replica: Replica, offset: number): string | undefined {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength)
   if (bytes.length < 10 || view.getUint32(2) !== simCodecs.crc32c(bytes, 6, bytes.length)) return 'is corrupt'
-  if (offset > ghost.endOffset) return `is beyond the log end offset ${ghost.endOffset}`
-  /** Rows are read from the end; a producer's next row lies below this offset. */
+  if (offset > replica.endOffset) return `is beyond the log end offset ${replica.endOffset}`
+  /** Rows are read from the end; a producer's next row is below this offset. */
   const bounds = new Map<number, number>()
   for (let at = bytes.length - 46; at >= 10; at -= 46) {
     const producerId = int64At(view, at)
-    const headers = ghost.headersOf.get(producerId)
+    const headers = replica.producers.get(producerId)?.headers
     const bound = bounds.get(producerId)
     // A compacted copy may lack batches between two rows.
     const expected = lastBelow(headers, bound === undefined ? offset : Math.min(bound, int64At(view, at + 14) + 1))
@@ -86,7 +87,7 @@ function oneSnapshotProblem(bytes: Uint8Array, ghost: GhostPartition, offset: nu
     const epoch = view.getInt16(at + 8)
     const lastSequence = view.getInt32(at + 10)
     const lastOffset = int64At(view, at + 14)
-    // Of one whose records are lost there may be the marker alone.
+    // A producer may have only a marker in the log.
     if (expected === undefined && lastOffset === -1 && lastSequence === -1) continue
     if (
       expected?.producerEpoch !== epoch ||
@@ -100,9 +101,9 @@ function oneSnapshotProblem(bytes: Uint8Array, ghost: GhostPartition, offset: nu
       return `has epoch ${epoch}, sequence ${lastSequence} at ${lastOffset} for producer ${producerId}, but ${truth}`
     }
   }
-  for (const [producerId, headers] of ghost.headersOf) {
+  for (const [producerId, { headers }] of replica.producers) {
     const last = bounds.has(producerId) ? undefined : lastBelow(headers, offset)
-    if (last !== undefined && last.lastOffset >= ghost.startOffset) return `lacks producer ${producerId}`
+    if (last !== undefined && last.lastOffset >= replica.startOffset) return `lacks producer ${producerId}`
   }
   return undefined
 }
@@ -113,56 +114,49 @@ function lastBelow(headers: readonly BatchHeader[] | undefined, offset: number):
 }
 
 /**
- * Every entry of the checkpoint: an epoch and the offset of its first batch, or, where the log's start has passed that
- * batch, any offset between the two: the start may have moved again since the checkpoint was written. A leader notes its
- * epoch before it appends anything: such an entry lies where the records of earlier epochs end. None begins below
- * the start that the last whole flush, or the load, knew of: its epoch is over. Every epoch of flushed records has an entry.
+ * Each entry must have the first offset of its epoch, or an offset between that and the log start offset. A leader writes its
+ * epoch before it appends, so an epoch may have no batches. Every epoch with flushed records must have an entry.
  */
-export function epochCheckpointProblem(disk: DiskView, ghost: GhostPartition): string | undefined {
-  const bytes = disk.read(ghost.name, 'leader-epoch-checkpoint')
+export function epochCheckpointProblem(disk: DiskView, replica: Replica): string | undefined {
+  const bytes = disk.read(replica.name, 'leader-epoch-checkpoint')
   if (bytes === undefined) return undefined
   const text = decodeUtf8(bytes, 0, bytes.length)
   if (text === undefined) return 'the leader-epoch checkpoint cannot be parsed'
   const noted = new Set<number>()
-  const begins = epochBegins(ghost.batches)
+  const begins = epochBegins(replica.batches)
   for (const line of text.trimEnd().split('\n').slice(2)) {
     const [epoch, startOffset] = line.split(' ').map(Number)
-    // An entry of what a truncation is cutting off, or of what a log had before it began anew: it goes before anything is
-    // appended there, and a start drops it.
-    if (ghost.isCut && (startOffset! >= ghost.endOffset || ghost.batches.length === 0)) continue
+    // An entry for truncated records is removed before the next append, or by the next start.
+    if (replica.isTruncated && (startOffset! >= replica.endOffset || replica.batches.length === 0)) continue
     const first = begins.get(epoch!)
-    if (first === undefined && isLeftOver(ghost, epoch!, startOffset!)) continue
-    const highest = Math.max(first ?? 0, Math.min(ghost.startOffset, ghost.endOffset))
+    if (first === undefined && isLeftOver(replica, epoch!, startOffset!)) continue
+    const highest = Math.max(first ?? 0, Math.min(replica.startOffset, replica.endOffset))
     const isRight =
       first === undefined
-        ? ghost.epochsLed.has(epoch!) && liesBetweenEpochs(ghost.batches, epoch!, startOffset!)
+        ? replica.epochsLed.has(epoch!) && isBetweenEpochs(replica.batches, epoch!, startOffset!)
         : startOffset! >= first && startOffset! <= highest
     if (!isRight) {
       const truth = first === undefined ? 'no record has that epoch' : `its first record is at ${first}`
       return `the leader-epoch checkpoint says that epoch ${epoch} starts at ${startOffset}, but ${truth}`
     }
-    if (startOffset! < ghost.epochsFrom) {
-      return `the leader-epoch checkpoint has epoch ${epoch} starting at ${startOffset}, although the log start offset was ${ghost.epochsFrom} before the last flush`
+    if (startOffset! < replica.checkpointedStart) {
+      return `the leader-epoch checkpoint has epoch ${epoch} starting at ${startOffset}, although the log start offset was ${replica.checkpointedStart} before the last flush`
     }
     noted.add(epoch!)
   }
-  return missingEpochProblem(ghost, noted)
+  return missingEpochProblem(replica, noted)
 }
 
 /**
- * Whether the entry of an epoch without batches is left from a leader that wrote nothing, or from batches that a crash took. Above
- * the flushed end that is harmless: a start looks at the records themselves there, and the next flush writes the file.
+ * Whether the entry remains from a leader that wrote nothing, or from batches that a crash took. That is harmless above the flushed
+ * end, because recovery reads the records there, and the next flush writes the file again.
  */
-function isLeftOver(
-  { epochsLed, epochsLost, flushedEnd }: GhostPartition,
-  epoch: number,
-  startOffset: number,
-): boolean {
+function isLeftOver({ epochsLed, epochsLost, flushedEnd }: Replica, epoch: number, startOffset: number): boolean {
   return (epochsLed.has(epoch) || epochsLost.has(epoch)) && startOffset >= flushedEnd
 }
 
-/** Whether an epoch without batches may begin there: behind those of every earlier epoch, before those of every later one. */
-function liesBetweenEpochs(batches: readonly GhostBatch[], epoch: number, startOffset: number): boolean {
+/** Whether the offset is after the batches of all earlier epochs, and not after those of a later one. */
+function isBetweenEpochs(batches: readonly Batch[], epoch: number, startOffset: number): boolean {
   const next = batches.findIndex(({ header }) => header.leaderEpoch > epoch)
   const last = batches.at(next < 0 ? -1 : next - 1)
   const isBehind = next === 0 || last === undefined || last.header.lastOffset < startOffset
@@ -170,7 +164,7 @@ function liesBetweenEpochs(batches: readonly GhostBatch[], epoch: number, startO
 }
 
 function missingEpochProblem(
-  { batches, startOffset, flushedEnd }: GhostPartition,
+  { batches, startOffset, flushedEnd }: Replica,
   noted: ReadonlySet<number>,
 ): string | undefined {
   let last: number | undefined
@@ -187,7 +181,7 @@ function missingEpochProblem(
 }
 
 /** Where the first batch of each epoch begins. */
-function epochBegins(batches: readonly GhostBatch[]): ReadonlyMap<number, number> {
+function epochBegins(batches: readonly Batch[]): ReadonlyMap<number, number> {
   const begins = new Map<number, number>()
   let last: number | undefined
   for (const { header } of batches) {
@@ -199,7 +193,7 @@ function epochBegins(batches: readonly GhostBatch[]): ReadonlyMap<number, number
   return begins
 }
 
-/** The big-endian int64 at `at`; none of those that are looked at here is beyond 2^53. */
+/** Reads a big-endian int64 below 2^53. */
 function int64At(view: DataView, at: number): number {
   return view.getInt32(at) * 0x1_0000_0000 + view.getUint32(at + 4)
 }

@@ -7,7 +7,7 @@
 import { apis } from '../../../protocol/apis.ts'
 import { errorCode } from '../../../protocol/errors.ts'
 import type { SyncGroupRequest, SyncGroupResponse } from '../../../protocol/messages/14-sync-group.ts'
-import { sameBytes } from '../../facts/log-files.ts'
+import { sameBytes } from '../../facts/batch.ts'
 import type { SeenResponse } from '../../facts/wire-tap.ts'
 import type { AssignedMember } from './assigned-group.ts'
 import type { GroupInvariant, GroupJudged, GroupRecord } from './group-invariant.ts'

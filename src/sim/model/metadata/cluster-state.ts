@@ -8,7 +8,7 @@
 import { decodeMetadataRecord, type MetadataRecord } from '../../../protocol/metadata-records/table.ts'
 import { decodeRecords } from '../../../protocol/records.ts'
 import type { Uuid } from '../../../protocol/uuid.ts'
-import type { GhostBatch } from '../../invariants/ghost.ts'
+import type { Batch } from '../../facts/batch.ts'
 import { MetadataTransaction } from './metadata-transaction.ts'
 
 export interface CommittedBroker {
@@ -129,7 +129,7 @@ export class ClusterState {
   }
 
   /** Takes in a committed batch; gives back the records that count from now on, in order. */
-  apply({ header, bytes }: GhostBatch): readonly MetadataRecord[] {
+  apply({ header, bytes }: Batch): readonly MetadataRecord[] {
     this.#endOffset = header.lastOffset + 1
     if (header.isControl) return []
     const effective: MetadataRecord[] = []

@@ -5,11 +5,10 @@
  * (`cluster-state.ts`).
  */
 
-import { METADATA_DIRECTORY } from '../../../broker/log/directory/log-directory.ts'
-import type { Ghost, GhostBatch } from '../../invariants/ghost.ts'
+import type { Batch } from '../../facts/batch.ts'
 
 export class CommittedLog {
-  readonly #batches: GhostBatch[] = []
+  readonly #batches: Batch[] = []
   /** Up to where each node's present life was compared. */
   readonly #comparedTo = new Map<number, number>()
 
@@ -19,12 +18,12 @@ export class CommittedLog {
     return last === undefined ? 0 : last.header.lastOffset + 1
   }
 
-  get batches(): readonly GhostBatch[] {
+  get batches(): readonly Batch[] {
     return this.#batches
   }
 
   /** The batch that holds an offset. */
-  batchAt(offset: number): GhostBatch | undefined {
+  batchAt(offset: number): Batch | undefined {
     const at = this.#indexAt(offset)
     return at < 0 ? undefined : this.#batches[at]
   }
@@ -43,9 +42,9 @@ export class CommittedLog {
    * The node says that everything it has below `endOffset` is committed: gives back what is so for the first time. That it
    * has what was committed before is judged elsewhere (S2).
    */
-  learn(node: number, ghost: Ghost, endOffset: number): readonly GhostBatch[] {
+  learn(node: number, batches: readonly Batch[], endOffset: number): readonly Batch[] {
     const from = this.comparedTo(node)
-    const fresh = batchesIn(ghost, from, endOffset).filter(({ header }) => header.baseOffset >= this.endOffset)
+    const fresh = batchesIn(batches, from, endOffset).filter(({ header }) => header.baseOffset >= this.endOffset)
     this.#batches.push(...fresh)
     this.#comparedTo.set(node, Math.max(from, endOffset))
     return fresh
@@ -66,9 +65,8 @@ export class CommittedLog {
 }
 
 /** A node's batches of the metadata log in `[from, to)`, as far as it has them: a snapshot may stand for the first ones. */
-function batchesIn(ghost: Ghost, from: number, to: number): readonly GhostBatch[] {
-  const { batches } = ghost.partition(METADATA_DIRECTORY)
-  const found: GhostBatch[] = []
+function batchesIn(batches: readonly Batch[], from: number, to: number): readonly Batch[] {
+  const found: Batch[] = []
   for (let at = batches.length - 1; at >= 0; at--) {
     const { header } = batches[at]!
     if (header.baseOffset < from) break

@@ -1,49 +1,34 @@
 /**
- * Ghost facts beyond the promise: what rotted on the disk, and whether the disk was ever replaced by an empty one.
+ * Damage that the durability contract does not cover: corrupted files and wiped disks.
  *
- * Rot excuses what is told of the partition in whose directory it struck; rot of the metadata log excuses all, for
- * every partition hangs on it. It never excuses silence (`loss-is-noticed.ts`), nor a consumer that is given what
- * nobody wrote. A wiped disk excuses nothing of the node's own: a new broker
- * begins on it, and is judged as one. Both excuse what nodes of a quorum no longer agree on.
+ * Corruption releases the partition in whose directory it happened. Corruption of the metadata log releases all partitions,
+ * because they depend on it. A wiped disk releases nothing that is checked on its own node, because a new broker starts there.
  */
 
 import { METADATA_DIRECTORY } from '../../../broker/log/directory/log-directory.ts'
 
 export class Damage {
-  readonly #rotten = new Set<string>()
-  #hasStruck = false
-  #harmsQuorum = false
-
   /** Something was damaged in this run. */
-  get hasStruck(): boolean {
-    return this.#hasStruck
+  hasOccurred = false
+  /** The node may have forgotten its vote, or metadata that it acknowledged. A static voter keeps its id on an empty disk. */
+  harmsQuorum = false
+  readonly #directories = new Set<string>()
+
+  /** Whether corruption may have affected a partition. Without a partition, whether it may have affected everything. */
+  affects(partition: string | undefined): boolean {
+    return this.#directories.has(METADATA_DIRECTORY) || (partition !== undefined && this.#directories.has(partition))
   }
 
-  /**
-   * What the node promised to others may be forgotten: its vote, or records it had acknowledged. With static voters even a
-   * new broker on an empty disk votes under its old name.
-   */
-  get harmsQuorum(): boolean {
-    return this.#harmsQuorum
+  applyCorruption(path: string): void {
+    const directory = path.slice(0, Math.max(0, path.indexOf('/')))
+    this.#directories.add(directory)
+    this.hasOccurred = true
+    this.harmsQuorum ||= directory === METADATA_DIRECTORY
   }
 
-  /** A bit of the file at `path` has flipped. */
-  rotted(path: string): void {
-    this.#hasStruck = true
-    const directory = path.includes('/') ? path.slice(0, path.indexOf('/')) : ''
-    this.#rotten.add(directory)
-    if (directory === METADATA_DIRECTORY) this.#harmsQuorum = true
-  }
-
-  /** Another disk, without rot and without anything else. */
-  wiped(): void {
-    this.#hasStruck = true
-    this.#harmsQuorum = true
-    this.#rotten.clear()
-  }
-
-  /** Whether what is found wrong with a partition may come of rot; undefined for what is not one partition's. */
-  excuses(partition: string | undefined): boolean {
-    return this.#rotten.has(METADATA_DIRECTORY) || (partition !== undefined && this.#rotten.has(partition))
+  applyWipe(): void {
+    this.#directories.clear()
+    this.hasOccurred = true
+    this.harmsQuorum = true
   }
 }

@@ -1,47 +1,53 @@
 /**
- * The AlterPartition requests that were sent and have no response. Their senders cannot know whether they are lost or late, so
- * each counts until it names an outdated epoch. Sources: KIP-497, KIP-903.
+ * The AlterPartition requests without a response. Their senders cannot know whether they are lost or late, so each counts until
+ * its epochs are outdated. Sources: KIP-497, KIP-903.
  */
 
 import type { AlterPartitionRequest } from '../../../protocol/messages/56-alter-partition.ts'
 import type { SeenRequest } from '../../facts/wire-tap.ts'
-import type { ClusterState } from '../metadata/cluster-state.ts'
+import type { FactBus } from '../fact-bus.ts'
+import type { Model } from '../model.ts'
+import type { PartitionLog } from './partition-log.ts'
 
 type Proposal = AlterPartitionRequest['topics'][number]['partitions'][number]
 
-export class ProposalsInFlight {
-  /** By topic id and index: `id/0`. */
+export class IsrProposals {
+  readonly #model: Model
+  /** By `PartitionLog.key`. */
   readonly #proposals = new Map<string, Map<SeenRequest, Proposal>>()
 
-  sent(request: SeenRequest): void {
-    for (const [key, proposal] of proposalsIn(request)) {
-      this.#proposals.set(key, (this.#proposals.get(key) ?? new Map()).set(request, proposal))
-    }
+  constructor(model: Model, bus: FactBus) {
+    this.#model = model
+    bus.addPart({
+      AlterPartitionRequest: ({ request, body }) => {
+        for (const [key, one] of proposalsIn(body))
+          this.#proposals.set(key, (this.#proposals.get(key) ?? new Map()).set(request, one))
+      },
+      AlterPartitionResponse: ({ request }) => {
+        for (const [key] of proposalsIn(request.body)) this.#proposals.get(key)?.delete(request)
+      },
+    })
   }
 
-  answered(request: SeenRequest): void {
-    for (const [key] of proposalsIn(request)) this.#proposals.get(key)?.delete(request)
+  /** The replicas that a request in flight would add to the ISR if it reached the controller now. */
+  joining(log: PartitionLog): readonly number[] {
+    const proposals = [...(this.#proposals.get(log.key)?.values() ?? [])]
+    return proposals.flatMap(({ partitionEpoch, newIsrWithEpochs }) =>
+      this.addedBy(log, partitionEpoch, newIsrWithEpochs),
+    )
   }
 
-  /** The replicas that are not in the partition's ISR, and that a request with current epochs would add. */
-  acceptable(key: string, { partitions, brokers }: ClusterState): readonly number[] {
-    const [partition, proposals] = [partitions.get(key), this.#proposals.get(key)]
-    if (partition === undefined || proposals === undefined) return []
-    const joining: number[] = []
-    for (const [request, { partitionEpoch, newIsrWithEpochs }] of proposals) {
-      if (partitionEpoch < partition.partitionEpoch) proposals.delete(request)
-      if (partitionEpoch !== partition.partitionEpoch) continue
-      for (const { brokerId, brokerEpoch } of newIsrWithEpochs) {
-        if (!partition.isr.includes(brokerId) && brokers.get(brokerId)?.brokerEpoch === brokerEpoch)
-          joining.push(brokerId)
-      }
-    }
-    return joining
+  /** The replicas that a proposal would add. The controller refuses outdated partition and broker epochs. */
+  addedBy({ partition }: PartitionLog, partitionEpoch: number, isr: Proposal['newIsrWithEpochs']): readonly number[] {
+    if (partition?.partitionEpoch !== partitionEpoch) return []
+    const { brokers } = this.#model.metadata
+    const current = isr.filter(({ brokerId, brokerEpoch }) => brokers.get(brokerId)?.brokerEpoch === brokerEpoch)
+    return current.map(({ brokerId }) => brokerId).filter((id) => !partition.isr.includes(id))
   }
 }
 
-function proposalsIn({ body }: SeenRequest): readonly (readonly [key: string, proposal: Proposal])[] {
-  return (body as AlterPartitionRequest).topics.flatMap(({ topicId, partitions }) =>
-    partitions.map((proposal) => [`${topicId}/${proposal.partitionIndex}`, proposal] as const),
+function proposalsIn({ topics }: AlterPartitionRequest): readonly (readonly [key: string, proposal: Proposal])[] {
+  return topics.flatMap(({ topicId, partitions }) =>
+    partitions.map((one) => [`${topicId}/${one.partitionIndex}`, one] as const),
   )
 }

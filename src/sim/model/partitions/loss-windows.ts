@@ -1,159 +1,120 @@
 /**
- * The loss budget of partitions: whose replicas may have lost what they vouched for, and whose may lose it now.
+ * The loss budget: which replicas may have lost records that they confirmed, and which may lose them next.
  *
- * A window opens for a partition when the power of a broker with a replica fails, or its disk is lost; whoever is struck
- * while it is open is its victim too. It closes when every victim has registered again and is in the committed ISR with
- * everything that is committed. With a factor of 2 or more, `min(min.insync.replicas, factor) − 1` replicas may be victims at
- * a time: one more, and acknowledged records could be gone with all that had them. Without eligible leader replicas
- * (KIP-966) the last replica in sync leads again whatever it lost, so that nobody may be a victim.
+ * A partition's window opens when a broker with a replica crashes, and closes when every crashed replica has registered again
+ * and is in the ISR with all committed records. A *victim* is a crashed replica that lost power or its disk. At most
+ * `min(min.insync.replicas, replication factor) − 1` replicas may be victims in one window. Without eligible leader replicas
+ * (KIP-966) none may be, because the last member of the ISR is elected again whatever it has lost.
  *
- * Whose process was killed has lost nothing, and may not lead either before it has caught up, for nobody can tell it from a
- * victim (KIP-966). While there are victims somebody else must be left who may lead and has everything; else the last known
- * leader leads, with what it has.
+ * A killed process loses nothing, but the controller cannot tell it from a victim. So while there are victims, one complete
+ * replica that can be elected must not have crashed.
  *
- * A partition with one replica has no budget: a power loss may always take what it had not flushed, and nothing else may
- * be lost. A topic that answers only what is flushed loses nothing with the power. All of this follows from the committed
- * metadata and the ghost state; what brokers believe of their ISR counts for nothing. Source: the durability contract.
+ * A single replica has no budget: a power loss may always take what it has not flushed. A topic that exposes only flushed
+ * records loses nothing in a power loss. Source: the durability contract.
  */
 
 import type { Uuid } from '../../../protocol/uuid.ts'
-import type { ClusterState, CommittedPartition } from '../metadata/cluster-state.ts'
+import type { LossCause } from '../../faults/loss-budget.ts'
+import type { FactBus } from '../fact-bus.ts'
+import type { Model } from '../model.ts'
+import type { PartitionLog } from './partition-log.ts'
 
-/**
- * What ends a life uncleanly: the power, which takes records that were not flushed; the disk, which takes all; or the end of
- * its process alone, which takes none.
- */
-export type Taker = 'power' | 'disk' | 'process'
-
-interface Struck {
-  /** Of its broker's registration then. */
-  readonly epoch: number
-  /** Of the node's processes until then. A registration of one of them may be committed later, and says nothing of the loss. */
+interface Crash {
+  readonly brokerEpoch: number
+  /** The node's processes until the crash. One of their registrations may still be committed, which does not count. */
   readonly incarnationIds: readonly Uuid[]
-  readonly mayLack: boolean
-}
-
-export interface LossWindowsOptions {
-  readonly state: ClusterState
-  /** Whether nothing of a topic is answered before it is flushed. */
-  readonly isFlushedBeforeAnswer: (topic: string) => boolean
-  /** `min.insync.replicas` of a topic. */
-  readonly minInSync: (topic: string) => number
-  /** Whether a partition has records. Uncommitted ones count: a leader may yet commit them on the word of a dead follower. */
-  readonly hasRecords: (partition: CommittedPartition) => boolean
-  /** Whether the log of a node's replica has everything that is committed. */
-  readonly hasEverything: (node: number, partition: CommittedPartition) => boolean
+  readonly isVictim: boolean
 }
 
 export class LossWindows {
-  readonly #options: LossWindowsOptions
-  /** Who was struck and is not back, by topic id and index: `id/0`. */
-  readonly #struck = new Map<string, Map<number, Struck>>()
+  readonly #model: Model
+  readonly #windows = new Map<PartitionLog, Map<number, Crash>>()
   readonly #incarnationIds = new Map<number, readonly Uuid[]>()
 
-  constructor(options: LossWindowsOptions) {
-    this.#options = options
+  constructor(model: Model, bus: FactBus) {
+    this.#model = model
+    bus.addPart({
+      BrokerRegistering: ({ node, incarnationId }) =>
+        this.#incarnationIds.set(node, [...(this.#incarnationIds.get(node) ?? []), incarnationId]),
+      ProcessEnded: ({ node, how }) =>
+        how !== 'clean' && this.#crash(node, how === 'process-kill' ? 'process' : 'power'),
+      DiskReplaced: ({ node }) => this.#crash(node, 'disk'),
+      MetadataBatchCommitted: ({ records }) =>
+        records.some(({ type }) => type === 'PartitionRecord' || type === 'PartitionChangeRecord') && this.#close(),
+    })
   }
 
-  /** Whether all of these nodes may lose that at one moment. */
-  allows(nodes: readonly number[], taker: Taker): boolean {
-    this.close()
-    for (const [key, partition] of this.#options.state.partitions) {
-      const here = nodes.filter((node) => isHere(partition, node))
-      if (here.length > 0 && taker === 'disk' && factorOf(partition) === 1) return false
-      if (here.length === 0 || !this.#concerns(partition)) continue
-      const struck = new Set([...(this.#struck.get(key)?.keys() ?? []), ...here])
-      const victims = new Set([...this.#victims(key), ...(this.#takes(taker, partition) ? here : [])])
-      if (victims.size > 0 && !this.#outlives(partition, struck, victims.size)) return false
+  /** Whether all of these nodes may crash in this way now. */
+  allows(nodes: readonly number[], cause: LossCause): boolean {
+    this.#close()
+    for (const [key, { replicas, adding }] of this.#model.metadata.partitions) {
+      const hit = nodes.filter((node) => replicas.includes(node))
+      if (hit.length > 0 && cause === 'disk' && replicas.length - adding.length <= 1) return false
+      const log = this.#model.logs.get(key)
+      if (hit.length === 0 || log === undefined || !isAtRisk(log)) continue
+      const crashed = new Set([...(this.#windows.get(log)?.keys() ?? []), ...hit])
+      const victims = new Set([...this.victims(log), ...(takes(cause, log) ? hit : [])])
+      if (victims.size > 0 && !this.#survives(log, crashed, victims.size)) return false
     }
     return true
   }
 
-  /** A process of the node begins to register. */
-  registering(node: number, incarnationId: Uuid): void {
-    this.#incarnationIds.set(node, [...(this.#incarnationIds.get(node) ?? []), incarnationId])
+  /** The replicas that may lack committed records. */
+  victims(log: PartitionLog): readonly number[] {
+    return [...(this.#windows.get(log) ?? [])].filter(([, { isVictim }]) => isVictim).map(([node]) => node)
   }
 
-  /** The node has lost that. */
-  struck(node: number, taker: Taker): void {
-    this.close()
-    for (const [key, partition] of this.#options.state.partitions) {
-      if (!isHere(partition, node) || !this.#concerns(partition)) continue
-      const struck = this.#struck.get(key) ?? new Map<number, Struck>()
-      const mayLack = this.#takes(taker, partition) || struck.get(node)?.mayLack === true
-      const incarnationIds = this.#incarnationIds.get(node) ?? []
-      this.#struck.set(key, struck.set(node, { epoch: this.#epochOf(node), incarnationIds, mayLack }))
+  /** Whether a replica is a victim whose broker has not registered again, so that the controller cannot know of the loss. */
+  isUndetected(log: PartitionLog, node: number): boolean {
+    const crash = this.#windows.get(log)?.get(node)
+    return crash?.isVictim === true && !this.#hasRegisteredAgain(node, crash)
+  }
+
+  #crash(node: number, cause: LossCause): void {
+    this.#close()
+    const brokerEpoch = this.#model.metadata.brokers.get(node)?.brokerEpoch ?? -1
+    const incarnationIds = this.#incarnationIds.get(node) ?? []
+    for (const log of this.#model.logs.values()) {
+      if (!log.isAssignedTo(node) || !isAtRisk(log)) continue
+      const window = this.#windows.get(log) ?? new Map<number, Crash>()
+      const isVictim = takes(cause, log) || window.get(node)?.isVictim === true
+      this.#windows.set(log, window.set(node, { brokerEpoch, incarnationIds, isVictim }))
     }
   }
 
-  /** How many replicas of a partition may lack what is committed. */
-  count(key: string): number {
-    return this.#victims(key).length
-  }
-
-  /** Whether a replica may lack it, and the controller has not registered a new life of its broker since. */
-  isUnknown(key: string, node: number): boolean {
-    return this.#struck.get(key)?.get(node)?.mayLack === true && !this.#isRegisteredAgain(key, node)
-  }
-
-  /** Closes the windows whose victims are all back. To be called when an ISR has changed; `allows` and `struck` do it. */
-  close(): void {
-    const { state, hasEverything } = this.#options
-    for (const [key, struck] of this.#struck) {
-      const partition = state.partitions.get(key)
-      // What a broker lost shows when it comes back: until then it is in the ISR, and its log as it was last seen.
-      const isBack = (node: number) =>
-        partition?.isr.includes(node) === true && this.#isRegisteredAgain(key, node) && hasEverything(node, partition)
-      if (partition === undefined || [...struck.keys()].every(isBack)) this.#struck.delete(key)
+  #close(): void {
+    for (const [log, window] of this.#windows) {
+      const isr = log.partition?.isr
+      const isBack = ([node, crash]: readonly [number, Crash]) =>
+        isr?.includes(node) === true && this.#hasRegisteredAgain(node, crash) && isComplete(log, node)
+      if (isr === undefined || [...window].every(isBack)) this.#windows.delete(log)
     }
   }
 
-  #victims(key: string): readonly number[] {
-    return [...(this.#struck.get(key) ?? [])].filter(([, { mayLack }]) => mayLack).map(([node]) => node)
+  #survives(log: PartitionLog, crashed: ReadonlySet<number>, victims: number): boolean {
+    const { isr, elr } = log.partition!
+    const budget = this.#model.metadata.tracksEligibleLeaders ? log.minInSync - 1 : 0
+    return victims <= budget && [...isr, ...elr].some((node) => !crashed.has(node) && isComplete(log, node))
   }
 
-  /** Whether so many victims are within the budget, and somebody is left to lead who was not struck. */
-  #outlives(partition: CommittedPartition, struck: ReadonlySet<number>, victims: number): boolean {
-    const isSafe = (node: number) => !struck.has(node) && this.#options.hasEverything(node, partition)
-    return victims <= this.#budgetOf(partition) && [...partition.isr, ...partition.elr].some(isSafe)
-  }
-
-  #isRegisteredAgain(key: string, node: number): boolean {
-    const struck = this.#struck.get(key)?.get(node)
-    const registered = this.#options.state.brokers.get(node)
-    if (registered !== undefined && struck?.incarnationIds.includes(registered.incarnationId) === true) return false
-    return struck?.epoch !== this.#epochOf(node)
-  }
-
-  #concerns(partition: CommittedPartition): boolean {
-    return factorOf(partition) > 1 && this.#options.hasRecords(partition)
-  }
-
-  #takes(taker: Taker, partition: CommittedPartition): boolean {
-    if (taker === 'power') return !this.#options.isFlushedBeforeAnswer(this.#topicOf(partition))
-    return taker === 'disk'
-  }
-
-  #budgetOf(partition: CommittedPartition): number {
-    const { state, minInSync } = this.#options
-    if (!state.tracksEligibleLeaders) return 0
-    return Math.min(minInSync(this.#topicOf(partition)), factorOf(partition)) - 1
-  }
-
-  #epochOf(node: number): number {
-    return this.#options.state.brokers.get(node)?.brokerEpoch ?? -1
-  }
-
-  #topicOf({ topicId }: CommittedPartition): string {
-    return this.#options.state.topics.get(topicId) ?? ''
+  #hasRegisteredAgain(node: number, { brokerEpoch, incarnationIds }: Crash): boolean {
+    const registered = this.#model.metadata.brokers.get(node)
+    if (registered !== undefined && incarnationIds.includes(registered.incarnationId)) return false
+    return brokerEpoch !== (registered?.brokerEpoch ?? -1)
   }
 }
 
-/** How many replicas a partition is to have; those that a reassignment is adding do not count yet. */
-export function factorOf({ replicas, adding }: Pick<CommittedPartition, 'replicas' | 'adding'>): number {
-  return Math.max(1, replicas.length - adding.length)
+/** Uncommitted records count, because a leader may still commit them on the last fetch of a follower that has crashed. */
+function isAtRisk(log: PartitionLog): boolean {
+  const hasRecords = ({ node, endOffset }: PartitionLog['replicas'][number]) =>
+    endOffset > 0 && log.isAssignedTo(node.id)
+  return log.replicationFactor > 1 && (log.endOffset > 0 || log.replicas.some(hasRecords))
 }
 
-function isHere({ replicas }: CommittedPartition, node: number): boolean {
-  return replicas.includes(node)
+function takes(cause: LossCause, log: PartitionLog): boolean {
+  return cause === 'disk' || (cause === 'power' && !log.replicas.every(({ flushesFirst }) => flushesFirst))
+}
+
+function isComplete(log: PartitionLog, node: number): boolean {
+  return (log.replicaAt(node)?.endOffset ?? -1) >= log.endOffset
 }

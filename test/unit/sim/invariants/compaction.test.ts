@@ -16,7 +16,7 @@ const RETENTION_MS = 1000
 /** A log of a compacted topic; behind these batches begins its active segment. */
 function written(batches: readonly Uint8Array[]): Judge {
   const judge = new Judge()
-  judge.compaction = { cleanupPolicy: 'compact', deleteRetentionMs: RETENTION_MS }
+  judge.configure({ 'log.cleanup.policy': 'compact', 'log.cleaner.delete.retention.ms': RETENTION_MS })
   for (const batch of batches) judge.append(batch)
   judge.files.set(logName(orders, batches.length), new Uint8Array(0))
   judge.append(keyed('later=1', { baseOffset: batches.length }))
@@ -66,6 +66,7 @@ describe('S19: a compacted log', () => {
 
   test('is cleaned no further than it is committed', () => {
     const judge = new Judge()
+    judge.configure({ 'log.cleanup.policy': 'compact' })
     judge.append(table[0]!)
     judge.event({ type: 'CleaningBegun', partition: orders, endOffset: 1 })
     expect(judge.broken).toEqual([`${S19} is compacted up to 1, but the high watermark is 0`])

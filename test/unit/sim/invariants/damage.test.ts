@@ -26,7 +26,7 @@ function load(judge: Judge, partition: string, endOffset: number, truncatedBytes
 describe('rot', () => {
   test('excuses what is found wrong with the partition it struck, and with no other', () => {
     const judge = written()
-    judge.ghost.damage.rotted(logName(orders, 0))
+    judge.corrupted(logName(orders, 0))
     spoil(judge, orders)
     judge.recomputeAll()
     expect(judge.broken).toEqual([])
@@ -37,7 +37,7 @@ describe('rot', () => {
 
   test('of the metadata log excuses what hangs on it: everything', () => {
     const judge = written()
-    judge.ghost.damage.rotted(`${metadata}/00000000000000000000.log`)
+    judge.corrupted(`${metadata}/00000000000000000000.log`)
     spoil(judge, safe)
     judge.recomputeAll()
     judge.produced(batch({ at: 0 }), { baseOffset: 7 })
@@ -46,22 +46,22 @@ describe('rot', () => {
 
   test('of a file that belongs to no partition excuses nothing', () => {
     const judge = written()
-    judge.ghost.damage.rotted('meta.properties')
-    expect([judge.ghost.damage.hasStruck, judge.ghost.damage.excuses(orders)]).toEqual([true, false])
+    judge.corrupted('meta.properties')
+    expect([judge.node.damage.hasOccurred, judge.node.damage.affects(orders)]).toEqual([true, false])
   })
 
   test('harms the quorum where it may make a voter forget, which only its metadata log and its vote can', () => {
     const harmed = [logName(orders, 0), 'meta.properties', `${metadata}/quorum-state`].map((path) => {
-      const { damage } = new Judge().ghost
-      damage.rotted(path)
-      return damage.harmsQuorum
+      const judge = new Judge()
+      judge.corrupted(path)
+      return judge.node.damage.harmsQuorum
     })
     expect(harmed).toEqual([false, false, true])
   })
 
   test('may cost a log what was durable, if the log says that it was cut', () => {
     const judge = written()
-    judge.ghost.damage.rotted(logName(orders, 0))
+    judge.corrupted(logName(orders, 0))
     judge.restart('process-kill')
     load(judge, orders, 1, 140)
     expect(judge.broken).toEqual([])
@@ -69,7 +69,7 @@ describe('rot', () => {
 
   test('does not excuse a loss of which nothing is said', () => {
     const judge = written()
-    judge.ghost.damage.rotted(logName(orders, 0))
+    judge.corrupted(logName(orders, 0))
     judge.restart('process-kill')
     load(judge, orders, 1, 0)
     expect(judge.broken).toEqual([
@@ -79,7 +79,7 @@ describe('rot', () => {
 
   test('is not judged for silence where a recovery before was cut short, which may have cut the log', () => {
     const judge = written()
-    judge.ghost.damage.rotted(logName(orders, 0))
+    judge.corrupted(logName(orders, 0))
     judge.restart('process-kill')
     judge.restart('process-kill')
     load(judge, orders, 1, 0)
@@ -89,7 +89,7 @@ describe('rot', () => {
   test('does not ask a log to speak of what a power loss may take anyway', () => {
     const judge = written()
     judge.append(batch({ at: 3 }))
-    judge.ghost.damage.rotted(logName(orders, 0))
+    judge.corrupted(logName(orders, 0))
     judge.restart('power-loss')
     load(judge, orders, 3, 0)
     expect(judge.broken).toEqual([])
@@ -100,7 +100,7 @@ describe('a disk that was replaced by an empty one', () => {
   test('harms the quorum: who votes on it has forgotten how it voted', () => {
     const judge = written()
     judge.diskWiped()
-    expect(judge.ghost.damage.harmsQuorum).toBe(true)
+    expect(judge.node.damage.harmsQuorum).toBe(true)
   })
 
   test('holds a new broker, of which nothing of the old one is expected', () => {
@@ -115,7 +115,7 @@ describe('a disk that was replaced by an empty one', () => {
 
   test('excuses nothing of what the new broker does, though the old disk was rotten', () => {
     const judge = written()
-    judge.ghost.damage.rotted(logName(orders, 0))
+    judge.corrupted(logName(orders, 0))
     judge.diskWiped()
     judge.append(batch({ at: 0, value: 'of the new broker' }))
     spoil(judge, orders)

@@ -20,10 +20,10 @@ beforeEach(() => {
 function deleted(asked: number, movedTo: number, answered = movedTo, errorCode = 0): void {
   const place = { name: 'orders' }
   const request = { topics: [{ ...place, partitions: [{ partitionIndex: 0, offset: asked }] }] }
-  judge.said(apis.deleteRecords, request, { topics: [] })
+  const respond = judge.request(1, apis.deleteRecords, request)
   judge.event({ type: 'LogStartMoved', partition: orders, startOffset: movedTo })
   const partitions = [{ partitionIndex: 0, errorCode, lowWatermark: answered }]
-  judge.said(apis.deleteRecords, request, { topics: [{ ...place, partitions }] })
+  respond({ topics: [{ ...place, partitions }] })
 }
 
 describe('S1: a deletion of records', () => {

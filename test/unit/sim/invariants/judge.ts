@@ -1,15 +1,28 @@
-/** The judges of a run, fed by hand: events of a broker, what is said on the wire, and what lies on its disk. */
+/** One broker whose records and disk are checked, with batches and responses made by hand. */
 
 import type { BrokerEvent } from '../../../../src/broker/observe/events.ts'
 import { type Api, apis } from '../../../../src/protocol/apis.ts'
 import { crc32c } from '../../../../src/protocol/crc32c.ts'
-import { batchBytes, readBatchHeader, type TimestampType } from '../../../../src/protocol/record-batch.ts'
+import type { MetadataRecord } from '../../../../src/protocol/metadata-records/table.ts'
+import { batchBytes, readBatchHeader } from '../../../../src/protocol/record-batch.ts'
 import { encodeBatch } from '../../../../src/protocol/record-batch-encode.ts'
-import { ZERO_UUID } from '../../../../src/protocol/uuid.ts'
-import { DiskView } from '../../../../src/sim/facts/disk-view.ts'
-import type { SeenRequest } from '../../../../src/sim/facts/wire-tap.ts'
-import { Ghost } from '../../../../src/sim/invariants/ghost.ts'
-import { InvariantWatch } from '../../../../src/sim/invariants/watch.ts'
+import { type Uuid, ZERO_UUID } from '../../../../src/protocol/uuid.ts'
+import type { ProcessEnd } from '../../../../src/sim/facts/facts.ts'
+import { compaction } from '../../../../src/sim/invariants/disk/compaction.ts'
+import { lossIsNoticed } from '../../../../src/sim/invariants/disk/loss-is-noticed.ts'
+import { storageRefinement } from '../../../../src/sim/invariants/disk/storage-refinement.ts'
+import { acknowledgedRecordsSurvive } from '../../../../src/sim/invariants/records/acknowledged-records-survive.ts'
+import { consistentRead } from '../../../../src/sim/invariants/records/consistent-read.ts'
+import { deletionsLast } from '../../../../src/sim/invariants/records/deletions-last.ts'
+import { idempotence } from '../../../../src/sim/invariants/records/idempotence.ts'
+import { monotoneEpochs } from '../../../../src/sim/invariants/records/monotone-epochs.ts'
+import { offsetsForTimes } from '../../../../src/sim/invariants/records/offsets-for-times.ts'
+import { producerOrder } from '../../../../src/sim/invariants/records/producer-order.ts'
+import { retention } from '../../../../src/sim/invariants/records/retention.ts'
+import { timestamps } from '../../../../src/sim/invariants/records/timestamps.ts'
+import { watermarks } from '../../../../src/sim/invariants/records/watermarks.ts'
+import type { ReplicaState } from '../../../../src/sim/model/nodes/replica.ts'
+import { configRecord, ObservedCluster } from '../../../support/sim/observed-cluster.ts'
 
 /** The partition that tests write to. */
 export const orders = 'orders-0'
@@ -51,36 +64,68 @@ interface Answered {
   readonly connection?: number
 }
 
-export class Judge {
-  readonly ghost = new Ghost((partition) => partition === safe || partition === '__cluster_metadata-0')
-  readonly files = new Map<string, Uint8Array>()
-  readonly broken: string[] = []
-  readonly looks: string[] = []
-  isServing = true
-  hasReplica = true
-  deletedElsewhere = 0
-  nowMs = 1_000_000
-  timestampType: TimestampType | undefined = 'CreateTime'
-  retention = { retentionMs: -1, retentionBytes: -1 }
-  compaction = { cleanupPolicy: 'delete', deleteRetentionMs: 1000 }
-  readonly #watch = new InvariantWatch({
-    ghost: this.ghost,
-    isServing: () => this.isServing,
-    wallMs: () => this.nowMs,
-    wallAtEventMs: () => this.nowMs,
-    timestampTypeOf: () => this.timestampType,
-    retentionOf: () => this.retention,
-    compactionOf: () => this.compaction,
-    hasReplica: () => this.hasReplica,
-    deletedBelow: () => this.deletedElsewhere,
-    disk: () => new DiskView(this.#viewed()),
-    broken: (name) => (message) => {
-      this.broken.push(`${name}: ${message}`)
-    },
-  })
+const invariants = [
+  ...[acknowledgedRecordsSurvive, consistentRead, timestamps, offsetsForTimes, monotoneEpochs, watermarks],
+  ...[idempotence, producerOrder, storageRefinement, compaction, retention, deletionsLast, lossIsNoticed],
+]
+
+export class Judge extends ObservedCluster {
+  readonly broken = this.violations
+  readonly files = this.filesOf(1)
+  readonly node = this.model.node(1)
+  #imageEnd = 0
+
+  constructor() {
+    super({ invariants, settings: { 'log.retention.ms': '-1' } })
+    this.nowUs = 77
+    this.nowMs = 1_000_000
+    this.ready()
+  }
+
+  get nowMs(): number {
+    return this.node.wallMs
+  }
+
+  set nowMs(ms: number) {
+    this.epochMs = ms - this.nowUs / 1000
+  }
+
+  replica(partition = orders): ReplicaState {
+    return this.node.replicas.get(partition)!
+  }
+
+  /** Changes the cluster's defaults, without records in the metadata log. With `isSettled`, the old ones are out of use. */
+  configure(settings: Readonly<Record<string, string | number>>, isSettled = true): void {
+    const records = Object.entries(settings).map(([name, value]) => configRecord(name, value))
+    this.model.settings.apply(records as MetadataRecord[], ++this.#imageEnd)
+    this.event({ type: 'ImageApplied', endOffset: this.#imageEnd, hash: '' })
+    if (!isSettled) return
+    const { nowMs } = this
+    this.pass(2000)
+    this.nowMs = nowMs
+  }
+
+  set retention({ retentionMs, retentionBytes }: { retentionMs: number; retentionBytes: number }) {
+    this.configure({ 'log.retention.ms': retentionMs, 'log.retention.bytes': retentionBytes })
+  }
 
   event(event: BrokerEvent): void {
-    this.#watch.onEvent(event)
+    if ('partition' in event && event.partition === safe && !this.node.replicas.has(safe)) this.#createSafe()
+    this.model.applyTrace(1, event)
+  }
+
+  #createSafe(): void {
+    const topicId = 'safe' as Uuid
+    const records = [{ type: 'TopicRecord', name: 'safe', topicId }, configRecord('flush.messages', 1, 'safe')]
+    this.model.settings.apply(records as MetadataRecord[], 0)
+    this.model.applyTrace(1, {
+      type: 'ReplicaRoleChanged',
+      partition: safe,
+      topicId,
+      role: 'leader',
+      leaderEpoch: 0,
+      highWatermark: 0,
+    })
   }
 
   /** Batches are appended, and lie on the disk in the segment that was begun last. */
@@ -103,29 +148,33 @@ export class Judge {
     this.event({ type: 'LogLoaded', partition, startOffset, endOffset, recovered: true, truncatedBytes: 0 })
   }
 
-  /** A life ends, and the next begins to load. */
-  restart(how: 'clean' | 'process-kill' | 'power-loss' | 'failed-sync'): void {
+  /** The process ends, and the next one begins to load its logs. */
+  restart(how: ProcessEnd): void {
     if (how === 'clean') this.event({ type: 'LogsClosing' })
-    this.ghost.lifeEnded(how, 77)
+    this.model.apply({ type: 'ProcessEnded', node: 1, how })
     this.event({ type: 'BrokerStarting', clean: how === 'clean' })
+    this.event({ type: 'ImageApplied', endOffset: this.#imageEnd, hash: '' })
   }
 
   ready(): void {
-    this.#watch.onReady()
-    this.ghost.ready()
+    this.model.apply({ type: 'ProcessReady', node: 1 })
   }
 
   afterEvents(count: number): void {
-    for (let event = 0; event < count; event++) this.#watch.afterEvent()
+    for (let event = 0; event < count; event++) this.model.applyEventEnd()
   }
 
   diskWiped(): void {
     this.files.clear()
-    this.#watch.onDiskWiped()
+    this.model.apply({ type: 'DiskReplaced', node: 1, isCovered: false })
+  }
+
+  corrupted(path: string): void {
+    this.model.apply({ type: 'FileCorrupted', node: 1, path })
   }
 
   recomputeAll(): void {
-    this.#watch.recomputeAll()
+    this.model.applyInspection(1)
   }
 
   /** A batch was sent and answered. */
@@ -149,33 +198,7 @@ export class Judge {
   }
 
   said(api: Api, request: unknown, response: unknown, connection = 1): void {
-    const seen: SeenRequest = {
-      connection,
-      client: 10,
-      server: 1,
-      api,
-      version: 9,
-      correlationId: 1,
-      clientId: null,
-      body: request,
-      atUs: 0,
-    }
-    this.#watch.onRequest(seen)
-    this.#watch.onResponse({ request: seen, body: response })
-  }
-
-  #viewed() {
-    const paths = [...this.files.keys()].sort()
-    const within = (directory: string) => paths.filter((path) => path.startsWith(`${directory}/`))
-    return {
-      directories: () => [...new Set(paths.map((path) => path.slice(0, path.indexOf('/'))))],
-      filesIn: (directory: string) => within(directory).map((path) => path.slice(directory.length + 1)),
-      look: (directory: string, name: string) => {
-        const path = `${directory}/${name}`
-        if (this.files.has(path)) this.looks.push(path)
-        return this.files.get(path)
-      },
-    }
+    this.request(1, api, request, { connection })(response)
   }
 }
 

@@ -18,7 +18,7 @@ describe('S5: what a consumer is shown', () => {
 
   test('is what was appended there, one batch after the other', () => {
     const judge = shown(concatenated(first, second))
-    expect([judge.broken, judge.ghost.partition(orders).answeredEnd]).toEqual([[], 3])
+    expect([judge.broken, judge.replica(orders).exposedEnd]).toEqual([[], 3])
     expect(shown(new Uint8Array(0)).broken).toEqual([])
   })
 

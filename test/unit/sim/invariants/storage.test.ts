@@ -329,7 +329,7 @@ describe('S20: a start that takes the last stop for a clean one', () => {
 
   test('is wrong where something was, and then the life ended otherwise', () => {
     const judge = written()
-    judge.ghost.lifeEnded('process-kill', 1)
+    judge.model.apply({ type: 'ProcessEnded', node: 1, how: 'process-kill' })
     judge.event({ type: 'BrokerStarting', clean: true })
     expect(judge.broken).toEqual([
       `${S20}: the broker assumes a clean shutdown, although records were appended after the last one`,
@@ -343,10 +343,10 @@ describe('when the disk is looked at', () => {
   test('after a segment was rolled, between events, once the broker serves', () => {
     const judge = written()
     damage(judge)
-    judge.isServing = false
+    Object.assign(judge.node, { isServing: false })
     judge.afterEvents(3)
-    expect(judge.looks).toEqual([])
-    judge.isServing = true
+    expect(judge.reads).toEqual([])
+    judge.ready()
     judge.afterEvents(1)
     expect(judge.broken).toHaveLength(1)
     judge.afterEvents(100)
@@ -367,14 +367,14 @@ describe('when the disk is looked at', () => {
   test('a finished segment that was found right is not read again in that life', () => {
     const judge = written()
     judge.afterEvents(1)
-    expect(judge.looks).toEqual([firstLog, lastLog])
+    expect(judge.reads).toEqual([firstLog, lastLog])
     judge.recomputeAll()
-    expect(judge.looks.slice(2)).toEqual([lastLog])
+    expect(judge.reads.slice(2)).toEqual([lastLog])
     judge.restart('process-kill')
     judge.loaded(5)
-    judge.looks.length = 0
+    judge.reads.length = 0
     judge.ready()
-    expect(judge.looks).toEqual([firstLog, lastLog])
+    expect(judge.reads).toEqual([firstLog, lastLog])
   })
 
   test("directories of no partition, and those set aside as stray, are nobody's concern", () => {

@@ -16,7 +16,7 @@ function written(partition = orders): Judge {
   judge.append(batch({ at: 2 }), partition)
   judge.append(batch({ at: 3, count: 3 }), partition)
   judge.flushed(2, partition)
-  judge.ghost.answered(partition, 3)
+  judge.replica(partition).exposedEnd = 3
   return judge
 }
 
@@ -56,7 +56,7 @@ describe('S1: a log that is loaded again', () => {
       const judge = new Judge()
       judge.append(batch({ at: 0, count: 2 }), partition)
       judge.event({ type: 'HighWatermarkMoved', partition, highWatermark: 2 })
-      judge.ghost.answered(partition, 2)
+      judge.replica(partition).exposedEnd = 2
       judge.restart(how)
       judge.files.clear()
       judge.append(batch({ at: 0 }), partition)
@@ -65,7 +65,7 @@ describe('S1: a log that is loaded again', () => {
       return judge
     }
     expect(anew('power-loss').broken).toEqual([])
-    expect(anew('power-loss').ghost.losses).toEqual([{ partition: orders, fromOffset: 0, endOffset: 2, atUs: 77 }])
+    expect(anew('power-loss').replica()).toMatchObject({ endOffset: 1, epochsLost: new Set([0]) })
     expect(anew('process-kill').broken).toEqual([
       `${S1}: the log end offset of orders-0 fell from 2 to 0 in a restart, although the broker was only killed`,
     ])
@@ -92,7 +92,7 @@ describe('S1: a log that is loaded again', () => {
     }
     judge.files.set(`${METADATA}/00000000000000000006-0000000001.checkpoint`, new Uint8Array(0))
     expect([reload(2, 0), reload(6, 6)]).toEqual([[], []])
-    expect(judge.ghost.partition(METADATA)).toMatchObject({ startOffset: 6, endOffset: 6 })
+    expect(judge.replica(METADATA)).toMatchObject({ startOffset: 6, endOffset: 6 })
     judge.append(batch({ at: 6, leaderEpoch: 1 }), METADATA)
     judge.flushed(7, METADATA)
     expect(reload(6, 6)[0]).toContain(
@@ -124,7 +124,7 @@ describe('S1: a log that is loaded again', () => {
     judge.restart('power-loss')
     judge.ready()
     expect(judge.broken).toEqual([])
-    expect(judge.ghost.losses).toMatchObject([{ partition: orders, fromOffset: 0, endOffset: 1 }])
+    expect(judge.replica().endOffset).toBe(0)
 
     const flushed = written()
     flushed.files.clear()
@@ -145,16 +145,15 @@ describe('S1: a log that is loaded again', () => {
     judge.append(batch({ at: 0 }))
     judge.flushed(1)
     judge.restart('process-kill')
-    judge.hasReplica = false
     judge.files.clear()
     judge.ready()
-    expect([judge.broken, judge.ghost.partitions.size]).toEqual([[], 0])
+    expect([judge.broken, judge.node.replicas.size]).toEqual([[], 0])
 
     role(judge, { role: 'leader' })
     judge.append(batch({ at: 0 }))
     role(judge, { role: 'none' })
     judge.recomputeAll()
-    expect([judge.broken, judge.ghost.partitions.size]).toEqual([[], 0])
+    expect([judge.broken, judge.node.replicas.size]).toEqual([[], 0])
 
     role(judge, { role: 'leader' })
     judge.append(batch({ at: 0 }))
@@ -163,7 +162,7 @@ describe('S1: a log that is loaded again', () => {
     judge.files.clear()
     judge.append(batch({ at: 0 }))
     judge.ready()
-    expect([judge.broken, judge.ghost.partition(orders).endOffset]).toEqual([[], 1])
+    expect([judge.broken, judge.replica(orders).endOffset]).toEqual([[], 1])
   })
 })
 
@@ -174,7 +173,7 @@ describe('S1: an acknowledgement', () => {
     const judge = written()
     judge.append(batch({ at: 6, count: 2, value: 'sent', leaderEpoch: 3 }))
     judge.produced(sent, { baseOffset: 6 })
-    expect([judge.broken, judge.ghost.partition(orders).answeredEnd]).toEqual([[], 8])
+    expect([judge.broken, judge.replica(orders).exposedEnd]).toEqual([[], 8])
   })
 
   test('of an offset at which no batch begins, or other records lie, is a lie', () => {

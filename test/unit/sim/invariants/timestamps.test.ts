@@ -5,9 +5,6 @@ import { compressBatch } from '../../../../src/protocol/record-batch-compression
 import { encodeBatch } from '../../../../src/protocol/record-batch-encode.ts'
 import { setLogAppendTime } from '../../../../src/protocol/record-batch-patch.ts'
 import { simCodecs } from '../../../../src/sim/devices/sim-codecs.ts'
-import { TimestampTypes } from '../../../../src/sim/invariants/timestamp-types.ts'
-import { logConfigsOf } from '../../../../src/sim/plan/topic-durability.ts'
-import { generatePlan } from '../../../../src/sim/swarm/single-broker-plan.ts'
 import { type BatchOfTest, batch, Judge } from './judge.ts'
 
 /** A batch to which the broker gave that time. */
@@ -20,7 +17,7 @@ function stamped(of: BatchOfTest, timeMs: number): Uint8Array {
 describe('S5: whose time a record has', () => {
   test("is the broker's at the append where the topic says so, and the producer is told it", () => {
     const judge = new Judge()
-    judge.timestampType = 'LogAppendTime'
+    judge.configure({ 'log.message.timestamp.type': 'LogAppendTime' })
     judge.append(stamped({ at: 0 }, judge.nowMs))
     judge.produced(batch({ at: 0 }), { baseOffset: 0, logAppendTimeMs: judge.nowMs })
     expect(judge.broken).toEqual([])
@@ -32,7 +29,7 @@ describe('S5: whose time a record has', () => {
 
   test("is not the producer's there, nor one of another moment", () => {
     const judge = new Judge()
-    judge.timestampType = 'LogAppendTime'
+    judge.configure({ 'log.message.timestamp.type': 'LogAppendTime' })
     judge.append(batch({ at: 0 }))
     judge.append(stamped({ at: 1 }, judge.nowMs - 5))
     expect(judge.broken).toEqual([
@@ -48,7 +45,7 @@ describe('S5: whose time a record has', () => {
     expect(judge.broken).toEqual([
       'S5 timestamps: orders-0 uses CreateTime, but a batch with LogAppendTime was appended at 1',
     ])
-    judge.timestampType = undefined
+    judge.configure({ 'log.message.timestamp.type': 'LogAppendTime' }, false)
     judge.append(batch({ at: 2 }))
     judge.append(stamped({ at: 3 }, judge.nowMs))
     expect(judge.broken).toHaveLength(1)
@@ -74,11 +71,11 @@ describe('S5: the offset for a time', () => {
   const told = (soughtMs: number, offset: number, timestamp: number, leaderEpoch = -1, startOffset = 0) => {
     const judge = new Judge()
     judge.append(packed.slice())
-    judge.timestampType = undefined
+    judge.configure({ 'log.message.timestamp.type': 'LogAppendTime' }, false)
     judge.nowMs = 5000
     judge.append(stamped({ at: 3, count: 2, timestamp: 10, leaderEpoch: 6 }, 5000))
     if (startOffset > 0) judge.event({ type: 'LogStartMoved', partition: 'orders-0', startOffset })
-    judge.ghost.partition('orders-0').flushedEnd = 5
+    judge.replica('orders-0').flushedEnd = 5
     judge.broken.length = 0
     const answer = { partitionIndex: 0, errorCode: 0, offset, timestamp, leaderEpoch }
     judge.said(
@@ -113,48 +110,5 @@ describe('S5: the offset for a time', () => {
     expect(told(6000, 3, 5000)[0]).toMatch(
       /S5 offsets for times: a lookup of timestamp 6000 in orders-0 returned offset 3 with timestamp 5000 and epoch -1; no record has such a timestamp, and the epoch there is 6/,
     )
-  })
-})
-
-describe('whose time a topic has', () => {
-  const plan = { ...generatePlan(1), topics: [{ name: 'orders', partitions: 1, settings: {} }] }
-  const request = (value: string) => {
-    const configs = [{ name: 'message.timestamp.type', configOperation: 0, value }]
-    const body = { resources: [{ resourceType: 2, resourceName: 'orders', configs }], validateOnly: false }
-    const seen = { connection: 1, client: 10, server: 1, version: 1, correlationId: 1, clientId: null, atUs: 0 }
-    return { ...seen, api: apis.incrementalAlterConfigs, body }
-  }
-  const answer = (to: ReturnType<typeof request>, errorCode = 0) => ({
-    request: to,
-    body: { responses: [{ errorCode, errorMessage: null, resourceType: 2, resourceName: 'orders' }] },
-  })
-
-  test('is as planned, then unknown while a change is under way, then as changed', () => {
-    const types = new TimestampTypes(logConfigsOf(plan), false)
-    expect(types.of('orders-0')).toBe('CreateTime')
-    for (const value of ['LogAppendTime', 'CreateTime']) {
-      const asked = request(value)
-      types.onRequest(asked)
-      expect(types.of('orders-0')).toBeUndefined()
-      types.onResponse(answer(asked))
-      expect(types.of('orders-0')).toBe(value)
-    }
-    expect(types.of('payments-0')).toBe('CreateTime')
-  })
-
-  test('stays unknown where a change failed, where two overlapped, and in a cluster', () => {
-    const failed = new TimestampTypes(logConfigsOf(plan), false)
-    const one = request('LogAppendTime')
-    failed.onRequest(one)
-    failed.onResponse(answer(one, 41))
-    expect(failed.of('orders-0')).toBeUndefined()
-    const two = request('CreateTime')
-    failed.onRequest(two)
-    failed.onResponse(answer(two))
-    expect(failed.of('orders-0')).toBeUndefined()
-    const cluster = new TimestampTypes(logConfigsOf(plan), true)
-    cluster.onRequest(one)
-    cluster.onResponse(answer(one))
-    expect(cluster.of('orders-0')).toBeUndefined()
   })
 })

@@ -4,9 +4,7 @@ import { CONVERGES } from '../../../../src/sim/invariants/cluster/l4-convergence
 import { newClusterInvariants } from '../../../../src/sim/invariants/cluster/table.ts'
 import { newGroupInvariants } from '../../../../src/sim/invariants/groups/table.ts'
 import { newObligations } from '../../../../src/sim/invariants/obligations/table.ts'
-import { CATCHES_UP } from '../../../../src/sim/invariants/partitions/l1-replicas-catch-up.ts'
-import { newPartitionInvariants } from '../../../../src/sim/invariants/partitions/table.ts'
-import { newInvariants } from '../../../../src/sim/invariants/table.ts'
+import { invariants } from '../../../../src/sim/invariants/table.ts'
 import { allRules } from '../../../../src/sim/mutants/rules.ts'
 import { mutantNamed, mutants } from '../../../../src/sim/mutants/table.ts'
 import * as mirror from '../../../../src/sim/programs/mirror/invariants.ts'
@@ -21,7 +19,6 @@ import {
   REGISTRATIONS_STAY,
 } from '../../../../src/sim/programs/registry/invariants.ts'
 import { SERVICES_DO_NOT_THROW } from '../../../../src/sim/programs/running-programs.ts'
-import { STARTS } from '../../../../src/sim/run/server.ts'
 import { anomalies } from '../../../../src/workloads/checker/anomalies.ts'
 import { oracleAnomalies } from '../../../../src/workloads/oracles/oracle-anomalies.ts'
 
@@ -60,13 +57,9 @@ describe('mutants', () => {
     expect(mutant.name).toMatch(/^[a-z0-9]+(-[a-z0-9]+)+$/)
     expect(mutant.story).toMatch(/^[A-Z].*\.$/)
     expect([mutant.source, mutant.fault].every((text) => text.length > 5)).toBe(true)
-    const judges = [
-      ...[newInvariants(), newClusterInvariants(), newPartitionInvariants()],
-      ...[newGroupInvariants(), newObligations()],
-    ]
+    const judges = [...[invariants, newClusterInvariants()], ...[newGroupInvariants(), newObligations()]]
     const watched = judges.flatMap((some: readonly { readonly name: string }[]) => some.map(({ name }) => name))
     watched.push(
-      ...[STARTS, CATCHES_UP],
       LEADS,
       ...[SERVICES_DO_NOT_THROW, TABLE_IS_FOLD, OUTPUT_AT_LEAST_ONCE, OUTPUT_FOLLOWS],
       ...[ONE_SCHEMA_PER_ID, ONLY_COMPATIBLE, REGISTRATIONS_STAY],

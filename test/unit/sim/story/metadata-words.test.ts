@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { metadataWords } from '../../../../src/sim/story/metadata-words.ts'
-import { replicated } from '../invariants/partitions/replicas-judge.ts'
+import { replicated } from '../invariants/replicas/replicas-judge.ts'
 
 test('committed metadata is told as who leads, who is in sync, and who else may lead', () => {
   const judge = replicated()

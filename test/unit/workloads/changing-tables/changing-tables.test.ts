@@ -34,7 +34,7 @@ function anomaliesOf(records: readonly (readonly [number, string])[]): readonly 
   scenario.poll(reader, key, records)
   const { history } = scenario
   history.ok(history.invoke(reader, 'list-topics', { value: [] }), [{ topic: 'accounts', partitions: 1 }])
-  return judgeHistory(changingTables, history.operations, { lost: scenario.excuses }).map(({ anomaly }) => anomaly)
+  return judgeHistory(changingTables, history.operations, { releases: scenario.excuses }).map(({ anomaly }) => anomaly)
 }
 
 describe('a table that is read at the end', () => {

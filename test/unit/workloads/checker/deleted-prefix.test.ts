@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { deletedBelow, lastEarliestOffsets } from '../../../../src/workloads/checker/deleted-prefix.ts'
-import { Scenario } from './scenario.ts'
+import { deletion, Scenario } from './scenario.ts'
 
 /** Records a … e acknowledged at offsets 0 … 4 of x-0. */
 function written(): Scenario {
@@ -98,11 +98,7 @@ describe('the offset below which anything may be deleted', () => {
   it('is no lower than what a crash has brought back', () => {
     const story = written()
     story.lookUp(1, 'x-0', 3)
-    const restored = [
-      { key: 'x-0', fromOffset: 1, endOffset: 4 },
-      { key: 'x-0', fromOffset: 0, endOffset: 2 },
-      { key: 'x-1', fromOffset: 0, endOffset: 2 },
-    ]
+    const restored = [deletion('x-0', 1, 4), deletion('x-0', 0, 2), deletion('x-1', 0, 2)]
     expect([...deletedBelow(story.history.operations, restored)]).toEqual([
       ['x-0', 4],
       ['x-1', 2],

@@ -5,7 +5,7 @@
 
 import type { Finding } from '../../../../src/workloads/checker/anomalies.ts'
 import { type CheckOptions, checkHistory } from '../../../../src/workloads/checker/check-history.ts'
-import type { LostSuffix } from '../../../../src/workloads/checker/lost-suffix.ts'
+import type { Deletion, PowerLoss } from '../../../../src/workloads/checker/releases.ts'
 import { History, type Token } from '../../../../src/workloads/history/history.ts'
 import type { Acks, ActionName, Fields, Key, Value } from '../../../../src/workloads/history/operation.ts'
 
@@ -26,7 +26,7 @@ export interface PollOptions {
 export class Scenario {
   nowUs = 0
   readonly history = new History({ concurrency: 10, nowUs: () => ++this.nowUs })
-  readonly excuses: LostSuffix[] = []
+  readonly excuses: PowerLoss[] = []
 
   send(process: number, key: Key, records: readonly Placed[], options: SendOptions = {}): void {
     this.end(this.beginSend(process, key, records, options), key, records, options.type ?? 'ok')
@@ -71,7 +71,7 @@ export class Scenario {
   /** The power fails now, and takes `[fromOffset, endOffset)`. */
   losePower(key: Key, fromOffset: number, endOffset: number): void {
     this.nowUs += 1
-    this.excuses.push({ key, fromOffset, endOffset, atTimeUs: this.nowUs })
+    this.excuses.push({ reason: 'power-loss', key, fromOffset, endOffset, atTimeUs: this.nowUs })
   }
 
   check(options: CheckOptions = {}): readonly Finding[] {
@@ -92,4 +92,10 @@ export class Scenario {
     if (type === 'ok') this.history.ok(token, value)
     else this.history[type](token, 'TEST', value)
   }
+}
+
+/** Retention has deleted these records, but a leader serves them until `untilUs`. */
+export function deletion(key: Key, fromOffset: number, endOffset: number, untilUs = Infinity): Deletion {
+  const servedDuring = [{ fromOffset, fromUs: 0, untilUs }]
+  return { reason: 'retention', key, fromOffset, endOffset, atTimeUs: 0, servedDuring, storedAgain: [] }
 }

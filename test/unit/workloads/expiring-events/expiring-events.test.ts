@@ -1,5 +1,6 @@
 import { beforeEach, describe, expect, it } from 'vitest'
-import { lastEarliestOffsets, type RestoredPrefix } from '../../../../src/workloads/checker/deleted-prefix.ts'
+import { lastEarliestOffsets } from '../../../../src/workloads/checker/deleted-prefix.ts'
+import type { Deletion } from '../../../../src/workloads/checker/releases.ts'
 import { expiringEvents } from '../../../../src/workloads/expiring-events/expiring-events.ts'
 import type { Key, OperationOf } from '../../../../src/workloads/history/operation.ts'
 import { judgeHistory } from '../../../../src/workloads/judge-history.ts'
@@ -7,7 +8,7 @@ import { messaging } from '../../../../src/workloads/messaging/messaging.ts'
 import type { PlannedOperation } from '../../../../src/workloads/workload.ts'
 import { chooseBy } from '../../../support/workloads/choose.ts'
 import { simulate } from '../../../support/workloads/simulated-run.ts'
-import { type Placed, Scenario } from '../checker/scenario.ts'
+import { deletion, type Placed, Scenario } from '../checker/scenario.ts'
 
 const key = 'readings-0'
 const [writer, surveyor, reader] = [0, 1, 2]
@@ -27,11 +28,11 @@ function readWhatIsLeft(records: readonly (readonly [number, string])[], earlies
   history.ok(history.invoke(reader, 'list-topics', { value: [] }), [{ topic: 'readings', partitions: 1 }])
 }
 
-function judge(restored: readonly RestoredPrefix[] = []) {
-  return judgeHistory(expiringEvents, scenario.history.operations, { lost: scenario.excuses, restored })
+function judge(restored: readonly Deletion[] = []) {
+  return judgeHistory(expiringEvents, scenario.history.operations, { releases: [...scenario.excuses, ...restored] })
 }
 
-function anomalies(restored: readonly RestoredPrefix[] = []): readonly string[] {
+function anomalies(restored: readonly Deletion[] = []): readonly string[] {
   return judge(restored).map(({ anomaly }) => anomaly)
 }
 
@@ -93,7 +94,7 @@ describe('what is above the earliest offset', () => {
   })
 
   it('must be read once a crash has brought it back, though it need not have been read before', () => {
-    const restored = [{ key, fromOffset: 1, endOffset: 3 }]
+    const restored = [deletion(key, 1, 3)]
     const all = () => {
       scenario = new Scenario()
       scenario.send(writer, key, sent)
@@ -156,7 +157,7 @@ describe('the earliest offset', () => {
     expect(judge().filter(({ anomaly }) => anomaly !== 'unseen')).toEqual([])
     scenario.lookUp(writer, key, 2)
     expect(anomalies()).toContain('start-went-back')
-    expect(anomalies([{ key, fromOffset: 2, endOffset: 4 }])).not.toContain('start-went-back')
+    expect(anomalies([deletion(key, 2, 4)])).not.toContain('start-went-back')
     cleaned(6, 5)
     expect(anomalies()).toContain('deletion-fell-short')
   })
@@ -177,9 +178,11 @@ describe('the earliest offset', () => {
     scenario.poll(surveyor, key, [[1, '4.1']])
     readWhatIsLeft([], 4)
     expect(anomalies()).toEqual(['start-went-back', 'read-below-start'])
-    expect(anomalies([{ key, fromOffset: 1, endOffset: 3 }])).toEqual([])
-    expect(anomalies([{ key, fromOffset: 2, endOffset: 3 }])).toEqual(['start-went-back', 'read-below-start'])
-    expect(anomalies([{ key: 'readings-1' as Key, fromOffset: 1, endOffset: 3 }])).toHaveLength(2)
+    expect(anomalies([deletion(key, 1, 3)])).toEqual([])
+    expect(anomalies([deletion(key, 2, 3)])).toEqual(['start-went-back', 'read-below-start'])
+    expect(anomalies([deletion('readings-1' as Key, 1, 3)])).toHaveLength(2)
+    // The records were gone again before anybody asked.
+    expect(anomalies([deletion(key, 1, 3, 0)])).toHaveLength(2)
   })
 
   it('excuses nothing in a workload that keeps everything', () => {

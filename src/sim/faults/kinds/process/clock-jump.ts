@@ -14,6 +14,9 @@ export const clockJump: FaultKind<ClockJump> = {
   fields: { byMs: clockOffset },
   weight: 1,
   draw: (choose) => ({ byMs: choose.pick('by', [-7_200_000, -1500, 900, 3_600_000]) }),
-  inject: ({ byMs }, { machines, node }) => machines.node(node).clock.jump(byMs),
+  inject({ byMs }, { machines, node }) {
+    machines.node(node).clock.jump(byMs)
+    machines.loop.onDisturbance?.({ node, resource: 'clock', untilUs: machines.loop.nowUs })
+  },
   describe: ({ byMs }, victim) => `the wall clock${victim.of} jumps by ${byMs} ms`,
 }

@@ -1,0 +1,101 @@
+/** Splits the responses about records into one entry for each partition, together with what the request said about it. */
+
+import type { Uuid } from '../../protocol/uuid.ts'
+import type { ResponseFact } from './facts.ts'
+
+interface Addressed {
+  /** Empty if the version names topics by id. */
+  readonly topic: string
+  /** Absent or zero if the version names topics by name. */
+  readonly topicId?: Uuid
+  readonly index: number
+  readonly errorCode: number
+}
+
+export interface Produced extends Addressed {
+  readonly type: 'Produced'
+  readonly acks: number
+  /** The batch as the producer sent it. */
+  readonly sent: Uint8Array
+  readonly baseOffset: number
+  readonly logAppendTimeMs: number
+}
+
+export interface Fetched extends Addressed {
+  readonly type: 'Fetched'
+  /** −1 if the request named none, or left the partition to its fetch session. */
+  readonly requestedEpoch: number
+  readonly highWatermark: number
+  /** Valid only until the listener returns. */
+  readonly records: Uint8Array
+}
+
+export interface OffsetListed extends Addressed {
+  readonly type: 'OffsetListed'
+  readonly requestedEpoch: number
+  /** A time, or a negative code such as −1 for the latest offset. */
+  readonly requestedTimestamp: number
+  readonly offset: number
+  readonly timestamp: number
+  readonly leaderEpoch: number
+}
+
+export interface RecordsDeleted extends Addressed {
+  readonly type: 'RecordsDeleted'
+  readonly requestedOffset: number
+  readonly lowWatermark: number
+}
+
+export type PartitionResponse = Produced | Fetched | OffsetListed | RecordsDeleted
+
+const NO_RECORDS = new Uint8Array(0)
+
+export function produced({ request, body }: ResponseFact<'Produce'>): readonly Produced[] {
+  const { acks, topicData } = request.body
+  return body.responses.flatMap(({ name: topic, topicId, partitionResponses }, topicAt) =>
+    partitionResponses.map(({ index, errorCode, baseOffset, logAppendTimeMs }, at): Produced => {
+      const sent = topicData[topicAt]?.partitionData[at]?.records ?? NO_RECORDS
+      return { type: 'Produced', topic, topicId, index, errorCode, acks, sent, baseOffset, logAppendTimeMs }
+    }),
+  )
+}
+
+export function fetched({ request, body }: ResponseFact<'Fetch'>): readonly Fetched[] {
+  return body.responses.flatMap(({ topic, topicId, partitions }) => {
+    const requested = request.body.topics.find((one) => one.topic === topic && one.topicId === topicId)?.partitions
+    return partitions.map(({ partitionIndex: index, errorCode, highWatermark, records }): Fetched => {
+      const requestedEpoch = requested?.findLast(({ partition }) => partition === index)?.currentLeaderEpoch ?? -1
+      const shown = records ?? NO_RECORDS
+      return { type: 'Fetched', topic, topicId, index, errorCode, requestedEpoch, highWatermark, records: shown }
+    })
+  })
+}
+
+export function offsetsListed({ request, body }: ResponseFact<'ListOffsets'>): readonly OffsetListed[] {
+  return body.topics.flatMap(({ name: topic, partitions }) =>
+    partitions.map(({ partitionIndex: index, ...found }): OffsetListed => {
+      const requested = lastNamed(request.body.topics, topic, index)
+      const [requestedEpoch, requestedTimestamp] = [requested?.currentLeaderEpoch ?? -1, requested?.timestamp ?? -1]
+      return { type: 'OffsetListed', topic, index, requestedEpoch, requestedTimestamp, ...found }
+    }),
+  )
+}
+
+export function recordsDeleted({ request, body }: ResponseFact<'DeleteRecords'>): readonly RecordsDeleted[] {
+  return body.topics.flatMap(({ name: topic, partitions }) =>
+    partitions.map(({ partitionIndex: index, errorCode, lowWatermark }): RecordsDeleted => {
+      const requestedOffset = lastNamed(request.body.topics, topic, index)?.offset ?? -1
+      return { type: 'RecordsDeleted', topic, index, errorCode, requestedOffset, lowWatermark }
+    }),
+  )
+}
+
+/** If a request names a partition twice, the last entry counts. */
+function lastNamed<Entry extends { readonly partitionIndex: number }>(
+  topics: readonly { readonly name: string; readonly partitions: readonly Entry[] }[],
+  topic: string,
+  index: number,
+): Entry | undefined {
+  const entries = topics.flatMap(({ name, partitions }) => (name === topic ? partitions : []))
+  return entries.findLast(({ partitionIndex }) => partitionIndex === index)
+}

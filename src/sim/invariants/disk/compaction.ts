@@ -1,0 +1,168 @@
+import { batchDeleteHorizon } from '../../../protocol/record-batch.ts'
+import type { Batch } from '../../facts/batch.ts'
+import { abortedBatches, lastRecords } from '../../facts/last-records.ts'
+import { type DiskBatch, segmentsOn } from '../../facts/log-files.ts'
+import { firstOpenOffset, transactionsIn } from '../../facts/transactions-in.ts'
+import type { AtReplica } from '../../model/facts.ts'
+import { hasPolicy } from '../../model/metadata/settings.ts'
+import type { Replica } from '../../model/nodes/replica.ts'
+import type { Invariant, Problem } from '../invariant.ts'
+
+/** What is known about the cleanings of one replica. */
+interface Cleanings {
+  /** The highest offset that any of them may have reached. */
+  endOffset: number
+  /** The wall time at which the last one began. */
+  latestMs: number
+  /** The lowest `delete.retention.ms` that any of them may have used. */
+  deleteRetentionMs: number
+  /** Each cleaning that went further than all earlier ones, with the wall time at which it began. */
+  readonly reached: { readonly endOffset: number; readonly atMs: number }[]
+  /** After a truncation, a producer's last batch may be one that was removed. */
+  wasTruncated: boolean
+  hasChanged: boolean
+}
+
+interface Look {
+  readonly replica: Replica
+  /** The batches on the disk. */
+  readonly left: readonly DiskBatch[]
+  readonly known: Cleanings
+}
+
+export const compaction: Invariant<Map<Replica, Cleanings>> = {
+  name: 'S19 compaction',
+  statement:
+    "Compaction touches only stable records of compacted topics. It keeps the last value of each key and each producer's last batch, and keeps tombstones and markers for delete.retention.ms.",
+  source: 'KIP-534; KIP-98; KAFKA-14055; KAFKA-8522; KAFKA-6264',
+  scope: 'node',
+  initial: () => new Map(),
+  on: {
+    CleaningBegun(cleanings, { replica, endOffset }) {
+      cleanings.set(replica, withCleaning(cleanings.get(replica), replica, endOffset))
+      const { name, batches, highWatermark, recentConfigs } = replica
+      if (!recentConfigs.some((config) => hasPolicy(config, 'compact'))) {
+        return `${name} is compacted, but its cleanup.policy is ${replica.config.cleanupPolicy}`
+      }
+      // As in Kafka, a restart forgets that the marker of a transaction is not committed yet.
+      const offset = Math.min(highWatermark, firstOpenOffset(batches) ?? highWatermark)
+      if (endOffset <= offset) return
+      const what = endOffset > highWatermark ? 'the high watermark is' : 'a transaction is open from'
+      return { message: `${name} is compacted up to ${endOffset}, but ${what} ${offset}`, offset }
+    },
+    SegmentsCleaned: markChanged,
+    LogLoaded: markChanged,
+    LogBegunAnew: (cleanings, { replica }) => void cleanings.delete(replica),
+    LogTruncated(cleanings, { replica, endOffset }) {
+      const known = cleanings.get(replica)
+      if (known === undefined) return
+      known.wasTruncated = true
+      known.endOffset = Math.min(known.endOffset, endOffset)
+      while ((known.reached.at(-1)?.endOffset ?? 0) > endOffset) known.reached.pop()
+    },
+    LogInspected(cleanings, { replica, disk }) {
+      const known = cleanings.get(replica)
+      if (known?.hasChanged !== true) return
+      known.hasChanged = false
+      const look = { replica, known, left: segmentsOn(disk, replica.name).flatMap(({ batches }) => batches) }
+      const problem = tableProblem(look) ?? markerProblem(look) ?? producerProblem(look)
+      return problem === undefined || { ...problem, message: `${replica.name}: ${problem.message}` }
+    },
+  },
+}
+
+function markChanged(cleanings: Map<Replica, Cleanings>, { replica }: AtReplica): void {
+  const known = cleanings.get(replica)
+  if (known !== undefined) known.hasChanged = true
+}
+
+function withCleaning(before: Cleanings | undefined, { node, recentConfigs }: Replica, endOffset: number): Cleanings {
+  const known = before ?? {
+    endOffset: 0,
+    latestMs: 0,
+    deleteRetentionMs: Infinity,
+    reached: [],
+    wasTruncated: false,
+    hasChanged: false,
+  }
+  if (endOffset > known.endOffset) known.reached.push({ endOffset, atMs: node.wallMs })
+  known.endOffset = Math.max(known.endOffset, endOffset)
+  known.latestMs = Math.max(known.latestMs, node.wallMs)
+  known.deleteRetentionMs = Math.min(known.deleteRetentionMs, ...recentConfigs.map((one) => one.deleteRetentionMs))
+  return known
+}
+
+function tableProblem(look: Look): Problem | undefined {
+  const { replica, left, known } = look
+  const aborted = abortedBatches(replica.batches)
+  const counted = replica.batches.filter(({ header }) => header.lastOffset >= replica.startOffset)
+  const written = lastRecords(counted, aborted, known.endOffset)
+  const found = lastRecords(left, aborted, known.endOffset)
+  for (const [key, last] of written.below) {
+    const now = found.below.get(key)
+    if (now?.offset === last.offset) continue
+    const { offset } = last
+    if (now !== undefined)
+      return { message: `offset ${offset} was removed, and with it the latest value of its key`, offset }
+    if (!last.isTombstone)
+      return { message: `offset ${offset} was removed, although it is the last record of its key`, offset }
+    const horizonMs = horizonOf(look, last.batch)
+    if (known.latestMs >= horizonMs) continue
+    return {
+      message: `the tombstone at ${offset} was removed at ${known.latestMs}, before its delete horizon ${horizonMs}`,
+      offset,
+    }
+  }
+  const missing = written.above.find((offset, index) => found.above[index] !== offset)
+  if (missing === undefined) return undefined
+  return {
+    message: `offset ${missing} was removed, but the log is compacted only up to ${known.endOffset}`,
+    offset: missing,
+  }
+}
+
+/** The earliest time at which the batch's tombstones or marker may be removed. A follower may have copied it with a horizon. */
+function horizonOf({ known }: Look, { header, bytes }: Batch): number {
+  const met = known.reached.find(({ endOffset }) => endOffset > header.lastOffset)
+  return Math.min((met?.atMs ?? Infinity) + known.deleteRetentionMs, batchDeleteHorizon(bytes, 0) ?? Infinity)
+}
+
+function markerProblem(look: Look): Problem | undefined {
+  const { replica, left, known } = look
+  const there = new Map(left.map((batch) => [batch.header.baseOffset, batch]))
+  for (const { batches, marker } of transactionsIn(replica.batches)) {
+    if (marker === undefined || marker.header.lastOffset < replica.startOffset) continue
+    const offset = marker.header.baseOffset
+    if ((there.get(offset)?.header.recordCount ?? 0) > 0) continue
+    const alive = batches.find(({ header }) => there.has(header.baseOffset))
+    if (alive !== undefined) {
+      const { baseOffset } = alive.header
+      return {
+        message: `the marker at ${offset} was removed, but its transaction still has a batch at ${baseOffset}`,
+        offset,
+      }
+    }
+    const horizonMs = horizonOf(look, marker)
+    if (known.latestMs < horizonMs) {
+      return {
+        message: `the marker at ${offset} was removed at ${known.latestMs}, before its delete horizon ${horizonMs}`,
+        offset,
+      }
+    }
+  }
+  return undefined
+}
+
+function producerProblem({ replica, left, known }: Look): Problem | undefined {
+  if (known.wasTruncated) return undefined
+  const there = new Set(left.map(({ header }) => header.lastOffset))
+  for (const [producerId, { headers }] of replica.producers) {
+    const { lastOffset } = headers.at(-1)!
+    if (lastOffset < replica.startOffset || there.has(lastOffset)) continue
+    return {
+      message: `the last batch of producer ${producerId}, at ${lastOffset}, was removed`,
+      offset: lastOffset,
+    }
+  }
+  return undefined
+}

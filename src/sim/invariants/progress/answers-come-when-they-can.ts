@@ -1,0 +1,117 @@
+import { METADATA_DIRECTORY } from '../../../broker/log/directory/log-directory.ts'
+import { apis } from '../../../protocol/apis.ts'
+import { errorCode } from '../../../protocol/errors.ts'
+import type { AtReplica, FactOf } from '../../model/facts.ts'
+import type { Model } from '../../model/model.ts'
+import type { Invariant, Outcome } from '../invariant.ts'
+
+/** More syncs than the quorum makes between two of its events, with slow ones counted several times. */
+const QUORUM_SYNCS = 15
+/** The number of pending requests to remember. A request whose connection broke never gets a response. */
+const PENDING_MAX = 512
+
+interface State {
+  /** When the broker began to handle each request and when its response was ready, by client, API and correlation id. */
+  readonly pending: Map<string, { readonly beganUs: number; doneUs?: number }>
+  /** When something last changed that may complete a delayed operation, by directory. */
+  readonly changedUs: Map<string, number>
+  imageUs: number
+}
+
+function changed({ changedUs }: State, { replica }: AtReplica, { nowUs }: Model): void {
+  changedUs.set(replica.name, nowUs)
+}
+
+function quorumChanged({ changedUs }: State, _fact: unknown, { nowUs }: Model): void {
+  changedUs.set(METADATA_DIRECTORY, nowUs)
+}
+
+export const answersComeWhenTheyCan: Invariant<State> = {
+  name: 'L2 answers come when they can',
+  statement:
+    'A delayed fetch or produce completes as soon as its condition holds. A fetch waits no longer than it allows.',
+  source: 'Kafka’s DelayedOperationPurgatory',
+  kind: 'liveness',
+  scope: 'node',
+  initial: () => ({ pending: new Map(), changedUs: new Map(), imageUs: 0 }),
+  on: {
+    ...{ BatchAppended: changed, LogFlushed: changed, HighWatermarkMoved: changed, ReplicaRoleChanged: changed },
+    ...{ LogStartMoved: changed, LogTruncated: changed, LogLoaded: changed },
+    ...{ QuorumRoleChanged: quorumChanged, VotePersisted: quorumChanged, MetadataCommitted: quorumChanged },
+    ...{ SnapshotWritten: quorumChanged, SnapshotLoaded: quorumChanged },
+    ImageApplied: (state, _, { nowUs }) => void Object.assign(state, { imageUs: nowUs }),
+    BrokerStarting: ({ pending }) => pending.clear(),
+    // A broker that stops completes what still waits.
+    BrokerStopping: ({ pending }) => pending.clear(),
+    RequestStarted({ pending }, { node, api, clientId, correlationId }, model) {
+      if ((api !== apis.fetch.key && api !== apis.produce.key) || !model.node(node).isServing) return
+      if (pending.size >= PENDING_MAX) pending.delete(pending.keys().next().value!)
+      pending.set(`${clientId}/${api}/${correlationId}`, { beganUs: model.nowUs })
+    },
+    RequestAnswered({ pending }, { api, clientId, correlationId }, { nowUs }) {
+      const times = pending.get(`${clientId}/${api}/${correlationId}`)
+      if (times !== undefined) times.doneUs = nowUs
+    },
+    ProduceResponse: checkResponse,
+    FetchResponse: checkResponse,
+  },
+}
+
+type Response = FactOf<'ProduceResponse' | 'FetchResponse'>
+
+function checkResponse({ pending, changedUs, imageUs }: State, response: Response, model: Model): Outcome {
+  const { api, clientId, correlationId } = response.request
+  const key = `${clientId}/${api.key}/${correlationId}`
+  const { beganUs = 0, doneUs } = pending.get(key) ?? {}
+  const node = model.node(response.node)
+  pending.delete(key)
+  if (doneUs === undefined || doneUs - beganUs <= node.momentUs || node.quietSinceUs() > beganUs) return undefined
+  const partitions = partitionsOf(response, model)
+  const [partition] = partitions
+  const where = partition === undefined ? {} : { partition }
+  // The quorum handles one event at a time, and some of them wait for the disk.
+  const momentUs = node.momentUs + (partition === METADATA_DIRECTORY ? QUORUM_SYNCS * node.options.syncUs : 0)
+  const lateUs = doneUs - Math.max(beganUs, imageUs, ...partitions.map((name) => changedUs.get(name) ?? 0))
+  const heldMs = Math.round((doneUs - beganUs) / 1000)
+  const what = lateUs > momentUs ? completedByCondition(response) : undefined
+  if (what !== undefined) {
+    const message = `${what} completed after ${heldMs} ms, but could have completed ${Math.round(lateUs / 1000)} ms earlier, at the last change to ${partitions.join(', ')}`
+    return { message, ...where }
+  }
+  if (response.type === 'ProduceResponse') return true
+  const { maxWaitMs } = response.request.body
+  if (doneUs - beganUs <= Math.max(maxWaitMs, 0) * 1000 + momentUs) return true
+  return { message: `a fetch that may wait for ${maxWaitMs} ms was held for ${heldMs} ms`, ...where }
+}
+
+function partitionsOf(response: Response, { topicNames }: Model): readonly string[] {
+  const topics =
+    response.type === 'ProduceResponse'
+      ? response.body.responses.map(
+          (one) => [one.name, one.topicId, one.partitionResponses.map(({ index }) => index)] as const,
+        )
+      : response.body.responses.map(
+          (one) => [one.topic, one.topicId, one.partitions.map((each) => each.partitionIndex)] as const,
+        )
+  return topics.flatMap(([name, id, indexes]) =>
+    indexes.map((index) => `${name || (topicNames.get(id) ?? METADATA_DIRECTORY.slice(0, -2))}-${index}`),
+  )
+}
+
+/** Describes an operation that completed because of its condition. Returns undefined if it may have timed out. */
+function completedByCondition(response: Response): string | undefined {
+  if (response.type === 'ProduceResponse') {
+    const partitions = response.body.responses.flatMap(({ partitionResponses }) => partitionResponses)
+    return partitions.every((one) => one.errorCode === errorCode.NONE)
+      ? 'a produce whose records are acknowledged'
+      : undefined
+  }
+  const { minBytes, maxBytes } = response.request.body
+  let bytes = 0
+  for (const { errorCode: code, divergingEpoch, records } of response.body.responses.flatMap((one) => one.partitions)) {
+    if (code !== errorCode.NONE) return 'a fetch that returns an error'
+    if (divergingEpoch.endOffset >= 0) return 'a fetch with a diverging epoch'
+    bytes += records?.length ?? 0
+  }
+  return bytes > 0 && bytes >= Math.min(minBytes, maxBytes) ? 'a fetch with enough records available' : undefined
+}

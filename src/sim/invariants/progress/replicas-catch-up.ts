@@ -1,0 +1,56 @@
+import type { Model } from '../../model/model.ts'
+import { checkEach, type Invariant, type Outcome } from '../invariant.ts'
+
+export const replicasCatchUp: Invariant = {
+  name: 'L1 replicas catch up',
+  statement:
+    'Once the faults are healed, every partition with an eligible replica has a leader, all reachable replicas are in sync, everything is committed, and reassignments complete.',
+  source: 'KIP-497; KIP-631; KIP-966',
+  kind: 'liveness',
+  on: { CatchUpDue: (_, { brokers }, model) => catchUpOutcome(model, brokers) },
+}
+
+/** Checks the replicas on these brokers. A run waits until this finds no problem, or its time is up. */
+export function catchUpOutcome(model: Model, brokers: readonly number[]): Outcome {
+  return checkEach(model.metadata.partitions, ([key, committed]) => {
+    const { topicId, index, isr, elr, leader, replicas, adding } = committed
+    const partition = `${model.topicNames.get(topicId)}-${index}`
+    const log = model.logs.get(key)
+    const isHere = (node: number): boolean => brokers.includes(node)
+    const candidates = [...isr, ...elr].filter(isHere)
+    if (candidates.length === 0) return undefined
+    if (!isHere(leader)) {
+      const is = leader < 0 ? 'no node leads' : `node ${leader}, which is cut off, leads`
+      return { partition, message: `${is} ${partition}, although nodes ${candidates.join(', ')} are eligible` }
+    }
+    const endOffset = log?.replicaAt(leader)?.endOffset ?? 0
+    for (const node of replicas.filter(isHere)) {
+      const offset = log?.replicaAt(node)?.endOffset ?? 0
+      if (offset !== endOffset) {
+        return {
+          partition,
+          offset,
+          message: `node ${node} has ${partition} up to ${offset}, but its leader has it up to ${endOffset}`,
+        }
+      }
+      if (!isr.includes(node)) {
+        return {
+          partition,
+          offset,
+          message: `node ${node} has all of ${partition} but is not in its ISR ${isr.join(', ')}`,
+        }
+      }
+    }
+    if (adding.length > 0 && replicas.every(isHere)) {
+      return { partition, message: `all replicas of ${partition} are in sync, but its reassignment does not complete` }
+    }
+    const offset = log?.endOffset ?? 0
+    return (
+      offset >= endOffset || {
+        partition,
+        offset,
+        message: `${partition} is committed only up to ${offset}, but ends at ${endOffset}`,
+      }
+    )
+  })
+}

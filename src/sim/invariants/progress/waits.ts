@@ -1,0 +1,33 @@
+/**
+ * Measures for how long conditions have held on a node in undisturbed time. A disturbance starts each wait again, and the time
+ * in which the disk works for other logs does not count.
+ */
+
+import type { Resource } from '../../loop/disturbance.ts'
+import type { Model } from '../../model/model.ts'
+import type { Node } from '../../model/nodes/node.ts'
+
+export class Waits {
+  readonly #waits = new Map<string, { readonly sinceUs: number; readonly diskBusyUs: number }>()
+  readonly #needs: readonly Resource[] | undefined
+
+  /** `needs` lists the resources whose disturbances count. Default: the process, the disk and free space. */
+  constructor(needs?: readonly Resource[]) {
+    this.#needs = needs
+  }
+
+  /** Records whether the condition holds now, and returns for how many microseconds it has. */
+  measure(model: Model, node: Node, condition: string, holds: boolean): number {
+    const wait = this.#waits.get(condition)
+    const diskBusyUs = model.clock.diskBusyUs(node.id)
+    if (!holds) this.#waits.delete(condition)
+    else if (wait !== undefined && wait.sinceUs >= node.quietSinceUs(this.#needs)) {
+      return model.nowUs - wait.sinceUs - (diskBusyUs - wait.diskBusyUs)
+    } else this.#waits.set(condition, { sinceUs: model.nowUs, diskBusyUs })
+    return 0
+  }
+
+  clear(): void {
+    this.#waits.clear()
+  }
+}

@@ -1,0 +1,32 @@
+import { errorCode } from '../../../protocol/errors.ts'
+import { batchRecordCount } from '../../../protocol/record-batch.ts'
+import type { Invariant } from '../invariant.ts'
+
+const ACKS_ALL = -1
+
+export const acknowledgedByEnough: Invariant = {
+  name: 'S4 acknowledged by enough replicas',
+  statement:
+    'A batch that is acknowledged with acks=all is committed, and at least min.insync.replicas replicas have received it.',
+  source: 'Kafka documentation, min.insync.replicas; KIP-966',
+  on: {
+    Produced(_, { replica: { log, node }, acks, errorCode: code, baseOffset: offset, sent }, model) {
+      if (log === undefined || acks !== ACKS_ALL || code !== errorCode.NONE || offset < 0) return
+      const acknowledged = `${node.name} acknowledged offset ${offset} of ${log.name} with acks=all`
+      if (offset + batchRecordCount(sent, 0) > log.endOffset) {
+        return { message: `${acknowledged}, but only offsets below ${log.endOffset} are committed`, offset }
+      }
+      const batch = log.batchAt(offset)
+      // A retry is acknowledged even if its batch has been released, and replicas that joined since never had it.
+      if (batch === undefined || log.partition === undefined || log.fateOf(batch) !== 'committed') return
+      const holders = log.partition.replicas.filter((id) => {
+        const held = log.replicaAt(id)?.batchAt(offset)
+        return held !== undefined && log.holds(held)
+      })
+      const present = holders.length + model.lossWindows.victims(log).length
+      if (present >= log.replicationFactor || present >= log.minInSync) return true
+      const message = `${acknowledged}; min.insync.replicas requires ${log.minInSync} replicas, but only ${holders.length} have it (${holders.join(', ') || 'none'})`
+      return { message, offset }
+    },
+  },
+}

@@ -1,0 +1,21 @@
+/** What the devices report when they keep a machine from working at its usual speed. */
+
+/**
+ * - `process`: the process is paused or not running.
+ * - `disk`: an operation is slower than the disk's profile allows, or fails.
+ * - `space`: the disk is full.
+ * - `network`: traffic between the machine and a peer is blocked, delayed or reset.
+ * - `clock`: the wall clock was set.
+ */
+export type Resource = 'process' | 'disk' | 'space' | 'network' | 'clock'
+
+export interface Disturbance {
+  readonly node: number
+  /** `busy` is no fault: the disk performs an operation at its usual speed. */
+  readonly resource: Resource | 'busy'
+  /** The other machine, for `network`. */
+  readonly peer?: number
+  readonly untilUs: number
+  /** The disturbance ends at `untilUs`, even if it was reported to last longer. */
+  readonly isLifted?: boolean
+}

@@ -1,0 +1,73 @@
+/**
+ * The clock of undisturbed time. The devices report what hinders each machine, and every time bound of an invariant counts
+ * from the end of the last disturbance that could have delayed the work in question.
+ */
+
+import type { Disturbance, Resource } from '../loop/disturbance.ts'
+
+/** What a node needs for work that involves no other machine. */
+export const LOCAL: readonly Resource[] = ['process', 'disk', 'space']
+export const EVERYTHING: readonly Resource[] = [...LOCAL, 'network', 'clock']
+
+/** A broker looks for free space only every second or two. */
+const SPACE_RETRY_US = 3_000_000
+
+interface Machine extends Record<Exclude<Resource, 'network'>, number> {
+  readonly links: Map<number, number>
+  busyUs: number
+  busyUntilUs: number
+}
+
+export class UndisturbedClock {
+  readonly #nowUs: () => number
+  readonly #machines = new Map<number, Machine>()
+
+  constructor(nowUs: () => number) {
+    this.#nowUs = nowUs
+  }
+
+  /** The end of a machine's last disturbance. It is 0 if there was none, and in the future while one lasts. */
+  quietSinceUs(node: number, needs: readonly Resource[] = LOCAL): number {
+    const machine = this.#machine(node)
+    let sinceUs = 0
+    for (const need of needs) {
+      sinceUs = need === 'network' ? Math.max(sinceUs, ...machine.links.values()) : Math.max(sinceUs, machine[need])
+    }
+    return sinceUs
+  }
+
+  /** The end of the last disturbance of the traffic between two machines, in either direction. */
+  linkQuietSinceUs(node: number, peer: number): number {
+    const ends = [this.#machine(node).links.get(peer), this.#machine(node).links.get(-1 - peer)]
+    return Math.max(ends[0] ?? 0, ends[1] ?? 0)
+  }
+
+  /** For how long a machine's disk has been working so far. Operations that overlap count once. */
+  diskBusyUs(node: number): number {
+    const { busyUs, busyUntilUs } = this.#machine(node)
+    return busyUs - Math.max(0, busyUntilUs - this.#nowUs())
+  }
+
+  apply({ node, resource, peer = node, untilUs, isLifted }: Disturbance): void {
+    const machine = this.#machine(node)
+    if (resource === 'busy') {
+      machine.busyUs += Math.max(0, untilUs - Math.max(machine.busyUntilUs, this.#nowUs()))
+      machine.busyUntilUs = Math.max(machine.busyUntilUs, untilUs)
+    } else if (resource === 'network') {
+      // Each direction has its own entry, because one may be healed without the other.
+      const endUs = isLifted ? untilUs : Math.max(machine.links.get(peer) ?? 0, untilUs)
+      machine.links.set(peer, endUs)
+      this.#machine(peer).links.set(-1 - node, endUs)
+    } else if (isLifted) machine[resource] = untilUs + (resource === 'space' ? SPACE_RETRY_US : 0)
+    else machine[resource] = Math.max(machine[resource], untilUs)
+  }
+
+  #machine(node: number): Machine {
+    let machine = this.#machines.get(node)
+    if (machine === undefined) {
+      machine = { process: 0, disk: 0, space: 0, clock: 0, links: new Map(), busyUs: 0, busyUntilUs: 0 }
+      this.#machines.set(node, machine)
+    }
+    return machine
+  }
+}

@@ -1,0 +1,81 @@
+/**
+ * All facts that invariants can listen to: the observed ones (`facts/facts.ts`), and those that the model derives.
+ *
+ * A listener sees the model as it was *before* the fact, so it can check the fact against its precondition. A fact about a log
+ * carries the replica that it belongs to, so a topic that is created again under its name is a different topic.
+ */
+
+import type { MetadataRecord } from '../../protocol/metadata-records/table.ts'
+import type { Batch } from '../facts/batch.ts'
+import type { DiskView } from '../facts/disk-view.ts'
+import type { AtNode, MachineFact, OnWire, TraceFact, WireFact } from '../facts/facts.ts'
+import type { PartitionResponse } from '../facts/partition-responses.ts'
+import type { CommittedPartition } from './metadata/cluster-state.ts'
+import type { Replica } from './nodes/replica.ts'
+import type { PartitionLog } from './partitions/partition-log.ts'
+
+/** The trace events about one replica, or about a node's copy of the metadata log. */
+export const replicaEvents = [
+  ...['LogLoaded', 'BatchAppended', 'LogFlushed', 'LogStartMoved', 'LogTruncated', 'LogBegunAnew'],
+  ...['SegmentRolled', 'SegmentDeleted', 'CleaningBegun', 'SegmentsCleaned', 'LogCleaned'],
+  ...['HighWatermarkMoved', 'ReplicaRoleChanged', 'IsrChangeAsked'],
+] as const
+
+export type ReplicaEvent = Extract<TraceFact, { readonly type: (typeof replicaEvents)[number] }>
+
+export interface AtReplica extends AtNode {
+  readonly replica: Replica
+}
+
+type ReplicaFact = AtReplica &
+  (
+    | Exclude<ReplicaEvent, { readonly type: 'BatchAppended' }>
+    | { readonly type: 'BatchAppended'; readonly partition: string; readonly batch: Batch }
+    /** A restart did not find the log, so it is empty now. */
+    | { readonly type: 'LogMissing' }
+    /** A restart found a batch whose append was interrupted by a crash before it was traced. */
+    | { readonly type: 'BatchRecovered'; readonly batch: Batch }
+    /** The files can be compared with the replica. Segments below `fromOffset` have not changed since the last time. */
+    | { readonly type: 'LogInspected'; readonly disk: DiskView; readonly fromOffset: number }
+    /** A follower holds the record at `keptOffset`, but compaction removed its tombstone or marker at `offset` first. */
+    | {
+        readonly type: 'DeletionMissed'
+        readonly what: 'tombstone' | 'marker'
+        readonly offset: number
+        readonly keptOffset: number
+      }
+    /** One partition of a response to a client. */
+    | (PartitionResponse & Pick<OnWire, 'request'>)
+  )
+
+type DerivedFact =
+  /** `node` was the first to report this metadata batch as committed. `records` have taken effect in the model. */
+  | (AtNode & {
+      readonly type: 'MetadataBatchCommitted'
+      readonly batch: Batch
+      readonly records: readonly MetadataRecord[]
+    })
+  /**
+   * An event has ended in which the partition changed. Within one event, a decision and its effects may be traced in any order,
+   * so only now must the replicas and the metadata agree.
+   */
+  | { readonly type: 'PartitionSettled'; readonly log: PartitionLog; readonly partition: CommittedPartition }
+  /** The event of this response has ended. Bytes in its body are no longer valid. Produce and Fetch of records are left out. */
+  | (OnWire & { readonly type: 'ResponseSettled'; readonly body: unknown })
+  /** All logs of the node have been inspected, after a start or at the end of the run. */
+  | (AtNode & { readonly type: 'DiskInspected'; readonly disk: DiskView })
+  /** Four times a second of virtual time: one `Tick`, then a `NodeTick` for each node that is serving. */
+  | { readonly type: 'Tick' }
+  | (AtNode & { readonly type: 'NodeTick' })
+  /** The faults are healed and nobody writes, so the replicas on these brokers must have caught up by now. */
+  | { readonly type: 'CatchUpDue'; readonly brokers: readonly number[] }
+
+export type Fact = Exclude<TraceFact, ReplicaEvent> | ReplicaFact | WireFact | MachineFact | DerivedFact
+
+export type FactType = Fact['type']
+
+type FactsByType = { readonly [Each in Fact as Each['type']]: Each }
+
+export type FactOf<Type extends FactType> = FactsByType[Type]
+
+export type Listeners = { readonly [Type in FactType]?: (fact: FactOf<Type>) => void }

@@ -1,0 +1,264 @@
+/**
+ * The reference model of one cluster: everything that is known about it, derived from facts alone. It is the only writer of that
+ * knowledge, and shares no decision code with the broker. Invariants read it through the type `Model`.
+ */
+
+import type { BrokerEvent } from '../../broker/observe/events.ts'
+import { type Api, apis } from '../../protocol/apis.ts'
+import type { FetchRequest } from '../../protocol/messages/01-fetch.ts'
+import { METADATA_TOPIC_ID, type Uuid } from '../../protocol/uuid.ts'
+import type { Release } from '../../workloads/checker/releases.ts'
+import type { MachineFact, OnWire, TraceFact } from '../facts/facts.ts'
+import {
+  fetched,
+  offsetsListed,
+  type PartitionResponse,
+  produced,
+  recordsDeleted,
+} from '../facts/partition-responses.ts'
+import type { SeenRequest, SeenResponse } from '../facts/wire-tap.ts'
+import { NEVER } from '../loop/event-loop.ts'
+import type { UndisturbedClock } from './clock.ts'
+import { CopiesOnWire } from './copies-on-wire.ts'
+import { FactBus } from './fact-bus.ts'
+import { type Fact, type FactOf, type Listeners, type ReplicaEvent, replicaEvents } from './facts.ts'
+import { ClusterState } from './metadata/cluster-state.ts'
+import { CommittedLog } from './metadata/committed-log.ts'
+import { Settings } from './metadata/settings.ts'
+import { Inspections } from './nodes/inspections.ts'
+import { type Node, type NodeOptions, NodeState } from './nodes/node.ts'
+import { ReplicaTracker } from './nodes/replica-tracker.ts'
+import { DeletionReasons } from './partitions/deletion-reason.ts'
+import { IsrProposals } from './partitions/isr-proposals.ts'
+import { LossWindows } from './partitions/loss-windows.ts'
+import type { PartitionLog } from './partitions/partition-log.ts'
+import { Partitions } from './partitions/partitions.ts'
+import { Releases } from './partitions/releases.ts'
+import { QuorumGhost } from './quorum/quorum-ghost.ts'
+import type { View } from './view.ts'
+
+export interface ModelOptions {
+  readonly nodes: readonly NodeOptions[]
+  /** False for a single node that runs without a quorum of its own on the network. */
+  readonly isCluster: boolean
+  readonly nowUs: () => number
+  readonly clock: UndisturbedClock
+  /** The average latency of the network in one direction. */
+  readonly latencyUs: number
+}
+
+export type Model = View<ModelState>
+
+const TICK_US = 250_000
+const isReplicaEvent: ReadonlySet<string> = new Set(replicaEvents)
+const factTypesOf: ReadonlyMap<Api, { readonly request: string; readonly response: string }> = new Map(
+  Object.entries(apis).map(([key, api]) => {
+    const name = key.charAt(0).toUpperCase() + key.slice(1)
+    return [api, { request: `${name}Request`, response: `${name}Response` }]
+  }),
+)
+
+export class ModelState {
+  readonly isCluster: boolean
+  readonly latencyUs: number
+  readonly clock: View<UndisturbedClock>
+  readonly nodes: readonly Node[]
+  /** The ids of the controllers. */
+  readonly voters: readonly number[]
+  readonly metadataLog = new CommittedLog()
+  /** The state that the committed metadata describes. */
+  readonly metadata = new ClusterState()
+  readonly settings: Settings
+  /** The names of all topics that ever existed, by id. */
+  readonly topicNames = new Map<Uuid, string>()
+  readonly quorum = new QuorumGhost()
+  readonly deletionReasons: DeletionReasons
+  readonly lossWindows: LossWindows
+  readonly isrProposals: IsrProposals
+  readonly requestCopies: CopiesOnWire
+  readonly #options: ModelOptions
+  readonly #bus = new FactBus()
+  readonly #nodes: ReadonlyMap<number, NodeState>
+  readonly #replicas: ReplicaTracker
+  readonly #partitions: Partitions
+  readonly #releases: Releases
+  readonly #inspections: Inspections
+  readonly #responses: FactOf<'ResponseSettled'>[] = []
+  #nextTickUs = 0
+
+  constructor(options: ModelOptions) {
+    const bus = this.#bus
+    this.#options = options
+    this.isCluster = options.isCluster
+    this.latencyUs = options.latencyUs
+    this.clock = options.clock
+    this.settings = new Settings(options.nodes)
+    this.#nodes = new Map(options.nodes.map((node) => [node.id, new NodeState(this, node)]))
+    this.nodes = [...this.#nodes.values()]
+    this.voters = options.nodes.filter(({ roles }) => roles.includes('controller')).map(({ id }) => id)
+    // The parts apply each fact in this order.
+    bus.addPart(this.#nodePart())
+    this.#releases = new Releases(this, bus)
+    this.#releases.addBeforeReplicas()
+    this.#replicas = new ReplicaTracker(this, bus, (topicId, name) => this.#partitions.logOf(topicId, name))
+    this.#partitions = new Partitions(this, bus)
+    this.#releases.addAfterReplicas()
+    this.#inspections = new Inspections(bus)
+    this.deletionReasons = new DeletionReasons(bus)
+    this.lossWindows = new LossWindows(this, bus)
+    this.isrProposals = new IsrProposals(this, bus)
+    this.requestCopies = new CopiesOnWire((node) => this.voters.includes(node))
+    bus.addPart(this.#wirePart())
+    bus.addPart(this.#metadataPart())
+  }
+
+  get nowUs(): number {
+    return this.#options.nowUs()
+  }
+
+  /** The logs of all partitions that ever had a replica, by `PartitionLog.key`. */
+  get logs(): ReadonlyMap<string, PartitionLog> {
+    return this.#partitions.logs
+  }
+
+  /** Whether anything was damaged beyond the durability contract. */
+  get isDamaged(): boolean {
+    return this.nodes.some(({ damage }) => damage.hasOccurred)
+  }
+
+  node(id: number): Node {
+    return this.#nodes.get(id)!
+  }
+
+  /** The log of a partition of the topic that has this name now. */
+  logOf(topic: string, index: number): PartitionLog | undefined {
+    for (const [id, name] of this.metadata.topics) if (name === topic) return this.logs.get(`${id}/${index}`)
+    return undefined
+  }
+
+  /** Everything that the cluster was allowed to give up so far. */
+  releases(): readonly Release[] {
+    return this.#releases.all()
+  }
+
+  listen(listeners: Listeners): void {
+    this.#bus.listen(listeners)
+  }
+
+  apply(fact: MachineFact | FactOf<'ProtocolViolated' | 'CatchUpDue'>): void {
+    this.#bus.emit(fact)
+  }
+
+  applyTrace(node: number, event: BrokerEvent): void {
+    const fact: TraceFact = { ...event, node }
+    if (isReplicaEvent.has(fact.type)) this.#replicas.trace(this.#nodes.get(node)!, fact as ReplicaEvent)
+    else this.#bus.emit(fact as Fact)
+  }
+
+  applyRequest(request: SeenRequest): void {
+    this.#emitMessage('Request', factTypesOf.get(request.api)!.request, request, request.body)
+  }
+
+  applyResponse({ request, body }: SeenResponse): void {
+    this.#emitMessage('Response', factTypesOf.get(request.api)!.response, request, body)
+  }
+
+  /** Compares everything on a node's disk with the model. */
+  applyInspection(node: number): void {
+    this.#inspections.inspectAll(this.node(node))
+  }
+
+  /** Must be called after each event of the simulation. */
+  applyEventEnd(): void {
+    this.#inspections.afterEvent()
+    if (this.#responses.length > 0) for (const response of this.#responses.splice(0)) this.#bus.emit(response)
+    this.#partitions.afterEvent()
+    if (this.nowUs < this.#nextTickUs) return
+    this.#nextTickUs = this.nowUs + TICK_US
+    this.#bus.emit({ type: 'Tick' })
+    for (const { id, isServing } of this.nodes) if (isServing) this.#bus.emit({ type: 'NodeTick', node: id })
+  }
+
+  #emitMessage(general: string, specific: string, request: SeenRequest, body: unknown): void {
+    const [node, isFromClient] = [request.server, !this.#nodes.has(request.client)]
+    this.#bus.emit({ type: general, node, request, isFromClient, body } as Fact)
+    this.#bus.emit({ type: specific, node, request, isFromClient, body } as Fact)
+  }
+
+  #nodePart(): Listeners {
+    const { clock } = this.#options
+    const at = ({ node }: { readonly node: number }): NodeState => this.#nodes.get(node)!
+    return {
+      BrokerStarting: (fact) => at(fact).applyStart(),
+      BrokerStopping: (fact) => Object.assign(at(fact), { isServing: false }),
+      ProcessReady: (fact) => {
+        this.#replicas.ready(at(fact))
+        this.applyInspection(fact.node)
+        Object.assign(at(fact), { isServing: true, lastEnd: 'none' })
+        clock.apply({ node: fact.node, resource: 'process', untilUs: this.nowUs, isLifted: true })
+      },
+      ProcessEnded: (fact) => {
+        at(fact).applyEnd(fact.how)
+        clock.apply({ node: fact.node, resource: 'process', untilUs: NEVER })
+      },
+      DiskReplaced: (fact) => {
+        at(fact).lastEnd = 'none'
+        if (!fact.isCovered) at(fact).damage.applyWipe()
+      },
+      FileCorrupted: (fact) => at(fact).damage.applyCorruption(fact.path),
+      MetadataCommitted: (fact) => Object.assign(at(fact), { deliveredEnd: fact.endOffset }),
+      SnapshotLoaded: (fact) => Object.assign(at(fact), { deliveredEnd: fact.endOffset }),
+      ImageApplied: (fact) => at(fact).applyImage(fact.endOffset),
+      NodeTick: (fact) => at(fact).applyTick(),
+    }
+  }
+
+  #wirePart(): Listeners {
+    const split =
+      <Response extends OnWire>(partitionsOf: (fact: Response) => readonly PartitionResponse[]) =>
+      (fact: Response): void => {
+        if (!fact.isFromClient) return
+        for (const response of partitionsOf(fact)) this.#replicas.respond(this.#nodes.get(fact.node)!, fact, response)
+      }
+    return {
+      ProduceResponse: split(produced),
+      FetchResponse: split(fetched),
+      ListOffsetsResponse: split(offsetsListed),
+      DeleteRecordsResponse: split(recordsDeleted),
+      Request: ({ request }) => this.requestCopies.onRequest(request),
+      Response: (fact) => {
+        const { api, body } = fact.request
+        this.requestCopies.onResponse(fact.request, this.nowUs)
+        const isOfRecords = api === apis.fetch && (body as FetchRequest).topics[0]?.topicId !== METADATA_TOPIC_ID
+        if (api !== apis.produce && !isOfRecords) this.#responses.push({ ...fact, type: 'ResponseSettled' })
+      },
+      ProcessEnded: ({ node }) => this.requestCopies.onLifeEnded(node, this.nowUs),
+    }
+  }
+
+  #metadataPart(): Listeners {
+    const observe = (fact: TraceFact) => this.quorum.observe(fact.node, fact)
+    return {
+      ImageApplied: observe,
+      SnapshotLoaded: observe,
+      VotePersisted: observe,
+      QuorumRoleChanged: observe,
+      BrokerStarting: (fact) => {
+        observe(fact)
+        this.metadataLog.begin(fact.node)
+      },
+      DiskReplaced: ({ node }) => this.voters.includes(node) || this.quorum.forgetVote(node),
+      MetadataCommitted: (fact) => {
+        const { node, endOffset } = fact
+        observe(fact)
+        for (const batch of this.metadataLog.learn(node, this.node(node).metadataLog.batches, endOffset)) {
+          const records = this.metadata.apply(batch)
+          this.settings.apply(records, batch.header.lastOffset + 1)
+          for (const record of records)
+            if (record.type === 'TopicRecord') this.topicNames.set(record.topicId, record.name)
+          this.#bus.emit({ type: 'MetadataBatchCommitted', node, batch, records })
+        }
+      },
+    }
+  }
+}

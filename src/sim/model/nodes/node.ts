@@ -1,0 +1,134 @@
+/** One node of the cluster: its process, its replicas, its view of the settings, and how long its work may take. */
+
+import type { BrokerSettingName } from '../../../broker/config/broker-setting-table.ts'
+import type { LogConfig } from '../../../broker/config/topic-settings.ts'
+import { METADATA_DIRECTORY } from '../../../broker/log/directory/log-directory.ts'
+import { DiskView, type ViewedDisk } from '../../facts/disk-view.ts'
+import type { ProcessEnd } from '../../facts/facts.ts'
+import type { Resource } from '../../loop/disturbance.ts'
+import type { Model } from '../model.ts'
+import type { View } from '../view.ts'
+import { Damage } from './damage.ts'
+import { type Replica, ReplicaState } from './replica.ts'
+
+export interface NodeOptions {
+  readonly id: number
+  readonly roles: readonly ('broker' | 'controller')[]
+  /** The static settings. */
+  readonly settings: Readonly<Record<string, string>>
+  readonly disk: ViewedDisk
+  /** The average duration of a sync. */
+  readonly syncUs: number
+  readonly timersLateUs: number
+  /** The node's wall clock when the current event began, and now. They differ if a write has stalled the process. */
+  readonly wallAtEventMs: () => number
+  readonly wallMs: () => number
+}
+
+export type Node = View<NodeState>
+
+export class NodeState {
+  readonly id: number
+  readonly options: NodeOptions
+  readonly damage = new Damage()
+  /** By the name of their directory. */
+  readonly replicas = new Map<string, ReplicaState>()
+  /** The last replica of each name that the node has removed. Its files may still be there. */
+  readonly removed = new Map<string, ReplicaState>()
+  /** Counts the processes, from 1. */
+  incarnation = 0
+  /** The broker is ready and not stopping. */
+  isServing = false
+  /** The worst way in which a process has ended since the broker was last ready. */
+  lastEnd: ProcessEnd | 'none' = 'none'
+  /** The time of the power loss or failed sync, if `lastEnd` is one. */
+  lastLossUs = 0
+  /** The node's image holds the metadata below this offset, and it has received the metadata below `deliveredEnd`. */
+  imageEnd = 0
+  deliveredEnd = 0
+  /** What a few reads and late timers may take. */
+  readonly momentUs: number
+  /** What some dozen consecutive syncs may take. */
+  readonly slackUs: number
+  readonly #model: Model
+  /** The ends of the earlier images that work in progress may be using, and when each was replaced. */
+  #earlierImages: { readonly endOffset: number; readonly untilUs: number }[] = []
+
+  constructor(model: Model, options: NodeOptions) {
+    this.#model = model
+    this.id = options.id
+    this.options = options
+    this.momentUs = 15_000 + 5 * options.timersLateUs
+    this.slackUs = 1_000_000 + 60 * options.syncUs + 5 * options.timersLateUs
+  }
+
+  get isInCluster(): boolean {
+    return this.#model.isCluster
+  }
+
+  /** For messages: `node 2`, or `the broker` if there is only one. */
+  get name(): string {
+    return this.isInCluster ? `node ${this.id}` : 'the broker'
+  }
+
+  get wallMs(): number {
+    return this.options.wallMs()
+  }
+
+  /** The node's copy of the metadata log. */
+  get metadataLog(): Replica {
+    return this.replicas.get(METADATA_DIRECTORY) ?? new ReplicaState(this, METADATA_DIRECTORY, 0)
+  }
+
+  /** The files as they are now. Each call lists the directories again. */
+  disk(): DiskView {
+    return new DiskView(this.options.disk)
+  }
+
+  /** See `UndisturbedClock.quietSinceUs`. */
+  quietSinceUs(needs?: readonly Resource[]): number {
+    return this.#model.clock.quietSinceUs(this.id, needs)
+  }
+
+  /** A numeric broker setting in the node's image. */
+  setting(name: BrokerSettingName): number {
+    return Number(this.#model.settings.brokerValue(this.id, name, this.imageEnd))
+  }
+
+  /**
+   * The configurations of a replica, oldest first: the one in the image and those that the node is applying, also the recently
+   * replaced ones, or all that its topic ever had.
+   */
+  logConfigs({ topicId }: Replica, period: 'current' | 'recent' | 'all'): readonly LogConfig[] {
+    const { settings } = this.#model
+    if (period === 'all') return settings.logConfigs(this.id, topicId, 0, Infinity)
+    const from = period === 'recent' ? (this.#earlierImages[0]?.endOffset ?? this.imageEnd) : this.imageEnd
+    return settings.logConfigs(this.id, topicId, from, Math.max(this.deliveredEnd, this.imageEnd))
+  }
+
+  applyStart(): void {
+    this.incarnation++
+    this.imageEnd = this.deliveredEnd = 0
+    for (const replica of this.replicas.values()) replica.role = 'none'
+  }
+
+  /** A power loss also takes what an earlier kill had left in the page cache. */
+  applyEnd(how: ProcessEnd): void {
+    const isWorse = how === 'power-loss' || (how === 'failed-sync' && this.lastEnd !== 'power-loss')
+    if (isWorse || this.lastEnd === 'none' || this.lastEnd === 'clean') this.lastEnd = how
+    if (isWorse) this.lastLossUs = this.#model.nowUs
+    this.isServing = false
+    this.#earlierImages = []
+  }
+
+  applyImage(endOffset: number): void {
+    if (this.isServing) this.#earlierImages.push({ endOffset: this.imageEnd, untilUs: this.#model.nowUs })
+    this.imageEnd = endOffset
+  }
+
+  applyTick(): void {
+    const overUs = this.#model.nowUs - this.slackUs
+    if (this.quietSinceUs() < overUs)
+      this.#earlierImages = this.#earlierImages.filter(({ untilUs }) => untilUs > overUs)
+  }
+}

@@ -1,0 +1,159 @@
+/**
+ * Decides which replica a trace event or a response belongs to, and applies the facts about replicas. A directory name is not an
+ * identity: a topic can be created again, and a replica can move away and back.
+ */
+
+import { errorCode } from '../../../protocol/errors.ts'
+import { batchBytes, batchLastOffset } from '../../../protocol/record-batch.ts'
+import { type Uuid, ZERO_UUID } from '../../../protocol/uuid.ts'
+import { copyBatch } from '../../facts/batch.ts'
+import type { OnWire } from '../../facts/facts.ts'
+import { readBatches, topicIdOn } from '../../facts/log-files.ts'
+import type { PartitionResponse } from '../../facts/partition-responses.ts'
+import type { FactBus } from '../fact-bus.ts'
+import type { AtReplica, Fact, Listeners, ReplicaEvent } from '../facts.ts'
+import type { Model } from '../model.ts'
+import type { PartitionLog } from '../partitions/partition-log.ts'
+import type { NodeState } from './node.ts'
+import { ReplicaState } from './replica.ts'
+
+export class ReplicaTracker {
+  readonly #model: Model
+  readonly #bus: FactBus
+  readonly #logOf: (topicId: Uuid, name: string) => PartitionLog
+  /** The replicas of earlier processes that the current process of their node has not loaded yet. */
+  readonly #awaited = new Set<ReplicaState>()
+
+  constructor(model: Model, bus: FactBus, logOf: (topicId: Uuid, name: string) => PartitionLog) {
+    this.#model = model
+    this.#bus = bus
+    this.#logOf = logOf
+    bus.addPart(this.#part())
+  }
+
+  /** Emits the event as a fact about its replica. */
+  trace(node: NodeState, event: ReplicaEvent): void {
+    const { type, partition: name } = event
+    // A removed log still finishes the work that it had begun.
+    const endsWork = type === 'LogFlushed' || type === 'SegmentsCleaned' || type === 'LogCleaned'
+    if (endsWork && node.removed.has(name) && !node.replicas.has(name)) return
+    let replica = node.replicas.get(name)
+    if (replica === undefined || this.#isOfAnotherLog(replica, event)) replica = this.#create(node, name)
+    const isRemoval = event.type === 'ReplicaRoleChanged' && event.role === 'none'
+    const isInUse = type === 'BatchAppended' || type === 'LogBegunAnew' || type === 'ReplicaRoleChanged'
+    if (isInUse && !isRemoval && this.#awaited.has(replica)) replica = this.#notLoaded(node, replica)
+    if (event.type === 'ReplicaRoleChanged') replica.log ??= this.#logOf(event.topicId, name)
+    const batch = event.type === 'BatchAppended' ? copyBatch(event.batch) : undefined
+    this.#bus.emit(Object.assign(event, { replica, batch }) as Fact)
+    if (isRemoval) this.#remove(node, replica)
+  }
+
+  /** Emits one partition of a response as a fact, unless it may belong to either of two topics with the same name. */
+  respond(node: NodeState, { request }: OnWire, response: PartitionResponse): void {
+    const topicId = response.topicId === ZERO_UUID ? undefined : response.topicId
+    const topic = topicId === undefined ? response.topic : this.#model.topicNames.get(topicId)
+    if (topic === undefined) return
+    const name = `${topic}-${response.index}`
+    const [current, removed] = [node.replicas.get(name), node.removed.get(name)]
+    const known = [current, removed].filter((one) => one !== undefined && (topicId ?? one.topicId) === one.topicId)
+    if (known.length === 2 && current!.createdUs >= request.atUs) return
+    const replica = known[0] ?? new ReplicaState(node, name, 0)
+    this.#bus.emit(Object.assign(response, { node: node.id, replica, request }))
+  }
+
+  /** The broker has loaded all logs that it has. */
+  ready(node: NodeState): void {
+    for (const replica of [...this.#awaited].filter((one) => one.node === node)) {
+      const isKept = replica.log === undefined || (replica.log.isAssignedTo(node.id) && !replica.wasMovedAway)
+      if (isKept) this.#notLoaded(node, replica)
+      else this.#remove(node, replica)
+    }
+  }
+
+  #isOfAnotherLog(replica: ReplicaState, event: ReplicaEvent): boolean {
+    if (replica.topicId === undefined) return false
+    if (event.type === 'ReplicaRoleChanged') return event.topicId !== replica.topicId
+    if (event.type !== 'LogLoaded') return false
+    // A process may have created a new log and crashed before it reported a role.
+    if (replica.wasMovedAway && event.endOffset === 0) return true
+    return (topicIdOn(replica.node.disk(), replica.name) ?? replica.topicId) !== replica.topicId
+  }
+
+  #notLoaded(node: NodeState, replica: ReplicaState): ReplicaState {
+    this.#awaited.delete(replica)
+    if (replica.wasMovedAway) return Object.assign(this.#create(node, replica.name), { log: replica.log })
+    if (replica.endOffset > 0) this.#bus.emit({ type: 'LogMissing', node: node.id, replica })
+    return replica
+  }
+
+  #create(node: NodeState, name: string): ReplicaState {
+    const before = node.replicas.get(name)
+    if (before !== undefined) this.#remove(node, before)
+    const replica = new ReplicaState(node, name, this.#model.nowUs)
+    node.replicas.set(name, replica)
+    return replica
+  }
+
+  #remove(node: NodeState, replica: ReplicaState): void {
+    this.#awaited.delete(replica)
+    node.replicas.delete(replica.name)
+    node.removed.set(replica.name, replica)
+  }
+
+  #part(): Listeners {
+    return {
+      ProcessEnded: ({ node }) => {
+        for (const replica of this.#model.node(node).replicas.values()) this.#awaited.add(replica)
+      },
+      DiskReplaced: ({ node }) => {
+        const { replicas, removed } = this.#model.node(node)
+        for (const replica of replicas.values()) this.#awaited.delete(replica)
+        replicas.clear()
+        removed.clear()
+      },
+      BatchAppended: (fact) => stateOf(fact).applyAppend(fact.batch),
+      BatchRecovered: (fact) => stateOf(fact).applyAppend(fact.batch),
+      LogFlushed: (fact) => stateOf(fact).applyFlush(fact.endOffset),
+      LogTruncated: (fact) => stateOf(fact).applyTruncation(fact.endOffset),
+      LogBegunAnew: (fact) => stateOf(fact).applyRestart(fact.offset),
+      LogMissing: (fact) => stateOf(fact).applyLoad(0, 0),
+      LogLoaded: (fact) => this.#load(stateOf(fact), fact.startOffset, fact.endOffset),
+      ReplicaRoleChanged: (fact) => stateOf(fact).applyRole(fact, this.#model.nowUs),
+      SegmentRolled: (fact) => set(fact, 'activeBase', fact.baseOffset),
+      HighWatermarkMoved: (fact) => set(fact, 'highWatermark', fact.highWatermark),
+      LogStartMoved: (fact) => set(fact, 'startOffset', Math.max(fact.replica.startOffset, fact.startOffset)),
+      Produced: (fact) => {
+        if (fact.errorCode === errorCode.NONE) expose(fact, fact.replica.batchAt(fact.baseOffset)?.header.lastOffset)
+      },
+      Fetched: (fact) => {
+        const { records } = fact
+        for (let at = 0; at < records.length; at += batchBytes(records, at)) expose(fact, batchLastOffset(records, at))
+      },
+    }
+  }
+
+  #load(replica: ReplicaState, startOffset: number, endOffset: number): void {
+    const { node, name, log } = replica
+    const tracedEnd = replica.endOffset
+    this.#awaited.delete(replica)
+    if (log?.isAssignedTo(node.id)) replica.wasMovedAway = false
+    replica.applyLoad(startOffset, endOffset)
+    if (endOffset <= tracedEnd) return
+    for (const bytes of readBatches(node.disk(), name, tracedEnd, endOffset)) {
+      this.#bus.emit({ type: 'BatchRecovered', node: node.id, replica, batch: copyBatch(bytes) })
+    }
+  }
+}
+
+/** Facts carry the read-only view of a replica. Only the model may change it. */
+function stateOf({ replica }: AtReplica): ReplicaState {
+  return replica as ReplicaState
+}
+
+function set(fact: AtReplica, field: 'activeBase' | 'highWatermark' | 'startOffset' | 'exposedEnd', to: number): void {
+  stateOf(fact)[field] = to
+}
+
+function expose(fact: AtReplica, lastOffset = -1): void {
+  set(fact, 'exposedEnd', Math.max(fact.replica.exposedEnd, lastOffset + 1))
+}

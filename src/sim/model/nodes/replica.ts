@@ -1,0 +1,163 @@
+/**
+ * One node's copy of a partition or of the metadata log, according to its trace events. It survives restarts, and ends when the
+ * node removes the log. Batches that retention or compaction has removed stay in the list.
+ */
+
+import type { LogConfig } from '../../../broker/config/topic-settings.ts'
+import { METADATA_DIRECTORY } from '../../../broker/log/directory/log-directory.ts'
+import type { ReplicaRole } from '../../../broker/observe/events.ts'
+import type { Uuid } from '../../../protocol/uuid.ts'
+import { type Batch, batchAt, firstBatchFrom } from '../../facts/batch.ts'
+import type { FactOf } from '../facts.ts'
+import { hasPolicy } from '../metadata/settings.ts'
+import type { PartitionLog } from '../partitions/partition-log.ts'
+import type { View } from '../view.ts'
+import type { Node } from './node.ts'
+import { type Producer, Producers } from './producers.ts'
+
+export type Replica = View<ReplicaState>
+
+export class ReplicaState {
+  readonly node: Node
+  /** The name of its directory: `orders-0`. */
+  readonly name: string
+  readonly createdUs: number
+  /** The partition that it belongs to. Undefined for the metadata log, and until the broker has reported a role. */
+  log: PartitionLog | undefined
+  /** `none` until the current process has reported a role. */
+  role: ReplicaRole = 'none'
+  leaderEpoch = -1
+  leaderEpochSinceUs = 0
+  startOffset = 0
+  endOffset = 0
+  flushedEnd = 0
+  /** Clients have received acknowledgements or records up to this offset. */
+  exposedEnd = 0
+  highWatermark = 0
+  /** The base offset of the active segment, or 0 if that is unknown. */
+  activeBase = 0
+  /** The offset at which the log was last emptied and restarted. The broker has never seen the batches below it. */
+  restartOffset = 0
+  /** The log was truncated or restarted, and nothing has been appended since. */
+  isTruncated = false
+  /** The metadata took the replica from this node, which may have removed the log even if it has the replica again. */
+  wasMovedAway = false
+  /** The leader-epoch checkpoint on the disk was written when the log started at this offset or above. */
+  checkpointedStart = 0
+  /** The epochs in which this replica was the leader, or of which a crash took batches. They may have no batches. */
+  readonly epochsLed = new Set<number>()
+  readonly epochsLost = new Set<number>()
+  readonly #batches: Batch[] = []
+  readonly #producers = new Producers()
+  #startAtLastFlush = 0
+
+  constructor(node: Node, name: string, createdUs: number) {
+    this.node = node
+    this.name = name
+    this.createdUs = createdUs
+  }
+
+  get topicId(): Uuid | undefined {
+    return this.log?.topicId
+  }
+
+  get isMetadata(): boolean {
+    return this.name === METADATA_DIRECTORY
+  }
+
+  get batches(): readonly Batch[] {
+    return this.#batches
+  }
+
+  get producers(): ReadonlyMap<number, Producer> {
+    return this.#producers
+  }
+
+  /** The configuration in the node's image. */
+  get config(): LogConfig {
+    return this.node.logConfigs(this, 'current')[0]!
+  }
+
+  /** The configurations that work in progress may be using. There are several shortly after a change. */
+  get recentConfigs(): readonly LogConfig[] {
+    return this.node.logConfigs(this, 'recent')
+  }
+
+  /** Whether it has always exposed only flushed records. */
+  get flushesFirst(): boolean {
+    return this.isMetadata || this.node.logConfigs(this, 'all').every(({ flushMessages }) => flushMessages === 1)
+  }
+
+  /** Whether compaction has ever been enabled. */
+  get mayBeCompacted(): boolean {
+    return !this.isMetadata && this.node.logConfigs(this, 'all').some((config) => hasPolicy(config, 'compact'))
+  }
+
+  /** The end offset that the log must still have after the node's last crash or shutdown. */
+  get durableEnd(): number {
+    if (this.node.lastEnd !== 'power-loss' && this.node.lastEnd !== 'failed-sync') return this.endOffset
+    return this.flushesFirst ? Math.max(this.flushedEnd, this.exposedEnd) : this.flushedEnd
+  }
+
+  batchAt(offset: number): Batch | undefined {
+    return batchAt(this.#batches, offset)
+  }
+
+  /** The batches from the one that holds the offset. */
+  batchesFrom(offset: number): readonly Batch[] {
+    return this.#batches.slice(firstBatchFrom(this.#batches, offset))
+  }
+
+  applyAppend(batch: Batch): void {
+    this.#batches.push(batch)
+    this.#producers.add(batch.header)
+    this.endOffset = Math.max(this.endOffset, batch.header.lastOffset + 1)
+    this.isTruncated = false
+  }
+
+  applyFlush(endOffset: number): void {
+    this.flushedEnd = Math.max(this.flushedEnd, endOffset)
+    // The flush may have begun before the start offset moved, so only the next one must have written it.
+    this.checkpointedStart = this.#startAtLastFlush
+    this.#startAtLastFlush = this.startOffset
+  }
+
+  applyRole({ role, leaderEpoch, highWatermark }: FactOf<'ReplicaRoleChanged'>, nowUs: number): void {
+    if (leaderEpoch !== this.leaderEpoch) this.leaderEpochSinceUs = nowUs
+    Object.assign(this, { role, leaderEpoch, highWatermark })
+    if (role === 'leader') this.epochsLed.add(leaderEpoch)
+  }
+
+  applyTruncation(endOffset: number): void {
+    if (endOffset > this.endOffset) this.startOffset = endOffset
+    if (endOffset <= this.activeBase) this.activeBase = 0
+    this.flushedEnd = Math.min(this.flushedEnd, endOffset)
+    this.isTruncated = true
+    this.#cut(endOffset)
+  }
+
+  applyRestart(offset: number): void {
+    this.#batches.length = 0
+    this.startOffset = this.flushedEnd = this.activeBase = this.restartOffset = offset
+    this.checkpointedStart = this.#startAtLastFlush = 0
+    this.isTruncated = true
+    this.#cut(offset)
+  }
+
+  applyLoad(startOffset: number, endOffset: number): void {
+    for (const { header } of this.batchesFrom(endOffset)) this.epochsLost.add(header.leaderEpoch)
+    this.startOffset = this.checkpointedStart = this.#startAtLastFlush = startOffset
+    this.flushedEnd = endOffset
+    this.activeBase = 0
+    // No event reports the initial high watermark of a log without other replicas.
+    this.highWatermark = this.isMetadata && this.node.isInCluster ? 0 : endOffset
+    this.#cut(endOffset)
+  }
+
+  #cut(endOffset: number): void {
+    this.#batches.length = firstBatchFrom(this.#batches, endOffset)
+    this.#producers.rebuild(this.#batches, this.startOffset)
+    this.endOffset = endOffset
+    this.exposedEnd = Math.min(this.exposedEnd, endOffset)
+  }
+}

@@ -1,0 +1,54 @@
+/** Decides why a replica may move its log start offset. Sources: Kafka's `deleteOldSegments`; KIP-107. */
+
+import type { LogConfig } from '../../../broker/config/topic-settings.ts'
+import type { Deletion } from '../../../workloads/checker/releases.ts'
+import type { SeenRequest } from '../../facts/wire-tap.ts'
+import type { FactBus } from '../fact-bus.ts'
+import { hasPolicy } from '../metadata/settings.ts'
+import type { Replica } from '../nodes/replica.ts'
+
+export class DeletionReasons {
+  /** What DeleteRecords requests without a successful response ask for, by node and directory. They may still arrive. */
+  readonly #requested = new Map<string, Map<SeenRequest, number>>()
+
+  constructor(bus: FactBus) {
+    bus.addPart({
+      DeleteRecordsRequest: ({ node, request, body }) => {
+        for (const { name, partitions } of body.topics) {
+          for (const { partitionIndex, offset } of partitions) {
+            const key = `${node}/${name}-${partitionIndex}`
+            // A negative offset stands for the high watermark.
+            this.#requested.set(
+              key,
+              (this.#requested.get(key) ?? new Map()).set(request, offset < 0 ? Infinity : offset),
+            )
+          }
+        }
+      },
+      RecordsDeleted: ({ node, replica, request, errorCode }) => {
+        if (errorCode === 0) this.#requested.get(`${node}/${replica.name}`)?.delete(request)
+      },
+    })
+  }
+
+  /** Returns undefined if the replica must keep some of the records below `startOffset`. */
+  of(replica: Replica, startOffset: number): Deletion['reason'] | undefined {
+    const requested = this.#requested.get(`${replica.node.id}/${replica.name}`)?.values() ?? []
+    if (startOffset <= Math.max(-1, ...requested)) return 'delete-records'
+    return replica.recentConfigs.some((config) => isExpired(replica, startOffset, config)) ? 'retention' : undefined
+  }
+}
+
+/** Each batch that goes is older than `retention.ms`, or has at least `retention.bytes` after it. */
+function isExpired(replica: Replica, startOffset: number, config: LogConfig): boolean {
+  const { retentionMs, retentionBytes } = hasPolicy(config, 'delete') ? config : { retentionMs: -1, retentionBytes: -1 }
+  const expiredBelowMs = retentionMs < 0 ? -Infinity : replica.node.wallMs - retentionMs
+  const batches = replica.batchesFrom(Math.max(replica.startOffset, replica.log?.startOffset ?? 0))
+  const young = batches.findLastIndex(
+    ({ header }) => header.baseOffset < startOffset && header.maxTimestamp >= expiredBelowMs,
+  )
+  if (young < 0) return true
+  return (
+    retentionBytes >= 0 && batches.slice(young + 1).reduce((sum, { bytes }) => sum + bytes.length, 0) >= retentionBytes
+  )
+}

@@ -1,0 +1,136 @@
+/**
+ * The reference log of one partition, which all its replicas must match.
+ *
+ * A record is committed once a leader's high watermark covers it. From then on it never changes, and it disappears only by a
+ * release (`releases.ts`). Whether a leader was right to commit it is for the invariants to say. Source: KIP-101.
+ */
+
+import type { Uuid } from '../../../protocol/uuid.ts'
+import type { Release } from '../../../workloads/checker/releases.ts'
+import { type Batch, batchAt, firstBatchFrom, sameBatch } from '../../facts/batch.ts'
+import type { CommittedPartition } from '../metadata/cluster-state.ts'
+import type { Model } from '../model.ts'
+import type { Replica } from '../nodes/replica.ts'
+import type { View } from '../view.ts'
+
+export type PartitionLog = View<PartitionLogState>
+
+export class PartitionLogState {
+  readonly topicId: Uuid
+  readonly index: number
+  /** The key of the partition in the committed metadata: the topic id, a slash and the index. */
+  readonly key: string
+  /** The name of its directories: `orders-0`. */
+  readonly name: string
+  /** The highest log start offset of any replica. */
+  startOffset = 0
+  /** The highest high watermark of any leader. */
+  endOffset = 0
+  /** How often a power loss has taken committed records from the only replica. */
+  cuts = 0
+  /** In the order of their times. */
+  readonly releases: Release[] = []
+  readonly #model: Model
+  readonly #batches: Batch[] = []
+  /** The records below `endOffset` were committed by a leader of `epoch` or of an earlier one. */
+  readonly #epochEnds: { readonly epoch: number; endOffset: number }[] = []
+  readonly #epochStarts: { readonly epoch: number; readonly atUs: number }[] = []
+
+  constructor(model: Model, topicId: Uuid, name: string) {
+    this.#model = model
+    this.topicId = topicId
+    this.name = name
+    this.index = Number(name.slice(name.lastIndexOf('-') + 1))
+    this.key = `${topicId}/${this.index}`
+  }
+
+  /** The partition in the committed metadata, or undefined if its topic was deleted. */
+  get partition(): CommittedPartition | undefined {
+    return this.#model.metadata.partitions.get(this.key)
+  }
+
+  /** The copies that the nodes have, whether or not the metadata still assigns them. */
+  get replicas(): readonly Replica[] {
+    return this.#model.nodes.map(({ id }) => this.replicaAt(id)).filter((replica) => replica !== undefined)
+  }
+
+  /** The lowest `min.insync.replicas` that a node may be applying, limited to the replication factor. */
+  get minInSync(): number {
+    const values = this.replicas.flatMap(({ recentConfigs }) => recentConfigs.map((one) => one.minInsyncReplicas))
+    return Math.min(this.replicationFactor, ...values)
+  }
+
+  /** Replicas that a reassignment is adding do not count yet. */
+  get replicationFactor(): number {
+    const { partition } = this
+    return partition === undefined ? 1 : Math.max(1, partition.replicas.length - partition.adding.length)
+  }
+
+  replicaAt(node: number): Replica | undefined {
+    const replica = this.#model.node(node).replicas.get(this.name)
+    return replica?.log === this ? replica : undefined
+  }
+
+  isAssignedTo(node: number): boolean {
+    return this.partition?.replicas.includes(node) === true
+  }
+
+  /** The committed batch that holds the offset, even if it has been released since. */
+  batchAt(offset: number): Batch | undefined {
+    return batchAt(this.#batches, offset)
+  }
+
+  /** The committed batches from the one that holds the offset. */
+  batchesFrom(offset: number): readonly Batch[] {
+    return this.#batches.slice(firstBatchFrom(this.#batches, offset))
+  }
+
+  /** The end of what the leaders of earlier epochs have committed. */
+  committedBefore(epoch: number): number {
+    return this.#epochEnds.findLast((end) => end.epoch < epoch)?.endOffset ?? 0
+  }
+
+  /** When a later epoch was first committed, or now if none has been. */
+  epochEndedUs(epoch: number): number {
+    return this.#epochStarts.find((start) => start.epoch > epoch)?.atUs ?? this.#model.nowUs
+  }
+
+  /** Whether this batch is the committed one at its offset. */
+  holds({ header, bytes }: Batch): boolean {
+    const committed = this.batchAt(header.baseOffset)
+    return committed !== undefined && sameBatch(committed.bytes, bytes)
+  }
+
+  /** The fate of a batch that a replica holds. Compaction releases single records, so it does not count here. */
+  fateOf(batch: Batch): 'pending' | 'committed' | Release {
+    const { lastOffset } = batch.header
+    const isGone = ({ reason, fromOffset, endOffset }: Release): boolean =>
+      (reason === 'retention' || reason === 'delete-records' || reason === 'topic-deleted' || reason === 'damage') &&
+      fromOffset <= lastOffset &&
+      lastOffset < endOffset
+    return this.releases.find(isGone) ?? (this.holds(batch) ? 'committed' : 'pending')
+  }
+
+  applyEpoch(epoch: number): void {
+    if (epoch !== this.#epochStarts.at(-1)?.epoch) this.#epochStarts.push({ epoch, atUs: this.#model.nowUs })
+  }
+
+  /** Commits what the leader has below its high watermark. */
+  applyCommit({ batches, leaderEpoch: epoch, highWatermark }: Replica): void {
+    const [from, to] = [firstBatchFrom(batches, this.endOffset), firstBatchFrom(batches, highWatermark)]
+    for (let at = from; at < to; at++) this.#batches.push(batches[at]!)
+    this.endOffset = highWatermark
+    const latest = this.#epochEnds.at(-1)
+    if (latest !== undefined && latest.epoch >= epoch) latest.endOffset = highWatermark
+    else this.#epochEnds.push({ epoch, endOffset: highWatermark })
+  }
+
+  /** The only replica has lost its records from `endOffset` on, so their offsets will be used again. */
+  applyCut(endOffset: number): void {
+    if (endOffset >= this.endOffset) return
+    this.cuts += 1
+    this.#batches.length = firstBatchFrom(this.#batches, endOffset)
+    this.endOffset = endOffset
+    for (const end of this.#epochEnds) end.endOffset = Math.min(end.endOffset, endOffset)
+  }
+}

@@ -1,0 +1,181 @@
+/**
+ * Records every release in the log of its partition: the one place that decides what a partition may give up. The reasons are
+ * defined in `workloads/checker/releases.ts`.
+ */
+
+import { errorCode } from '../../../protocol/errors.ts'
+import { BATCH_HEADER_BYTES } from '../../../protocol/record-batch.ts'
+import { decompressBatch } from '../../../protocol/record-batch-compression.ts'
+import { decodeRecords } from '../../../protocol/records.ts'
+import { decodeContent } from '../../../workloads/actor/record-content.ts'
+import { type Release, releasedBy } from '../../../workloads/checker/releases.ts'
+import type { Value } from '../../../workloads/history/operation.ts'
+import { CompressionError } from '../../../world/codecs.ts'
+import { simCodecs } from '../../devices/sim-codecs.ts'
+import { type Batch, sameBytes } from '../../facts/batch.ts'
+import { NEVER } from '../../loop/event-loop.ts'
+import type { FactBus } from '../fact-bus.ts'
+import type { AtReplica, FactOf } from '../facts.ts'
+import type { Model } from '../model.ts'
+import type { Replica } from '../nodes/replica.ts'
+import { missedDeletions } from './missed-deletions.ts'
+import type { PartitionLog, PartitionLogState } from './partition-log.ts'
+
+const ACKS_LEADER = 1
+
+export class Releases {
+  readonly #model: Model
+  readonly #bus: FactBus
+  /** Batches of replicated partitions that were acknowledged with acks=1 and are not committed yet. */
+  readonly #acknowledged = new Map<PartitionLog, Batch[]>()
+  /** For each log with a replica out of sync, the end of the committed metadata when that began. */
+  readonly #outOfSyncSince = new Map<PartitionLog, number>()
+
+  constructor(model: Model, bus: FactBus) {
+    this.#model = model
+    this.#bus = bus
+  }
+
+  /** Adds what must see a replica before it changes. */
+  addBeforeReplicas(): void {
+    this.#bus.addPart({
+      LogStartMoved: (fact) => this.#delete(fact),
+      LogLoaded: ({ replica, endOffset }) => this.#lose(replica, endOffset),
+      LogMissing: ({ replica }) => this.#lose(replica, 0),
+    })
+  }
+
+  addAfterReplicas(): void {
+    const served = ({ replica: { log } }: AtReplica) => log && this.#noteServed(log)
+    this.#bus.addPart({
+      LogStartMoved: served,
+      ReplicaRoleChanged: served,
+      BrokerStarting: ({ node }) => {
+        for (const replica of this.#model.node(node).replicas.values()) served({ node, replica })
+      },
+      CleaningBegun: (fact) => this.#compact(fact),
+      BatchAppended: (fact) => (fact.replica.role === 'leader' ? this.#noteStoredAgain(fact) : this.#noteMissed(fact)),
+      Produced: (fact) => this.#noteAcknowledged(fact),
+      PartitionSettled: ({ log, partition: { replicas, isr } }) => {
+        if (replicas.every((id) => isr.includes(id))) this.#outOfSyncSince.delete(log)
+        else if (!this.#outOfSyncSince.has(log)) this.#outOfSyncSince.set(log, this.#model.metadata.endOffset)
+      },
+      MetadataBatchCommitted: ({ records }) => {
+        for (const record of records) {
+          if (record.type !== 'RemoveTopicRecord') continue
+          const logs = [...this.#model.logs.values()].filter(({ topicId }) => topicId === record.topicId)
+          for (const log of logs) log.releases.push({ reason: 'topic-deleted', ...this.#range(log, 0, Infinity) })
+        }
+      },
+      FileCorrupted: ({ node }) => {
+        const { damage, replicas } = this.#model.node(node)
+        for (const { name, log } of replicas.values()) {
+          if (damage.affects(name)) log?.releases.push({ reason: 'damage', ...this.#range(log, 0, log.endOffset) })
+        }
+      },
+    })
+  }
+
+  /** All releases so far, in the order of their times. */
+  all(): readonly Release[] {
+    const releases = [...this.#model.logs.values()].flatMap((log) => [...log.releases, ...this.#failovers(log)])
+    return releases.sort((one, other) => one.atTimeUs - other.atTimeUs)
+  }
+
+  #range({ name: key, topicId }: PartitionLog, fromOffset: number, endOffset: number, atTimeUs = this.#model.nowUs) {
+    return { key, topicId, fromOffset, endOffset, atTimeUs }
+  }
+
+  #delete({ replica, startOffset }: FactOf<'LogStartMoved'>): void {
+    const log = replica.log as PartitionLogState | undefined
+    if (log === undefined || startOffset <= log.startOffset) return
+    const reason = this.#model.deletionReasons.of(replica, startOffset)
+    const range = this.#range(log, log.startOffset, startOffset)
+    if (reason !== undefined) log.releases.push({ reason, ...range, servedDuring: [], storedAgain: [] })
+    log.startOffset = startOffset
+  }
+
+  /** Opens or closes the periods in which a leader, even a deposed one, serves records that another replica has deleted. */
+  #noteServed(log: PartitionLog): void {
+    const starts = log.replicas.filter(({ role }) => role === 'leader').map(({ startOffset }) => startOffset)
+    const fromOffset = Math.min(...starts)
+    const { nowUs } = this.#model
+    for (const { endOffset, servedDuring } of releasedBy(log.releases, 'retention', 'delete-records')) {
+      const open = servedDuring.at(-1)?.untilUs === NEVER ? servedDuring.at(-1) : undefined
+      if (open?.fromOffset === fromOffset) continue
+      if (open !== undefined) open.untilUs = nowUs
+      if (fromOffset < endOffset) servedDuring.push({ fromOffset, fromUs: nowUs, untilUs: NEVER })
+    }
+  }
+
+  /** A replicated partition loses nothing, because the loss budget leaves a complete replica. */
+  #lose({ log, node, endOffset: before }: Replica, endOffset: number): void {
+    if (log === undefined || endOffset >= before || log.replicationFactor > 1) return
+    log.releases.push({ reason: 'power-loss', ...this.#range(log, endOffset, before, node.lastLossUs) })
+    ;(log as PartitionLogState).applyCut(endOffset)
+  }
+
+  /** Source: `docs/decisions/0022-tombstones-wait-for-replicas.md`. */
+  #compact({ replica: { log, node }, endOffset }: FactOf<'CleaningBegun'>): void {
+    if (log === undefined) return
+    const includesDeletions = node.imageEnd < (this.#outOfSyncSince.get(log) ?? Infinity)
+    log.releases.push({ reason: 'compaction', ...this.#range(log, 0, endOffset), includesDeletions, missed: [] })
+  }
+
+  #noteMissed({ node, replica }: AtReplica): void {
+    const { log } = replica
+    if (log === undefined) return
+    for (const missed of missedDeletions(log, replica)) {
+      const { offset, keptOffset } = missed
+      const keptValue = valuesOf(replica.batchAt(keptOffset)!).get(keptOffset)
+      const cleanings = releasedBy(log.releases, 'compaction')
+      cleanings.find((one) => one.includesDeletions && offset < one.endOffset)?.missed.push({ offset, keptValue })
+      this.#bus.emit({ type: 'DeletionMissed', node, replica, ...missed })
+    }
+  }
+
+  /** Only the leader that appends the retry counts, and only if it restarted its log above the first copy. */
+  #noteStoredAgain({ replica: { log, restartOffset }, batch }: FactOf<'BatchAppended'>): void {
+    const { producerId, isControl, baseOffset: secondOffset, recordCount } = batch.header
+    if (log === undefined || restartOffset === 0 || producerId < 0 || isControl) return
+    const isFirstCopy = ({ header, bytes }: Batch): boolean =>
+      header.lastOffset < restartOffset &&
+      header.producerId === producerId &&
+      sameBytes(bytes.subarray(BATCH_HEADER_BYTES), batch.bytes.subarray(BATCH_HEADER_BYTES))
+    const first = log.batchesFrom(0).find(isFirstCopy)
+    const fate = first && log.fateOf(first)
+    if (typeof fate !== 'object' || !('storedAgain' in fate)) return
+    fate.storedAgain.push({ firstOffset: first!.header.baseOffset, secondOffset, recordCount })
+  }
+
+  #noteAcknowledged({ replica, acks, errorCode: code, baseOffset }: FactOf<'Produced'>): void {
+    const { log } = replica
+    if (acks !== ACKS_LEADER || code !== errorCode.NONE || (log?.partition?.replicas.length ?? 1) === 1) return
+    const batch = replica.batchAt(baseOffset)
+    const pending = (this.#acknowledged.get(log!) ?? []).filter((one) => !log!.holds(one))
+    if (batch !== undefined) this.#acknowledged.set(log!, [...pending, batch])
+  }
+
+  /** A deposed leader may acknowledge after its successor was elected, so this is decided when the list is read. */
+  #failovers(log: PartitionLog): readonly Release[] {
+    const epoch = log.partition?.leaderEpoch ?? Infinity
+    const lost = (this.#acknowledged.get(log) ?? []).filter((one) => one.header.leaderEpoch < epoch && !log.holds(one))
+    return lost.map((batch) => {
+      const { baseOffset, lastOffset, leaderEpoch } = batch.header
+      const range = this.#range(log, baseOffset, lastOffset + 1, log.epochEndedUs(leaderEpoch))
+      return { reason: 'failover', ...range, values: [...valuesOf(batch).values()] }
+    })
+  }
+}
+
+/** The values by which a history knows the records of a batch, by offset. */
+function valuesOf({ header: { timestampType }, bytes }: Batch): ReadonlyMap<number, Value> {
+  const plain = decompressBatch(bytes, 0, simCodecs)
+  const records = plain instanceof CompressionError ? [] : decodeRecords(plain, 0)
+  return new Map(
+    records.map(({ offset, key, value, timestamp }) => [
+      offset,
+      decodeContent({ key, value, timestampMs: timestamp, timestampType }),
+    ]),
+  )
+}

@@ -1,0 +1,65 @@
+/**
+ * A release says that a cluster was allowed to give up some records, why, and when. The list of reasons is closed. A history does
+ * not show releases, so the simulator's model passes them in; without them, the checker expects every record to stay.
+ */
+
+import type { Key, Value } from '../history/operation.ts'
+import type { LostSuffix } from './lost-suffix.ts'
+
+/** The records `[fromOffset, endOffset)` of a partition, and the time on the history's clock. */
+interface Released {
+  readonly key: Key
+  readonly topicId?: string
+  readonly fromOffset: number
+  readonly endOffset: number
+  readonly atTimeUs: number
+}
+
+/** The first replica has moved its log start offset past these records. */
+export interface Deletion extends Released {
+  readonly reason: 'retention' | 'delete-records'
+  /**
+   * When a leader still served the records from `fromOffset` on. Each replica deletes on its own, and a crash may undo a
+   * deletion that was not persisted yet.
+   */
+  readonly servedDuring: { readonly fromOffset: number; readonly fromUs: number; untilUs: number }[]
+  /** Batches that were stored a second time by a leader whose log starts above their first copy (KIP-360). */
+  readonly storedAgain: { readonly firstOffset: number; readonly secondOffset: number; readonly recordCount: number }[]
+}
+
+/** A cleaner may remove the records in the range that have a later record with the same key, and old tombstones. */
+export interface Compaction extends Released {
+  readonly reason: 'compaction'
+  /** Whether tombstones and markers may go. They must wait while the cleaner knows of a replica that is out of sync. */
+  readonly includesDeletions: boolean
+  /** The offsets of tombstones and markers that a replica never received, with the record that it keeps instead. */
+  readonly missed: { readonly offset: number; readonly keptValue: Value | undefined }[]
+}
+
+/** The only replica had not flushed these records. */
+export interface PowerLoss extends Released, LostSuffix {
+  readonly reason: 'power-loss'
+}
+
+/** Only the leader had these records when it acknowledged them with acks=1, and its successor continued without them. */
+export interface Failover extends Released {
+  readonly reason: 'failover'
+  /** One for each offset. */
+  readonly values: readonly Value[]
+}
+
+export type Release =
+  | Deletion
+  | Compaction
+  | PowerLoss
+  | Failover
+  | (Released & { readonly reason: 'topic-deleted' })
+  | (Released & { readonly reason: 'damage' })
+
+/** Returns the releases that have one of these reasons. */
+export function releasedBy<Reason extends Release['reason']>(
+  releases: readonly Release[],
+  ...reasons: readonly Reason[]
+): readonly (Release & { readonly reason: Reason })[] {
+  return releases.filter((one): one is Release & { readonly reason: Reason } => reasons.includes(one.reason as Reason))
+}

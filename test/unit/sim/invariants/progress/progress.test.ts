@@ -1,0 +1,268 @@
+import { describe, expect, test } from 'vitest'
+import { apis } from '../../../../../src/protocol/apis.ts'
+import { ZERO_UUID } from '../../../../../src/protocol/uuid.ts'
+import { batch, logName, orders } from '../judge.ts'
+import { TimedBroker } from './timed-broker.ts'
+
+describe('L2: a fetch that waits', () => {
+  const request = { maxWaitMs: 500, minBytes: 1, maxBytes: 1000, topics: [] }
+  const nothing = { errorCode: 0, divergingEpoch: { epoch: -1, endOffset: -1 }, records: null }
+  const answer = (told: object) => ({
+    responses: [{ topic: 'orders', topicId: ZERO_UUID, partitions: [{ partitionIndex: 0, ...nothing, ...told }] }],
+  })
+  /** What is found where it is answered like that, so long after it was asked and after a change of the partition. */
+  const answeredAfter = (ms: number, told: object, sinceChangeMs?: number): readonly string[] => {
+    const broker = new TimedBroker()
+    broker.pass(1000)
+    const reply = broker.asked(apis.fetch, request)
+    broker.pass(ms - (sinceChangeMs ?? ms))
+    if (sinceChangeMs !== undefined) broker.append({ at: 0 })
+    broker.pass(sinceChangeMs ?? ms)
+    reply(answer(told))
+    return broker.violations
+  }
+
+  test('is answered with nothing when its time is up, and never later', () => {
+    expect(answeredAfter(500, {})).toEqual([])
+    expect(answeredAfter(700, {})).toEqual([
+      'L2 answers come when they can: a fetch that may wait for 500 ms was held for 700 ms',
+    ])
+  })
+
+  test('is answered as soon as there are records', () => {
+    const records = { records: batch({ at: 0 }) }
+    expect(answeredAfter(300, records, 0)).toEqual([])
+    expect(answeredAfter(500, records, 200)).toEqual([
+      'L2 answers come when they can: a fetch with enough records available completed after 500 ms, but could have completed 200 ms earlier, at the last change to orders-0',
+    ])
+  })
+
+  test('is answered at once where the logs part, or there is an error to tell', () => {
+    const diverging = { divergingEpoch: { epoch: 1, endOffset: 4 } }
+    expect([answeredAfter(0, diverging), answeredAfter(0, { errorCode: 1 })]).toEqual([[], []])
+    expect(answeredAfter(500, diverging)[0]).toContain(
+      'L2 answers come when they can: a fetch with a diverging epoch completed after 500 ms, but could have completed 500 ms earlier, at the last change to orders-0',
+    )
+    expect(answeredAfter(500, { errorCode: 1 })[0]).toContain(
+      'L2 answers come when they can: a fetch that returns an error completed after 500 ms, but could have completed 500 ms earlier, at the last change to orders-0',
+    )
+  })
+
+  test('may be answered late by a broker that was held up', () => {
+    const broker = new TimedBroker()
+    const reply = broker.asked(apis.fetch, request)
+    broker.pass(5000)
+    broker.quietSinceMs = 4000
+    reply(answer({}))
+    expect(broker.violations).toEqual([])
+  })
+})
+
+describe('L2: a produce', () => {
+  test('is answered as soon as its records are acknowledged', () => {
+    const produced = (sinceCommitMs: number): readonly string[] => {
+      const broker = new TimedBroker()
+      const reply = broker.asked(apis.produce, { topicData: [] })
+      broker.append({ at: 0 })
+      broker.pass(sinceCommitMs)
+      const partitionResponses = [{ index: 0, errorCode: 0 }]
+      reply({ responses: [{ name: 'orders', topicId: ZERO_UUID, partitionResponses }] })
+      return broker.violations
+    }
+    expect(produced(0)).toEqual([])
+    expect(produced(900)[0]).toContain(
+      'L2 answers come when they can: a produce whose records are acknowledged completed after 900 ms, but could have completed 900 ms earlier, at the last change to orders-0',
+    )
+  })
+})
+
+describe('L7: on a full disk', () => {
+  test('a broker takes records again once there is room', () => {
+    const broker = new TimedBroker()
+    broker.event({ type: 'DiskFilled' })
+    broker.quietSinceMs = 8000
+    broker.pass(8900)
+    expect(broker.violations).toEqual([])
+    broker.pass(1000)
+    expect(broker.violations[0]).toMatch(
+      /^L7 room is noticed: records are still rejected, although the disk has had free space for 1200 ms/,
+    )
+  })
+
+  test('one that has begun to, or was started anew, refuses none', () => {
+    const broker = new TimedBroker()
+    broker.event({ type: 'DiskFilled' })
+    broker.event({ type: 'DiskHasRoom' })
+    broker.event({ type: 'DiskFilled' })
+    broker.event({ type: 'BrokerStarting', clean: true })
+    broker.pass(20_000)
+    expect(broker.violations).toEqual([])
+  })
+})
+
+describe('L7: unflushed records', () => {
+  test('are flushed within flush.ms', () => {
+    const broker = new TimedBroker({}, { 'flush.ms': '300' })
+    broker.append({ at: 0 })
+    broker.pass(1200)
+    broker.event({ type: 'LogFlushed', partition: orders, endOffset: 1 })
+    broker.pass(5000)
+    expect(broker.violations).toEqual([])
+    broker.append({ at: 1 })
+    broker.pass(2000)
+    expect(broker.violations[0]).toBe(
+      'L7 records are flushed: orders-0 is flushed only up to 1 and ends at 2, although flush.ms is 300',
+    )
+  })
+
+  test('are no more than flush.messages, and may be any without limits', () => {
+    const broker = new TimedBroker({}, { 'flush.messages': '3' })
+    broker.append({ at: 0, count: 2 })
+    broker.pass(60_000)
+    expect(broker.violations).toEqual([])
+    broker.append({ at: 2 })
+    broker.pass(2000)
+    expect(broker.violations[0]).toContain(
+      'L7 records are flushed: orders-0 is flushed only up to 0 and ends at 3, although flush.messages is 3',
+    )
+  })
+
+  test('may wait while the disk is busy, but a short sync of another log does not start the wait again', () => {
+    const afterSyncsOf = (ms: number) => {
+      const broker = new TimedBroker({}, { 'flush.ms': '300' })
+      broker.append({ at: 0 })
+      for (let syncs = 0; syncs < 10; syncs++) {
+        broker.clock.apply({ node: 1, resource: 'busy', untilUs: broker.nowUs + ms * 1000 })
+        broker.pass(1000)
+      }
+      return broker.violations
+    }
+    expect(afterSyncsOf(950)).toEqual([])
+    expect(afterSyncsOf(10)[0]).toContain('although flush.ms is 300')
+  })
+})
+
+describe('L7: what a topic does not keep', () => {
+  const checks = { 'log.retention.check.interval.ms': '100' }
+  /** Two segments, with the first record's time at the beginning of the run. */
+  const written = (kept: Readonly<Record<string, string>>): TimedBroker => {
+    const broker = new TimedBroker(checks, kept)
+    broker.append({ at: 0, timestamp: 0 })
+    broker.append({ at: 1, timestamp: 1_000_000 })
+    for (const base of [0, 1]) broker.files.set(logName(orders, base), new Uint8Array(0))
+    return broker
+  }
+
+  test('goes once it is too old', () => {
+    const broker = written({ 'retention.ms': '5000' })
+    broker.pass(6000)
+    expect(broker.violations).toEqual([])
+    broker.pass(2000)
+    expect(broker.violations[0]).toBe(
+      'L7 expired records go: orders-0 still starts at 0, although its records below 1 exceed the retention limits',
+    )
+  })
+
+  test('goes once it is too much, and its files soon after', () => {
+    const broker = written({ 'retention.ms': '-1', 'retention.bytes': '10' })
+    broker.pass(1000)
+    broker.event({ type: 'LogStartMoved', partition: orders, startOffset: 1 })
+    broker.pass(1000)
+    expect(broker.violations).toEqual([])
+    broker.pass(1000)
+    expect(broker.violations[0]).toBe('L7 expired records go: orders-0 starts at 1, but its segment 0 is still on disk')
+  })
+
+  test('may be there at every check, where it goes at the next one', () => {
+    const broker = written({ 'retention.ms': '5000' })
+    broker.pass(10_000)
+    const before = broker.violations.length
+    for (let startOffset = 1; startOffset < 40; startOffset++) {
+      broker.append({ at: startOffset + 1, timestamp: 0 })
+      broker.files.delete(logName(orders, startOffset - 1))
+      broker.files.set(logName(orders, startOffset + 1), new Uint8Array(0))
+      broker.event({ type: 'LogStartMoved', partition: orders, startOffset })
+      broker.pass(200)
+    }
+    expect(broker.violations.slice(before)).toEqual([])
+  })
+
+  test('is nothing where all is kept', () => {
+    const broker = written({ 'retention.ms': '-1' })
+    broker.pass(60_000)
+    expect(broker.violations).toEqual([])
+  })
+})
+
+describe('L7: a compacted log', () => {
+  /** Two segments of which the first may be cleaned. */
+  const written = (topicSettings: Readonly<Record<string, string>> = {}): TimedBroker => {
+    const broker = new TimedBroker(
+      { 'log.cleaner.backoff.ms': '100' },
+      { 'cleanup.policy': 'compact', ...topicSettings },
+    )
+    for (const at of [0, 1]) {
+      broker.append({ at, timestamp: 0 })
+      broker.files.set(logName(orders, at), batch({ at }))
+    }
+    broker.event({ type: 'LogFlushed', partition: orders, endOffset: 2 })
+    return broker
+  }
+  const expected = 'L7 logs are compacted: orders-0 is compacted only up to 0, but could be compacted up to 1'
+
+  test('is cleaned within a few pauses of the cleaner', () => {
+    const broker = written()
+    broker.pass(1000)
+    expect(broker.violations).toEqual([])
+    broker.pass(1000)
+    expect(broker.violations[0]).toBe(expected)
+  })
+
+  test('need not be cleaned again before enough of it is new', () => {
+    const broker = written()
+    broker.event({ type: 'LogCleaned', partition: orders, endOffset: 1 })
+    broker.pass(60_000)
+    expect(broker.violations).toEqual([])
+  })
+
+  test('is left until its records are old enough', () => {
+    const broker = written({ 'min.compaction.lag.ms': '5000' })
+    broker.pass(5500)
+    expect(broker.violations).toEqual([])
+    broker.pass(2000)
+    expect(broker.violations[0]).toBe(expected)
+  })
+})
+
+describe('L7: a directory that waits to be deleted', () => {
+  test('goes after its delay', () => {
+    const broker = new TimedBroker({ 'log.segment.delete.delay.ms': '2000' })
+    broker.files.set('clicks-0.abc-delete/00000000000000000000.log', new Uint8Array(0))
+    broker.pass(3000)
+    expect(broker.violations).toEqual([])
+    broker.pass(1000)
+    expect(broker.violations[0]).toBe(
+      'L7 leftovers go: clicks-0.abc-delete is still on disk, but should have been deleted after 2000 ms',
+    )
+  })
+})
+
+describe('L7: a snapshot of the metadata', () => {
+  const METADATA = '__cluster_metadata-0'
+  const commit = (broker: TimedBroker, at: number): void => {
+    const bytes = batch({ at })
+    broker.event({ type: 'BatchAppended', partition: METADATA, baseOffset: at, endOffset: at + 1, batch: bytes })
+    broker.event({ type: 'ImageApplied', endOffset: at + 1, hash: '' })
+    broker.pass(1000)
+  }
+
+  test('is taken once more bytes are committed than may lie between two, though the last one failed', () => {
+    const broker = new TimedBroker({ 'metadata.log.max.record.bytes.between.snapshots': '150' })
+    for (const at of [0, 1, 2, 3, 4]) commit(broker, at)
+    broker.event({ type: 'SnapshotWritten', endOffset: 5, epoch: 0 })
+    for (const at of [5, 6, 7, 8]) commit(broker, at)
+    expect(broker.violations).toEqual([])
+    for (const at of [9, 10, 11]) commit(broker, at)
+    expect(broker.violations[0]).toContain('and the last snapshot ends at 5, with more than 150 bytes between them')
+  })
+})

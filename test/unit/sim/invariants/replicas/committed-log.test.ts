@@ -1,0 +1,149 @@
+import { describe, expect, test } from 'vitest'
+import type { Uuid } from '../../../../../src/protocol/uuid.ts'
+import { ReplicasJudge, replicated } from './replicas-judge.ts'
+
+describe('S2: what is committed in a partition', () => {
+  test('is the same on every replica, below its high watermark', () => {
+    const judge = replicated()
+    judge.high([1, 3], 3)
+    expect(judge.broken).toEqual([])
+    judge.truncate(2, 2)
+    judge.violations.length = 0
+    judge.leads(2, 1, 2)
+    judge.append([2], { at: 2, value: 'another', leaderEpoch: 1 })
+    judge.high([2], 3)
+    expect(judge.found('S2')).toEqual([
+      'S2: node 2 has a record of epoch 1 at offset 2 of orders-0, below its high watermark 3, but a different record is committed there, of epoch 0',
+    ])
+  })
+
+  test('is cut off by nobody, and what is not may be', () => {
+    const judge = replicated()
+    judge.truncate(2, 2)
+    expect(judge.broken).toEqual([])
+    judge.truncate(3, 1)
+    expect(judge.found('S2')).toEqual([
+      'S2: node 3 truncated orders-0 to 1 and removed the record of epoch 0 at 1, but offsets below 2 are committed',
+    ])
+  })
+
+  test('may lie behind a follower, and is compared once it knows of it', () => {
+    const judge = replicated()
+    judge.high([1], 3)
+    judge.reload(2, 'process-kill', 3)
+    judge.follows(2, 1, 1)
+    judge.high([2], 3)
+    expect(judge.broken).toEqual([])
+  })
+
+  test('belongs to its topic: one made anew under the name begins with nothing', () => {
+    const judge = replicated()
+    judge.commitMetadata({ type: 'RemoveTopicRecord', version: 0, topicId: judge.topicId })
+    for (const node of [1, 2, 3]) judge.loses(node)
+    judge.topicId = 'another' as Uuid
+    judge.leads(1, 0)
+    judge.append([1], { at: 0, value: 'another' })
+    expect(judge.broken).toEqual([])
+  })
+})
+
+describe('deleted records', () => {
+  const servedDuring = ({ model }: ReplicasJudge) =>
+    model.releases().flatMap((one) => ('servedDuring' in one ? one.servedDuring : []))
+  const deleteBelow = (judge: ReplicasJudge, node: number, startOffset: number) => {
+    judge.epochMs = 1e12
+    judge.event(node, { type: 'LogStartMoved', partition: 'orders-0', startOffset })
+  }
+
+  test('are served by a deposed leader until it learns of its successor', () => {
+    const judge = replicated()
+    judge.change({ leader: 2 })
+    judge.leads(2, 1, 2)
+    judge.nowUs = 5
+    deleteBelow(judge, 2, 2)
+    judge.nowUs = 9
+    judge.follows(1, 1, 2)
+    expect(servedDuring(judge)).toEqual([{ fromOffset: 0, fromUs: 5, untilUs: 9 }])
+  })
+
+  test('are served again after a crash has undone their deletion, until they are deleted again', () => {
+    const judge = replicated()
+    deleteBelow(judge, 1, 2)
+    expect(servedDuring(judge)).toEqual([])
+    judge.nowUs = 5
+    judge.reload(1, 'process-kill', 3)
+    judge.leads(1, 1, 2)
+    judge.nowUs = 9
+    deleteBelow(judge, 1, 2)
+    expect(servedDuring(judge)).toEqual([{ fromOffset: 0, fromUs: 5, untilUs: 9 }])
+  })
+
+  test.each([
+    { leader: 2, storedAgain: [{ firstOffset: 3, secondOffset: 4, recordCount: 1 }] },
+    { leader: 3, storedAgain: [] },
+  ])('may be stored again only by a leader that never had them: node $leader', ({ leader, storedAgain }) => {
+    const judge = replicated()
+    const retried = { producer: 7, value: 'retried', timestamp: 1 }
+    judge.append([1, 3], { at: 3, ...retried })
+    judge.high([1], 4)
+    deleteBelow(judge, 1, 4)
+    judge.event(2, { type: 'LogBegunAnew', partition: 'orders-0', offset: 4 })
+    judge.leads(2, 1, 4)
+    judge.leads(leader, 2, 4)
+    judge.append([leader], { at: 4, leaderEpoch: 2, ...retried })
+    expect(judge.model.releases()).toMatchObject([{ reason: 'retention', storedAgain }])
+  })
+})
+
+describe('S1: who leads a partition', () => {
+  test('has everything that was committed before its epoch', () => {
+    const judge = replicated()
+    judge.truncate(2, 2)
+    judge.high([1], 3)
+    judge.leads(3, 1, 2)
+    expect(judge.found('S1')).toEqual([])
+    judge.leads(2, 2, 2)
+    expect(judge.found('S1')).toEqual([
+      'S1: node 2 leads orders-0 in epoch 2 with a log that ends at 2, but offsets below 3 are committed',
+    ])
+  })
+
+  test('may learn late that it did, when later epochs have committed more', () => {
+    const judge = replicated()
+    judge.leads(2, 2, 2)
+    judge.append([2, 3], { at: 3, leaderEpoch: 2 })
+    judge.high([2], 4)
+    judge.leads(1, 1, 2)
+    expect(judge.found('S1')).toEqual([])
+  })
+})
+
+describe('a power loss', () => {
+  test('may take of the only replica what it had not flushed, which excuses the history', () => {
+    const judge = new ReplicasJudge([1])
+    judge.leads(1, 0)
+    judge.append([1], { at: 0 })
+    judge.append([1], { at: 1 })
+    judge.high([1], 2)
+    judge.nowUs = 77
+    judge.reload(1, 'power-loss', 1)
+    judge.leads(1, 2, 1)
+    judge.append([1], { at: 1, value: 'another', leaderEpoch: 2 })
+    judge.high([1], 2)
+    expect(judge.broken).toEqual([])
+    expect(judge.model.releases()).toMatchObject([
+      { reason: 'power-loss', key: 'orders-0', fromOffset: 1, endOffset: 2, atTimeUs: 77 },
+    ])
+  })
+
+  test('excuses nothing where there are other replicas: who has lost committed records may not lead', () => {
+    const judge = replicated()
+    judge.reload(2, 'power-loss', 0)
+    judge.follows(2, 1)
+    expect([judge.found('S1'), judge.model.releases()]).toEqual([[], []])
+    judge.leads(2, 2)
+    expect(judge.found('S1')).toEqual([
+      'S1: node 2 leads orders-0 in epoch 2 with a log that ends at 0, but offsets below 2 are committed',
+    ])
+  })
+})

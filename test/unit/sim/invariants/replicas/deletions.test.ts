@@ -1,0 +1,63 @@
+import { describe, expect, test } from 'vitest'
+import { encodeEndTxnMarker } from '../../../../../src/protocol/control-records.ts'
+import { crc32c } from '../../../../../src/protocol/crc32c.ts'
+import { readBatchHeader } from '../../../../../src/protocol/record-batch.ts'
+import { assignOffsets } from '../../../../../src/protocol/record-batch-patch.ts'
+import { keyed } from '../../../../support/broker/cleaner-fixture.ts'
+import { orders } from '../judge.ts'
+import { ReplicasJudge } from './replicas-judge.ts'
+
+const keeps = (what: string) =>
+  `S19: node 2 keeps offset 0 of orders-0 forever: the ${what} at 1 was removed before this replica fetched it`
+
+/** Node 2 copies the first batch and falls out of sync. Node 1 commits all and cleans; node 2 then gets the last one. */
+function copiedLate(batches: readonly Uint8Array[], cleanerKnowsOfLag = true): ReplicasJudge {
+  const judge = new ReplicasJudge([1, 2])
+  const append = (node: number, at: number) => {
+    const batch = batches[at]!.slice()
+    assignOffsets(batch, 0, at, 0)
+    const endOffset = readBatchHeader(batch, 0).lastOffset + 1
+    judge.event(node, { type: 'BatchAppended', partition: orders, baseOffset: at, endOffset, batch })
+  }
+  judge.leads(1, 0)
+  judge.follows(2, 0)
+  for (const at of batches.keys()) append(1, at)
+  append(2, 0)
+  judge.change({ isr: [1] })
+  judge.high([1], batches.length)
+  judge.event(1, { type: 'ImageApplied', endOffset: judge.state.endOffset - (cleanerKnowsOfLag ? 0 : 1), hash: '' })
+  judge.event(1, { type: 'CleaningBegun', partition: orders, endOffset: batches.length - 1 })
+  append(2, batches.length - 1)
+  return judge
+}
+
+const missedOffsets = ({ model }: ReplicasJudge) =>
+  model.releases().flatMap((release) => ('missed' in release ? release.missed.map(({ offset }) => offset) : []))
+
+const log = (...batches: readonly string[]) => batches.map((records) => keyed(records))
+
+describe('S19: a follower that copies a cleaned log', () => {
+  test('must not miss the tombstone of a value that it has', () => {
+    expect(copiedLate(log('a=1', 'a', 'b=1')).found('S19')).toEqual([keeps('tombstone')])
+  })
+
+  test('must not miss the marker of a transaction that it has', () => {
+    const producer = { producerId: 7, producerEpoch: 0 }
+    const marker = encodeEndTxnMarker({ ...producer, type: 'ABORT', coordinatorEpoch: 0, timestamp: 1 }, crc32c)
+    const batches = [keyed('a=1', { ...producer, baseSequence: 0, isTransactional: true }), marker, keyed('b=1')]
+    expect(copiedLate(batches).found('S19')).toEqual([keeps('marker')])
+  })
+
+  test.each([
+    ['of a key that it never had', log('c=1', 'a', 'b=1')],
+    ['that a later value replaces', log('a=1', 'a', 'a=2')],
+  ])('may miss a tombstone %s', (_name, batches) => {
+    const judge = copiedLate(batches)
+    expect([judge.found('S19'), missedOffsets(judge)]).toEqual([[], []])
+  })
+
+  test('excuses the history if the cleaner could not know of its lag', () => {
+    const judge = copiedLate(log('a=1', 'a', 'b=1'), false)
+    expect([judge.found('S19'), missedOffsets(judge)]).toEqual([[], [1]])
+  })
+})

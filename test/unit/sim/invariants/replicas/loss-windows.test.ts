@@ -1,0 +1,60 @@
+import { describe, expect, test } from 'vitest'
+import { ReplicasJudge, replicated } from './replicas-judge.ts'
+
+/** As `replicated`, with brokers that are registered with their ids as epochs. */
+function registered(): ReplicasJudge {
+  const judge = replicated()
+  judge.register([1, 1], [2, 2], [3, 3])
+  return judge
+}
+
+describe('the power of a broker', () => {
+  test('may fail at one replica less than must be in sync', () => {
+    const judge = registered()
+    const mayLose = (...nodes: readonly number[]) => judge.model.lossWindows.allows(nodes, 'power')
+    expect([mayLose(1), mayLose(1, 2)]).toEqual([true, false])
+    judge.minInSync = 1
+    expect(mayLose(1)).toBe(false)
+    judge.minInSync = 9
+    expect([mayLose(1, 2), mayLose(1, 2, 3)]).toEqual([true, false])
+  })
+
+  test('has a budget as soon as replicas hold records, which may be committed on their word later', () => {
+    const judge = new ReplicasJudge()
+    judge.register([1, 1], [2, 2], [3, 3])
+    judge.leads(1, 0)
+    for (const node of [2, 3]) judge.follows(node, 0)
+    expect(judge.model.lossWindows.allows([2, 3], 'power')).toBe(true)
+    for (const at of [0, 1, 2]) judge.append([1, 2, 3], { at })
+    expect(judge.model.lossWindows.allows([2, 3], 'power')).toBe(false)
+  })
+
+  test('may fail nowhere without eligible leader replicas, but where there is one replica', () => {
+    const judge = replicated()
+    expect(judge.model.lossWindows.allows([1], 'power')).toBe(false)
+    judge.change({ replicas: [1], isr: [1] })
+    expect(judge.model.lossWindows.allows([1], 'power')).toBe(true)
+  })
+
+  test('may not fail elsewhere while its victim is gone, though the ISR has it still', () => {
+    const judge = registered()
+    expect(judge.model.lossWindows.allows([2], 'power')).toBe(true)
+    judge.crash(2, 'power-loss')
+    expect(judge.model.lossWindows.allows([3], 'power')).toBe(false)
+  })
+
+  test('may fail elsewhere again once its victim is in sync, with everything that is committed', () => {
+    const judge = registered()
+    judge.change({ isr: [1, 3] })
+    judge.reload(2, 'power-loss', 0)
+    const others = () => [judge.model.lossWindows.allows([2], 'power'), judge.model.lossWindows.allows([3], 'power')]
+    expect(others()).toEqual([true, false])
+    judge.register([2, 4])
+    judge.follows(2, 0)
+    judge.append([2], { at: 0 })
+    judge.append([2], { at: 1 })
+    expect(others()).toEqual([true, false])
+    judge.change({ isr: [1, 2, 3] })
+    expect(others()).toEqual([true, true])
+  })
+})

@@ -1,0 +1,114 @@
+import { describe, expect, test } from 'vitest'
+import { batch, Judge, logName, orders, safe } from '../invariants/judge.ts'
+
+/** Three batches at [0, 2), [2, 3), [3, 6), flushed to 2, the second answered. */
+function written(): Judge {
+  const judge = new Judge()
+  judge.append(batch({ at: 0, count: 2, producer: 4, sequence: 0 }))
+  judge.append(batch({ at: 2, producer: 4, sequence: 2 }))
+  judge.append(batch({ at: 3, count: 3 }))
+  judge.flushed(2)
+  judge.replica(orders).exposedEnd = 3
+  return judge
+}
+
+describe('the model of a replica', () => {
+  test('knows its batches, its ends, and the batch that holds an offset', () => {
+    const replica = written().replica()
+    expect(replica).toMatchObject({ endOffset: 6, flushedEnd: 2, exposedEnd: 3 })
+    const bases = [-1, 0, 1, 2, 3, 5, 6].map((offset) => replica.batchAt(offset)?.header.baseOffset)
+    expect(bases).toEqual([undefined, 0, 0, 2, 3, 3, undefined])
+  })
+
+  test('keeps batches as they were, whatever becomes of the buffer they were told in', () => {
+    const judge = new Judge()
+    const bytes = batch({ at: 0 })
+    const before = bytes.slice()
+    judge.append(bytes)
+    bytes.fill(0xff)
+    expect(judge.replica().batchAt(0)!.bytes).toEqual(before)
+  })
+
+  test('that is loaded again with all it had has lost nothing', () => {
+    const judge = written()
+    judge.restart('process-kill')
+    judge.loaded(6)
+    expect(judge.replica().batches).toHaveLength(3)
+    expect(judge.replica(orders)).toMatchObject({ endOffset: 6, flushedEnd: 6, exposedEnd: 3 })
+  })
+
+  test('that begins anew behind a snapshot has nothing, and goes on there', () => {
+    const judge = written()
+    judge.event({ type: 'LogBegunAnew', partition: orders, offset: 9 })
+    const replica = judge.replica(orders)
+    const { batches, producers } = replica
+    expect([batches, producers.size]).toEqual([[], 0])
+    expect(replica).toMatchObject({ startOffset: 9, endOffset: 9, flushedEnd: 9, exposedEnd: 3 })
+    judge.files.clear()
+    judge.files.set(logName(orders, 9), new Uint8Array(0))
+    judge.append(batch({ at: 9 }))
+    judge.recomputeAll()
+    expect(judge.broken).toEqual([])
+    expect(judge.replica().batchAt(9)?.header.baseOffset).toBe(9)
+  })
+
+  test('that is loaded shorter has lost a suffix', () => {
+    const judge = written()
+    judge.restart('power-loss')
+    judge.loaded(3)
+    const replica = judge.replica(orders)
+    const { batches } = replica
+    expect(batches.map(({ header }) => header.baseOffset)).toEqual([0, 2])
+    expect(replica).toMatchObject({ endOffset: 3, flushedEnd: 3, exposedEnd: 3 })
+    expect(judge.replica().producers.get(4)!.headers.at(-1)).toMatchObject({ baseSequence: 2, lastOffset: 2 })
+  })
+
+  test('takes in from the disk what a crash let into the log without the broker living to tell', () => {
+    const judge = written()
+    const untold = batch({ at: 6, count: 2, producer: 4, sequence: 3 })
+    const told = judge.files.get('orders-0/00000000000000000000.log')!
+    judge.files.set('orders-0/00000000000000000000.log', new Uint8Array([...told, ...untold]))
+    judge.restart('process-kill')
+    judge.loaded(8)
+    expect(judge.replica(orders)).toMatchObject({ endOffset: 8 })
+    expect(judge.replica().batchAt(7)!.bytes).toEqual(untold)
+    expect(judge.replica().producers.get(4)!.headers.at(-1)).toMatchObject({ baseSequence: 3, lastOffset: 7 })
+    expect(judge.broken).toEqual([])
+  })
+
+  test('of a partition whose records are answered flushed says so', () => {
+    const judge = new Judge()
+    for (const name of [safe, orders]) judge.append(batch({ at: 0 }), name)
+    expect([safe, orders].map((name) => judge.replica(name).flushesFirst)).toEqual([true, false])
+  })
+})
+
+describe('how the last life ended', () => {
+  type End = Parameters<Judge['restart']>[0]
+  const lastEnd = (...ends: readonly End[]) => {
+    const judge = new Judge()
+    for (const end of ends) judge.restart(end)
+    return judge.node.lastEnd
+  }
+
+  test('is the worst end since the logs were last loaded', () => {
+    expect(lastEnd()).toBe('none')
+    expect(lastEnd('process-kill')).toBe('process-kill')
+    expect(lastEnd('process-kill', 'power-loss')).toBe('power-loss')
+    expect(lastEnd('power-loss', 'process-kill')).toBe('power-loss')
+    expect(lastEnd('failed-sync', 'process-kill')).toBe('failed-sync')
+    expect(lastEnd('failed-sync', 'power-loss')).toBe('power-loss')
+    expect(lastEnd('power-loss', 'failed-sync')).toBe('power-loss')
+    expect(lastEnd('clean', 'process-kill')).toBe('process-kill')
+    expect(lastEnd('process-kill', 'clean')).toBe('process-kill')
+  })
+
+  test('counts no more once all logs are loaded', () => {
+    const judge = new Judge()
+    judge.restart('power-loss')
+    judge.ready()
+    expect(judge.node.lastEnd).toBe('none')
+    judge.restart('clean')
+    expect(judge.node.lastEnd).toBe('clean')
+  })
+})
