@@ -20,8 +20,8 @@ import { BROKERS_MAX, CONTROLLERS_MAX } from '../sim/swarm/nodes.ts'
 /** Which plans are generated. */
 export interface PlanOptions {
   /**
-   * The number of brokers, from 0 to 5. Default: random; three of four plans are clusters, and the others have a single
-   * broker.
+   * The number of brokers, from 0 to 5. Default: random; some plans are clusters, some have a single broker, and some run
+   * services.
    */
   readonly brokers?: number
   /** The number of controllers, from 1 to 5. Default: random. */

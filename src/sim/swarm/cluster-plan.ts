@@ -18,7 +18,7 @@ export function generateClusterPlan(seed: number, topology: Topology, options: G
   if (topology.services !== undefined) return generateServicePlan(choose, head, topology)
   const nodes = drawNodes(choose.within('nodes'), topology)
   const brokers = nodesIn({ nodes }, 'broker').length
-  const plan = generateWorkloadPlan(choose, head, nodes, drawWorkload(choose, brokers, topology.workloads))
+  const plan = generateWorkloadPlan(choose, head, nodes, drawWorkload(seed, brokers, topology.workloads))
   const lacksEligibleLeaders = replicationFactorOf(plan) > 1 && choose.oneIn('eligible-leaders', 8)
   return {
     ...plan,

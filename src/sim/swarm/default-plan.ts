@@ -1,11 +1,20 @@
-/** The plan of a seed if no topology is given. Every fourth seed gives a single broker, and the others give clusters. */
+/** The plan of a seed if no topology is given. */
 
 import type { Plan } from '../plan/plan.ts'
+import { serviceKinds } from '../programs/table.ts'
 import { generateClusterPlan } from './cluster-plan.ts'
 import { type GenerateOptions, generatePlan } from './single-broker-plan.ts'
 
+/** Consecutive seeds take these in turn. A single broker costs less than half of a cluster, and has the same logs and groups. */
+const rotation = ['single', 'cluster', 'cluster', 'cluster', 'single', 'cluster', 'single', 'services'] as const
+
 /** `seed` is a safe integer ≥ 0. A mutant that names no topology is one of a single broker. */
 export function defaultPlan(seed: number, options: GenerateOptions = {}): Plan {
-  const isSingle = seed % 4 === 0 || typeof options.mutant === 'string'
-  return isSingle ? generatePlan(seed, options) : generateClusterPlan(seed, {}, options)
+  const turn = typeof options.mutant === 'string' ? 'single' : rotation[seed % rotation.length]
+  if (turn === 'single') return generatePlan(seed, options)
+  return generateClusterPlan(
+    seed,
+    turn === 'services' ? { services: serviceKinds.map(({ name }) => name) } : {},
+    options,
+  )
 }

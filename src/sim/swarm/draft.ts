@@ -23,6 +23,15 @@ export function chooserOf(seed: number): Chooser {
   return new Chooser((purpose, ordinal, below) => draws.of(`plan.${purpose}`, 0, 0).below(below, ordinal))
 }
 
+/**
+ * A chooser for one choice whose outcomes are spread evenly over consecutive seeds, so that even a short campaign has each
+ * in about its share. Every seed advances by the same fraction of the range, which also spreads every eighth seed evenly.
+ */
+export function rotatingChooserOf(seed: number): Chooser {
+  const position = Math.imul(seed % 2 ** 32, 0x93c6ef37) >>> 0
+  return new Chooser((_purpose, _ordinal, below) => Math.floor((position * below) / 2 ** 32))
+}
+
 export function replicationFactorOf({ settings }: Pick<Draft, 'settings'>): number {
   return Number(settings['default.replication.factor'] ?? 1)
 }

@@ -8,7 +8,7 @@ import { orderProcessing } from '../../workloads/order-processing/order-processi
 import { workloadNamed } from '../../workloads/table.ts'
 import { topicAdministration } from '../../workloads/topic-administration/topic-administration.ts'
 import type { Workload } from '../../workloads/workload.ts'
-import type { Chooser } from '../draws/chooser.ts'
+import { rotatingChooserOf } from './draft.ts'
 
 interface Share {
   readonly workload: Workload
@@ -28,8 +28,9 @@ export const workloadMix: readonly Share[] = [
 ]
 
 /** Draws one of the `named` workloads, or one of the mix if no names are given. */
-export function drawWorkload(choose: Chooser, brokers: number, named?: readonly string[]): Workload {
+export function drawWorkload(seed: number, brokers: number, named?: readonly string[]): Workload {
   if (brokers === 0) return topicAdministration
+  const choose = rotatingChooserOf(seed)
   if (named !== undefined) return workloadNamed(choose.pick('workload', named))!
   return choose.weighted('workload', workloadMix, (share) => (brokers > 1 ? share.severalBrokers : share.oneBroker))
     .workload

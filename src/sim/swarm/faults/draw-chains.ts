@@ -1,7 +1,7 @@
 /**
  * Draws the faults of a plan from the table of scenarios, in one of four styles.
  *
- * - `focused`: one to three scenarios repeat throughout the run. Their rounds rarely overlap, so each unfolds as designed.
+ * - `focused`: two to four scenarios repeat throughout the run. Their rounds rarely overlap, so each unfolds as designed.
  * - `storm`: many scenarios overlap at random. This finds the combinations that no scenario describes.
  * - `quiet`: one round on a named state, and then nothing, so that no later fault repairs what the first has broken.
  * - `none`: no faults.
@@ -34,7 +34,7 @@ export function drawChains(choose: Chooser, draft: Draft, serviceApis?: readonly
 }
 
 function focused(choose: Chooser, scope: FaultScope): readonly Chain[] {
-  const chosen = choose.several('scenarios', 1, 3, (each) => drawScenario(each, scope))
+  const chosen = choose.several('scenarios', 2, 4, (each) => drawScenario(each, scope))
   const chains: Chain[] = []
   const { lastMs } = scope.draft
   // Short rounds are spread out, so that they do not all come before the first records.

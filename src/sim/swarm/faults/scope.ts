@@ -70,7 +70,7 @@ export const restarts: readonly StrikeKind[] = ['power-loss', 'process-kill', 'c
 /** Kinds that end a process without warning. */
 export const crashes: readonly StrikeKind[] = ['power-loss', 'power-loss', 'process-kill']
 /** Kinds that separate a running node from the others. */
-export const separations: readonly StrikeKind[] = ['mute', 'deaf', 'pause', 'network-split', 'held-messages']
+export const separations: readonly StrikeKind[] = ['mute', 'deaf', 'cut-off', 'pause', 'network-split', 'held-messages']
 
 /** Draws the effect of a fault of one of the kinds that the plan can have. `durationMs` overrides the kind's own choice. */
 export function drawStrike(

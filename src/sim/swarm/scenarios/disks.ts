@@ -1,5 +1,6 @@
 /** Scenarios about what a disk holds at the moment of a crash, and about disks that fail or fill up. */
 
+import { type Api, apis } from '../../../protocol/apis.ts'
 import { hasCompactedTopics } from '../draft.ts'
 import { afterMs, atResponse, type Link } from '../faults/chain.ts'
 import type { Scenario } from '../faults/scenario.ts'
@@ -55,16 +56,23 @@ export const crashAfterSlowSync: Scenario = {
   },
 }
 
-/** A node crashes right after it has responded to a client, before anything else can make the response true. */
+/** Requests whose response promises a durable change. */
+const writes: readonly Api[] = [
+  ...[apis.produce, apis.deleteRecords, apis.createTopics, apis.initProducerId],
+  ...[apis.offsetCommit, apis.syncGroup, apis.consumerGroupHeartbeat],
+]
+
+/** A node crashes right after it has acknowledged a change, before anything else can make that change durable. */
 export const crashAfterResponse: Scenario = {
-  weight: ({ brokers }) => (brokers.length > 0 ? 4 : 0),
-  roundMs: 1200,
-  draw: (choose, scope) => [
-    {
-      trigger: atResponse(choose.pick('api', scope.clientApis), choose.upTo('nth', 3)),
-      strike: drawQuickRestart(choose, scope, [...crashes, 'reset-connections']),
-    },
-  ],
+  weight: ({ brokers, draft }) => (brokers.length === 0 ? 0 : draft.workload.keepsEverything ? 5 : 20),
+  roundMs: 1500,
+  draw: (choose, scope) => {
+    const api = choose.pick(
+      'api',
+      scope.clientApis.filter((each) => writes.includes(each)),
+    )
+    return [{ trigger: atResponse(api, choose.upTo('nth', 2)), strike: drawQuickRestart(choose, scope, crashes) }]
+  },
 }
 
 /** The steps in which the cleaner replaces segments. Together they take only a few milliseconds. */

@@ -18,7 +18,7 @@ const lateApis = [
 
 /** A node restarts, a message is delayed, and that node or the sender restarts before the message arrives. */
 export const messageOutlivesRestart: Scenario = {
-  weight: ({ nodes }) => (nodes.length > 1 ? 7 : 0),
+  weight: ({ nodes }) => (nodes.length > 1 ? 4 : 0),
   roundMs: 4000,
   draw: (choose, scope) => {
     const node = choose.pick('node', scope.brokers.length > 0 ? scope.brokers : scope.nodes)
@@ -37,6 +37,49 @@ export const messageOutlivesRestart: Scenario = {
       },
     ]
   },
+}
+
+/** What a broker sends to the controller. */
+const brokerApis = [
+  apis.brokerHeartbeat,
+  apis.brokerHeartbeat,
+  apis.brokerHeartbeat,
+  apis.alterPartition,
+  apis.envelope,
+]
+
+/** A request is delayed until its sender has restarted and registered again. */
+export const requestOutlivesSender: Scenario = {
+  weight: ({ nodes, brokers }) => (nodes.length > 1 && brokers.length > 0 ? 5 : 0),
+  roundMs: 4000,
+  draw: (choose, scope) => [
+    {
+      trigger: { on: 'request', api: choose.pick('api', brokerApis).key, nth: choose.upTo('nth', 4) },
+      strike: { kind: 'late-message', byMs: choose.pick('by', [2000, 3000, 5000]), resetsSender: true },
+    },
+    {
+      node: 'same',
+      trigger: afterMs(0),
+      strike: drawQuickRestart(choose, scope, ['clean-restart', 'clean-restart', 'process-kill']),
+    },
+  ],
+}
+
+/** Some responses of the quorum's leader are delayed, and it steps down at once. They arrive while another voter leads. */
+export const responsesOutliveLeader: Scenario = {
+  weight: ({ controllers }) => (controllers.length > 1 ? 6 : 0),
+  roundMs: 2500,
+  draw: (choose, scope) => [
+    ...choose.several('responses', 1, 3, (each) => ({
+      trigger: { on: 'response', api: apis.fetch.key, nth: 1, node: 'leader' } as const,
+      strike: { kind: 'late-message', byMs: each.pick('by', [300, 600, 900, 1400]) } as const,
+    })),
+    {
+      node: 'leader',
+      trigger: afterMs(0),
+      strike: drawQuickRestart(choose, scope, ['clean-restart', 'clean-restart', 'process-kill']),
+    },
+  ],
 }
 
 /** A broker restarts, and stops again when its leader asks to add it to an ISR. The leader's retry overtakes that request. */

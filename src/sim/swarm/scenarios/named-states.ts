@@ -12,7 +12,7 @@ import { crashes, drawStrike, type FaultScope, restarts, separations } from '../
 import { drawAbsence } from './groups.ts'
 
 export const faultsInStates: Scenario = {
-  weight: (scope) => (statesOf(scope).length > 0 ? 16 : 0),
+  weight: (scope) => (statesOf(scope).length > 0 ? 20 : 0),
   roundMs: 4000,
   draw: (choose, scope) => {
     const inState = (each: Chooser): Link => {
@@ -24,7 +24,7 @@ export const faultsInStates: Scenario = {
     }
     if (choose.oneIn('unprovoked', 4)) return [inState(choose)]
     // Only some of these states will follow, so several faults wait for one each.
-    return [provocation(choose, scope), ...choose.several('states', 2, 4, (each) => ({ ...inState(each), follows: 0 }))]
+    return [provocation(choose, scope), ...choose.several('states', 2, 5, (each) => ({ ...inState(each), follows: 0 }))]
   },
 }
 

@@ -11,7 +11,14 @@ import {
 } from './disks.ts'
 import { absentMember, slowCoordinatorFailover } from './groups.ts'
 import { diskReplacement, leadershipRoundTrip, partitionMove, rollingRestart } from './maintenance.ts'
-import { brokenLink, flappingFollower, messageOutlivesRestart, stalledClients } from './messages.ts'
+import {
+  brokenLink,
+  flappingFollower,
+  messageOutlivesRestart,
+  requestOutlivesSender,
+  responsesOutliveLeader,
+  stalledClients,
+} from './messages.ts'
 import { faultsInStates } from './named-states.ts'
 import {
   deposedLeader,
@@ -42,6 +49,8 @@ export const scenarios: readonly Scenario[] = [
   handoversDuringSplit,
   longAbsence,
   messageOutlivesRestart,
+  requestOutlivesSender,
+  responsesOutliveLeader,
   flappingFollower,
   brokenLink,
   stalledClients,

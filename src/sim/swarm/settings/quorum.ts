@@ -8,21 +8,24 @@ export function drawQuorumSettings(choose: Chooser, { nodes }: Draft): Settings 
   if (nodes.length === 1) return {}
   return {
     // The default of 500 ms is rare, because its records cost many events.
-    ...always(choose, { 'metadata.max.idle.interval.ms': [0, 0, 2000, 5000, 500] }),
+    ...always(choose, { 'metadata.max.idle.interval.ms': [0, 0, 0, 0, 2000, 5000, 5000, 500] }),
     ...sometimes(choose, 2, {
       'controller.quorum.election.timeout.ms': [500, 2000],
       // An idle leader holds a fetch for 500 ms.
       'controller.quorum.fetch.timeout.ms': [1200, 1200, 4000],
       'controller.quorum.election.backoff.max.ms': [100, 300],
       'controller.quorum.request.timeout.ms': [1000, 1500, 5000, 5000],
-      'metadata.log.max.record.bytes.between.snapshots': [300, 2000],
-      'metadata.log.max.snapshot.interval.ms': [500, 5000],
+      'metadata.log.max.record.bytes.between.snapshots': [300, 2000, 2000],
+      'metadata.log.max.snapshot.interval.ms': [500, 5000, 5000, 5000],
       'metadata.max.retention.bytes': [1000, 10_000],
       // With small batches, creating a topic of a few partitions takes a transaction.
-      'internal.metadata.batch.records': [1, 3, 500],
+      'internal.metadata.batch.records': [1, 1, 3],
     }),
     ...(choose.oneIn('short-sessions', 2)
-      ? always(choose, { 'broker.session.timeout.ms': [2000, 4000], 'broker.heartbeat.interval.ms': [200, 500] })
+      ? always(choose, {
+          'broker.session.timeout.ms': [2000, 4000],
+          'broker.heartbeat.interval.ms': [200, 500, 500, 500],
+        })
       : {}),
   }
 }

@@ -21,14 +21,14 @@ export function drawReplicationSettings(choose: Chooser, draft: Pick<Draft, 'nod
       'min.insync.replicas': factor === 3 ? [2, 2, 2, 1, 3] : [1, 2],
       'replica.lag.time.max.ms': [200, 600, 2000, 10_000],
       // An append completes a waiting fetch, so a short wait only costs events.
-      'replica.fetch.wait.max.ms': [100, 500, 500, 500],
+      'replica.fetch.wait.max.ms': [100, 500, 500, 500, 500, 500, 500, 500],
       'replica.fetch.backoff.ms': [20, 200, 1000],
       'replica.socket.timeout.ms': [500, 3000],
       'replica.fetch.max.bytes': [1, 700, 1_048_576],
       // With small slices a broker skips states of its partitions, as it does if it has thousands of them.
       'internal.metadata.slice.partitions': [1, 1, 3, 40],
       // A session must outlast several heartbeats, or leaders would change forever.
-      'broker.heartbeat.interval.ms': [100, 300, 500, 500],
+      'broker.heartbeat.interval.ms': [100, 300, 500, 500, 500, 500, 500, 500],
       'broker.session.timeout.ms': [1500, 2000, 4000],
     }),
     // If every record is flushed before it is acknowledged, the loss budget allows any power loss.

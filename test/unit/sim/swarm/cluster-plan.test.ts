@@ -7,6 +7,7 @@ import { generateClusterPlan } from '../../../../src/sim/swarm/cluster-plan.ts'
 import { defaultPlan } from '../../../../src/sim/swarm/default-plan.ts'
 import { hasCompactedTopics, membersOf } from '../../../../src/sim/swarm/draft.ts'
 import { generatePlan } from '../../../../src/sim/swarm/single-broker-plan.ts'
+import { workloadMix } from '../../../../src/sim/swarm/workload-mix.ts'
 
 const seeds = Array.from({ length: 200 }, (_, seed) => seed)
 const plans: readonly Plan[] = seeds.map((seed) => generateClusterPlan(seed, {}))
@@ -107,11 +108,19 @@ describe('the plan of a cluster', () => {
     expect(new Set(moving.map(({ policy }) => policy)).size).toBeGreaterThan(1)
   })
 
-  test('is the default plan, except for every fourth seed, which has a single broker', () => {
+  test('takes turns with a single broker and with services as the default plan', () => {
     expect(defaultPlan(5)).toEqual(generateClusterPlan(5, {}))
     expect(defaultPlan(8)).toEqual(generatePlan(8))
+    expect(defaultPlan(7).services).toHaveLength(3)
     const mutant = 'kafka-1112-torn-tail-trusted'
     expect(defaultPlan(5, { mutant })).toEqual(generatePlan(5, { mutant }))
+  })
+
+  test('has every workload of the mix within any 48 consecutive default plans', () => {
+    const names = seeds.map((seed) => defaultPlan(seed).workload)
+    for (let from = 0; from + 48 <= names.length; from += 19) {
+      expect(new Set(names.slice(from, from + 48)).size).toBe(workloadMix.length)
+    }
   })
 
   test('leaves some nodes broken in some plans, in every way', () => {
