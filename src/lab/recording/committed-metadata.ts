@@ -4,8 +4,7 @@ import { METADATA_DIRECTORY } from '../../broker/log/directory/log-directory.ts'
 import type { BrokerEvent } from '../../broker/observe/events.ts'
 import { readBatchHeader } from '../../protocol/record-batch.ts'
 import { ClusterState } from '../../sim/model/metadata/cluster-state.ts'
-import type { NamedPartition } from '../../sim/run/onlooker.ts'
-import { changedPartitions } from '../../sim/story/metadata-words.ts'
+import { changedPartitions, type NamedPartition } from '../../sim/story/changed-partitions.ts'
 
 export class CommittedMetadata {
   readonly #state = new ClusterState()

@@ -1,4 +1,6 @@
-import type { Violation } from '../run/verdict.ts'
+/** The error with which programs report violations. */
+
+import type { Violation } from '../facts/violation.ts'
 
 type Details = Partial<Omit<Violation, 'invariant' | 'message' | 'atUs' | 'event'>>
 

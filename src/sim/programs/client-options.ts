@@ -1,3 +1,5 @@
+/** The options that all simulated clients start from. */
+
 import type { ClientOptions } from '../../client/options.ts'
 import type { Plan } from '../plan/plan.ts'
 import { bootstrapOf } from '../plan/topology.ts'

@@ -3,7 +3,7 @@
  *
  * A program is a value. A plan refers to it by name, and `simulate` looks the name up among the programs that it was given
  * and then in `table.ts`. The simulator supervises the program's processes, injects faults, and runs its final check after
- * healing. A program reports a violation by throwing `CheckFailed`.
+ * healing. A program reports a violation through its invariants, or by throwing `CheckFailed` from a process or the final check.
  */
 
 import type { Client } from '../../client/client.ts'
@@ -14,6 +14,7 @@ import type { Excuses } from '../../workloads/judge-history.ts'
 import type { TransactionWriter } from '../../workloads/workload.ts'
 import type { Check, JsonPath, Problem } from '../checks/checks.ts'
 import type { PlanDraw } from '../draws/plan-draw.ts'
+import type { AnyInvariant } from '../invariants/invariant.ts'
 import type { Rules } from '../mutants/rules.ts'
 import type { Plan, PlannedService } from '../plan/plan.ts'
 import type { Process, RestartPolicy } from './supervisor.ts'
@@ -63,14 +64,14 @@ export interface Service extends Program {
 export interface RunningProgram {
   /** Each runs on its own machine. They start in this order once the topics exist. */
   readonly processes: readonly ProgramProcess[]
+  /** Checked in each cluster, in addition to the built-in invariants. Default: none. */
+  readonly invariants?: readonly AnyInvariant[]
   /** Runs on a new machine after healing, when `main` has returned in every process that does not restart `always`. */
   readonly finalCheck?: Pick<ProgramProcess, 'name' | 'main'>
   /** How long its processes may idle on purpose, which extends their deadline. Default 0. */
   readonly idleMs?: number
   /** The operations that its clients recorded, for the result of the run. */
   readonly history?: History
-  /** A replica has appended a batch, which may never commit. The bytes are borrowed. */
-  onAppended?(cluster: ClusterIndex, partition: string, batch: Uint8Array): void
   /** Closes its clients after the final check. Default: its processes are killed. */
   close?(): void
   /** The last step of the run. It also runs after damage, so it must check only what holds despite `isDamaged`. */

@@ -1,16 +1,16 @@
 /** The programs of one run: assigns machines to their processes, supervises them, and reports their failures. */
 
-import type { BrokerEvent } from '../../broker/observe/events.ts'
 import { Client } from '../../client/client.ts'
 import type { Operation } from '../../workloads/history/operation.ts'
 import { sleep } from '../../world/sleep.ts'
 import type { SimulatedMachines } from '../devices/simulated-machines.ts'
+import type { AnyInvariant } from '../invariants/invariant.ts'
 import type { Plan } from '../plan/plan.ts'
 import { NODE_ID_MAX } from '../plan/topology.ts'
 import type { Timeline } from '../story/timeline.ts'
 import { CheckFailed } from './check-failed.ts'
 import { clientOptionsOf } from './client-options.ts'
-import type { ClusterIndex, Machine, ProgramContext, ProgramProcess, RunningProgram } from './program.ts'
+import type { Machine, ProgramContext, ProgramProcess, RunningProgram } from './program.ts'
 import { type Process, Supervisor } from './supervisor.ts'
 import type { PlannedProgram } from './table.ts'
 
@@ -71,6 +71,10 @@ export class RunningPrograms {
     return this.#placed.flatMap(({ firstId, finalCheckId }) =>
       Array.from({ length: finalCheckId - firstId + 1 }, (_, index) => firstId + index),
     )
+  }
+
+  get invariants(): readonly AnyInvariant[] {
+    return this.#placed.flatMap(({ running }) => running.invariants ?? [])
   }
 
   /** The longest time for which a process may idle on purpose. */
@@ -140,16 +144,6 @@ export class RunningPrograms {
   isAtSecondCluster(node: number): boolean {
     const isNode = this.#options.clusters[1]?.nodes.some(({ id }) => id === node) ?? false
     return isNode || this.#launched.get(node)?.process.cluster === 1
-  }
-
-  onEvent(cluster: ClusterIndex, event: BrokerEvent): void {
-    if (event.type !== 'BatchAppended') return
-    try {
-      for (const { running } of this.#placed) running.onAppended?.(cluster, event.partition, event.batch)
-    } catch (error) {
-      if (!(error instanceof CheckFailed)) throw error
-      this.#options.onCheckFailed(error)
-    }
   }
 
   /** Resolves when `main` has returned, or at once if the process is always restarted. */

@@ -1,13 +1,13 @@
 /**
- * Who looks on at a run from outside: a page that shows it, say. What it is told enters neither the run nor its hash, and
- * everything that is handed over is borrowed until the call returns.
+ * An observer of a run, such as a page that shows it. It has no effect on the run or its hash. Arguments are valid only until the
+ * call returns.
  */
 
 import type { BrokerEvent } from '../../broker/observe/events.ts'
 import type { ProcessEnd } from '../facts/facts.ts'
 import type { SeenRequest, SeenResponse } from '../facts/wire-tap.ts'
-import type { CommittedPartition } from '../model/metadata/cluster-state.ts'
 import type { Fault } from '../plan/plan.ts'
+import type { NamedPartition } from '../story/changed-partitions.ts'
 import type { SeenMessage } from './arrivals.ts'
 
 /** When something happened: virtual time, and the number of the event in which it did. */
@@ -16,24 +16,18 @@ export interface Moment {
   readonly event: number
 }
 
-/** A partition as the committed metadata has it; `name` is that of its directory, `orders-0`. */
-export interface NamedPartition {
-  readonly name: string
-  readonly partition: CommittedPartition
-}
-
 export interface Onlooker {
-  /** The topics are there: from now on the times of operations and faults are counted. */
+  /** The topics exist. The times of operations and faults are counted from this moment. */
   onBegun(moment: Moment): void
   onBroker(moment: Moment, node: number, event: BrokerEvent): void
-  /** A life of a node is over. */
+  /** A node's process has ended. */
   onLifeEnded(moment: Moment, node: number, how: ProcessEnd): void
-  /** Metadata was committed that makes or changes these partitions. */
+  /** Metadata was committed that creates or changes these partitions. */
   onPartitions(moment: Moment, partitions: readonly NamedPartition[]): void
-  /** Something was sent, by a client or by a node. */
+  /** A client or a node has sent a request. */
   onRequest(moment: Moment, request: SeenRequest): void
   onResponse(moment: Moment, response: SeenResponse): void
-  /** The object is the one with which it was told that the message was sent. */
+  /** `message` is the object that `onRequest` or `onResponse` received. */
   onArrived(moment: Moment, message: SeenMessage): void
   onFault(moment: Moment, fault: Fault, isDeclined: boolean, node: number): void
 }

@@ -1,8 +1,7 @@
 /**
- * One simulated run: the machines, the clusters, the clients, the services and the faults, wired together.
+ * One simulated run. It creates the machines, clusters, programs and faults, and connects them. `director.ts` orders the phases.
  *
- * What happens when is in `director.ts`; here is who hears of what. The order after each event is fixed: faults that the
- * event set off strike, then invariants look.
+ * After each event, the faults that it triggered are injected first, and then the invariants are checked.
  */
 
 import type { BrokerEvent } from '../../broker/observe/events.ts'
@@ -21,6 +20,7 @@ import { anyNeeds, clusterPlansOf } from '../programs/cluster-plans.ts'
 import { RunningPrograms } from '../programs/running-programs.ts'
 import type { PlannedProgram } from '../programs/table.ts'
 import type { Reached } from '../shrink/unreached.ts'
+import { MemberNames } from '../story/member-names.ts'
 import { Timeline } from '../story/timeline.ts'
 import { Arrivals } from './arrivals.ts'
 import { requestCounter } from './features.ts'
@@ -31,7 +31,7 @@ import { type RunContext, Site, type Where } from './site.ts'
 import { Transactions } from './transactions.ts'
 import type { Violation, ViolationKind } from './verdict.ts'
 
-/** More events than any plan needs; a run that takes more is stuck. */
+/** More events than any plan needs. A run that exceeds this is stuck. */
 const EVENTS_MAX = 5_000_000
 
 export class Run implements RunContext {
@@ -39,7 +39,7 @@ export class Run implements RunContext {
   readonly machines: SimulatedMachines
   /** The workload uses the first. */
   readonly sites: readonly [Site, ...Site[]]
-  /** Of all sites, in the plan's order. */
+  /** The servers of all sites, in the order of the plan. */
   readonly servers: readonly Server[]
   readonly programs: RunningPrograms
   /** Whether a program relies on the records in partitions, so that no broker may be lost permanently. */
@@ -50,6 +50,7 @@ export class Run implements RunContext {
   readonly struck = new Map<string, number>()
   readonly coverage = new Map<string, number>()
   readonly violations: Violation[] = []
+  readonly members = new MemberNames()
   readonly timeline: Timeline | undefined
   readonly #injectedFaults: number[] = []
   /** When the times of the plan started. */
@@ -72,19 +73,27 @@ export class Run implements RunContext {
       eventsMax: EVENTS_MAX,
       onNodeError: (node, error) => this.#nodeFailed(node, error),
       onHalt: (node, reason) => this.#halted(node, reason),
-      onTrace: (node, _life, event) => this.#traced(node, event),
+      onTrace: (node, _incarnation, event) => this.#onTrace(node, event),
     })
     const { loop, network } = this.machines
     loop.onDisturbance = (disturbance) => this.clock.apply(disturbance)
-    this.timeline = record ? new Timeline(() => this.moment) : undefined
+    this.timeline = record
+      ? new Timeline({
+          moment: () => this.moment,
+          nameOf: (node) => this.machines.node(node).hostName,
+          members: this.members,
+        })
+      : undefined
     const [first, ...others] = clusterPlansOf(plan, programs)
     this.reliesOnRecords = anyNeeds(programs, 'records')
     this.programs = this.#newPrograms(programs, [first, ...others], rules)
     const site = new Site(this, first, rules, onlooker)
     this.sites = [site, ...others.map((other) => new Site(this, other, rules))]
     this.servers = this.sites.flatMap(({ servers }) => servers)
-    for (const each of this.sites)
+    for (const each of this.sites) {
+      each.watch(this.programs.invariants)
       for (const server of each.servers) this.#byNode.set(server.id, { site: each, server })
+    }
     this.operator = new Operator(this.machines, plan)
     this.faults = new FaultEngine({
       plan,
@@ -95,14 +104,14 @@ export class Run implements RunContext {
       victims: new Map(this.servers.map((server) => [server.id, server.process])),
       leader: () => site.model.quorum.lastLeader ?? plan.nodes[0]!.id,
       mayLose: (nodes, cause) => this.sites.every(({ model }) => model.lossWindows.allows(nodes, cause)),
-      onStruck: (fault, isDeclined, node) => this.#struck(fault, isDeclined, node),
+      onStruck: (fault, isDeclined, node) => this.#onFault(fault, isDeclined, node),
     })
     const tap = this.#newTap()
     for (const { node } of this.servers) node.disk.injector = (operation) => this.faults.onDisk(operation)
     network.injector = {
       onConnect: ({ to }) => (this.#byNode.has(to) ? this.faults.onConnect(to) : undefined),
       onSend: (flow, parts) => {
-        // Services have protocols of their own.
+        // Traffic between programs does not use Kafka's protocol.
         if (!this.#byNode.has(flow.byOpener ? flow.to : flow.from)) return undefined
         this.#verdict = undefined
         tap.onSend(flow, parts)
@@ -123,24 +132,24 @@ export class Run implements RunContext {
     return { atUs: nowUs, event: events }
   }
 
-  /** Faults strike from now on, and the actors begin. */
+  /** Starts the plan's time, and arms the faults. */
   begin(): void {
     this.#beginUs = this.machines.loop.nowUs
     this.#onlooker?.onBegun(this.moment)
     this.faults.arm()
   }
 
-  /** Something beyond the promise has struck a node. */
+  /** Whether a fault outside the durability contract has been injected. */
   get isDamaged(): boolean {
     return this.sites.some((site) => site.model.isDamaged)
   }
 
-  /** Every broker of a cluster found its disk damaged and said so. */
+  /** Whether every broker of a cluster has found its disk damaged and refuses to start. */
   get hasRefused(): boolean {
     return this.sites.some((site) => site.hasRefused)
   }
 
-  /** Notes that a node is to stay broken after all is healed, or that no core could do without it. */
+  /** Records that a node stays broken after healing, or that this was declined because the cluster needs it. */
   leftBroken({ node, how }: LeftBroken, isDeclined: boolean): void {
     this.machines.hash.note(node * 2 + (isDeclined ? 1 : 0))
     count(this.struck, `${isDeclined ? 'declined ' : ''}left ${how}`)
@@ -153,9 +162,11 @@ export class Run implements RunContext {
     return this.#byNode.get(node)!.site.disturbances.quietSinceUs(node)
   }
 
-  /** Notes a broken promise. The first one is the verdict; what follows from it is not told. */
-  violated(kind: ViolationKind, invariant: string, message: string, where: Where = {}): void {
+  /** Records a violation. The run ends after the current event. */
+  violated(kind: ViolationKind, invariant: string, problem: string, where: Where = {}): void {
     const { loop } = this.machines
+    const message = this.members.replaceIn(problem)
+    if (kind === 'liveness' && this.violations.length === 0) this.timeline?.addWaits()
     this.violations.push({ kind, invariant, message, atUs: loop.nowUs, event: loop.events, ...where })
     this.timeline?.add('verdict', `${invariant}: ${message}`)
   }
@@ -203,15 +214,15 @@ export class Run implements RunContext {
   #newTap(): WireTap {
     return new WireTap(
       {
-        onRequest: (request) => this.#asked(request),
-        onResponse: (response) => this.#answered(response),
+        onRequest: (request) => this.#onRequest(request),
+        onResponse: (response) => this.#onResponse(response),
         onBreach: (message) => this.sites[0].model.apply({ type: 'ProtocolViolated', message }),
       },
       () => this.machines.loop.nowUs,
     )
   }
 
-  #asked(request: SeenRequest): void {
+  #onRequest(request: SeenRequest): void {
     this.covered(requestCounter(request.api))
     this.#arrivals?.announce(request)
     this.#byNode.get(request.server)!.site.onRequest(request)
@@ -219,28 +230,27 @@ export class Run implements RunContext {
     this.#verdict = this.faults.onMessage({ kind: 'request', api: request.api.key, node }, this.#verdict)
   }
 
-  #answered(response: SeenResponse): void {
+  #onResponse(response: SeenResponse): void {
     this.#arrivals?.announce(response)
     const { api, server } = response.request
     this.#byNode.get(server)!.site.onResponse(response)
     this.#verdict = this.faults.onMessage({ kind: 'response', api: api.key, node: server }, this.#verdict)
   }
 
-  #traced(node: number, event: TraceEvent): void {
+  #onTrace(node: number, event: TraceEvent): void {
     const site = this.#byNode.get(node)?.site
     if (site === undefined) return
     site.onEvent(node, event as BrokerEvent)
-    this.programs.onEvent(site === this.sites[0] ? 0 : 1, event as BrokerEvent)
     this.faults.onEvent(node, event as BrokerEvent)
   }
 
-  #struck(fault: Fault, isDeclined: boolean, node: number): void {
+  #onFault(fault: Fault, isDeclined: boolean, node: number): void {
     if (!isDeclined) this.#byNode.get(node)?.site.disturbances.struck(node, fault.strike, this.machines.loop.nowUs)
     if (!isDeclined) this.#injectedFaults.push(fault.id)
     count(this.struck, isDeclined ? `declined ${fault.strike.kind}` : fault.strike.kind)
     const name = this.#byNode.get(node)?.server.name ?? this.clientNameOf(node)
     this.#onlooker?.onFault(this.moment, fault, isDeclined, node)
-    this.timeline?.onFault(fault, isDeclined, name ?? fault.client ?? `node ${node}`)
+    this.timeline?.addFault(fault, isDeclined, name ?? fault.client ?? `node ${node}`)
   }
 
   #afterEvent(): void {
@@ -261,7 +271,7 @@ export class Run implements RunContext {
     if (!this.#byNode.has(node)) this.violated('simulator', 'clients do not throw', message)
     else if (error instanceof AssertionFailed) this.violated('safety', 'assertions of the broker hold', who + message)
     else this.violated('safety', 'the broker does not throw', who + message)
-    // For people who look for the place; it never enters a hash or a verdict.
+    // A stack differs between platforms, so it is not part of the violation.
     if (error instanceof Error && error.stack !== undefined) this.timeline?.add('verdict', error.stack)
   }
 }

@@ -14,7 +14,8 @@ import { ModelState } from '../model/model.ts'
 import type { Rules } from '../mutants/rules.ts'
 import type { Plan } from '../plan/plan.ts'
 import { isCluster } from '../plan/topology.ts'
-import { changedPartitions, metadataWords } from '../story/metadata-words.ts'
+import { changedPartitions } from '../story/changed-partitions.ts'
+import type { MemberNames } from '../story/member-names.ts'
 import type { Timeline } from '../story/timeline.ts'
 import { Disturbances } from './disturbances.ts'
 import { checkedCounter, stateCounter } from './features.ts'
@@ -31,12 +32,11 @@ export interface RunContext {
   readonly machines: SimulatedMachines
   readonly clock: UndisturbedClock
   readonly timeline: Timeline | undefined
+  readonly members: MemberNames
   readonly moment: Moment
   violated(kind: ViolationKind, invariant: string, message: string, where?: Where): void
   /** Adds one to a coverage counter. */
   covered(what: string): void
-  /** The name of a machine that is not a server. */
-  clientNameOf(node: number): string | undefined
 }
 
 export class Site {
@@ -64,11 +64,13 @@ export class Site {
     this.#run = run
     this.#onlooker = onlooker
     this.servers = plan.nodes.map((planned) => {
-      const onMessage = (message: string) => timeline?.add(this.#nameOf(planned.id), message)
+      const onMessage = (message: string) => timeline?.add(this.#nameOf(planned.id), { what: message, kind: 'routine' })
       return new Server({ machines, plan, planned, rules, model, onMessage })
     })
     model.listen({ ProcessReady: ({ node }) => this.disturbances.began(node, model.nowUs) })
-    if (timeline !== undefined || onlooker !== undefined) this.#showFacts()
+    model.listen(run.members.listeners)
+    timeline?.follow(model)
+    if (onlooker !== undefined) this.#notify(onlooker)
     this.watch(invariants)
     this.legacy = new LegacyWatches(model, run)
   }
@@ -105,7 +107,6 @@ export class Site {
     this.#run.covered(event.type)
     if (event.type === 'StateEntered') this.#run.covered(stateCounter(event.state))
     this.#onlooker?.onBroker(this.#run.moment, node, event)
-    this.#run.timeline?.onBroker(this.#nameOf(node), event)
     this.model.applyTrace(node, event)
     this.legacy.onEvent(node, event)
   }
@@ -116,21 +117,13 @@ export class Site {
     this.legacy.afterEvent()
   }
 
-  /** Passes facts on to the timeline and the onlooker. */
-  #showFacts(): void {
+  #notify(onlooker: Onlooker): void {
     const { model } = this
     const run = this.#run
     model.listen({
-      ProcessEnded: ({ node, how }) => this.#onlooker?.onLifeEnded(run.moment, node, how),
-      Response: (response) => {
-        if (!response.isFromClient) return
-        const client = run.clientNameOf(response.request.client) ?? 'a client'
-        run.timeline?.onResponse(this.#nameOf(response.node), client, response, model.topicNames)
-      },
-      MetadataBatchCommitted: ({ records }) => {
-        for (const what of metadataWords(model.metadata, records)) run.timeline?.add('metadata', what)
-        this.#onlooker?.onPartitions(run.moment, changedPartitions(model.metadata, records))
-      },
+      ProcessEnded: ({ node, how }) => onlooker.onLifeEnded(run.moment, node, how),
+      MetadataBatchCommitted: ({ records }) =>
+        onlooker.onPartitions(run.moment, changedPartitions(model.metadata, records)),
     })
   }
 

@@ -3,8 +3,8 @@
  * every machine.
  */
 
+import type { Violation } from '../facts/violation.ts'
 import type { Plan } from '../plan/plan.ts'
-import type { Violation } from '../run/verdict.ts'
 import { breaksSamePromise, Search, type ShrinkOptions, type ShrinkResult } from './shrink.ts'
 import { type Reached, withoutUnreachedFaults, withoutUnreachedOperations } from './unreached.ts'
 

@@ -9,10 +9,10 @@
 
 import { checkedOptions } from '../../world/checked-options.ts'
 import type { FieldKinds } from '../../world/field-problem.ts'
+import type { Violation } from '../facts/violation.ts'
 import { simplerStrikes } from '../faults/kinds/table.ts'
 import { allOperations, withHalfCount } from '../plan/all-operations.ts'
 import type { Plan } from '../plan/plan.ts'
-import type { Violation } from '../run/verdict.ts'
 import { type Family, families, faults } from './families.ts'
 import { type PlanSize, planSize } from './plan-size.ts'
 

@@ -1,4 +1,4 @@
-/** What coordinators answer the members of groups, in plain words for the timeline: who has which partition since when. */
+/** Describes the responses of coordinators to the members of groups. */
 
 import { apis } from '../../protocol/apis.ts'
 import { consumerProtocolAssignment, decodeConsumerProtocol } from '../../protocol/consumer-protocol.ts'
@@ -16,7 +16,7 @@ import type {
 import type { Uuid } from '../../protocol/uuid.ts'
 import type { SeenResponse } from '../facts/wire-tap.ts'
 
-/** One clause for each thing that is told; none for other requests, nor for a heartbeat without news. */
+/** Returns no clause for other APIs, or for a heartbeat that changes nothing. */
 export function groupWords({ request, body }: SeenResponse, topicNames: ReadonlyMap<Uuid, string>): readonly string[] {
   switch (request.api) {
     case apis.joinGroup:
@@ -31,7 +31,11 @@ export function groupWords({ request, body }: SeenResponse, topicNames: Readonly
         : [`the heartbeat failed with ${errorName(code)} in ${groupId}, generation ${generationId}`]
     }
     case apis.consumerGroupHeartbeat:
-      return heard(request.body as ConsumerGroupHeartbeatRequest, body as ConsumerGroupHeartbeatResponse, topicNames)
+      return reconciled(
+        request.body as ConsumerGroupHeartbeatRequest,
+        body as ConsumerGroupHeartbeatResponse,
+        topicNames,
+      )
     case apis.leaveGroup:
       return [`you have left ${(request.body as LeaveGroupRequest).groupId}`]
     case apis.offsetCommit:
@@ -59,8 +63,8 @@ function assigned({ groupId, generationId, protocolType }: SyncGroupRequest, res
   return `you are assigned ${names.join(', ') || 'nothing'} in generation ${generationId} of ${groupId}`
 }
 
-function heard(
-  { groupId, memberEpoch: asked, topicPartitions: owned }: ConsumerGroupHeartbeatRequest,
+function reconciled(
+  { groupId, memberEpoch: requestedEpoch, topicPartitions: owned }: ConsumerGroupHeartbeatRequest,
   { errorCode: code, memberEpoch, assignment }: ConsumerGroupHeartbeatResponse,
   names: ReadonlyMap<Uuid, string>,
 ): readonly string[] {
@@ -68,12 +72,12 @@ function heard(
     topics
       .flatMap(({ topicId, partitions }) => partitions.map((each) => `${names.get(topicId) ?? topicId}-${each}`))
       .join(', ') || 'nothing'
-  if (asked < 0) return [`you have left ${groupId}`]
-  const said = owned === null ? '' : ` (the member reported owning ${wordsOf(owned)})`
+  if (requestedEpoch < 0) return [`you have left ${groupId}`]
+  const reported = owned === null ? '' : ` (the member reported owning ${wordsOf(owned)})`
   if (code !== errorCode.NONE)
-    return [`the heartbeat failed with ${errorName(code)} in ${groupId}, epoch ${asked}${said}`]
-  if (assignment === null) return owned === null ? [] : [`you are in epoch ${memberEpoch} of ${groupId}${said}`]
-  return [`you are assigned ${wordsOf(assignment.topicPartitions)} in epoch ${memberEpoch} of ${groupId}${said}`]
+    return [`the heartbeat failed with ${errorName(code)} in ${groupId}, epoch ${requestedEpoch}${reported}`]
+  if (assignment === null) return owned === null ? [] : [`you are in epoch ${memberEpoch} of ${groupId}${reported}`]
+  return [`you are assigned ${wordsOf(assignment.topicPartitions)} in epoch ${memberEpoch} of ${groupId}${reported}`]
 }
 
 function committed(request: OffsetCommitRequest, { topics }: OffsetCommitResponse): readonly string[] {

@@ -1,132 +1,88 @@
-/**
- * The readable timeline of a run: what the broker did, what was said on the wire, what struck, in plain words. Kept only
- * when somebody asks; bounded.
- */
+/** The timeline of a recorded run: what the nodes decided, what clients received, and which faults were injected. */
 
-import type { BrokerEvent } from '../../broker/observe/events.ts'
-import { apis } from '../../protocol/apis.ts'
-import { errorName } from '../../protocol/errors.ts'
-import type { ProduceResponse } from '../../protocol/messages/00-produce.ts'
-import type { FetchResponse } from '../../protocol/messages/01-fetch.ts'
-import type { CreateTopicsRequest, CreateTopicsResponse } from '../../protocol/messages/19-create-topics.ts'
-import type { InitProducerIdResponse } from '../../protocol/messages/22-init-producer-id.ts'
-import { batchLastOffset, readBatchHeader } from '../../protocol/record-batch.ts'
-import type { Uuid } from '../../protocol/uuid.ts'
-import type { SeenResponse } from '../facts/wire-tap.ts'
+import type { SeenRequest } from '../facts/wire-tap.ts'
 import { describeFault } from '../faults/describe.ts'
+import type { Fact, Listeners } from '../model/facts.ts'
+import type { Model } from '../model/model.ts'
 import type { Fault } from '../plan/plan.ts'
-import type { TimelineEntry } from '../run/verdict.ts'
-import { groupWords } from './group-words.ts'
-import { quorumWords } from './quorum-words.ts'
+import type { Line, TimelineEntry } from './entry.ts'
+import { groupLines } from './group-lines.ts'
+import { logLines } from './log-lines.ts'
+import type { MemberNames } from './member-names.ts'
+import { metadataLines } from './metadata-lines.ts'
+import type { Narration } from './narration.ts'
+import { quorumLines } from './quorum-lines.ts'
+import { replicationLines } from './replication-lines.ts'
+import { responseLines } from './response-lines.ts'
+import { Waits } from './waits.ts'
 
+/** When the timeline is full, its older half is dropped, because the end explains a failure. */
 const ENTRIES_MAX = 100_000
 
-export class Timeline {
-  readonly #at: () => { readonly atUs: number; readonly event: number }
-  readonly #entries: TimelineEntry[] = []
+const narrations: readonly Narration[] = [logLines, replicationLines, quorumLines, groupLines, responseLines]
 
-  constructor(at: () => { readonly atUs: number; readonly event: number }) {
-    this.#at = at
+export interface TimelineOptions {
+  readonly moment: () => { readonly atUs: number; readonly event: number }
+  /** The host name of a machine. */
+  readonly nameOf: (node: number) => string
+  readonly members: MemberNames
+}
+
+export class Timeline {
+  readonly #options: TimelineOptions
+  readonly #entries: TimelineEntry[] = []
+  readonly #waits = new Waits()
+
+  constructor(options: TimelineOptions) {
+    this.#options = options
   }
 
   get entries(): readonly TimelineEntry[] {
-    return this.#entries
+    return this.#entries.map((entry) => ({ ...entry, what: this.#options.members.replaceIn(entry.what) }))
   }
 
-  add(who: string, what: string): void {
-    if (this.#entries.length < ENTRIES_MAX) this.#entries.push({ ...this.#at(), who, what })
+  /** Describes the facts of a cluster from now on. */
+  follow(model: Model): void {
+    for (const narration of narrations) model.listen(this.#listenersOf(narration, model))
+    model.listen(this.#waits.listeners)
+    model.listen({
+      MetadataBatchCommitted: ({ type, records }) => {
+        for (const line of metadataLines(records, model))
+          this.add('metadata', line, line.partition ? 'Partition' : type)
+      },
+    })
   }
 
-  /** `who` is the node's name. */
-  onBroker(who: string, event: BrokerEvent): void {
-    const what = wordsOf(event) ?? (who === 'broker' ? undefined : quorumWords(event))
-    if (what !== undefined) this.add(who, what)
+  add(who: string, line: string | Line, type?: string): void {
+    if (this.#entries.length === ENTRIES_MAX) this.#entries.splice(0, ENTRIES_MAX / 2)
+    const described = typeof line === 'string' ? { what: line } : line
+    this.#entries.push({ ...this.#options.moment(), who, ...described, ...(type === undefined ? {} : { type }) })
   }
 
-  onResponse(who: string, client: string, response: SeenResponse, names: ReadonlyMap<Uuid, string>): void {
-    for (const what of answersOf(response, names)) this.add(who, `responds to ${client}: ${what}`)
+  /** `victim` is the host name of the fault's target. */
+  addFault(fault: Fault, isDeclined: boolean, victim: string): void {
+    const what = describeFault(fault, victim === 'broker' ? 'the broker' : victim)
+    this.add('fault', isDeclined ? `declined: ${what}` : what)
   }
 
-  /** `victim` is the name of the node that it strikes. */
-  onFault(fault: Fault, isDeclined: boolean, victim: string): void {
-    this.add(
-      'fault',
-      `${isDeclined ? 'declined: ' : ''}${describeFault(fault, victim === 'broker' ? 'the broker' : victim)}`,
-    )
+  /** Adds who is waiting for what at this moment. */
+  addWaits(): void {
+    const { moment, nameOf } = this.#options
+    for (const { node, ...line } of this.#waits.at(moment().atUs, nameOf)) this.add(nameOf(node), line, 'Wait')
   }
-}
 
-function wordsOf(event: BrokerEvent): string | undefined {
-  switch (event.type) {
-    case 'BrokerStarting':
-      return event.clean
-        ? 'starts without recovery, assuming a clean shutdown'
-        : 'starts after an unclean shutdown and must recover'
-    case 'BrokerReady':
-      return `is ready with ${event.partitions} partitions`
-    case 'BrokerStopping':
-      return 'stops cleanly'
-    case 'BrokerStopped':
-      return 'has stopped and written the clean-shutdown marker'
-    case 'LogLoaded': {
-      const cut = event.truncatedBytes > 0 ? `, ${event.truncatedBytes} bytes truncated` : ''
-      return `${event.recovered ? 'recovers' : 'loads'} ${event.partition}: [${event.startOffset}, ${event.endOffset})${cut}`
-    }
-    case 'BatchAppended': {
-      const { producerId, baseSequence } = readBatchHeader(event.batch, 0)
-      const by = producerId < 0 ? '' : `, producer ${producerId} sequence ${baseSequence}`
-      return `appends offsets ${event.baseOffset} to ${event.endOffset - 1} of ${event.partition}${by}`
-    }
-    case 'LogFlushed':
-      return `has flushed ${event.partition} up to offset ${event.endOffset}`
-    case 'SegmentRolled':
-      return `creates segment ${event.baseOffset} of ${event.partition}`
-    case 'SegmentDeleted':
-      return `deletes segment ${event.baseOffset} of ${event.partition}`
-    case 'LogStartMoved':
-      return `moves the log start offset of ${event.partition} to ${event.startOffset}`
-    case 'TopicPublished':
-      return `publishes topic ${event.topic} with ${event.partitions} partitions`
-    case 'DiskFilled':
-      return 'has a full disk and rejects records'
-    case 'DiskHasRoom':
-      return 'has free disk space and accepts records again'
-    case 'DiskFailed':
-      return `stops: ${event.path} failed with ${event.code}`
-    default:
-      return undefined
-  }
-}
-
-function* answersOf({ request, body }: SeenResponse, names: ReadonlyMap<Uuid, string>): Generator<string> {
-  if (request.api === apis.produce) {
-    for (const { name, topicId, partitionResponses } of (body as ProduceResponse).responses) {
-      for (const { index, errorCode, baseOffset } of partitionResponses) {
-        const where = `${name || (names.get(topicId) ?? topicId)}-${index}`
-        yield errorCode === 0
-          ? `records acknowledged at offset ${baseOffset} of ${where}`
-          : `${where} ${errorName(errorCode)}`
+  #listenersOf(narration: Narration, model: Model): Listeners {
+    const { nameOf } = this.#options
+    const listener = (fact: Fact & { readonly node: number }): void => {
+      if ('isFromClient' in fact && !fact.isFromClient) return
+      // The cast is safe, because the narration has this function under the fact's type.
+      const describe = narration[fact.type] as (fact: Fact, model: Model) => Line | readonly Line[] | undefined
+      const request = narration === responseLines && 'request' in fact ? (fact.request as SeenRequest) : undefined
+      const prefix = request === undefined ? '' : `responds to ${nameOf(request.client)}: `
+      for (const line of [describe(fact, model) ?? []].flat()) {
+        this.add(nameOf(fact.node), { ...line, what: prefix + line.what }, request?.api.name ?? fact.type)
       }
     }
-  } else if (request.api === apis.fetch) {
-    for (const { topic, topicId, partitions } of (body as FetchResponse).responses) {
-      for (const { partitionIndex, errorCode, records } of partitions) {
-        const where = `${topic || (names.get(topicId) ?? topicId)}-${partitionIndex}`
-        if (errorCode !== 0) yield `${where} ${errorName(errorCode)}`
-        else if (records !== null && records.length > 61) {
-          yield `records of ${where} from offset ${readBatchHeader(records, 0).baseOffset}; the first batch ends at ${batchLastOffset(records, 0)}`
-        }
-      }
-    }
-  } else if (request.api === apis.createTopics) {
-    const outcome = (request.body as CreateTopicsRequest).validateOnly
-      ? 'does not exist and could be created'
-      : 'is created'
-    for (const { name, errorCode } of (body as CreateTopicsResponse).topics) {
-      yield errorCode === 0 ? `topic ${name} ${outcome}` : `topic ${name}: ${errorName(errorCode)}`
-    }
-  } else if (request.api === apis.initProducerId) {
-    const { errorCode, producerId } = body as InitProducerIdResponse
-    yield errorCode === 0 ? `producer id ${producerId}` : `no producer id: ${errorName(errorCode)}`
-  } else yield* groupWords({ request, body }, names)
+    return Object.fromEntries(Object.keys(narration).map((type) => [type, listener]))
+  }
 }

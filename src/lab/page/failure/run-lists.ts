@@ -1,8 +1,8 @@
 /** Two lists of events: the few that led to the violation, and all events around the cursor. */
 
 import { instant } from '../../../reporters/figures.ts'
-import { isStrike } from '../../../reporters/story.ts'
 import type { TimelineEntry } from '../../../sim/run/verdict.ts'
+import { isInjectedFault } from '../../../sim/story/select.ts'
 import { button } from '../elements.ts'
 
 export interface ListedMoment {
@@ -36,7 +36,7 @@ export function drawEntries(list: HTMLElement, { entries, atUs, goTo, last }: Li
     const who = document.createElement('b')
     who.textContent = entry.who
     item.append(time, ' ', who, ` ${entry.what}`)
-    const kind = entry === last ? 'violation' : isStrike(entry) ? 'fault' : ''
+    const kind = entry === last ? 'violation' : isInjectedFault(entry) ? 'fault' : ''
     // The page opens one microsecond before the violation, whose entries must not be faded.
     item.className = `${kind}${entry.atUs > atUs + 1 ? ' later' : ''}${entry === current ? ' current' : ''}`
     return item

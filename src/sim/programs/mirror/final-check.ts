@@ -1,14 +1,11 @@
 /** The final check of the mirrors. It reads both clusters until the mirrors have caught up, and then compares the logs. */
 
 import { failureOf } from '../../../mirror/mirror-error.ts'
-import { decodeCheckpoint } from '../../../mirror/records.ts'
 import type { MirrorSettings } from '../../../mirror/settings.ts'
 import { partitionName, remoteTopic } from '../../../mirror/topic-names.ts'
-import { batchLastOffset } from '../../../protocol/record-batch.ts'
-import { decodeRecords } from '../../../protocol/records.ts'
 import { CheckFailed } from '../check-failed.ts'
-import type { ClusterIndex, Machine, ProgramContext } from '../program.ts'
-import { ClusterContent, isCheckpoints } from './cluster-content.ts'
+import type { Machine, ProgramContext } from '../program.ts'
+import { ClusterContent } from './cluster-content.ts'
 import {
   CATCHES_UP,
   IN_ORDER,
@@ -16,7 +13,6 @@ import {
   NEVER_SKIPS,
   NO_LOOPS,
   orderProblem,
-  RECORDS_FIRST,
   repeated,
   skippedBackward,
   skippedForward,
@@ -41,27 +37,11 @@ export class MirrorCheck {
   /** By the index of their source. */
   readonly #mirrors: readonly MirrorSettings[]
   readonly #processed: ReadonlySet<string>
-  /** The highest end that any replica has had, by cluster and partition. */
-  readonly #ends = [new Map<string, number>(), new Map<string, number>()] as const
 
   constructor(context: ProgramContext, mirrors: readonly MirrorSettings[], processed: ReadonlySet<string>) {
     this.#context = context
     this.#mirrors = mirrors
     this.#processed = processed
-  }
-
-  onAppended(cluster: ClusterIndex, appendedTo: string, batch: Uint8Array): void {
-    const ends = this.#ends[cluster]
-    ends.set(appendedTo, Math.max(ends.get(appendedTo) ?? 0, batchLastOffset(batch, 0) + 1))
-    if (!isCheckpoints(appendedTo)) return
-    for (const record of decodeRecords(batch, 0)) {
-      const { downstream: offset, ...place } = decodeCheckpoint(record)!
-      const partition = partitionName(place)
-      const end = ends.get(partition) ?? 0
-      if (offset <= end) continue
-      const message = `a checkpoint puts group ${GROUP} at offset ${offset} of ${partition} in the ${ALIASES[cluster]}, which ends at ${end}`
-      throw new CheckFailed(RECORDS_FIRST, message, { partition, offset })
-    }
   }
 
   async run(machine: Machine): Promise<void> {

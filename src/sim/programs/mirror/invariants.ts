@@ -9,7 +9,6 @@ import { decodeUtf8 } from '../../../protocol/utf8.ts'
 export const IN_ORDER = 'mirrored records keep their order'
 export const CATCHES_UP = 'the mirror catches up'
 export const NEVER_SKIPS = 'translated offsets skip nothing'
-export const RECORDS_FIRST = 'checkpoints follow their records'
 export const NO_LOOPS = 'mirrored records do not come back'
 
 /** Values of records that another producer wrote into a copy begin with this. */

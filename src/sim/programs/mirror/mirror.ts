@@ -7,6 +7,7 @@ import { apis } from '../../../protocol/apis.ts'
 import { wrong } from '../../checks/checks.ts'
 import { actorProcesses } from '../actors.ts'
 import type { ClusterIndex, Machine, ProgramContext, Service } from '../program.ts'
+import { checkpointsFollowRecords } from './checkpoints-follow-records.ts'
 import { MirrorCheck } from './final-check.ts'
 import { ALIASES, GROUP, generateMirror, homeOf, operationKinds, settingChecks, TOPICS } from './plan.ts'
 import { Users } from './users.ts'
@@ -36,7 +37,7 @@ export const mirrorService: Service = {
     ]
     return {
       processes: processes.map((process) => ({ ...process, cluster: homeOf(process.name) })),
-      onAppended: (cluster, partition, batch) => check.onAppended(cluster, partition, batch),
+      invariants: [checkpointsFollowRecords],
       finalCheck: { name: 'mirror-judge', main: (machine) => check.run(machine) },
     }
   },

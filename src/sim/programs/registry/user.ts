@@ -1,3 +1,5 @@
+/** The users of the registry in a simulated run. */
+
 import type { Answer } from '../../../registry/requests/answers.ts'
 import type { PlannedOperation } from '../../../workloads/workload.ts'
 import { CheckFailed } from '../check-failed.ts'

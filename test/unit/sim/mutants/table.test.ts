@@ -7,6 +7,7 @@ import { newObligations } from '../../../../src/sim/invariants/obligations/table
 import { invariants } from '../../../../src/sim/invariants/table.ts'
 import { allRules } from '../../../../src/sim/mutants/rules.ts'
 import { mutantNamed, mutants } from '../../../../src/sim/mutants/table.ts'
+import { checkpointsFollowRecords } from '../../../../src/sim/programs/mirror/checkpoints-follow-records.ts'
 import * as mirror from '../../../../src/sim/programs/mirror/invariants.ts'
 import {
   OUTPUT_AT_LEAST_ONCE,
@@ -67,7 +68,7 @@ describe('mutants', () => {
       'L2 everything is answered',
       'assertions of the broker hold',
       'the broker does not throw',
-      ...[mirror.IN_ORDER, mirror.CATCHES_UP, mirror.NEVER_SKIPS, mirror.RECORDS_FIRST],
+      ...[mirror.IN_ORDER, mirror.CATCHES_UP, mirror.NEVER_SKIPS, checkpointsFollowRecords.name],
       ...Object.keys({ ...anomalies, ...oracleAnomalies }),
     )
     expect(mutant.invariants.length).toBeGreaterThan(0)

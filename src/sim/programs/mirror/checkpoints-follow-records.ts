@@ -1,0 +1,29 @@
+/** Checks each checkpoint of a mirror at the moment when a broker appends it. */
+
+import { decodeCheckpoint } from '../../../mirror/records.ts'
+import { partitionName } from '../../../mirror/topic-names.ts'
+import { decodeRecords } from '../../../protocol/records.ts'
+import { checkEach, type Invariant } from '../../invariants/invariant.ts'
+import { isCheckpoints } from './cluster-content.ts'
+
+/** The state is the highest end offset that any replica of each partition has had. */
+export const checkpointsFollowRecords: Invariant<Map<string, number>> = {
+  name: 'checkpoints follow their records',
+  statement: 'A mirror never translates an offset to one beyond the end of the copy.',
+  source: 'KAFKA-12468',
+  initial: () => new Map(),
+  on: {
+    BatchAppended(ends, { replica: { name }, batch }) {
+      ends.set(name, Math.max(ends.get(name) ?? 0, batch.header.lastOffset + 1))
+      if (!isCheckpoints(name)) return undefined
+      return checkEach(decodeRecords(batch.bytes, 0), (record) => {
+        const checkpoint = decodeCheckpoint(record)!
+        const { group, downstream: offset } = checkpoint
+        const partition = partitionName(checkpoint)
+        const end = ends.get(partition) ?? 0
+        const message = `a checkpoint puts group ${group} at offset ${offset} of ${partition}, which ends at ${end}`
+        return offset <= end || { message, partition, offset }
+      })
+    },
+  },
+}

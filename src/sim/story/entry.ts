@@ -1,0 +1,28 @@
+/** The entries of a timeline, with the fields by which a story selects them. */
+
+/** One line of a run's timeline. */
+export interface TimelineEntry extends Line {
+  readonly atUs: number
+  readonly event: number
+  /** The name of a node or a client, or `metadata`, `fault` or `verdict`. */
+  readonly who: string
+  /** The type of the fact that it describes. A story avoids repeating one type. */
+  readonly type?: string
+}
+
+/** What happened, and what it concerns. A story selects lines by the optional fields. */
+export interface Line {
+  /** One clause, whose subject is the entry's `who`. */
+  readonly what: string
+  /**
+   * - `decision`: a choice that can violate an invariant, such as an election or a move of the high watermark.
+   * - `routine`: work that rarely explains a failure.
+   * - `wait`: a request that was pending or kept failing when the run stopped making progress.
+   */
+  readonly kind?: 'decision' | 'routine' | 'wait'
+  /** The name of a partition's directory, such as `orders-0`. */
+  readonly partition?: string
+  /** The offsets of the partition that it affects, as `[start, end)`. */
+  readonly offsets?: readonly [number, number]
+  readonly group?: string
+}

@@ -1,0 +1,52 @@
+/** Describes the decisions of group coordinators. `group-words.ts` describes the responses that members receive. */
+
+import type { Line } from './entry.ts'
+import type { Narration } from './narration.ts'
+
+const decision = (what: string, group: string): Line => ({ what, kind: 'decision', group })
+
+export const groupLines: Narration = {
+  CoordinatorLoading: ({ partition }) => ({
+    what: `starts to load the groups of ${partition}`,
+    kind: 'decision',
+    partition,
+  }),
+  CoordinatorLoaded: ({ partition, endOffset }) => ({
+    what: `has loaded the groups of ${partition} up to offset ${endOffset}, and coordinates them`,
+    kind: 'decision',
+    partition,
+  }),
+  CoordinatorLoadFailed: ({ partition, problem }) => ({
+    what: `cannot load the groups of ${partition}: ${problem}`,
+    kind: 'decision',
+    partition,
+  }),
+  CoordinatorResigned: ({ partition }) => ({ what: `no longer coordinates the groups of ${partition}`, partition }),
+  OffsetsExpired: ({ partition, offsets }) => ({
+    what: `deletes committed offsets in ${partition}: ${offsets}`,
+    kind: 'decision',
+    partition,
+  }),
+  MemberJoined: ({ group, memberId, replacedId }) =>
+    replacedId === undefined
+      ? { what: `adds ${memberId} to group ${group}`, group }
+      : decision(`replaces ${replacedId} by ${memberId} in group ${group}`, group),
+  MemberRemoved: ({ group, memberId, reason }) => decision(`removes ${memberId} from group ${group}: ${reason}`, group),
+  RebalanceBegun: ({ group, groupType, generation, reason }) => {
+    const when = groupType === 'classic' ? 'after generation' : 'to epoch'
+    return { what: `rebalances group ${group} ${when} ${generation}, because ${reason}`, group }
+  },
+  GenerationBegun: ({ group, generation, leaderId }) => ({
+    what: `begins generation ${generation} of group ${group}, and waits for the assignment of ${leaderId}`,
+    group,
+  }),
+  GenerationCompleted: ({ group, generation }) => ({
+    what: `completes generation ${generation} of group ${group}`,
+    group,
+  }),
+  MemberReconciled: ({ group, memberId, epoch, state }) => ({
+    what: `has ${memberId} in epoch ${epoch} of group ${group} as ${state}`,
+    group,
+  }),
+  GroupConverted: ({ group, groupType }) => decision(`converts group ${group} to the ${groupType} protocol`, group),
+}

@@ -1,0 +1,74 @@
+/** Describes what a node does with its process and its logs. */
+
+import type { Replica } from '../model/nodes/replica.ts'
+import type { Line } from './entry.ts'
+import { type Narration, offsetRange } from './narration.ts'
+
+export const logLines: Narration = {
+  BrokerStarting: ({ clean }) =>
+    clean
+      ? { what: 'starts without recovery, assuming a clean shutdown', kind: 'decision' }
+      : { what: 'starts after an unclean shutdown and must recover' },
+  BrokerReady: ({ partitions }) => ({ what: `is ready with ${partitions} partitions`, kind: 'routine' }),
+  BrokerStopping: () => ({ what: 'stops cleanly' }),
+  BrokerStopped: () => ({ what: 'has stopped and written the clean-shutdown marker' }),
+  TopicPublished: ({ topic, partitions }) => ({
+    what: `publishes topic ${topic} with ${partitions} partitions`,
+    kind: 'routine',
+  }),
+  DiskFilled: () => ({ what: 'has a full disk and rejects records' }),
+  DiskHasRoom: () => ({ what: 'has free disk space and accepts records again' }),
+  DiskFailed: ({ path, code }) => ({ what: `stops: ${path} failed with ${code}` }),
+  ProcessFailed: ({ message }) => ({ what: message }),
+
+  LogLoaded: ({ replica, startOffset, endOffset, recovered, truncatedBytes }) => {
+    const cut = truncatedBytes > 0 ? `, ${truncatedBytes} bytes truncated` : ''
+    const before = replica.endOffset > endOffset ? `; it had ended at ${replica.endOffset}` : ''
+    const what = `${recovered ? 'recovers' : 'loads'} ${replica.name}: [${startOffset}, ${endOffset})${cut}${before}`
+    return decision(what, replica, endOffset, Math.max(endOffset + 1, replica.endOffset))
+  },
+  BatchAppended: ({ replica, batch: { header } }) => {
+    const { baseOffset, lastOffset, leaderEpoch, producerId, baseSequence } = header
+    const by = producerId < 0 ? '' : `, producer ${producerId} sequence ${baseSequence}`
+    const epoch = replica.node.isInCluster ? ` in epoch ${leaderEpoch}` : ''
+    return {
+      what: `appends ${offsetRange(baseOffset, lastOffset + 1)} of ${replica.name}${epoch}${by}`,
+      partition: replica.name,
+      offsets: [baseOffset, lastOffset + 1],
+      ...(replica.role === 'leader' ? {} : { kind: 'routine' }),
+    }
+  },
+  LogFlushed: ({ replica, endOffset }) => ({
+    ...routine(`has flushed ${replica.name} up to offset ${endOffset}`, replica),
+    offsets: [replica.flushedEnd, endOffset],
+  }),
+  SegmentRolled: ({ replica, baseOffset }) => routine(`creates segment ${baseOffset} of ${replica.name}`, replica),
+  SegmentDeleted: ({ replica, baseOffset }) => ({
+    what: `deletes segment ${baseOffset} of ${replica.name}`,
+    partition: replica.name,
+  }),
+  SegmentsCleaned: ({ replica, baseOffset, endOffset }) =>
+    decision(`compacts ${offsetRange(baseOffset, endOffset)} of ${replica.name}`, replica, baseOffset, endOffset),
+  LogStartMoved: ({ replica, startOffset }) => {
+    const what = `moves the log start offset of ${replica.name} from ${replica.startOffset} to ${startOffset}`
+    return decision(what, replica, replica.startOffset, startOffset)
+  },
+  LogTruncated: ({ replica, endOffset }) => {
+    const what = `truncates ${replica.name} from offset ${replica.endOffset} to ${endOffset}`
+    const highWatermark = replica.isMetadata ? '' : `; its high watermark is ${replica.highWatermark}`
+    return decision(what + highWatermark, replica, endOffset, replica.endOffset)
+  },
+  LogBegunAnew: ({ replica, offset }) => {
+    const what = `empties ${replica.name} and restarts it at offset ${offset}`
+    return decision(replica.isMetadata ? `${what}, after a snapshot` : what, replica, 0, offset + 1)
+  },
+}
+
+/** A decision about the offsets `[start, end)` of a replica. */
+export function decision(what: string, replica: Replica, start: number, end: number): Line {
+  return { what, kind: 'decision', partition: replica.name, offsets: [start, end] }
+}
+
+function routine(what: string, replica: Replica): Line {
+  return { what, kind: 'routine', partition: replica.name }
+}

@@ -1,0 +1,59 @@
+/** Describes the controller's decisions, once they are committed. */
+
+import type { MetadataRecord } from '../../protocol/metadata-records/table.ts'
+import type { Model } from '../model/model.ts'
+import { changedPartitions, type NamedPartition } from './changed-partitions.ts'
+import type { Line } from './entry.ts'
+import { logEnds } from './replication-lines.ts'
+
+/** The model must have applied the records. */
+export function metadataLines(records: readonly MetadataRecord[], model: Model): readonly Line[] {
+  // The settings of a new topic would crowd out everything else.
+  const createsTopic = records.some(({ type }) => type === 'TopicRecord')
+  const others = (createsTopic ? [] : records)
+    .map((record) => describeRecord(record, model))
+    .filter((what) => what !== undefined)
+  return [
+    ...others.map((what): Line => ({ what, kind: 'decision' })),
+    ...changedPartitions(model.metadata, records).map((changed) => partitionLine(changed, records, model)),
+  ]
+}
+
+function partitionLine({ name, partition }: NamedPartition, records: readonly MetadataRecord[], model: Model): Line {
+  const { topicId, index, leader, leaderEpoch, isr, elr } = partition
+  const own = records.filter((one) => 'partitionId' in one && one.topicId === topicId && one.partitionId === index)
+  const isElected = leader >= 0 && own.some((one) => one.type === 'PartitionChangeRecord' && one.leader === leader)
+  const log = model.logs.get(`${topicId}/${index}`)
+  const clauses = [
+    `${leader < 0 ? 'no node leads' : `node ${leader} ${isElected ? 'is elected to lead' : 'leads'}`} ${name} in epoch ${leaderEpoch}`,
+    isr.length === 0 ? 'the ISR is empty' : `ISR: ${isr.join(', ')}`,
+    ...(elr.length === 0 ? [] : [`eligible leaders: ${elr.join(', ')}`]),
+    ...(log === undefined || log.replicas.length < 2 ? [] : [logEnds(log)]),
+  ]
+  const isNew = own.some(({ type }) => type === 'PartitionRecord')
+  return { what: clauses.join('; '), partition: name, ...(isNew ? {} : { kind: 'decision' }) }
+}
+
+function describeRecord(record: MetadataRecord, { topicNames, isCluster }: Model): string | undefined {
+  if (record.type === 'RemoveTopicRecord') return `topic ${topicNames.get(record.topicId)} is deleted`
+  if (record.type === 'ConfigRecord') {
+    const value = record.value === null ? 'reset' : `set to ${record.value}`
+    return `${record.name} of ${record.resourceName || 'the cluster'} is ${value}`
+  }
+  if (!isCluster) return undefined
+  switch (record.type) {
+    case 'RegisterBrokerRecord':
+      return `broker ${record.brokerId} is registered with epoch ${record.brokerEpoch}`
+    case 'UnregisterBrokerRecord':
+      return `broker ${record.brokerId} is unregistered`
+    case 'BrokerRegistrationChangeRecord':
+      if (record.fenced === 0) return `broker ${record.brokerId} begins a controlled shutdown`
+      return `broker ${record.brokerId} is ${record.fenced > 0 ? 'fenced' : 'unfenced'}`
+    case 'BeginTransactionRecord':
+      return 'a metadata transaction begins'
+    case 'AbortTransactionRecord':
+      return 'a metadata transaction is aborted'
+    default:
+      return undefined
+  }
+}

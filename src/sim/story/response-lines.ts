@@ -1,0 +1,61 @@
+/** Describes the responses that clients receive. */
+
+import { errorCode, errorName } from '../../protocol/errors.ts'
+import { BATCH_HEADER_BYTES, batchLastOffset, readBatchHeader } from '../../protocol/record-batch.ts'
+import type { AtReplica } from '../model/facts.ts'
+import type { Line } from './entry.ts'
+import { groupWords } from './group-words.ts'
+import { type Narration, offsetRange } from './narration.ts'
+
+/** Each clause follows `responds to <client>:`. */
+export const responseLines: Narration = {
+  Produced: (fact) => {
+    if (fact.errorCode !== errorCode.NONE) return refusal(fact)
+    const { replica, baseOffset, sent, acks } = fact
+    const { recordCount, producerId, baseSequence } = readBatchHeader(sent, 0)
+    const offsets = [baseOffset, baseOffset + recordCount] as const
+    const by = producerId < 0 ? '' : `, producer ${producerId} sequence ${baseSequence}`
+    const what = `records acknowledged at ${offsetRange(...offsets)} of ${replica.name} (acks=${acks < 0 ? 'all' : acks}${by})`
+    return { what, kind: 'decision', partition: replica.name, offsets }
+  },
+  Fetched: (fact) => {
+    if (fact.errorCode !== errorCode.NONE) return refusal(fact)
+    const { replica, records, highWatermark } = fact
+    if (records.length < BATCH_HEADER_BYTES) return undefined
+    const { baseOffset } = readBatchHeader(records, 0)
+    const what = `records of ${replica.name} from offset ${baseOffset}; the high watermark is ${highWatermark}`
+    return { what, partition: replica.name, offsets: [baseOffset, batchLastOffset(records, 0) + 1] }
+  },
+  OffsetListed: (fact) => {
+    if (fact.errorCode !== errorCode.NONE) return refusal(fact)
+    const { replica, requestedTimestamp, offset } = fact
+    const what = `offset ${offset} of ${replica.name} for timestamp ${requestedTimestamp}`
+    return { what, kind: 'routine', partition: replica.name }
+  },
+  RecordsDeleted: (fact) => {
+    if (fact.errorCode !== errorCode.NONE) return refusal(fact)
+    const { replica, lowWatermark } = fact
+    const what = `the records of ${replica.name} below offset ${lowWatermark} are deleted`
+    return { what, kind: 'decision', partition: replica.name, offsets: [0, lowWatermark + 1] }
+  },
+  CreateTopicsResponse: ({ request, body }) => {
+    const outcome = request.body.validateOnly ? 'does not exist and could be created' : 'is created'
+    return body.topics.map(({ name, errorCode: code }) => ({
+      what: code === errorCode.NONE ? `topic ${name} ${outcome}` : `topic ${name}: ${errorName(code)}`,
+    }))
+  },
+  InitProducerIdResponse: ({ body: { errorCode: code, producerId } }) => ({
+    what: code === errorCode.NONE ? `producer id ${producerId}` : `no producer id: ${errorName(code)}`,
+    kind: 'routine',
+  }),
+  Response: ({ request, body }, { topicNames }) => {
+    const { groupId, groups } = request.body as { groupId?: string; groups?: readonly { groupId?: string }[] }
+    const group = groupId || groups?.[0]?.groupId
+    if (group === undefined) return undefined
+    return groupWords({ request, body }, topicNames).map((what) => ({ what, kind: 'decision', group }))
+  },
+}
+
+function refusal({ replica, errorCode: code }: AtReplica & { readonly errorCode: number }): Line {
+  return { what: `${replica.name} ${errorName(code)}`, partition: replica.name }
+}

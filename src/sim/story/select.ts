@@ -1,0 +1,134 @@
+/**
+ * Selects the few entries of a timeline that explain a violation.
+ *
+ * It knows nothing about particular invariants. It finds what the violation concerns (partitions, an offset, a group, nodes,
+ * clients and epochs), and prefers the last faults and the recent decisions about those. Each entry that it takes lowers the
+ * value of similar ones, so that the story shows different steps.
+ */
+
+import { OFFSETS_TOPIC } from '../../broker/coordinator/internal-topics.ts'
+import { METADATA_DIRECTORY } from '../../broker/log/directory/log-directory.ts'
+import type { Violation } from '../facts/violation.ts'
+import type { TimelineEntry } from './entry.ts'
+
+/** This many of the last faults are always shown. */
+const FAULTS_SHOWN = 3
+
+const SCORE = {
+  fault: 50,
+  kind: { decision: 30, routine: -20, wait: 45, other: 5 },
+  /** The entry is about the violation's partition or group, about what that depends on, or about another one. */
+  scope: { same: 40, related: 15, other: -60, none: 0 },
+  offset: 35,
+  /** For each of up to three names that the entry shares with the violation's message. */
+  name: 12,
+  /** The entry belongs to the event in which the violation was found. */
+  sameEvent: 30,
+  /** For the latest entry of its type. It halves with each later one. */
+  latest: 24,
+  /** For the last entry of the timeline. It falls to zero for the first. */
+  recent: 20,
+  /** For each entry of the same type that the story already has. */
+  repeated: -22,
+} as const
+
+interface Concern {
+  readonly violation: Violation
+  readonly partitions: ReadonlySet<string>
+  readonly groups: ReadonlySet<string>
+  readonly offsets: readonly number[]
+  readonly names: ReadonlySet<string>
+}
+
+/** Returns at most `count` entries up to the violation, in their order. Consecutive identical entries count as one. */
+export function selectEntries(
+  timeline: readonly TimelineEntry[],
+  violation: Violation,
+  count: number,
+): readonly TimelineEntry[] {
+  const entries = joinRepeats(timeline.filter(({ who, event }) => who !== 'verdict' && event <= violation.event))
+  if (entries.length <= count) return entries
+  const scores = scoresOf(entries, concernOf(violation, entries))
+  const taken = new Set(entries.filter(isInjectedFault).slice(-FAULTS_SHOWN))
+  while (taken.size < count) {
+    const types = [...taken].map(({ type }) => type)
+    const worth = (entry: TimelineEntry): number =>
+      scores.get(entry)! + SCORE.repeated * types.filter((type) => type !== undefined && type === entry.type).length
+    const left = entries.filter((entry) => !taken.has(entry))
+    taken.add(left.reduce((best, entry) => (worth(entry) >= worth(best) ? entry : best)))
+  }
+  return entries.filter((entry) => taken.has(entry))
+}
+
+/** The entries for healing and for declined faults have the same author, but are not injected faults. */
+export function isInjectedFault({ who, what }: TimelineEntry): boolean {
+  return who === 'fault' && !/healed|^declined/.test(what)
+}
+
+function concernOf(violation: Violation, entries: readonly TimelineEntry[]): Concern {
+  const { message, partition, offset } = violation
+  const words = new Set(message.split(/[\s,;:()/]+/))
+  const mentioned = (names: readonly (string | undefined)[]) =>
+    names.filter((name): name is string => name !== undefined && words.has(name))
+  const groups = new Set(mentioned(entries.map(({ group }) => group)))
+  // A group's violation names the partitions that it reads, but their logs are not the cause.
+  const partitions = groups.size > 0 ? [] : [partition ?? [], mentioned(entries.map((entry) => entry.partition))].flat()
+  const offsets = offset === undefined ? (message.match(/(?<=offset )\d+/g) ?? []).map(Number) : [offset]
+  return { violation, groups, partitions: new Set(partitions), offsets, names: namesIn(message) }
+}
+
+function scoresOf(entries: readonly TimelineEntry[], concern: Concern): ReadonlyMap<TimelineEntry, number> {
+  const scores = new Map<TimelineEntry, number>()
+  const later = new Map<string, number>()
+  for (let index = entries.length - 1; index >= 0; index--) {
+    const entry = entries[index]!
+    const series = [entry.type ?? entry.who, entry.kind, entry.partition, entry.group].join('/')
+    const newer = later.get(series) ?? 0
+    later.set(series, newer + 1)
+    const recency = (SCORE.latest >> Math.min(newer, 8)) + (SCORE.recent * index) / entries.length
+    scores.set(entry, relevanceOf(entry, concern) + recency)
+  }
+  return scores
+}
+
+function relevanceOf(entry: TimelineEntry, concern: Concern): number {
+  if (entry.who === 'fault') return isInjectedFault(entry) ? SCORE.fault : SCORE.scope.other
+  const scope = scopeOf(entry, concern)
+  const [start, end] = entry.offsets ?? [0, 0]
+  const hasOffset = scope === 'same' && concern.offsets.some((offset) => start <= offset && offset < end)
+  const shared = [...namesIn(`${entry.who} ${entry.what}`)].filter((name) => concern.names.has(name))
+  return (
+    SCORE.kind[entry.kind ?? 'other'] +
+    SCORE.scope[scope] +
+    SCORE.name * Math.min(shared.filter((name) => name !== entry.partition).length, 3) +
+    (hasOffset ? SCORE.offset : 0) +
+    (entry.event === concern.violation.event ? SCORE.sameEvent : 0)
+  )
+}
+
+function scopeOf({ group, partition, what }: TimelineEntry, concern: Concern): keyof typeof SCORE.scope {
+  const { groups, partitions } = concern
+  if (group !== undefined) return groups.has(group) ? 'same' : 'other'
+  // The lines of programs have no fields, but may name a partition.
+  if (partition === undefined) return [...partitions].some((name) => what.includes(name)) ? 'same' : 'none'
+  if (partitions.has(partition)) return 'same'
+  if (groups.size > 0) return partition.startsWith(OFFSETS_TOPIC) ? 'related' : 'other'
+  return partitions.size === 0 && partition === METADATA_DIRECTORY ? 'related' : 'other'
+}
+
+/** The things that a sentence names: `orders-0`, `worker-1`, `node 2`, `epoch 7`. A node has one name in all its roles. */
+function namesIn(text: string): ReadonlySet<string> {
+  const names = text.match(/\b[a-z][\w.]*(?:-[\w.]*\w)+|\b(?:node|broker|epoch|generation|producer|id) \d+/g) ?? []
+  return new Set(names.map((name) => name.replace(/^(node-|broker )/, 'node ')))
+}
+
+/** `a, a, a` becomes `a (3 times)`, at the time of the first. */
+function joinRepeats(entries: readonly TimelineEntry[]): readonly TimelineEntry[] {
+  const joined: { first: TimelineEntry; count: number }[] = []
+  for (const entry of entries) {
+    const last = joined.at(-1)
+    if (last !== undefined && last.first.who === entry.who && last.first.what === entry.what) last.count++
+    else joined.push({ first: entry, count: 1 })
+  }
+  return joined.map(({ first, count }) => (count === 1 ? first : { ...first, what: `${first.what} (${count} times)` }))
+}

@@ -1,0 +1,69 @@
+import { expect, test } from 'vitest'
+import { apis } from '../../../../src/protocol/apis.ts'
+import { errorCode } from '../../../../src/protocol/errors.ts'
+import { MemberNames } from '../../../../src/sim/story/member-names.ts'
+import { Timeline } from '../../../../src/sim/story/timeline.ts'
+import { CLIENT, ObservedCluster } from '../../../support/sim/observed-cluster.ts'
+
+const topicId = 'b3JkZXJzLXRvcGljLWlkAA' as never
+const orders = { topicId, partitionId: 0, version: 2 }
+
+function recorded() {
+  const cluster = new ObservedCluster({ invariants: [], nodes: [1, 2, 3] })
+  const members = new MemberNames()
+  const nameOf = (node: number) => (node === CLIENT ? 'worker-1' : `node-${node}`)
+  const timeline = new Timeline({ moment: () => ({ atUs: cluster.nowUs, event: 0 }), nameOf, members })
+  cluster.model.listen(members.listeners)
+  timeline.follow(cluster.model)
+  const lines = (select: (entry: (typeof timeline.entries)[number]) => boolean) =>
+    timeline.entries.filter(select).map(({ who, what }) => `${who}: ${what}`)
+  return { cluster, timeline, lines }
+}
+
+test('committed metadata is described as who leads, who is in sync, and who else may lead', () => {
+  const { cluster, lines } = recorded()
+  const replicas = { replicas: [1, 2, 3], isr: [1, 2, 3], removingReplicas: [], addingReplicas: [], directories: [] }
+  cluster.commitMetadata(
+    { type: 'TopicRecord', version: 0, name: 'orders', topicId },
+    { type: 'PartitionRecord', ...orders, ...replicas, leader: 1, leaderEpoch: 0, partitionEpoch: 0 },
+  )
+  const change = { type: 'PartitionChangeRecord', ...orders } as const
+  cluster.commitMetadata({ ...change, isr: [1] })
+  cluster.commitMetadata({ ...change, leader: 3, isr: [3], eligibleLeaderReplicas: [1] })
+  cluster.commitMetadata({ ...change, leader: -1, isr: [], eligibleLeaderReplicas: [] })
+  expect(lines(({ who, kind }) => who === 'metadata' && kind === 'decision')).toEqual([
+    'metadata: node 1 leads orders-0 in epoch 0; ISR: 1',
+    'metadata: node 3 is elected to lead orders-0 in epoch 1; ISR: 3; eligible leaders: 1',
+    'metadata: no node leads orders-0 in epoch 2; the ISR is empty',
+  ])
+})
+
+test('members have the names of their clients', () => {
+  const { cluster, lines } = recorded()
+  const member = { group: 'billing', instanceId: null, clientId: 'worker-1', clientHost: '/worker-1' }
+  const [first, second] = ['Zmlyc3QtbWVtYmVyLWlkAA', 'c2Vjb25kLW1lbWJlci1pZA']
+  cluster.trace(2, { type: 'MemberJoined', ...member, memberId: first })
+  cluster.trace(2, { type: 'MemberJoined', ...member, memberId: second, replacedId: first })
+  expect(lines(({ group }) => group === 'billing')).toEqual([
+    'node-2: adds worker-1 to group billing',
+    'node-2: replaces worker-1 by worker-1#2 in group billing',
+  ])
+})
+
+test('the waits are the requests without a response and those that keep failing, but not those that succeeded since', () => {
+  const { cluster, timeline, lines } = recorded()
+  const respond = (server: number, code: number) =>
+    cluster.request(server, apis.listGroups, {})({ errorCode: code, groups: [] })
+  for (let attempt = 0; attempt < 4; attempt++) {
+    for (const server of [1, 2]) respond(server, errorCode.COORDINATOR_LOAD_IN_PROGRESS)
+    cluster.pass(1000)
+  }
+  respond(2, errorCode.NONE)
+  cluster.request(3, apis.listGroups, {})
+  cluster.pass(5000)
+  timeline.addWaits()
+  expect(lines(({ kind }) => kind === 'wait')).toEqual([
+    'worker-1: keeps getting COORDINATOR_LOAD_IN_PROGRESS for ListGroups from node-1 (4 times in 9 s)',
+    'worker-1: has waited 5 s for a response to ListGroups from node-3',
+  ])
+})
