@@ -185,7 +185,8 @@ function writeField(writer: Writer, entry: CompiledField, values: Values): void 
 }
 
 function writeTaggedFields(writer: Writer, tagged: readonly CompiledField[], values: Values): void {
-  const present = tagged.filter(({ name, field }) => !isDefault(field, values[name]))
+  const present: CompiledField[] = []
+  for (const entry of tagged) if (!isDefault(entry.field, values[entry.name])) present.push(entry)
   writer.unsignedVarint(present.length)
   for (const entry of present) {
     writer.unsignedVarint(entry.field.tag!)
@@ -211,7 +212,8 @@ function isDefault(field: Field, value: unknown): boolean {
   if (value === null || initial === null) return false
   if (type.kind === 'array') return Array.isArray(value) && value.length === 0
   if (type.kind === 'struct') {
-    return Object.entries(type.fields).every(([name, inner]) => isDefault(inner, (value as Values)[name]))
+    for (const name in type.fields) if (!isDefault(type.fields[name]!, (value as Values)[name])) return false
+    return true
   }
   return value instanceof Uint8Array && value.length === 0
 }

@@ -12,6 +12,7 @@
 
 import { type Api, apiByKey, apis } from './apis.ts'
 import { readMessage, writeMessage } from './codec.ts'
+import { joinInt64 } from './int64.ts'
 import { Reader } from './reader.ts'
 import type { Decoded, Encodable, Message } from './schema.ts'
 import { inMemory, type Part, Writer } from './writer.ts'
@@ -61,8 +62,9 @@ export function decodeRequestBody<Request extends Message, Response extends Mess
  */
 class RequestReader extends Reader {
   override int64(): number {
-    const value = this.int32() * 2 ** 32 + this.uint32()
-    return Math.max(Number.MIN_SAFE_INTEGER, Math.min(value, Number.MAX_SAFE_INTEGER))
+    const value = joinInt64(this.int32(), this.int32())
+    if (Number.isSafeInteger(value)) return value
+    return value < 0 ? Number.MIN_SAFE_INTEGER : Number.MAX_SAFE_INTEGER
   }
 }
 

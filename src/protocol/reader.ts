@@ -6,6 +6,7 @@
  * with 0 for null (KIP-482). Byte fields are views of the input, never copies.
  */
 
+import { joinInt64 } from './int64.ts'
 import { ProtocolError, type ProtocolErrorCode } from './protocol-error.ts'
 import { decodeUtf8 } from './utf8.ts'
 import { type Uuid, uuidFromBytes } from './uuid.ts'
@@ -66,7 +67,7 @@ export class Reader {
   /** An int64 as a safe integer; `OUT_OF_RANGE` beyond ±(2^53 − 1). */
   int64(): number {
     const at = this.take(8)
-    const value = this.word(at) * UPPER + (this.word(at + 4) >>> 0)
+    const value = joinInt64(this.word(at), this.word(at + 4))
     if (!Number.isSafeInteger(value)) this.fail('OUT_OF_RANGE', 'an int64 beyond 2^53 - 1 cannot be kept exactly', at)
     return value
   }

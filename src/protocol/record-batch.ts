@@ -14,6 +14,7 @@
  * Source: KIP-98; Kafka protocol guide, "Record Batch".
  */
 
+import { joinInt64 } from './int64.ts'
 import { nearestSafeInteger } from './schema.ts'
 
 /** Bytes before the records. */
@@ -241,7 +242,7 @@ function readInt32(bytes: Uint8Array, at: number): number {
 }
 
 function readInt64(bytes: Uint8Array, at: number): number {
-  return readInt32(bytes, at) * 0x1_0000_0000 + (readInt32(bytes, at + 4) >>> 0)
+  return joinInt64(readInt32(bytes, at), readInt32(bytes, at + 4))
 }
 
 /** How many of a producer's last batches a broker recognises when they are sent again. KAFKA-5494. */

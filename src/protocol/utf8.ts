@@ -8,6 +8,8 @@
 
 /** Longest run of bytes handed to `String.fromCharCode` at once; well below any engine's argument limit. */
 const CHUNK = 4096
+/** Up to this length, such as for names and ids, an array of code units is cheaper than a view of the bytes. */
+const SHORT_BYTES_MAX = 64
 
 /** The size of `text` in UTF-8, or -1 if it has an unpaired surrogate. */
 export function utf8Length(text: string): number {
@@ -57,15 +59,25 @@ export function writeUtf8(text: string, bytes: Uint8Array, position: number): nu
 
 /** Decodes bytes `[start, end)`. Returns undefined if they are not valid UTF-8. */
 export function decodeUtf8(bytes: Uint8Array, start: number, end: number): string | undefined {
+  if (end - start <= SHORT_BYTES_MAX) return decodeShort(bytes, start, end)
   for (let index = start; index < end; index++) {
     if (bytes[index]! >= 0x80) return decodeBeyondAscii(bytes, start, end)
   }
-  if (end - start <= CHUNK) return textOfUnits(bytes.subarray(start, end))
   let text = ''
   for (let index = start; index < end; index += CHUNK) {
     text += textOfUnits(bytes.subarray(index, Math.min(index + CHUNK, end)))
   }
   return text
+}
+
+function decodeShort(bytes: Uint8Array, start: number, end: number): string | undefined {
+  const units = new Array<number>(end - start)
+  for (let index = start; index < end; index++) {
+    const byte = bytes[index]!
+    if (byte >= 0x80) return decodeBeyondAscii(bytes, start, end)
+    units[index - start] = byte
+  }
+  return textOfUnits(units)
 }
 
 function textOfUnits(units: ArrayLike<number>): string {

@@ -96,7 +96,7 @@ export class Writer {
   int64(value: number): void {
     if (!Number.isSafeInteger(value)) this.fail('OUT_OF_RANGE', `${String(value)} is not a safe integer`)
     const at = this.grow(8)
-    this.word(at, Math.floor(value / UPPER))
+    this.word(at, (value | 0) === value ? value >> 31 : Math.floor(value / UPPER))
     this.word(at + 4, value | 0)
   }
 
@@ -229,7 +229,8 @@ export class Writer {
   parts(): Part[] {
     const parts: Part[] = []
     let from = 0
-    for (const [index, cut] of this.cuts.entries()) {
+    for (let index = 0; index < this.cuts.length; index++) {
+      const cut = this.cuts[index]!
       if (cut > from) parts.push(this.written(from, cut))
       parts.push(this.apart[index]!)
       from = cut
@@ -262,7 +263,8 @@ export class Writer {
     const end = at + count
     if (end > this.buffer.length) {
       const larger = new Uint8Array(Math.max(end, this.buffer.length * 2, GROWN_BYTES_MIN))
-      larger.set(this.buffer.subarray(0, at))
+      // Copying all of the initial buffer is cheaper than a view of it; see `written`.
+      larger.set(this.buffer.length > INITIAL_BYTES ? this.buffer.subarray(0, at) : this.buffer)
       this.buffer = larger
     }
     this.position = end

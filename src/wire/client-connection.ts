@@ -15,7 +15,7 @@ import { correlationIdOf, encodeRequest } from '../protocol/headers.ts'
 import type { ApiVersionsResponse } from '../protocol/messages/18-api-versions.ts'
 import type { Encodable, Message } from '../protocol/schema.ts'
 import { assert } from '../world/assert.ts'
-import type { BufferPool } from '../world/buffer-pool.ts'
+import { type BufferPool, isPooledSize } from '../world/buffer-pool.ts'
 import type { Clock, Timer } from '../world/clock.ts'
 import type { Address, Connection, ConnectionOwner, Network, NetworkError } from '../world/network.ts'
 import {
@@ -218,7 +218,7 @@ export class ClientConnection implements ConnectionOwner {
     } else {
       this.#complete(this.#inFlight[0]!, frame)
     }
-    this.#options.buffers?.give(frame)
+    if (isPooledSize(frame.length)) this.#options.buffers?.give(frame)
   }
 
   #negotiate(frame: Uint8Array): void {

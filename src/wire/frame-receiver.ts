@@ -8,7 +8,7 @@
  */
 
 import { assert } from '../world/assert.ts'
-import type { BufferPool } from '../world/buffer-pool.ts'
+import { type BufferPool, isPooledSize } from '../world/buffer-pool.ts'
 
 /** The default maximum frame size (`socket.request.max.bytes`). */
 export const FRAME_BYTES_MAX = 104_857_600
@@ -64,11 +64,11 @@ export class FrameReceiver {
     if (this.#frame !== undefined) return this.#roomInFrame(this.#frame)
     this.#readAhead ??= new Uint8Array(READ_AHEAD_BYTES)
     if (this.#from > 0) {
-      this.#readAhead.copyWithin(0, this.#from, this.#to)
+      if (this.#to > this.#from) this.#readAhead.copyWithin(0, this.#from, this.#to)
       this.#to -= this.#from
       this.#from = 0
     }
-    return this.#readAhead.subarray(this.#to)
+    return this.#to === 0 ? this.#readAhead : this.#readAhead.subarray(this.#to)
   }
 
   /**
@@ -116,7 +116,7 @@ export class FrameReceiver {
         return undefined
       }
       this.#from = start + length
-      this.#deliver(this.#copyOf(buffer.subarray(start, start + length)))
+      this.#deliver(this.#copyOf(buffer, start, start + length))
     }
     return undefined
   }
@@ -145,10 +145,10 @@ export class FrameReceiver {
     return this.#buffers?.takeIdle(length) ?? this.#buffers?.take(bytes) ?? new Uint8Array(bytes)
   }
 
-  #copyOf(bytes: Uint8Array): Uint8Array {
-    if (this.#buffers === undefined) return bytes.slice()
-    const copy = this.#buffers.take(bytes.length)
-    copy.set(bytes)
+  #copyOf(bytes: Uint8Array, start: number, end: number): Uint8Array {
+    if (this.#buffers === undefined || !isPooledSize(end - start)) return bytes.slice(start, end)
+    const copy = this.#buffers.take(end - start)
+    copy.set(bytes.subarray(start, end))
     return copy
   }
 }

@@ -103,3 +103,9 @@ export class BufferPool {
 function bitsFor(bytes: number): number {
   return bytes <= 1 ? 0 : 32 - Math.clz32(bytes - 1)
 }
+
+/** Whether `take` lends a pooled buffer for this size. Giving back any other buffer is harmless, but not free. */
+export function isPooledSize(bytes: number): boolean {
+  const bits = bitsFor(bytes)
+  return bits >= KEPT_BITS_MIN && bits <= KEPT_BITS_MAX
+}

@@ -261,7 +261,7 @@ export class FetchOperation implements DelayedOperation {
 
   #hasRead(target: FetchTarget, partition: Partition, records: Fetched['records'], isTooLarge: boolean): void {
     this.#bytes += records.length
-    const fetched = { ...this.#fetchedFrom(target, partition, records), isTooLarge }
+    const fetched = this.#fetchedFrom(target, partition, records, isTooLarge)
     if (this.#limits.reader === 'committed' && records.length > 0) return this.#addAborted(fetched, partition)
     this.#gathered.push(fetched)
     this.#readOn()
@@ -315,7 +315,7 @@ export class FetchOperation implements DelayedOperation {
     return replica ?? partitions.led(name, partition)
   }
 
-  #fetchedFrom(target: FetchTarget, partition: Partition, records: Fetched['records']): Fetched {
+  #fetchedFrom(target: FetchTarget, partition: Partition, records: Fetched['records'], isTooLarge = false): Fetched {
     const { highWatermark, log } = partition
     return {
       target,
@@ -323,6 +323,7 @@ export class FetchOperation implements DelayedOperation {
       highWatermark,
       logStartOffset: log.startOffset,
       records,
+      isTooLarge,
       lastStableOffset: partition.readableEnd('committed'),
       readableEnd: partition.readableEnd(this.#limits.reader),
     }

@@ -20,7 +20,7 @@ import type { SessionPlan } from '../fetch/fetch-sessions.ts'
 import type { Fetched } from '../fetch/fetched.ts'
 import { noteFollower } from '../fetch/follower-positions.ts'
 import { noteResponse } from '../fetch/session-response.ts'
-import { LeaderHints } from './leader-hints.ts'
+import { type LeaderHint, LeaderHints } from './leader-hints.ts'
 import type { RequestContext } from './request-context.ts'
 import { handler, type Services } from './services.ts'
 
@@ -86,7 +86,7 @@ function respond(
   const responses = [...topics.values()].map(({ topic, topicId, partitions }) => ({
     topic,
     topicId,
-    partitions: partitions.map((one) => ({ ...partitionResponse(request, one), ...leaderOf(services, hints, one) })),
+    partitions: partitions.map((one) => partitionResponse(request, one, leaderOf(services, hints, one))),
   }))
   const endpoints = hints?.endpoints ?? []
   return {
@@ -100,9 +100,9 @@ function respond(
 /** The current leader, if the error shows that the fetcher's metadata is stale. */
 function leaderOf({ image }: Services, hints: LeaderHints | undefined, { target, errorCode: code }: Fetched) {
   const isElsewhere = code === errorCode.NOT_LEADER_OR_FOLLOWER || code === errorCode.FENCED_LEADER_EPOCH
-  if (hints === undefined || !isElsewhere) return {}
+  if (hints === undefined || !isElsewhere) return undefined
   const topic = image.topicById(target.topicId)?.name
-  return topic === undefined ? {} : { currentLeader: hints.of(topic, target.partition) }
+  return topic === undefined ? undefined : hints.of(topic, target.partition)
 }
 
 /** Whether the error means that the broker does not know the partition. */
@@ -110,7 +110,7 @@ function isUnknown(code: ErrorCode): boolean {
   return code === errorCode.UNKNOWN_TOPIC_OR_PARTITION || code === errorCode.UNKNOWN_TOPIC_ID
 }
 
-function partitionResponse(request: FetchRequest, fetched: Fetched) {
+function partitionResponse(request: FetchRequest, fetched: Fetched, currentLeader: LeaderHint | undefined) {
   const {
     target,
     errorCode: code,
@@ -128,8 +128,9 @@ function partitionResponse(request: FetchRequest, fetched: Fetched) {
     highWatermark,
     lastStableOffset,
     logStartOffset,
-    ...(divergingEpoch === undefined ? {} : { divergingEpoch }),
-    ...(preferredReadReplica === undefined ? {} : { preferredReadReplica }),
+    divergingEpoch,
+    currentLeader,
+    preferredReadReplica,
     abortedTransactions:
       isUnknown(code) || (isRead && request.isolationLevel === READ_COMMITTED) ? (fetched.aborted ?? []) : null,
     // Never null, because librdkafka treats null as a protocol error.

@@ -17,20 +17,17 @@ import type { CommittedBatch } from './quorum.ts'
 export function committedIn(bytes: Uint8Array, at: number): CommittedBatch {
   const header = readBatchHeader(bytes, at)
   const { baseOffset, isControl } = header
-  const committed = {
-    baseOffset,
-    endOffset: header.lastOffset + 1,
-    epoch: header.leaderEpoch,
-    timestamp: header.maxTimestamp,
-    bytes: batchBytes(bytes, at),
-  }
   try {
-    if (isControl) {
-      for (const { key, value } of decodeRecords(bytes, at)) refuseKraftVersion(key, value)
-      return { ...committed, records: [] }
+    const stored = decodeRecords(bytes, at)
+    if (isControl) for (const { key, value } of stored) refuseKraftVersion(key, value)
+    return {
+      baseOffset,
+      endOffset: header.lastOffset + 1,
+      epoch: header.leaderEpoch,
+      timestamp: header.maxTimestamp,
+      bytes: batchBytes(bytes, at),
+      records: isControl ? [] : stored.map(({ value }) => decodeMetadataRecord(value ?? new Uint8Array(0))),
     }
-    const records = decodeRecords(bytes, at).map(({ value }) => decodeMetadataRecord(value ?? new Uint8Array(0)))
-    return { ...committed, records }
   } catch (error) {
     if (!(error instanceof ProtocolError)) throw error
     throw new DirectoryError(

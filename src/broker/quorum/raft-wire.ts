@@ -25,6 +25,8 @@ import type { PeerAnswer, PeerRequest } from './raft/raft-events.ts'
 import type { SnapshotPiece } from './snapshot-download.ts'
 import type { PieceRequest } from './snapshot-replacement.ts'
 
+const NO_RECORDS = new Uint8Array(0)
+
 export const METADATA_TOPIC = '__cluster_metadata'
 /** The maximum wait of a follower's fetch; Kafka's `MAX_FETCH_WAIT_MS`. */
 const FETCH_WAIT_MS = 500
@@ -170,15 +172,15 @@ export function fetchResponse(answer: PeerAnswer, endpoints: FetchResponseInput[
     lastStableOffset: -1,
     logStartOffset: fetched?.logStartOffset ?? -1,
     currentLeader: { leaderId, leaderEpoch: epoch },
-    ...(fetched?.diverging === undefined ? {} : { divergingEpoch: fetched.diverging }),
-    ...(fetched?.snapshot === undefined ? {} : { snapshotId: fetched.snapshot }),
+    divergingEpoch: fetched?.diverging,
+    snapshotId: fetched?.snapshot,
     abortedTransactions: null,
-    records: fetched?.records ?? new Uint8Array(0),
+    records: fetched?.records ?? NO_RECORDS,
   }
   return {
     errorCode: errorCode.NONE,
     responses: [{ topic: METADATA_TOPIC, topicId: METADATA_TOPIC_ID, partitions: [partition] }],
-    ...(endpoints === undefined ? {} : { nodeEndpoints: endpoints }),
+    nodeEndpoints: endpoints,
   }
 }
 
@@ -198,7 +200,8 @@ function fetchMessage(request: Extract<PeerRequest, { kind: 'fetch' }>, clusterI
     maxWaitMs: FETCH_WAIT_MS,
     minBytes: 0,
     maxBytes: METADATA_READ_BYTES,
-    ...(version >= 15 ? { replicaState: { replicaId: replica.id, replicaEpoch: -1 } } : { replicaId: replica.id }),
+    replicaState: version >= 15 ? { replicaId: replica.id, replicaEpoch: -1 } : undefined,
+    replicaId: version >= 15 ? undefined : replica.id,
     topics: [{ topic: METADATA_TOPIC, topicId: METADATA_TOPIC_ID, partitions: [partition] }],
   }
 }
@@ -243,7 +246,7 @@ function fetchAnswer(error: WireError | undefined, response: FetchResponse | und
     error: code,
     leaderId,
     epoch,
-    fetched: { highWatermark, logStartOffset, ...elsewhere, records: records ?? new Uint8Array(0) },
+    fetched: { highWatermark, logStartOffset, ...elsewhere, records: records ?? NO_RECORDS },
   }
 }
 

@@ -286,7 +286,8 @@ export class LeaderFetcher {
     if (address === undefined) return void world.clock.setTimer(0, () => done(undefined))
     const replica = { replicaId: nodeId, replicaEpoch: brokerEpoch() }
     const body = (version: number) => ({
-      ...(version >= 15 ? { replicaState: replica } : { replicaId: nodeId }),
+      replicaState: version >= 15 ? replica : undefined,
+      replicaId: version >= 15 ? undefined : nodeId,
       maxWaitMs,
       sessionId,
       sessionEpoch,

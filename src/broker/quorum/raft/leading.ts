@@ -42,7 +42,8 @@ export function onFetch(
       request.offset < around.log.endOffset ||
       (request.highWatermark < next.highWatermark && request.highWatermark < request.offset)
     if (!isNews && !isLast) return { state: next, effects: [{ type: 'hold', token, request }] }
-    const answer = { ...answerOf(next), fetched: { ...fetched, highWatermark: next.highWatermark } }
+    const { error, leaderId, epoch } = answerOf(next)
+    const answer = { error, leaderId, epoch, fetched: { ...fetched, highWatermark: next.highWatermark } }
     return answerFetch(next, token, request, answer)
   })
 }
