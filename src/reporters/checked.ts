@@ -1,7 +1,7 @@
-/** What a campaign really checked: in how many runs each invariant applied, and which APIs were never called. */
+/** In how many runs of a campaign each invariant applied. */
 
-import { handlersOf } from '../broker/handlers/table.ts'
-import { type Feature, featureCounter, requestCounter } from '../sim/run/features.ts'
+import { invariants } from '../sim/invariants/table.ts'
+import { checkedCounter, type Feature, featureCounter, runsCounter } from '../sim/run/features.ts'
 import type { ChaosReport } from './chaos-report.ts'
 import { promises } from './promises.ts'
 
@@ -9,8 +9,6 @@ export interface CheckedInvariant {
   readonly group: string
   readonly name: string
   readonly description: string
-  /** What a run must exercise for the invariant to apply; undefined if it applies to every run. */
-  readonly needs: Feature | undefined
   /** The number of runs to which it applied. */
   readonly runs: number
 }
@@ -65,28 +63,23 @@ const exceptions: Readonly<Partial<Record<Feature, readonly string[]>>> = {
   'a damaged disk': ['S1 loss is noticed'],
 }
 
-/** Every invariant, in the order of `promises`, with the number of runs to which it applied. */
+/** Every invariant, with the number of runs to which it applied. */
 export function checkedInvariants({
   coverage,
   seeds,
 }: Pick<ChaosReport, 'coverage' | 'seeds'>): readonly CheckedInvariant[] {
   const features = Object.keys(exceptions) as Feature[]
-  return Object.entries(promises).flatMap(([group, invariants]) =>
-    Object.entries(invariants).map(([name, description]) => {
+  const groupOf = (name: string) => Object.keys(promises).find((group) => Object.hasOwn(promises[group]!, name))
+  const watched = invariants.map(({ name, statement }) => {
+    const runs = coverage.get(runsCounter(checkedCounter({ name }))) ?? 0
+    return { group: groupOf(name) ?? 'Other', name, description: statement, runs }
+  })
+  const others = Object.entries(promises).flatMap(([group, descriptions]) =>
+    Object.entries(descriptions).map(([name, description]) => {
       const needs = features.find((feature) => exceptions[feature]?.includes(name)) ?? neededByGroup[group]
       const runs = needs === undefined ? seeds : (coverage.get(featureCounter(needs)) ?? 0)
-      return { group, name, description, needs, runs }
+      return { group, name, description, runs }
     }),
   )
-}
-
-/** The names of all APIs that a broker or controller serves, in the order of their keys. */
-export function servedApis(): readonly string[] {
-  const handlers = [...handlersOf('broker').values(), ...handlersOf('controller').values()]
-  return [...new Set(handlers.toSorted((a, b) => a.api.key - b.api.key).map(({ api }) => api.name))]
-}
-
-/** The served APIs of which no request was sent over the network. */
-export function neverCalled({ coverage }: Pick<ChaosReport, 'coverage'>): readonly string[] {
-  return servedApis().filter((name) => !coverage.has(requestCounter({ name })))
+  return [...watched, ...others.filter(({ name }) => !watched.some((invariant) => invariant.name === name))]
 }

@@ -3,6 +3,7 @@
  * (`lost-write`, …) are described in `src/workloads`.
  */
 
+import { invariants } from '../sim/invariants/table.ts'
 import { anomalies } from '../workloads/checker/anomalies.ts'
 import { oracleAnomalies } from '../workloads/oracles/oracle-anomalies.ts'
 
@@ -122,7 +123,7 @@ export const promises: Readonly<Record<string, Readonly<Record<string, string>>>
 /** Returns the description of an invariant, or undefined for the simulator's internal checks. */
 export function promiseOf(name: string): string | undefined {
   for (const group of Object.values(promises)) if (Object.hasOwn(group, name)) return group[name]
-  return undefined
+  return invariants.find((invariant) => invariant.name === name)?.statement
 }
 
 /** Returns the definition of an anomaly that clients observe, or undefined if the name is not one. */

@@ -12,8 +12,9 @@ test('a small campaign says what struck, what came out and where the report is',
   expect(stdout).toContain('No invariant was violated.')
   expect(stdout).toContain('Faults injected:')
   expect(stdout).toMatch(/Never happened: /)
-  expect(stdout).toMatch(/^APIs never called: .*DescribeLogDirs/m)
-  expect(stdout).toMatch(/not checked, because no run had: .*a mirror, a registry/)
+  for (const gap of ['APIs never called', 'Broker settings never changed', 'Invariants never checked']) {
+    expect(stdout).toContain(`\n${gap}: `)
+  }
   const [, page] = /^Report: (.+)$/m.exec(stdout) ?? []
   expect(readFileSync(path(page!), 'utf8')).toContain('<svg')
   const result = readJson('out.json')

@@ -44,7 +44,18 @@ describe('wrong usage ends with exit code 64 and says what would be right', () =
 test('help and version are no errors', async () => {
   const help = await run('--help')
   expect(help).toMatchObject({ code: 0, stderr: '' })
-  for (const command of ['chaos', 'replay', 'mutants', 'up', 'format', 'info', 'random-uuid', 'demo', 'doctor'])
+  for (const command of [
+    'chaos',
+    'merge',
+    'replay',
+    'mutants',
+    'up',
+    'format',
+    'info',
+    'random-uuid',
+    'demo',
+    'doctor',
+  ])
     expect(help.stdout).toContain(command)
   expect(await run('--version')).toMatchObject({ code: 0, stdout: expect.stringMatching(/^\d+\.\d+\.\d+\n$/) })
 })

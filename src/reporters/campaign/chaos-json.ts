@@ -4,13 +4,15 @@
  */
 
 import type { BrokenSeed, ChaosReport } from '../chaos-report.ts'
-import { checkedInvariants, neverCalled } from '../checked.ts'
+import { checkedInvariants } from '../checked.ts'
 import { type Cause, causesOf } from './causes.ts'
+import { gapsOf, namesIn } from './gaps.ts'
 import { neverHappened } from './tally.ts'
 
 /** Returns the report as a value for `JSON.stringify`. */
 export function chaosJson(report: ChaosReport): object {
   const { provenance, broken, shrunk, differences, eventsPerRun } = report
+  const gaps = gapsOf(report)
   return {
     seeds: report.seeds,
     from: report.from,
@@ -27,7 +29,8 @@ export function chaosJson(report: ChaosReport): object {
     struck: Object.fromEntries(report.struck),
     coverage: Object.fromEntries(report.coverage),
     neverHappened: neverHappened(report),
-    neverCalled: neverCalled(report),
+    neverCalled: namesIn(gaps.apis),
+    untested: Object.fromEntries(Object.entries(gaps).map(([key, gap]) => [key, namesIn(gap)])),
     checked: Object.fromEntries(checkedInvariants(report).map(({ name, runs }) => [name, runs])),
     eventsPerRun,
     shrunk: shrunk === undefined ? null : shrunkJson(shrunk),

@@ -4,10 +4,12 @@
  */
 
 import type { ChaosReport } from '../chaos-report.ts'
-import { checkedInvariants, neverCalled, servedApis } from '../checked.ts'
-import { counted, duration, grouped } from '../figures.ts'
-import { beyondThePromise, clusterEvents, clusterStrikes, eventWords, strikeWords } from '../words.ts'
+import { abridged, counted, duration, grouped } from '../figures.ts'
+import { beyondThePromise, clusterEvents, clusterStrikes, strikeWords } from '../words.ts'
 import { causesOf, planOptions } from './causes.ts'
+import { type Gap, gapsOf, namesIn } from './gaps.ts'
+
+const NAMES_SHOWN_MAX = 5
 
 /** The verdict, one sentence per line. */
 export function verdictLines(report: ChaosReport): readonly string[] {
@@ -42,50 +44,44 @@ export function sizeLine(report: ChaosReport): string {
 export function tallyLines(report: ChaosReport): readonly string[] {
   const strikes = [...report.struck].filter(([, count]) => count > 0).sort(([, a], [, b]) => b - a)
   const lines = strikes.map(([kind, count]) => `  ${grouped(count).padStart(9)}  ${kind}`)
-  const unchecked = checkedInvariants(report).filter(({ runs }) => runs === 0)
-  const missing = [...new Set(unchecked.flatMap(({ needs }) => needs ?? []))]
-  const listed = (label: string, names: readonly string[]) =>
-    names.length === 0 ? [] : [`${label}: ${names.join(', ')}.`]
   const injected = ['Faults injected:', ...(lines.length > 0 ? lines : ['          none'])]
   // The gaps qualify a campaign that passes. After a failure they would only distract from it.
-  if (report.broken.length > 0) return [...injected, summaryLine(report)]
-  return [
-    ...injected,
-    ...listed('Never happened', unseen(report)),
-    ...listed('APIs never called', neverCalled(report)),
-    ...listed(`${counted(unchecked.length, 'invariant')} not checked, because no run had`, missing),
-    summaryLine(report),
-  ]
+  return [...injected, ...(report.broken.length > 0 ? [] : gapLines(report)), summaryLine(report)]
+}
+
+/** One line for each kind of gap. The report and the JSON have the full lists. */
+function gapLines(report: ChaosReport): readonly string[] {
+  const gaps = Object.values(gapsOf(report)).filter(({ untested }) => untested.length > 0)
+  return gaps.map((gap) => `${gap.label}: ${abridged(namesIn(gap), NAMES_SHOWN_MAX)}.`)
 }
 
 /** How much of the broker the campaign covered, in one line. */
 export function summaryLine(report: ChaosReport): string {
   const injected = Object.keys(strikeWords).flatMap((kind) => report.struck.get(kind) || [])
   const total = injected.reduce((sum, count) => sum + count, 0)
-  const invariants = checkedInvariants(report)
-  const checked = invariants.filter(({ runs }) => runs > 0)
-  const served = servedApis().length
+  const { apis, brokerSettings, topicSettings, groupSettings, states, invariants } = gapsOf(report)
   return [
     `Injected ${counted(total, 'fault')} of ${counted(injected.length, 'kind')}`,
-    `called ${served - neverCalled(report).length} of ${served} APIs`,
-    `checked ${checked.length} of ${invariants.length} invariants.`,
+    `called ${testedShare(apis)} APIs`,
+    `changed ${testedShare(brokerSettings, topicSettings, groupSettings)} settings`,
+    `reached ${testedShare(states)} states`,
+    `checked ${testedShare(invariants)} invariants.`,
   ].join(', ')
 }
 
-/** Every kind of fault and broker event that did not occur, including those that the campaign's plans cannot have. */
-export function unseen({ struck, coverage }: Pick<ChaosReport, 'struck' | 'coverage'>): readonly string[] {
-  return [
-    ...Object.keys(strikeWords).filter((kind) => !struck.get(kind)),
-    ...Object.keys(eventWords).filter((type) => !coverage.get(type)),
-  ]
+/** `8 of 53`. */
+function testedShare(...gaps: readonly Gap[]): string {
+  const total = gaps.reduce((sum, gap) => sum + gap.total, 0)
+  return `${total - gaps.flatMap(({ untested }) => untested).length} of ${total}`
 }
 
 /** The kinds of faults and broker events that the campaign's plans could have had, but that did not occur. */
-export function neverHappened(report: Pick<ChaosReport, 'struck' | 'coverage'>): readonly string[] {
+export function neverHappened(report: Pick<ChaosReport, 'struck' | 'coverage' | 'seeds'>): readonly string[] {
   const sawClusters = clusterStrikes.some((kind) => report.struck.has(kind))
   // Only plans with a mirror have two clusters to separate.
   const impossible = ['cluster-cut', ...beyondThePromise, ...(sawClusters ? [] : [...clusterStrikes, ...clusterEvents])]
-  return unseen(report).filter((name) => !impossible.includes(name))
+  const { faults, events } = gapsOf(report)
+  return [faults, events].flatMap(namesIn).filter((name) => !impossible.includes(name))
 }
 
 /** For each cause: the number of seeds, the first message, and the command that replays it. */

@@ -1,13 +1,14 @@
 /**
  * The page of a campaign: the result as its headline; for a failure, what happened, the violated invariant and the
- * replay command; then what was checked and what was tried.
+ * replay command; then what was checked, what was not tested, and what was tried.
  */
 
 import { mutantNamed } from '../../sim/mutants/table.ts'
 import { causesOf } from '../campaign/causes.ts'
-import { differenceLines, sizeLine, summaryLine, unseen, verdictLines } from '../campaign/tally.ts'
+import { gapsOf } from '../campaign/gaps.ts'
+import { differenceLines, sizeLine, summaryLine, verdictLines } from '../campaign/tally.ts'
 import type { ChaosReport, ShrunkFailure } from '../chaos-report.ts'
-import { type CheckedInvariant, checkedInvariants, neverCalled } from '../checked.ts'
+import { checkedInvariants } from '../checked.ts'
 import { abridged, counted, grouped, instant } from '../figures.ts'
 import { promiseOf } from '../promises.ts'
 import { reproducedClause, sentence, shrinkingClause, storyEntries, violationHeadline, whatIsWrong } from '../story.ts'
@@ -60,6 +61,7 @@ function section({ title, report, charts, link }: Section): string {
     differences.join(''),
     brokenSection(report),
     checkedSection(report),
+    untestedSection(report),
     triedSection(report, charts),
     folded('Command and machine', [provenance(report)]),
   ]
@@ -131,35 +133,34 @@ function brokenSection(report: ChaosReport): string {
   ])
 }
 
-/** The invariants that applied to at least one run, and then those that applied to none. */
+/** The invariants that applied to at least one run. */
 function checkedSection(report: ChaosReport): string {
-  const invariants = checkedInvariants(report)
-  const checked = invariants.filter(({ runs }) => runs > 0)
-  const unchecked = invariants.filter(({ runs }) => runs === 0)
-  const inRuns = ({ runs }: CheckedInvariant) => `${grouped(runs)} of ${counted(report.seeds, 'run')}`
-  const because = ({ needs }: CheckedInvariant) => (needs === undefined ? 'no runs' : `no run had ${needs}`)
-  const rest = folded(`What was not checked (${counted(unchecked.length, 'invariant')})`, [cards(unchecked, because)])
-  return `<h2>What was checked</h2>${cards(checked, inRuns)}\n${unchecked.length === 0 ? '' : rest}`
-}
-
-function cards(invariants: readonly CheckedInvariant[], noteOf: (invariant: CheckedInvariant) => string): string {
-  const sections = [...new Set(invariants.map(({ group }) => group))].map((group) => {
-    const items = invariants
+  const checked = checkedInvariants(report).filter(({ runs }) => runs > 0)
+  const sections = [...new Set(checked.map(({ group }) => group))].map((group) => {
+    const items = checked
       .filter((invariant) => invariant.group === group)
-      .map(
-        (invariant) =>
-          `<li>${prose(invariant.description)} <span class="soft">(${escapeHtml(noteOf(invariant))})</span></li>`,
-      )
+      .map(({ description, runs }) => {
+        return `<li>${prose(description)} <span class="soft">(${grouped(runs)} of ${counted(report.seeds, 'run')})</span></li>`
+      })
     return `<section><h3>${escapeHtml(group)}</h3><ul>${items.join('')}</ul></section>`
   })
-  return `<div class="promises">${sections.join('\n')}</div>`
+  return `<h2>What was checked</h2><div class="promises">${sections.join('\n')}</div>`
+}
+
+function untestedSection(report: ChaosReport): string {
+  const gaps = Object.values(gapsOf(report)).filter(({ untested }) => untested.length > 0)
+  const lists = gaps.map(({ label, untested, total }) => {
+    const items = untested.map(({ name, description }) => {
+      return `<li><code>${escapeHtml(name)}</code>${description === undefined ? '' : `: ${prose(description)}`}</li>`
+    })
+    return folded(`${label} (${untested.length} of ${total})`, [`<ul>${items.join('')}</ul>`])
+  })
+  return lists.length === 0 ? '' : `<h2>What was not tested</h2>\n${lists.join('\n')}`
 }
 
 function triedSection(report: ChaosReport, charts: Charts | undefined): string {
   const struck = [...report.struck].sort(([, a], [, b]) => b - a)
   const coverage = [...report.coverage].map(([name, count]) => [inWords(name, eventWords), grouped(count)] as const)
-  const never = unseen(report).map((name) => `<li>${escapeHtml(inWords(name, { ...strikeWords, ...eventWords }))}</li>`)
-  const uncalled = neverCalled(report)
   const bars = charts && struck.length > 0 ? charts.bars('Injected faults, by kind', struck) : ''
   const sizes =
     charts && report.eventsPerRun.length > 0
@@ -175,11 +176,7 @@ ${folded('What each fault does, and how often it was injected', [
     struck.map(([name, count]) => [inWords(name, strikeWords), grouped(count)] as const),
   ),
 ])}
-${folded('Broker events, requests and features', [countTable('times', coverage)])}
-${folded('What never happened', [
-  never.length > 0 ? `<ul>${never.join('')}</ul>` : '<p>Every kind of fault and broker event occurred.</p>',
-])}
-${uncalled.length === 0 ? '' : folded(`APIs that were never called (${uncalled.length})`, [`<p>${escapeHtml(uncalled.join(', '))}</p>`])}`
+${folded('All counters: events, requests, states, settings and checks', [countTable('times', coverage)])}`
 }
 
 function figure(title: string, svg: string): string {

@@ -9,6 +9,8 @@ import type { Plan } from '../plan/plan.ts'
 import { isCluster, nodesIn } from '../plan/topology.ts'
 import type { RunTallies } from './verdict.ts'
 
+const CHECKED = 'checked '
+
 type Seen = Pick<RunTallies, 'coverage' | 'struck'>
 type Test = (plan: Plan, seen: Seen) => boolean
 
@@ -52,9 +54,16 @@ const tests = {
 
 export type Feature = keyof typeof tests
 
-/** Returns the features that a finished run exercised. */
-export function featuresOf(plan: Plan, seen: Seen): readonly Feature[] {
-  return (Object.keys(tests) as Feature[]).filter((feature) => tests[feature](plan, seen))
+/** Returns the counters to which a finished run adds one: its features, and the invariants that it checked. */
+export function runCounters(plan: Plan, seen: Seen): readonly string[] {
+  const features = (Object.keys(tests) as Feature[]).filter((feature) => tests[feature](plan, seen))
+  const checked = [...seen.coverage.keys()].filter((counter) => counter.startsWith(CHECKED))
+  return [...features.map(featureCounter), ...checked.map(runsCounter)]
+}
+
+/** The name under which `coverage` counts the runs that have `counter`. */
+export function runsCounter(counter: string): string {
+  return `runs that ${counter}`
 }
 
 /** The name under which `coverage` counts the runs that exercised a feature. */
@@ -62,9 +71,9 @@ export function featureCounter(feature: Feature): string {
   return `runs with ${feature}`
 }
 
-/** The name under which `coverage` counts how often an invariant's condition arose and held. */
+/** The name under which `coverage` counts how often an invariant's condition arose. */
 export function checkedCounter({ name }: { readonly name: string }): string {
-  return `checked ${name}`
+  return CHECKED + name
 }
 
 /** The name under which `coverage` counts the requests of an API. */

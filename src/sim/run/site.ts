@@ -17,6 +17,7 @@ import { isCluster } from '../plan/topology.ts'
 import { changedPartitions } from '../story/changed-partitions.ts'
 import type { MemberNames } from '../story/member-names.ts'
 import type { Timeline } from '../story/timeline.ts'
+import { countChangedSettings } from './changed-settings.ts'
 import { Disturbances } from './disturbances.ts'
 import { checkedCounter, stateCounter } from './features.ts'
 import { LegacyWatches } from './legacy-watches.ts'
@@ -71,6 +72,7 @@ export class Site {
     model.listen(run.members.listeners)
     timeline?.follow(model)
     if (onlooker !== undefined) this.#notify(onlooker)
+    countChangedSettings(plan, model, (counter) => run.covered(counter))
     this.watch(invariants)
     this.legacy = new LegacyWatches(model, run)
   }
@@ -86,7 +88,10 @@ export class Site {
     const counters = new Map(watched.map((invariant) => [invariant, checkedCounter(invariant)]))
     watch(this.model, watched, {
       checked: (invariant) => run.covered(counters.get(invariant)!),
-      violated: ({ kind = 'safety', name }, { message, ...where }) => run.violated(kind, name, message, where),
+      violated: (invariant, { message, ...where }) => {
+        run.covered(counters.get(invariant)!)
+        run.violated(invariant.kind ?? 'safety', invariant.name, message, where)
+      },
       excused: ({ name }) => run.covered(`excused ${name}`),
     })
   }

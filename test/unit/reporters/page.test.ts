@@ -31,7 +31,7 @@ test('a failure is told in plain words before any code name, with one command th
   ].map((text) => html.indexOf(text))
   expect(places.every((place) => place > 0)).toBe(true)
   expect([...places].sort((one, other) => one - other)).toEqual(places)
-  expect(html).toContain('npx samsa replay 19 --mutant marker-left-behind')
+  expect(html).toMatch(/\(17, 19\).*npx samsa replay 17 --mutant marker-left-behind/)
   expect(html).toContain('&#34;marker-left-behind&#34;')
 })
 
@@ -51,13 +51,13 @@ test('a report of a mutant has its story and source', () => {
 })
 
 test('the page lists an invariant as checked only if a run exercised what it is about', () => {
-  const html = page(chaosReport({ coverage: new Map([['runs with idempotent producers', 12]]) }))
-  const [checked, unchecked] = html.split('What was not checked')
+  const html = page(chaosReport({ coverage: new Map([['runs that checked S10 idempotence', 12]]) }))
+  const [checked, unchecked] = html.split('What was not tested')
   expect(checked).toContain('No invariant was violated in 20 runs under faults')
-  expect(checked).toMatch(/is stored once\. <span class="soft">\(12 of 20 runs\)/)
+  expect(checked).toMatch(/\. <span class="soft">\(12 of 20 runs\)/)
   expect(checked).not.toMatch(/mirror|registry|new leader/i)
-  expect(unchecked).toContain('(no run had a mirror)')
-  expect(unchecked).toContain('APIs that were never called')
+  expect(unchecked).toContain('<code>the mirror catches up</code>')
+  expect(unchecked).toContain('APIs never called')
 })
 
 test('without d3-node the page says that charts are left out, and still has the numbers', () => {

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { realSimulator } from '../../../src/campaign/real-simulator.ts'
-import { checkedInvariants, neverCalled } from '../../../src/reporters/checked.ts'
+import { checkedInvariants } from '../../../src/reporters/checked.ts'
 import { promiseOf, promises } from '../../../src/reporters/promises.ts'
 import { LEADS } from '../../../src/sim/invariants/cluster/l3-leadership.ts'
 import { CONVERGES } from '../../../src/sim/invariants/cluster/l4-convergence.ts'
@@ -40,8 +40,6 @@ test('an invariant counts as checked only in runs that exercised its subject', a
   const released = readFileSync(new URL('../../released/plans/kafka-3919.json', import.meta.url), 'utf8')
   const { coverage } = await realSimulator().run({ ...JSON.parse(released), mutant: null })
   const runs = Object.fromEntries(checkedInvariants({ coverage, seeds: 1 }).map(({ name, runs }) => [name, runs]))
-  expect(runs).toMatchObject({ 'S10 idempotence': 1, 'time goes on': 1, 'S4 acknowledged by enough replicas': 0 })
+  expect(runs).toMatchObject({ 'S10 idempotence': 1, 'time goes on': 1, 'S19 compaction': 0 })
   expect(runs).toMatchObject({ 'the mirror catches up': 0, 'the registry answers': 0, 'L6 groups get stable': 0 })
-  expect(neverCalled({ coverage })).toContain('JoinGroup')
-  expect(neverCalled({ coverage })).not.toContain('Produce')
 })

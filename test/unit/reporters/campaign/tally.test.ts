@@ -12,16 +12,17 @@ import { brokenReport, chaosReport } from '../made-up-report.ts'
 test('a campaign that found nothing says what struck, most often first, and what never happened', () => {
   const report = chaosReport()
   expect(verdictLines(report)).toEqual(['No invariant was violated.'])
-  const [, first, second, never] = tallyLines(report)
+  const [, first, second, ...rest] = tallyLines(report)
+  const never = rest.join('\n')
   expect(first).toMatch(/12 {2}power-loss/)
   expect(second).toMatch(/2 {2}pause/)
-  expect(never).toContain('process-kill')
-  expect(never).toContain('SegmentRolled')
-  expect(never).not.toContain('BatchAppended')
+  expect(never).toMatch(/^Faults never injected: .*process-kill.* and \d+ more\.$/m)
+  expect(never).toMatch(/^Never happened: BrokerStarting, /m)
+  expect(never).not.toContain('power-loss')
 })
 
 test('what only a harder profile does is not missed, and a declined fault has not happened', () => {
-  const never = neverHappened({ struck: new Map([['declined pause', 4]]), coverage: new Map() })
+  const never = neverHappened({ struck: new Map([['declined pause', 4]]), coverage: new Map(), seeds: 1 })
   expect(never).toContain('pause')
   expect(never).not.toContain('rot')
   expect(never).not.toContain('wiped-disk')
