@@ -3,6 +3,13 @@
 import type { Line } from './entry.ts'
 import type { Narration } from './narration.ts'
 
+const MEMBER_STATES = {
+  stable: 'has its whole assignment',
+  revoking: 'must revoke partitions',
+  waiting: 'waits for partitions that others must revoke',
+  away: 'is away',
+}
+
 const decision = (what: string, group: string): Line => ({ what, kind: 'decision', group })
 
 export const groupLines: Narration = {
@@ -34,7 +41,10 @@ export const groupLines: Narration = {
   MemberRemoved: ({ group, memberId, reason }) => decision(`removes ${memberId} from group ${group}: ${reason}`, group),
   RebalanceBegun: ({ group, groupType, generation, reason }) => {
     const when = groupType === 'classic' ? 'after generation' : 'to epoch'
-    return { what: `rebalances group ${group} ${when} ${generation}, because ${reason}`, group }
+    return {
+      what: `rebalances group ${group} ${when} ${generation}, because ${reason.replace(/ \(client id [^)]*\)/, '')}`,
+      group,
+    }
   },
   GenerationBegun: ({ group, generation, leaderId }) => ({
     what: `begins generation ${generation} of group ${group}, and waits for the assignment of ${leaderId}`,
@@ -44,9 +54,7 @@ export const groupLines: Narration = {
     what: `completes generation ${generation} of group ${group}`,
     group,
   }),
-  MemberReconciled: ({ group, memberId, epoch, state }) => ({
-    what: `has ${memberId} in epoch ${epoch} of group ${group} as ${state}`,
-    group,
-  }),
+  MemberReconciled: ({ group, memberId, epoch, state }) =>
+    decision(`puts ${memberId} in epoch ${epoch} of group ${group}; the member ${MEMBER_STATES[state]}`, group),
   GroupConverted: ({ group, groupType }) => decision(`converts group ${group} to the ${groupType} protocol`, group),
 }

@@ -27,6 +27,7 @@ export const logLines: Narration = {
     const what = `${recovered ? 'recovers' : 'loads'} ${replica.name}: [${startOffset}, ${endOffset})${cut}${before}`
     return decision(what, replica, endOffset, Math.max(endOffset + 1, replica.endOffset))
   },
+  LogMissing: ({ replica }) => decision(`finds no log of ${replica.name} on its disk`, replica, 0, replica.endOffset),
   BatchAppended: ({ replica, batch: { header } }) => {
     const { baseOffset, lastOffset, leaderEpoch, producerId, baseSequence } = header
     const by = producerId < 0 ? '' : `, producer ${producerId} sequence ${baseSequence}`

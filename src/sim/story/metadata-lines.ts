@@ -31,7 +31,7 @@ function partitionLine({ name, partition }: NamedPartition, records: readonly Me
     ...(log === undefined || log.replicas.length < 2 ? [] : [logEnds(log)]),
   ]
   const isNew = own.some(({ type }) => type === 'PartitionRecord')
-  return { what: clauses.join('; '), partition: name, ...(isNew ? {} : { kind: 'decision' }) }
+  return { what: clauses.join('; '), partition: name, kind: isNew || !model.isCluster ? 'routine' : 'decision' }
 }
 
 function describeRecord(record: MetadataRecord, { topicNames, isCluster }: Model): string | undefined {

@@ -1,11 +1,19 @@
 /** Describes the responses that clients receive. */
 
+import { apis } from '../../protocol/apis.ts'
 import { errorCode, errorName } from '../../protocol/errors.ts'
 import { BATCH_HEADER_BYTES, batchLastOffset, readBatchHeader } from '../../protocol/record-batch.ts'
 import type { AtReplica } from '../model/facts.ts'
 import type { Line } from './entry.ts'
 import { groupWords } from './group-words.ts'
 import { type Narration, offsetRange } from './narration.ts'
+
+/** The fields by which the requests of several APIs name a group and a member. */
+interface GroupRequest {
+  readonly groupId?: string
+  readonly groups?: readonly { readonly groupId?: string }[]
+  readonly memberId?: string
+}
 
 /** Each clause follows `responds to <client>:`. */
 export const responseLines: Narration = {
@@ -49,10 +57,13 @@ export const responseLines: Narration = {
     kind: 'routine',
   }),
   Response: ({ request, body }, { topicNames }) => {
-    const { groupId, groups } = request.body as { groupId?: string; groups?: readonly { groupId?: string }[] }
+    const { groupId, groups, memberId } = request.body as GroupRequest
     const group = groupId || groups?.[0]?.groupId
     if (group === undefined) return undefined
-    return groupWords({ request, body }, topicNames).map((what) => ({ what, kind: 'decision', group }))
+    const clauses = groupWords({ request, body }, topicNames)
+    if (request.api === apis.offsetFetch) return clauses.map((what) => ({ what, group }))
+    if (request.api !== apis.offsetCommit) return clauses.map((what) => ({ what, kind: 'decision', group }))
+    return clauses.map((what) => ({ what: memberId ? `${what}, as member ${memberId}` : what, group }))
   },
 }
 

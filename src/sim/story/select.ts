@@ -22,6 +22,8 @@ const SCORE = {
   offset: 35,
   /** For each of up to three names that the entry shares with the violation's message. */
   name: 12,
+  /** For each of up to three other words that they share, such as `commit` or `snapshot`. */
+  word: 6,
   /** The entry belongs to the event in which the violation was found. */
   sameEvent: 30,
   /** For the latest entry of its type. It halves with each later one. */
@@ -38,6 +40,7 @@ interface Concern {
   readonly groups: ReadonlySet<string>
   readonly offsets: readonly number[]
   readonly names: ReadonlySet<string>
+  readonly stems: ReadonlySet<string>
 }
 
 /** Returns at most `count` entries up to the violation, in their order. Consecutive identical entries count as one. */
@@ -46,7 +49,8 @@ export function selectEntries(
   violation: Violation,
   count: number,
 ): readonly TimelineEntry[] {
-  const entries = joinRepeats(timeline.filter(({ who, event }) => who !== 'verdict' && event <= violation.event))
+  const end = timeline.findIndex(({ who, event }) => who === 'verdict' || event > violation.event)
+  const entries = joinRepeats(end < 0 ? timeline : timeline.slice(0, end))
   if (entries.length <= count) return entries
   const scores = scoresOf(entries, concernOf(violation, entries))
   const taken = new Set(entries.filter(isInjectedFault).slice(-FAULTS_SHOWN))
@@ -71,10 +75,20 @@ function concernOf(violation: Violation, entries: readonly TimelineEntry[]): Con
   const mentioned = (names: readonly (string | undefined)[]) =>
     names.filter((name): name is string => name !== undefined && words.has(name))
   const groups = new Set(mentioned(entries.map(({ group }) => group)))
+  // A client that waits for a coordinator stands for its group.
+  for (const { kind, who, group } of entries)
+    if (kind === 'wait' && group !== undefined && words.has(who)) groups.add(group)
   // A group's violation names the partitions that it reads, but their logs are not the cause.
   const partitions = groups.size > 0 ? [] : [partition ?? [], mentioned(entries.map((entry) => entry.partition))].flat()
   const offsets = offset === undefined ? (message.match(/(?<=offset )\d+/g) ?? []).map(Number) : [offset]
-  return { violation, groups, partitions: new Set(partitions), offsets, names: namesIn(message) }
+  return {
+    violation,
+    groups,
+    partitions: new Set(partitions),
+    offsets,
+    names: namesIn(message),
+    stems: stemsIn(message),
+  }
 }
 
 function scoresOf(entries: readonly TimelineEntry[], concern: Concern): ReadonlyMap<TimelineEntry, number> {
@@ -101,25 +115,34 @@ function relevanceOf(entry: TimelineEntry, concern: Concern): number {
     SCORE.kind[entry.kind ?? 'other'] +
     SCORE.scope[scope] +
     SCORE.name * Math.min(shared.filter((name) => name !== entry.partition).length, 3) +
+    SCORE.word * Math.min([...stemsIn(entry.what)].filter((stem) => concern.stems.has(stem)).length, 3) +
     (hasOffset ? SCORE.offset : 0) +
     (entry.event === concern.violation.event ? SCORE.sameEvent : 0)
   )
 }
 
-function scopeOf({ group, partition, what }: TimelineEntry, concern: Concern): keyof typeof SCORE.scope {
+function scopeOf({ group, partition, what, type }: TimelineEntry, concern: Concern): keyof typeof SCORE.scope {
   const { groups, partitions } = concern
   if (group !== undefined) return groups.has(group) ? 'same' : 'other'
   // The lines of programs have no fields, but may name a partition.
   if (partition === undefined) return [...partitions].some((name) => what.includes(name)) ? 'same' : 'none'
   if (partitions.has(partition)) return 'same'
-  if (groups.size > 0) return partition.startsWith(OFFSETS_TOPIC) ? 'related' : 'other'
+  if (groups.size > 0 && partition.startsWith(OFFSETS_TOPIC))
+    return type?.startsWith('Coordinator') ? 'same' : 'related'
+  if (groups.size > 0) return 'other'
   return partitions.size === 0 && partition === METADATA_DIRECTORY ? 'related' : 'other'
 }
 
 /** The things that a sentence names: `orders-0`, `worker-1`, `node 2`, `epoch 7`. A node has one name in all its roles. */
 function namesIn(text: string): ReadonlySet<string> {
-  const names = text.match(/\b[a-z][\w.]*(?:-[\w.]*\w)+|\b(?:node|broker|epoch|generation|producer|id) \d+/g) ?? []
+  const names =
+    text.match(/\b[a-z][\w.]*(?:-[\w.]*\w)+(?:#\d+)?|\b(?:node|broker|epoch|generation|producer|id) \d+/g) ?? []
   return new Set(names.map((name) => name.replace(/^(node-|broker )/, 'node ')))
+}
+
+/** The first five letters of each longer word, so that `commits` matches `committed`. */
+function stemsIn(text: string): ReadonlySet<string> {
+  return new Set(text.toLowerCase().match(/\b[a-z]{5}/g))
 }
 
 /** `a, a, a` becomes `a (3 times)`, at the time of the first. */

@@ -80,7 +80,7 @@ export class Timeline {
       const request = narration === responseLines && 'request' in fact ? (fact.request as SeenRequest) : undefined
       const prefix = request === undefined ? '' : `responds to ${nameOf(request.client)}: `
       for (const line of [describe(fact, model) ?? []].flat()) {
-        this.add(nameOf(fact.node), { ...line, what: prefix + line.what }, request?.api.name ?? fact.type)
+        this.add(nameOf(fact.node), { ...line, what: prefix + line.what }, fact.type)
       }
     }
     return Object.fromEntries(Object.keys(narration).map((type) => [type, listener]))

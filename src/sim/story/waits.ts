@@ -25,6 +25,7 @@ export class Waits {
   readonly listeners: Listeners = {
     Request: ({ request }) => {
       const exchange = this.#exchangeOf(request)
+      if (request.atUs - exchange.request.atUs > RECENT_US) exchange.unansweredSinceUs = undefined
       exchange.request = request
       // A Produce request with acks=0 has no response.
       if ((request.body as { acks?: number }).acks !== 0) exchange.unansweredSinceUs ??= request.atUs

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { STORY_LINES_MAX, storyLines } from '../../../src/reporters/story.ts'
-import type { Violation } from '../../../src/sim/run/verdict.ts'
+import type { TimelineEntry, Violation } from '../../../src/sim/run/verdict.ts'
 import { lostRecord } from '../campaign/fake-simulator.ts'
 import { longTimeline, shrunkFailure } from './made-up-report.ts'
 
@@ -43,6 +43,19 @@ describe('the story of a failure', () => {
     const lines = storyLines(shrunkFailure({ violation, timeline }))
     expect(lines.join('\n')).toContain('node-3: leads the quorum in epoch 7')
     expect(lines[0]).toBe('NO PROGRESS: once faults are healed, one controller becomes active and stays active.')
+  })
+
+  test('prefers the decision about the offset of the violation to later ones, and to those about other partitions', () => {
+    const move = (event: number, partition: string, from: number): TimelineEntry => ({
+      ...{ atUs: event, event, who: 'node-1', type: 'HighWatermarkMoved', partition },
+      kind: 'decision',
+      what: `moves the high watermark of ${partition} from ${from}`,
+      offsets: [from, from + 1],
+    })
+    const timeline = Array.from({ length: 60 }, (_, index) => move(index, `orders-${index % 2}`, index >> 1))
+    const text = storyLines(shrunkFailure({ timeline })).join('\n')
+    expect(text).toContain('high watermark of orders-0 from 7')
+    expect(text).not.toContain('orders-1')
   })
 
   test('tells like entries that follow one another once, with their number', () => {
