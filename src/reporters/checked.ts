@@ -29,6 +29,7 @@ const exceptions: Readonly<Partial<Record<Feature, readonly string[]>>> = {
   brokers: ['S24 protocol', 'S7 shown as committed', 'S21 registrations', 'S21 registration answers', 'S21 topics'],
   'several nodes': [
     'S2 log matching',
+    'S24 peers are understood',
     'S2 followers copy their leader',
     'S7 metadata matching',
     'L3 the quorum has a leader and keeps it',

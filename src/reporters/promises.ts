@@ -20,6 +20,7 @@ export const promises: Readonly<Record<string, Readonly<Record<string, string>>>
     'S11 per-producer order': 'The records of a producer stay in the order in which they were sent.',
     'S19 compaction': 'Compaction keeps the last record of every key.',
     'S24 protocol': "Requests and responses are well-formed, as Kafka's protocol defines them.",
+    'S24 peers are understood': 'No node refuses a request of another node as invalid.',
   },
   Replicas: {
     'S1 leaders have what is committed': 'A new leader has every committed record.',
@@ -88,6 +89,8 @@ export const promises: Readonly<Record<string, Readonly<Record<string, string>>>
   },
   Disk: {
     'S20 storage refinement': 'Indexes, snapshots and checkpoints on the disk agree with the records.',
+    'S20 clean stop': 'A clean stop closes every file and leaves a directory that needs no recovery.',
+    'S20 the directory is locked': 'A broker holds the lock of its data directory.',
     'S1 loss is noticed': 'Data loss from disk damage is reported, never silently ignored.',
     'a full disk ends no broker': 'A broker keeps running when its disk is full.',
     'the broker starts on what it left': 'A broker can restart from its own files.',

@@ -9,6 +9,12 @@ export interface ViewedDisk {
   filesIn(directory: string): readonly string[]
   /** The content of a file, valid until the file changes. Returns undefined if there is no such file. */
   look(directory: string, name: string): Uint8Array | undefined
+  /** The paths of all files. */
+  files(): readonly string[]
+  /** The files that the running process has open. */
+  readonly openFiles: Iterable<{ readonly path: string }>
+  /** Whether the running process holds a lock on the data directory. */
+  readonly isLocked: boolean
 }
 
 /** A file that is named for an offset. */
@@ -26,6 +32,20 @@ export class DiskView {
 
   constructor(disk: ViewedDisk) {
     this.#disk = disk
+  }
+
+  get isLocked(): boolean {
+    return this.#disk.isLocked
+  }
+
+  /** The paths of the open files, as they were when they were opened. */
+  openFiles(): readonly string[] {
+    return [...this.#disk.openFiles].map(({ path }) => path)
+  }
+
+  /** Lists the whole disk. */
+  hasFile(path: string): boolean {
+    return this.#disk.files().includes(path)
   }
 
   /** Names of directories, in order. */

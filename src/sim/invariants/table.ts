@@ -1,7 +1,9 @@
 /** The invariants that watch every cluster. If one fact violates several, the first is the verdict. */
 
 import { brokerStarts } from './disk/broker-starts.ts'
+import { cleanStop } from './disk/clean-stop.ts'
 import { compaction } from './disk/compaction.ts'
+import { directoryIsLocked } from './disk/directory-is-locked.ts'
 import { lossIsNoticed } from './disk/loss-is-noticed.ts'
 import { storageRefinement } from './disk/storage-refinement.ts'
 import { survivesFullDisk } from './disk/survives-full-disk.ts'
@@ -34,6 +36,7 @@ import { leadersHaveWhatIsCommitted } from './replicas/leaders-have-what-is-comm
 import { onlyTheLeaderAppendsRecords } from './replicas/only-the-leader-appends.ts'
 import { otherEpochsAreRefused } from './replicas/other-epochs-are-refused.ts'
 import { shownIsCommitted } from './replicas/shown-is-committed.ts'
+import { peersAreUnderstood } from './responses/peers-are-understood.ts'
 
 export const invariants: readonly AnyInvariant[] = [
   // Records
@@ -54,6 +57,8 @@ export const invariants: readonly AnyInvariant[] = [
   lossIsNoticed,
   brokerStarts,
   survivesFullDisk,
+  cleanStop,
+  directoryIsLocked,
   // Replicas
   leadersAreAsCommitted,
   leadersHaveWhatIsCommitted,
@@ -70,6 +75,7 @@ export const invariants: readonly AnyInvariant[] = [
   // Groups
 
   // Responses
+  peersAreUnderstood,
 
   // Progress
   replicasCatchUp,

@@ -31,6 +31,10 @@ export class ObservedCluster {
   readonly checked = new Set<string>()
   /** The paths of the files that were read. */
   readonly reads: string[] = []
+  /** The files that every node has open. */
+  readonly openFiles: { readonly path: string }[] = []
+  /** The nodes whose directory is locked. */
+  readonly locks = new Set<number>()
   readonly clock = new UndisturbedClock(() => this.nowUs)
   readonly model: ModelState
   nowUs = 0
@@ -111,7 +115,13 @@ export class ObservedCluster {
   #diskOf(node: number): ViewedDisk {
     const files = this.filesOf(node)
     const paths = () => [...files.keys()].sort()
+    const { openFiles, locks } = this
     return {
+      files: paths,
+      openFiles,
+      get isLocked() {
+        return locks.has(node)
+      },
       directories: () => [...new Set(paths().map((path) => path.slice(0, path.indexOf('/'))))],
       filesIn: (directory) =>
         paths().flatMap((path) => (path.startsWith(`${directory}/`) ? [path.slice(directory.length + 1)] : [])),

@@ -34,6 +34,7 @@ export interface SimDiskOptions {
 
 /** An open file, which is notified before a crash changes the disk's content. */
 interface OpenFile {
+  readonly path: string
   processEnded(): void
 }
 
@@ -80,6 +81,11 @@ export class SimDisk {
     this.profile = { ...defaultDiskProfile, ...options.profile }
     this.capacityBytes = this.profile.capacityBytes
     this.#latency = options.draws.of('disk.latency', options.node, 0)
+  }
+
+  /** Whether a process holds the lock of the root directory. */
+  get isLocked(): boolean {
+    return this.lockedBy.has(this.tree.root)
   }
 
   /** The total size of all linked files. */

@@ -59,6 +59,12 @@ export function timeIndexProblem(disk: DiskView, partition: string, segment: Dis
   return undefined
 }
 
+/** The timestamp of the last entry of a segment's time index, or -1 if it has none. */
+export function lastIndexedTimestamp(disk: DiskView, partition: string, baseOffset: number): number {
+  const view = fileOf(disk, partition, baseOffset, 'timeindex')
+  return view === undefined || view.byteLength < 12 ? -1 : int64At(view, view.byteLength - 12)
+}
+
 /**
  * A producer's rows must be its batches below the snapshot's offset, in order, ending with its last one. Producers whose
  * batches were all deleted may be absent.

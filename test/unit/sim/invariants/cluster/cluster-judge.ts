@@ -55,6 +55,7 @@ export class ClusterJudge {
       ghostOf: (node) => this.#ghosts.get(node)!,
       disk: (node) =>
         new DiskView({
+          ...{ files: () => [], openFiles: [], isLocked: true },
           directories: () => [METADATA],
           filesIn: () => this.files.get(node) ?? [],
           look: () => new Uint8Array(0),

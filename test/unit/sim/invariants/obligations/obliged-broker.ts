@@ -39,6 +39,7 @@ export class ObligedBroker {
       isServing: () => true,
       disk: () =>
         new DiskView({
+          ...{ files: () => [], openFiles: [], isLocked: true },
           directories: () => [...new Set([...this.files.keys()].map((path) => path.slice(0, path.indexOf('/'))))],
           filesIn: (directory) => within(directory).map((path) => path.slice(directory.length + 1)),
           look: (directory, name) => this.files.get(`${directory}/${name}`),
