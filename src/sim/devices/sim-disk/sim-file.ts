@@ -58,6 +58,8 @@ export class SimFile implements DiskFile {
     if (verdict !== undefined && !this.#admitAppend(verdict, parts, bytes)) return
     if (bytes > disk.freeBytes) {
       disk.counters.full++
+      const { loop, node } = this.#disk
+      loop.onDisturbance?.({ node, resource: 'space', untilUs: loop.nowUs })
       throw new DiskError('FULL', this.path, `${this.path}: no space is left on the disk`)
     }
     this.#write(parts, bytes)

@@ -14,7 +14,7 @@ export const cleanStop: Invariant<{ closingUs: number }> = {
     LogsClosing: (state, _, { nowUs }) => void Object.assign(state, { closingUs: nowUs }),
     BrokerStopped({ closingUs }, fact, model) {
       const node = model.node(fact.node)
-      if (node.quietSinceUs(['space']) > closingUs) return undefined
+      if (node.quietSinceUs(['space']) >= closingUs) return undefined
       const disk = node.disk()
       if (!disk.hasFile('.kafka_cleanshutdown')) return 'the broker has stopped without a clean shutdown marker'
       const [open] = disk.openFiles()

@@ -17,6 +17,7 @@ function violationsOfStop(change: (cluster: ObservedCluster) => unknown): readon
   new DataView(timeIndex.buffer).setBigInt64(0, BigInt(maxTimestamp))
   cluster.filesOf(1).set(`${SEGMENT}.log`, batch).set(`${SEGMENT}.timeindex`, timeIndex).set(MARKER, new Uint8Array(0))
   cluster.locks.add(1)
+  cluster.pass(1)
   change(cluster)
   cluster.trace(1, { type: 'LogsClosing' })
   cluster.trace(1, { type: 'BrokerStopped' })
