@@ -234,8 +234,9 @@ describe('what a reader finds', () => {
     expect(named.filter((name) => !text.includes(`./${name}.ts`))).toEqual([])
   })
 
-  test('every file that the architecture document names is there', () => {
-    const named = [...read('docs/architecture.md').text.matchAll(/`((?:src|test|bin|docs)\/[\w./-]+)`/g)]
+  test('every file that the pages on architecture, internals and durability name is there', () => {
+    const text = ['architecture', 'internals', 'durability'].map((page) => read(`docs/${page}.md`).text).join('\n')
+    const named = [...text.matchAll(/`((?:src|test|bin|docs)\/[\w./-]+)`/g)]
     expect(named.length).toBeGreaterThan(20)
     expect(named.map((match) => match[1]!).filter((path) => !isThere(path))).toEqual([])
   })
