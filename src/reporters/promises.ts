@@ -69,6 +69,20 @@ export const promises: Readonly<Record<string, Readonly<Record<string, string>>>
     'S17 committed positions stay': 'A committed offset is not lost.',
     'S17 dead generations commit nothing': 'A former member of a group cannot commit offsets for it.',
     'S8 member epochs never fall': 'The epochs of a group and its members never go back.',
+    'S16 errors have a cause': 'A request about a group fails only if an error applies to it.',
+    'S16 members are removed for a cause': 'A member is removed only if it leaves or misses a deadline.',
+    'S16 rebalances have a cause': 'A group rebalances exactly when its members or their topics change.',
+    'S16 generations have the joined members': 'A generation consists of the members that have joined in time.',
+    'S16 conversions keep the members': 'Members keep their partitions when their group changes its protocol.',
+    'S16 groups are stored as they are': 'The records of a group match its members.',
+    'S16 targets are balanced and sticky': 'The coordinator spreads partitions evenly and moves few of them.',
+    'S17 offsets are deleted for a cause':
+      'A committed offset is deleted only on request, with its topic, or when it has expired.',
+    'S16 groups are described as they are': 'Groups are listed and described as they are.',
+    'L6 patterns are matched': 'A group that subscribes by pattern gets the topics that match it.',
+    'L6 silent members are removed': 'A member that misses a deadline is removed.',
+    'L7 unused offsets expire': 'Offsets and groups that are no longer used are deleted.',
+    'L2 coordinators respond in time': 'A coordinator loads its groups and responds within the commit timeout.',
   },
   Mirror: {
     'mirrored records keep their order':

@@ -21,6 +21,7 @@ import type { Handler, Services } from '../handlers/services.ts'
 import { handlersOf, isForwarded, type ListenerKind } from '../handlers/table.ts'
 import { topicsOfRequest } from '../handlers/topics-of-request.ts'
 import type { Complaints } from '../observe/complaints.ts'
+import type { TracedRequest } from '../observe/events.ts'
 import { purposeOfApi } from './unserved-apis.ts'
 
 const ANONYMOUS = 'User:ANONYMOUS'
@@ -41,6 +42,7 @@ interface Parsed {
   readonly context: RequestContext
   readonly request: ServerRequest
   readonly body: Decoded<Message>
+  readonly traced: TracedRequest
 }
 
 /** How a request ends: with a response, or by closing the connection for the given reason. */
@@ -72,16 +74,22 @@ export function dispatch(services: Services, origin: Origin, request: ServerRequ
     whenGone: (abandon) => request.whenAbandoned(abandon),
   }
   const { observer } = services
-  if (observer.watching) observer.tell({ type: 'RequestStarted', api: apiKey, clientId, correlationId })
-  const parsed = { origin, handler, context, request, body }
+  const traced = { version: apiVersion, body }
+  const parsed = { origin, handler, context, request, body, traced }
+  if (observer.watching)
+    observer.tell({ type: 'RequestStarted', api: apiKey, clientId, correlationId, request: traced })
   const end = (ending: Ending): void => endWith(services, parsed, ending)
   if (services.intercept === undefined || kind !== 'broker') carryOut(services, parsed, end)
   else intercept(services, parsed, end)
 }
 
-function endWith({ observer }: Services, { origin, request }: Parsed, ending: Ending): void {
+function endWith({ observer }: Services, parsed: Parsed, ending: Ending): void {
+  const { origin, request } = parsed
   const { apiKey, clientId, correlationId } = request.header
-  if (observer.watching) observer.tell({ type: 'RequestAnswered', api: apiKey, clientId, correlationId })
+  if (observer.watching) {
+    const response = Array.isArray(ending) ? ending : undefined
+    observer.tell({ type: 'RequestAnswered', api: apiKey, clientId, correlationId, request: parsed.traced, response })
+  }
   if (typeof ending === 'object' && 'closeBecause' in ending) refuse(origin, request, ending.closeBecause)
   else request.reply(ending)
 }

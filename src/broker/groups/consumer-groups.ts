@@ -104,8 +104,8 @@ export class ConsumerGroups implements GroupKind {
     const hasNewTopics = served?.hasNewTopics ?? true
     const step =
       memberEpoch < 0 ? onLeave(group, heartbeat, around) : onHeartbeat(group, heartbeat, hasNewTopics, around)
-    this.#perform(groupId, step, answered, (error) => refused(error).answer)
-    if (memberEpoch >= 0) this.#topicsChecked(groupId, step)
+    const isApplied = this.#perform(groupId, step, answered, (error) => refused(error).answer)
+    if (isApplied && memberEpoch >= 0) this.#topicsChecked(groupId)
   }
 
   /** Handles a consumer-protocol member that joins a classic group. The group is upgraded, or replaced if it is empty. */
@@ -135,8 +135,7 @@ export class ConsumerGroups implements GroupKind {
   join(groupId: string, request: JoinRequest, answered: (answer: JoinAnswer) => void): void {
     const { group, hasNewTopics } = this.#groups.get(groupId)!
     const step = onJoin(group, request, hasNewTopics, this.#around(groupId))
-    this.#perform(groupId, step, answered, failedJoin)
-    this.#topicsChecked(groupId, step)
+    if (this.#perform(groupId, step, answered, failedJoin)) this.#topicsChecked(groupId)
   }
 
   sync(groupId: string, request: SyncRequest, answered: (answer: SyncAnswer) => void): void {
@@ -270,42 +269,38 @@ export class ConsumerGroups implements GroupKind {
     }
   }
 
-  /** Performs a step. `failed` builds the response if the write fails. */
+  /** Performs a step, and returns whether its records were applied. `failed` builds the response if the write fails. */
   #perform<A extends { readonly error: ErrorCode }>(
     groupId: string,
     step: Step<A>,
     answered: (answer: A) => void,
     failed: (error: ErrorCode) => A,
-  ): void {
+  ): boolean {
     const { timers, answer } = step
     const isTaken = answer.error === errorCode.NONE
-    if (isTaken) {
-      this.#write(groupId, step, (error) => {
-        if (error === errorCode.NONE) return answered(answer)
-        // The failed write may have contained a new epoch.
-        this.#recheckTopics(groupId)
-        answered(failed(error))
-      })
-    }
+    const isApplied =
+      isTaken && this.#write(groupId, step, (error) => answered(error === errorCode.NONE ? answer : failed(error)))
     for (const timer of timers) this.#setTimer(groupId, timer)
     const group = this.get(groupId)
     if (group !== undefined) this.#matching.heard(group)
     if (!isTaken) answered(answer)
+    return isApplied
   }
 
-  #write(groupId: string, { records, classic, reports = [] }: Change, done: (error: ErrorCode) => void): void {
+  #write(groupId: string, { records, classic, reports = [] }: Change, done: (error: ErrorCode) => void): boolean {
     const { log, reporter, becameClassic } = this.#options
     const isApplied = log.write(encoded(records), (error) => {
       reporter.written(groupId, error)
       done(error)
     })
-    if (!isApplied) return
+    if (!isApplied) return false
     for (const change of reports) reporter.report(groupId, change)
     const group = reports.length > 0 ? this.get(groupId) : undefined
     if (group !== undefined && reports.at(-1)?.type === 'MemberReconciled' && group.epoch > group.targetEpoch) {
       reporter.enter(groupId, 'assignment-deferred')
     }
     if (classic !== undefined) becameClassic(groupId, classic)
+    return true
   }
 
   #setTimer(groupId: string, timer: GroupTimer): void {
@@ -340,15 +335,10 @@ export class ConsumerGroups implements GroupKind {
     if (group.members.has(timer.memberId)) this.#setTimer(groupId, { ...timer, delayMs: REMOVAL_RETRY_MS })
   }
 
-  /** Notes that a successful step has checked the cluster's topics. */
-  #topicsChecked(groupId: string, { answer }: Step<{ readonly error: ErrorCode }>): void {
+  /** Notes that a step has checked the cluster's topics, and that its records are applied. */
+  #topicsChecked(groupId: string): void {
     const served = this.#groups.get(groupId)
-    if (served !== undefined && answer.error === errorCode.NONE) served.hasNewTopics = false
-  }
-
-  #recheckTopics(groupId: string): void {
-    const served = this.#groups.get(groupId)
-    if (served !== undefined) served.hasNewTopics = true
+    if (served !== undefined) served.hasNewTopics = false
   }
 
   /** Drops a group that was deleted or is no longer coordinated here. */

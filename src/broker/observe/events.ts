@@ -4,6 +4,7 @@
  */
 
 import type { Uuid } from '../../protocol/uuid.ts'
+import type { Part } from '../../protocol/writer.ts'
 import type { CoordinatorEvent, GroupEvent } from './group-events.ts'
 import type { StateName, StateSubject } from './states.ts'
 
@@ -168,7 +169,8 @@ export type BrokerEvent =
   /** The node, or one of its partitions or groups, has entered a named state. */
   | ({ readonly type: 'StateEntered'; readonly state: StateName } & StateSubject)
   | ({ readonly type: 'RequestStarted' } & ToldRequest)
-  | ({ readonly type: 'RequestAnswered' } & ToldRequest)
+  /** `response` is the frame that is sent, if any. It is valid only until the listener returns. */
+  | ({ readonly type: 'RequestAnswered'; readonly response?: readonly Part[] | undefined } & ToldRequest)
   /** A write failed because the disk is full. Records from clients are refused from now on. */
   | { readonly type: 'DiskFilled' }
   /** The disk has space again, and records are accepted. */
@@ -180,6 +182,13 @@ interface ToldRequest {
   readonly clientId: string | null
   /** Unique among the pending requests of one connection. */
   readonly correlationId: number
+  /** The same object in both events of a request. */
+  readonly request?: TracedRequest
+}
+
+export interface TracedRequest {
+  readonly version: number
+  readonly body: unknown
 }
 
 export type ReplicaRole = 'leader' | 'follower' | 'none'

@@ -7,6 +7,28 @@ import { directoryIsLocked } from './disk/directory-is-locked.ts'
 import { lossIsNoticed } from './disk/loss-is-noticed.ts'
 import { storageRefinement } from './disk/storage-refinement.ts'
 import { survivesFullDisk } from './disk/survives-full-disk.ts'
+import { assignedPartitionsHaveOneOwner } from './groups/assignments/assigned-partitions-have-one-owner.ts'
+import { memberEpochsNeverFall } from './groups/assignments/member-epochs-never-fall.ts'
+import { membersHearWhatIsOnRecord } from './groups/assignments/members-hear-what-is-on-record.ts'
+import { onePartitionHasOneOwner } from './groups/assignments/one-partition-has-one-owner.ts'
+import { partitionsFindAReader } from './groups/assignments/partitions-find-a-reader.ts'
+import { patternsAreMatched } from './groups/assignments/patterns-are-matched.ts'
+import { targetsAreBalancedAndSticky } from './groups/assignments/targets-are-balanced-and-sticky.ts'
+import { coordinatorsRespondInTime } from './groups/coordinators/coordinators-respond-in-time.ts'
+import { errorsHaveACause } from './groups/coordinators/errors-have-a-cause.ts'
+import { groupsAreDescribedAsTheyAre } from './groups/coordinators/groups-are-described-as-they-are.ts'
+import { conversionsKeepTheMembers } from './groups/members/conversions-keep-the-members.ts'
+import { generationsHaveTheJoinedMembers } from './groups/members/generations-have-the-joined-members.ts'
+import { groupsAreStoredAsTheyAre } from './groups/members/groups-are-stored-as-they-are.ts'
+import { groupsGetStable } from './groups/members/groups-get-stable.ts'
+import { membersAreRemovedForACause } from './groups/members/members-are-removed-for-a-cause.ts'
+import { onlyMembersAreAnsweredAsMembers } from './groups/members/only-members-are-answered-as-members.ts'
+import { rebalancesHaveACause } from './groups/members/rebalances-have-a-cause.ts'
+import { silentMembersAreRemoved } from './groups/members/silent-members-are-removed.ts'
+import { committedPositionsStay } from './groups/offsets/committed-positions-stay.ts'
+import { deadGenerationsCommitNothing } from './groups/offsets/dead-generations-commit-nothing.ts'
+import { offsetsAreDeletedForACause } from './groups/offsets/offsets-are-deleted-for-a-cause.ts'
+import { unusedOffsetsExpire } from './groups/offsets/unused-offsets-expire.ts'
 import type { AnyInvariant } from './invariant.ts'
 import { answersComeWhenTheyCan } from './progress/answers-come-when-they-can.ts'
 import { expiredRecordsGo } from './progress/expired-records-go.ts'
@@ -73,6 +95,28 @@ export const invariants: readonly AnyInvariant[] = [
   // The quorum and the metadata
 
   // Groups
+  onlyMembersAreAnsweredAsMembers,
+  deadGenerationsCommitNothing,
+  committedPositionsStay,
+  onePartitionHasOneOwner,
+  assignedPartitionsHaveOneOwner,
+  memberEpochsNeverFall,
+  membersHearWhatIsOnRecord,
+  errorsHaveACause,
+  membersAreRemovedForACause,
+  rebalancesHaveACause,
+  generationsHaveTheJoinedMembers,
+  conversionsKeepTheMembers,
+  groupsAreStoredAsTheyAre,
+  targetsAreBalancedAndSticky,
+  offsetsAreDeletedForACause,
+  groupsAreDescribedAsTheyAre,
+  partitionsFindAReader,
+  patternsAreMatched,
+  groupsGetStable,
+  silentMembersAreRemoved,
+  unusedOffsetsExpire,
+  coordinatorsRespondInTime,
 
   // Responses
   peersAreUnderstood,

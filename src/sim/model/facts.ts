@@ -10,6 +10,7 @@ import type { Batch } from '../facts/batch.ts'
 import type { DiskView } from '../facts/disk-view.ts'
 import type { AtNode, MachineFact, OnWire, TraceFact, WireFact } from '../facts/facts.ts'
 import type { PartitionResponse } from '../facts/partition-responses.ts'
+import type { GroupFact } from './groups/facts.ts'
 import type { CommittedPartition } from './metadata/cluster-state.ts'
 import type { Replica } from './nodes/replica.ts'
 import type { PartitionLog } from './partitions/partition-log.ts'
@@ -70,7 +71,7 @@ type DerivedFact =
   /** The faults are healed and nobody writes, so the replicas on these brokers must have caught up by now. */
   | { readonly type: 'CatchUpDue'; readonly brokers: readonly number[] }
 
-export type Fact = Exclude<TraceFact, ReplicaEvent> | ReplicaFact | WireFact | MachineFact | DerivedFact
+export type Fact = Exclude<TraceFact, ReplicaEvent> | ReplicaFact | WireFact | MachineFact | DerivedFact | GroupFact
 
 export type FactType = Fact['type']
 

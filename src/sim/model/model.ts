@@ -22,6 +22,7 @@ import type { UndisturbedClock } from './clock.ts'
 import { CopiesOnWire } from './copies-on-wire.ts'
 import { FactBus } from './fact-bus.ts'
 import { type Fact, type FactOf, type Listeners, type ReplicaEvent, replicaEvents } from './facts.ts'
+import { Coordinators } from './groups/coordinators.ts'
 import { ClusterState } from './metadata/cluster-state.ts'
 import { CommittedLog } from './metadata/committed-log.ts'
 import { Settings } from './metadata/settings.ts'
@@ -76,6 +77,8 @@ export class ModelState {
   readonly lossWindows: LossWindows
   readonly isrProposals: IsrProposals
   readonly requestCopies: CopiesOnWire
+  readonly groups: View<Coordinators>
+  readonly #groups: Coordinators
   readonly #options: ModelOptions
   readonly #bus = new FactBus()
   readonly #nodes: ReadonlyMap<number, NodeState>
@@ -108,6 +111,7 @@ export class ModelState {
     this.lossWindows = new LossWindows(this, bus)
     this.isrProposals = new IsrProposals(this, bus)
     this.requestCopies = new CopiesOnWire((node) => this.voters.includes(node))
+    this.groups = this.#groups = new Coordinators(this, bus)
     bus.addPart(this.#wirePart())
     bus.addPart(this.#metadataPart())
   }
@@ -173,6 +177,7 @@ export class ModelState {
     this.#inspections.afterEvent()
     if (this.#responses.length > 0) for (const response of this.#responses.splice(0)) this.#bus.emit(response)
     this.#partitions.afterEvent()
+    this.#groups.applyEventEnd()
     if (this.nowUs < this.#nextTickUs) return
     this.#nextTickUs = this.nowUs + TICK_US
     this.#bus.emit({ type: 'Tick' })

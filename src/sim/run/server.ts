@@ -29,7 +29,14 @@ export function addMachine(machines: SimulatedMachines, plan: Plan, planned: Pla
   const node = machines.addNode({ id, hostName: hostNameOf(plan, id), ...profiles })
   const { disk, clock } = node
   return {
-    ...{ id, roles, disk, settings: settingsOf(plan, planned), timersLateUs: clock.timersLateUs },
+    ...{
+      id,
+      roles,
+      disk,
+      settings: settingsOf(plan, planned),
+      timersLateUs: clock.timersLateUs,
+      driftPpm: clock.driftPpm,
+    },
     syncUs: Math.max(disk.profile.syncMinUs, disk.profile.syncMeanUs),
     wallAtEventMs: () => clock.wallMs(loop.nowUs),
     wallMs: () => clock.wallMs(node.incarnation === undefined ? loop.nowUs : loop.nowOf(node.incarnation)),

@@ -99,7 +99,6 @@ export class Site {
   onRequest(request: SeenRequest): void {
     this.#onlooker?.onRequest(this.#run.moment, request)
     this.model.applyRequest(request)
-    this.legacy.onRequest(request)
   }
 
   onResponse(response: SeenResponse): void {

@@ -20,6 +20,8 @@ export interface NodeOptions {
   /** The average duration of a sync. */
   readonly syncUs: number
   readonly timersLateUs: number
+  /** How much faster its clock runs, in parts per million. Default: 0. */
+  readonly driftPpm?: number
   /** The node's wall clock when the current event began, and now. They differ if a write has stalled the process. */
   readonly wallAtEventMs: () => number
   readonly wallMs: () => number

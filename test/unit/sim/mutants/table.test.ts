@@ -2,8 +2,6 @@ import { describe, expect, test } from 'vitest'
 import { LEADS } from '../../../../src/sim/invariants/cluster/l3-leadership.ts'
 import { CONVERGES } from '../../../../src/sim/invariants/cluster/l4-convergence.ts'
 import { newClusterInvariants } from '../../../../src/sim/invariants/cluster/table.ts'
-import { newGroupInvariants } from '../../../../src/sim/invariants/groups/table.ts'
-import { newObligations } from '../../../../src/sim/invariants/obligations/table.ts'
 import { invariants } from '../../../../src/sim/invariants/table.ts'
 import { allRules } from '../../../../src/sim/mutants/rules.ts'
 import { mutantNamed, mutants } from '../../../../src/sim/mutants/table.ts'
@@ -58,7 +56,7 @@ describe('mutants', () => {
     expect(mutant.name).toMatch(/^[a-z0-9]+(-[a-z0-9]+)+$/)
     expect(mutant.story).toMatch(/^[A-Z].*\.$/)
     expect([mutant.source, mutant.fault].every((text) => text.length > 5)).toBe(true)
-    const judges = [...[invariants, newClusterInvariants()], ...[newGroupInvariants(), newObligations()]]
+    const judges = [...[invariants, newClusterInvariants()]]
     const watched = judges.flatMap((some: readonly { readonly name: string }[]) => some.map(({ name }) => name))
     watched.push(
       LEADS,

@@ -1,0 +1,77 @@
+import { re2Patterns } from '../../../../patterns.ts'
+import { errorCode } from '../../../../protocol/errors.ts'
+import type { Catalog } from '../../../model/groups/catalog.ts'
+import { membersOf, patternOf } from '../../../model/groups/consumer-group.ts'
+import type { ConsumerGroup } from '../../../model/groups/stored-group.ts'
+import type { GroupState } from '../../../model/groups/term.ts'
+import { checkEach, type Invariant } from '../../invariant.ts'
+import { differenceOf, findProblem, inGroup } from '../messages.ts'
+
+/** When a heartbeat first found that the matches of a group lack `what`, and when one came that had to start the matching. */
+interface Lack {
+  readonly what: string
+  readonly sinceUs: number
+  readonly dueUs?: number
+}
+
+export const patternsAreMatched: Invariant<WeakMap<GroupState, Lack>> = {
+  name: 'L6 patterns are matched',
+  statement:
+    'The stored matches of a pattern are the topics that match it. A new pattern or topic is matched within the refresh interval.',
+  source: 'KIP-848',
+  kind: 'liveness',
+  initial: () => new WeakMap(),
+  on: {
+    GroupWritten: (_, fact, model) =>
+      checkEach(fact.records, ({ record }) => {
+        if (record.type !== 'ConsumerGroupRegularExpression' || record.value === null) return undefined
+        const { regularExpression: pattern } = record.key
+        const expected = matchesOf(model.groups.catalogs.at(Number(record.value.version) + 1), pattern)
+        const problem = differenceOf(expected, record.value.topics, 'topics')
+        return inGroup(fact, problem && `the matches of ${pattern} are wrong: ${problem}`)
+      }),
+    GroupCallAnswered: (lacks, { call }) => {
+      const { term, group } = call
+      if (
+        call.api !== 'ConsumerGroupHeartbeat' ||
+        call.error !== errorCode.NONE ||
+        term === undefined ||
+        group === undefined
+      )
+        return undefined
+      // A coordinator does not try again if the matches were too large to be written.
+      const what =
+        group.stored.consumer && term.failedUs === undefined ? lackOf(term.catalog, group.stored.consumer) : undefined
+      const lack = lacks.get(group)
+      if (what === undefined) return void lacks.delete(group)
+      if (lack?.what !== what || lack.sinceUs < group.changedUs)
+        return void lacks.set(group, { what, sinceUs: term.nowUs })
+      const interval = { sinceUs: lack.sinceUs, ms: term.node.setting('internal.group.regex.interval.ms') }
+      // The matching starts with a heartbeat, which may have waited long for its response.
+      const isDue = term.mustHaveExpired({ ...interval, ms: interval.ms + (term.nowUs - call.waitsSinceUs) / 1000 })
+      if (lack.dueUs === undefined) return void (isDue && lacks.set(group, { ...lack, dueUs: term.nowUs }))
+      const isLate = term.mustHaveExpired({ sinceUs: lack.dueUs, ms: term.node.slackUs / 1000 })
+      return inGroup(
+        { term, group },
+        isLate ? `${what} is still not matched after the refresh interval of ${interval.ms} ms` : undefined,
+      )
+    },
+  },
+}
+
+function lackOf(catalog: Catalog, group: ConsumerGroup): string | undefined {
+  return findProblem(new Set(membersOf(group).map(patternOf).filter(Boolean)), (pattern) => {
+    const matches = group.matches.get(pattern)
+    if (matches === undefined) return `the pattern ${pattern}`
+    const missing = matchesOf(catalog, pattern).find((name) => !matches.includes(name))
+    return missing && `the topic ${missing}`
+  })
+}
+
+function matchesOf({ topics }: Catalog, text: string): readonly string[] {
+  const pattern = re2Patterns.compile(text)
+  return topics
+    .map(({ name }) => name)
+    .filter((name) => typeof pattern !== 'string' && pattern.matches(name))
+    .sort()
+}

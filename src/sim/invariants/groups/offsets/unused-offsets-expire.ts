@@ -1,0 +1,49 @@
+import { expiryMsOf, isOfDeletedTopic } from '../../../model/groups/retention.ts'
+import { checkEach, type Invariant } from '../../invariant.ts'
+import { inGroup } from '../messages.ts'
+
+export const unusedOffsetsExpire: Invariant<WeakMap<object, number>> = {
+  name: 'L7 unused offsets expire',
+  statement:
+    'The offsets of a deleted topic are deleted at once. Expired offsets, and groups without members and offsets, are deleted ' +
+    'by the next retention check.',
+  source: 'KIP-211',
+  kind: 'liveness',
+  // Since when each offset has been due for deletion.
+  initial: () => new WeakMap(),
+  on: {
+    GroupTick: (dueSince, fact) => {
+      const { term, group } = fact
+      const { offsets } = group.stored
+      const isUnused =
+        group.exists && !group.hasMembers && offsets.length === 0 && (group.classic?.pendingIds.size ?? 0) === 0
+      if (isUnused) {
+        const isLate = term.hasCheckedRetentionSince(Math.max(group.usedUs, group.changedUs))
+        return inGroup(
+          fact,
+          isLate
+            ? 'there are neither members nor offsets, but the retention check has not deleted the group'
+            : undefined,
+        )
+      }
+      return checkEach(
+        offsets.filter(({ producerId }) => producerId < 0),
+        (offset) => {
+          const isOrphaned = isOfDeletedTopic(term.catalog, offset) === 'yes'
+          if (!isOrphaned && term.node.wallMs < expiryMsOf(term, group, offset)) return void dueSince.delete(offset)
+          if (!dueSince.has(offset)) dueSince.set(offset, term.nowUs)
+          const sinceUs = Math.max(dueSince.get(offset)!, group.changedUs, term.node.quietSinceUs(['clock']))
+          const isPrompt = isOrphaned && term.failedUs === undefined
+          const isLate = isPrompt
+            ? term.mustHaveExpired({ sinceUs, ms: term.node.slackUs / 1000 })
+            : term.hasCheckedRetentionSince(sinceUs)
+          const why = isOrphaned ? 'its topic was deleted' : 'it has expired'
+          return inGroup(
+            fact,
+            isLate ? `the offset of ${offset.topic}-${offset.partition} is still there, although ${why}` : undefined,
+          )
+        },
+      )
+    },
+  },
+}

@@ -1,0 +1,148 @@
+/**
+ * A request about one group, from when a broker starts it until it responds. A request about several groups is several calls.
+ *
+ * A broker handles these requests one at a time, so the model knows the state that each one meets, and what its response must be.
+ */
+
+import { type Api, apis } from '../../../protocol/apis.ts'
+import { type ErrorCode, errorCode } from '../../../protocol/errors.ts'
+import type { Decoded } from '../../../protocol/schema.ts'
+import type { Catalog } from './catalog.ts'
+import type { StoredGroup } from './stored-group.ts'
+import type { GroupState, Term } from './term.ts'
+
+const groupApis = {
+  JoinGroup: apis.joinGroup,
+  SyncGroup: apis.syncGroup,
+  Heartbeat: apis.heartbeat,
+  LeaveGroup: apis.leaveGroup,
+  ConsumerGroupHeartbeat: apis.consumerGroupHeartbeat,
+  OffsetCommit: apis.offsetCommit,
+  OffsetFetch: apis.offsetFetch,
+  OffsetDelete: apis.offsetDelete,
+  DeleteGroups: apis.deleteGroups,
+  DescribeGroups: apis.describeGroups,
+  ConsumerGroupDescribe: apis.consumerGroupDescribe,
+  ListGroups: apis.listGroups,
+}
+
+export type GroupApi = keyof typeof groupApis
+export type RequestOf<Name extends GroupApi> = Decoded<(typeof groupApis)[Name]['request']>
+export type ResponseOf<Name extends GroupApi> = Decoded<(typeof groupApis)[Name]['response']>
+
+export const groupApisByKey: ReadonlyMap<number, { readonly name: GroupApi; readonly api: Api }> = new Map(
+  Object.entries(groupApis).map(([name, api]) => [api.key, { name: name as GroupApi, api }]),
+)
+
+export type GroupRequest<Name extends GroupApi = GroupApi> = {
+  readonly [Each in Name]: {
+    readonly api: Each
+    readonly version: number
+    readonly clientId: string
+    readonly body: RequestOf<Each>
+  }
+}[Name]
+
+export type Call<Name extends GroupApi = GroupApi> = GroupRequest<Name> & CallState
+
+/** A call with the response that it got. `error` is the error for its group. */
+export type AnsweredCall<Name extends GroupApi = GroupApi> = {
+  readonly [Each in Name]: Call<Each> & { readonly response: ResponseOf<Each>; readonly error: number }
+}[Name]
+
+interface CallState {
+  readonly groupId: string
+  /** Whether its request is about no other group. */
+  readonly isAlone: boolean
+  readonly catalog: Catalog
+  /** Both are undefined if the broker does not serve the group. */
+  readonly term: Term | undefined
+  readonly group: GroupState | undefined
+  /** The stored group before and after the records that the call has written. */
+  readonly before: StoredGroup
+  after: StoredGroup
+  /** The wall time, the high watermark, and whether the group was collecting changes, when it started. */
+  readonly wallMs: number
+  readonly deferral: 'no' | 'maybe' | 'yes'
+  readonly committedEnd: number
+  /** The errors that apply to it. If there is one, it must fail. */
+  errors: readonly ErrorCode[]
+  /** The error code of the response if it succeeds. Old versions of LeaveGroup put the error of their member there. */
+  success: ErrorCode
+  /** The errors that it may get because the model cannot know whether they apply. */
+  possibleErrors: readonly ErrorCode[]
+  /** Whether the sender is not the member that it claims to be. */
+  isImpostor: boolean
+  waitsFor: 'nothing' | 'members' | 'commit'
+  waitsSinceUs: number
+  /** It succeeds only if the log is committed below `needsEnd`. It may wait until it is committed below `awaitsEnd`. */
+  needsEnd: number
+  awaitsEnd: number
+  /** The outcomes of the writes that its request has attempted. */
+  readonly writes: ErrorCode[]
+  /** The fields that a successful response must have, if they depend on more than the stored group. */
+  expected?: object
+  /** The members that a LeaveGroup removes from a consumer group. */
+  removes?: readonly string[]
+  /** The partitions whose offsets an OffsetDelete deletes. */
+  deletes?: readonly { readonly topic: string; readonly partition: number }[]
+}
+
+export function groupIdsOf(request: GroupRequest): readonly string[] {
+  switch (request.api) {
+    case 'OffsetFetch':
+      return request.version < 8 ? [request.body.groupId] : request.body.groups.map(({ groupId }) => groupId)
+    case 'DeleteGroups':
+      return request.body.groupsNames
+    case 'DescribeGroups':
+      return request.body.groups
+    case 'ConsumerGroupDescribe':
+      return request.body.groupIds
+    case 'ListGroups':
+      return []
+    default:
+      return [request.body.groupId]
+  }
+}
+
+const partitionErrors: readonly number[] = [
+  errorCode.UNKNOWN_TOPIC_ID,
+  errorCode.UNKNOWN_TOPIC_OR_PARTITION,
+  errorCode.OFFSET_METADATA_TOO_LARGE,
+]
+
+/** The error of the group in a response, or UNKNOWN_SERVER_ERROR if the response omits the group. */
+export function groupErrorOf(call: Omit<AnsweredCall, 'error'>): number {
+  const answered = call as AnsweredCall
+  const among = (results: readonly { readonly groupId: string; readonly errorCode: number }[]): number =>
+    results.find(({ groupId }) => groupId === call.groupId)?.errorCode ?? errorCode.UNKNOWN_SERVER_ERROR
+  const ofPartitions = (
+    topics: readonly { readonly partitions: readonly { readonly errorCode: number }[] }[],
+  ): number =>
+    topics.flatMap(({ partitions }) => partitions).find((one) => !partitionErrors.includes(one.errorCode))?.errorCode ??
+    errorCode.NONE
+  switch (answered.api) {
+    case 'OffsetCommit':
+      return ofPartitions(answered.response.topics)
+    case 'OffsetFetch':
+      if (answered.version === 1) return ofPartitions(answered.response.topics)
+      return answered.version < 8 ? answered.response.errorCode : among(answered.response.groups)
+    case 'DeleteGroups':
+      return among(answered.response.results)
+    case 'DescribeGroups':
+    case 'ConsumerGroupDescribe':
+      return among(answered.response.groups)
+    default:
+      return answered.response.errorCode
+  }
+}
+
+/** The errors of all conditions that hold. */
+export function applicable(...conditions: readonly (readonly [boolean, ErrorCode])[]): readonly ErrorCode[] {
+  return conditions.filter(([holds]) => holds).map(([, error]) => error)
+}
+
+/** Decides that a call must be answered now, with this error. */
+export function fail(call: Call | undefined, ...errors: readonly ErrorCode[]): void {
+  if (call !== undefined) Object.assign(call, { errors, waitsFor: 'nothing' })
+}

@@ -1,0 +1,131 @@
+/**
+ * A classic group as its coordinator must see it. Only its assignments are stored, so the rest follows from the requests that the
+ * coordinator has accepted (`requests.ts`) and the decisions that it has reported (`changes.ts`). Sources: KIP-62, KIP-134, KIP-345.
+ */
+
+import { sameBytes } from '../../../facts/batch.ts'
+import type { Call } from '../call.ts'
+import type { Deadline } from '../deadline.ts'
+import type { ClassicRecord } from '../stored-group.ts'
+import type { Term } from '../term.ts'
+
+export const NO_BYTES = new Uint8Array(0)
+
+export interface MemberProtocol {
+  readonly name: string
+  readonly metadata: Uint8Array
+}
+
+export interface ClassicMember {
+  readonly id: string
+  readonly instanceId: string | null
+  readonly clientId: string
+  sessionMs: number
+  rebalanceMs: number
+  protocols: readonly MemberProtocol[]
+  assignment: Uint8Array
+  session: Deadline
+  /** It has not been in a generation yet. */
+  isNew: boolean
+  owesSync: boolean
+  /** Its pending requests. */
+  join?: Call | undefined
+  sync?: Call | undefined
+  /** The incarnation that it has replaced, if it is static. */
+  readonly previous?: ClassicMember
+}
+
+/** Members that have not joined may be left behind from `earliest` on, and must be by `latest`. */
+interface JoinDeadline {
+  earliest: Deadline
+  latest: Deadline
+  /** The longest rebalance timeout of any member when the rebalance began, and at any time since. */
+  readonly firstMs: number
+  longestMs: number
+  /** The first rebalance of a group waits even if all members have joined. */
+  isInitial: boolean
+}
+
+export class ClassicGroup {
+  phase: 'Empty' | 'PreparingRebalance' | 'CompletingRebalance' | 'Stable' = 'Empty'
+  generation = 0
+  protocolType = ''
+  protocol: string | null = null
+  leaderId: string | null = null
+  /** The wall time at which it became empty, or −1. */
+  emptySinceMs = -1
+  readonly members = new Map<string, ClassicMember>()
+  /** Member ids that were issued and are not used yet. */
+  readonly pendingIds = new Map<string, Deadline>()
+  /** Why it must start a rebalance now. */
+  rebalanceCause: string | undefined
+  /** The members and pending ids that an accepted LeaveGroup must remove. */
+  readonly leaving = new Set<string>()
+  joinDeadline: JoinDeadline | undefined
+  syncDeadline: Deadline | undefined
+  /** The first SyncGroup of the leader in this generation. */
+  proposal: Call<'SyncGroup'> | undefined
+
+  /** The group that a coordinator loads from a record. */
+  static from(term: Term, record: ClassicRecord): ClassicGroup {
+    const { generation, protocolType, protocol, leader: leaderId, currentStateTimestamp: emptySinceMs } = record
+    const group = Object.assign(new ClassicGroup(), { generation, protocolType, protocol, leaderId, emptySinceMs })
+    for (const { memberId: id, groupInstanceId: instanceId, clientId, assignment, ...member } of record.members) {
+      group.members.set(id, {
+        ...{ id, instanceId, clientId, assignment, isNew: false, owesSync: false },
+        sessionMs: member.sessionTimeout,
+        rebalanceMs: member.rebalanceTimeout === -1 ? member.sessionTimeout : member.rebalanceTimeout,
+        protocols: [{ name: protocol ?? '', metadata: member.subscription }],
+        session: term.deadline(member.sessionTimeout),
+      })
+    }
+    if (group.members.size === 0) return group
+    group.phase = 'Stable'
+    if (emptySinceMs < 0) group.rebalanceCause = 'it was downgraded before all members had their assignment'
+    if (group.members.size > term.node.setting('group.max.size')) group.rebalanceCause = 'it is too large'
+    return group
+  }
+
+  get all(): readonly ClassicMember[] {
+    return [...this.members.values()]
+  }
+
+  get rebalanceMs(): number {
+    return Math.max(0, ...this.all.map((member) => member.rebalanceMs))
+  }
+
+  get hasAllJoined(): boolean {
+    return this.pendingIds.size === 0 && this.all.every(({ join }) => join !== undefined)
+  }
+
+  /** The protocols that win the vote. Each member votes for its first protocol that all members support. */
+  get preferredProtocols(): readonly string[] {
+    const votes = this.all.flatMap(({ protocols }) => protocols.find(({ name }) => this.allSupport(name))?.name ?? [])
+    const count = (name: string): number => votes.filter((vote) => vote === name).length
+    return [...new Set(votes)].filter((name) => votes.every((other) => count(other) <= count(name)))
+  }
+
+  allSupport(protocol: string): boolean {
+    return this.all.every(({ protocols }) => protocols.some(({ name }) => name === protocol))
+  }
+
+  /** A member's metadata for the protocol of the generation. */
+  metadataOf({ protocols }: ClassicMember): Uint8Array {
+    return protocols.find(({ name }) => name === this.protocol)?.metadata ?? NO_BYTES
+  }
+
+  /** The assignment that the leader has proposed for a member. */
+  proposedFor({ id }: ClassicMember): Uint8Array {
+    return this.proposal?.body.assignments.findLast(({ memberId }) => memberId === id)?.assignment ?? NO_BYTES
+  }
+
+  needsRebalance(cause: string): void {
+    if (this.phase !== 'PreparingRebalance') this.rebalanceCause ??= cause
+  }
+}
+
+export function areSameProtocols(one: readonly MemberProtocol[], other: readonly MemberProtocol[]): boolean {
+  const isSame = ({ name, metadata }: MemberProtocol, at: number): boolean =>
+    name === other[at]!.name && sameBytes(metadata, other[at]!.metadata)
+  return one.length === other.length && one.every(isSame)
+}

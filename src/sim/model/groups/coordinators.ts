@@ -1,0 +1,285 @@
+/**
+ * The group coordinators of a cluster. It follows each term from the log that the node loads, the requests that it starts, and the
+ * records and decisions that it reports, and derives the facts of `facts.ts`.
+ */
+
+import type { TracedRequest } from '../../../broker/observe/events.ts'
+import type { GroupEvent } from '../../../broker/observe/group-events.ts'
+import { errorCode } from '../../../protocol/errors.ts'
+import { decodeResponse } from '../../../protocol/headers.ts'
+import type { Batch } from '../../facts/batch.ts'
+import type { AtNode } from '../../facts/facts.ts'
+import type { FactBus } from '../fact-bus.ts'
+import type { FactOf, Listeners } from '../facts.ts'
+import type { Model } from '../model.ts'
+import {
+  type AnsweredCall,
+  type Call,
+  fail,
+  type GroupRequest,
+  groupApisByKey,
+  groupErrorOf,
+  groupIdsOf,
+  type ResponseOf,
+} from './call.ts'
+import { type Catalog, Catalogs, topicNamed } from './catalog.ts'
+import { applyChange, endReplacement } from './classic/changes.ts'
+import { ClassicGroup } from './classic/classic-group.ts'
+import { applyRejoinDecision, deferralOf } from './consumer-requests.ts'
+import { decide, reachesGroup, validationErrors } from './requests.ts'
+import { recordsByGroup, withMarker, withRecord } from './stored-group.ts'
+import { type GroupState, Term } from './term.ts'
+import { applyLoad, applyRecords, applyWrite } from './writes.ts'
+
+export const OFFSETS_TOPIC = '__consumer_offsets'
+
+interface Pending {
+  readonly request: GroupRequest
+  readonly calls: readonly Call[]
+}
+
+interface AtBroker {
+  /** By the name of the partition. */
+  readonly terms: Map<string, Term>
+  readonly pending: Map<TracedRequest, Pending>
+  /** The calls of the request that the broker is handling in this instant. */
+  current: readonly Call[]
+}
+
+export class Coordinators {
+  readonly catalogs = new Catalogs()
+  readonly #model: Model
+  readonly #bus: FactBus
+  readonly #brokers = new Map<number, AtBroker>()
+  /** The groups that were used in this event. */
+  readonly #unsettled = new Map<GroupState, Term>()
+  /** Groups that were just downgraded. The reports before `GroupConverted` are about the consumer group that they were. */
+  readonly #converted = new Set<GroupState>()
+
+  constructor(model: Model, bus: FactBus) {
+    this.#model = model
+    this.#bus = bus
+    bus.addPart(this.#part())
+  }
+
+  termsAt(node: number): ReadonlyMap<string, Term> {
+    return this.#at(node).terms
+  }
+
+  /** The calls that a node has started and not answered. */
+  callsAt(node: number): readonly Call[] {
+    return [...this.#at(node).pending.values()].flatMap(({ calls }) => calls)
+  }
+
+  applyEventEnd(): void {
+    if (this.#unsettled.size === 0) return
+    for (const broker of this.#brokers.values()) broker.current = []
+    for (const [group, term] of this.#unsettled) {
+      if (term.state === 'serving') this.#bus.emit({ type: 'GroupSettled', node: term.node.id, term, group })
+    }
+    this.#unsettled.clear()
+  }
+
+  #part(): Listeners {
+    const change = (fact: GroupEvent & AtNode) => this.#change(fact)
+    const end = ({ node }: AtNode): void => {
+      for (const term of this.#at(node).terms.values()) term.state = 'over'
+      this.#brokers.delete(node)
+    }
+    return {
+      MetadataBatchCommitted: ({ records, batch }) => this.catalogs.apply(records, batch.header.lastOffset + 1),
+      ProcessEnded: end,
+      BrokerStarting: end,
+      CoordinatorLoading: ({ node, partition }) => {
+        const replica = this.#model.node(node).replicas.get(partition)!
+        this.#at(node).terms.set(partition, new Term(this.#model, this.catalogs, replica))
+      },
+      CoordinatorLoaded: (fact) => this.#load(this.#termOf(fact)),
+      CoordinatorLoadFailed: (fact) => Object.assign(this.#termOf(fact), { state: 'failed' }),
+      CoordinatorResigned: (fact) => {
+        this.#termOf(fact).state = 'over'
+        this.#at(fact.node).terms.delete(fact.partition)
+      },
+      CoordinatorWrote: (fact) => this.#write(fact),
+      RequestStarted: (fact) => this.#start(fact),
+      RequestAnswered: (fact) => this.#answer(fact),
+      ...{ MemberIdIssued: change, MemberIdDropped: change, MemberJoined: change, MemberRemoved: change },
+      ...{ RebalanceBegun: change, GenerationBegun: change, GenerationCompleted: change, GroupEmptied: change },
+      GroupConverted: () => this.#converted.clear(),
+      NodeTick: ({ node }) => {
+        for (const term of this.#at(node).terms.values()) {
+          term.latestWallMs = Math.max(term.latestWallMs, term.node.wallMs)
+          if (term.state !== 'serving') continue
+          for (const group of term.groups.values()) {
+            this.#bus.emit({ type: 'GroupTick', node, term, group })
+            if (!group.exists && term.hasCheckedRetentionSince(group.usedUs)) group.mayLinger = false
+          }
+        }
+      },
+    }
+  }
+
+  #load(term: Term): void {
+    const { node, replica } = term
+    term.state = node.damage.affects(replica.name) ? 'damaged' : 'serving'
+    term.loadedUs = term.nowUs
+    term.loadedEnd = term.appliedEnd = replica.endOffset
+    if (term.state === 'damaged') return
+    for (const batch of replica.batches) {
+      const endOffset = batch.header.lastOffset + 1
+      for (const [id, records] of recordsByGroup(batch)) {
+        applyRecords(term.group(id), records, records.reduce(withRecord, term.group(id).stored), endOffset)
+      }
+      for (const group of batch.header.isControl ? term.groups.values() : []) {
+        if (!group.stored.offsets.some(({ producerId }) => producerId === batch.header.producerId)) continue
+        applyRecords(group, [], withMarker(group.stored, batch), endOffset)
+      }
+    }
+    for (const group of term.groups.values()) {
+      applyLoad(term, group)
+      this.#unsettled.set(group, term)
+    }
+  }
+
+  #write({ node, partition, baseOffset, endOffset, error }: FactOf<'CoordinatorWrote'>): void {
+    const { terms, current } = this.#at(node)
+    const term = terms.get(partition)
+    if (term?.state !== 'serving') return
+    const calls = current.filter((call) => call.term === term)
+    for (const call of calls) this.#noteWrite(term, call, error, endOffset)
+    if (error !== errorCode.NONE) term.failedUs = term.nowUs
+    if (endOffset > baseOffset) this.#applyBatch(term, term.replica.batches.at(-1)!, calls)
+    term.appliedEnd = endOffset
+    // Only the deletion of groups takes several writes, and only JoinGroup goes on after its write.
+    if (current.length === 1 && calls[0] !== undefined && !['DeleteGroups', 'JoinGroup'].includes(calls[0].api))
+      this.#at(node).current = []
+  }
+
+  #noteWrite(term: Term, call: Call, error: Call['success'], endOffset: number): void {
+    const { consumer } = call.group!.stored
+    if (call.writes.length === 0 && consumer !== undefined && (call.api === 'SyncGroup' || call.api === 'Heartbeat')) {
+      applyRejoinDecision(term, call.group!, call, false)
+    }
+    // A classic member cannot join while the empty consumer group cannot be deleted.
+    if (call.api === 'JoinGroup' && consumer?.members.size === 0 && error !== errorCode.NONE) {
+      fail(call, errorCode.COORDINATOR_NOT_AVAILABLE)
+    }
+    call.writes.push(error)
+    call.awaitsEnd = endOffset
+  }
+
+  #applyBatch(term: Term, batch: Batch, calls: readonly Call[]): void {
+    const endOffset = batch.header.lastOffset + 1
+    for (const [id, records] of recordsByGroup(batch)) {
+      const group = term.group(id)
+      const call = calls.find(({ groupId }) => groupId === id)
+      const before = group.stored
+      const after = records.reduce(withRecord, before)
+      this.#bus.emit({ type: 'GroupWritten', node: term.node.id, term, group, records, before, after, call })
+      applyRecords(group, records, after, endOffset)
+      applyWrite(term, group, before, records, call)
+      if (call !== undefined) Object.assign(call, { after, needsEnd: endOffset })
+      if (before.consumer !== undefined && after.classic !== undefined) this.#converted.add(group)
+      this.#unsettled.set(group, term)
+    }
+  }
+
+  #change(change: GroupEvent & AtNode): void {
+    const { node } = change
+    const term = this.#termFor(node, change.group)
+    if (term?.state !== 'serving') return
+    const group = term.group(change.group)
+    if (group.stored.consumer !== undefined || this.#converted.has(group)) return
+    const call = this.#at(node).current.find((one) => one.group === group)
+    group.classic ??= new ClassicGroup()
+    const { classic } = group
+    this.#bus.emit({ type: 'ClassicGroupChanged', node, term, group, classic, change, call })
+    applyChange(term, classic, change, call)
+    group.changedUs = term.nowUs
+    this.#unsettled.set(group, term)
+  }
+
+  #start({ node, api, clientId, request: traced }: FactOf<'RequestStarted'>): void {
+    const broker = this.#at(node)
+    const name = groupApisByKey.get(api)?.name
+    broker.current = []
+    if (name === undefined || traced === undefined) return
+    const request = { api: name, clientId: clientId ?? '', version: traced.version, body: traced.body } as GroupRequest
+    const ids = [...new Set(groupIdsOf(request))]
+    const served = ids.filter((id) => this.#termFor(node, id)?.state !== 'damaged')
+    broker.current = served.map((id) => this.#decide(node, request, id, ids.length === 1))
+    broker.pending.set(traced, { request, calls: broker.current })
+  }
+
+  #decide(nodeId: number, request: GroupRequest, groupId: string, isAlone: boolean): Call {
+    const node = this.#model.node(nodeId)
+    const found = this.#termFor(nodeId, groupId)
+    const term = found?.state === 'serving' && found.replica.role === 'leader' ? found : undefined
+    const group = term?.group(groupId)
+    const before = group?.stored ?? { offsets: [] }
+    const call: Call = {
+      ...{ ...request, groupId, isAlone, catalog: this.#catalogAt(nodeId), term, group, before, after: before },
+      ...{ errors: [], possibleErrors: [], success: errorCode.NONE, isImpostor: false, writes: [] },
+      ...{ waitsFor: 'nothing', waitsSinceUs: this.#model.nowUs, needsEnd: term?.appliedEnd ?? 0, awaitsEnd: 0 },
+      wallMs: node.wallMs,
+      deferral: term === undefined ? 'no' : deferralOf(term, group!),
+      committedEnd: term?.replica.highWatermark ?? 0,
+    }
+    const assignors = this.#model.settings.brokerValue(nodeId, 'group.consumer.assignors', node.imageEnd).split(',')
+    call.errors = validationErrors(node, assignors, call)
+    if (term !== undefined) this.#unsettled.set(group!, term)
+    if (call.errors.length > 0 || !reachesGroup(call)) return call
+    if (term !== undefined) decide(term, group!, call)
+    else if (found?.state !== 'loading') fail(call, errorCode.NOT_COORDINATOR)
+    // As in Kafka, a heartbeat succeeds while its group is loading.
+    else if (call.api !== 'Heartbeat') fail(call, errorCode.COORDINATOR_LOAD_IN_PROGRESS)
+    return call
+  }
+
+  #answer({ node, api, request: traced, response: frame }: FactOf<'RequestAnswered'>): void {
+    const broker = this.#at(node)
+    const pending = traced && broker.pending.get(traced)
+    broker.current = []
+    if (pending === undefined) return
+    broker.pending.delete(traced!)
+    if (frame === undefined) return
+    const { request, calls } = pending
+    const bytes = Uint8Array.from((frame as readonly Uint8Array[]).flatMap((part) => [...part]))
+    const { body: response } = decodeResponse(groupApisByKey.get(api)!.api, request.version, bytes, 4)
+    if (request.api === 'ListGroups') {
+      this.#bus.emit({ type: 'GroupsListed', node, request, response: response as ResponseOf<'ListGroups'> })
+    }
+    for (const call of calls) {
+      const { term, group } = call
+      const answered = Object.assign(call, { response }) as AnsweredCall
+      const error = groupErrorOf(answered)
+      if (group?.classic !== undefined) endReplacement(term!, group.classic, call)
+      this.#bus.emit({ type: 'GroupCallAnswered', node, call: Object.assign(answered, { error }) })
+      const isOfMember = call.api === 'SyncGroup' || call.api === 'Heartbeat'
+      if (isOfMember && error === errorCode.REBALANCE_IN_PROGRESS && call.before.consumer !== undefined) {
+        applyRejoinDecision(term!, group!, call, true)
+      }
+    }
+  }
+
+  #catalogAt(node: number): Catalog {
+    return this.catalogs.at(this.#model.node(node).imageEnd)
+  }
+
+  /** The partition of a group is Java's hash of its id, modulo the number of partitions. */
+  #termFor(node: number, groupId: string): Term | undefined {
+    const count = topicNamed(this.#catalogAt(node), OFFSETS_TOPIC)?.partitions ?? 1
+    const hash = groupId.split('').reduce((sum, unit) => (sum * 31 + unit.charCodeAt(0)) | 0, 0)
+    return this.#at(node).terms.get(`${OFFSETS_TOPIC}-${(Math.abs(hash) % 2 ** 31) % count}`)
+  }
+
+  #termOf({ node, partition }: AtNode & { readonly partition: string }): Term {
+    return this.#at(node).terms.get(partition)!
+  }
+
+  #at(node: number): AtBroker {
+    const broker = this.#brokers.get(node) ?? { terms: new Map(), pending: new Map(), current: [] }
+    this.#brokers.set(node, broker)
+    return broker
+  }
+}

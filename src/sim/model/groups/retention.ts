@@ -1,0 +1,44 @@
+/** Which committed offsets are in use, and when the others expire. Sources: KIP-211, KIP-496. */
+
+import { ZERO_UUID } from '../../../protocol/uuid.ts'
+import { type Catalog, topicNamed } from './catalog.ts'
+import { subscribedNames } from './consumer-group.ts'
+import { subscriptionIn } from './partition-keys.ts'
+import { isSamePartition, type StoredOffset } from './stored-group.ts'
+import type { GroupState, Term } from './term.ts'
+
+const MINUTE_MS = 60_000
+
+/** A classic group of consumers may subscribe to any topic until its subscriptions are known. */
+export function isSubscribed({ stored, classic }: GroupState, topic: string): boolean {
+  if (stored.consumer !== undefined) return subscribedNames(stored.consumer).includes(topic)
+  if (classic?.protocolType !== 'consumer') return false
+  const protocols = classic.all.flatMap((member) => member.protocols)
+  return protocols.some(
+    ({ metadata }) => classic.protocol === null || (subscriptionIn(metadata)?.topics.includes(topic) ?? true),
+  )
+}
+
+/** The wall time from which an offset has expired, or Infinity if it cannot expire while the group stays as it is. */
+export function expiryMsOf({ node }: Term, group: GroupState, offset: StoredOffset): number {
+  const { classic, stored } = group
+  const isPending = stored.offsets.some((other) => other.producerId >= 0 && isSamePartition(other, offset))
+  if (isPending || isSubscribed(group, offset.topic)) return Infinity
+  const hadMembers = classic !== undefined && classic.protocolType !== ''
+  const isStable = classic?.phase === 'Stable' && classic.protocolType === 'consumer'
+  if (hadMembers && classic.phase !== 'Empty' && !isStable) return Infinity
+  const requestedMs = Number(offset.value.expireTimestamp ?? -1)
+  if (requestedMs >= 0) return requestedMs
+  const isSinceEmpty = hadMembers && classic.phase === 'Empty' && classic.emptySinceMs >= 0
+  const shorterMs = node.setting('internal.offsets.retention.ms')
+  const retentionMs = shorterMs >= 0 ? shorterMs : node.setting('offsets.retention.minutes') * MINUTE_MS
+  return (isSinceEmpty ? classic.emptySinceMs : Number(offset.value.commitTimestamp)) + retentionMs
+}
+
+/** Old records have no topic id, so for them it is only `maybe` known that a topic of their name was another one. */
+export function isOfDeletedTopic(catalog: Catalog, { topic, value }: StoredOffset): 'no' | 'maybe' | 'yes' {
+  const { topicId = ZERO_UUID } = value
+  if (topicId !== ZERO_UUID) return catalog.deleted.some(({ id }) => id === topicId) ? 'yes' : 'no'
+  if (topicNamed(catalog, topic) === undefined) return 'yes'
+  return catalog.deleted.some(({ name }) => name === topic) ? 'maybe' : 'no'
+}

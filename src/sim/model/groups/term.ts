@@ -1,0 +1,157 @@
+/** One period in which a node coordinates a partition of `__consumer_offsets`, and the groups as that coordinator must see them. */
+
+import type { BrokerSettingName } from '../../../broker/config/broker-setting-table.ts'
+import type { MemberTimeout } from '../../../broker/observe/group-events.ts'
+import { type ErrorCode, errorCode } from '../../../protocol/errors.ts'
+import type { Model } from '../model.ts'
+import type { Node } from '../nodes/node.ts'
+import type { Replica } from '../nodes/replica.ts'
+import type { View } from '../view.ts'
+import type { Call } from './call.ts'
+import type { Catalog, Catalogs } from './catalog.ts'
+import type { ClassicGroup } from './classic/classic-group.ts'
+import { type Deadline, mayHaveExpired, mustHaveExpired } from './deadline.ts'
+import type { StoredGroup } from './stored-group.ts'
+
+/** A coordinator retries the removal of a member after this time, if it could not write it. */
+const WRITE_RETRY_US = 1_000_000
+
+export class GroupState {
+  readonly id: string
+  /** The stored group after each batch that changed it, oldest first. */
+  readonly versions: { readonly endOffset: number; readonly stored: StoredGroup }[] = [
+    { endOffset: 0, stored: { offsets: [] } },
+  ]
+  /** A classic group has more state than its record. */
+  classic: ClassicGroup | undefined
+  /** The timeouts of the members of a consumer group, by member id. */
+  readonly deadlines = new Map<string, Partial<Record<MemberTimeout, Deadline | undefined>>>()
+  /** Whether it may still exist without members and offsets, until the next retention check. */
+  mayLinger = false
+  /** When it was last committed to or joined, and when its membership last changed. */
+  usedUs: number
+  changedUs: number
+  /** When the target assignment was last computed in this term. */
+  assignedUs: number | undefined
+  /** The subscribed topics when the group epoch was last raised in this term. */
+  topicsAtEpoch: string | undefined
+
+  constructor(id: string, nowUs: number) {
+    this.id = id
+    this.usedUs = this.changedUs = nowUs
+  }
+
+  get stored(): StoredGroup {
+    return this.versions.at(-1)!.stored
+  }
+
+  get exists(): boolean {
+    return this.classic !== undefined || this.stored.consumer !== undefined || this.stored.offsets.length > 0
+  }
+
+  get hasMembers(): boolean {
+    return (this.classic?.phase ?? 'Empty') !== 'Empty' || (this.stored.consumer?.members.size ?? 0) > 0
+  }
+}
+
+export class Term {
+  readonly node: Node
+  readonly replica: Replica
+  readonly startedUs: number
+  /** `damaged`: the log is corrupt, so the model does not know what the coordinator has loaded. */
+  state: 'loading' | 'serving' | 'failed' | 'damaged' | 'over' = 'loading'
+  readonly groups = new Map<string, GroupState>()
+  loadedUs = 0
+  loadedEnd = 0
+  appliedEnd = 0
+  /** When a write last failed. */
+  failedUs: number | undefined
+  /** The latest wall time of the node. Its clock may have jumped back since. */
+  latestWallMs = 0
+  readonly #model: Model
+  readonly #catalogs: View<Catalogs>
+
+  constructor(model: Model, catalogs: View<Catalogs>, replica: Replica) {
+    this.#model = model
+    this.#catalogs = catalogs
+    this.node = replica.node
+    this.replica = replica
+    this.startedUs = model.nowUs
+  }
+
+  get nowUs(): number {
+    return this.#model.nowUs
+  }
+
+  get catalog(): Catalog {
+    return this.#catalogs.at(this.node.imageEnd)
+  }
+
+  /** The metadata that the node is about to publish. Parts of the broker may see it before the others. */
+  get nextCatalog(): Catalog {
+    return this.#catalogs.at(Math.max(this.node.imageEnd, this.node.deliveredEnd))
+  }
+
+  /** Since when nothing has kept the coordinator from acting on its timeouts. */
+  get quietSinceUs(): number {
+    const retriedUs = this.failedUs === undefined ? 0 : this.failedUs + WRITE_RETRY_US
+    return Math.max(this.node.quietSinceUs(), this.loadedUs, retriedUs)
+  }
+
+  text(name: BrokerSettingName): string {
+    return this.#model.settings.brokerValue(this.node.id, name, this.node.imageEnd)
+  }
+
+  allowsMigration(direction: 'upgrade' | 'downgrade'): boolean {
+    return ['bidirectional', direction].includes(this.text('group.consumer.migration.policy').toLowerCase())
+  }
+
+  deadline(ms: number): Deadline {
+    return { sinceUs: this.nowUs, ms }
+  }
+
+  mayHaveExpired(deadline: Deadline | undefined): boolean {
+    return mayHaveExpired(this.node, this.nowUs, deadline)
+  }
+
+  mustHaveExpired(deadline: Deadline | undefined): boolean {
+    return deadline !== undefined && mustHaveExpired(this.node, this.nowUs, deadline, this.quietSinceUs)
+  }
+
+  /** Whether a whole retention check must have run since then. It works in slices, and the next one is set when it ends. */
+  hasCheckedRetentionSince(sinceUs: number): boolean {
+    const ms = this.node.setting('offsets.retention.check.interval.ms') + (2 * this.node.slackUs) / 1000
+    return this.mustHaveExpired({ sinceUs, ms })
+  }
+
+  isCommitted(endOffset: number): boolean {
+    return endOffset <= this.replica.highWatermark
+  }
+
+  commitDeadlineOf({ waitsSinceUs }: Call): Deadline {
+    return { sinceUs: waitsSinceUs, ms: this.node.setting('offsets.commit.timeout.ms') }
+  }
+
+  /** The errors with which the wait of a call for its commit may end now. */
+  commitFailuresOf(call: Call): readonly ErrorCode[] {
+    const failures = call.writes.filter((error) => error !== errorCode.NONE)
+    if (!this.mayHaveExpired(this.commitDeadlineOf(call))) return failures
+    return [...failures, call.api === 'OffsetFetch' ? errorCode.NOT_COORDINATOR : errorCode.COORDINATOR_NOT_AVAILABLE]
+  }
+
+  group(id: string): GroupState {
+    const group = this.groups.get(id) ?? new GroupState(id, this.nowUs)
+    this.groups.set(id, group)
+    return group
+  }
+}
+
+/** A setting of a consumer group. The broker's setting is its default. */
+export function groupSettingOf(
+  node: Node,
+  { groupSettings }: Catalog,
+  groupId: string,
+  name: 'consumer.session.timeout.ms' | 'consumer.heartbeat.interval.ms',
+): number {
+  return Number(groupSettings[`${groupId}/${name}`] ?? node.setting(`group.${name}`))
+}
