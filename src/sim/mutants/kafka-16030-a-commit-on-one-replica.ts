@@ -9,6 +9,11 @@ export const aCommitOnOneReplica: Mutant = {
   source: 'KAFKA-16030',
   fault: 'none: a response on the wire shows it',
   topology: { controllers: 1, brokers: 3 },
-  invariants: ['S17 committed positions stay', 'S16 one partition has one owner', 'S16 members hear what is on record'],
+  invariants: [
+    'S16 errors have a cause',
+    'S17 committed positions stay',
+    'S16 one partition has one owner',
+    'S16 members hear what is on record',
+  ],
   replace: (rules) => ({ ...rules, coordinator: { ...rules.coordinator, isCommitted: () => true } }),
 }

@@ -10,6 +10,8 @@ export const servedBeforeLoaded: Mutant = {
   fault: 'a coordinator restarts or fails over',
   topology: { controllers: 1, brokers: 3 },
   invariants: [
+    'S16 groups are described as they are',
+    'S16 errors have a cause',
     'S16 only members are answered as members',
     'S8 member epochs never fall',
     'S17 committed positions stay',

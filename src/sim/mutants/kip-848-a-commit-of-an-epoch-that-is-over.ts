@@ -8,6 +8,11 @@ export const aCommitOfAnEpochThatIsOver: Mutant = {
     'A member pauses for so long that its group continues without it, and then commits with a stale member epoch. The next owner of its partitions goes back to that offset.',
   source: 'KIP-848, STALE_MEMBER_EPOCH',
   fault: 'a member that is silent for longer than its session',
-  invariants: ['S17 dead generations commit nothing', 'commit-lost', 'order-processed-twice'],
+  invariants: [
+    'S16 only members are answered as members',
+    'S17 dead generations commit nothing',
+    'commit-lost',
+    'order-processed-twice',
+  ],
   replace: (rules) => ({ ...rules, groups: { ...rules.groups, isCommitEpoch: () => true } }),
 }

@@ -8,6 +8,6 @@ export const nobodyInherits: Mutant = {
     'A member leaves, but the group epoch is not bumped, so no new assignment is computed. No member reads the partitions of the one that left.',
   source: 'KIP-848',
   fault: 'a member that leaves',
-  invariants: ['L6 partitions find a reader'],
+  invariants: ['S16 rebalances have a cause', 'L6 partitions find a reader'],
   replace: (rules) => ({ ...rules, groups: { ...rules.groups, epochWithout: (epoch) => epoch } }),
 }
