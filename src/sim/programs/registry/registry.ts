@@ -39,6 +39,7 @@ export const registryService: Service = {
     apis.joinGroup,
     apis.syncGroup,
   ],
+  sessionMsOf: ({ settings }) => Number(settings['sessionTimeoutMs']),
   problem: ({ operations }, at) =>
     first(operations, ({ topic }, index) => oneOf(...subjects)(topic, [...at, 'operations', index, 'topic'])),
   generate: generateRegistry,

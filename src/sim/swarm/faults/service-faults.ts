@@ -16,6 +16,7 @@ const durationsMs = [1, 50, 300, 1000, 2000, 4000]
 const machineKinds: readonly StrikeKind[] = [
   'process-kill',
   'process-kill',
+  'process-kill',
   'pause',
   'partition',
   'stall',
@@ -24,16 +25,16 @@ const machineKinds: readonly StrikeKind[] = [
 
 export function drawServiceFaults(choose: Chooser, scope: FaultScope, service: PlannedService): readonly Chain[] {
   const kind = serviceNamed(service.kind)!
-  const faults = choose.several('faults', 1, 7, (each): Chain => {
+  const faults = choose.several('faults', 2, 9, (each): Chain => {
     const client = each.pick('node', service.nodes)
-    const trigger = each.oneIn('by-time', 3)
+    const trigger = each.oneIn('by-time', 4)
       ? afterMs(each.between('time', 0, scope.draft.lastMs))
       : { ...aroundRequest(each, each.pick('api', kind.apis), each.upTo('nth', 16)), client }
     return [{ trigger, client, strike: drawStrike(each, scope, machineKinds, each.pick('for', durationsMs)) }]
   })
   const sessionMs = service.nodes.length > 1 ? kind.sessionMsOf?.(service) : undefined
   if (sessionMs === undefined) return faults
-  return [...faults, ...choose.several('zombies', 0, 3, (each) => drawZombie(each, service, sessionMs))]
+  return [...faults, ...choose.several('zombies', 1, 4, (each) => drawZombie(each, service, sessionMs))]
 }
 
 /** Holds a machine between two writes for longer than its session, so that it resumes after another has taken over. */
@@ -43,7 +44,7 @@ function drawZombie(choose: Chooser, { nodes }: PlannedService, sessionMs: numbe
   const strike: Strike = choose.oneIn('pause', 2)
     ? { kind: 'pause', forMs }
     : { kind: 'stall', direction: 'requests', forMs }
-  return [{ trigger: { ...atRequest(apis.produce, choose.between('nth', 1, 16)), client }, client, strike }]
+  return [{ trigger: { ...atRequest(apis.produce, choose.upTo('nth', 16)), client }, client, strike }]
 }
 
 /** Cuts between the two clusters, and faults on the nodes of the second one. */

@@ -55,12 +55,13 @@ export const requestOutlivesSender: Scenario = {
   draw: (choose, scope) => [
     {
       trigger: { on: 'request', api: choose.pick('api', brokerApis).key, nth: choose.upTo('nth', 4) },
-      strike: { kind: 'late-message', byMs: choose.pick('by', [2000, 3000, 5000]), resetsSender: true },
+      // After a crash, a broker can register only when its old session has expired.
+      strike: { kind: 'late-message', byMs: scope.sessionMs + choose.pick('by', [500, 1000, 2000]) },
     },
     {
       node: 'same',
       trigger: afterMs(0),
-      strike: drawQuickRestart(choose, scope, ['clean-restart', 'clean-restart', 'process-kill']),
+      strike: drawQuickRestart(choose, scope, ['process-kill']),
     },
   ],
 }
