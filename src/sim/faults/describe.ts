@@ -16,8 +16,11 @@ function describeTrigger(trigger: Exclude<Trigger, { on: 'time' }>): string {
       return `at ${trigger.type} ${trigger.nth}`
     case 'state':
       return `in the state ${trigger.state}`
-    case 'disk':
-      return `at ${trigger.operation} ${trigger.nth}${trigger.path === undefined ? '' : ` of ${trigger.path}`}`
+    case 'disk': {
+      const { operation, nth, path, afterState } = trigger
+      const state = afterState === undefined ? '' : ` after the state ${afterState} began`
+      return `at ${operation} ${nth}${path === undefined ? '' : ` of ${path}`}${state}`
+    }
     default:
       return `at ${apiByKey(trigger.api)?.name ?? trigger.api} ${trigger.on} ${trigger.nth}`
   }

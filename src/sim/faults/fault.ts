@@ -44,7 +44,13 @@ type CountingTrigger =
   /** A node enters a named state, for `partition` if that is given. */
   | (Counting & { readonly on: 'state'; readonly state: StateName; readonly partition?: string })
   /** A disk operation of a broker, such as `sync`, on a path that contains `path` if that is given. */
-  | (Counting & { readonly on: 'disk'; readonly operation: string; readonly path?: string })
+  | (Counting & {
+      readonly on: 'disk'
+      readonly operation: string
+      readonly path?: string
+      /** Counts only on nodes that have entered this state, and only in the directory of its partition if it has one. */
+      readonly afterState?: StateName
+    })
   /** A request or response is sent. It occurs at the node that sends it, or at the receiver if a client sends it. */
   | (Counting & { readonly on: 'request' | 'response'; readonly api: number })
 

@@ -15,6 +15,8 @@ export interface SentMessage {
 interface Armed {
   readonly fault: Fault
   seen: number
+  /** For a trigger with `afterState`: the nodes that have entered the state, each with the path that counts there. */
+  readonly entered: Map<number, string>
 }
 
 export class Triggers {
@@ -30,7 +32,8 @@ export class Triggers {
 
   /** Starts counting for these faults. Faults that fire at a time are ignored. */
   arm(faults: readonly Fault[]): void {
-    for (const fault of faults) if (fault.trigger.on !== 'time') this.#armed.push({ fault, seen: 0 })
+    for (const fault of faults)
+      if (fault.trigger.on !== 'time') this.#armed.push({ fault, seen: 0, entered: new Map() })
   }
 
   disarm(): void {
@@ -39,6 +42,14 @@ export class Triggers {
 
   onEvent(node: number, event: BrokerEvent): readonly Fault[] {
     if (this.#armed.length === 0) return []
+    if (event.type === 'StateEntered') {
+      for (const {
+        fault: { trigger },
+        entered,
+      } of this.#armed) {
+        if (trigger.on === 'disk' && trigger.afterState === event.state) entered.set(node, event.partition ?? '')
+      }
+    }
     return this.#count((fault) => {
       const { trigger } = fault
       if (trigger.on !== 'event' && trigger.on !== 'state') return false
@@ -56,9 +67,11 @@ export class Triggers {
 
   onDisk(operation: DiskOperation): readonly Fault[] {
     if (this.#armed.length === 0) return []
-    return this.#count((fault) => {
+    return this.#count((fault, { entered }) => {
       const { trigger } = fault
       if (trigger.on !== 'disk' || trigger.operation !== operation.kind) return false
+      const path = trigger.afterState === undefined ? '' : entered.get(operation.node)
+      if (path === undefined || !operation.path.includes(path)) return false
       if (trigger.node !== undefined && !this.#isTarget(trigger.node, operation.node, fault)) return false
       return trigger.path === undefined || operation.path.includes(trigger.path)
     })
@@ -73,10 +86,10 @@ export class Triggers {
     })
   }
 
-  #count(matches: (fault: Fault) => boolean): readonly Fault[] {
+  #count(matches: (fault: Fault, armed: Armed) => boolean): readonly Fault[] {
     let due: Fault[] | undefined
     for (const armed of this.#armed) {
-      if (!matches(armed.fault)) continue
+      if (!matches(armed.fault, armed)) continue
       armed.seen++
       const { trigger } = armed.fault
       if (trigger.on !== 'time' && armed.seen === trigger.nth) {

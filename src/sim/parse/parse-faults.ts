@@ -100,6 +100,7 @@ const api = must(
   (key) => typeof key === 'number' && apiByKey(key) !== undefined,
 )
 const eventType = oneOf(...Object.keys(events))
+const state = oneOf(...Object.keys(namedStates))
 const diskOperation = oneOf(...Object.keys(diskOperations))
 const target = must("a node's number, leader or same", (value) => {
   return value === 'leader' || value === 'same' || Number.isSafeInteger(value)
@@ -117,8 +118,8 @@ const triggers: { readonly [On in Trigger['on']]: ChecksOf<Trigger & { on: On }>
     client: optional(text),
     node: optional(target),
   },
-  state: { state: oneOf(...Object.keys(namedStates)), nth, partition: optional(text), node: optional(target) },
-  disk: { operation: diskOperation, nth, path: optional(text), node: optional(target) },
+  state: { state, nth, partition: optional(text), node: optional(target) },
+  disk: { operation: diskOperation, nth, path: optional(text), afterState: optional(state), node: optional(target) },
   request: message,
   response: message,
 }

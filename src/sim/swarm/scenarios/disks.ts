@@ -14,7 +14,16 @@ export const crashesWhileWriting: Scenario = {
   roundMs: 1500,
   draw: (choose, scope) =>
     choose.several('links', 1, 3, (each, index) => {
-      const operation = each.pick('operation', ['append', 'append', 'append', 'sync', 'sync', 'create', 'rename'])
+      const operation = each.pick('operation', [
+        'append',
+        'append',
+        'append',
+        'sync',
+        'sync',
+        'create',
+        'rename',
+        'syncDirectory',
+      ])
       const path = each.oneIn('any-file', 3) ? {} : { path: each.pick('topic', scope.topics).name }
       const node = index === 0 ? {} : { node: 'same' as const }
       const trigger = { on: 'disk', operation, nth: each.upTo('nth', 8), ...path, ...node } as const
@@ -83,11 +92,13 @@ const cleanerSteps = [
   { operation: 'rename', path: '.log' },
   { operation: 'rename', path: '.log.swap' },
   { operation: 'rename', path: '.swap' },
+  // The most renames are unsynced just before a directory is synced.
+  ...Array.from({ length: 4 }, () => ({ operation: 'syncDirectory', afterState: 'cleaning' }) as const),
 ]
 
 /** A node crashes while the cleaner replaces segments, and again when the cleaner repeats that work. */
 export const crashesWhileCleaning: Scenario = {
-  weight: ({ compacts, draft }) => (!compacts ? 0 : hasCompactedTopics(draft) ? 24 : 3),
+  weight: ({ compacts, draft }) => (!compacts ? 0 : hasCompactedTopics(draft) ? 40 : 4),
   roundMs: 2000,
   draw: (choose, scope) =>
     choose.several('links', 1, 3, (each) => ({

@@ -32,11 +32,10 @@ export const slowCoordinatorFailover: Scenario = {
       trigger: atMemberRequest(choose, choose.pick('member', scope.members).profile),
       strike: drawStrike(choose, scope, restarts),
     },
-    // Recovery and followers read the same log, so it takes several slow reads to hit the load.
-    ...choose.several('reads', 1, 4, (each) => ({
-      trigger: { on: 'disk', operation: 'read', nth: each.upTo('nth', 4), path: '__consumer_offsets' } as const,
-      strike: { kind: 'slow-operation', byMs: each.pick('by', [300, 1500, 4000]) } as const,
-    })),
+    {
+      trigger: { on: 'disk', operation: 'read', nth: 1, afterState: 'coordinator-loading' },
+      strike: { kind: 'slow-operation', byMs: choose.pick('by', [300, 1500, 4000]) },
+    },
   ],
 }
 

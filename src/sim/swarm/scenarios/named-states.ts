@@ -17,6 +17,7 @@ export const faultsInStates: Scenario = {
   draw: (choose, scope) => {
     const inState = (each: Chooser): Link => {
       const state = each.pick('state', statesOf(scope))
+      if (each.oneIn('at-disk', 3)) return atDiskOperation(each, scope, state)
       return {
         trigger: { on: 'state', state, nth: each.upTo('nth', 3) },
         ...drawEffect(each, scope, namedStates[state].area),
@@ -54,6 +55,17 @@ function provocation(choose: Chooser, scope: FaultScope): Link {
       ? drawStrike(choose, scope, separations, Math.max(scope.electionMs, Math.min(scope.sessionMs, 4000)) + 500)
       : drawStrike(choose, scope, restarts)
   return { trigger: afterMs(0), node: choose.oneIn('leader', 3) ? 'leader' : choose.pick('node', scope.nodes), strike }
+}
+
+/** One of the first disk operations in the state is slow, fails, or is interrupted by a crash. */
+function atDiskOperation(choose: Chooser, scope: FaultScope, afterState: StateName): Link {
+  const strike = drawStrike(choose, scope, ['slow-operation', 'slow-operation', 'disk-error', ...crashes])
+  const operations =
+    strike.kind === 'slow-operation' ? ['read', 'sync'] : ['append', 'sync', 'syncDirectory', 'rename', 'read']
+  return {
+    trigger: { on: 'disk', operation: choose.pick('operation', operations), nth: choose.upTo('nth', 3), afterState },
+    strike,
+  }
 }
 
 /** The fault ends the state abruptly, prolongs it so that requests meet it, or changes what the state is waiting for. */

@@ -81,7 +81,7 @@ export const handoversDuringSplit: Scenario = {
 /** A broker is away for so long that the others compact or delete what it has missed. Afterwards it may have to lead. */
 export const longAbsence: Scenario = {
   weight: (scope) =>
-    withReplicas(hasCompactedTopics(scope.draft) || !scope.draft.workload.keepsEverything ? 14 : 2)(scope),
+    withReplicas(hasCompactedTopics(scope.draft) ? 50 : scope.draft.workload.keepsEverything ? 2 : 20)(scope),
   roundMs: 10_000,
   draw: (choose, scope) => {
     const forMs = Math.max(scope.sessionMs, scope.draft.lastMs >> choose.between('share', 1, 2))

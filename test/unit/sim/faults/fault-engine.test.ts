@@ -163,6 +163,17 @@ describe('when faults strike', () => {
     expect(struck).toEqual(['1 at 3'])
   })
 
+  test("a disk trigger with a state counts only after that state, on its node and in its partition's directory", () => {
+    const trigger: Trigger = { on: 'disk', operation: 'read', nth: 1, afterState: 'cleaning' }
+    const { engine } = newEngine([{ id: 1, trigger, strike: { kind: 'disk-error' } }])
+    const read = (node: number, path: string) => engine.onDisk({ ...operation('read'), node, path })
+    engine.arm()
+    expect(read(1, 'a-0/0.log')).toBeUndefined()
+    engine.onEvent(1, { type: 'StateEntered', state: 'cleaning', partition: 'a-0' })
+    expect([read(2, 'a-0/0.log'), read(1, 'a-1/0.log')]).toEqual([undefined, undefined])
+    expect(read(1, 'a-0/0.log')).toEqual({ kind: 'error' })
+  })
+
   test('a sequel of a fault that is not in the plan counts from the start', () => {
     const { engine, struck, at, runOn } = newEngine([{ id: 2, after: 1, trigger: onReady(), strike: reset }])
     engine.arm()

@@ -90,12 +90,12 @@ describe('scenarios', () => {
     }
   })
 
-  test('members are absent in every way, and a failed coordinator is followed by slow reads', () => {
+  test('members are absent in every way, and a failed coordinator is followed by a slow read', () => {
     const absences = roundsOf(absentMember).flatMap(({ chain }) => chain)
     expect(absences.every(({ client }) => client !== undefined)).toBe(true)
     expect(new Set(kindsOf(absences))).toEqual(new Set(['pause', 'partition', 'stall', 'reset-connections']))
     for (const { chain } of roundsOf(slowCoordinatorFailover)) {
-      expect(kindsOf(chain).join(' ')).toMatch(/^(power-loss|process-kill|clean-restart)( slow-operation)+$/)
+      expect(kindsOf(chain).join(' ')).toMatch(/^(power-loss|process-kill|clean-restart) slow-operation$/)
     }
   })
 })
