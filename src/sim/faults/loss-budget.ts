@@ -34,6 +34,11 @@ export class LossBudget {
     return this.#options.plan.profile !== 'default'
   }
 
+  /** Whether no client relies on the records in partitions. */
+  get allowsLossOfRecords(): boolean {
+    return !this.#options.reliesOnRecords
+  }
+
   /** Whether a partition can move to another broker. */
   get hasSeveralBrokers(): boolean {
     return this.#nodesIn('broker').length > 1

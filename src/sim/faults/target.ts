@@ -52,9 +52,28 @@ export interface ServiceVictims {
   isAtSecondCluster(node: number): boolean
 }
 
+/** The operator's own topic, which never has records. */
+export const EMPTY_TOPIC = 'empty'
+
+export interface EmptyTopicShape {
+  readonly partitions: number
+  readonly replicas: number
+  readonly minInSync: number
+  /** Its `unclean.leader.election.enable`. */
+  readonly isUnclean: boolean
+}
+
 /** The requests that an operator sends to the cluster. */
 export interface OperatorActions {
   /** Moves a partition to `nodes`, or cancels its move if that is undefined. */
   reassign(topic: string, partition: number, nodes: readonly number[] | undefined): void
   electPreferredLeaders(): void
+  /** Creates `EMPTY_TOPIC`, or changes its settings. */
+  provideEmptyTopic(shape: EmptyTopicShape): void
+  /** Requests an unclean election in the first partitions of `EMPTY_TOPIC`. */
+  electUncleanly(partitions: number): void
+  unregister(broker: number): void
+  switchEligibleLeaders(isEnabled: boolean): void
+  /** Throttles all replicas of the topic on one side. The rate applies to each broker. */
+  throttle(topic: string, side: 'leader' | 'follower', bytesPerSecond: number): void
 }

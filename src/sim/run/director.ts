@@ -211,7 +211,7 @@ export class Director {
 
   #turnOffEligibleLeaders(): Promise<void> {
     const { metadata: state } = this.#site.model
-    this.#run.operator.turnOffEligibleLeaders()
+    this.#run.operator.switchEligibleLeaders(false)
     return this.#until(this.#readyUs, ANSWERED, () =>
       state.tracksEligibleLeaders ? 'eligible leader replicas are not turned off' : undefined,
     )

@@ -1,6 +1,6 @@
 /**
- * The operator of a run's cluster: a client on a machine of its own that asks for reassignments, elections and feature levels.
- * What becomes of a request is judged by the committed metadata, not by its answer.
+ * The operator of a run's cluster: a client on its own machine that sends the requests of maintenance. It ignores the responses,
+ * because the invariants check them together with their effects.
  */
 
 import { callApi } from '../../client/api-call.ts'
@@ -9,24 +9,35 @@ import { clientRules } from '../../client/rules.ts'
 import { openServices, type Services } from '../../client/services.ts'
 import { type Api, apis } from '../../protocol/apis.ts'
 import { errorCode } from '../../protocol/errors.ts'
+import type { IncrementalAlterConfigsResponse } from '../../protocol/messages/44-incremental-alter-configs.ts'
 import type { Encodable, Message } from '../../protocol/schema.ts'
+import type { World } from '../../world/world.ts'
 import type { SimulatedMachines } from '../devices/simulated-machines.ts'
-import type { OperatorActions } from '../faults/target.ts'
-import { ELR_FEATURE } from '../model/metadata/cluster-state.ts'
+import { EMPTY_TOPIC, type EmptyTopicShape, type OperatorActions } from '../faults/target.ts'
+import { ELR_FEATURE, RESOURCE_BROKER, RESOURCE_TOPIC } from '../model/metadata/cluster-state.ts'
 import type { Plan } from '../plan/plan.ts'
 import { clientOptionsOf } from '../programs/client-options.ts'
 
 export const OPERATOR = { id: 999, hostName: 'operator' } as const
 
 const TIMEOUT_MS = 5000
-/** Kafka's number of a safe downgrade. */
+/** Long enough for a healed cluster to elect a controller. */
+const LIFT_MS = 60_000
+const SIDES = ['leader', 'follower'] as const
+/** Kafka's numbers for an unclean election, for setting and deleting a config, and for an upgrade and a safe downgrade. */
+const UNCLEAN = 1
+const SET = 0
+const DELETE = 1
+const UPGRADE = 1
 const DOWNGRADE = 2
 
 export class Operator implements OperatorActions {
   readonly #machines: SimulatedMachines
   readonly #plan: Plan
-  /** Made at the first request: most plans have none. */
+  /** Created at the first request, because many plans have none. */
   #services: Services | undefined
+  #world: World | undefined
+  #hasThrottled = false
 
   constructor(machines: SimulatedMachines, plan: Plan) {
     this.#machines = machines
@@ -41,20 +52,82 @@ export class Operator implements OperatorActions {
     const partitions = [{ partitionIndex: partition, replicas: nodes ?? null }]
     this.#ask(apis.alterPartitionReassignments, {
       timeoutMs: TIMEOUT_MS,
-      allowReplicationFactorChange: false,
+      allowReplicationFactorChange: topic === EMPTY_TOPIC,
       topics: [{ name: topic, partitions }],
     })
   }
 
-  turnOffEligibleLeaders(): void {
-    const featureUpdates = [{ feature: ELR_FEATURE, maxVersionLevel: 0, upgradeType: DOWNGRADE }]
+  provideEmptyTopic({
+    partitions: numPartitions,
+    replicas: replicationFactor,
+    minInSync,
+    isUnclean,
+  }: EmptyTopicShape): void {
+    const settings = { 'min.insync.replicas': String(minInSync), 'unclean.leader.election.enable': String(isUnclean) }
+    const configs = Object.entries(settings).map(([name, value]) => ({ name, value }))
+    const topics = [{ name: EMPTY_TOPIC, numPartitions, replicationFactor, assignments: [], configs }]
+    // One of the two requests fails.
+    this.#configure(RESOURCE_TOPIC, EMPTY_TOPIC, settings)
+    this.#ask(apis.createTopics, { topics, timeoutMs: TIMEOUT_MS, validateOnly: false })
+  }
+
+  electUncleanly(count: number): void {
+    const topicPartitions = [{ topic: EMPTY_TOPIC, partitions: Array.from({ length: count }, (_, index) => index) }]
+    this.#ask(apis.electLeaders, { electionType: UNCLEAN, topicPartitions, timeoutMs: TIMEOUT_MS })
+  }
+
+  unregister(brokerId: number): void {
+    this.#ask(apis.unregisterBroker, { brokerId })
+  }
+
+  switchEligibleLeaders(isEnabled: boolean): void {
+    const featureUpdates = [
+      { feature: ELR_FEATURE, maxVersionLevel: Number(isEnabled), upgradeType: isEnabled ? UPGRADE : DOWNGRADE },
+    ]
     // It is refused until every controller has registered.
     this.#ask(apis.updateFeatures, { timeoutMs: TIMEOUT_MS, featureUpdates }, (code) => code === errorCode.NONE)
   }
 
-  /** Gives up what is unanswered. */
+  throttle(topic: string, side: 'leader' | 'follower', bytesPerSecond: number): void {
+    this.#hasThrottled = true
+    this.#configure(RESOURCE_BROKER, '', { [`${side}.replication.throttled.rate`]: String(bytesPerSecond) })
+    this.#configure(RESOURCE_TOPIC, topic, { [`${side}.replication.throttled.replicas`]: '*' })
+  }
+
+  /** Abandons the pending requests and lifts the throttles, which would keep replicas from catching up in time. */
   close(): void {
     this.#services?.connections.close()
+    if (!this.#hasThrottled) return
+    const services = this.#open()
+    const { connections } = services
+    const configs = SIDES.map((side) => ({
+      name: `${side}.replication.throttled.rate`,
+      configOperation: DELETE,
+      value: null,
+    }))
+    const body = { resources: [{ resourceType: RESOURCE_BROKER, resourceName: '', configs }], validateOnly: false }
+    const isFinal = ({ responses }: IncrementalAlterConfigsResponse) => responses[0]?.errorCode === errorCode.NONE
+    const call = {
+      api: apis.incrementalAlterConfigs,
+      body,
+      isFinal,
+      pickNode: () => connections.pickNode(),
+      timeoutMs: LIFT_MS,
+    }
+    callApi(services, call, () => connections.close())
+  }
+
+  #open(): Services {
+    this.#world ??= this.#machines.addNode(OPERATOR).startProcess()
+    return openServices(this.#world, clientSettings(clientOptionsOf(this.#plan, OPERATOR.hostName, 0)), clientRules)
+  }
+
+  #configure(resourceType: number, resourceName: string, settings: Readonly<Record<string, string>>): void {
+    const configs = Object.entries(settings).map(([name, value]) => ({ name, configOperation: SET, value }))
+    this.#ask(apis.incrementalAlterConfigs, {
+      resources: [{ resourceType, resourceName, configs }],
+      validateOnly: false,
+    })
   }
 
   #ask<Request extends Message>(
@@ -62,11 +135,7 @@ export class Operator implements OperatorActions {
     body: Encodable<Request>,
     isLast = (code: unknown): boolean => code !== errorCode.NOT_CONTROLLER,
   ): void {
-    this.#services ??= openServices(
-      this.#machines.addNode(OPERATOR).startProcess(),
-      clientSettings(clientOptionsOf(this.#plan, OPERATOR.hostName, 0)),
-      clientRules,
-    )
+    this.#services ??= this.#open()
     const { connections } = this.#services
     const isFinal = (response: Readonly<Record<string, unknown>>) => isLast(response['errorCode'])
     const call = { api, body, isFinal, pickNode: () => connections.pickNode(), timeoutMs: 2 * TIMEOUT_MS }

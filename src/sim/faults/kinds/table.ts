@@ -23,8 +23,13 @@ import { partition } from './network/partition.ts'
 import { refuseConnections } from './network/refuse-connections.ts'
 import { resetConnections } from './network/reset-connections.ts'
 import { stall } from './network/stall.ts'
+import { elrSwitch } from './operator/elr-switch.ts'
+import { emptyTopic } from './operator/empty-topic.ts'
 import { preferredElection } from './operator/preferred-election.ts'
 import { reassignment } from './operator/reassignment.ts'
+import { throttle } from './operator/throttle.ts'
+import { uncleanElection } from './operator/unclean-election.ts'
+import { unregistration } from './operator/unregistration.ts'
 import { cleanRestart } from './process/clean-restart.ts'
 import { clockJump } from './process/clock-jump.ts'
 import { failedApply } from './process/failed-apply.ts'
@@ -64,6 +69,11 @@ const table = [
   replacedDisk,
   reassignment,
   preferredElection,
+  throttle,
+  emptyTopic,
+  uncleanElection,
+  unregistration,
+  elrSwitch,
   clusterCut,
 ] as const
 

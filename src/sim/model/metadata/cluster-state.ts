@@ -39,7 +39,7 @@ type PartitionChange = Extract<MetadataRecord, { readonly type: 'PartitionChange
 
 /** Kafka's numbers of the kinds of resources: topics, and brokers, of which the one without a name stands for all. */
 export const RESOURCE_TOPIC = 2
-const RESOURCE_BROKER = 4
+export const RESOURCE_BROKER = 4
 
 export const ELR_FEATURE = 'eligible.leader.replicas.version'
 

@@ -11,6 +11,7 @@ import type { Api } from '../../../protocol/apis.ts'
 import type { Chooser } from '../../draws/chooser.ts'
 import type { Draft } from '../draft.ts'
 import { faultsInStates } from '../scenarios/named-states.ts'
+import { operatorRoutine } from '../scenarios/operator-routine.ts'
 import { randomFaults } from '../scenarios/random-faults.ts'
 import { scenarios } from '../scenarios/table.ts'
 import { type Chain, delayedBy } from './chain.ts'
@@ -30,7 +31,9 @@ const ROUNDS_MAX = 16
 /** `serviceApis` are the APIs that the plan's services call. */
 export function drawChains(choose: Chooser, draft: Draft, serviceApis?: readonly Api[]): readonly Chain[] {
   const scope = faultScopeOf(choose, draft, serviceApis)
-  return choose.weighted('style', styles, ({ weight }) => weight).draw(choose, scope)
+  const chains = choose.weighted('style', styles, ({ weight }) => weight).draw(choose, scope)
+  const hasOperator = chains.length > 1 && serviceApis === undefined
+  return hasOperator ? [...chains, ...operatorRoutine(choose.within('operator'), scope)] : chains
 }
 
 function focused(choose: Chooser, scope: FaultScope): readonly Chain[] {

@@ -20,6 +20,11 @@ export function drawQuorumSettings(choose: Chooser, { nodes }: Draft): Settings 
       'metadata.max.retention.bytes': [1000, 10_000],
       // With small batches, creating a topic of a few partitions takes a transaction.
       'internal.metadata.batch.records': [1, 1, 3],
+      'internal.controller.slice.partitions': [1, 3],
+      'internal.metadata.slice.records': [1, 5],
+      'metadata.max.retention.ms': [2000],
+      'controller.quorum.retry.backoff.ms': [5, 100],
+      'unclean.leader.election.interval.ms': [700, 3000],
     }),
     ...(choose.oneIn('short-sessions', 2)
       ? always(choose, {

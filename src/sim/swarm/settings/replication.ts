@@ -31,6 +31,11 @@ export function drawReplicationSettings(choose: Chooser, draft: Pick<Draft, 'nod
       'broker.heartbeat.interval.ms': [100, 300, 500, 500, 500, 500, 500, 500],
       'broker.session.timeout.ms': [1500, 2000, 4000],
     }),
+    ...sometimes(choose, 2, { 'leader.imbalance.check.interval.seconds': [1, 3] }),
+    ...sometimes(choose, 6, {
+      'auto.leader.rebalance.enable': ['false'],
+      'replica.fetch.response.max.bytes': [1, 2000],
+    }),
     // If every record is flushed before it is acknowledged, the loss budget allows any power loss.
     ...sometimes(choose, 2, { 'log.flush.interval.messages': [1] }),
   }

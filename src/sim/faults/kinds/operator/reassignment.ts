@@ -9,7 +9,7 @@ export interface Reassignment {
   readonly kind: 'reassignment'
   readonly topic: string
   readonly partition: number
-  /** As many brokers as the partition has replicas. If absent, the move is cancelled. */
+  /** As many brokers as the partition has replicas, or any number for the topic `empty`. If absent, the move is cancelled. */
   readonly nodes?: readonly number[]
 }
 
