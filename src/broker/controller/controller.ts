@@ -30,6 +30,7 @@ interface Term {
   readonly fencing: Fencing
   readonly idleRecords: IdleRecords
   readonly upkeep: LeaderUpkeep
+  readonly departures: Set<readonly number[]>
 }
 
 interface Waiting {
@@ -75,6 +76,10 @@ export class Controller implements Decider {
   get sessions(): BrokerSessions {
     assert(this.#term !== undefined, 'only an active controller has sessions')
     return this.#term.sessions
+  }
+
+  get departures(): Set<readonly number[]> {
+    return this.#term?.departures ?? new Set()
   }
 
   /** The number of responses that wait for a commit. */
@@ -195,7 +200,7 @@ export class Controller implements Decider {
     const fencing = new Fencing(this, sessions)
     const idleRecords = new IdleRecords(world.clock, idleIntervalMs, () => this.#appendNoOp())
     const upkeep = new LeaderUpkeep(this)
-    this.#term = { epoch, sessions, fencing, idleRecords, upkeep }
+    this.#term = { epoch, sessions, fencing, idleRecords, upkeep, departures: new Set() }
     fencing.arm()
     idleRecords.start()
     // The previous leader failed in the middle of a transaction, so its records must not take effect.

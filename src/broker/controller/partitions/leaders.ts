@@ -71,13 +71,20 @@ export interface Departure {
 export function leave(controller: Decider, brokerIds: readonly number[], departure: Departure, done: Decided): void {
   const epochOf = (id: number) => controller.state.broker(id)?.brokerEpoch
   const epochs = brokerIds.map(epochOf)
+  const { departures } = controller
   const next = (max: number) => {
     const leaving = brokerIds.filter((id, at) => epochOf(id) === epochs[at])
     const changes = changesOnLeave(controller, leaving, max, departure)
     const isLast = changes.length < max
+    if (isLast) departures.delete(brokerIds)
+    else departures.add(brokerIds)
     return { slice: isLast ? [...departure.finish(leaving), ...changes] : changes, isLast }
   }
-  inSlices(controller, next, done)
+  inSlices(controller, next, (refusal) => {
+    // If the brokers stay after all, they must lead the partitions that the earlier slices left without a leader.
+    if (departures.delete(brokerIds)) controller.retryElections()
+    done(refusal)
+  })
 }
 
 /** Moves each partition for which `goalOf` returns a goal as close to that goal as currently possible. */

@@ -29,8 +29,11 @@ export function changesOfTopic(
     tracksEligible: state.featureLevel(ELIGIBLE_LEADER_REPLICAS) > 0,
   }
   const election = mayBeUnclean(controller, topic) ? ('unclean' as const) : ('online' as const)
+  const departing = [...controller.departures].flat()
   return (partition, goal) => {
-    const mayLead = (replica: number): boolean => serves(replica) && isOnline(controller, partition, goal, replica)
+    const isElectable = (replica: number): boolean => replica === partition.leader || !departing.includes(replica)
+    const mayLead = (replica: number): boolean =>
+      serves(replica) && isElectable(replica) && isOnline(controller, partition, goal, replica)
     return changeTowards(partition, { election, ...goal }, { ...shared, mayLead })
   }
 }

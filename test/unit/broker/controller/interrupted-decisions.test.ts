@@ -2,7 +2,7 @@ import { beforeEach, describe, expect, it } from 'vitest'
 import { BrokerSettings } from '../../../../src/broker/config/broker-settings.ts'
 import { registerBroker } from '../../../../src/broker/controller/brokers.ts'
 import { Controller } from '../../../../src/broker/controller/controller.ts'
-import { fenceBrokers, unfenceBroker } from '../../../../src/broker/controller/partitions/leaders.ts'
+import { fenceBrokers, pursue, unfenceBroker } from '../../../../src/broker/controller/partitions/leaders.ts'
 import { partitionChange, partitionRecord } from '../../../../src/broker/controller/records.ts'
 import { controllerRules } from '../../../../src/broker/controller/rules.ts'
 import { createTopics } from '../../../../src/broker/controller/topic-creation.ts'
@@ -87,6 +87,14 @@ describe('between the slices of a change', () => {
     await pass(10)
     expect(controller.state.broker(2)?.fenced).toBe(true)
     expect(leaders()).toEqual([-1, -1, -1])
+  })
+
+  it('a broker that is being fenced is not elected again, so the change comes to an end', async () => {
+    fenceBrokers(controller, [2], ignore)
+    pursue(controller, () => ({}), ignore)
+    expect(leaders()).toEqual([-1, 2, 2])
+    await pass(10)
+    expect(controller.state.broker(2)?.fenced).toBe(true)
   })
 
   it('a full disk delays the elections for a returning broker only until it has space', async () => {
