@@ -30,6 +30,18 @@ import { deadGenerationsCommitNothing } from './groups/offsets/dead-generations-
 import { offsetsAreDeletedForACause } from './groups/offsets/offsets-are-deleted-for-a-cause.ts'
 import { unusedOffsetsExpire } from './groups/offsets/unused-offsets-expire.ts'
 import type { AnyInvariant } from './invariant.ts'
+import { answeredIsCommitted } from './metadata/answered-is-committed.ts'
+import { metadataConverges } from './metadata/convergence.ts'
+import { earlierIncarnationsAreRefused } from './metadata/earlier-incarnations.ts'
+import { eligibleLeaders } from './metadata/eligible-leaders.ts'
+import { isrsGrowAsAsked } from './metadata/isrs-grow-as-asked.ts'
+import { metadataMatching } from './metadata/metadata-matching.ts'
+import { openTransactions } from './metadata/open-transactions.ts'
+import { registrationAnswers } from './metadata/registration-answers.ts'
+import { registrations } from './metadata/registrations.ts'
+import { shownAsCommitted } from './metadata/shown-as-committed.ts'
+import { topicsAreUnique } from './metadata/topics.ts'
+import { uncleanStopsExclude } from './metadata/unclean-stops-exclude.ts'
 import { answersComeWhenTheyCan } from './progress/answers-come-when-they-can.ts'
 import { expiredRecordsGo } from './progress/expired-records-go.ts'
 import { leftoversGo } from './progress/leftovers-go.ts'
@@ -38,6 +50,15 @@ import { recordsAreFlushed } from './progress/records-are-flushed.ts'
 import { replicasCatchUp } from './progress/replicas-catch-up.ts'
 import { roomIsNoticed } from './progress/room-is-noticed.ts'
 import { snapshotsAreTaken } from './progress/snapshots-are-taken.ts'
+import { committedByMajority } from './quorum/committed-by-majority.ts'
+import { electionSafety } from './quorum/election-safety.ts'
+import { followersCopyTheirLeader } from './quorum/followers-copy-their-leader.ts'
+import { leaderCompleteness } from './quorum/leader-completeness.ts'
+import { logMatching } from './quorum/log-matching.ts'
+import { monotoneQuorumEpochs } from './quorum/monotone-quorum-epochs.ts'
+import { onlyTheLeaderAppends } from './quorum/only-the-leader-appends.ts'
+import { quorumHasLeader } from './quorum/quorum-has-leader.ts'
+import { snapshots } from './quorum/snapshots.ts'
 import { acknowledgedRecordsSurvive } from './records/acknowledged-records-survive.ts'
 import { consistentRead } from './records/consistent-read.ts'
 import { deletionsLast } from './records/deletions-last.ts'
@@ -93,6 +114,27 @@ export const invariants: readonly AnyInvariant[] = [
   deletionsReachEveryReplica,
 
   // The quorum and the metadata
+  logMatching,
+  onlyTheLeaderAppends,
+  followersCopyTheirLeader,
+  committedByMajority,
+  electionSafety,
+  leaderCompleteness,
+  monotoneQuorumEpochs,
+  snapshots,
+  quorumHasLeader,
+  metadataMatching,
+  answeredIsCommitted,
+  shownAsCommitted,
+  openTransactions,
+  earlierIncarnationsAreRefused,
+  registrations,
+  registrationAnswers,
+  eligibleLeaders,
+  isrsGrowAsAsked,
+  topicsAreUnique,
+  uncleanStopsExclude,
+  metadataConverges,
 
   // Groups
   onlyMembersAreAnsweredAsMembers,

@@ -70,6 +70,18 @@ type DerivedFact =
   | (AtNode & { readonly type: 'NodeTick' })
   /** The faults are healed and nobody writes, so the replicas on these brokers must have caught up by now. */
   | { readonly type: 'CatchUpDue'; readonly brokers: readonly number[] }
+  /** The faults are healed, so the nodes of the core must have a quorum leader by now. */
+  | { readonly type: 'QuorumLeaderDue'; readonly core: readonly number[] }
+  /** The nodes of the core must have applied the metadata below `endOffset` by now, and all other brokers must be fenced. */
+  | { readonly type: 'ConvergenceDue'; readonly core: readonly number[]; readonly endOffset: number }
+  /** The healed core has been left alone for `forUs`, from `fromEpoch` on. The nodes `outside` are running but cut off. */
+  | {
+      readonly type: 'QuorumObserved'
+      readonly core: readonly number[]
+      readonly outside: readonly number[]
+      readonly fromEpoch: number
+      readonly forUs: number
+    }
 
 export type Fact = Exclude<TraceFact, ReplicaEvent> | ReplicaFact | WireFact | MachineFact | DerivedFact | GroupFact
 

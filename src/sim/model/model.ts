@@ -23,8 +23,9 @@ import { CopiesOnWire } from './copies-on-wire.ts'
 import { FactBus } from './fact-bus.ts'
 import { type Fact, type FactOf, type Listeners, type ReplicaEvent, replicaEvents } from './facts.ts'
 import { Coordinators } from './groups/coordinators.ts'
-import { ClusterState } from './metadata/cluster-state.ts'
+import type { ClusterState } from './metadata/cluster-state.ts'
 import { CommittedLog } from './metadata/committed-log.ts'
+import { MetadataHistory } from './metadata/metadata-history.ts'
 import { Settings } from './metadata/settings.ts'
 import { Inspections } from './nodes/inspections.ts'
 import { type Node, type NodeOptions, NodeState } from './nodes/node.ts'
@@ -35,7 +36,7 @@ import { LossWindows } from './partitions/loss-windows.ts'
 import type { PartitionLog } from './partitions/partition-log.ts'
 import { Partitions } from './partitions/partitions.ts'
 import { Releases } from './partitions/releases.ts'
-import { QuorumGhost } from './quorum/quorum-ghost.ts'
+import { QuorumRoles } from './quorum/quorum-roles.ts'
 import type { View } from './view.ts'
 
 export interface ModelOptions {
@@ -66,13 +67,10 @@ export class ModelState {
   readonly nodes: readonly Node[]
   /** The ids of the controllers. */
   readonly voters: readonly number[]
-  readonly metadataLog = new CommittedLog()
-  /** The state that the committed metadata describes. */
-  readonly metadata = new ClusterState()
   readonly settings: Settings
   /** The names of all topics that ever existed, by id. */
   readonly topicNames = new Map<Uuid, string>()
-  readonly quorum = new QuorumGhost()
+  readonly quorum: QuorumRoles
   readonly deletionReasons: DeletionReasons
   readonly lossWindows: LossWindows
   readonly isrProposals: IsrProposals
@@ -81,6 +79,8 @@ export class ModelState {
   readonly #groups: Coordinators
   readonly #options: ModelOptions
   readonly #bus = new FactBus()
+  readonly #metadataLog = new CommittedLog()
+  readonly #metadataHistory = new MetadataHistory()
   readonly #nodes: ReadonlyMap<number, NodeState>
   readonly #replicas: ReplicaTracker
   readonly #partitions: Partitions
@@ -113,11 +113,25 @@ export class ModelState {
     this.requestCopies = new CopiesOnWire((node) => this.voters.includes(node))
     this.groups = this.#groups = new Coordinators(this, bus)
     bus.addPart(this.#wirePart())
-    bus.addPart(this.#metadataPart())
+    this.quorum = new QuorumRoles(this, bus)
+    bus.addPart({ MetadataCommitted: (fact) => this.#commitMetadata(fact) })
   }
 
   get nowUs(): number {
     return this.#options.nowUs()
+  }
+
+  get metadataLog(): View<CommittedLog> {
+    return this.#metadataLog
+  }
+
+  /** The state that the committed metadata describes. */
+  get metadata(): ClusterState {
+    return this.#metadataHistory.current
+  }
+
+  get metadataHistory(): View<MetadataHistory> {
+    return this.#metadataHistory
   }
 
   /** The logs of all partitions that ever had a replica, by `PartitionLog.key`. */
@@ -149,7 +163,11 @@ export class ModelState {
     this.#bus.listen(listeners)
   }
 
-  apply(fact: MachineFact | FactOf<'ProtocolViolated' | 'CatchUpDue'>): void {
+  apply(
+    fact:
+      | MachineFact
+      | FactOf<'ProtocolViolated' | 'CatchUpDue' | 'QuorumLeaderDue' | 'ConvergenceDue' | 'QuorumObserved'>,
+  ): void {
     this.#bus.emit(fact)
   }
 
@@ -241,29 +259,12 @@ export class ModelState {
     }
   }
 
-  #metadataPart(): Listeners {
-    const observe = (fact: TraceFact) => this.quorum.observe(fact.node, fact)
-    return {
-      ImageApplied: observe,
-      SnapshotLoaded: observe,
-      VotePersisted: observe,
-      QuorumRoleChanged: observe,
-      BrokerStarting: (fact) => {
-        observe(fact)
-        this.metadataLog.begin(fact.node)
-      },
-      DiskReplaced: ({ node }) => this.voters.includes(node) || this.quorum.forgetVote(node),
-      MetadataCommitted: (fact) => {
-        const { node, endOffset } = fact
-        observe(fact)
-        for (const batch of this.metadataLog.learn(node, this.node(node).metadataLog.batches, endOffset)) {
-          const records = this.metadata.apply(batch)
-          this.settings.apply(records, batch.header.lastOffset + 1)
-          for (const record of records)
-            if (record.type === 'TopicRecord') this.topicNames.set(record.topicId, record.name)
-          this.#bus.emit({ type: 'MetadataBatchCommitted', node, batch, records })
-        }
-      },
+  #commitMetadata({ node, endOffset }: FactOf<'MetadataCommitted'>): void {
+    for (const batch of this.#metadataLog.applyCommit(this.node(node).metadataLog.batches, endOffset)) {
+      const records = this.#metadataHistory.apply(batch)
+      this.settings.apply(records, batch.header.lastOffset + 1)
+      for (const record of records) if (record.type === 'TopicRecord') this.topicNames.set(record.topicId, record.name)
+      this.#bus.emit({ type: 'MetadataBatchCommitted', node, batch, records })
     }
   }
 }

@@ -10,9 +10,9 @@
 
 import type { Client } from '../../client/client.ts'
 import { WorkloadStuck } from '../../workloads/workload-errors.ts'
-import { LEADS } from '../invariants/cluster/l3-leadership.ts'
-import { CONVERGES } from '../invariants/cluster/l4-convergence.ts'
+import { convergenceProblem } from '../invariants/metadata/convergence.ts'
 import { catchUpOutcome } from '../invariants/progress/replicas-catch-up.ts'
+import { highestEpoch, leaderProblem } from '../invariants/quorum/quorum-has-leader.ts'
 import { EventKind } from '../loop/event-kinds.ts'
 import { nobody } from '../loop/event-queue.ts'
 import { allOperations } from '../plan/all-operations.ts'
@@ -44,9 +44,8 @@ const LEADER_US = 60 * SECOND_US
 const CONVERGED_US = 60 * SECOND_US
 /** After the last record was written: fetches of followers that had been put off, and changes of ISRs. */
 const CAUGHT_UP_US = 60 * SECOND_US
-/** How long the peace is watched, and how many changes of epoch it may have. */
+/** How long the healed quorum is observed. */
 const PEACE_US = 20 * SECOND_US
-const PEACE_EPOCHS_MAX = 1
 /** Between two looks at whether something has come about. */
 const LOOK_US = 100_000
 
@@ -170,31 +169,25 @@ export class Director {
 
   /** L3 and L4: the core finds a leader, keeps it, and every node of it takes its part again. */
   async #settle(core: readonly Server[]): Promise<void> {
-    const { cluster } = this.#site.legacy
+    const { model, servers } = this.#site
     const ids = core.map(({ id }) => id)
     await this.#sleep(aftermathUs(this.#run, core))
-    await this.#until(LEADER_US, LEADS, () => cluster.leaderProblem(ids))
-    const brokers = this.#brokersOf(core)
-    const gone = nodesIn(this.#run.plan, 'broker').filter((id) => !brokers.includes(id))
-    const target = { core: ids, brokers, gone, endOffset: cluster.committedEnd }
-    await this.#until(CONVERGED_US, CONVERGES, () => cluster.convergenceProblem(target))
-    const before = cluster.epochOf(ids)
+    await this.#poll(LEADER_US, () => leaderProblem(model, ids) === undefined)
+    model.apply({ type: 'QuorumLeaderDue', core: ids })
+    const goal = { core: ids, endOffset: model.metadataLog.endOffset }
+    await this.#poll(CONVERGED_US, () => convergenceProblem(model, goal) === undefined)
+    model.apply({ type: 'ConvergenceDue', ...goal })
+    const fromEpoch = highestEpoch(model, ids)
     await this.#sleep(PEACE_US)
-    const outside = this.#site.servers.filter(({ id, process }) => !ids.includes(id) && !process.isGone)
-    const stale = cluster.leaderOutside(outside.map(({ id }) => id))
-    if (stale !== undefined) {
-      throw new NoProgress(
-        LEADS,
-        `node ${stale} still acts as the leader, although it lost contact with the majority long ago`,
-      )
-    }
-    const changes = cluster.epochOf(ids) - before
-    if (changes > PEACE_EPOCHS_MAX) {
-      throw new NoProgress(
-        LEADS,
-        `the epoch rose from ${before} by ${changes} in ${PEACE_US / SECOND_US} s although all faults are healed`,
-      )
-    }
+    const outside = servers.filter(({ id, process }) => !ids.includes(id) && !process.isGone).map(({ id }) => id)
+    model.apply({ type: 'QuorumObserved', core: ids, outside, fromEpoch, forUs: PEACE_US })
+  }
+
+  /** Waits until the condition holds, or for at most `us`. */
+  async #poll(us: number, holds: () => boolean): Promise<void> {
+    const { loop } = this.#run.machines
+    const deadlineUs = loop.nowUs + us
+    while (!holds() && loop.nowUs < deadlineUs) await this.#sleep(LOOK_US)
   }
 
   #brokersOf(core: readonly Server[]): readonly number[] {
@@ -204,8 +197,7 @@ export class Director {
   /** L1: with nobody writing any more, the replicas of each partition become one. */
   async #catchUp({ model }: Site, core: readonly Server[]): Promise<void> {
     const brokers = this.#brokersOf(core)
-    const deadlineUs = model.nowUs + CAUGHT_UP_US
-    while (typeof catchUpOutcome(model, brokers) === 'object' && model.nowUs < deadlineUs) await this.#sleep(LOOK_US)
+    await this.#poll(CAUGHT_UP_US, () => typeof catchUpOutcome(model, brokers) !== 'object')
     model.apply({ type: 'CatchUpDue', brokers })
   }
 

@@ -20,7 +20,6 @@ import type { Timeline } from '../story/timeline.ts'
 import { countChangedSettings } from './changed-settings.ts'
 import { Disturbances } from './disturbances.ts'
 import { checkedCounter, stateCounter } from './features.ts'
-import { LegacyWatches } from './legacy-watches.ts'
 import type { Moment, Onlooker } from './onlooker.ts'
 import { addMachine, Server } from './server.ts'
 import type { Violation, ViolationKind } from './verdict.ts'
@@ -47,7 +46,6 @@ export class Site {
   readonly servers: readonly Server[]
   readonly model: ModelState
   readonly disturbances = new Disturbances()
-  readonly legacy: LegacyWatches
   readonly #run: RunContext
   readonly #onlooker: Onlooker | undefined
 
@@ -74,7 +72,6 @@ export class Site {
     if (onlooker !== undefined) this.#notify(onlooker)
     countChangedSettings(plan, model, (counter) => run.covered(counter))
     this.watch(invariants)
-    this.legacy = new LegacyWatches(model, run)
   }
 
   /** Every broker has found its disk damaged and refuses to start, which is a correct end for such a run. */
@@ -104,7 +101,6 @@ export class Site {
   onResponse(response: SeenResponse): void {
     this.#onlooker?.onResponse(this.#run.moment, response)
     this.model.applyResponse(response)
-    this.legacy.onResponse(response)
   }
 
   onEvent(node: number, event: BrokerEvent): void {
@@ -112,13 +108,11 @@ export class Site {
     if (event.type === 'StateEntered') this.#run.covered(stateCounter(event.state))
     this.#onlooker?.onBroker(this.#run.moment, node, event)
     this.model.applyTrace(node, event)
-    this.legacy.onEvent(node, event)
   }
 
   /** Runs between two events, after the faults. */
   afterEvent(): void {
     this.model.applyEventEnd()
-    this.legacy.afterEvent()
   }
 
   #notify(onlooker: Onlooker): void {

@@ -3,16 +3,13 @@ import { expect, test } from 'vitest'
 import { realSimulator } from '../../../src/campaign/real-simulator.ts'
 import { checkedInvariants } from '../../../src/reporters/checked.ts'
 import { promiseOf, promises } from '../../../src/reporters/promises.ts'
-import { LEADS } from '../../../src/sim/invariants/cluster/l3-leadership.ts'
-import { CONVERGES } from '../../../src/sim/invariants/cluster/l4-convergence.ts'
-import { newClusterInvariants } from '../../../src/sim/invariants/cluster/table.ts'
 import { invariants as watched } from '../../../src/sim/invariants/table.ts'
 import { mutants } from '../../../src/sim/mutants/table.ts'
 import { anomalies } from '../../../src/workloads/checker/anomalies.ts'
 import { oracleAnomalies } from '../../../src/workloads/oracles/oracle-anomalies.ts'
 
 test('every judge has its promise in plain words', () => {
-  const judges = [...[...watched, ...newClusterInvariants()], ...[LEADS, CONVERGES].map((name) => ({ name }))]
+  const judges = watched
   expect(judges.length).toBeGreaterThan(40)
   expect(judges.map(({ name }) => name).filter((name) => promiseOf(name) === undefined)).toEqual([])
 })

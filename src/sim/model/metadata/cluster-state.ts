@@ -1,8 +1,8 @@
 /**
- * What the committed metadata records amount to: topics, partitions, registrations. Folded here anew, not with the code
- * of the broker's image, which is what is being judged.
+ * The state that the metadata records describe: brokers, topics, partitions, settings and features. It shares no code with the
+ * broker's image, which is under test.
  *
- * Records of a metadata transaction count once it ends (KIP-868): until then they are kept aside. Source: KIP-631.
+ * The records of a metadata transaction take effect when it ends (KIP-868). Source: KIP-631.
  */
 
 import { decodeMetadataRecord, type MetadataRecord } from '../../../protocol/metadata-records/table.ts'
@@ -15,256 +15,244 @@ export interface CommittedBroker {
   readonly incarnationId: Uuid
   readonly brokerEpoch: number
   readonly isFenced: boolean
-  /** It was fenced by a decision of its own, not merely by registering anew. */
-  readonly wasFencedByDecision: boolean
+  readonly isShuttingDown: boolean
+  readonly rack: string | null
+  readonly directories: readonly Uuid[]
+  readonly endpoints: RecordOf<'RegisterBrokerRecord'>['endPoints']
+  /** The last offset of the batch with its latest registration. */
+  readonly registeredAt: number
 }
 
 export interface CommittedPartition {
   readonly topicId: Uuid
   readonly index: number
   readonly replicas: readonly number[]
-  /** Of the replicas, those that a reassignment is adding. */
+  /** The log directory of each replica. */
+  readonly directories: readonly Uuid[]
+  /** The replicas that a reassignment is adding, and those that it will remove. */
   readonly adding: readonly number[]
+  readonly removing: readonly number[]
   readonly isr: readonly number[]
-  /** Replicas that may lead although they are not in sync (KIP-966). */
+  /** The replicas that may lead although they are not in sync (KIP-966). */
   readonly elr: readonly number[]
+  /** The last leader, while there is none. */
+  readonly lastKnownElr: readonly number[]
+  /** −1 if there is none. */
   readonly leader: number
+  /** The leader was elected uncleanly, and has not changed the ISR since (KIP-704). */
+  readonly isRecovering: boolean
   readonly leaderEpoch: number
   readonly partitionEpoch: number
-  /** Who led in each epoch since the first; −1 where nobody did. */
+  /** The leader of each epoch so far. */
   readonly leaders: ReadonlyMap<number, number>
 }
 
-type PartitionChange = Extract<MetadataRecord, { readonly type: 'PartitionChangeRecord' }>
+export type RecordOf<Type extends MetadataRecord['type']> = Extract<MetadataRecord, { readonly type: Type }>
 
-/** Kafka's numbers of the kinds of resources: topics, and brokers, of which the one without a name stands for all. */
+/** Kafka's `ConfigResource.Type`. The broker with the empty name stands for all brokers. */
 export const RESOURCE_TOPIC = 2
 export const RESOURCE_BROKER = 4
-
 export const ELR_FEATURE = 'eligible.leader.replicas.version'
+export const MIN_IN_SYNC = 'min.insync.replicas'
 
-/** A topic as it was when what created it was complete. */
-export interface CreatedTopic {
-  readonly partitions: number
-  readonly configs: ReadonlyMap<string, string>
-}
+/** The `leader` of a change that keeps the leader epoch. */
+const SAME_LEADER = -2
 
 export class ClusterState {
-  readonly brokers = new Map<number, CommittedBroker>()
+  readonly brokers: Map<number, CommittedBroker>
   /** By topic id and index: `id/0`. */
-  readonly partitions = new Map<string, CommittedPartition>()
-  /** Names of present topics, by id. */
-  readonly topics = new Map<Uuid, string>()
-  readonly #everIds = new Set<Uuid>()
-  readonly #everNames = new Set<string>()
-  readonly #configs = new Map<string, Map<string, string>>()
-  /** Settings that all brokers have. */
-  readonly #brokerConfigs = new Map<string, string>()
-  readonly #features = new Map<string, number>()
-  /** `topic/name=value` of every setting of a topic there ever was. */
-  readonly #everSet = new Set<string>()
-  readonly #created = new Map<Uuid, CreatedTopic>()
-  #nextProducerId = 0
-  #endOffset = 0
-  readonly #transaction = new MetadataTransaction()
+  readonly partitions: Map<string, CommittedPartition>
+  /** The names of the existing topics, by id. */
+  readonly topics: Map<Uuid, string>
+  readonly features: Map<string, number>
+  /** All producer ids below are allocated. */
+  nextProducerId = 0
+  /** All records below this offset are applied. */
+  endOffset = 0
+  /** The offset of the last change of `min.insync.replicas` on any resource lies in this range, both ends included. */
+  minInSyncChanged: readonly [first: number, last: number] = [-1, -1]
+  readonly #configs: Map<string, ReadonlyMap<string, string>>
+  readonly #transaction: MetadataTransaction
+  /** The offset of the first batch whose records have not taken effect. */
+  #effectiveEnd = 0
 
-  /** Every record below this offset is taken in. */
-  get endOffset(): number {
-    return this.#endOffset
+  /** An empty state, or a copy that changes independently of the original. */
+  constructor(original?: ClusterState) {
+    this.brokers = new Map(original?.brokers)
+    this.partitions = new Map(original?.partitions)
+    this.topics = new Map(original?.topics)
+    this.features = new Map(original?.features)
+    this.#configs = new Map(original === undefined ? [] : original.#configs)
+    this.#transaction = original === undefined ? new MetadataTransaction() : original.#transaction.copy()
+    if (original === undefined) return
+    const { nextProducerId, endOffset, minInSyncChanged } = original
+    Object.assign(this, { nextProducerId, endOffset, minInSyncChanged })
+    this.#effectiveEnd = original.#effectiveEnd
   }
 
-  /** Whether records of a transaction are kept aside. */
   get isInTransaction(): boolean {
     return this.#transaction.isOpen
   }
 
-  /** Whether a topic of this id was ever created. */
-  wasEver(topicId: Uuid): boolean {
-    return this.#everIds.has(topicId)
+  /** The offset at which the open transaction began, or else the end offset. */
+  get effectiveEnd(): number {
+    return this.#effectiveEnd
   }
 
-  /** Whether a topic of this name was ever created. */
-  wasEverNamed(name: string): boolean {
-    return this.#everNames.has(name)
-  }
-
-  /** A topic as it was created, if it ever was. */
-  createdAs(topicId: Uuid): CreatedTopic | undefined {
-    return this.#created.get(topicId)
-  }
-
-  /** Whether a topic of this name ever had this value of a setting. */
-  wasEverSet(topic: string, name: string, value: string): boolean {
-    return this.#everSet.has(`${topic}/${name}=${value}`)
-  }
-
-  /** Whether a present topic has a partition of this number. */
-  hasPartition(topicId: Uuid, index: number): boolean {
-    return this.partitions.has(`${topicId}/${index}`)
-  }
-
-  /** Whether a present partition has a replica at the node. */
-  hasReplica(topicId: Uuid, index: number, node: number): boolean {
-    return this.partitions.get(`${topicId}/${index}`)?.replicas.includes(node) === true
-  }
-
-  /** Whether the feature of KIP-966 is on. */
   get tracksEligibleLeaders(): boolean {
-    return (this.#features.get(ELR_FEATURE) ?? 0) > 0
+    return (this.features.get(ELR_FEATURE) ?? 0) > 0
   }
 
-  /** What the cluster's brokers are all set to; undefined where nobody set it. */
-  brokerConfig(name: string): string | undefined {
-    return this.#brokerConfigs.get(name)
+  topicId(name: string): Uuid | undefined {
+    for (const [id, each] of this.topics) if (each === name) return id
+    return undefined
   }
 
-  /** Producer ids below are given away. */
-  get nextProducerId(): number {
-    return this.#nextProducerId
+  partition(topicId: string | undefined, index: number): CommittedPartition | undefined {
+    return this.partitions.get(`${topicId}/${index}`)
   }
 
-  /** The settings of a topic. */
-  configsOf(topic: string): ReadonlyMap<string, string> {
-    return this.#configs.get(topic) ?? new Map()
+  hasPartition(topicId: Uuid, index: number): boolean {
+    return this.partition(topicId, index) !== undefined
   }
 
-  /** Takes in a committed batch; gives back the records that count from now on, in order. */
+  partitionsOf(topicId: Uuid | undefined): readonly CommittedPartition[] {
+    return [...this.partitions.values()].filter((partition) => partition.topicId === topicId)
+  }
+
+  /** The name of a partition's directories: `orders-0`. */
+  nameOf({ topicId, index }: CommittedPartition): string {
+    return `${this.topics.get(topicId) ?? topicId}-${index}`
+  }
+
+  /** The dynamic settings of a resource. Default: of a topic. */
+  configsOf(name: string, resourceType = RESOURCE_TOPIC): ReadonlyMap<string, string> {
+    return this.#configs.get(`${resourceType}/${name}`) ?? new Map()
+  }
+
+  /** Whether a broker is registered, unfenced and not shutting down, as leaders and new members of an ISR must be. */
+  isActive(id: number): boolean {
+    const broker = this.brokers.get(id)
+    return broker !== undefined && !broker.isFenced && !broker.isShuttingDown
+  }
+
+  /** Whether a replica's broker is active and still has the replica's directory (KIP-858). */
+  isAvailable({ replicas, directories }: CommittedPartition, id: number): boolean {
+    const directory = directories[replicas.indexOf(id)]
+    return this.isActive(id) && this.brokers.get(id)!.directories.some((each) => each === directory)
+  }
+
+  /** Applies the next batch, and returns the records that take effect with it. */
   apply({ header, bytes }: Batch): readonly MetadataRecord[] {
-    this.#endOffset = header.lastOffset + 1
-    if (header.isControl) return []
-    const effective: MetadataRecord[] = []
-    for (const { value } of decodeRecords(bytes, 0)) {
-      effective.push(...this.#transaction.take(decodeMetadataRecord(value!)))
-    }
-    for (const record of effective) this.#fold(record)
-    for (const record of effective) if (record.type === 'TopicRecord') this.#noteCreated(record.topicId, record.name)
-    return effective
+    const values = header.isControl ? [] : decodeRecords(bytes, 0)
+    const records = values.flatMap(({ value }) => this.#transaction.take(decodeMetadataRecord(value!)))
+    this.endOffset = header.lastOffset + 1
+    for (const record of records) this.#applyRecord(record)
+    if (!this.isInTransaction) this.#effectiveEnd = this.endOffset
+    return records
   }
 
-  #fold(record: MetadataRecord): void {
+  #applyRecord(record: MetadataRecord): void {
     switch (record.type) {
       case 'TopicRecord':
-        this.topics.set(record.topicId, record.name)
-        this.#everIds.add(record.topicId)
-        this.#everNames.add(record.name)
-        return
+        return void this.topics.set(record.topicId, record.name)
       case 'RemoveTopicRecord':
-        return this.#removeTopic(record.topicId)
-      case 'PartitionRecord': {
-        const { topicId, partitionId: index, replicas, isr, leader, leaderEpoch, partitionEpoch } = record
-        this.partitions.set(`${topicId}/${index}`, {
-          topicId,
-          index,
-          replicas,
-          isr,
-          leader,
-          leaderEpoch,
-          partitionEpoch,
-          adding: record.addingReplicas,
-          elr: record.eligibleLeaderReplicas ?? [],
-          leaders: new Map([[leaderEpoch, leader]]),
-        })
+        this.#configs.delete(`${RESOURCE_TOPIC}/${this.topics.get(record.topicId)}`)
+        this.topics.delete(record.topicId)
+        for (const { index } of this.partitionsOf(record.topicId)) this.partitions.delete(`${record.topicId}/${index}`)
         return
+      case 'PartitionRecord':
+        return this.#put(createdPartition(record))
+      case 'PartitionChangeRecord': {
+        const before = this.partition(record.topicId, record.partitionId)
+        return before === undefined ? undefined : this.#put(changedPartition(before, record))
       }
-      case 'PartitionChangeRecord':
-        return this.#changePartition(record)
-      case 'ProducerIdsRecord':
-        this.#nextProducerId = record.nextProducerId
-        return
-      case 'ConfigRecord':
-        if (record.resourceType === RESOURCE_TOPIC) this.#setConfig(record.resourceName, record.name, record.value)
-        else if (record.resourceType === RESOURCE_BROKER && record.resourceName === '')
-          put(this.#brokerConfigs, record.name, record.value)
-        return
-      case 'FeatureLevelRecord':
-        this.#features.set(record.name, record.featureLevel)
-        return
       case 'ClearElrRecord':
         return this.#clearElr(record.topicName)
+      case 'ProducerIdsRecord':
+        this.nextProducerId = record.nextProducerId
+        return
+      case 'ConfigRecord':
+        return this.#setConfig(record)
+      case 'FeatureLevelRecord':
+        return void this.features.set(record.name, record.featureLevel)
       default:
-        return this.#foldBroker(record)
+        return this.#applyToBroker(record)
     }
   }
 
-  #foldBroker(record: MetadataRecord): void {
-    switch (record.type) {
-      case 'RegisterBrokerRecord': {
-        const { brokerId, incarnationId, brokerEpoch, fenced } = record
-        this.brokers.set(brokerId, { incarnationId, brokerEpoch, isFenced: fenced, wasFencedByDecision: false })
-        return
-      }
-      case 'UnregisterBrokerRecord':
-        this.brokers.delete(record.brokerId)
-        return
-      case 'FenceBrokerRecord':
-        return this.#setFenced(record.id, true)
-      case 'UnfenceBrokerRecord':
-        return this.#setFenced(record.id, false)
-      case 'BrokerRegistrationChangeRecord':
-        if (record.fenced !== 0) this.#setFenced(record.brokerId, record.fenced > 0)
-        return
-      default:
-        return
+  #applyToBroker(record: MetadataRecord): void {
+    if (record.type === 'RegisterBrokerRecord') {
+      const { incarnationId, brokerEpoch, rack, logDirs: directories, endPoints: endpoints } = record
+      const standing = { isFenced: record.fenced, isShuttingDown: record.inControlledShutdown }
+      this.brokers.set(record.brokerId, {
+        incarnationId,
+        brokerEpoch,
+        rack,
+        directories,
+        endpoints,
+        registeredAt: this.endOffset - 1,
+        ...standing,
+      })
+    } else if (record.type === 'UnregisterBrokerRecord') this.brokers.delete(record.brokerId)
+    else if (record.type === 'BrokerRegistrationChangeRecord') {
+      const broker = this.brokers.get(record.brokerId)
+      if (broker === undefined) return
+      const isFenced = record.fenced === 0 ? broker.isFenced : record.fenced > 0
+      const isShuttingDown = broker.isShuttingDown || record.inControlledShutdown > 0
+      this.brokers.set(record.brokerId, { ...broker, isFenced, isShuttingDown })
     }
   }
 
-  #noteCreated(topicId: Uuid, name: string): void {
-    let partitions = 0
-    while (this.hasPartition(topicId, partitions)) partitions++
-    this.#created.set(topicId, { partitions, configs: new Map(this.configsOf(name)) })
+  #put(partition: CommittedPartition): void {
+    this.partitions.set(`${partition.topicId}/${partition.index}`, partition)
   }
 
-  #setFenced(id: number, isFenced: boolean): void {
-    const broker = this.brokers.get(id)
-    if (broker !== undefined) this.brokers.set(id, { ...broker, isFenced, wasFencedByDecision: isFenced })
-  }
-
-  #removeTopic(topicId: Uuid): void {
-    const name = this.topics.get(topicId)
-    this.topics.delete(topicId)
-    if (name !== undefined) this.#configs.delete(name)
-    for (const [key, partition] of this.partitions) if (partition.topicId === topicId) this.partitions.delete(key)
-  }
-
-  #changePartition(change: PartitionChange): void {
-    const { topicId, partitionId, isr, leader, replicas, addingReplicas, eligibleLeaderReplicas } = change
-    const key = `${topicId}/${partitionId}`
-    const before = this.partitions.get(key)
-    if (before === undefined) return
-    const changed = {
-      ...before,
-      isr: isr ?? before.isr,
-      replicas: replicas ?? before.replicas,
-      adding: addingReplicas ?? before.adding,
-      elr: eligibleLeaderReplicas ?? before.elr,
-      partitionEpoch: before.partitionEpoch + 1,
-    }
-    const leaderEpoch = before.leaderEpoch + 1
-    const leaders = leader === -2 ? before.leaders : new Map(before.leaders).set(leaderEpoch, leader)
-    this.partitions.set(key, leader === -2 ? changed : { ...changed, leader, leaderEpoch, leaders })
-  }
-
-  /** Of one topic, or of all where none is named. */
+  /** The empty name means all topics. */
   #clearElr(topicName: string): void {
-    for (const [key, partition] of this.partitions) {
-      const isMeant = topicName === '' || this.topics.get(partition.topicId) === topicName
-      if (isMeant && partition.elr.length > 0) this.partitions.set(key, { ...partition, elr: [] })
+    for (const partition of this.partitions.values()) {
+      if (topicName !== '' && this.topics.get(partition.topicId) !== topicName) continue
+      if (partition.elr.length + partition.lastKnownElr.length === 0) continue
+      this.#put({ ...partition, elr: [], lastKnownElr: [], partitionEpoch: partition.partitionEpoch + 1 })
     }
   }
 
-  #setConfig(topic: string, name: string, value: string | null): void {
-    let configs = this.#configs.get(topic)
-    if (configs === undefined) {
-      configs = new Map()
-      this.#configs.set(topic, configs)
-    }
-    put(configs, name, value)
-    if (value !== null) this.#everSet.add(`${topic}/${name}=${value}`)
+  #setConfig({ resourceType, resourceName, name, value }: RecordOf<'ConfigRecord'>): void {
+    const configs = new Map(this.configsOf(resourceName, resourceType))
+    if (value === null) configs.delete(name)
+    else configs.set(name, value)
+    this.#configs.set(`${resourceType}/${resourceName}`, configs)
+    if (name === MIN_IN_SYNC) this.minInSyncChanged = [this.#effectiveEnd, this.endOffset - 1]
   }
 }
 
-/** Null takes the value away. */
-function put(values: Map<string, string>, name: string, value: string | null): void {
-  if (value === null) values.delete(name)
-  else values.set(name, value)
+function createdPartition(record: RecordOf<'PartitionRecord'>): CommittedPartition {
+  const { topicId, partitionId: index, replicas, directories, isr, leader, leaderEpoch, partitionEpoch } = record
+  return {
+    ...{ topicId, index, replicas, directories, isr, leader, leaderEpoch, partitionEpoch },
+    adding: record.addingReplicas,
+    removing: record.removingReplicas,
+    elr: record.eligibleLeaderReplicas ?? [],
+    lastKnownElr: record.lastKnownElr ?? [],
+    isRecovering: record.leaderRecoveryState === 1,
+    leaders: new Map([[leaderEpoch, leader]]),
+  }
+}
+
+function changedPartition(before: CommittedPartition, change: RecordOf<'PartitionChangeRecord'>): CommittedPartition {
+  const changed = {
+    ...before,
+    replicas: change.replicas ?? before.replicas,
+    directories: change.directories ?? before.directories,
+    adding: change.addingReplicas ?? before.adding,
+    removing: change.removingReplicas ?? before.removing,
+    isr: change.isr ?? before.isr,
+    elr: change.eligibleLeaderReplicas ?? before.elr,
+    lastKnownElr: change.lastKnownElr ?? before.lastKnownElr,
+    isRecovering: change.leaderRecoveryState < 0 ? before.isRecovering : change.leaderRecoveryState === 1,
+    partitionEpoch: before.partitionEpoch + 1,
+  }
+  if (change.leader === SAME_LEADER) return changed
+  const [leader, leaderEpoch] = [change.leader, before.leaderEpoch + 1]
+  return { ...changed, leader, leaderEpoch, leaders: new Map(before.leaders).set(leaderEpoch, leader) }
 }

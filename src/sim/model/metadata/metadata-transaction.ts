@@ -1,19 +1,21 @@
-/**
- * Which records of a metadata log count: those of a transaction once it has ended, and none where it was given up, as by a controller that
- * fell in the middle of a decision. Source: KIP-868.
- */
+/** The records of a metadata transaction take effect when it ends, and never if it is aborted (KIP-868). */
 
 import type { MetadataRecord } from '../../../protocol/metadata-records/table.ts'
 
 export class MetadataTransaction {
   #held: MetadataRecord[] | undefined
 
-  /** Whether records are kept aside. */
   get isOpen(): boolean {
     return this.#held !== undefined
   }
 
-  /** Takes in the next record; gives back those that count from now on, in order. */
+  copy(): MetadataTransaction {
+    const copy = new MetadataTransaction()
+    copy.#held = this.#held?.slice()
+    return copy
+  }
+
+  /** Takes the next record, and returns those that take effect with it. */
   take(record: MetadataRecord): readonly MetadataRecord[] {
     const held = this.#held
     switch (record.type) {

@@ -3,9 +3,11 @@
 import type { RequestContext } from '../../../../src/broker/handlers/request-context.ts'
 import type { Services } from '../../../../src/broker/handlers/services.ts'
 import { handlersOf, type ListenerKind } from '../../../../src/broker/handlers/table.ts'
+import { Observer } from '../../../../src/broker/observe/observer.ts'
 import type { Api } from '../../../../src/protocol/apis.ts'
 import { decodeMessage, encodeMessage } from '../../../../src/protocol/codec.ts'
 import type { Decoded, Encodable, Message } from '../../../../src/protocol/schema.ts'
+import { silentTrace } from '../../../../src/world/trace.ts'
 
 /** Where the request goes: what it needs of a broker, and how time is let run until it is answered. */
 export interface Asked {
@@ -31,6 +33,8 @@ export async function askHandler<Request extends Message, Response extends Messa
     remote,
   }
   const handler = handlersOf(listener).get(api.key)!
-  const answer = await run((done) => handler.handle(services as Services, context, decoded as never, done))
+  const answer = await run((done) =>
+    handler.handle({ observer: new Observer(silentTrace), ...services } as Services, context, decoded as never, done),
+  )
   return decodeMessage(api.response, apiVersion, encodeMessage(api.response, apiVersion, answer as Encodable<Response>))
 }

@@ -1,7 +1,4 @@
 import { describe, expect, test } from 'vitest'
-import { LEADS } from '../../../../src/sim/invariants/cluster/l3-leadership.ts'
-import { CONVERGES } from '../../../../src/sim/invariants/cluster/l4-convergence.ts'
-import { newClusterInvariants } from '../../../../src/sim/invariants/cluster/table.ts'
 import { invariants } from '../../../../src/sim/invariants/table.ts'
 import { allRules } from '../../../../src/sim/mutants/rules.ts'
 import { mutantNamed, mutants } from '../../../../src/sim/mutants/table.ts'
@@ -56,13 +53,10 @@ describe('mutants', () => {
     expect(mutant.name).toMatch(/^[a-z0-9]+(-[a-z0-9]+)+$/)
     expect(mutant.story).toMatch(/^[A-Z].*\.$/)
     expect([mutant.source, mutant.fault].every((text) => text.length > 5)).toBe(true)
-    const judges = [...[invariants, newClusterInvariants()]]
-    const watched = judges.flatMap((some: readonly { readonly name: string }[]) => some.map(({ name }) => name))
+    const watched = invariants.map(({ name }) => name)
     watched.push(
-      LEADS,
       ...[SERVICES_DO_NOT_THROW, TABLE_IS_FOLD, OUTPUT_AT_LEAST_ONCE, OUTPUT_FOLLOWS],
       ...[ONE_SCHEMA_PER_ID, ONLY_COMPATIBLE, REGISTRATIONS_STAY],
-      CONVERGES,
       'L2 everything is answered',
       'assertions of the broker hold',
       'the broker does not throw',

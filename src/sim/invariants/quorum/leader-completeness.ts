@@ -1,0 +1,66 @@
+/**
+ * A leader is compared with what was committed in earlier epochs only, because its votes may arrive after a later epoch has begun.
+ * The checks at a commit find the situation of figure 8 in the Raft paper without the crashes that would lose the record.
+ */
+
+import type { Batch } from '../../facts/batch.ts'
+import { listed } from '../../model/metadata/node-lists.ts'
+import type { Model } from '../../model/model.ts'
+import type { Replica } from '../../model/nodes/replica.ts'
+import type { Invariant } from '../invariant.ts'
+import { atOffset, hasBatch, isAsRecent, isMajorityOf, logEndOf, reportsCommitted } from './metadata-batches.ts'
+
+/** The state holds the last batch that the leader of each epoch committed, in the order of the epochs. */
+export const leaderCompleteness: Invariant<Map<number, Batch>> = {
+  name: 'S3 leader completeness',
+  statement:
+    'A quorum leader has all metadata that was committed before its epoch, and no node without it can be elected.',
+  source: 'Raft §5.4; KAFKA-12619',
+  initial: () => new Map(),
+  on: {
+    QuorumRoleChanged: (committed, { node, role, epoch }, model) => {
+      const last = role === 'leader' ? [...committed].findLast(([inEpoch]) => inEpoch < epoch)?.[1] : undefined
+      if (last === undefined) return undefined
+      if (covers(model.node(node).metadataLog, last)) return true
+      const { baseOffset, leaderEpoch } = last.header
+      const what = `metadata offset ${baseOffset} of epoch ${leaderEpoch}, which was reported as committed`
+      return atOffset(baseOffset, `node ${node} leads in epoch ${epoch} without ${what}`)
+    },
+    MetadataBatchCommitted: (committed, { node, batch }, model) => {
+      const part = model.quorum.partOf(node)
+      committed.set(part?.epoch ?? 0, batch)
+      const problem =
+        (part?.role === 'leader' ? ownEpochProblem(model, part.epoch) : undefined) ?? rivalProblem(model, batch)
+      const { baseOffset, leaderEpoch } = batch.header
+      return (
+        problem === undefined ||
+        atOffset(baseOffset, `${reportsCommitted(node, baseOffset, leaderEpoch)}, but ${problem}`)
+      )
+    },
+  },
+}
+
+function ownEpochProblem(model: Model, epoch: number): string | undefined {
+  const holders = model.voters.filter((voter) => {
+    const log = model.node(voter).metadataLog
+    return (log.batchAt(log.flushedEnd - 1)?.header.leaderEpoch ?? -1) >= epoch
+  })
+  if (isMajorityOf(model, holders)) return undefined
+  const few = `only ${holders.length} of ${model.voters.length} voters have flushed a record of its own epoch ${epoch}`
+  return `${few}, so a node without that offset can still be elected`
+}
+
+function rivalProblem(model: Model, batch: Batch): string | undefined {
+  for (const rival of model.voters) {
+    if (covers(model.node(rival).metadataLog, batch)) continue
+    const voters = model.voters.filter((voter) => isAsRecent(logEndOf(model, rival), logEndOf(model, voter)))
+    if (isMajorityOf(model, voters))
+      return `node ${rival}, which does not have it, can be elected by nodes ${listed(voters)}`
+  }
+  return undefined
+}
+
+/** Whether a log has the batch, or a snapshot in its place. */
+function covers(log: Replica, batch: Batch): boolean {
+  return log.startOffset > batch.header.baseOffset || hasBatch(log, batch)
+}

@@ -1,0 +1,46 @@
+/** What the invariants of the quorum say about batches of the metadata log. */
+
+import { METADATA_DIRECTORY } from '../../../broker/log/directory/log-directory.ts'
+import { type Batch, sameBytes } from '../../facts/batch.ts'
+import type { Model } from '../../model/model.ts'
+import type { Replica } from '../../model/nodes/replica.ts'
+
+/** A violation at an offset of the metadata log. */
+export function atOffset(offset: number, message: string) {
+  return { message, partition: METADATA_DIRECTORY, offset }
+}
+
+export function reportsCommitted(node: number, offset: number, epoch: number): string {
+  return `node ${node} reports metadata offset ${offset} of epoch ${epoch} as committed`
+}
+
+/** Identifies a batch among all metadata logs, because an epoch has one leader. */
+export function placeOf({ header }: Batch): string {
+  return `${header.leaderEpoch}/${header.baseOffset}`
+}
+
+export function hasBatch(log: Replica, { header, bytes }: Batch): boolean {
+  const held = log.batchAt(header.baseOffset)
+  return held !== undefined && sameBytes(held.bytes, bytes)
+}
+
+export interface LogEnd {
+  readonly epoch: number
+  readonly endOffset: number
+}
+
+/** A log without batches has the epoch of the snapshot that it starts at. */
+export function logEndOf(model: Model, node: number): LogEnd {
+  const { batches, endOffset } = model.node(node).metadataLog
+  const last = batches.at(-1) ?? model.metadataLog.batchAt(endOffset - 1)
+  return { epoch: last?.header.leaderEpoch ?? 0, endOffset }
+}
+
+/** Raft §5.4.1. */
+export function isAsRecent(log: LogEnd, other: LogEnd): boolean {
+  return log.epoch === other.epoch ? log.endOffset >= other.endOffset : log.epoch > other.epoch
+}
+
+export function isMajorityOf({ voters }: Model, nodes: readonly number[]): boolean {
+  return 2 * nodes.length > voters.length
+}

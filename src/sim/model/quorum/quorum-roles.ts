@@ -1,0 +1,67 @@
+/** Each node's role in the quorum, and the election state that it has persisted. */
+
+import type { QuorumRole } from '../../../broker/observe/events.ts'
+import type { FactBus } from '../fact-bus.ts'
+import type { Model } from '../model.ts'
+
+export interface QuorumPart {
+  readonly role: QuorumRole
+  readonly epoch: number
+  /** −1 if the node knows no leader. */
+  readonly leaderId: number
+  readonly sinceUs: number
+}
+
+export interface PersistedVote {
+  readonly epoch: number
+  /** −1 if the node has not voted in this epoch. */
+  readonly votedFor: number
+}
+
+export class QuorumRoles {
+  readonly #parts = new Map<number, QuorumPart>()
+  readonly #votes = new Map<number, PersistedVote>()
+  /** By epoch. */
+  readonly #leaders = new Map<number, number>()
+  #lastEpoch = -1
+
+  constructor(model: Model, bus: FactBus) {
+    bus.addPart({
+      BrokerStarting: ({ node }) => this.#parts.delete(node),
+      VotePersisted: ({ node, epoch, votedFor }) => this.#votes.set(node, { epoch, votedFor }),
+      // An observer may forget its epoch with its disk. A voter may not.
+      DiskReplaced: ({ node }) => model.voters.includes(node) || this.#votes.delete(node),
+      QuorumRoleChanged: ({ node, role, epoch, leaderId }) => {
+        this.#parts.set(node, { role, epoch, leaderId, sinceUs: model.nowUs })
+        if (role !== 'leader') return
+        this.#leaders.set(epoch, node)
+        this.#lastEpoch = Math.max(this.#lastEpoch, epoch)
+      },
+    })
+  }
+
+  /** The leader of the highest epoch that had one. */
+  get lastLeader(): number | undefined {
+    return this.#leaders.get(this.#lastEpoch)
+  }
+
+  /** The node that became the leader of an epoch, whether or not it still leads. */
+  leaderOf(epoch: number): number | undefined {
+    return this.#leaders.get(epoch)
+  }
+
+  /** Undefined until the node's current process has taken a role. */
+  partOf(node: number): QuorumPart | undefined {
+    return this.#parts.get(node)
+  }
+
+  leads(node: number, epoch: number): boolean {
+    const part = this.#parts.get(node)
+    return part?.role === 'leader' && part.epoch === epoch
+  }
+
+  /** It survives restarts. */
+  voteOf(node: number): PersistedVote | undefined {
+    return this.#votes.get(node)
+  }
+}
