@@ -22,6 +22,7 @@ interface Waiting<K> {
   readonly operation: DelayedOperation
   readonly keys: readonly K[]
   readonly deadline: Timer
+  isCompleting: boolean
 }
 
 export class Purgatory<K> {
@@ -52,6 +53,7 @@ export class Purgatory<K> {
     const waiting: Waiting<K> = {
       operation,
       keys,
+      isCompleting: false,
       deadline: this.#clock.setTimer(timeoutMs * 1000, () => {
         this.#forget(waiting)
         operation.expire()
@@ -70,12 +72,19 @@ export class Purgatory<K> {
     }
   }
 
-  /** Lets the operations watched under `key` try to complete. */
+  /**
+   * Lets the operations watched under `key` try to complete. Completing one sends a response, which starts the next request
+   * of its connection, and that request may call this method again.
+   */
   check(key: K): void {
     const there = this.#watched.get(key)
     if (there === undefined) return
     for (const waiting of [...there]) {
-      if (there.has(waiting) && waiting.operation.tryComplete()) {
+      if (!there.has(waiting) || waiting.isCompleting) continue
+      waiting.isCompleting = true
+      const isComplete = waiting.operation.tryComplete()
+      waiting.isCompleting = false
+      if (isComplete && there.has(waiting)) {
         waiting.deadline.cancel()
         this.#forget(waiting)
       }

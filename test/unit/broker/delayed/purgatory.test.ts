@@ -37,6 +37,18 @@ describe('an operation', () => {
     expect(purgatory.size).toBe(0)
   })
 
+  it('completes once, even if its completion checks the purgatory again and cancels its wait', () => {
+    let completions = 0
+    const tryComplete = () => {
+      if (++completions === 1) purgatory.check('b')
+      cancel()
+      return true
+    }
+    const cancel = purgatory.watch({ tryComplete, expire: () => undefined }, ['a', 'b'], 100)
+    purgatory.check('a')
+    expect([completions, purgatory.size]).toEqual([1, 0])
+  })
+
   it('that nobody waits for any more is forgotten, timer and all', async () => {
     const forget = purgatory.tryElseWatch(operation, ['a', 'b'], 100)
     forget()
