@@ -80,9 +80,9 @@ function chooseCompactedTopics(choose: Choose): readonly PlannedTopic[] {
         'cleanup.policy': 'compact',
         ...chooseTopicCompression(choose, ordinal),
         // The largest record fits into the smallest segment.
-        'internal.segment.bytes': pick('segment-bytes', ['2200', '2500', '4000', '9000']),
+        'internal.segment.bytes': pick('segment-bytes', ['2200', '2200', '2500', '2500', '4000', '9000']),
         'min.cleanable.dirty.ratio': pick('dirty-ratio', ['0', '0.1', '0.5']),
-        'delete.retention.ms': pick('delete-retention', ['0', '150', '1000', '5000']),
+        'delete.retention.ms': pick('delete-retention', ['0', '0', '150', '150', '1000', '5000']),
         ...maybe('min.compaction.lag.ms', [undefined, undefined, '100', '1000']),
         ...maybe('max.compaction.lag.ms', [undefined, undefined, '1500', '3000']),
         ...maybe('file.delete.delay.ms', [undefined, '0', '100']),

@@ -80,11 +80,15 @@ export const handoversDuringSplit: Scenario = {
 
 /** A broker is away for so long that the others compact or delete what it has missed. Afterwards it may have to lead. */
 export const longAbsence: Scenario = {
-  weight: (scope) =>
-    withReplicas(hasCompactedTopics(scope.draft) ? 50 : scope.draft.workload.keepsEverything ? 2 : 20)(scope),
+  weight: (scope) => {
+    const { draft, replicationFactor } = scope
+    const acceptsWrites = Number(draft.settings['min.insync.replicas']) < replicationFactor
+    const weight = hasCompactedTopics(draft) ? 80 : draft.workload.keepsEverything ? 2 : 20
+    return withReplicas(acceptsWrites ? weight : 1)(scope)
+  },
   roundMs: 10_000,
   draw: (choose, scope) => {
-    const forMs = Math.max(scope.sessionMs, scope.draft.lastMs >> choose.between('share', 1, 2))
+    const forMs = Math.max(scope.sessionMs, (scope.draft.lastMs >> 2) * choose.between('quarters', 1, 3))
     const strike = drawStrike(choose, scope, ['clean-restart', 'clean-restart', 'process-kill', 'partition'], forMs)
     return [
       { trigger: afterMs(scope.draft.lastMs >> 3), node: choose.pick('node', scope.brokers), strike },

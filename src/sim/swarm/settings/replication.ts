@@ -18,7 +18,7 @@ export function drawReplicationSettings(choose: Chooser, draft: Pick<Draft, 'nod
   return {
     ...always(choose, {
       'default.replication.factor': [factor],
-      'min.insync.replicas': factor === 3 ? [2, 2, 2, 1, 3] : [1, 2],
+      'min.insync.replicas': factor === 3 ? [2, 2, 2, 2, 2, 1, 1, 3] : [1, 1, 2],
       'replica.lag.time.max.ms': [200, 600, 2000, 10_000],
       // An append completes a waiting fetch, so a short wait only costs events.
       'replica.fetch.wait.max.ms': [100, 500, 500, 500, 500, 500, 500, 500],
