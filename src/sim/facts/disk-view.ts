@@ -15,6 +15,14 @@ export interface ViewedDisk {
   readonly openFiles: Iterable<{ readonly path: string }>
   /** Whether the running process holds a lock on the data directory. */
   readonly isLocked: boolean
+  durableFilesIn(directory: string): ReadonlyMap<string, DurableFile>
+}
+
+/** What any power loss leaves of a file. */
+export interface DurableFile {
+  readonly bytes: number
+  /** The length of the prefix that is the file's current content. It is less after a truncation or a replacement. */
+  readonly currentBytes: number
 }
 
 /** A file that is named for an offset. */
@@ -72,6 +80,11 @@ export class DiskView {
       if (offset >= from) files.push({ offset, name })
     }
     return files.sort((left, right) => left.offset - right.offset)
+  }
+
+  /** The files that survive any power loss, by name. The log directory itself has the empty name. */
+  durableFilesIn(directory: string): ReadonlyMap<string, DurableFile> {
+    return this.#disk.durableFilesIn(directory)
   }
 
   /** The content of a file, which the caller must not change. Returns undefined if there is no such file. */

@@ -6,11 +6,26 @@ import { simCodecs } from '../devices/sim-codecs.ts'
 import type { Batch } from './batch.ts'
 import { transactionsIn } from './transactions-in.ts'
 
-/** The last record of a key. */
-interface Last {
+interface KeyedRecord {
   readonly offset: number
+  /** Undefined for a record without a key, which was written before compaction was enabled. */
+  readonly key: string | undefined
   readonly isTombstone: boolean
   readonly batch: Batch
+}
+
+/** The records of the batches, without markers. */
+export function* recordsIn(batches: readonly Batch[]): Generator<KeyedRecord> {
+  for (const batch of batches) {
+    if (batch.header.isControl) continue
+    const plain = plainRecords(batch.bytes, 0, simCodecs)
+    const cursor = new RecordCursor(batch.bytes, 0, plain)
+    while (cursor.next()) {
+      const { offset, keyStart, keyLength, valueLength } = cursor
+      const key = keyLength < 0 ? undefined : (plain ?? batch.bytes).subarray(keyStart, keyStart + keyLength).join()
+      yield { offset, key, isTombstone: valueLength < 0, batch }
+    }
+  }
 }
 
 /** Returns the last record of each key below `upTo`, and the offsets of all records from there on. */
@@ -18,23 +33,13 @@ export function lastRecords(
   batches: readonly Batch[],
   aborted: ReadonlySet<number>,
   upTo: number,
-): { readonly below: ReadonlyMap<string, Last>; readonly above: readonly number[] } {
-  const below = new Map<string, Last>()
+): { readonly below: ReadonlyMap<string, KeyedRecord>; readonly above: readonly number[] } {
+  const below = new Map<string, KeyedRecord>()
   const above: number[] = []
-  for (const batch of batches) {
-    const { header, bytes } = batch
-    if (header.isControl || (header.baseOffset < upTo && aborted.has(header.baseOffset))) continue
-    const plain = plainRecords(bytes, 0, simCodecs)
-    const cursor = new RecordCursor(bytes, 0, plain)
-    while (cursor.next()) {
-      const { offset, keyStart, keyLength, valueLength } = cursor
-      if (offset >= upTo) above.push(offset)
-      // A record without a key was written before compaction was enabled.
-      else if (keyLength >= 0) {
-        const key = (plain ?? bytes).subarray(keyStart, keyStart + keyLength).join()
-        below.set(key, { offset, isTombstone: valueLength < 0, batch })
-      }
-    }
+  const counted = batches.filter(({ header }) => !(header.baseOffset < upTo && aborted.has(header.baseOffset)))
+  for (const record of recordsIn(counted)) {
+    if (record.offset >= upTo) above.push(record.offset)
+    else if (record.key !== undefined) below.set(record.key, record)
   }
   return { below, above }
 }

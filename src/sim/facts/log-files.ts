@@ -74,3 +74,17 @@ export function topicIdOn(disk: DiskView, partition: string): string | undefined
   const bytes = disk.read(partition, 'partition.metadata')
   return bytes && /topic_id: ([\w-]{22})/.exec(decodeUtf8(bytes, 0, bytes.length) ?? '')?.[1]
 }
+
+/** The name of a file that belongs to the segment at this offset. */
+export function segmentFileName(baseOffset: number, extension: string): string {
+  return `${String(baseOffset).padStart(20, '0')}.${extension}`
+}
+
+/** The entries of a checkpoint such as `recovery-point-offset-checkpoint`, by the name of the partition's directory. */
+export function offsetCheckpointOn(disk: DiskView, file: string): ReadonlyMap<string, number> {
+  const bytes = disk.read('', file)
+  const lines = (bytes && decodeUtf8(bytes, 0, bytes.length))?.trimEnd().split('\n').slice(2) ?? []
+  return new Map(
+    lines.map((line) => line.split(' ')).map(([topic, index, offset]) => [`${topic}-${index}`, Number(offset)]),
+  )
+}

@@ -1,10 +1,15 @@
 /** The invariants that watch every cluster. If one fact violates several, the first is the verdict. */
 
 import { brokerStarts } from './disk/broker-starts.ts'
+import { checkpointsAreTrue } from './disk/checkpoints-are-true.ts'
 import { cleanStop } from './disk/clean-stop.ts'
 import { compaction } from './disk/compaction.ts'
+import { compactionRemoves } from './disk/compaction-removes.ts'
 import { directoryIsLocked } from './disk/directory-is-locked.ts'
+import { flushedIsDurable } from './disk/flushed-is-durable.ts'
+import { indexesAreComplete } from './disk/indexes-are-complete.ts'
 import { lossIsNoticed } from './disk/loss-is-noticed.ts'
+import { segmentsRollWhenFull } from './disk/segments-roll-when-full.ts'
 import { storageRefinement } from './disk/storage-refinement.ts'
 import { survivesFullDisk } from './disk/survives-full-disk.ts'
 import { assignedPartitionsHaveOneOwner } from './groups/assignments/assigned-partitions-have-one-owner.ts'
@@ -46,10 +51,12 @@ import { answersComeWhenTheyCan } from './progress/answers-come-when-they-can.ts
 import { expiredRecordsGo } from './progress/expired-records-go.ts'
 import { leftoversGo } from './progress/leftovers-go.ts'
 import { logsAreCompacted } from './progress/logs-are-compacted.ts'
+import { nodesDoNotSpin } from './progress/nodes-do-not-spin.ts'
 import { recordsAreFlushed } from './progress/records-are-flushed.ts'
 import { replicasCatchUp } from './progress/replicas-catch-up.ts'
 import { roomIsNoticed } from './progress/room-is-noticed.ts'
 import { snapshotsAreTaken } from './progress/snapshots-are-taken.ts'
+import { timeoutsHaveACause } from './progress/timeouts-have-a-cause.ts'
 import { committedByMajority } from './quorum/committed-by-majority.ts'
 import { electionSafety } from './quorum/election-safety.ts'
 import { followersCopyTheirLeader } from './quorum/followers-copy-their-leader.ts'
@@ -102,6 +109,11 @@ export const invariants: readonly AnyInvariant[] = [
   survivesFullDisk,
   cleanStop,
   directoryIsLocked,
+  flushedIsDurable,
+  checkpointsAreTrue,
+  segmentsRollWhenFull,
+  indexesAreComplete,
+  compactionRemoves,
   // Replicas
   leadersAreAsCommitted,
   leadersHaveWhatIsCommitted,
@@ -172,4 +184,6 @@ export const invariants: readonly AnyInvariant[] = [
   logsAreCompacted,
   snapshotsAreTaken,
   roomIsNoticed,
+  timeoutsHaveACause,
+  nodesDoNotSpin,
 ]

@@ -9,6 +9,7 @@ import type { MetadataRecord } from '../../protocol/metadata-records/table.ts'
 import type { Batch } from '../facts/batch.ts'
 import type { DiskView } from '../facts/disk-view.ts'
 import type { AtNode, MachineFact, OnWire, TraceFact, WireFact } from '../facts/facts.ts'
+import type { DiskSegment } from '../facts/log-files.ts'
 import type { PartitionResponse } from '../facts/partition-responses.ts'
 import type { GroupFact } from './groups/facts.ts'
 import type { CommittedPartition } from './metadata/cluster-state.ts'
@@ -36,8 +37,13 @@ type ReplicaFact = AtReplica &
     | { readonly type: 'LogMissing' }
     /** A restart found a batch whose append was interrupted by a crash before it was traced. */
     | { readonly type: 'BatchRecovered'; readonly batch: Batch }
-    /** The files can be compared with the replica. Segments below `fromOffset` have not changed since the last time. */
-    | { readonly type: 'LogInspected'; readonly disk: DiskView; readonly fromOffset: number }
+    /** The files can be compared with the replica. `segments` begins at `fromOffset`, because earlier ones have not changed. */
+    | {
+        readonly type: 'LogInspected'
+        readonly disk: DiskView
+        readonly fromOffset: number
+        readonly segments: readonly DiskSegment[]
+      }
     /** A follower holds the record at `keptOffset`, but compaction removed its tombstone or marker at `offset` first. */
     | {
         readonly type: 'DeletionMissed'

@@ -6,7 +6,7 @@ import { crc32c } from '../../../src/protocol/crc32c.ts'
 import { encodeMetadataRecord, type MetadataRecordInput } from '../../../src/protocol/metadata-records/table.ts'
 import { readBatchHeader } from '../../../src/protocol/record-batch.ts'
 import { encodeBatch } from '../../../src/protocol/record-batch-encode.ts'
-import type { ViewedDisk } from '../../../src/sim/facts/disk-view.ts'
+import type { DurableFile, ViewedDisk } from '../../../src/sim/facts/disk-view.ts'
 import type { SeenRequest } from '../../../src/sim/facts/wire-tap.ts'
 import type { AnyInvariant } from '../../../src/sim/invariants/invariant.ts'
 import { watch } from '../../../src/sim/invariants/watch.ts'
@@ -35,6 +35,8 @@ export class ObservedCluster {
   readonly openFiles: { readonly path: string }[] = []
   /** The nodes whose directory is locked. */
   readonly locks = new Set<number>()
+  /** What would survive a power loss, by directory. */
+  readonly durableFiles = new Map<string, ReadonlyMap<string, DurableFile>>()
   readonly clock = new UndisturbedClock(() => this.nowUs)
   readonly model: ModelState
   nowUs = 0
@@ -125,8 +127,9 @@ export class ObservedCluster {
       directories: () => [...new Set(paths().map((path) => path.slice(0, path.indexOf('/'))))],
       filesIn: (directory) =>
         paths().flatMap((path) => (path.startsWith(`${directory}/`) ? [path.slice(directory.length + 1)] : [])),
+      durableFilesIn: (directory) => this.durableFiles.get(directory) ?? new Map(),
       look: (directory, name) => {
-        const path = `${directory}/${name}`
+        const path = directory === '' ? name : `${directory}/${name}`
         if (files.has(path)) this.reads.push(path)
         return files.get(path)
       },

@@ -68,6 +68,11 @@ export class FileInode {
     return this.#size
   }
 
+  /** The length of the prefix of the current content that is durable. */
+  get durablePrefix(): number {
+    return this.#durableValid
+  }
+
   get durableSize(): number {
     return this.#durableSize
   }

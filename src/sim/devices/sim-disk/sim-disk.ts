@@ -220,9 +220,24 @@ export class SimDisk {
 
   /** A view of a file in a top-level directory, valid until the file changes. Undefined if the file does not exist. */
   look(directory: string, name: string): Uint8Array | undefined {
-    const within = this.tree.root.entries.get(directory)
-    const inode = within?.kind === 'directory' ? within.entries.get(name) : undefined
+    const inode = this.#directory(directory)?.entries.get(name)
     return inode?.kind === 'file' ? inode.view() : undefined
+  }
+
+  /** The sizes of the files that any power loss leaves in a top-level directory, and how much of each is its current content. */
+  durableFilesIn(directory: string): ReadonlyMap<string, { readonly bytes: number; readonly currentBytes: number }> {
+    const within = this.#directory(directory)
+    const files = new Map<string, { bytes: number; currentBytes: number }>()
+    if (within === undefined || (directory !== '' && this.tree.root.durableEntries.get(directory) !== within))
+      return files
+    for (const [name, inode] of within.durableEntries) {
+      if (inode.kind !== 'file') continue
+      files.set(name, {
+        bytes: inode.durableSize,
+        currentBytes: within.entries.get(name) === inode ? inode.durablePrefix : 0,
+      })
+    }
+    return files
   }
 
   /** A copy of the content that survives any power loss, provided that the file's name does. Throws `NOT_FOUND`. */
@@ -257,6 +272,12 @@ export class SimDisk {
     const paths: string[] = []
     this.tree.eachFile((_, path) => paths.push(path))
     return paths
+  }
+
+  /** The root has the empty name. */
+  #directory(name: string): DirectoryInode | undefined {
+    const inode = name === '' ? this.tree.root : this.tree.root.entries.get(name)
+    return inode?.kind === 'directory' ? inode : undefined
   }
 
   #processEnded(): void {

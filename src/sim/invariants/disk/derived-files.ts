@@ -5,19 +5,20 @@ import { decodeUtf8 } from '../../../protocol/utf8.ts'
 import { simCodecs } from '../../devices/sim-codecs.ts'
 import { type Batch, firstBatchFrom } from '../../facts/batch.ts'
 import type { DiskView } from '../../facts/disk-view.ts'
-import type { DiskSegment } from '../../facts/log-files.ts'
+import { type DiskSegment, segmentFileName } from '../../facts/log-files.ts'
 import { lastSequenceOf } from '../../model/nodes/producers.ts'
 import type { Replica } from '../../model/nodes/replica.ts'
 
-function fileOf(disk: DiskView, partition: string, offset: number, kind: string): DataView | undefined {
-  const bytes = disk.read(partition, `${String(offset).padStart(20, '0')}.${kind}`)
+/** The content of a segment's index, or undefined if it has none. */
+export function indexFile(disk: DiskView, partition: string, offset: number, kind: string): DataView | undefined {
+  const bytes = disk.read(partition, segmentFileName(offset, kind))
   if (bytes === undefined) return undefined
   return new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength)
 }
 
 /** Each entry must map the last offset of a batch to its position, in ascending order. */
 export function indexProblem(disk: DiskView, partition: string, segment: DiskSegment): string | undefined {
-  const view = fileOf(disk, partition, segment.baseOffset, 'index')
+  const view = indexFile(disk, partition, segment.baseOffset, 'index')
   if (view === undefined) return undefined
   if (view.byteLength % 8 !== 0) return `the offset index of segment ${segment.baseOffset} has ${view.byteLength} bytes`
   let last = -1
@@ -38,7 +39,7 @@ export function indexProblem(disk: DiskView, partition: string, segment: DiskSeg
 
 /** Each entry must map a new highest timestamp to the last offset of the first batch that has it. */
 export function timeIndexProblem(disk: DiskView, partition: string, segment: DiskSegment): string | undefined {
-  const view = fileOf(disk, partition, segment.baseOffset, 'timeindex')
+  const view = indexFile(disk, partition, segment.baseOffset, 'timeindex')
   if (view === undefined) return undefined
   if (view.byteLength % 12 !== 0) return `the time index of segment ${segment.baseOffset} has ${view.byteLength} bytes`
   let last = -1
@@ -61,7 +62,7 @@ export function timeIndexProblem(disk: DiskView, partition: string, segment: Dis
 
 /** The timestamp of the last entry of a segment's time index, or -1 if it has none. */
 export function lastIndexedTimestamp(disk: DiskView, partition: string, baseOffset: number): number {
-  const view = fileOf(disk, partition, baseOffset, 'timeindex')
+  const view = indexFile(disk, partition, baseOffset, 'timeindex')
   return view === undefined || view.byteLength < 12 ? -1 : int64At(view, view.byteLength - 12)
 }
 

@@ -1,5 +1,5 @@
 import { sameBatch, sameBytes } from '../../facts/batch.ts'
-import { type DiskSegment, segmentsOn } from '../../facts/log-files.ts'
+import type { DiskSegment } from '../../facts/log-files.ts'
 import type { FactOf } from '../../model/facts.ts'
 import type { Replica } from '../../model/nodes/replica.ts'
 import type { Invariant, Problem } from '../invariant.ts'
@@ -26,8 +26,7 @@ export const storageRefinement: Invariant<{ isDirty: boolean }> = {
   },
 }
 
-function logProblem({ replica, disk, fromOffset }: FactOf<'LogInspected'>): Problem | undefined {
-  const segments = segmentsOn(disk, replica.name, fromOffset)
+function logProblem({ replica, disk, fromOffset, segments }: FactOf<'LogInspected'>): Problem | undefined {
   const problem = batchesProblem(segments, replica, Math.max(replica.startOffset, fromOffset))
   if (problem !== undefined) return { ...problem, about: 'records' }
   for (const segment of segments) {

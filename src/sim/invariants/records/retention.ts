@@ -14,6 +14,8 @@ export const retention: Invariant<Map<Replica, number>> = {
       if (replica.isMetadata) return
       const deleted = `${replica.name} deleted records up to ${offset}`
       if (offset > replica.highWatermark) return { message: `${deleted}, above the high watermark`, offset }
+      // Another replica has released these records already.
+      if (offset <= (replica.log?.startOffset ?? 0)) return true
       return (
         model.deletionReasons.of(replica, offset) !== undefined || { message: `${deleted} that it must keep`, offset }
       )

@@ -4,7 +4,7 @@
  */
 
 import type { DiskView } from '../../facts/disk-view.ts'
-import { partitionsOn } from '../../facts/log-files.ts'
+import { partitionsOn, segmentsOn } from '../../facts/log-files.ts'
 import type { FactBus } from '../fact-bus.ts'
 import type { AtReplica } from '../facts.ts'
 import type { Node } from './node.ts'
@@ -15,6 +15,7 @@ const EVENTS_BETWEEN_SAMPLES = 4096
 export class Inspections {
   readonly #bus: FactBus
   readonly #written = new Set<Replica>()
+  readonly #truncated = new Set<Replica>()
   readonly #changed = new Set<Replica>()
   /** The base offset of the first segment that may have changed since the last inspection. */
   readonly #fromOffsets = new WeakMap<Replica, number>()
@@ -28,7 +29,8 @@ export class Inspections {
       this.#isDue = true
     }
     bus.addPart({
-      BatchAppended: ({ replica }) => this.#written.add(replica),
+      // The derived files must have been corrected by the first append after a truncation.
+      BatchAppended: (fact) => (this.#truncated.delete(fact.replica) ? changed(fact) : this.#written.add(fact.replica)),
       SegmentRolled: changed,
       SegmentDeleted: changed,
       SegmentsCleaned: (fact) => {
@@ -36,6 +38,7 @@ export class Inspections {
         changed(fact)
       },
       LogTruncated: ({ replica, endOffset }) => {
+        this.#truncated.add(replica)
         if (endOffset <= (this.#fromOffsets.get(replica) ?? 0)) this.#fromOffsets.delete(replica)
       },
       LogBegunAnew: ({ replica }) => this.#fromOffsets.delete(replica),
@@ -75,7 +78,8 @@ export class Inspections {
     this.#changed.delete(replica)
     this.#written.delete(replica)
     const fromOffset = this.#fromOffsets.get(replica) ?? 0
-    this.#bus.emit({ type: 'LogInspected', node: replica.node.id, replica, disk, fromOffset })
+    const segments = segmentsOn(disk, replica.name, fromOffset)
+    this.#bus.emit({ type: 'LogInspected', node: replica.node.id, replica, disk, fromOffset, segments })
     this.#fromOffsets.set(replica, replica.activeBase)
   }
 }

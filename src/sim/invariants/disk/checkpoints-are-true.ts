@@ -1,0 +1,75 @@
+import type { DiskView } from '../../facts/disk-view.ts'
+import { offsetCheckpointOn, segmentFileName } from '../../facts/log-files.ts'
+import type { Replica } from '../../model/nodes/replica.ts'
+import { checkEach, type Invariant, type Outcome } from '../invariant.ts'
+
+const RECOVERY_POINTS = 'recovery-point-offset-checkpoint'
+const START_OFFSETS = 'log-start-offset-checkpoint'
+const MARKER = '.kafka_cleanshutdown'
+
+export const checkpointsAreTrue: Invariant = {
+  name: 'S20 checkpoints are true',
+  statement:
+    'Everything that a restart would trust is durable: the segments and indexes below a recovery point, and all files after a clean shutdown. No segment is deleted before the log start offset above it is durable.',
+  source: 'KAFKA-10471; KAFKA-1112; durability contract',
+  scope: 'node',
+  on: {
+    LogInspected(_, { replica, disk }) {
+      const recoveryPoint = offsetCheckpointOn(disk, RECOVERY_POINTS).get(replica.name)
+      if (replica.log === undefined || recoveryPoint === undefined || replica.isTruncated) return
+      if (recoveryPoint <= replica.flushedEnd) return checkSynced(replica, disk, recoveryPoint)
+      return `the recovery point of ${replica.name} is ${recoveryPoint}, but it is flushed only up to ${replica.flushedEnd}`
+    },
+    SegmentDeleted(_, { replica, baseOffset: offset }) {
+      if (replica.isMetadata) return
+      const checkpointed = offsetCheckpointOn(replica.node.disk(), START_OFFSETS).get(replica.name) ?? 0
+      const message = `segment ${offset} of ${replica.name} was deleted, but the checkpoint has the log start offset ${checkpointed}`
+      return checkpointed > offset || { message, offset }
+    },
+    BatchAppended(_, { replica }) {
+      const isFirst = replica.endOffset === replica.flushedEnd && !replica.isMetadata
+      if (!isFirst || !replica.node.disk().durableFilesIn('').has(MARKER)) return
+      return `${replica.name} appends, but a power loss would restore the marker of the last clean shutdown`
+    },
+    BrokerStopped(_, fact, model) {
+      const node = model.node(fact.node)
+      const disk = node.disk()
+      if (disk.read('', MARKER) === undefined) return
+      const [recoveryPoints, startOffsets] = [
+        offsetCheckpointOn(disk, RECOVERY_POINTS),
+        offsetCheckpointOn(disk, START_OFFSETS),
+      ]
+      return checkEach(node.replicas.values(), (replica) => {
+        const { name: partition, role, startOffset, endOffset } = replica
+        if (role === 'none') return undefined
+        const [start, end] = [startOffsets.get(partition) ?? 0, recoveryPoints.get(partition) ?? 0]
+        if (start === startOffset && end === endOffset) return checkSynced(replica, disk, Infinity)
+        return {
+          message: `${partition} holds [${startOffset}, ${endOffset}), but a clean shutdown has checkpointed [${start}, ${end})`,
+          partition,
+        }
+      })
+    },
+  },
+}
+
+/** A restart trusts each segment that is followed by one that begins below the recovery point. */
+function checkSynced({ name: partition, startOffset }: Replica, disk: DiskView, recoveryPoint: number): Outcome {
+  const durable = disk.durableFilesIn(partition)
+  const bases = disk.numbered(partition, 'log', 0).map(({ offset }) => offset)
+  const isTrusted = (next = Number.MAX_SAFE_INTEGER) => next < recoveryPoint && next > startOffset
+  const files = bases.flatMap((base, at) =>
+    isTrusted(bases[at + 1])
+      ? ['log', 'index', 'timeindex', 'txnindex'].map((kind) => segmentFileName(base, kind))
+      : [],
+  )
+  return checkEach(files, (file) => {
+    const bytes = disk.read(partition, file)?.length ?? 0
+    // A segment that the cleaner has just renamed is durable under its temporary name.
+    if ((durable.get(file)?.currentBytes ?? 0) >= bytes || durable.has(`${file}.swap`)) return true
+    return {
+      message: `a restart would trust ${file} of ${partition} without recovery, but it is not synced`,
+      partition,
+    }
+  })
+}

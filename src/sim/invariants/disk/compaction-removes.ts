@@ -1,0 +1,47 @@
+import { batchDeleteHorizon } from '../../../protocol/record-batch.ts'
+import { abortedBatches, recordsIn } from '../../facts/last-records.ts'
+import { segmentsOn } from '../../facts/log-files.ts'
+import type { Replica } from '../../model/nodes/replica.ts'
+import { checkEach, type Invariant } from '../invariant.ts'
+
+/** The state has the wall time at which the last cleaning of each replica began, if no other replica could hold tombstones back. */
+export const compactionRemoves: Invariant<Map<Replica, number>> = {
+  name: 'S19 compaction removes what is obsolete',
+  statement:
+    'Below the offset up to which a log is cleaned, each key has one record, no aborted record remains, and each tombstone has a delete horizon that has not passed.',
+  source: 'Kafka documentation, Log Compaction; KIP-534',
+  scope: 'node',
+  initial: () => new Map(),
+  on: {
+    CleaningBegun(begunMs, { replica }) {
+      const isAlone = !replica.node.isInCluster && replica.role === 'leader'
+      begunMs.set(replica, isAlone ? replica.node.wallMs : -Infinity)
+    },
+    LogCleaned(begunMs, { replica, endOffset }) {
+      const { name, node, startOffset } = replica
+      const aborted = abortedBatches(replica.batches)
+      const offsets = new Map<string | undefined, number>()
+      const left = segmentsOn(node.disk(), name).flatMap(({ batches }) => batches)
+      return checkEach(recordsIn(left), ({ offset, key, isTombstone, batch }) => {
+        if (offset < startOffset || offset >= endOffset) return undefined
+        const kept = (what: string, at = offset) => ({
+          message: `${name} is cleaned up to ${endOffset}, but still has ${what}`,
+          offset: at,
+        })
+        const earlier = offsets.get(key)
+        offsets.set(key, offset)
+        if (key === undefined) return kept(`the record without a key at ${offset}`)
+        if (aborted.has(batch.header.baseOffset)) return kept(`the aborted record at ${offset}`)
+        if (earlier !== undefined) return kept(`offset ${earlier}, which offset ${offset} replaces`, earlier)
+        if (!isTombstone) return true
+        const horizonMs = batchDeleteHorizon(batch.bytes, 0)
+        if (horizonMs === undefined) return kept(`the tombstone at ${offset} without a delete horizon`)
+        // A horizon that this round has set may equal the time at which it began.
+        return (
+          horizonMs >= (begunMs.get(replica) ?? -Infinity) ||
+          kept(`the tombstone at ${offset}, whose delete horizon has passed`)
+        )
+      })
+    },
+  },
+}

@@ -1,0 +1,54 @@
+import { BATCH_HEADER_BYTES, batchBaseOffset } from '../../../protocol/record-batch.ts'
+import type { Replica } from '../../model/nodes/replica.ts'
+import { checkEach, type Invariant, type Outcome } from '../invariant.ts'
+
+/** The state has the replicas whose truncation must be durable before their next append. */
+export const flushedIsDurable: Invariant<Set<Replica>> = {
+  name: 'S20 flushed is durable',
+  statement:
+    'What a log reports as flushed or loaded would survive a power loss at that instant, and so would a truncation once the log appends again.',
+  source: 'KAFKA-3919; durability contract',
+  scope: 'node',
+  initial: () => new Set(),
+  on: {
+    LogFlushed: (_, { replica, endOffset }) =>
+      checkRecords(replica, Math.max(replica.startOffset, replica.flushedEnd), endOffset),
+    LogLoaded: (_, { replica, startOffset, endOffset }) => checkRecords(replica, startOffset, endOffset),
+    LogTruncated: (truncated, { replica }) => void truncated.add(replica),
+    LogBegunAnew: (truncated, { replica }) => void truncated.add(replica),
+    ProcessEnded: (truncated) => truncated.clear(),
+    BatchAppended: (truncated, { replica }) => (truncated.delete(replica) ? checkTruncation(replica) : undefined),
+  },
+}
+
+function checkRecords({ name, node }: Replica, fromOffset: number, endOffset: number): Outcome {
+  const disk = node.disk()
+  const durable = disk.durableFilesIn(name)
+  const segments = fromOffset < endOffset ? disk.numbered(name, 'log', 0) : []
+  return checkEach(segments.entries(), ([at, { offset: baseOffset, name: file }]) => {
+    if (baseOffset >= endOffset || (segments[at + 1]?.offset ?? Infinity) <= fromOffset) return undefined
+    const bytes = disk.read(name, file)!
+    // A sync covers whole batches.
+    const position = durable.get(file)?.currentBytes ?? 0
+    if (position + BATCH_HEADER_BYTES > bytes.length || batchBaseOffset(bytes, position) >= endOffset) return true
+    const offset = batchBaseOffset(bytes, position)
+    const what = durable.has(file)
+      ? `${file} is synced only up to offset ${offset}`
+      : `the directory entry of ${file} is not synced`
+    return { message: `${name} counts as flushed up to ${endOffset}, but ${what}`, offset }
+  })
+}
+
+/** Otherwise a power loss could mix the truncated records with the new ones. */
+function checkTruncation({ name, node, endOffset: offset }: Replica): Outcome {
+  return checkEach(node.disk().durableFilesIn(name), ([file, { bytes, currentBytes }]) => {
+    const [baseOffset, extension] = file.split('.')
+    if (extension !== 'log' || !file.endsWith('.log') || bytes === currentBytes) return true
+    // Retention and compaction need not have synced their removals yet.
+    if (Number(baseOffset) < offset && currentBytes === 0) return undefined
+    return {
+      message: `${name} appends after its truncation to ${offset}, but a power loss would restore the old ${file}`,
+      offset,
+    }
+  })
+}

@@ -1,0 +1,69 @@
+import { describe, expect, test } from 'vitest'
+import { assignOffsets } from '../../../../../src/protocol/record-batch-patch.ts'
+import { compactionRemoves } from '../../../../../src/sim/invariants/disk/compaction-removes.ts'
+import { indexesAreComplete } from '../../../../../src/sim/invariants/disk/indexes-are-complete.ts'
+import { segmentsRollWhenFull } from '../../../../../src/sim/invariants/disk/segments-roll-when-full.ts'
+import { keyed } from '../../../../support/broker/cleaner-fixture.ts'
+import { batch, concatenated, logName, orders } from '../judge.ts'
+import { TimedBroker } from '../progress/timed-broker.ts'
+
+const BYTES = batch({ at: 0 }).length
+const int32s = (...values: readonly number[]) =>
+  new Uint8Array(values.flatMap((value) => [0, 0, value >> 8, value & 255]))
+
+describe('a segment', () => {
+  const secondBatch = (settings: Readonly<Record<string, string>>, rolls: boolean): readonly string[] => {
+    const broker = new TimedBroker({}, settings, [segmentsRollWhenFull])
+    broker.files.set(logName(orders, 0), batch({ at: 0 }))
+    broker.append({ at: 0, timestamp: 1000 })
+    if (rolls) broker.event({ type: 'SegmentRolled', partition: orders, baseOffset: 1 })
+    broker.append({ at: 1, timestamp: 1100 })
+    return broker.violations
+  }
+
+  test.each([
+    [{ 'internal.segment.bytes': `${2 * BYTES}` }, false],
+    [{ 'internal.segment.bytes': `${2 * BYTES - 1}` }, true],
+    [{ 'segment.ms': '100' }, false],
+    [{ 'segment.ms': '99' }, true],
+    [{ 'cleanup.policy': 'compact', 'max.compaction.lag.ms': '99' }, true],
+  ])('with %j rolls before the second batch: %s', (settings, rolls) => {
+    expect(secondBatch(settings, rolls)).toEqual([])
+    expect(secondBatch(settings, !rolls)).toHaveLength(1)
+  })
+})
+
+describe('the indexes of a finished segment', () => {
+  const inspected = (index: Uint8Array, timeIndex: Uint8Array): readonly string[] => {
+    const broker = new TimedBroker({}, { 'index.interval.bytes': `${BYTES}` }, [indexesAreComplete])
+    broker.files.set(logName(orders, 0), concatenated(...[0, 1, 2].map((at) => batch({ at }))))
+    broker.files.set(logName(orders, 0, 'index'), index).set(logName(orders, 0, 'timeindex'), timeIndex)
+    for (const kind of ['log', 'index']) broker.files.set(logName(orders, 3, kind), new Uint8Array(0))
+    broker.model.applyInspection(1)
+    return broker.violations
+  }
+  const [index, timeIndex] = [int32s(2, 2 * BYTES), int32s(0, 1002, 2)]
+
+  test('have an entry after each interval, and no others', () => {
+    expect(inspected(index, timeIndex)).toEqual([])
+    expect(inspected(int32s(), timeIndex)).toEqual([expect.stringContaining('offset 2 is not indexed')])
+    expect(inspected(int32s(1, BYTES), timeIndex)).toEqual([expect.stringContaining('offset 1 is indexed')])
+  })
+
+  test('end with its highest timestamp', () => {
+    expect(inspected(index, int32s(0, 1001, 1))).toEqual([expect.stringContaining('but its highest timestamp is 1002')])
+  })
+})
+
+test.each([
+  [['a=1', 'b=1', 'a=2'], 2, undefined],
+  [['a=1', 'b=1', 'a=2'], 3, 'still has offset 0, which offset 2 replaces'],
+  [['a'], 1, 'the tombstone at 0 without a delete horizon'],
+])('a log with %j that is cleaned up to %i: %s', (records, endOffset, problem) => {
+  const broker = new TimedBroker({}, {}, [compactionRemoves])
+  const batches = records.map((one) => keyed(one))
+  for (const [at, bytes] of batches.entries()) assignOffsets(bytes, 0, at, 0)
+  broker.files.set(logName(orders, 0), concatenated(...batches))
+  broker.event({ type: 'LogCleaned', partition: orders, endOffset })
+  expect(broker.violations).toEqual(problem === undefined ? [] : [expect.stringContaining(problem)])
+})
