@@ -9,7 +9,7 @@ import type { TimelineEntry, Violation } from '../sim/run/verdict.ts'
 import { selectEntries } from '../sim/story/select.ts'
 import type { ShrunkFailure } from './chaos-report.ts'
 import { counted, instant, shrunkBy } from './figures.ts'
-import { noticedByClients, promiseOf } from './promises.ts'
+import { noticedByClients, statementOf } from './invariant-catalog.ts'
 
 /** The maximum length of a story. */
 export const STORY_LINES_MAX = 12
@@ -33,7 +33,7 @@ export function storyLines(shrunk: ShrunkFailure): readonly string[] {
 
 /** Describes the violated invariant, or the anomaly that clients observed. */
 export function whatIsWrong({ invariant }: Pick<Violation, 'invariant'>): string {
-  return promiseOf(invariant) ?? noticedByClients(invariant) ?? invariant
+  return statementOf(invariant) ?? noticedByClients(invariant) ?? invariant
 }
 
 /** A headline for a violation. */

@@ -8,7 +8,7 @@ import { topicSetting } from '../../src/broker/config/topic-settings.ts'
 import { configured } from '../../src/cli/configuration/configured.ts'
 import { ExitCode } from '../../src/cli/exit-codes.ts'
 import { samsaProgram } from '../../src/cli/program.ts'
-import { promiseOf } from '../../src/reporters/promises.ts'
+import { statementOf } from '../../src/reporters/invariant-catalog.ts'
 import { mutantNamed } from '../../src/sim/mutants/table.ts'
 
 interface Released {
@@ -74,7 +74,7 @@ test.for(commands)('samsa %s of %s', ([name, , was]) => {
 })
 
 test.for(releases)('exit codes, mutants, invariants and settings of $commit', ({ released }) => {
-  expect((released.invariants ?? []).filter((name) => promiseOf(name) === undefined)).toEqual([])
+  expect((released.invariants ?? []).filter((name) => statementOf(name) === undefined)).toEqual([])
   expect(ExitCode).toMatchObject(released.exitCodes)
   expect(released.mutants.filter((name) => mutantNamed(name) === undefined)).toEqual([])
   expect(released.brokerSettings.filter((name) => brokerSetting(name) === undefined)).toEqual([])

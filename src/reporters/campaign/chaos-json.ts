@@ -4,7 +4,7 @@
  */
 
 import type { BrokenSeed, ChaosReport } from '../chaos-report.ts'
-import { checkedInvariants } from '../checked.ts'
+import { checkedInvariants } from '../invariant-catalog.ts'
 import { type Cause, causesOf } from './causes.ts'
 import { gapsOf, namesIn } from './gaps.ts'
 import { neverHappened } from './tally.ts'

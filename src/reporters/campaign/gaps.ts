@@ -9,9 +9,9 @@ import { handlersOf } from '../../broker/handlers/table.ts'
 import { type NamedState, namedStates, type StateName } from '../../broker/observe/states.ts'
 import { faultKinds } from '../../sim/faults/kinds/table.ts'
 import { type SettingScope, settingCounter, settingsByScope } from '../../sim/run/changed-settings.ts'
-import { requestCounter, stateCounter } from '../../sim/run/features.ts'
+import { requestCounter, stateCounter } from '../../sim/run/counters.ts'
 import type { ChaosReport } from '../chaos-report.ts'
-import { checkedInvariants } from '../checked.ts'
+import { checkedInvariants } from '../invariant-catalog.ts'
 import { eventWords } from '../words.ts'
 
 type Counts = Pick<ChaosReport, 'struck' | 'coverage' | 'seeds'>
@@ -84,5 +84,9 @@ function events({ coverage }: Counts): readonly Subject[] {
 }
 
 function invariants(counts: Counts): readonly Subject[] {
-  return checkedInvariants(counts).map(({ name, description, runs }) => ({ name, description, isTested: runs > 0 }))
+  return checkedInvariants(counts).map(({ name, statement, runs }) => ({
+    name,
+    description: statement,
+    isTested: runs > 0,
+  }))
 }

@@ -5,7 +5,7 @@
  */
 
 import type { ChaosReport } from '../chaos-report.ts'
-import { checkedInvariants } from '../checked.ts'
+import { checkedInvariants } from '../invariant-catalog.ts'
 import { planOptions } from './causes.ts'
 import { DETERMINISM, type Finding, findingsOf } from './findings.ts'
 

@@ -8,9 +8,8 @@ import { causesOf } from '../campaign/causes.ts'
 import { gapsOf } from '../campaign/gaps.ts'
 import { differenceLines, sizeLine, summaryLine, verdictLines } from '../campaign/tally.ts'
 import type { ChaosReport, ShrunkFailure } from '../chaos-report.ts'
-import { checkedInvariants } from '../checked.ts'
 import { abridged, counted, grouped, instant } from '../figures.ts'
-import { promiseOf } from '../promises.ts'
+import { checkedInvariants, statementOf } from '../invariant-catalog.ts'
 import { reproducedClause, sentence, shrinkingClause, storyEntries, violationHeadline, whatIsWrong } from '../story.ts'
 import { timelineLines } from '../timeline.ts'
 import { eventWords, strikeWords } from '../words.ts'
@@ -109,7 +108,7 @@ function failureSection(shrunk: ShrunkFailure): string {
   return `<h2>What happened</h2>
 <p>${prose(sentence(violation.message))}</p>
 <h2>Why that is wrong</h2>
-<p>${promiseOf(violation.invariant) === undefined ? '' : 'The invariant: '}${prose(whatIsWrong(violation))} <span class="soft">(${escapeHtml(violation.invariant)})</span></p>
+<p>${statementOf(violation.invariant) === undefined ? '' : 'The invariant: '}${prose(whatIsWrong(violation))} <span class="soft">(${escapeHtml(violation.invariant)})</span></p>
 <h2>What led to it</h2>
 <ol class="story">${entries.join('\n')}</ol>
 <p>Replay it:</p>
@@ -136,13 +135,13 @@ function brokenSection(report: ChaosReport): string {
 /** The invariants that applied to at least one run. */
 function checkedSection(report: ChaosReport): string {
   const checked = checkedInvariants(report).filter(({ runs }) => runs > 0)
-  const sections = [...new Set(checked.map(({ group }) => group))].map((group) => {
+  const sections = [...new Set(checked.map(({ area }) => area))].map((area) => {
     const items = checked
-      .filter((invariant) => invariant.group === group)
-      .map(({ description, runs }) => {
-        return `<li>${prose(description)} <span class="soft">(${grouped(runs)} of ${counted(report.seeds, 'run')})</span></li>`
+      .filter((invariant) => invariant.area === area)
+      .map(({ statement, runs }) => {
+        return `<li>${prose(statement)} <span class="soft">(${grouped(runs)} of ${counted(report.seeds, 'run')})</span></li>`
       })
-    return `<section><h3>${escapeHtml(group)}</h3><ul>${items.join('')}</ul></section>`
+    return `<section><h3>${escapeHtml(area)}</h3><ul>${items.join('')}</ul></section>`
   })
   return `<h2>What was checked</h2><div class="promises">${sections.join('\n')}</div>`
 }

@@ -88,8 +88,7 @@ import { otherEpochsAreRefused } from './replicas/other-epochs-are-refused.ts'
 import { shownIsCommitted } from './replicas/shown-is-committed.ts'
 import { peersAreUnderstood } from './responses/peers-are-understood.ts'
 
-export const invariants: readonly AnyInvariant[] = [
-  // Records
+const records: readonly AnyInvariant[] = [
   acknowledgedRecordsSurvive,
   consistentRead,
   timestamps,
@@ -101,7 +100,9 @@ export const invariants: readonly AnyInvariant[] = [
   retention,
   deletionsLast,
   protocol,
-  // Disk
+]
+
+const disk: readonly AnyInvariant[] = [
   storageRefinement,
   compaction,
   lossIsNoticed,
@@ -114,7 +115,9 @@ export const invariants: readonly AnyInvariant[] = [
   segmentsRollWhenFull,
   indexesAreComplete,
   compactionRemoves,
-  // Replicas
+]
+
+const replicas: readonly AnyInvariant[] = [
   leadersAreAsCommitted,
   leadersHaveWhatIsCommitted,
   committedRecordsStay,
@@ -124,8 +127,9 @@ export const invariants: readonly AnyInvariant[] = [
   shownIsCommitted,
   otherEpochsAreRefused,
   deletionsReachEveryReplica,
+]
 
-  // The quorum and the metadata
+const metadata: readonly AnyInvariant[] = [
   logMatching,
   onlyTheLeaderAppends,
   followersCopyTheirLeader,
@@ -147,8 +151,9 @@ export const invariants: readonly AnyInvariant[] = [
   topicsAreUnique,
   uncleanStopsExclude,
   metadataConverges,
+]
 
-  // Groups
+const groups: readonly AnyInvariant[] = [
   onlyMembersAreAnsweredAsMembers,
   deadGenerationsCommitNothing,
   committedPositionsStay,
@@ -171,11 +176,11 @@ export const invariants: readonly AnyInvariant[] = [
   silentMembersAreRemoved,
   unusedOffsetsExpire,
   coordinatorsRespondInTime,
+]
 
-  // Responses
-  peersAreUnderstood,
+const responses: readonly AnyInvariant[] = [peersAreUnderstood]
 
-  // Progress
+const progress: readonly AnyInvariant[] = [
   replicasCatchUp,
   answersComeWhenTheyCan,
   recordsAreFlushed,
@@ -187,3 +192,16 @@ export const invariants: readonly AnyInvariant[] = [
   timeoutsHaveACause,
   nodesDoNotSpin,
 ]
+
+/** Reports list the invariants under these headings. */
+export const invariantsByArea: Readonly<Record<string, readonly AnyInvariant[]>> = {
+  Records: records,
+  Disk: disk,
+  Replicas: replicas,
+  Metadata: metadata,
+  'Consumer groups': groups,
+  Responses: responses,
+  Progress: progress,
+}
+
+export const invariants: readonly AnyInvariant[] = Object.values(invariantsByArea).flat()

@@ -15,8 +15,8 @@ import { canonicalPlan } from '../plan/canonical.ts'
 import type { Plan } from '../plan/plan.ts'
 import type { Program } from '../programs/program.ts'
 import { catalogWith, programsOf } from '../programs/table.ts'
+import { runCounters } from './counters.ts'
 import { Director } from './director.ts'
-import { runCounters } from './features.ts'
 import type { Onlooker } from './onlooker.ts'
 import { Run } from './run.ts'
 import type { RunResult } from './verdict.ts'
@@ -86,7 +86,7 @@ export async function simulate(planned: Plan, host: Host, given: SimulateOptions
     run.violated(isStuck ? 'liveness' : 'simulator', 'time goes on', messageOf(error))
     if (error instanceof Error && error.stack !== undefined) run.timeline?.add('verdict', error.stack)
   }
-  for (const counter of runCounters(plan, run)) run.covered(counter)
+  for (const counter of runCounters(plan, run.coverage)) run.covered(counter)
   return {
     violations: run.violations,
     hash: hash.digest,

@@ -25,7 +25,7 @@ test('a failure is told in plain words before any code name, with one command th
   const html = page(brokenReport())
   const places = [
     'Offset 7 of orders-0 is gone.',
-    'A record that was acknowledged is still there after crashes and power losses.',
+    'Acknowledged records, topics and producer ids survive crashes, and flushed ones survive power losses.',
     'S1 acknowledged records survive',
     '<pre class="command">npx samsa replay reports/chaos/x/plan.json</pre>',
   ].map((text) => html.indexOf(text))

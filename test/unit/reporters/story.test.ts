@@ -7,7 +7,7 @@ import { longTimeline, shrunkFailure } from './made-up-report.ts'
 describe('the story of a failure', () => {
   test('says the promise, what led to it in order, how far it shrank, that it came back, and how to replay it', () => {
     expect(storyLines(shrunkFailure())).toEqual([
-      'INVARIANT VIOLATED: a record that was acknowledged is still there after crashes and power losses.',
+      'INVARIANT VIOLATED: acknowledged records, topics and producer ids survive crashes, and flushed ones survive power losses.',
       '  Observed: offset 7 of orders-0 is gone (S1 acknowledged records survive)',
       'Seed 17 of the mutant marker-left-behind, shrunk to the smallest plan that fails:',
       '  0.010000 s  broker: appends offsets 7 to 7 of orders-0',
@@ -42,7 +42,7 @@ describe('the story of a failure', () => {
     const timeline = [...restarts.slice(0, 10), vote, ...restarts.slice(10)]
     const lines = storyLines(shrunkFailure({ violation, timeline }))
     expect(lines.join('\n')).toContain('node-3: leads the quorum in epoch 7')
-    expect(lines[0]).toBe('NO PROGRESS: once faults are healed, one controller becomes active and stays active.')
+    expect(lines[0]).toMatch(/^NO PROGRESS: once the faults are healed, the reachable nodes follow one leader/)
   })
 
   test('prefers the decision about the offset of the violation to later ones, and to those about other partitions', () => {
@@ -85,7 +85,7 @@ describe('the story of a failure', () => {
     expect(headline('safety')).toMatch(/^INVARIANT VIOLATED/)
     expect(headline('liveness')).toMatch(/^NO PROGRESS/)
     expect(headline('simulator')).toMatch(
-      /^SIMULATOR BUG: a record that was acknowledged is still there after crashes and power losses\./,
+      /^SIMULATOR BUG: acknowledged records, topics and producer ids survive crashes/,
     )
   })
 })

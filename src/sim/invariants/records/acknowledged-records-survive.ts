@@ -22,8 +22,7 @@ interface Promised {
 
 export const acknowledgedRecordsSurvive: Invariant<Promised> = {
   name: 'S1 acknowledged records survive',
-  statement:
-    'An acknowledgement names the offset of its records. A restart keeps them all, or after a power loss all that were flushed. Acknowledged topics and producer ids survive too.',
+  statement: 'Acknowledged records, topics and producer ids survive crashes, and flushed ones survive power losses.',
   source: 'KIP-101; KIP-631; KIP-730',
   scope: 'node',
   initial: () => ({ topics: new Set(), producerIds: new Set() }),
