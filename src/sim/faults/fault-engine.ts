@@ -80,11 +80,13 @@ export class FaultEngine {
     for (const fault of this.#triggers.onDisk(operation)) {
       const { onDisk } = kindOf(fault.strike)
       const isHere = fault.client === undefined && (this.#resolve(fault.node, fault) ?? node) === node
-      if (isHere && !this.#isAllowed(fault, node, operation.kind)) this.#fired(fault, true, node)
-      else if (isHere && onDisk !== undefined && verdict === undefined) {
+      if (!isHere || onDisk === undefined) this.#due.push({ fault, origin: node })
+      else if (!this.#isAllowed(fault, node, operation.kind)) this.#fired(fault, true, node)
+      else if (verdict !== undefined) this.#due.push({ fault, origin: node })
+      else {
         verdict = onDisk(fault.strike, this.#target(fault, node), operation)
         this.#fired(fault, false, node)
-      } else this.#due.push({ fault, origin: node })
+      }
     }
     return verdict
   }

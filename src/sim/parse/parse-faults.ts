@@ -30,7 +30,7 @@ import { faultKinds, kindOf } from '../faults/kinds/table.ts'
 /** Every field of `Kind`, so that none is forgotten here. */
 type ChecksOf<Kind> = { readonly [Field in Exclude<keyof Kind, 'on'>]-?: Check }
 
-/** Every event of a broker; its type keeps it complete. */
+/** Every trace event of a broker. The type keeps the list complete. */
 const events: Readonly<Record<BrokerEvent['type'], true>> = {
   BrokerStarting: true,
   BrokerReady: true,
@@ -134,7 +134,7 @@ const fault: Check = object({
   strike: oneKindOf('kind', Object.fromEntries(faultKinds.map(({ kind, fields }) => [kind, fields]))),
 })
 
-/** What is wrong with the faults of a plan that has these nodes; undefined if nothing is. */
+/** Returns the first problem in the faults of a plan with these nodes, or undefined. */
 export function faultsProblem(faults: unknown, nodes: readonly number[], hasServices: boolean): Problem | undefined {
   const ids = new Set<number>()
   return (

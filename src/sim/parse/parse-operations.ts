@@ -1,4 +1,4 @@
-/** Checks of a plan's topics, and of the operations that its workload does on them. */
+/** Checks of a plan's topics, and of the operations of its workload. */
 
 import { topicSettingProblem } from '../../broker/config/topic-settings.ts'
 import { topicNameProblem } from '../../broker/controller/topic-name.ts'
@@ -26,7 +26,7 @@ import { planLimits } from '../checks/limits.ts'
 const name = must("a topic's name: 1 to 249 of a-z, A-Z, 0-9, '.', '_' and '-'", isTopicName)
 const topic = object({ name, partitions: integer(1, planLimits.partitions), settings: settingsShape })
 
-/** What is wrong with the topics of a plan; undefined if nothing is. */
+/** Returns the first problem in the topics of a plan, or undefined. */
 export function topicsProblem(topics: unknown, path: JsonPath = ['topics']): Problem | undefined {
   const problem = listOf(topic, planLimits.topics)(topics, path)
   if (problem !== undefined) return problem

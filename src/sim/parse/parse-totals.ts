@@ -8,7 +8,7 @@ import type { Plan } from '../plan/plan.ts'
 /** Host names that the simulator gives to its own machines. */
 const RESERVED = /^(broker|node-\d+|operator|first-topics|final-reader|asker|(registry|mirror|processors)-judge)$/
 
-/** Returns the first problem of a plan whose parts are valid each by itself; undefined if there is none. */
+/** Returns the first problem of a plan whose parts are each valid by themselves, or undefined. */
 export function totalsProblem(plan: Plan): Problem | undefined {
   const { services = [] } = plan
   const parts = [plan, ...services]

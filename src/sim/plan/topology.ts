@@ -1,4 +1,4 @@
-/** What follows from the nodes of a plan: their names, who votes, what each is told at its start. */
+/** What follows from the nodes of a plan: their names, the voters, and each node's settings. */
 
 import type { Address } from '../../world/network.ts'
 import type { NodeRole, Plan, PlannedNode } from './plan.ts'
@@ -20,25 +20,25 @@ export const BROKER_PORT = 9092
 /** Where controllers listen for the quorum and for brokers. */
 export const CONTROLLER_PORT = 9093
 
-/** Nodes are numbered from 1 to this; machines of clients from there on. */
+/** Nodes are numbered from 1 to this. The machines of clients follow. */
 export const NODE_ID_MAX = 9
-/** Nodes of the second cluster have numbers that are so much higher. */
+/** The offset of the node ids of the second cluster. */
 export const SECOND_CLUSTER_BASE = 100
 
 /** Kafka's default of `controller.quorum.fetch.timeout.ms`. */
 const FETCH_TIMEOUT_MS = 2000
 
-/** How long a follower goes without an answer of its leader, by the settings of a plan, in milliseconds. */
+/** How long a follower of the quorum waits for a response from its leader, in milliseconds. */
 export function fetchTimeoutMs(settings: Plan['settings']): number {
   return Number(settings['controller.quorum.fetch.timeout.ms'] ?? FETCH_TIMEOUT_MS)
 }
 
-/** Whether there is more than one node: then nodes have names of their own, and talk to each other. */
+/** Whether the plan has more than one node. */
 export function isCluster({ nodes, secondCluster }: Plan): boolean {
   return nodes.length > 1 || secondCluster !== undefined
 }
 
-/** Numbers of the nodes in a role, in the plan's order. */
+/** The ids of the nodes with a role, in the plan's order. */
 export function nodesIn({ nodes }: Pick<Plan, 'nodes'>, role: NodeRole): readonly number[] {
   return nodes.filter(({ roles }) => roles.includes(role)).map(({ id }) => id)
 }
@@ -48,23 +48,23 @@ export function hostNameOf(plan: Plan, node: number): string {
   return isCluster(plan) ? `node-${node}` : 'broker'
 }
 
-/** Where clients begin to look for the cluster. */
+/** The bootstrap addresses of clients. */
 export function bootstrapOf(plan: Plan): readonly Address[] {
   return nodesIn(plan, 'broker').map((id) => ({ host: hostNameOf(plan, id), port: BROKER_PORT }))
 }
 
-/** How many of the voters are a majority. */
+/** The smallest majority of the voters. */
 export function majorityOf(plan: Plan): number {
   return (nodesIn(plan, 'controller').length >> 1) + 1
 }
 
-/** No broker refuses the short sessions of planned members, whatever settings a plan has lost to shrinking. */
+/** Brokers accept the short sessions of planned members, even if shrinking has removed the setting. */
 const memberSettings = { 'group.min.session.timeout.ms': '100' }
 
-/** Simulated brokers write little: a small reserve for full disks is enough, and costs less time. */
+/** Simulated brokers write little, so a small reserve for full disks is enough, and is faster to create. */
 const diskSettings = { 'internal.disk.reserve.bytes': '16384' }
 
-/** What a node is told at its start, by Kafka's names. A single node is told nothing of quorums: it is one. */
+/** The settings with which a node starts, by Kafka's names. A single node needs no quorum settings. */
 export function settingsOf(plan: Plan, { id, roles, rack }: PlannedNode): Readonly<Record<string, string>> {
   const hasMembers = plan.operations.some(({ member }) => member !== undefined)
   const settings = { ...diskSettings, ...(hasMembers ? memberSettings : {}), ...plan.settings }

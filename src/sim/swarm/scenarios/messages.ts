@@ -106,20 +106,23 @@ export const flappingFollower: Scenario = {
 }
 
 /**
- * One link between two nodes fails until all faults are healed, while every other link works. Later, a node restarts and
- * must rejoin a cluster whose members disagree about who is reachable.
+ * A node stays partly cut off until all faults are healed: from one other node, from the controllers, or from the brokers.
+ * Later, nodes restart and must rejoin a cluster whose members disagree about who is reachable.
  */
-export const brokenLink: Scenario = {
-  weight: ({ nodes }) => (nodes.length > 2 ? 3 : 0),
+export const partlyCutOff: Scenario = {
+  weight: ({ nodes }) => (nodes.length > 2 ? 5 : 0),
   roundMs: 20_000,
   draw: (choose, scope) => {
-    const [a, b] = choose.shuffled('nodes', scope.nodes) as readonly [number, number]
+    const [node, other] = choose.shuffled('nodes', scope.nodes) as readonly [number, number]
+    const sets = [[other], scope.controllers, scope.brokers].map((set) => set.filter((id) => id !== node))
+    const unreachable = choose.pick(
+      'from',
+      sets.filter(({ length }) => length > 0),
+    )
+    const [a, b] = choose.shuffled('sides', [[node], unreachable]) as readonly [number[], number[]]
     const direction = choose.pick('direction', ['both', 'aToB'])
     return [
-      {
-        trigger: afterMs(0),
-        strike: { kind: 'network-split', a: [a], b: [b], direction, forMs: scope.draft.lastMs + 20_000 },
-      },
+      { trigger: afterMs(0), strike: { kind: 'network-split', a, b, direction, forMs: scope.draft.lastMs + 20_000 } },
       ...choose.several('restarts', 0, 2, (each) => ({
         node: each.pick('node', scope.nodes),
         trigger: afterMs(each.between('wait', 0, 5000)),

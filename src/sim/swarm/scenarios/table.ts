@@ -12,9 +12,9 @@ import {
 import { absentMember, slowCoordinatorFailover } from './groups.ts'
 import { diskReplacement, leadershipRoundTrip, partitionMove, rollingRestart } from './maintenance.ts'
 import {
-  brokenLink,
   flappingFollower,
   messageOutlivesRestart,
+  partlyCutOff,
   requestOutlivesSender,
   responsesOutliveLeader,
   stalledClients,
@@ -52,7 +52,7 @@ export const scenarios: readonly Scenario[] = [
   requestOutlivesSender,
   responsesOutliveLeader,
   flappingFollower,
-  brokenLink,
+  partlyCutOff,
   stalledClients,
   partitionMove,
   rollingRestart,

@@ -10,7 +10,7 @@ const fault = (strike: Strike, trigger: Fault['trigger'] = { on: 'time', atMs: 5
   strike,
 })
 
-test('a fault is told as a clause, with what set it off', () => {
+test('a fault is described as a clause, with its trigger', () => {
   const sync = { on: 'disk', operation: 'sync', nth: 3, path: '.log' } as const
   expect(describeFault(fault({ kind: 'power-loss', downMs: 1 }, sync), 'node-2')).toBe(
     'the power of node-2 fails (at sync 3 of .log)',
@@ -24,7 +24,7 @@ test('a fault is told as a clause, with what set it off', () => {
   )
 })
 
-test('every fault that is ever drawn has words of its own', () => {
+test('every fault kind that is drawn has its own description', () => {
   const drawn = Array.from({ length: 60 }, (_, seed) => [
     ...generatePlan(seed, { profile: 'beyond-the-promise' }).faults,
     ...generateClusterPlan(seed, {}).faults,

@@ -7,8 +7,7 @@ import type { LossCause } from '../../../../src/sim/faults/loss-budget.ts'
 import type { Victim } from '../../../../src/sim/faults/target.ts'
 import { EventKind } from '../../../../src/sim/loop/event-kinds.ts'
 import { nobody } from '../../../../src/sim/loop/event-queue.ts'
-import type { Fault, Plan, PlanProfile, Strike, Trigger } from '../../../../src/sim/plan/plan.ts'
-import { generatePlan } from '../../../../src/sim/swarm/single-broker-plan.ts'
+import type { Fault, PlanProfile, Strike, Trigger } from '../../../../src/sim/plan/plan.ts'
 
 const ready: BrokerEvent = { type: 'BrokerReady', partitions: 0 }
 const onReady = (nth = 1): Trigger => ({ on: 'event', type: 'BrokerReady', nth })
@@ -19,9 +18,9 @@ const operation = (kind: DiskOperationKind): DiskOperation => ({ node: 1, kind, 
 const kill: Strike = { kind: 'process-kill', downMs: 70 }
 const reset: Strike = { kind: 'reset-connections' }
 
-/** An engine on machines of its own; what its victim was asked, and what it said struck at which millisecond. */
+/** An engine with its own machines. It records the calls to its victims, and which fault fired at which millisecond. */
 function newEngine(faults: readonly Fault[], profile: PlanProfile = 'default', untouchable: readonly LossCause[] = []) {
-  const plan: Plan = { ...generatePlan(1), profile, faults }
+  const plan = { profile, faults, nodes: [1, 2, 3].map((id) => ({ id, roles: ['controller'] as const })) }
   const machines = createSimulatedMachines({ seed: 1 })
   const node = machines.addNode({ id: 1, hostName: 'broker' })
   machines.addNode({ id: 2, hostName: 'broker-2' })
@@ -63,7 +62,7 @@ function newEngine(faults: readonly Fault[], profile: PlanProfile = 'default', u
   }
 }
 
-describe('when faults strike', () => {
+describe('when faults fire', () => {
   test('a late message is the n-th of its API and direction, and delays no other', () => {
     const trigger: Trigger = { on: 'request', api: 56, nth: 2 }
     const { engine, struck } = newEngine([{ id: 4, trigger, strike: { kind: 'late-message', byMs: 30 } }])
@@ -99,7 +98,7 @@ describe('when faults strike', () => {
     expect(partition.mock.calls).toEqual([[2, 1, 'both', 31_000]])
   })
 
-  test('any other strike that a message sets off hits its node after the event', () => {
+  test('any other fault that a message triggers hits its node after the event', () => {
     const trigger: Trigger = { on: 'response', api: 0, nth: 1, node: 2 }
     const { engine, asked } = newEngine([{ id: 4, trigger, strike: kill }])
     engine.arm()
@@ -116,7 +115,7 @@ describe('when faults strike', () => {
     expect([asked, struck]).toEqual([[['crash', 'process-kill', 70, 4]], ['4 at 530']])
   })
 
-  test('what an event sets off strikes after that event, not within it', () => {
+  test('a fault that an event triggers is injected after that event, not within it', () => {
     const { engine, asked, at, runOn } = newEngine([{ id: 4, trigger: onReady(), strike: kill }])
     engine.arm()
     at(5, () => {
@@ -127,7 +126,7 @@ describe('when faults strike', () => {
     expect(asked).toEqual([['crash', 'process-kill', 70, 4]])
   })
 
-  test('a sequel counts occurrences and time from when its first fault struck', () => {
+  test('a fault that follows another counts occurrences and time from when that one fired', () => {
     const { engine, struck, at, runOn } = newEngine([
       { id: 1, trigger: onReady(2), strike: reset },
       { id: 2, after: 1, trigger: onReady(1), strike: reset },
@@ -174,7 +173,7 @@ describe('when faults strike', () => {
     expect(read(1, 'a-0/0.log')).toEqual({ kind: 'error' })
   })
 
-  test('a sequel of a fault that is not in the plan counts from the start', () => {
+  test('a fault whose predecessor is not in the plan counts from the start', () => {
     const { engine, struck, at, runOn } = newEngine([{ id: 2, after: 1, trigger: onReady(), strike: reset }])
     engine.arm()
     at(10, () => engine.onEvent(1, ready))
@@ -182,13 +181,13 @@ describe('when faults strike', () => {
     expect(struck).toEqual(['2 at 10'])
   })
 
-  test('a sequel meant for the same node waits for it, and strikes it', () => {
+  test('a fault for the same node as its predecessor waits for that node, and targets it', () => {
     const onSame: Trigger = { on: 'event', type: 'BrokerReady', nth: 1, node: 'same' }
     const { engine, asked, struck, at, runOn } = newEngine([
       { id: 1, trigger: atMs(5), strike: reset, node: 2 },
       { id: 2, after: 1, trigger: onSame, strike: kill },
       { id: 3, after: 1, trigger: atMs(15), strike: kill, node: 'same' },
-      // Whom it follows is not in the plan: any node will do.
+      // Its predecessor is not in the plan, so any node counts.
       { id: 4, after: 9, trigger: onSame, strike: kill },
     ])
     engine.arm()
@@ -199,7 +198,7 @@ describe('when faults strike', () => {
     expect(asked.map((each) => (each as unknown[])[0])).toEqual(['crash', '2: crash', '2: crash'])
   })
 
-  test('nothing strikes before faults are armed, nor once they are disarmed', () => {
+  test('nothing fires before faults are armed, nor once they are disarmed', () => {
     const { engine, struck, at, runOn } = newEngine([
       { id: 1, trigger: onReady(), strike: reset },
       { id: 2, trigger: atMs(100), strike: reset },
@@ -220,12 +219,12 @@ describe('when faults strike', () => {
   })
 })
 
-describe('a fault that strikes a client', () => {
+describe('a fault that targets a client', () => {
   const pause: Strike = { kind: 'pause', forMs: 30 }
   const onJoin: Trigger = { on: 'event', type: 'RequestAnswered', nth: 1, api: 11 }
   const joined = (clientId: string): BrokerEvent => ({ type: 'RequestAnswered', api: 11, clientId, correlationId: 1 })
 
-  test('strikes the one that is named, or whose request met the trigger', () => {
+  test('hits the named client, or the one whose request triggered it', () => {
     for (const [client, trigger] of [['client', atMs(5)] as const, ['asker', onJoin] as const]) {
       const { engine, machines, struck, at, runOn } = newEngine([{ id: 1, trigger, client, strike: pause }])
       const seen: boolean[] = []
@@ -238,7 +237,7 @@ describe('a fault that strikes a client', () => {
     }
   })
 
-  test('is declined where there is none, and what follows it strikes the node where its own trigger is met', () => {
+  test('is declined if there is no such client, and the next fault targets the node of its own trigger', () => {
     const { engine, asked, struck, at, runOn } = newEngine([
       { id: 1, trigger: atMs(1), client: 'nobody', strike: pause },
       { id: 2, trigger: atMs(2), client: 'broker', strike: pause },
@@ -262,7 +261,7 @@ describe('a fault on a disk operation', () => {
     return { verdict, asked, struck: struck.length }
   }
 
-  test('ends the life before, during or after the operation, as the plan says; else after it', () => {
+  test('crashes the node before, during or after the operation, by default after it', () => {
     const during = verdictOn('append', { kind: 'power-loss', downMs: 9, when: 'during' })
     expect(during.verdict).toEqual({ kind: 'crash', when: 'during', how: 'powerLoss' })
     expect(during.asked).toEqual([['crashing', 9]])
@@ -276,6 +275,14 @@ describe('a fault on a disk operation', () => {
     expect(verdictOn('syncDirectory', failing).asked).toEqual([['sync failed']])
   })
 
+  test('can be the loss of a whole disk, which is taken from the budget only once', () => {
+    const { engine, asked, at, runOn } = newEngine([{ id: 1, trigger: on('sync'), strike: { kind: 'lost-disk' } }])
+    engine.arm()
+    at(1, () => engine.onDisk(operation('sync')))
+    runOn()
+    expect(asked).toEqual([['lose disk']])
+  })
+
   test('tears or stalls an append', () => {
     expect(verdictOn('append', { kind: 'torn-append' }).verdict).toEqual({ kind: 'torn' })
     expect(verdictOn('create', { kind: 'torn-append' }).verdict).toEqual({ kind: 'error' })
@@ -287,7 +294,7 @@ describe('a fault on a disk operation', () => {
     expect(verdictOn('sync', slow)).toEqual({ verdict: { kind: 'delay', us: 40_000 }, asked: [], struck: 1 })
   })
 
-  test('and another on the same operation both strike: one as the verdict, one after the event', () => {
+  test('and another on the same operation both fire: one as the verdict, one after the event', () => {
     const { engine, struck, at, runOn } = newEngine([
       { id: 1, trigger: on('append'), strike: { kind: 'disk-error' } },
       { id: 2, trigger: on('append'), strike: reset },
@@ -299,7 +306,7 @@ describe('a fault on a disk operation', () => {
     expect(struck).toEqual(['1 at 1', '2 at 1', '3 at 1'])
   })
 
-  test('that concerns something else lets the operation pass and strikes after the event', () => {
+  test('of another kind lets the operation pass and is injected after the event', () => {
     const { engine, asked, at, runOn } = newEngine([
       { id: 1, trigger: on('append'), strike: { kind: 'clean-restart', downMs: 5 } },
     ])
@@ -313,7 +320,7 @@ describe('a fault on a disk operation', () => {
   })
 })
 
-describe('the budget of losses', () => {
+describe('the loss budget', () => {
   const rot: Fault = { id: 1, trigger: onReady(), strike: { kind: 'rot', path: '.log', at: 3 } }
   const wipe: Fault = { id: 2, trigger: onReady(), strike: { kind: 'wiped-disk', downMs: 8 } }
   const sequel: Fault = { id: 3, after: 1, trigger: atMs(0), strike: reset }
@@ -328,13 +335,13 @@ describe('the budget of losses', () => {
     return { ...tried, bytes: [...tried.node.disk.peek('00.log')] }
   }
 
-  test('rot and a wiped disk are declined in the default profile, told as declined, and their sequels still come', () => {
+  test('rot and a wiped disk are declined in the default profile, and the faults that follow them still fire', () => {
     const { struck, asked, bytes } = struckIn('default')
     expect([struck, asked]).toEqual([['declined 1 at 1', 'declined 2 at 1', '3 at 1'], []])
     expect(bytes).toEqual(new Array(10).fill(0))
   })
 
-  test('power, and what a sync had to write, are lost only where partitions may lose it', () => {
+  test('power losses and failed syncs are allowed only if all partitions survive them', () => {
     const outage: Strike = { kind: 'power-outage', nodes: [1, 2], downMs: 5 }
     const faults: readonly Fault[] = [
       { id: 1, trigger: atMs(1), strike: { kind: 'power-loss', downMs: 5 } },
@@ -357,7 +364,7 @@ describe('the budget of losses', () => {
     expect(tried('beyond-the-promise')).toEqual(['1 at 1', '2 at 2', '3 at 5', '4 at 5', '5 at 5'])
   })
 
-  test('processes are lost only where somebody else may lead: at once, or once they fail by themselves', () => {
+  test('faults that end a process are allowed only if another replica can lead', () => {
     const strikes: readonly Strike[] = [
       ...[kill, { kind: 'failed-apply', to: 'image' } as const, reset],
       { kind: 'clean-restart', downMs: 5 },
@@ -369,7 +376,7 @@ describe('the budget of losses', () => {
     expect(struck).toEqual(['declined 1 at 1', 'declined 2 at 2', '3 at 3', '4 at 4'])
   })
 
-  test('beyond the promise they strike', () => {
+  test('rot and a wiped disk are injected in the profile beyond-the-promise', () => {
     const { struck, asked, bytes } = struckIn('beyond-the-promise')
     expect([struck, asked]).toEqual([
       ['1 at 1', '2 at 1', '3 at 1'],
@@ -381,7 +388,7 @@ describe('the budget of losses', () => {
     expect(bytes.filter((byte) => byte !== 0)).toEqual([8])
   })
 
-  test('what struck and what was declined give different hashes', () => {
+  test('an injected and a declined fault give different hashes', () => {
     expect(struckIn('default').machines.hash.digest).not.toBe(struckIn('beyond-the-promise').machines.hash.digest)
   })
 })
@@ -394,7 +401,7 @@ describe('what a fault does between two events', () => {
     return tried
   }
 
-  test('a pause makes the process stand still, and no longer than it says', () => {
+  test('a pause freezes the process for exactly its duration', () => {
     const { machines, at, runOn } = tenMsLater({ kind: 'pause', forMs: 30 })
     const seen: boolean[] = []
     for (const ms of [9, 20, 39, 41]) at(ms, () => seen.push(machines.loop.isPaused(1)))
@@ -402,7 +409,7 @@ describe('what a fault does between two events', () => {
     expect(seen).toEqual([false, true, true, false])
   })
 
-  test('a full disk takes so many bytes more, and has room again in the end', () => {
+  test('a full disk has only the given bytes free, until the fault ends', () => {
     const { node, at, runOn } = tenMsLater({ kind: 'full-disk', leftBytes: 100, forMs: 30 })
     const left: number[] = []
     at(20, () => left.push(node.disk.freeBytes))
@@ -424,7 +431,7 @@ describe('what a fault does between two events', () => {
     expect(refused).toEqual([false, true, true, false])
   })
 
-  test('a disk error that no disk operation set off counts as struck and does nothing', () => {
+  test('a disk error without a disk trigger counts as injected and does nothing', () => {
     const { asked, struck, runOn } = tenMsLater({ kind: 'disk-error' })
     runOn()
     expect([asked, struck]).toEqual([[], ['1 at 10']])

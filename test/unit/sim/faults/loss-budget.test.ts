@@ -18,14 +18,14 @@ describe('disks may be lost', () => {
     expect(budget(controllers(1)).takeDisk(1)).toBe(false)
   })
 
-  test('of brokers only where nobody counts on records, and never of the last one', () => {
+  test('of brokers only if no client relies on records, and never of the last one', () => {
     const two: readonly (readonly NodeRole[])[] = [['controller'], ['broker'], ['broker']]
     const administered = budget(two)
     expect([2, 3].map((node) => administered.takeDisk(node))).toEqual([true, false])
     expect(budget(two, true).takeDisk(2)).toBe(false)
   })
 
-  test('of a node in both roles only where neither forbids it', () => {
+  test('of a node in both roles only if neither forbids it', () => {
     const both: readonly NodeRole[] = ['controller', 'broker']
     expect(budget([both, ['controller'], ['controller']]).takeDisk(1)).toBe(false)
     expect(budget([both, both, ['controller']]).takeDisk(1)).toBe(true)

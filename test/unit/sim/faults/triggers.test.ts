@@ -21,7 +21,7 @@ function idsOf(triggers: Triggers, occurrences: readonly (BrokerEvent | DiskOper
 }
 
 describe('a trigger', () => {
-  test('counts the occurrences of its event from 1 and strikes once', () => {
+  test('counts the occurrences of its event from 1 and fires once', () => {
     const triggers = new Triggers()
     triggers.arm([fault(1, { on: 'event', type: 'SegmentRolled', nth: 2 })])
     const occurrences = [rolled('a-0'), started(0), rolled('b-0'), rolled('a-0'), rolled('a-0')]
@@ -69,14 +69,14 @@ describe('a trigger', () => {
     expect(idsOf(triggers, [rolled('a-0'), rolled('a-0')])).toEqual([[1], [2]])
   })
 
-  test('several of one occurrence are due in the order of the plan', () => {
+  test('that shares its occurrence with others is due in the order of the plan', () => {
     const triggers = new Triggers()
     const trigger: Trigger = { on: 'event', type: 'SegmentRolled', nth: 1 }
     triggers.arm([fault(5, trigger), fault(3, trigger)])
     expect(idsOf(triggers, [rolled('a-0'), rolled('a-0')])).toEqual([[5, 3], []])
   })
 
-  test('that goes by time is not set off by anything that occurs, nor any once disarmed', () => {
+  test('by time ignores all occurrences, and so does every trigger once it is disarmed', () => {
     const triggers = new Triggers()
     triggers.arm([
       fault(1, { on: 'time', atMs: 1 }),

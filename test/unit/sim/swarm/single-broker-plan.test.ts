@@ -101,7 +101,7 @@ describe('the plan of a seed', () => {
     }
   })
 
-  test('goes beyond the promise only where it is asked to', () => {
+  test('goes beyond the promise only if the profile says so', () => {
     const strikes = (profile: Plan['profile']) =>
       seeds.flatMap((seed) => generatePlan(seed, { profile }).faults.map(({ strike }) => strike.kind))
     const beyond = (kind: StrikeKind) => kind === 'rot' || kind === 'wiped-disk'
@@ -109,7 +109,7 @@ describe('the plan of a seed', () => {
     expect(strikes('beyond-the-promise').filter(beyond).length).toBeGreaterThan(50)
   })
 
-  test('has ids of its own for every item, and sequels of earlier faults only', () => {
+  test('has a unique id for every item, and faults follow only earlier faults', () => {
     for (const seed of seeds) {
       const { operations, faults } = generatePlan(seed)
       expect(new Set(operations.map(({ id }) => id)).size).toBe(operations.length)
