@@ -40,7 +40,7 @@ export function causesOf(report: Pick<ChaosReport, 'broken' | 'mutant' | 'seedOp
 }
 
 /** The command that runs one seed of the campaign again. */
-export function replayCommand(seed: number, report: Pick<ChaosReport, 'mutant' | 'seedOptions'>): string {
+function replayCommand(seed: number, report: Pick<ChaosReport, 'mutant' | 'seedOptions'>): string {
   return `npx samsa replay ${seed}${planOptions(report)}`
 }
 
