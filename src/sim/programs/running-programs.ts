@@ -94,8 +94,18 @@ export class RunningPrograms {
   }
 
   /** Runs `main` on the machine of the setup client, before the programs start. */
-  setUp(main: ProgramProcess['main']): Promise<void> {
-    return this.#launch(this.#placed[0]!.finalCheckId - 1, { name: 'first-topics', restart: 'never', main }, undefined)
+  async setUp<T>(main: (machine: Machine) => Promise<T>): Promise<T> {
+    let result: Promise<T> | undefined
+    const run = async (machine: Machine): Promise<void> => {
+      result = main(machine)
+      await result
+    }
+    await this.#launch(
+      this.#placed[0]!.finalCheckId - 1,
+      { name: 'first-topics', restart: 'never', main: run },
+      undefined,
+    )
+    return result!
   }
 
   /** Starts all processes. Resolves when `main` has returned in each that does not restart `always`. */

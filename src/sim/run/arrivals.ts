@@ -1,40 +1,40 @@
 /**
- * When messages arrive, for an onlooker: a request or a response has arrived when the last byte of the `send` that held its end
- * was delivered. What breaks with its connection never does.
+ * Reports the arrival of messages to an onlooker. A message has arrived when the `send` that held its last byte is delivered.
+ * A message on a connection that breaks never arrives.
  */
 
 import type { Flow } from '../devices/sim-network/network-faults.ts'
 import type { SeenRequest, SeenResponse } from '../facts/wire-tap.ts'
 
-/** A message, by the object as which it was announced. */
+/** A message is identified by the object that was announced. */
 export type SeenMessage = SeenRequest | SeenResponse
 
 interface OnItsWay {
   readonly message: SeenMessage
-  /** Position in its direction of the connection, just behind it. */
+  /** The position of its end in its direction of the connection. */
   readonly endByte: number
 }
 
-/** Directions of connections that are remembered; those that broke with something on its way are forgotten beyond. */
+/** The number of directions that are remembered. This bounds the memory for connections that broke with data in flight. */
 const FLOWS_MAX = 1000
 
 export class Arrivals {
   readonly #onArrived: (message: SeenMessage) => void
   /** By connection and direction, oldest first. */
   readonly #flows = new Map<number, OnItsWay[]>()
-  /** Announced within the present `send`. */
+  /** The messages that were announced during the current `send`. */
   #announced: SeenMessage[] = []
 
   constructor(onArrived: (message: SeenMessage) => void) {
     this.#onArrived = onArrived
   }
 
-  /** Its last byte is in the `send` that is told of next. */
+  /** Announces a message whose last byte is in the next call of `onSend`. */
   announce(message: SeenMessage): void {
     this.#announced.push(message)
   }
 
-  /** These parts are sent, behind what the flow has sent before. */
+  /** These parts are sent after the flow's earlier bytes. */
   onSend(flow: Flow, parts: readonly Uint8Array[]): void {
     if (this.#announced.length === 0) return
     const endByte = parts.reduce((sum, { length }) => sum + length, flow.sentBytes)

@@ -94,8 +94,9 @@ export class BrokerProcess implements Victim {
     this.#supervisor.start()
   }
 
-  /** Stops cleanly and restarts. Must be called inside an event. */
-  stop(): void {
+  /** Stops cleanly and starts again at once. Must be called inside an event. */
+  restart(): void {
+    this.#supervisor.restartDelayMs = 0
     this.#supervisor.stop()
   }
 

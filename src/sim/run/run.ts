@@ -1,5 +1,5 @@
 /**
- * One simulated run. It creates the machines, clusters, programs and faults, and connects them. `director.ts` orders the phases.
+ * One simulated run. It creates the machines, clusters, programs and faults, and connects them. `phases/director.ts` orders the phases.
  *
  * After each event, the faults that it triggered are injected first, and then the invariants are checked.
  */
@@ -157,11 +157,6 @@ export class Run implements RunContext {
     this.timeline?.add('fault', `${isDeclined ? 'declined: ' : ''}${who} stays ${how} permanently`)
   }
 
-  /** Since when nothing has been in the way of a node's broker; in the future while something still is. */
-  quietSinceUs(node: number): number {
-    return this.#byNode.get(node)!.site.disturbances.quietSinceUs(node)
-  }
-
   /** Records a violation. The run ends after the current event. */
   violated(kind: ViolationKind, invariant: string, problem: string, where: Where = {}): void {
     const { loop } = this.machines
@@ -245,7 +240,6 @@ export class Run implements RunContext {
   }
 
   #onFault(fault: Fault, isDeclined: boolean, node: number): void {
-    if (!isDeclined) this.#byNode.get(node)?.site.disturbances.struck(node, fault.strike, this.machines.loop.nowUs)
     if (!isDeclined) this.#injectedFaults.push(fault.id)
     count(this.struck, isDeclined ? `declined ${fault.strike.kind}` : fault.strike.kind)
     const name = this.#byNode.get(node)?.server.name ?? this.clientNameOf(node)

@@ -1,5 +1,6 @@
 /**
- * Runs a plan: the entry point of the simulator. A function of the plan alone; `host` only lends microtasks and breath.
+ * The entry point of the simulator. A run is a function of its plan. The host only drains microtasks and yields to the real
+ * event loop.
  */
 
 import { checkedOptions } from '../../world/checked-options.ts'
@@ -16,8 +17,8 @@ import type { Plan } from '../plan/plan.ts'
 import type { Program } from '../programs/program.ts'
 import { catalogWith, programsOf } from '../programs/table.ts'
 import { runCounters } from './counters.ts'
-import { Director } from './director.ts'
 import type { Onlooker } from './onlooker.ts'
+import { direct } from './phases/director.ts'
 import { Run } from './run.ts'
 import type { RunResult } from './verdict.ts'
 
@@ -26,9 +27,9 @@ export interface SimulateOptions {
   readonly record?: boolean
   /** Keep the hash of each event in `[from, to)`. Default: none. */
   readonly recordEvents?: { readonly from: number; readonly to: number }
-  /** Ends the run at this virtual time, whatever would have come of it. Default: when all is done. */
+  /** Ends the run at this virtual time, even if it is not finished. Default: no limit. */
   readonly untilUs?: number
-  /** Is told what happens, as it happens. Default: nobody. */
+  /** Is notified of what happens during the run. Default: none. */
   readonly onlooker?: Onlooker
   /** Programs that the plan may name, in addition to or in place of the built-in ones. Default: none. */
   readonly programs?: readonly Program[]
@@ -43,8 +44,8 @@ const fields: FieldKinds<SimulateOptions> = {
 }
 
 /**
- * One run and its verdict. Bugs of the simulator are violations of the kind `simulator`, not rejections. Rejects with a `TypeError` what is no
- * plan, no host, or an option that there is not.
+ * Runs a plan. A bug in the simulator is reported as a violation of the kind `simulator`. Rejects with a `TypeError` if the
+ * plan, the host or an option is invalid.
  */
 export async function simulate(planned: Plan, host: Host, given: SimulateOptions = {}): Promise<RunResult> {
   const options = checkedOptions(given, 'the options object of simulate', fields)
@@ -64,12 +65,10 @@ export async function simulate(planned: Plan, host: Host, given: SimulateOptions
   const { loop, hash } = run.machines
   if (options.recordEvents !== undefined) hash.recordRange(options.recordEvents.from, options.recordEvents.to)
   const { untilUs = Number.MAX_SAFE_INTEGER } = options
-  const director = new Director(run)
   let isOver = false
   loop.scheduleAt(0, EventKind.harness, nobody, () => {
     loop.mark()
-    director
-      .direct()
+    direct(run)
       .catch((error: unknown) => run.violated('simulator', 'the run comes to its end', messageOf(error)))
       .finally(() => {
         isOver = true
@@ -81,7 +80,7 @@ export async function simulate(planned: Plan, host: Host, given: SimulateOptions
     if (outcome === 'idle' && !isOver)
       run.violated('simulator', 'the run comes to its end', 'the event queue is empty, but the run is not finished')
   } catch (error) {
-    // A loop without end inside the broker is the broker's; the loop names the node.
+    // An endless loop is a bug in the node that the error names.
     const isStuck = error instanceof SimulatorStuck
     run.violated(isStuck ? 'liveness' : 'simulator', 'time goes on', messageOf(error))
     if (error instanceof Error && error.stack !== undefined) run.timeline?.add('verdict', error.stack)

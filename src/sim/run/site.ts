@@ -19,7 +19,6 @@ import type { MemberNames } from '../story/member-names.ts'
 import type { Timeline } from '../story/timeline.ts'
 import { countChangedSettings } from './changed-settings.ts'
 import { checkedCounter, stateCounter } from './counters.ts'
-import { Disturbances } from './disturbances.ts'
 import type { Moment, Onlooker } from './onlooker.ts'
 import { addMachine, Server } from './server.ts'
 import type { Violation, ViolationKind } from './verdict.ts'
@@ -45,7 +44,6 @@ export class Site {
   /** In the order of the plan. */
   readonly servers: readonly Server[]
   readonly model: ModelState
-  readonly disturbances = new Disturbances()
   readonly #run: RunContext
   readonly #onlooker: Onlooker | undefined
 
@@ -66,7 +64,6 @@ export class Site {
       const onMessage = (message: string) => timeline?.add(this.#nameOf(planned.id), { what: message, kind: 'routine' })
       return new Server({ machines, plan, planned, rules, model, onMessage })
     })
-    model.listen({ ProcessReady: ({ node }) => this.disturbances.began(node, model.nowUs) })
     model.listen(run.members.listeners)
     timeline?.follow(model)
     if (onlooker !== undefined) this.#notify(onlooker)

@@ -1,9 +1,8 @@
 /**
- * Writes transactions in the place of a coordinator, of which there is none yet: records and markers are appended where the
- * partition is led, as a broker would append them, and seen through until they are committed. Followers, readers and the log
- * cannot tell the difference.
+ * Writes transactions in place of a coordinator. It appends records and markers at the partition's leader, as a broker would, and
+ * waits until they are committed. Followers, consumers and the log cannot tell the difference.
  *
- * A marker is written again where its leader was replaced before it was committed; a log takes no harm from a second one.
+ * A marker is written again if its leader was replaced before it was committed. A duplicate marker is harmless.
  */
 
 import type { Partition } from '../../broker/replication/partition.ts'
@@ -17,12 +16,12 @@ import { EventKind } from '../loop/event-kinds.ts'
 import type { EventLoop } from '../loop/event-loop.ts'
 import { nobody } from '../loop/event-queue.ts'
 
-/** Above all ids that brokers give out, each for one transaction. */
+/** Above the ids that brokers allocate. Each transaction has its own. */
 const FIRST_PRODUCER_ID = 1_000_000
 const ACKS_ALL = -1
-const LOOK_US = 50_000
-/** How often it is looked whether a batch can be written, or is committed: for longer than a plan's faults last. */
-const LOOKS_MAX = 2000
+const POLL_US = 50_000
+/** Together, the polls for one batch last longer than the faults of a plan. */
+const POLLS_MAX = 2000
 
 interface Led {
   readonly partitions: Partitions
@@ -34,7 +33,7 @@ export class Transactions {
   readonly #brokers: () => readonly Partitions[]
   #producerId = FIRST_PRODUCER_ID
 
-  /** `brokers`: the partitions of those that serve now. */
+  /** `brokers` returns the partitions of each broker that is serving. */
   constructor(loop: EventLoop, brokers: () => readonly Partitions[]) {
     this.#loop = loop
     this.#brokers = brokers
@@ -51,10 +50,10 @@ export class Transactions {
     await this.#commit(transaction, () => encodeEndTxnMarker(marker, simCodecs.crc32c))
   }
 
-  /** Appends a batch until one is committed; false where that does not come about. */
+  /** Appends a batch until one copy is committed. Returns false if it gives up. */
   async #commit({ topic, partition: index }: PlannedTransaction, batch: () => Uint8Array): Promise<boolean> {
     let written: { readonly epoch: number; readonly endOffset: number } | undefined
-    for (let look = 0; look < LOOKS_MAX; look++) {
+    for (let polls = 0; polls < POLLS_MAX; polls++) {
       const led = this.#leaderOf(topic, index)
       if (led !== undefined) {
         const { partitions, partition } = led
@@ -65,16 +64,16 @@ export class Transactions {
           written =
             result.kind === 'appended' ? { epoch: partition.leaderEpoch, endOffset: result.endOffset } : undefined
           partitions.completeWaiting()
-          // The same batch was written before, by a leader that this one has copied.
+          // This leader has replicated the batch from an earlier one.
           if (result.kind === 'duplicate') return true
         }
       }
-      await this.#sleep(LOOK_US)
+      await this.#sleep(POLL_US)
     }
     return false
   }
 
-  /** Several may take themselves for the leader: the newest is. */
+  /** If several brokers act as the leader, the one with the highest epoch is used. */
   #leaderOf(topic: string, index: number): Led | undefined {
     let newest: Led | undefined
     for (const partitions of this.#brokers()) {

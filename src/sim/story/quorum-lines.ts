@@ -11,7 +11,7 @@ const decision = (what: string): Line => ({ what, kind: 'decision', partition })
 export const quorumLines: Narration = {
   QuorumRoleChanged: ({ role, epoch, leaderId }, { isCluster }) => {
     if (!isCluster) return undefined
-    if (role === 'leader') return decision(`is leader of the quorum in epoch ${epoch}`)
+    if (role === 'leader') return decision(`is leader in epoch ${epoch}`)
     return { what: `is ${role} in epoch ${epoch}${leaderId < 0 ? '' : `; node ${leaderId} leads`}`, partition }
   },
   VotePersisted: ({ epoch, votedFor }, { isCluster }) => {

@@ -27,12 +27,12 @@ const created = ({ history }: Awaited<ReturnType<typeof run>>) =>
   history.filter(({ f, type }) => f === 'create-topic' && type === 'ok').length
 
 describe('a cluster of three controllers', () => {
-  test('without faults breaks nothing, elects one leader, and restarts node by node', async () => {
+  test('without faults breaks nothing, elects one leader, and restarts a broker and a controller', async () => {
     const result = await run({})
     expect(result.violations).toEqual([])
     expect(created(result)).toBe(4)
-    expect(result.coverage.get('BrokerStopped')).toBe(3)
-    // Each process registers: three, and three more after the restart.
+    expect(result.coverage.get('BrokerStopped')).toBe(2)
+    // Each process registers: three, and two more after the restarts.
     expect(result.coverage.get('ControllerRegistered')).toBeGreaterThanOrEqual(3)
     expect(result.coverage.get('ControllerElected')).toBeGreaterThanOrEqual(1)
   })
@@ -108,7 +108,10 @@ describe('a cluster of three controllers', () => {
       operations: [create(1, 10)],
       settings: { 'metadata.max.idle.interval.ms': '0' },
     })
-    expect([result.violations, result.coverage.get('BrokerStopped')]).toEqual([[], 3])
+    expect([
+      result.violations,
+      ...['BrokerStopped', 'BrokerStarting'].map((type) => result.coverage.get(type)),
+    ]).toEqual([[], 2, 5])
   })
 
   test('knows that a node which goes on after a failed apply is none of its own any more', async () => {

@@ -1,18 +1,17 @@
 /**
- * Healing: a core that can make progress is freed of everything that is in its way; the rest stays broken for good.
+ * Healing removes all faults from the core, a set of nodes that can make progress. The other nodes stay broken.
  *
- * The core is every node but those whose disks are lost and those that the plan leaves broken. What the plan would leave
- * broken although no core could do without it (a majority of the controllers, brokers that hold the only replica of a
- * partition, the last broker) is healed all the same: declined, traced and hashed.
+ * The core is every node except those that have lost their disks and those that the plan leaves broken. An entry of `leftBroken`
+ * is declined if the core needs the node: for a majority of the controllers, for its records, or as the last broker.
  */
 
-import { NEVER } from '../loop/event-loop.ts'
-import type { LeftBroken } from '../plan/plan.ts'
-import { fetchTimeoutMs, isCluster, majorityOf } from '../plan/topology.ts'
-import type { Run } from './run.ts'
-import type { Server } from './server.ts'
+import { NEVER } from '../../loop/event-loop.ts'
+import type { LeftBroken } from '../../plan/plan.ts'
+import { isCluster, majorityOf } from '../../plan/topology.ts'
+import type { Run } from '../run.ts'
+import type { Server } from '../server.ts'
 
-/** Ends the safety phase; returns the core of all sites, in the plan's order. Nothing new strikes afterwards. */
+/** Ends the safety phase, after which no fault is injected. Returns the core of all sites, in the order of the plan. */
 export function healCore(run: Run): readonly Server[] {
   const { faults, machines, timeline, plan } = run
   timeline?.add('fault', `${isCluster(plan) ? 'the cluster' : 'everything'} is healed; no more faults are injected`)
@@ -47,7 +46,7 @@ function canProgress({ sites: [{ plan, servers }], reliesOnRecords }: Run, left:
   return inRole(core, 'controller') >= majorityOf(plan) && inRole(core, 'broker') >= brokersNeeded
 }
 
-/** Clients do not reach it either: what a node outside of the core says is stale for good. */
+/** Clients are cut off from the node too, because its responses would be stale forever. */
 function leave(run: Run, { node, how }: LeftBroken): void {
   const { network, loop } = run.machines
   const server = run.servers.find(({ id }) => id === node)!
@@ -59,17 +58,4 @@ function leave(run: Run, { node, how }: LeftBroken): void {
     if (how !== 'deaf') network.partition(node, id, 'aToB', NEVER)
   }
   for (const client of run.programs.machineIds) network.partition(client, node, 'both', NEVER)
-}
-
-/** How long an operation of a disk that was slowed down before the healing may still take, in microseconds. */
-export function slownessUs(run: Run, core: readonly Server[]): number {
-  return Math.max(0, ...core.map(({ id }) => run.quietSinceUs(id) - run.machines.loop.nowUs))
-}
-
-/**
- * How long what struck before the healing may still have effects, in microseconds: slow disks, and a leader that could
- * not be heard, which is given up when a fetch timeout is over, though it is heard again by then.
- */
-export function aftermathUs(run: Run, core: readonly Server[]): number {
-  return slownessUs(run, core) + 2 * fetchTimeoutMs(run.plan.settings) * 1000
 }

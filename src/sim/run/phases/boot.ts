@@ -1,0 +1,70 @@
+/** The first phase: the nodes start and the plan's topics are created, without faults. */
+
+import type { Client } from '../../../client/client.ts'
+import { nodesIn } from '../../plan/topology.ts'
+import { CheckFailed } from '../../programs/check-failed.ts'
+import type { Run } from '../run.ts'
+import type { Server } from '../server.ts'
+import { poll, SECOND_US, unanswered, within } from './deadlines.ts'
+
+/** The time for a start or a stop, including retries but without syncs. */
+const READY_US = 60 * SECOND_US
+/** More consecutive syncs than a start or a stop needs with all the logs of a plan. */
+const SYNCS_MAX = 2000
+
+/** Returns the client that created the topics, which the caller must close. A plan without brokers has none. */
+export async function boot(run: Run): Promise<Client | undefined> {
+  for (const { process } of run.servers) process.start()
+  await allReady(run, run.servers, 'after its first start')
+  if (nodesIn(run.plan, 'broker').length === 0) return undefined
+  if (run.plan.eligibleLeaders === false) await turnOffEligibleLeaders(run)
+  const client = await run.programs.setUp(async (machine) => machine.client())
+  await createTopics(run, client)
+  return client
+}
+
+/** Waits until each server is ready. `when` completes the message if one is not. */
+export async function allReady(run: Run, servers: readonly Server[], when: string): Promise<void> {
+  const waits = servers.map(({ process, name }) => {
+    const problem = () =>
+      `${name === 'broker' ? 'the broker' : name} is not ready ${when}: it is still ${process.state}`
+    return within(run.machines.loop, readyUs(run), process.whenReady(), problem)
+  })
+  await Promise.all(waits)
+}
+
+function readyUs({ servers }: Run): number {
+  const syncsUs = servers.map(({ node: { disk } }) => Math.max(disk.profile.syncMinUs, disk.profile.syncMeanUs))
+  return READY_US + SYNCS_MAX * Math.max(...syncsUs)
+}
+
+async function turnOffEligibleLeaders(run: Run): Promise<void> {
+  const { model } = run.sites[0]
+  run.operator.switchEligibleLeaders(false)
+  const isOff = await poll(run.machines.loop, readyUs(run), () => !model.metadata.tracksEligibleLeaders)
+  if (!isOff) throw unanswered('eligible leader replicas are not turned off')
+}
+
+async function createTopics(run: Run, client: Client): Promise<void> {
+  const { topics } = run.sites[0].plan
+  if (topics.length === 0) return
+  const created = client.createTopics(
+    topics.map(({ name, partitions, settings }) => ({ name, numPartitions: partitions, configs: settings })),
+  )
+  for (const outcome of await within(
+    run.machines.loop,
+    readyUs(run),
+    created,
+    () => "the plan's topics were not created",
+  )) {
+    if (outcome.kind === 'created') continue
+    if (outcome.certainty === 'definite') {
+      const message = `${outcome.message}; check the settings, network and disks of the plan`
+      throw new CheckFailed('the topics of the plan can be created', message, { kind: 'liveness' })
+    }
+    // An earlier attempt of the same call may have created it.
+    if (outcome.error !== 'TOPIC_ALREADY_EXISTS') {
+      throw unanswered(`topic ${outcome.name} could not be created: ${outcome.message}`)
+    }
+  }
+}

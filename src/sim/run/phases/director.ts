@@ -1,0 +1,132 @@
+/**
+ * The phases of a run, in order:
+ *
+ * 1. Boot: the nodes start, and the topics are created.
+ * 2. Safety: faults are injected while the programs work.
+ * 3. Liveness: the core is healed (`core.ts`). It must recover, and the programs must finish.
+ * 4. The programs run their final checks and close. The idle cluster is observed, and two of its nodes restart cleanly.
+ * 5. The histories are checked.
+ *
+ * Idle time costs events, so every wait ends as soon as its condition holds, and waits overlap where they can.
+ */
+
+import { WorkloadStuck } from '../../../workloads/workload-errors.ts'
+import { allOperations } from '../../plan/all-operations.ts'
+import type { NodeRole, Plan } from '../../plan/plan.ts'
+import { CheckFailed } from '../../programs/check-failed.ts'
+import type { Run } from '../run.ts'
+import type { Server } from '../server.ts'
+import { allReady, boot } from './boot.ts'
+import { healCore } from './core.ts'
+import { SECOND_US, sleepUntil, unanswered, within } from './deadlines.ts'
+import { checkLeaks } from './leaks.ts'
+import { Recovery } from './recovery.ts'
+
+/** The safety phase ends at most this long after the last operation was due. */
+const SAFETY_US = 20 * SECOND_US
+/** After healing, operations must finish within a producer's delivery time-out of 120 s and a margin. */
+const FINISH_US = 200 * SECOND_US
+/** `FINISH_US` covers this many records or polls of one client. Each further one may take a second. */
+const STEPS_COVERED = 200
+const FINAL_CHECK_US = 900 * SECOND_US
+/** How long the cluster is observed after the last operation, so that flushes, retention and compaction become due. */
+const REST_US = 5 * SECOND_US
+
+/** Goes through the phases and records their violations in the run. It rejects only on a bug in the simulator. */
+export async function direct(run: Run): Promise<void> {
+  try {
+    await runPhases(run)
+  } catch (error) {
+    const failure = error instanceof WorkloadStuck ? unanswered(error.message) : error
+    if (!(failure instanceof CheckFailed)) throw error
+    // A client that asks for damaged records may wait forever.
+    if (!run.isDamaged) run.failed(failure)
+  }
+  if (run.violations.length > 0) return
+  try {
+    run.programs.checkHistories()
+  } catch (error) {
+    if (!(error instanceof CheckFailed)) throw error
+    run.failed(error)
+  }
+}
+
+async function runPhases(run: Run): Promise<void> {
+  const { programs, sites } = run
+  const setupClient = await boot(run)
+  run.begin()
+  const working = programs.start()
+  await safetyPhase(run, working)
+  const healed = healCore(run)
+  const recoveries = sites.map((site) => new Recovery(run, site, healed))
+  await allReady(run, healed, 'although all faults are healed')
+  const finish = async (): Promise<void> => {
+    const restUntilUs = await finishPrograms(run, recoveries, working)
+    setupClient?.close()
+    programs.close()
+    await sleepUntil(run.machines.loop, restUntilUs)
+  }
+  await Promise.all([finish(), recoveries[0]!.observeQuorum()])
+  // The idle time must not have undone the recovery.
+  await recover(recoveries)
+  const core = healed.filter((server) => sites[0].servers.includes(server))
+  await checkLeaks(run, core)
+  await restartCleanly(run, core)
+  for (const { servers, model } of sites) {
+    for (const server of servers) if (healed.includes(server)) model.applyInspection(server.id)
+  }
+}
+
+/** Lasts until the programs have finished. If they have nothing to finish, it lasts beyond the last timed fault. */
+function safetyPhase({ plan, programs, machines: { loop } }: Run, working: Promise<unknown>): Promise<unknown> {
+  const after = (timesMs: readonly number[], marginUs: number) =>
+    sleepUntil(loop, loop.nowUs + Math.max(0, ...timesMs) * 1000 + marginUs)
+  const faultTimesMs = plan.faults.map(({ trigger }) => (trigger.on === 'time' ? trigger.atMs : 0))
+  const busy = programs.unfinished.length > 0 ? working : after(faultTimesMs, REST_US)
+  const operationTimesMs = allOperations(plan).map(({ atMs }) => atMs)
+  return Promise.race([busy, after(operationTimesMs, SAFETY_US)])
+}
+
+/** Waits for the operations and runs the final checks. Returns the time at which the rest ends. */
+async function finishPrograms(run: Run, recoveries: readonly Recovery[], working: Promise<unknown>): Promise<number> {
+  const { plan, programs, machines } = run
+  const { loop } = machines
+  const unfinished = (what: string) => () =>
+    `${what} of ${programs.unfinished.join(', ')} cannot finish although all faults are healed`
+  for (const recovery of recoveries) await recovery.disksIdle()
+  // A cluster that does not converge explains more than the operations that wait for it.
+  for (const recovery of recoveries) await recovery.converge()
+  await within(loop, FINISH_US + programs.idleMs * 1000 + extraStepsUs(plan), working, unfinished('the operations'))
+  const restUntilUs = loop.nowUs + REST_US
+  await recover(recoveries)
+  await within(loop, FINAL_CHECK_US, programs.runFinalChecks(), unfinished('the final check'))
+  return restUntilUs
+}
+
+async function recover(recoveries: readonly Recovery[]): Promise<void> {
+  for (const recovery of recoveries) {
+    await recovery.converge()
+    await recovery.catchUp()
+  }
+}
+
+function extraStepsUs({ operations }: Plan): number {
+  const steps = new Map<string, number>()
+  for (const { actor, count } of operations) steps.set(actor, (steps.get(actor) ?? 0) + count)
+  return (Math.max(STEPS_COVERED, ...steps.values()) - STEPS_COVERED) * SECOND_US
+}
+
+/** A start after a clean stop trusts the disk without recovery. The seed selects one broker and one controller. */
+async function restartCleanly(run: Run, core: readonly Server[]): Promise<void> {
+  const select = (role: NodeRole, from: readonly Server[]): Server | undefined => {
+    const candidates = from.filter(({ planned }) => planned.roles.includes(role))
+    return candidates[run.plan.seed % candidates.length]
+  }
+  const broker = select('broker', core)
+  const others = core.filter((server) => server !== broker)
+  for (const server of [broker, select('controller', others)]) {
+    if (server === undefined) continue
+    server.process.restart()
+    await allReady(run, [server], 'after a clean stop')
+  }
+}

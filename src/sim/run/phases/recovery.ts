@@ -1,0 +1,88 @@
+/**
+ * Waits for a healed cluster to recover. Each wait ends as soon as its condition holds or its time is up, and then a fact asks
+ * the invariant for its verdict. The bounds are generous, because they only separate "late" from "never".
+ */
+
+import { convergenceProblem } from '../../invariants/metadata/convergence.ts'
+import { catchUpOutcome } from '../../invariants/progress/replicas-catch-up.ts'
+import { highestEpoch, leaderProblem } from '../../invariants/quorum/quorum-has-leader.ts'
+import type { EventLoop } from '../../loop/event-loop.ts'
+import type { Run } from '../run.ts'
+import type { Server } from '../server.ts'
+import type { Site } from '../site.ts'
+import { poll, SECOND_US, sleepUntil } from './deadlines.ts'
+
+const RECOVERY_US = 60 * SECOND_US
+
+export class Recovery {
+  readonly #loop: EventLoop
+  readonly #site: Site
+  /** The ids of the site's nodes that were healed. */
+  readonly #core: readonly number[]
+  readonly #healedUs: number
+
+  constructor({ machines: { loop } }: Run, site: Site, healed: readonly Server[]) {
+    this.#loop = loop
+    this.#site = site
+    this.#core = site.servers.filter((server) => healed.includes(server)).map(({ id }) => id)
+    this.#healedUs = loop.nowUs
+  }
+
+  /** Healing does not shorten a slow disk operation that has already begun. */
+  disksIdle(): Promise<void> {
+    const { clock } = this.#site.model
+    return sleepUntil(this.#loop, Math.max(0, ...this.#core.map((id) => clock.quietSinceUs(id, ['disk']))))
+  }
+
+  /** L3 and L4: the quorum has a leader, every node has the committed metadata, and exactly the core is unfenced. */
+  async converge(): Promise<void> {
+    const { model } = this.#site
+    if (!model.isCluster) return
+    await this.#findLeader()
+    const goal = { core: this.#core, endOffset: model.metadataLog.endOffset }
+    await poll(this.#loop, RECOVERY_US, () => convergenceProblem(model, goal) === undefined)
+    model.apply({ type: 'ConvergenceDue', ...goal })
+  }
+
+  /** L1: the replicas of each partition become equal, now that nobody writes. */
+  async catchUp(): Promise<void> {
+    const { model } = this.#site
+    const brokers = this.#core.filter((id) => model.node(id).options.roles.includes('broker'))
+    await poll(this.#loop, RECOVERY_US, () => typeof catchUpOutcome(model, brokers) !== 'object')
+    model.apply({ type: 'CatchUpDue', brokers })
+  }
+
+  /** L3: the quorum keeps its leader, and a leader that stays cut off resigns. A single voter has no elections to watch. */
+  async observeQuorum(): Promise<void> {
+    const { model, servers } = this.#site
+    if (model.voters.length < 2) return
+    const voter = model.node(model.voters[0]!)
+    const fetchTimeoutUs = Number(voter.setting('controller.quorum.fetch.timeout.ms')) * 1000
+    const electionTimeoutUs = Number(voter.setting('controller.quorum.election.timeout.ms')) * 1000
+    // A time-out that began during a fault may still expire after it.
+    await sleepUntil(this.#loop, this.#quietSinceUs() + 2 * fetchTimeoutUs)
+    await this.#findLeader()
+    const fromEpoch = highestEpoch(model, this.#core)
+    // The slowest cycle of instability is a leader that resigns after 1.5 fetch time-outs. It takes two to violate L3.
+    const forUs = 3 * fetchTimeoutUs + electionTimeoutUs
+    await sleepUntil(this.#loop, this.#loop.nowUs + forUs)
+    const outside = servers.filter(({ id, process }) => !this.#core.includes(id) && !process.isGone).map(({ id }) => id)
+    model.apply({ type: 'QuorumObserved', core: this.#core, outside, fromEpoch, forUs })
+  }
+
+  async #findLeader(): Promise<void> {
+    const { model } = this.#site
+    await poll(this.#loop, RECOVERY_US, () => leaderProblem(model, this.#core) === undefined)
+    model.apply({ type: 'QuorumLeaderDue', core: this.#core })
+  }
+
+  /** The end of the last disturbance within the core. Leaving a node broken is a disturbance too. */
+  #quietSinceUs(): number {
+    const { model, servers } = this.#site
+    const ends = this.#core.flatMap((id) => [
+      model.clock.quietSinceUs(id, ['process', 'disk', 'space']),
+      ...this.#core.map((peer) => model.clock.linkQuietSinceUs(id, peer)),
+    ])
+    return Math.max(servers.length > this.#core.length ? this.#healedUs : 0, ...ends)
+  }
+}
