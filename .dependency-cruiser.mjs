@@ -32,6 +32,18 @@ export const brokerLayers = [
   ['broker'],
 ]
 
+/** Folders of `src/sim`, lowest layer first. */
+export const simLayers = [
+  ['checks', 'draws', 'loop'],
+  ['devices'],
+  ['faults', 'facts'],
+  ['plan', 'model'],
+  ['invariants', 'story', 'mutants', 'shrink'],
+  ['programs'],
+  ['swarm', 'parse'],
+  ['run'],
+]
+
 const nodeAllowed = [
   'real',
   'bench',
@@ -93,7 +105,9 @@ export default {
   forbidden: [
     ...downOnly(layers, 'src'),
     ...downOnly(brokerLayers, 'src/broker'),
+    ...downOnly(simLayers, 'src/sim'),
     ...everythingHasAPlace(layers, 'src'),
+    ...everythingHasAPlace(simLayers, 'src/sim'),
     ...everythingHasAPlace(brokerLayers, 'src/broker'),
     {
       name: 'no-node-in-the-core',
@@ -120,7 +134,8 @@ export default {
       comment:
         'A file that imports its importer, even as a type, can call back into it. Depend on an interface instead.',
       severity: 'error',
-      from: { path: '^src/', pathNot: '^src/(sim|workloads/checker)/' },
+      // The parts of the simulator's model, and of a run, refer to the whole that they belong to.
+      from: { path: '^src/', pathNot: '^src/sim/' },
       to: { circular: true },
     },
     {

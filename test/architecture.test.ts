@@ -35,11 +35,12 @@ describe('the import rules', { timeout: 120_000 }, () => {
       'broker-has-a-place-for-what-is-imported: src/broker/log/imports-an-unknown-room.ts',
       'broker-log-looks-down-only: src/broker/log/looks-up.ts',
       'no-circular-types: src/client/owner.ts',
-      'no-circular: src/sim/goes-round-again.ts',
+      'no-circular: src/sim/loop/goes-round-again.ts',
       'no-node-in-the-core: src/broker/log/reads-a-file.ts',
-      'no-orphans: src/sim/nobody-uses-it.ts',
+      'no-orphans: src/sim/loop/nobody-uses-it.ts',
       'no-packages-in-the-core: src/broker/log/uses-a-package.ts',
-      'resolvable: src/sim/leads-nowhere.ts',
+      'resolvable: src/sim/loop/leads-nowhere.ts',
+      'sim-model-looks-down-only: src/sim/model/looks-up.ts',
       'src-has-a-place-for-it: src/cellar/unknown-module.ts',
       'src-has-a-place-for-what-is-imported: src/client/imports-the-unknown.ts',
       'src-protocol-looks-down-only: src/protocol/sees-its-neighbour.ts',
@@ -48,10 +49,11 @@ describe('the import rules', { timeout: 120_000 }, () => {
   })
 
   test('are the ones that docs/architecture.md shows', async () => {
-    const { layers, brokerLayers } = await layerTables()
+    const { layers, brokerLayers, simLayers } = await layerTables()
     const { text } = read('docs/architecture.md')
     expect(text).toContain(layerPicture(layers))
     expect(text).toContain(layerPicture(brokerLayers))
+    expect(text).toContain(layerPicture(simLayers))
   })
 })
 
@@ -157,12 +159,12 @@ describe('the tidy rules', () => {
 })
 
 describe('the banned phrases', () => {
-  test('appear in no document, and in no source file outside the simulator', () => {
+  test('appear in no document, and in no source file', () => {
     const paths = [
       ...['README.md', 'README.ko.md', 'CONTRIBUTING.md', 'CHANGELOG.md', 'reports/README.md'],
       ...['docs', 'examples', 'build', 'src'].flatMap((folder) => filesIn(folder, '.md')),
       ...['examples', 'src'].flatMap((folder) => filesIn(folder, '.ts')),
-    ].filter((path) => !path.startsWith('src/sim/'))
+    ]
     expect(paths).toContain('docs/architecture.md')
     expect(paths).toContain('src/broker/broker.ts')
     expect(paths.flatMap((path) => usesPlainEnglish(read(path)).map((problem) => `${path}: ${problem}`))).toEqual([])

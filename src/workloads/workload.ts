@@ -10,8 +10,7 @@ import type { ProducerOptions } from '../client/options.ts'
 import type { Compression } from '../protocol/record-batch.ts'
 import type { World } from '../world/world.ts'
 import type { RowChange } from './changing-tables/table-rows.ts'
-import type { LostSuffix } from './checker/lost-suffix.ts'
-import type { Release } from './checker/releases.ts'
+import type { PowerLoss, Release } from './checker/releases.ts'
 import type { History } from './history/history.ts'
 import type { MemberProfile, Operation, Value } from './history/operation.ts'
 import type { RequestCopies } from './history/request-copies.ts'
@@ -126,13 +125,13 @@ export interface Workload {
    */
   readAll(session: ActorSession): Promise<void>
   /**
-   * Finds the anomalies that only this workload can recognise (order, keys, counts). As for the checker, `excuses` are
+   * Finds the anomalies that only this workload can recognise (order, keys, counts). As for the checker, `losses` are
    * the allowed power losses, `releases` everything that the cluster was allowed to give up, and `copies` the requests sent
    * on behalf of administrators.
    */
   judge(
     operations: readonly Operation[],
-    excuses: readonly LostSuffix[],
+    losses: readonly PowerLoss[],
     releases?: readonly Release[],
     copies?: RequestCopies,
   ): readonly OracleFinding[]

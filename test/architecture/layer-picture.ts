@@ -7,7 +7,7 @@ import { pathOf } from './source-tree.ts'
 export type Layers = readonly (readonly string[])[]
 
 /** The layer tables that the import rules are made from. */
-export async function layerTables(): Promise<{ readonly layers: Layers; readonly brokerLayers: Layers }> {
+export async function layerTables(): Promise<Readonly<Record<'layers' | 'brokerLayers' | 'simLayers', Layers>>> {
   return import(pathToFileURL(pathOf('.dependency-cruiser.mjs')).href)
 }
 

@@ -8,7 +8,7 @@ import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { Finding } from '../../src/workloads/checker/anomalies.ts'
 import { checkHistory } from '../../src/workloads/checker/check-history.ts'
-import type { LostSuffix } from '../../src/workloads/checker/lost-suffix.ts'
+import type { PowerLoss } from '../../src/workloads/checker/releases.ts'
 import { History, type Token } from '../../src/workloads/history/history.ts'
 import type { Key, Operation, PolledRecord, Send } from '../../src/workloads/history/operation.ts'
 
@@ -32,7 +32,7 @@ interface Client {
 class Model {
   nowUs = 0
   readonly history = new History({ concurrency: 8, nowUs: () => this.nowUs })
-  readonly excuses: LostSuffix[] = []
+  readonly excuses: PowerLoss[] = []
   readonly #logs = new Map<Key, Entry[]>(keys.map((key) => [key, []]))
   readonly #flushed = new Map<Key, number>(keys.map((key) => [key, 0]))
   readonly #late: Token<'send'>[] = []
@@ -111,7 +111,7 @@ class Model {
       let from = flushed + (choice % (log.length - flushed + 1))
       while (from > flushed && log[from]?.batch === log[from - 1]?.batch) from -= 1
       if (from === log.length) continue
-      this.excuses.push({ key, fromOffset: from, endOffset: log.length, atTimeUs: this.nowUs })
+      this.excuses.push({ reason: 'power-loss', key, fromOffset: from, endOffset: log.length, atTimeUs: this.nowUs })
       log.length = from
     }
   }

@@ -106,6 +106,11 @@ export class PartitionLog {
     return this.#access.isOpen
   }
 
+  /** Whether its files are closed, after a shutdown or a removal. */
+  get isClosed(): boolean {
+    return this.#segments.active.isClosed
+  }
+
   get segments(): readonly Segment[] {
     return this.#segments.all
   }

@@ -80,8 +80,7 @@ export class LogEffects {
   retain(limits: MetadataLimits, committedEnd: number): void {
     const { log, directory, world } = this.#options
     const haltUnlessFull = (error: unknown): void => directory.haltUnlessFull(asDiskError(error))
-    log.retain(limits, committedEnd).catch(haltUnlessFull)
-    world.promises.mark()
+    world.promises.whenSettled(log.retain(limits, committedEnd), () => undefined, haltUnlessFull)
   }
 
   /**

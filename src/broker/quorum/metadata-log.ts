@@ -129,7 +129,8 @@ export class MetadataLog implements LogView {
   }
 
   #trim(limits: MetadataLimits, committedEnd: number): void {
-    if (this.#isResetting) return
+    // The node may have shut down while the snapshots were being read.
+    if (this.#isResetting || this.#log.isClosed) return
     while (this.#snapshots.length > 1 && this.#exceeds(limits)) {
       const gone = this.#snapshots.shift()!
       this.#facts.delete(gone)

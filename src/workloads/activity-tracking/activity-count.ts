@@ -11,7 +11,7 @@
 import { mix, partsOf } from '../actor/record-content.ts'
 import { ascending } from '../checker/anomalies.ts'
 import { gatherEvidence, type KeyEvidence } from '../checker/evidence.ts'
-import type { LostSuffix } from '../checker/lost-suffix.ts'
+import type { PowerLoss } from '../checker/releases.ts'
 import type { Operation, Value } from '../history/operation.ts'
 import { acknowledgedCopy, type FinalReading, finalReadingOf, missingAtTheEnd } from '../oracles/acknowledged.ts'
 import type { OracleFinding } from '../oracles/oracle-anomalies.ts'
@@ -25,10 +25,10 @@ export function userOf(operationId: number, index: number): string {
 }
 
 /** Returns at most one finding for each user and partition, and none if the history has no final read. */
-export function miscounted(operations: readonly Operation[], excuses: readonly LostSuffix[]): readonly OracleFinding[] {
+export function miscounted(operations: readonly Operation[], losses: readonly PowerLoss[]): readonly OracleFinding[] {
   const final = finalReadingOf(operations)
   if (final === undefined) return []
-  return gatherEvidence(operations, excuses).flatMap((evidence) => countPartition(evidence, final))
+  return gatherEvidence(operations, losses).flatMap((evidence) => countPartition(evidence, final))
 }
 
 interface Tally {

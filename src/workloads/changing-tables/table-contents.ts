@@ -11,7 +11,8 @@
 
 import { ascending } from '../checker/anomalies.ts'
 import { type Attempt, gatherEvidence, type KeyEvidence } from '../checker/evidence.ts'
-import { type LostSuffix, mayBeGone } from '../checker/lost-suffix.ts'
+import { mayBeGone } from '../checker/lost-suffix.ts'
+import type { PowerLoss } from '../checker/releases.ts'
 import type { Operation, Value } from '../history/operation.ts'
 import { acknowledgedCopy, finalReadingOf } from '../oracles/acknowledged.ts'
 import type { OracleFinding } from '../oracles/oracle-anomalies.ts'
@@ -19,11 +20,11 @@ import { rowChangeOf } from './table-rows.ts'
 
 export function tableContents(
   operations: readonly Operation[],
-  excuses: readonly LostSuffix[],
+  losses: readonly PowerLoss[],
 ): readonly OracleFinding[] {
   const final = finalReadingOf(operations)
   if (final === undefined) return []
-  return gatherEvidence(operations, excuses).flatMap((evidence) => {
+  return gatherEvidence(operations, losses).flatMap((evidence) => {
     const found = lastOfRows(final.offsetsOf.get(evidence.key) ?? new Map())
     return [...changesOfRows(evidence)].flatMap(([row, attempts]) =>
       rowProblem(evidence, attempts, { row, value: found.get(row), polls: final.polls }),

@@ -17,17 +17,17 @@ import type { Finding } from './anomalies.ts'
 import { duplicates } from './duplicates.ts'
 import { gatherEvidence } from './evidence.ts'
 import { inconsistentOffsets } from './inconsistent-offsets.ts'
-import type { LostSuffix } from './lost-suffix.ts'
 import { lostTopics } from './lost-topics.ts'
 import { lostWrites } from './lost-writes.ts'
 import { pollOrder } from './poll-order.ts'
+import type { PowerLoss } from './releases.ts'
 import { sendOrder } from './send-order.ts'
 import { wrongReads } from './wrong-reads.ts'
 import { wrongTimes } from './wrong-times.ts'
 
 export interface CheckOptions {
   /** The records that power losses were allowed to remove. Default: none. */
-  readonly excuses?: readonly LostSuffix[]
+  readonly excuses?: readonly PowerLoss[]
   /**
    * For each partition, the offset below which retention may have deleted records at any time. These records need not
    * be read (`lost-write`, `unseen`, skips); all other checks still apply. Default: nothing was deleted.

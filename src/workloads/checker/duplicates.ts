@@ -11,7 +11,8 @@
 
 import { ascending, type Finding } from './anomalies.ts'
 import type { Copy, KeyEvidence } from './evidence.ts'
-import { goneBefore, type LostSuffix } from './lost-suffix.ts'
+import { goneBefore } from './lost-suffix.ts'
+import type { PowerLoss } from './releases.ts'
 
 export function duplicates(evidence: KeyEvidence): readonly Finding[] {
   const findings: Finding[] = []
@@ -36,7 +37,7 @@ export function duplicates(evidence: KeyEvidence): readonly Finding[] {
  * Whether there is an order in which each copy but the last may have been lost before the next was seen. There are few
  * copies.
  */
-function canFollowOneAnother(losses: readonly LostSuffix[], copies: readonly Copy[]): boolean {
+function canFollowOneAnother(losses: readonly PowerLoss[], copies: readonly Copy[]): boolean {
   if (copies.length <= 1) return true
   if (copies.length > losses.length + 1) return false
   return copies.some((first) => {

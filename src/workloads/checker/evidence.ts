@@ -20,7 +20,7 @@ import {
   type Value,
 } from '../history/operation.ts'
 import { followConsumers, type Start, type Step } from './consumers.ts'
-import type { LostSuffix } from './lost-suffix.ts'
+import type { PowerLoss } from './releases.ts'
 
 /** An attempt to send a value, and its outcome. It has no completion if the run ended first. */
 export interface Attempt {
@@ -74,7 +74,7 @@ export interface KeyEvidence {
   /** Offsets known to have held a record, ascending. */
   readonly offsets: readonly number[]
   /** In order of time. */
-  readonly losses: readonly LostSuffix[]
+  readonly losses: readonly PowerLoss[]
   /** Retention may have deleted the records below this offset at any time. */
   readonly deletedBelow: number
   /**
@@ -90,7 +90,7 @@ export interface KeyEvidence {
  */
 export function gatherEvidence(
   operations: readonly Operation[],
-  losses: readonly LostSuffix[],
+  losses: readonly PowerLoss[],
   deletedBelow: ReadonlyMap<Key, number> = new Map(),
   rowChangeOf: (value: Value) => RowChange | undefined = () => undefined,
 ): readonly KeyEvidence[] {
@@ -163,7 +163,7 @@ interface GrowingCopy extends Copy {
 /** Builds the evidence for one partition: first from all attempts, then from all polls, then `finish`. */
 class Gatherer implements Omit<KeyEvidence, 'offsets' | 'replaced'> {
   readonly key: Key
-  readonly losses: readonly LostSuffix[]
+  readonly losses: readonly PowerLoss[]
   readonly deletedBelow: number
   readonly attempts = new Map<Value, Attempt>()
   readonly readings: Reading[] = []
@@ -171,7 +171,7 @@ class Gatherer implements Omit<KeyEvidence, 'offsets' | 'replaced'> {
   readonly copiesAt = new Map<number, GrowingCopy[]>()
   readonly copiesOf = new Map<Value, GrowingCopy[]>()
 
-  constructor(key: Key, losses: readonly LostSuffix[], deletedBelow: number) {
+  constructor(key: Key, losses: readonly PowerLoss[], deletedBelow: number) {
     this.key = key
     this.losses = losses
     this.deletedBelow = deletedBelow

@@ -2,7 +2,7 @@
  * What a power loss removes from a single replica, and which anomalies that excuses.
  *
  * With one replica, a power loss may remove the unflushed suffix of a partition, even if it was acknowledged. The
- * history does not show which suffix; the simulator's ghost state passes it in. A *copy* (one value at one offset) may
+ * history does not show which suffix; the simulator's model passes it in. A *copy* (one value at one offset) may
  * have been *taken* by a loss if and only if
  *
  *   1. its offset is in the lost suffix `[fromOffset, endOffset)`,
@@ -21,24 +21,11 @@
  * written again and leaves one copy. The retry of a batch that survived is still recognised.
  */
 
-import type { Key } from '../history/operation.ts'
 import type { Copy, KeyEvidence } from './evidence.ts'
-
-/** The records `[fromOffset, endOffset)` of a partition were in its log before the power loss and not after it. */
-export interface LostSuffix {
-  readonly key: Key
-  /** The log end offset after the loss, which is the first lost offset. It is never below the flushed offset. */
-  readonly fromOffset: number
-  /** The log end offset before the loss. */
-  readonly endOffset: number
-  /** When the power was lost, on the clock of the history. */
-  readonly atTimeUs: number
-  /** The latest time at which a response from before the loss can have reached a client. Default: unknown. */
-  readonly answeredUntilUs?: number
-}
+import type { PowerLoss } from './releases.ts'
 
 /** Whether a loss at or before `timeUs` may have removed this copy, even if a retry wrote it again at the same offset. */
-export function takenBefore(losses: readonly LostSuffix[], copy: Copy, timeUs: number): boolean {
+export function takenBefore(losses: readonly PowerLoss[], copy: Copy, timeUs: number): boolean {
   return losses.some(
     (loss) =>
       loss.atTimeUs <= timeUs &&
@@ -48,7 +35,7 @@ export function takenBefore(losses: readonly LostSuffix[], copy: Copy, timeUs: n
 }
 
 /** Whether a loss at or before `timeUs` may have removed this copy permanently. */
-export function goneBefore(losses: readonly LostSuffix[], copy: Copy, timeUs: number): boolean {
+export function goneBefore(losses: readonly PowerLoss[], copy: Copy, timeUs: number): boolean {
   return losses.some((loss) => loss.atTimeUs <= timeUs && mayHaveRemoved(loss, copy))
 }
 
@@ -88,7 +75,7 @@ interface TurnRange {
   readonly last: number
 }
 
-function turnsOf(losses: readonly LostSuffix[], copy: Copy, lastTurn: number): readonly TurnRange[] {
+function turnsOf(losses: readonly PowerLoss[], copy: Copy, lastTurn: number): readonly TurnRange[] {
   const turnAfter = (timeUs: number) => losses.filter((loss) => loss.atTimeUs < timeUs).length
   const present = turnAfter(copy.presentFromUs)
   const seen = Math.min(losses.filter((loss) => loss.atTimeUs <= copy.seenByUs).length, lastTurn)
@@ -101,16 +88,16 @@ function turnsOf(losses: readonly LostSuffix[], copy: Copy, lastTurn: number): r
   ]
 }
 
-function mayHaveRemoved(loss: LostSuffix, copy: Copy): boolean {
+function mayHaveRemoved(loss: PowerLoss, copy: Copy): boolean {
   return covers(loss, copy.offset) && copy.presentFromUs <= loss.atTimeUs
 }
 
 /** Whether its send began before the loss and was not yet acknowledged, so that a retry may have followed. */
-function mayBeRewrittenAfter(loss: LostSuffix, { attempt }: Copy): boolean {
+function mayBeRewrittenAfter(loss: PowerLoss, { attempt }: Copy): boolean {
   if (attempt === undefined || attempt.invocation.timeUs > loss.atTimeUs) return false
   return attempt.outcome !== 'ok' || (attempt.completion?.timeUs ?? loss.atTimeUs) >= loss.atTimeUs
 }
 
-function covers(loss: LostSuffix, offset: number): boolean {
+function covers(loss: PowerLoss, offset: number): boolean {
   return loss.fromOffset <= offset && offset < loss.endOffset
 }

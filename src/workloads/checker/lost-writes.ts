@@ -19,7 +19,8 @@
 
 import { ascending, type Finding } from './anomalies.ts'
 import type { Attempt, Copy, KeyEvidence, Reading } from './evidence.ts'
-import { type LostSuffix, mayBeGone, takenBefore } from './lost-suffix.ts'
+import { mayBeGone, takenBefore } from './lost-suffix.ts'
+import type { PowerLoss } from './releases.ts'
 
 export function lostWrites(evidence: KeyEvidence, readToTheEnd: boolean): readonly Finding[] {
   const findings: Finding[] = []
@@ -82,7 +83,7 @@ function furthestPasses(evidence: KeyEvidence, readToTheEnd: boolean): readonly 
 function floorOf(
   { copy, previous, startsAt, operation }: Reading,
   floors: ReadonlyMap<Reading, number>,
-  losses: readonly LostSuffix[],
+  losses: readonly PowerLoss[],
   readToTheEnd: boolean,
 ): number {
   if (previous !== undefined) {

@@ -4,7 +4,6 @@
  */
 
 import type { Key, Value } from '../history/operation.ts'
-import type { LostSuffix } from './lost-suffix.ts'
 
 /** The records `[fromOffset, endOffset)` of a partition, and the time on the history's clock. */
 interface Released {
@@ -36,9 +35,11 @@ export interface Compaction extends Released {
   readonly missed: { readonly offset: number; readonly keptValue: Value | undefined }[]
 }
 
-/** The only replica had not flushed these records. */
-export interface PowerLoss extends Released, LostSuffix {
+/** The only replica had not flushed these records. `fromOffset` is its log end offset after the loss. */
+export interface PowerLoss extends Released {
   readonly reason: 'power-loss'
+  /** The latest time at which a response from before the loss can have reached a client. Default: unknown. */
+  readonly answeredUntilUs?: number
 }
 
 /** Only the leader had these records when it acknowledged them with acks=1, and its successor continued without them. */

@@ -19,20 +19,19 @@ import { ascending } from '../checker/anomalies.ts'
 import { followConsumers } from '../checker/consumers.ts'
 import { lastEarliestOffsets, wasServed } from '../checker/deleted-prefix.ts'
 import { gatherEvidence } from '../checker/evidence.ts'
-import type { LostSuffix } from '../checker/lost-suffix.ts'
-import type { Release } from '../checker/releases.ts'
+import type { PowerLoss, Release } from '../checker/releases.ts'
 import type { EarliestOffset, Key, Operation, OperationOf } from '../history/operation.ts'
 import { finalReadingOf, missingAtTheEnd } from '../oracles/acknowledged.ts'
 import type { OracleFinding } from '../oracles/oracle-anomalies.ts'
 
 export function wrongEarliestOffsets(
   operations: readonly Operation[],
-  excuses: readonly LostSuffix[],
+  losses: readonly PowerLoss[],
   releases: readonly Release[] = [],
 ): readonly OracleFinding[] {
   const lookUps = new LookUps(operations, releases)
   return [
-    ...missingAboveStarts(operations, excuses),
+    ...missingAboveStarts(operations, losses),
     ...deletionsThatFellShort(operations),
     ...lookUps.thatWentBack(),
     ...readBelowStarts(operations, lookUps),
@@ -57,11 +56,11 @@ function deletionsThatFellShort(operations: readonly Operation[]): OracleFinding
   })
 }
 
-function missingAboveStarts(operations: readonly Operation[], excuses: readonly LostSuffix[]): OracleFinding[] {
+function missingAboveStarts(operations: readonly Operation[], losses: readonly PowerLoss[]): OracleFinding[] {
   const final = finalReadingOf(operations)
   if (final === undefined) return []
   const starts = lastEarliestOffsets(operations)
-  return gatherEvidence(operations, excuses).flatMap((evidence) => {
+  return gatherEvidence(operations, losses).flatMap((evidence) => {
     const { key } = evidence
     const start = starts.get(key)
     if (start === undefined) return []

@@ -15,20 +15,17 @@
 
 import { partsOf } from '../actor/record-content.ts'
 import { ascending } from '../checker/anomalies.ts'
-import type { LostSuffix } from '../checker/lost-suffix.ts'
+import type { PowerLoss } from '../checker/releases.ts'
 import type { Key, Operation, OperationOf, PolledRecord } from '../history/operation.ts'
 import type { OracleFinding } from '../oracles/oracle-anomalies.ts'
 
-export function wrongLookUps(
-  operations: readonly Operation[],
-  excuses: readonly LostSuffix[],
-): readonly OracleFinding[] {
+export function wrongLookUps(operations: readonly Operation[], losses: readonly PowerLoss[]): readonly OracleFinding[] {
   const auditors = new Map<number, Auditor>()
   const findings: OracleFinding[] = []
   for (const operation of operations) {
     let auditor = auditors.get(operation.process)
     if (auditor === undefined) {
-      auditor = new Auditor(excuses)
+      auditor = new Auditor(losses)
       auditors.set(operation.process, auditor)
     }
     const finding = auditor.see(operation)
@@ -48,13 +45,13 @@ interface Reference {
 
 /** Tracks one process: reading from the beginning → `let go` → `looking up` → (first record) → nothing. */
 class Auditor {
-  readonly #excuses: readonly LostSuffix[]
+  readonly #losses: readonly PowerLoss[]
   #invokedUs = 0
   #reference: Reference | undefined
   #phase: 'reading' | 'let go' | 'looking up' = 'reading'
 
-  constructor(excuses: readonly LostSuffix[]) {
-    this.#excuses = excuses
+  constructor(losses: readonly PowerLoss[]) {
+    this.#losses = losses
   }
 
   see(operation: Operation): OracleFinding | undefined {
@@ -85,7 +82,7 @@ class Auditor {
       return undefined
     }
     this.#reference = undefined
-    const isExcused = this.#excuses.some(
+    const isExcused = this.#losses.some(
       ({ key, atTimeUs }) => key === reference.key && reference.beganUs <= atTimeUs && atTimeUs <= poll.timeUs,
     )
     return isExcused ? undefined : judge(reference, poll)

@@ -16,17 +16,15 @@
 
 import { ascending } from '../checker/anomalies.ts'
 import { type Copy, gatherEvidence, type KeyEvidence, type Reading } from '../checker/evidence.ts'
-import { type LostSuffix, takenBefore } from '../checker/lost-suffix.ts'
+import { takenBefore } from '../checker/lost-suffix.ts'
+import type { PowerLoss } from '../checker/releases.ts'
 import type { Operation } from '../history/operation.ts'
 import { acknowledgedCopy, type FinalReading, finalReadingOf, missingAtTheEnd } from '../oracles/acknowledged.ts'
 import type { OracleAnomaly, OracleFinding } from '../oracles/oracle-anomalies.ts'
 
-export function messageOrder(
-  operations: readonly Operation[],
-  excuses: readonly LostSuffix[],
-): readonly OracleFinding[] {
+export function messageOrder(operations: readonly Operation[], losses: readonly PowerLoss[]): readonly OracleFinding[] {
   const final = finalReadingOf(operations)
-  return gatherEvidence(operations, excuses).flatMap((evidence) => {
+  return gatherEvidence(operations, losses).flatMap((evidence) => {
     const findings = new Stream(evidence).findings()
     return final === undefined ? findings : [...findings, ...neverGiven(evidence, final)]
   })

@@ -4,7 +4,7 @@
  */
 
 import { ascending } from '../checker/anomalies.ts'
-import type { LostSuffix } from '../checker/lost-suffix.ts'
+import type { PowerLoss } from '../checker/releases.ts'
 import type { Operation } from '../history/operation.ts'
 import { finalLogsOf } from '../oracles/acknowledged.ts'
 import type { OracleFinding } from '../oracles/oracle-anomalies.ts'
@@ -12,13 +12,13 @@ import type { OracleFinding } from '../oracles/oracle-anomalies.ts'
 /** At most one finding per partition. */
 export function archiveDifferences(
   operations: readonly Operation[],
-  excuses: readonly LostSuffix[],
+  losses: readonly PowerLoss[],
 ): readonly OracleFinding[] {
   const archived = operations.flatMap((each) =>
     each.f === 'process' && each.type === 'ok' ? each.value.map((line) => ({ ...line, index: each.index })) : [],
   )
   return [...finalLogsOf(operations)].flatMap(([key, log]): OracleFinding[] => {
-    const lostFrom = Math.min(...excuses.filter((loss) => loss.key === key).map(({ fromOffset }) => fromOffset))
+    const lostFrom = Math.min(...losses.filter((loss) => loss.key === key).map(({ fromOffset }) => fromOffset))
     const archive = archived.filter((line) => line.key === key && line.offset < lostFrom)
     const at = archive.findIndex(({ value }, place) => value !== log[place]?.value)
     if (at < 0) return []

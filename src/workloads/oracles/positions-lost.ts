@@ -8,7 +8,7 @@
  * which partition the error was about, so a loss in any of the consumer's partitions excuses it.
  */
 
-import type { LostSuffix } from '../checker/lost-suffix.ts'
+import type { PowerLoss } from '../checker/releases.ts'
 import type { Key, Operation } from '../history/operation.ts'
 import type { OracleFinding } from './oracle-anomalies.ts'
 
@@ -17,7 +17,7 @@ export const lostPositionErrors: ReadonlySet<string> = new Set(['OFFSET_OUT_OF_R
 
 export function positionsLost(
   operations: readonly Operation[],
-  excuses: readonly LostSuffix[],
+  losses: readonly PowerLoss[],
 ): readonly OracleFinding[] {
   const assigned = new Map<number, readonly Key[]>()
   const findings: OracleFinding[] = []
@@ -26,7 +26,7 @@ export function positionsLost(
     if (operation.f === 'assign' && type !== 'invoke') assigned.set(process, operation.value)
     if (operation.f !== 'poll' || type !== 'fail' || !lostPositionErrors.has(error)) continue
     const keys = assigned.get(process) ?? []
-    if (excuses.some((loss) => keys.includes(loss.key) && loss.atTimeUs <= timeUs)) continue
+    if (losses.some((loss) => keys.includes(loss.key) && loss.atTimeUs <= timeUs)) continue
     findings.push({
       anomaly: 'position-lost',
       key: keys[0] ?? '',

@@ -10,7 +10,7 @@
  */
 
 import { ascending } from '../checker/anomalies.ts'
-import type { LostSuffix } from '../checker/lost-suffix.ts'
+import type { PowerLoss } from '../checker/releases.ts'
 import type { CommittedPosition, Key, Operation, OperationOf, PolledRecord } from '../history/operation.ts'
 import { RequestCopies } from '../history/request-copies.ts'
 import type { OracleFinding } from '../oracles/oracle-anomalies.ts'
@@ -21,7 +21,7 @@ const offsetsTopic = '__consumer_offsets'
 
 export function commitsLost(
   operations: readonly Operation[],
-  excuses: readonly LostSuffix[],
+  losses: readonly PowerLoss[],
   copies: RequestCopies = new RequestCopies(undefined),
 ): readonly OracleFinding[] {
   const commits = new GroupCommits(operations, copies)
@@ -47,7 +47,7 @@ export function commitsLost(
       assigned.delete(record.key)
       if (standing === undefined || record.offset >= standing.floor) continue
       const { commit } = standing
-      const isExcused = mayBeForgotten(commit, excuses, operation) || mayHaveEndedBefore(commit, excuses, operation)
+      const isExcused = mayBeForgotten(commit, losses, operation) || mayHaveEndedBefore(commit, losses, operation)
       if (!isExcused) findings.push(findingOf(operation, record, standing))
     }
   }
@@ -62,8 +62,8 @@ interface Member {
 }
 
 /** Whether a power loss before `later` may have removed a commit. */
-export function mayBeForgotten({ invocation }: Commit, excuses: readonly LostSuffix[], later: Operation): boolean {
-  return excuses.some(
+export function mayBeForgotten({ invocation }: Commit, losses: readonly PowerLoss[], later: Operation): boolean {
+  return losses.some(
     ({ key, atTimeUs }) => key.startsWith(offsetsTopic) && invocation.timeUs <= atTimeUs && atTimeUs <= later.timeUs,
   )
 }
@@ -74,10 +74,10 @@ export function mayBeForgotten({ invocation }: Commit, excuses: readonly LostSuf
  */
 export function mayHaveEndedBefore(
   { key, offset }: CommittedPosition,
-  excuses: readonly LostSuffix[],
+  losses: readonly PowerLoss[],
   later: Operation,
 ): boolean {
-  return excuses.some((loss) => loss.key === key && loss.fromOffset < offset && loss.atTimeUs <= later.timeUs)
+  return losses.some((loss) => loss.key === key && loss.fromOffset < offset && loss.atTimeUs <= later.timeUs)
 }
 
 function findingOf(poll: OperationOf<'poll'>, record: PolledRecord, { commit }: Standing): OracleFinding {

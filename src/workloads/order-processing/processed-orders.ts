@@ -15,7 +15,8 @@
 
 import { ascending } from '../checker/anomalies.ts'
 import { type Copy, gatherEvidence, type KeyEvidence } from '../checker/evidence.ts'
-import { type LostSuffix, mayBeGone } from '../checker/lost-suffix.ts'
+import { mayBeGone } from '../checker/lost-suffix.ts'
+import type { PowerLoss } from '../checker/releases.ts'
 import type { Key, MemberProfile, Operation, OperationOf, PolledRecord } from '../history/operation.ts'
 import { RequestCopies } from '../history/request-copies.ts'
 import { acknowledgedCopy, finalReadingOf } from '../oracles/acknowledged.ts'
@@ -25,7 +26,7 @@ import { type Commit, GroupCommits } from './group-commits.ts'
 
 export function processedWrongly(
   operations: readonly Operation[],
-  excuses: readonly LostSuffix[],
+  losses: readonly PowerLoss[],
   copies: RequestCopies = new RequestCopies(undefined),
 ): readonly OracleFinding[] {
   const groups = new Map<string, Group>()
@@ -36,11 +37,11 @@ export function processedWrongly(
     for (const key of operation.value) keys.add(key)
     groups.set(group, { name: group, commits, keys })
   }
-  const evidence = gatherEvidence(operations, excuses)
+  const evidence = gatherEvidence(operations, losses)
   return [...groups.values()].flatMap((group) =>
     group.commits === 'after'
       ? forgotten(operations, group, evidence)
-      : processedTwice(operations, group, excuses, new GroupCommits(operations, copies)),
+      : processedTwice(operations, group, losses, new GroupCommits(operations, copies)),
   )
 }
 
@@ -96,7 +97,7 @@ function forgottenFinding(group: string, key: Key, missing: readonly Copy[]): Or
 function processedTwice(
   operations: readonly Operation[],
   { name }: Group,
-  excuses: readonly LostSuffix[],
+  losses: readonly PowerLoss[],
   commits: GroupCommits,
 ): readonly OracleFinding[] {
   const known = new Map<string, Processing>()
@@ -110,7 +111,7 @@ function processedTwice(
       const before = known.get(place)
       const again = { operation, commit: commits.covering(name, key, offset, operation) }
       known.set(place, again)
-      if (isFound || before === undefined || mayRepeat(commits, record, [before, again], excuses)) continue
+      if (isFound || before === undefined || mayRepeat(commits, record, [before, again], losses)) continue
       isFound = true
       findings.push(twiceFinding(record, before.operation, operation))
     }
@@ -128,7 +129,7 @@ function mayRepeat(
   commits: GroupCommits,
   { key, offset }: PolledRecord,
   [before, again]: readonly [Processing, Processing],
-  excuses: readonly LostSuffix[],
+  losses: readonly PowerLoss[],
 ): boolean {
   if (before.commit === undefined || again.commit === undefined) return false
   // A replaced member may do its processing later than its successor.
@@ -139,8 +140,8 @@ function mayRepeat(
   return (
     commits.mayRepeat(first, second, offset) ||
     // If the group was lost along with its commits, its generations start again.
-    [first, second].some((commit) => mayBeForgotten(commit, excuses, again.operation)) ||
-    mayHaveEndedBefore(beyond, excuses, again.operation)
+    [first, second].some((commit) => mayBeForgotten(commit, losses, again.operation)) ||
+    mayHaveEndedBefore(beyond, losses, again.operation)
   )
 }
 

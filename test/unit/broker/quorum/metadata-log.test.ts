@@ -17,6 +17,7 @@ const noOp: MetadataRecordInput = { type: 'NoOpRecord', version: 0 }
 
 let machine: SimulatedMachine
 let lines: string[]
+let directory: LogDirectory
 
 beforeEach(() => {
   machine = new SimulatedMachine()
@@ -27,7 +28,7 @@ async function open(): Promise<MetadataLog> {
   const { world } = machine
   const observer = new Observer(world.trace, (_level, message) => lines.push(message))
   const options = { world, observer, rules: logRules, nodeId: 1, mayFound: true }
-  const directory = await machine.run(LogDirectory.open(options))
+  directory = await machine.run(LogDirectory.open(options))
   return machine.run(MetadataLog.open(world, observer, quorumRules, directory))
 }
 
@@ -169,6 +170,13 @@ describe('the metadata log', () => {
       const ageMaxMs = days === 7 ? -1 : days * 86_400_000
       await machine.run(log.retain({ bytesMax, ageMaxMs }, 30))
       expect([log.startOffset, log.endOffset, snapshotsThere()]).toEqual([startOffset, 30, snapshots])
+    })
+
+    it('everything once its node has shut down', async () => {
+      const log = await openWithThree()
+      await machine.run(directory.stop())
+      await machine.run(log.retain({ bytesMax: 0, ageMaxMs: -1 }, 30))
+      expect([log.startOffset, snapshotsThere()]).toEqual([0, 3])
     })
   })
 

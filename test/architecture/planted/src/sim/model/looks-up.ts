@@ -1,0 +1,4 @@
+/** Planted: the model imports the run. */
+import { run } from '../run/run.ts'
+
+export const model = run

@@ -1,0 +1,2 @@
+/** Imported from below. */
+export const run = 1
