@@ -27,7 +27,7 @@ const bannedPhrases: readonly (readonly [pattern: RegExp, advice: string])[] = [
 ]
 
 /** Names that saved plans contain, and that therefore cannot change. */
-const storedNames = /LogBegunAnew|S16 members hear what is on record/g
+const storedNames = /LogBegunAnew|S16 members hear what is on record|kafka-16952-registered-anew-with/g
 
 /** Reports each banned phrase with its line and what to write instead. */
 export const usesPlainEnglish: TidyRule = ({ text }) =>

@@ -2,7 +2,7 @@
 
 import type { Mutant } from './mutant.ts'
 
-export const anAssignmentThatIsNotOnRecord: Mutant = {
+export const assignmentSentBeforeItIsCommitted: Mutant = {
   name: 'kafka-16030-an-assignment-that-is-not-on-record',
   story:
     'Members receive their assignment before it is replicated. If the coordinator then crashes, its successor does not know the assignment and gives the partitions to other members in the same generation.',

@@ -2,7 +2,7 @@
 
 import type { Mutant } from './mutant.ts'
 
-export const registeredAnewWithEveryRequest: Mutant = {
+export const registeredAgainWithEveryRequest: Mutant = {
   name: 'kafka-16952-registered-anew-with-every-request',
   story:
     'A broker retries its registration because the response was lost, and the same process gets a new broker epoch. Requests with its previous epoch are rejected.',

@@ -2,7 +2,7 @@
 
 import type { Mutant } from './mutant.ts'
 
-export const deletionAnsweredBeforeItIsOnRecord: Mutant = {
+export const deletionAcknowledgedBeforeItIsPersisted: Mutant = {
   name: 'kip-107-deletion-answered-before-it-is-on-record',
   story:
     'DeleteRecords is acknowledged when the log start offset has moved in memory, and the checkpoint follows up to a minute later. If the broker crashes in between, the deleted records reappear.',

@@ -32,8 +32,8 @@ import { watermarkBeforeTheCut } from './kafka-14704-watermark-before-the-cut.ts
 import { leadsNobodyForEver } from './kafka-15489-leads-nobody-for-ever.ts'
 import { anUncleanStopTakenForClean } from './kafka-15586-an-unclean-stop-taken-for-clean.ts'
 import { aCommitOnOneReplica } from './kafka-16030-a-commit-on-one-replica.ts'
-import { anAssignmentThatIsNotOnRecord } from './kafka-16030-an-assignment-that-is-not-on-record.ts'
-import { registeredAnewWithEveryRequest } from './kafka-16952-registered-anew-with-every-request.ts'
+import { assignmentSentBeforeItIsCommitted } from './kafka-16030-an-assignment-that-is-not-on-record.ts'
+import { registeredAgainWithEveryRequest } from './kafka-16952-registered-anew-with-every-request.ts'
 import { appendTimeToldAndNotGiven } from './kip-32-append-time-told-and-not-given.ts'
 import { aSleeperCommits } from './kip-62-a-sleeper-commits.ts'
 import { batchOfAnOlderEpochTaken } from './kip-98-batch-of-an-older-epoch-taken.ts'
@@ -42,7 +42,7 @@ import { cutToTheHighWatermark } from './kip-101-cut-to-the-high-watermark.ts'
 import { epochsOutliveTheirRecords } from './kip-101-epochs-outlive-their-records.ts'
 import { oneOffsetTwoRecords } from './kip-101-one-offset-two-records.ts'
 import { progressOfASkippedEpoch } from './kip-101-progress-of-a-skipped-epoch.ts'
-import { deletionAnsweredBeforeItIsOnRecord } from './kip-107-deletion-answered-before-it-is-on-record.ts'
+import { deletionAcknowledgedBeforeItIsPersisted } from './kip-107-deletion-answered-before-it-is-on-record.ts'
 import { anEndWithoutItsEpoch } from './kip-279-an-end-without-its-epoch.ts'
 import { anybodyMayAskADeposedLeader } from './kip-320-anybody-may-ask-a-deposed-leader.ts'
 import { numbersUsedTwice } from './kip-360-numbers-used-twice.ts'
@@ -103,8 +103,8 @@ export const mutants: readonly Mutant[] = [
   goesOnAfterAFailedApply,
   anImageWithAHole,
   decidesAfterItWasDeposed,
-  registeredAnewWithEveryRequest,
-  deletionAnsweredBeforeItIsOnRecord,
+  registeredAgainWithEveryRequest,
+  deletionAcknowledgedBeforeItIsPersisted,
   appendTimeToldAndNotGiven,
   batchOfAnOlderEpochTaken,
   epochsOutliveTheirRecords,
@@ -131,7 +131,7 @@ export const mutants: readonly Mutant[] = [
   aReplicaMissesTheTombstone,
   swappedInNoOrder,
   aSleeperCommits,
-  anAssignmentThatIsNotOnRecord,
+  assignmentSentBeforeItIsCommitted,
   twoMembersOfOneName,
   aLeaderThatNeverSyncs,
   aCommitOnOneReplica,

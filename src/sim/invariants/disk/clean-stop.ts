@@ -19,7 +19,7 @@ export const cleanStop: Invariant<{ closingUs: number }> = {
       if (!disk.hasFile('.kafka_cleanshutdown')) return 'the broker has stopped without a clean shutdown marker'
       const [open] = disk.openFiles()
       if (open !== undefined) return `the broker has stopped, but ${open} is still open`
-      return checkEach(partitionsOn(disk), (partition) => checkTimeIndexes(disk, partition))
+      return node.hadFullDisk || checkEach(partitionsOn(disk), (partition) => checkTimeIndexes(disk, partition))
     },
   },
 }

@@ -1,7 +1,7 @@
 import type { DiskView } from '../../facts/disk-view.ts'
 import type { DiskSegment } from '../../facts/log-files.ts'
 import { checkEach, type Invariant } from '../invariant.ts'
-import { indexFile } from './derived-files.ts'
+import { indexFile, lastIndexedTimestamp } from './derived-files.ts'
 
 export const indexesAreComplete: Invariant = {
   name: 'S20 indexes are complete',
@@ -12,8 +12,7 @@ export const indexesAreComplete: Invariant = {
   on: {
     LogInspected(_, { replica, disk, segments }) {
       const { name, node } = replica
-      // A full disk makes an index sparser.
-      if (replica.log === undefined || replica.isTruncated || node.quietSinceUs(['space']) > 0) return
+      if (replica.log === undefined || replica.isTruncated || node.hadFullDisk) return
       const firstBase = disk.numbered(name, 'log', 0)[0]?.offset ?? 0
       const orphan = ['index', 'timeindex', 'txnindex', 'snapshot']
         .map((kind) => disk.numbered(name, kind, 0)[0])
@@ -52,8 +51,7 @@ function spacingProblem(
 }
 
 function endProblem(disk: DiskView, name: string, { baseOffset, batches }: DiskSegment): string | undefined {
-  const index = indexFile(disk, name, baseOffset, 'timeindex')
-  const indexedMs = index === undefined || index.byteLength < 12 ? -1 : Number(index.getBigInt64(index.byteLength - 12))
+  const indexedMs = lastIndexedTimestamp(disk, name, baseOffset)
   const highestMs = batches.reduce((highest, { header }) => Math.max(highest, header.maxTimestamp), -1)
   return indexedMs === highestMs
     ? undefined

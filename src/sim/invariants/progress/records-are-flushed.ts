@@ -9,6 +9,7 @@ export const recordsAreFlushed: Invariant<Waits> = {
   scope: 'node',
   initial: () => new Waits(),
   on: {
+    LogTruncated: (waits) => waits.clear(),
     NodeTick(waits, fact, model) {
       const node = model.node(fact.node)
       return checkEach(node.replicas.values(), (replica) => {

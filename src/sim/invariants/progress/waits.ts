@@ -8,7 +8,7 @@ import type { Model } from '../../model/model.ts'
 import type { Node } from '../../model/nodes/node.ts'
 
 export class Waits {
-  readonly #waits = new Map<string, { readonly sinceUs: number; readonly diskBusyUs: number }>()
+  readonly #waits = new Map<string, { readonly sinceUs: number; readonly diskBusyUs: number; tick: number }>()
   readonly #needs: readonly Resource[] | undefined
 
   /** `needs` lists the resources whose disturbances count. Default: the process, the disk and free space. */
@@ -16,14 +16,15 @@ export class Waits {
     this.#needs = needs
   }
 
-  /** Records whether the condition holds now, and returns for how many microseconds it has. */
+  /** Records whether the condition holds at this `NodeTick`. One that is left out at a tick does not hold. It returns for how many microseconds it has. */
   measure(model: Model, node: Node, condition: string, holds: boolean): number {
     const wait = this.#waits.get(condition)
     const diskBusyUs = model.clock.diskBusyUs(node.id)
     if (!holds) this.#waits.delete(condition)
-    else if (wait !== undefined && wait.sinceUs >= node.quietSinceUs(this.#needs)) {
+    else if (wait?.tick === node.ticks - 1 && wait.sinceUs >= node.quietSinceUs(this.#needs)) {
+      wait.tick = node.ticks
       return model.nowUs - wait.sinceUs - (diskBusyUs - wait.diskBusyUs)
-    } else this.#waits.set(condition, { sinceUs: model.nowUs, diskBusyUs })
+    } else this.#waits.set(condition, { sinceUs: model.nowUs, diskBusyUs, tick: node.ticks })
     return 0
   }
 

@@ -39,6 +39,8 @@ export class NodeState {
   readonly removed = new Map<string, ReplicaState>()
   /** Counts the processes, from 1. */
   incarnation = 0
+  /** Counts the `NodeTick` facts. */
+  ticks = 0
   /** The broker is ready and not stopping. */
   isServing = false
   /** The worst way in which a process has ended since the broker was last ready. */
@@ -71,6 +73,11 @@ export class NodeState {
   /** For messages: `node 2`, or `the broker` if there is only one. */
   get name(): string {
     return this.isInCluster ? `node ${this.id}` : 'the broker'
+  }
+
+  /** Index entries and producer snapshots that did not fit are never written later. */
+  get hadFullDisk(): boolean {
+    return this.quietSinceUs(['space']) > 0
   }
 
   get wallMs(): number {
@@ -129,6 +136,7 @@ export class NodeState {
   }
 
   applyTick(): void {
+    this.ticks++
     const overUs = this.#model.nowUs - this.slackUs
     if (this.quietSinceUs() < overUs)
       this.#earlierImages = this.#earlierImages.filter(({ untilUs }) => untilUs > overUs)
