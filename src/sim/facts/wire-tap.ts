@@ -1,10 +1,9 @@
 /**
- * Listens on the wire: every request a client sends to a broker and every response the broker sends, decoded.
+ * Decodes every request and response on the simulated network, independently of both ends.
  *
- * It stands outside both ends: what it tells is what was really said, whatever either end believes. It also is the judge
- * of the protocol itself (S24): frames parse at their version, responses answer the requests of their connection in
- * order, and acks=0 has no response. Costs one decoding more per message; keeps only requests that wait for an answer.
- * Nobody tells it that a connection is over: what is left half said on one that broke stays until the run ends.
+ * It also finds violations of the protocol (S24): a frame that does not parse at its version, a response out of order, or a
+ * response to acks=0. It keeps only the requests that wait for a response. It is not notified when a connection closes, so what is
+ * pending on a broken connection stays until the run ends.
  */
 
 import { type Api, apiByKey, apis } from '../../protocol/apis.ts'
@@ -41,14 +40,14 @@ export interface WireListener {
   /** `bytes` is its size on the wire, with the length prefix. */
   onRequest(request: SeenRequest, bytes: number): void
   onResponse(response: SeenResponse): void
-  /** What breaks the protocol; the sentence says how. */
+  /** The protocol was violated. */
   onBreach(message: string): void
 }
 
-/** No frame is longer: `socket.request.max.bytes` of Kafka, far more than any plan needs. */
+/** Kafka's default of `socket.request.max.bytes`, which is far more than any plan needs. */
 const FRAME_BYTES_MAX = 104_857_600
-/** Conversations that are kept before those at rest are looked for. */
-const CONVERSATIONS_MAX = 256
+/** The number of connections above which idle ones are forgotten. */
+const CONNECTIONS_MAX = 256
 
 const NO_BYTES = new Uint8Array(0)
 
@@ -62,13 +61,13 @@ class Frames {
     this.#onTooLong = onTooLong
   }
 
-  /** Nothing is half said. */
-  get isAtRest(): boolean {
+  /** No frame is incomplete. */
+  get isIdle(): boolean {
     return this.#rest.length === 0 && !this.#isLost
   }
 
-  /** Hears the frames (without their lengths) that the parts complete: views, good until the parts are changed. */
-  take(parts: readonly Uint8Array[], hear: (frame: Uint8Array) => void): void {
+  /** Calls `onFrame` for each frame that the parts complete, without its length. The frame is valid until the parts change. */
+  take(parts: readonly Uint8Array[], onFrame: (frame: Uint8Array) => void): void {
     if (this.#isLost) return
     const [first] = parts
     const bytes =
@@ -77,19 +76,19 @@ class Frames {
     while (at + 4 <= bytes.length) {
       const length = ((bytes[at]! << 24) | (bytes[at + 1]! << 16) | (bytes[at + 2]! << 8) | bytes[at + 3]!) >>> 0
       if (length > FRAME_BYTES_MAX) {
-        // Where the next frame begins nobody knows.
+        // The start of the next frame is unknown.
         this.#isLost = true
         this.#onTooLong(length)
       }
       if (at + 4 + length > bytes.length) break
-      hear(bytes.subarray(at + 4, at + 4 + length))
+      onFrame(bytes.subarray(at + 4, at + 4 + length))
       at += 4 + length
     }
     this.#rest = at === bytes.length || this.#isLost ? NO_BYTES : bytes.slice(at)
   }
 }
 
-interface Conversation {
+interface Connection {
   readonly requests: Frames
   readonly responses: Frames
   /** Requests that wait for a response, oldest first. */
@@ -99,45 +98,45 @@ interface Conversation {
 export class WireTap {
   readonly #listener: WireListener
   readonly #nowUs: () => number
-  readonly #conversations = new Map<number, Conversation>()
-  #conversationsMax = CONVERSATIONS_MAX
+  readonly #connections = new Map<number, Connection>()
+  #connectionsMax = CONNECTIONS_MAX
 
   constructor(listener: WireListener, nowUs: () => number) {
     this.#listener = listener
     this.#nowUs = nowUs
   }
 
-  /** What one side hands to the network in one `send`. */
+  /** Receives the bytes of one `send`. */
   onSend(flow: Flow, parts: readonly Uint8Array[]): void {
-    const conversation = this.#conversation(flow.connection)
-    // A request is kept until it is answered, so of its bytes a copy.
-    if (flow.byOpener) conversation.requests.take(parts, (frame) => this.#request(flow, conversation, frame.slice()))
-    else conversation.responses.take(parts, (frame) => this.#response(conversation, frame))
+    const connection = this.#connection(flow.connection)
+    // A request is copied, because it is kept until its response.
+    if (flow.byOpener) connection.requests.take(parts, (frame) => this.#request(flow, connection, frame.slice()))
+    else connection.responses.take(parts, (frame) => this.#response(connection, frame))
   }
 
-  #conversation(connection: number): Conversation {
-    let conversation = this.#conversations.get(connection)
-    if (conversation === undefined) {
-      conversation = { requests: this.#frames('a request'), responses: this.#frames('a response'), waiting: [] }
-      if (this.#conversations.size >= this.#conversationsMax) this.#forgetThoseAtRest()
-      this.#conversations.set(connection, conversation)
+  #connection(id: number): Connection {
+    let connection = this.#connections.get(id)
+    if (connection === undefined) {
+      connection = { requests: this.#frames('a request'), responses: this.#frames('a response'), waiting: [] }
+      if (this.#connections.size >= this.#connectionsMax) this.#forgetIdle()
+      this.#connections.set(id, connection)
     }
-    return conversation
+    return connection
   }
 
   #frames(what: string): Frames {
     return new Frames((bytes) => this.#listener.onBreach(`${what} claims to have ${bytes} bytes`))
   }
 
-  /** A conversation at rest goes on as a new one would. Those that broke in the middle are few. */
-  #forgetThoseAtRest(): void {
-    for (const [connection, { requests, responses, waiting }] of this.#conversations) {
-      if (waiting.length === 0 && requests.isAtRest && responses.isAtRest) this.#conversations.delete(connection)
+  /** An idle connection has no state, so it can continue as if it were new. */
+  #forgetIdle(): void {
+    for (const [id, { requests, responses, waiting }] of this.#connections) {
+      if (waiting.length === 0 && requests.isIdle && responses.isIdle) this.#connections.delete(id)
     }
-    this.#conversationsMax = Math.max(CONVERSATIONS_MAX, 2 * this.#conversations.size)
+    this.#connectionsMax = Math.max(CONNECTIONS_MAX, 2 * this.#connections.size)
   }
 
-  #request(flow: Flow, conversation: Conversation, frame: Uint8Array): void {
+  #request(flow: Flow, connection: Connection, frame: Uint8Array): void {
     try {
       const header = decodeRequestHeader(frame)
       const api = apiByKey(header.apiKey)
@@ -155,16 +154,16 @@ export class WireTap {
         atUs: this.#nowUs(),
       }
       const isSilent = api.key === apis.produce.key && (body as ProduceRequest).acks === 0
-      if (!isSilent) conversation.waiting.push(request)
+      if (!isSilent) connection.waiting.push(request)
       this.#listener.onRequest(request, 4 + frame.length)
     } catch (error) {
       this.#breach('a request', error)
     }
   }
 
-  #response(conversation: Conversation, frame: Uint8Array): void {
+  #response(connection: Connection, frame: Uint8Array): void {
     try {
-      const request = conversation.waiting.shift()
+      const request = connection.waiting.shift()
       const correlationId = correlationIdOf(frame)
       if (request === undefined) {
         return this.#listener.onBreach(`response ${correlationId} matches no pending request`)
@@ -183,7 +182,7 @@ export class WireTap {
 
   #body({ api, version }: SeenRequest, frame: Uint8Array): unknown {
     if (api.key !== apis.apiVersions.key) return decodeResponse(api, version, frame).body
-    // A version that the broker does not know is answered in version 0.
+    // A broker responds in version 0 to a version that it does not know.
     const isFallback = frame[4]! * 256 + frame[5]! === errorCode.UNSUPPORTED_VERSION
     return decodeResponse(apis.apiVersions, isFallback ? 0 : version, frame).body satisfies ApiVersionsResponse
   }

@@ -1,10 +1,9 @@
 /**
- * Notes the copies of requests for a change as they go over the wire: those that clients send to brokers, and those that
- * brokers pass on to controllers in envelopes (KIP-590). What it tells is for the judges of the history
- * (`workloads/request-copies.ts`).
+ * Records each copy of a change request on the wire, from a client to a broker or in an Envelope to a controller (KIP-590), for
+ * the history checker (`workloads/history/request-copies.ts`).
  *
- * A copy is over when its receiver answers, or ends its life: nothing that an earlier life was sent reaches the next. One
- * that got lost on the way, with its connection, is not known to be over before that.
+ * A copy can take effect until its receiver responds or its process ends. That also holds for one that was lost with its
+ * connection, because the loss cannot be observed.
  */
 
 import { apiByKey, apis } from '../../protocol/apis.ts'
@@ -17,6 +16,8 @@ import type { IncrementalAlterConfigsRequest } from '../../protocol/messages/44-
 import type { EnvelopeRequest } from '../../protocol/messages/58-envelope.ts'
 import { type ChangeSubject, commitSubject, type RequestCopy } from '../../workloads/history/request-copies.ts'
 import type { SeenRequest } from '../facts/wire-tap.ts'
+import type { FactBus } from './fact-bus.ts'
+import type { Model } from './model.ts'
 
 interface Noted extends ChangeSubject {
   readonly sentUs: number
@@ -24,45 +25,46 @@ interface Noted extends ChangeSubject {
   doneUs: number
 }
 
-/** Kafka's number of topics among resources. */
+/** Kafka's `ConfigResource.Type` of topics. */
 const TOPIC = 2
 const NEVER = Number.MAX_SAFE_INTEGER
 
 export class CopiesOnWire {
-  readonly #isController: (node: number) => boolean
+  readonly #model: Model
   readonly #noted: Noted[] = []
-  /** Of requests that are not over. */
+  /** The copies in the requests that can still take effect. */
   readonly #open = new Map<SeenRequest, readonly Noted[]>()
 
-  constructor(isController: (node: number) => boolean) {
-    this.#isController = isController
+  constructor(model: Model, bus: FactBus) {
+    this.#model = model
+    bus.addPart({
+      Request: ({ request }) => this.#note(request),
+      Response: ({ request }) => this.#end(request),
+      ProcessEnded: ({ node }) => {
+        for (const request of [...this.#open.keys()]) if (request.server === node) this.#end(request)
+      },
+    })
   }
 
-  /** All of them, in the order in which they were sent. */
+  /** All copies, in the order in which they were sent. */
   get copies(): readonly RequestCopy[] {
     return this.#noted
   }
 
-  onRequest(request: SeenRequest): void {
+  #note(request: SeenRequest): void {
     const { server, atUs, api } = request
-    const isPassedOn = api === apis.envelope
-    const subjects = isPassedOn ? subjectsInside(request.body as EnvelopeRequest) : subjectsOf(api.key, request.body)
+    const isForwarded = api === apis.envelope
+    const subjects = isForwarded ? subjectsInside(request.body as EnvelopeRequest) : subjectsOf(api.key, request.body)
     if (subjects.length === 0) return
-    const decides = isPassedOn ? 'once' : this.#isController(server) ? 'often' : 'never'
+    const decides = isForwarded ? 'once' : this.#model.voters.includes(server) ? 'often' : 'never'
     const noted = subjects.map((subject): Noted => ({ ...subject, sentUs: atUs, decides, doneUs: NEVER }))
     this.#noted.push(...noted)
     this.#open.set(request, noted)
   }
 
-  onResponse(request: SeenRequest, nowUs: number): void {
-    const noted = this.#open.get(request)
-    if (noted === undefined) return
+  #end(request: SeenRequest): void {
+    for (const copy of this.#open.get(request) ?? []) copy.doneUs = this.#model.nowUs
     this.#open.delete(request)
-    for (const copy of noted) copy.doneUs = nowUs
-  }
-
-  onLifeEnded(node: number, nowUs: number): void {
-    for (const request of [...this.#open.keys()]) if (request.server === node) this.onResponse(request, nowUs)
   }
 }
 

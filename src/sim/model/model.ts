@@ -110,7 +110,7 @@ export class ModelState {
     this.deletionReasons = new DeletionReasons(bus)
     this.lossWindows = new LossWindows(this, bus)
     this.isrProposals = new IsrProposals(this, bus)
-    this.requestCopies = new CopiesOnWire((node) => this.voters.includes(node))
+    this.requestCopies = new CopiesOnWire(this, bus)
     this.groups = this.#groups = new Coordinators(this, bus)
     bus.addPart(this.#wirePart())
     this.quorum = new QuorumRoles(this, bus)
@@ -248,14 +248,11 @@ export class ModelState {
       FetchResponse: split(fetched),
       ListOffsetsResponse: split(offsetsListed),
       DeleteRecordsResponse: split(recordsDeleted),
-      Request: ({ request }) => this.requestCopies.onRequest(request),
       Response: (fact) => {
         const { api, body } = fact.request
-        this.requestCopies.onResponse(fact.request, this.nowUs)
         const isOfRecords = api === apis.fetch && (body as FetchRequest).topics[0]?.topicId !== METADATA_TOPIC_ID
         if (api !== apis.produce && !isOfRecords) this.#responses.push({ ...fact, type: 'ResponseSettled' })
       },
-      ProcessEnded: ({ node }) => this.requestCopies.onLifeEnded(node, this.nowUs),
     }
   }
 

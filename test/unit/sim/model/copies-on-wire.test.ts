@@ -4,10 +4,25 @@ import { encodeRequest } from '../../../../src/protocol/headers.ts'
 import type { Encodable, Message } from '../../../../src/protocol/schema.ts'
 import type { SeenRequest } from '../../../../src/sim/facts/wire-tap.ts'
 import { CopiesOnWire } from '../../../../src/sim/model/copies-on-wire.ts'
+import { FactBus } from '../../../../src/sim/model/fact-bus.ts'
+import type { Fact } from '../../../../src/sim/model/facts.ts'
+import type { Model } from '../../../../src/sim/model/model.ts'
 
 const CLIENT = 10
 /** Nodes 1 and 2 are controllers, node 2 is a broker too; nodes 2 to 4 are brokers. */
-const noting = () => new CopiesOnWire((node) => node <= 2)
+function noting() {
+  const [bus, model] = [new FactBus(), { voters: [1, 2], nowUs: 0 }]
+  const emit = (fact: object, nowUs = 0): void => {
+    model.nowUs = nowUs
+    bus.emit(fact as Fact)
+  }
+  return {
+    copies: new CopiesOnWire(model as unknown as Model, bus).copies,
+    onRequest: (request: SeenRequest) => emit({ type: 'Request', request }),
+    onResponse: (request: SeenRequest, nowUs: number) => emit({ type: 'Response', request }, nowUs),
+    onProcessEnded: (node: number, nowUs: number) => emit({ type: 'ProcessEnded', node }, nowUs),
+  }
+}
 
 function seen(api: Api, server: number, body: unknown, atUs = 5): SeenRequest {
   return {
@@ -65,11 +80,11 @@ describe('copies of requests for a change', () => {
     ])
   })
 
-  test('are over when the life ends that had them, and no other life’s are', () => {
+  test('end with the process that received them', () => {
     const wire = noting()
     wire.onRequest(seen(apis.createTopics, 3, creation('a')))
     wire.onRequest(seen(apis.createTopics, 4, creation('b')))
-    wire.onLifeEnded(3, 9)
+    wire.onProcessEnded(3, 9)
     wire.onRequest(seen(apis.createTopics, 3, creation('c'), 10))
     expect(wire.copies.map(({ topic, doneUs }) => [topic, doneUs === Number.MAX_SAFE_INTEGER])).toEqual([
       ['a', false],
