@@ -3,6 +3,7 @@
 import { activityTracking } from './activity-tracking/activity-tracking.ts'
 import { changingTables } from './changing-tables/changing-tables.ts'
 import { expiringEvents } from './expiring-events/expiring-events.ts'
+import { groupMembership } from './group-membership/group-membership.ts'
 import { messaging } from './messaging/messaging.ts'
 import { metricsAndLogs } from './metrics-and-logs/metrics-and-logs.ts'
 import { orderProcessing } from './order-processing/order-processing.ts'
@@ -15,6 +16,7 @@ export const workloads: readonly Workload[] = [
   activityTracking,
   messaging,
   orderProcessing,
+  groupMembership,
   expiringEvents,
   topicAdministration,
   changingTables,

@@ -91,6 +91,9 @@ interface CallState {
 export function groupIdsOf(request: GroupRequest): readonly string[] {
   switch (request.api) {
     case 'OffsetFetch':
+      // Version 1 reports the error of the group only with its partitions.
+      if (request.version === 1 && !request.body.topics?.some(({ partitionIndexes }) => partitionIndexes.length > 0))
+        return []
       return request.version < 8 ? [request.body.groupId] : request.body.groups.map(({ groupId }) => groupId)
     case 'DeleteGroups':
       return request.body.groupsNames

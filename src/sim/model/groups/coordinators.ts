@@ -131,7 +131,7 @@ export class Coordinators {
         applyRecords(term.group(id), records, records.reduce(withRecord, term.group(id).stored), endOffset)
       }
       for (const group of batch.header.isControl ? term.groups.values() : []) {
-        if (!group.stored.offsets.some(({ producerId }) => producerId === batch.header.producerId)) continue
+        if (!group.stored.producers?.includes(batch.header.producerId)) continue
         applyRecords(group, [], withMarker(group.stored, batch), endOffset)
       }
     }

@@ -52,6 +52,8 @@ export interface StoredGroup {
   readonly consumer?: ConsumerGroup | undefined
   /** One for each partition, and those of open transactions. */
   readonly offsets: readonly StoredOffset[]
+  /** The producers with an open transaction. They keep the group in existence, even if their offsets were deleted. */
+  readonly producers?: readonly number[]
 }
 
 export interface LoggedRecord {
@@ -84,7 +86,12 @@ export function withRecord(group: StoredGroup, { record, ...place }: LoggedRecor
     (one) =>
       one.topic !== topic || one.partition !== partition || (value !== null && one.producerId !== place.producerId),
   )
-  return { ...group, offsets: value === null ? others : [...others, { topic, partition, value, ...place }] }
+  const producers = place.producerId < 0 ? {} : { producers: [...(group.producers ?? []), place.producerId] }
+  return {
+    ...group,
+    ...producers,
+    offsets: value === null ? others : [...others, { topic, partition, value, ...place }],
+  }
 }
 
 /** Ends a transaction. Of two offsets for a partition, the later record wins (KAFKA-5247). */
@@ -97,7 +104,12 @@ export function withMarker(group: StoredGroup, { header, bytes }: Batch): Stored
   })
   const isReplaced = (one: StoredOffset): boolean =>
     ended.some((other) => other.producerId < 0 && isSamePartition(one, other) && other.recordOffset > one.recordOffset)
-  return { ...group, offsets: ended.filter((one) => one.producerId >= 0 || !isReplaced(one)) }
+  const producers = group.producers?.filter((id) => id !== header.producerId) ?? []
+  return { ...group, producers, offsets: ended.filter((one) => one.producerId >= 0 || !isReplaced(one)) }
+}
+
+export function hasOffsets({ offsets, producers = [] }: StoredGroup): boolean {
+  return offsets.length + producers.length > 0
 }
 
 export function isSamePartition(one: Pick<StoredOffset, 'topic' | 'partition'>, other: typeof one): boolean {

@@ -12,6 +12,7 @@ import type { Catalog, Catalogs } from './catalog.ts'
 import type { ClassicGroup } from './classic/classic-group.ts'
 import { type Deadline, mayHaveExpired, mustHaveExpired } from './deadline.ts'
 import type { StoredGroup } from './stored-group.ts'
+import { hasOffsets } from './stored-group.ts'
 
 /** A coordinator retries the removal of a member after this time, if it could not write it. */
 const WRITE_RETRY_US = 1_000_000
@@ -46,7 +47,7 @@ export class GroupState {
   }
 
   get exists(): boolean {
-    return this.classic !== undefined || this.stored.consumer !== undefined || this.stored.offsets.length > 0
+    return this.classic !== undefined || this.stored.consumer !== undefined || hasOffsets(this.stored)
   }
 
   get hasMembers(): boolean {

@@ -7,6 +7,7 @@ import { ClassicGroup } from './classic/classic-group.ts'
 import { membersOf, subscribedTopics, usesClassicProtocol } from './consumer-group.ts'
 import { start, startAfterJoin } from './consumer-requests.ts'
 import type { ConsumerGroup, LoggedRecord, StoredGroup } from './stored-group.ts'
+import { hasOffsets } from './stored-group.ts'
 import { type GroupState, groupSettingOf, type Term } from './term.ts'
 
 export function applyRecords(
@@ -17,7 +18,7 @@ export function applyRecords(
 ): void {
   group.versions.push({ endOffset, stored })
   const isDeleted = records.some(({ record }) => isGroupRecord(record.type) && record.value === null)
-  if (stored.offsets.length > 0) group.mayLinger = true
+  if (hasOffsets(stored)) group.mayLinger = true
   else if (isDeleted) group.mayLinger = false
 }
 

@@ -7,7 +7,7 @@ import { heartbeatMsOf } from '../../../workloads/actor/group-worker.ts'
 import type { MemberProfile } from '../../../workloads/history/operation.ts'
 import type { Chooser } from '../../draws/chooser.ts'
 import { type Draft, membersOf, replicationFactorOf, type Settings } from '../draft.ts'
-import { always } from './values.ts'
+import { always, sometimes } from './values.ts'
 
 export function drawGroupSettings(choose: Chooser, draft: Draft): Settings {
   const profiles = membersOf(draft).map(({ profile }) => profile)
@@ -23,6 +23,36 @@ export function drawGroupSettings(choose: Chooser, draft: Draft): Settings {
       'offsets.topic.segment.bytes': [1000, 4096, 1_048_576],
       'offsets.commit.timeout.ms': [500, 5000],
       'log.cleaner.backoff.ms': [20, 100, 15_000],
+      'internal.group.regex.interval.ms': [0, 500, 2000],
+    }),
+    ...sometimes(choose, 2, {
+      'internal.coordinator.load.bytes': [1, 300, 2000],
+      'internal.coordinator.slice.records': [1, 5, 50],
+      'internal.group.small.members': [0, 2],
+      'internal.offsets.unreplicated.changes': [1, 4],
+    }),
+    ...(draft.workload.writesRecords ? {} : drawLimits(choose)),
+  }
+}
+
+/** Settings that refuse members or delete offsets. Members that must process every record could not work with them. */
+function drawLimits(choose: Chooser): Settings {
+  return {
+    ...always(choose, {
+      'group.consumer.min.session.timeout.ms': [100],
+      'group.consumer.min.heartbeat.interval.ms': [10],
+      'group.max.session.timeout.ms': [3200],
+      'offsets.retention.check.interval.ms': [200, 1000],
+      'internal.offsets.retention.ms': [500, 2000, 5000, -1],
+      'offsets.retention.minutes': [1],
+    }),
+    ...sometimes(choose, 4, {
+      'group.max.size': [1, 2, 3],
+      'group.consumer.max.size': [2, 3],
+      'group.consumer.assignors': ['range,uniform', 'range', 'uniform'],
+      'offset.metadata.max.bytes': [8],
+      'internal.group.pending.members': [1],
+      'internal.group.new.member.timeout.ms': [300, 1200],
     }),
   }
 }

@@ -2,7 +2,7 @@ import { errorCode } from '../../../../protocol/errors.ts'
 import type { FactOf } from '../../../model/facts.ts'
 import type { Call } from '../../../model/groups/call.ts'
 import { expiryMsOf, isOfDeletedTopic } from '../../../model/groups/retention.ts'
-import { isSamePartition, type StoredOffset } from '../../../model/groups/stored-group.ts'
+import { hasOffsets, isSamePartition, type StoredOffset } from '../../../model/groups/stored-group.ts'
 import { isGroupRecord } from '../../../model/groups/writes.ts'
 import type { Invariant } from '../../invariant.ts'
 import { differenceOf, inGroup, nameOf } from '../messages.ts'
@@ -71,5 +71,5 @@ function mayDeleteGroup({ group, call, after }: FactOf<'GroupWritten'>): boolean
   if (group.hasMembers) return false
   // A classic member replaces an empty consumer group, and its offsets stay.
   if (call?.api === 'DeleteGroups' || (call?.api === 'JoinGroup' && call.body.memberId === '')) return true
-  return after.offsets.length === 0 && (group.classic?.pendingIds.size ?? 0) === 0
+  return !hasOffsets(after) && (group.classic?.pendingIds.size ?? 0) === 0
 }

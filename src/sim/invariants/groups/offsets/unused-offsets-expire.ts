@@ -1,4 +1,5 @@
 import { expiryMsOf, isOfDeletedTopic } from '../../../model/groups/retention.ts'
+import { hasOffsets } from '../../../model/groups/stored-group.ts'
 import { checkEach, type Invariant } from '../../invariant.ts'
 import { inGroup } from '../messages.ts'
 
@@ -16,7 +17,7 @@ export const unusedOffsetsExpire: Invariant<WeakMap<object, number>> = {
       const { term, group } = fact
       const { offsets } = group.stored
       const isUnused =
-        group.exists && !group.hasMembers && offsets.length === 0 && (group.classic?.pendingIds.size ?? 0) === 0
+        group.exists && !group.hasMembers && !hasOffsets(group.stored) && (group.classic?.pendingIds.size ?? 0) === 0
       if (isUnused) {
         const isLate = term.hasCheckedRetentionSince(Math.max(group.usedUs, group.changedUs))
         return inGroup(

@@ -1,0 +1,181 @@
+/** What administrators do to groups, their offsets and their topics, at any version of each API. */
+
+import { apis } from '../../protocol/apis.ts'
+import { encodeGroupRecord } from '../../protocol/group-records/table.ts'
+import { encodeBatch } from '../../protocol/record-batch-encode.ts'
+import type { ActorSession, PlannedOperation } from '../workload.ts'
+import { Channel } from './channel.ts'
+import { commit, fetchOffsets, outsider, somePartitions } from './offset-requests.ts'
+
+/** The groups that operations name by their `partition`. The last never has members. */
+export const groupIds = ['billing', 'shipping', 'audit'] as const
+
+const OFFSETS_TOPIC = '__consumer_offsets'
+/** Kafka's `ConfigResource.Type`, and its operations. */
+const resources = { topic: 2, group: 32 }
+const configOperations = { set: 0, delete: 1 }
+
+interface Order extends PlannedOperation {
+  readonly groupId: string
+  readonly channel: Channel
+  readonly session: ActorSession
+}
+
+const actions = {
+  'describe-groups': async ({ channel, groupId }) => {
+    const ids = channel.pick([groupId], [...groupIds, 'unknown', ''])
+    await channel.ask(groupId, apis.describeGroups, channel.versionOf(apis.describeGroups), { groups: ids })
+    await channel.ask(groupId, apis.consumerGroupDescribe, channel.pick(0, 1), {
+      groupIds: ids,
+      includeAuthorizedOperations: false,
+    })
+  },
+  'list-groups': ({ channel, groupId }) => {
+    const version = channel.pick(5, channel.versionOf(apis.listGroups))
+    const statesFilter =
+      version < 4 ? [] : channel.pick([], [], ['stable', ' EMPTY'], ['Reconciling', 'Assigning', 'PreparingRebalance'])
+    const typesFilter = version < 5 ? [] : channel.pick([], [], ['Consumer'], ['classic'])
+    return channel.ask(groupId, apis.listGroups, version, { statesFilter, typesFilter })
+  },
+  'commit-as-outsider': ({ channel, groupId }) =>
+    commit(channel, outsider(groupId), channel.versionOf(apis.offsetCommit)),
+  'fetch-as-outsider': ({ channel, groupId }) =>
+    fetchOffsets(
+      channel,
+      outsider(groupId),
+      channel.versionOf(apis.offsetFetch),
+      channel.pick<readonly string[]>([], groupIds),
+    ),
+  'delete-offsets': ({ channel, groupId }) => {
+    const topics = somePartitions(channel).map(({ name, partitionIndexes }) => ({
+      name,
+      partitions: partitionIndexes.map((partitionIndex) => ({ partitionIndex })),
+    }))
+    return channel.ask(groupId, apis.offsetDelete, 0, { groupId, topics })
+  },
+  'delete-group': ({ channel, groupId }) =>
+    channel.ask(groupId, apis.deleteGroups, channel.versionOf(apis.deleteGroups), {
+      groupsNames: channel.pick([groupId], [...groupIds]),
+    }),
+  'remove-members': removeMembers,
+  'configure-group': ({ channel, groupId }) => {
+    const [name, value] = channel.pick(
+      ['consumer.session.timeout.ms', channel.pick('500', '1200', null)],
+      ['consumer.heartbeat.interval.ms', channel.pick('80', '250', null)],
+    )
+    return configure(channel, { resourceType: resources.group, resourceName: groupId }, name!, value!)
+  },
+  /** Limits the batches of `__consumer_offsets` to `count` bytes, or lifts the limit if that is 0. */
+  'limit-batches': ({ channel, count }) =>
+    configure(
+      channel,
+      { resourceType: resources.topic, resourceName: OFFSETS_TOPIC },
+      'max.message.bytes',
+      count === 0 ? null : String(count),
+    ),
+  'create-topic': ({ session, topic, count }) => session.client.createTopics([{ name: topic, numPartitions: count }]),
+  'delete-topic': ({ session, topic }) => session.client.deleteTopics([topic]),
+  /** Adds `count` partitions. */
+  'grow-topic': ({ session, channel, topic, count }) =>
+    session.client.createPartitions(
+      topic,
+      count + (channel.topics.find(({ name }) => name === topic)?.partitions ?? 0),
+    ),
+  'import-offsets': importOffsets,
+} satisfies Record<string, (order: Order) => Promise<unknown>>
+
+export const administratorOperationKinds = Object.keys(actions)
+
+export class Administrator {
+  readonly #session: ActorSession
+  readonly #channel: Channel
+
+  constructor(session: ActorSession) {
+    this.#session = session
+    this.#channel = new Channel(session)
+  }
+
+  async perform(operation: PlannedOperation): Promise<void> {
+    const channel = this.#channel
+    // Its topics are often out of date, so that it also names some that are gone.
+    if (channel.topics.length === 0 || channel.below(3) === 0) await channel.refreshTopics()
+    const groupId = groupIds[operation.partition % groupIds.length]!
+    await actions[operation.kind as keyof typeof actions]({ ...operation, groupId, channel, session: this.#session })
+  }
+
+  close(): void {
+    this.#channel.close()
+  }
+}
+
+/** Removes some members, naming static ones by their instance id alone. */
+async function removeMembers({ channel, groupId }: Order): Promise<void> {
+  const classic = await channel.ask(groupId, apis.describeGroups, 5, { groups: [groupId] })
+  const consumer = await channel.ask(groupId, apis.consumerGroupDescribe, 1, {
+    groupIds: [groupId],
+    includeAuthorizedOperations: false,
+  })
+  const all = [
+    ...(classic?.groups[0]?.members ?? []),
+    ...(consumer?.groups[0]?.members ?? []).map(({ memberId, instanceId }) => ({
+      memberId,
+      groupInstanceId: instanceId,
+    })),
+  ]
+  const isAll = channel.below(3) === 0
+  const members = all
+    .filter(() => isAll || channel.below(2) === 0)
+    .map(({ memberId, groupInstanceId }) => ({ memberId: groupInstanceId === null ? memberId : '', groupInstanceId }))
+  await channel.ask(groupId, apis.leaveGroup, channel.pick(3, 4, 5), { groupId, members })
+}
+
+function configure(
+  channel: Channel,
+  resource: { resourceType: number; resourceName: string },
+  name: string,
+  value: string | null,
+): Promise<unknown> {
+  const configs = [{ name, value, configOperation: value === null ? configOperations.delete : configOperations.set }]
+  return channel.askBroker(apis.incrementalAlterConfigs, 1, {
+    resources: [{ ...resource, configs }],
+    validateOnly: false,
+  })
+}
+
+/**
+ * Puts records into `__consumer_offsets` as Apache Kafka leaves them there: an offset in a transaction, and a record that this
+ * version cannot decode. The next coordinator loads them. They belong to the group without members.
+ */
+async function importOffsets({ session: { transactions, world }, channel, topic, count }: Order): Promise<void> {
+  const known = channel.topics.find(({ name }) => name === topic)
+  const partitions = channel.topics.find(({ name }) => name === OFFSETS_TOPIC)?.partitions
+  if (transactions === undefined || known === undefined || partitions === undefined) return
+  const [group, timestamp] = [groupIds[2], world.clock.wallMs()]
+  const value = {
+    version: 4,
+    offset: channel.below(100_000),
+    leaderEpoch: -1,
+    metadata: '',
+    commitTimestamp: timestamp,
+    topicId: known.topicId,
+  }
+  const record = (partition: number) => ({
+    timestamp,
+    ...encodeGroupRecord({ type: 'OffsetCommit', key: { group, topic, partition }, value }),
+  })
+  const records = [record(0), { ...record(1000), value: Uint8Array.of(0, 4, 1) }]
+  const hash = [...group].reduce((sum, letter) => (sum * 31 + letter.charCodeAt(0)) | 0, 0)
+  await transactions({
+    ...{
+      topic: OFFSETS_TOPIC,
+      partition: Math.abs(hash) % partitions,
+      type: channel.pick('COMMIT', 'COMMIT', 'ABORT'),
+      openMs: count,
+    },
+    batch: (producerId) =>
+      encodeBatch(
+        { baseOffset: 0, producerId, producerEpoch: 0, baseSequence: 0, isTransactional: true, records },
+        world.codecs.crc32c,
+      ),
+  })
+}
