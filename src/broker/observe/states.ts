@@ -59,6 +59,7 @@ export const namedStates = {
 
   // The quorum, the controller and membership
 
+  'persisting-vote': { area: 'quorum', description: 'A node is making a new epoch, leader or vote durable.' },
   'epoch-uncommitted': { area: 'quorum', description: 'A new quorum leader has not committed a record of its epoch.' },
   'truncating-metadata': { area: 'quorum', description: 'A follower is truncating its metadata log.' },
   'fetching-snapshot': { area: 'quorum', description: "A follower is downloading its leader's snapshot." },

@@ -32,23 +32,28 @@ export interface SnapshotDownloadOptions {
   readonly onEnd: (outcome: 'whole' | 'given-up' | DiskError | SnapshotError) => void
 }
 
-/** Starts a download. */
-export function downloadSnapshot(options: SnapshotDownloadOptions): void {
+/** Starts a download. Returns a function that ends it at once if it is waiting for a piece. */
+export function downloadSnapshot(options: SnapshotDownloadOptions): () => void {
   const { place, id, ask, isWanted, onPiece, onEnd } = options
   let file: PartFile
   try {
     file = new PartFile(place)
   } catch (error) {
     onEnd(asDiskError(error))
-    return
+    return () => undefined
   }
+  let isWaiting = false
   const giveUp = (outcome: 'given-up' | DiskError | SnapshotError): void => {
+    isWaiting = false
     file.abandon()
     onEnd(outcome)
   }
   const requestNextPiece = (): void => {
     const position = file.size
+    isWaiting = true
     ask(id, position, (piece) => {
+      if (!isWaiting) return
+      isWaiting = false
       if (!isWanted() || piece === undefined || !doesFit(piece, position)) return giveUp('given-up')
       try {
         file.append([piece.bytes])
@@ -65,6 +70,9 @@ export function downloadSnapshot(options: SnapshotDownloadOptions): void {
     })
   }
   requestNextPiece()
+  return () => {
+    if (isWaiting) giveUp('given-up')
+  }
 }
 
 function doesFit({ bytes, position, size }: NonNullable<SnapshotPiece>, wanted: number): boolean {

@@ -51,6 +51,8 @@ export class SnapshotReplacement {
   readonly #options: SnapshotReplacementOptions
   /** An abandoned download may still be reading or syncing its file, and the next one would write to the same file. */
   #isDownloading = false
+  #interrupt: () => void = () => undefined
+  #whenStopped: () => void = () => undefined
 
   constructor(options: SnapshotReplacementOptions) {
     this.#options = options
@@ -63,7 +65,7 @@ export class SnapshotReplacement {
     if (this.#isDownloading) return queue.post({ type: 'snapshot-given-up', turn })
     this.#isDownloading = true
     this.#options.observer.enter('fetching-snapshot')
-    downloadSnapshot({
+    this.#interrupt = downloadSnapshot({
       id,
       place: { world, rules, directory: METADATA_DIRECTORY, name: snapshotFileName(id), isDownloaded: true },
       ask: (asked, position, done) => askForPiece(from, { id: asked, position, epoch, replica: self }, done),
@@ -71,12 +73,20 @@ export class SnapshotReplacement {
       onPiece: () => queue.post({ type: 'snapshot-goes-on', turn }),
       onEnd: (outcome) => {
         this.#isDownloading = false
+        if (queue.isClosed) return this.#whenStopped()
         if (outcome === 'whole') return this.#install(id)
         if (outcome instanceof SnapshotError) this.#refused(outcome, from)
         else if (outcome !== 'given-up') directory.haltUnlessFull(outcome)
         queue.post({ type: 'snapshot-given-up', turn })
       },
     })
+  }
+
+  /** Calls `done` when no download has a file open. The queue must be closed. */
+  stop(done: () => void): void {
+    if (!this.#isDownloading) return done()
+    this.#whenStopped = done
+    this.#interrupt()
   }
 
   /** A damaged download may succeed on retry. Unknown or unsupported records are fatal. */

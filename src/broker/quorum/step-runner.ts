@@ -115,7 +115,7 @@ export class StepRunner {
       if (queue.isClosed) return
       queue.close(() => {
         leadership.end()
-        done()
+        this.#replacement.stop(done)
       })
     })
   }
@@ -160,8 +160,8 @@ export class StepRunner {
   }
 
   #doDurably(effect: DurableEffect, resume: () => void): void {
+    this.#options.node.observer.enter(effect.type === 'persist' ? 'persisting-vote' : 'truncating-metadata')
     if (effect.type === 'persist') return this.#effects.persist(effect.election, resume)
-    this.#options.node.observer.enter('truncating-metadata')
     this.#effects.truncate(effect.endOffset, () => {
       this.#options.queue.followAtOnce({ type: 'truncated' })
       resume()

@@ -1,5 +1,17 @@
 /** The invariants that watch every cluster. If one fact violates several, the first is the verdict. */
 
+import { brokerChanges } from './controller/broker-changes.ts'
+import { controllerRefusals } from './controller/controller-refusals.ts'
+import { elrChanges } from './controller/elr-changes.ts'
+import { heartbeatResponses } from './controller/heartbeat-responses.ts'
+import { isrChanges } from './controller/isr-changes.ts'
+import { isrResponses } from './controller/isr-responses.ts'
+import { leaderElections } from './controller/leader-elections.ts'
+import { operatorResponses } from './controller/operator-responses.ts'
+import { placement } from './controller/placement.ts'
+import { producerIdBlocks } from './controller/producer-id-blocks.ts'
+import { reassignments } from './controller/reassignments.ts'
+import { timelyDecisions } from './controller/timely-decisions.ts'
 import { brokerStarts } from './disk/broker-starts.ts'
 import { checkpointsAreTrue } from './disk/checkpoints-are-true.ts'
 import { cleanStop } from './disk/clean-stop.ts'
@@ -62,10 +74,14 @@ import { electionSafety } from './quorum/election-safety.ts'
 import { followersCopyTheirLeader } from './quorum/followers-copy-their-leader.ts'
 import { leaderCompleteness } from './quorum/leader-completeness.ts'
 import { logMatching } from './quorum/log-matching.ts'
+import { metadataFetches } from './quorum/metadata-fetches.ts'
 import { monotoneQuorumEpochs } from './quorum/monotone-quorum-epochs.ts'
+import { noNeedlessFailover } from './quorum/no-needless-failover.ts'
 import { onlyTheLeaderAppends } from './quorum/only-the-leader-appends.ts'
 import { quorumHasLeader } from './quorum/quorum-has-leader.ts'
 import { snapshots } from './quorum/snapshots.ts'
+import { snapshotsAreDue } from './quorum/snapshots-are-due.ts'
+import { votes } from './quorum/votes.ts'
 import { acknowledgedRecordsSurvive } from './records/acknowledged-records-survive.ts'
 import { consistentRead } from './records/consistent-read.ts'
 import { deletionsLast } from './records/deletions-last.ts'
@@ -86,6 +102,13 @@ import { leadersHaveWhatIsCommitted } from './replicas/leaders-have-what-is-comm
 import { onlyTheLeaderAppendsRecords } from './replicas/only-the-leader-appends.ts'
 import { otherEpochsAreRefused } from './replicas/other-epochs-are-refused.ts'
 import { shownIsCommitted } from './replicas/shown-is-committed.ts'
+import { followersKeepUp } from './replication/followers-keep-up.ts'
+import { highWatermark } from './replication/high-watermark.ts'
+import { highWatermarksAreKept } from './replication/high-watermarks-are-kept.ts'
+import { leadersProposeTheRightIsr } from './replication/isr-proposals.ts'
+import { laggingFollowers } from './replication/lagging-followers.ts'
+import { noNeedlessTruncation } from './replication/needless-truncation.ts'
+import { replicasFollowTheImage } from './replication/replicas-follow-the-image.ts'
 import { peersAreUnderstood } from './responses/peers-are-understood.ts'
 
 const records: readonly AnyInvariant[] = [
@@ -129,6 +152,16 @@ const replicas: readonly AnyInvariant[] = [
   deletionsReachEveryReplica,
 ]
 
+const replication: readonly AnyInvariant[] = [
+  highWatermark,
+  highWatermarksAreKept,
+  leadersProposeTheRightIsr,
+  noNeedlessTruncation,
+  replicasFollowTheImage,
+  laggingFollowers,
+  followersKeepUp,
+]
+
 const metadata: readonly AnyInvariant[] = [
   logMatching,
   onlyTheLeaderAppends,
@@ -139,6 +172,10 @@ const metadata: readonly AnyInvariant[] = [
   monotoneQuorumEpochs,
   snapshots,
   quorumHasLeader,
+  votes,
+  metadataFetches,
+  snapshotsAreDue,
+  noNeedlessFailover,
   metadataMatching,
   answeredIsCommitted,
   shownAsCommitted,
@@ -151,6 +188,21 @@ const metadata: readonly AnyInvariant[] = [
   topicsAreUnique,
   uncleanStopsExclude,
   metadataConverges,
+]
+
+const controller: readonly AnyInvariant[] = [
+  leaderElections,
+  isrChanges,
+  elrChanges,
+  reassignments,
+  placement,
+  brokerChanges,
+  heartbeatResponses,
+  isrResponses,
+  operatorResponses,
+  controllerRefusals,
+  producerIdBlocks,
+  timelyDecisions,
 ]
 
 const groups: readonly AnyInvariant[] = [
@@ -198,7 +250,9 @@ export const invariantsByArea: Readonly<Record<string, readonly AnyInvariant[]>>
   Records: records,
   Disk: disk,
   Replicas: replicas,
+  Replication: replication,
   Metadata: metadata,
+  Controller: controller,
   'Consumer groups': groups,
   Responses: responses,
   Progress: progress,

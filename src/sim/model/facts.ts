@@ -11,16 +11,25 @@ import type { DiskView } from '../facts/disk-view.ts'
 import type { AtNode, MachineFact, OnWire, TraceFact, WireFact } from '../facts/facts.ts'
 import type { DiskSegment } from '../facts/log-files.ts'
 import type { PartitionResponse } from '../facts/partition-responses.ts'
+import type { ControllerFact } from './controller/controllers.ts'
 import type { GroupFact } from './groups/facts.ts'
 import type { CommittedPartition } from './metadata/cluster-state.ts'
 import type { Replica } from './nodes/replica.ts'
+import type { LeaderFact } from './partitions/leaderships.ts'
 import type { PartitionLog } from './partitions/partition-log.ts'
 
 /** The trace events about one replica, or about a node's copy of the metadata log. */
 export const replicaEvents = [
   ...['LogLoaded', 'BatchAppended', 'LogFlushed', 'LogStartMoved', 'LogTruncated', 'LogBegunAnew'],
   ...['SegmentRolled', 'SegmentDeleted', 'CleaningBegun', 'SegmentsCleaned', 'LogCleaned'],
-  ...['HighWatermarkMoved', 'ReplicaRoleChanged', 'IsrChangeAsked'],
+  ...[
+    'HighWatermarkMoved',
+    'ReplicaRoleChanged',
+    'ReplicaConfigured',
+    'IsrChangeAsked',
+    'IsrAdopted',
+    'FollowerFetched',
+  ],
 ] as const
 
 export type ReplicaEvent = Extract<TraceFact, { readonly type: (typeof replicaEvents)[number] }>
@@ -89,7 +98,15 @@ type DerivedFact =
       readonly forUs: number
     }
 
-export type Fact = Exclude<TraceFact, ReplicaEvent> | ReplicaFact | WireFact | MachineFact | DerivedFact | GroupFact
+export type Fact =
+  | Exclude<TraceFact, ReplicaEvent>
+  | ReplicaFact
+  | WireFact
+  | MachineFact
+  | DerivedFact
+  | GroupFact
+  | ControllerFact
+  | LeaderFact
 
 export type FactType = Fact['type']
 

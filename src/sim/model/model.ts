@@ -19,6 +19,7 @@ import {
 import type { SeenRequest, SeenResponse } from '../facts/wire-tap.ts'
 import { NEVER } from '../loop/event-loop.ts'
 import type { UndisturbedClock } from './clock.ts'
+import { Controllers } from './controller/controllers.ts'
 import { CopiesOnWire } from './copies-on-wire.ts'
 import { FactBus } from './fact-bus.ts'
 import { type Fact, type FactOf, type Listeners, type ReplicaEvent, replicaEvents } from './facts.ts'
@@ -32,6 +33,7 @@ import { type Node, type NodeOptions, NodeState } from './nodes/node.ts'
 import { ReplicaTracker } from './nodes/replica-tracker.ts'
 import { DeletionReasons } from './partitions/deletion-reason.ts'
 import { IsrProposals } from './partitions/isr-proposals.ts'
+import { Leaderships } from './partitions/leaderships.ts'
 import { LossWindows } from './partitions/loss-windows.ts'
 import type { PartitionLog } from './partitions/partition-log.ts'
 import { Partitions } from './partitions/partitions.ts'
@@ -71,14 +73,17 @@ export class ModelState {
   /** The names of all topics that ever existed, by id. */
   readonly topicNames = new Map<Uuid, string>()
   readonly quorum: QuorumRoles
+  readonly controllers: Controllers
   readonly deletionReasons: DeletionReasons
   readonly lossWindows: LossWindows
   readonly isrProposals: IsrProposals
+  readonly leaderships: View<Leaderships>
   readonly requestCopies: CopiesOnWire
   readonly groups: View<Coordinators>
   readonly #groups: Coordinators
   readonly #options: ModelOptions
   readonly #bus = new FactBus()
+  readonly #leaderships: Leaderships
   readonly #metadataLog = new CommittedLog()
   readonly #metadataHistory = new MetadataHistory()
   readonly #nodes: ReadonlyMap<number, NodeState>
@@ -114,6 +119,8 @@ export class ModelState {
     this.groups = this.#groups = new Coordinators(this, bus)
     bus.addPart(this.#wirePart())
     this.quorum = new QuorumRoles(this, bus)
+    this.controllers = new Controllers(this, bus)
+    this.leaderships = this.#leaderships = new Leaderships(this, bus)
     bus.addPart({ MetadataCommitted: (fact) => this.#commitMetadata(fact) })
   }
 
@@ -195,6 +202,7 @@ export class ModelState {
     this.#inspections.afterEvent()
     if (this.#responses.length > 0) for (const response of this.#responses.splice(0)) this.#bus.emit(response)
     this.#partitions.afterEvent()
+    this.#leaderships.applyEventEnd()
     this.#groups.applyEventEnd()
     if (this.nowUs < this.#nextTickUs) return
     this.#nextTickUs = this.nowUs + TICK_US

@@ -13,6 +13,7 @@ export const acknowledgedAlone: Mutant = {
     'S3 in-sync replicas have what is committed',
     'S4 acknowledged by enough replicas',
     'S1 leaders have what is committed',
+    'S9 the high watermark follows the fetches',
   ],
   replace: (rules) => ({ ...rules, replication: { ...rules.replication, hasEnoughInSync: () => true } }),
 }

@@ -13,6 +13,7 @@ export const anyReplicaMayLead: Mutant = {
     'S6 partition leaders are as committed',
     'S1 leaders have what is committed',
     'S3 in-sync replicas have what is committed',
+    'S21 leaders are elected by the rules',
   ],
   replace: (rules) => ({ ...rules, controller: { ...rules.controller, mayElectUncleanly: () => true } }),
 }

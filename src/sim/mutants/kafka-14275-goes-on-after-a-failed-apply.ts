@@ -15,6 +15,10 @@ export const goesOnAfterAFailedApply: Mutant = {
     'L4 brokers are unfenced and metadata converges',
     'assertions of the broker hold',
     'L2 everything is answered',
+    'S21 brokers are fenced and unfenced for a reason',
+    'S21 leaders are elected by the rules',
+    'S21 ISRs change for a reason',
+    'S21 heartbeats get their due',
   ],
   replace: (rules) => ({ ...rules, controller: { ...rules.controller, afterFailedApply: () => 'go-on' } }),
 }

@@ -9,7 +9,12 @@ export const theSameLeaderAgain: Mutant = {
   source: 'KAFKA-7164',
   fault: 'a leader leads again in a new epoch',
   topology: { controllers: 1, brokers: 3 },
-  invariants: ['L1 replicas catch up', 'S2 committed records stay', 'L7 expired records go'],
+  invariants: [
+    'L1 replicas catch up',
+    'S2 committed records stay',
+    'L7 expired records go',
+    'S7 replicas follow the image',
+  ],
   replace: (rules) => ({
     ...rules,
     replication: { ...rules.replication, isNewLeader: (known, latest) => latest.leaderId !== known.leaderId },

@@ -9,6 +9,11 @@ export const aRequestOfAnEarlierLife: Mutant = {
   source: 'KAFKA-7235; KIP-380',
   fault: 'a late heartbeat, and a restart of its sender',
   topology: { controllers: 1, brokers: 3 },
-  invariants: ['S8 earlier lives are refused'],
+  invariants: [
+    'S8 earlier lives are refused',
+    'S21 leaders are elected by the rules',
+    'S21 brokers are fenced and unfenced for a reason',
+    'S21 ISRs change for a reason',
+  ],
   replace: (rules) => ({ ...rules, controller: { ...rules.controller, isBrokerEpochCurrent: () => true } }),
 }

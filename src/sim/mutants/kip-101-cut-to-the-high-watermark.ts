@@ -13,6 +13,7 @@ export const cutToTheHighWatermark: Mutant = {
     'S2 committed records stay',
     'S3 in-sync replicas have what is committed',
     'S1 leaders have what is committed',
+    'S2 followers truncate only what diverges',
   ],
   replace: (rules) => ({
     ...rules,

@@ -10,6 +10,10 @@ export const progressOfASkippedEpoch: Mutant = {
   fault: 'leadership moves away and back while the leader gets no metadata',
   faultCount: 8,
   topology: { controllers: 1, brokers: 3 },
-  invariants: ['S3 in-sync replicas have what is committed', 'S4 acknowledged by enough replicas'],
+  invariants: [
+    'S3 in-sync replicas have what is committed',
+    'S4 acknowledged by enough replicas',
+    'S9 the high watermark follows the fetches',
+  ],
   replace: (rules) => ({ ...rules, replication: { ...rules.replication, forgetsFollowersInNewEpoch: false } }),
 }

@@ -9,6 +9,6 @@ export const aChangeOfAnOlderState: Mutant = {
   source: 'KIP-497',
   fault: 'a partition changes while AlterPartition is in flight',
   topology: { controllers: 1, brokers: 3 },
-  invariants: ['S21 ISRs grow as asked'],
+  invariants: ['S21 ISRs grow as asked', 'S21 ISRs change for a reason', 'S21 ISR changes get the right response'],
   replace: (rules) => ({ ...rules, controller: { ...rules.controller, isPartitionEpochCurrent: () => true } }),
 }

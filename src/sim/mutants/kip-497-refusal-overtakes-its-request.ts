@@ -9,7 +9,7 @@ export const refusalOvertakesItsRequest: Mutant = {
   source: 'KIP-497; KIP-841; Partition.handleAlterPartitionError in Apache Kafka 4.2',
   fault: 'AlterPartition is delayed while the joining follower is fenced',
   topology: { controllers: 1, brokers: 3 },
-  invariants: ['S3 in-sync replicas have what is committed'],
+  invariants: ['S3 in-sync replicas have what is committed', 'S21 ISR changes get the right response'],
   replace: (rules) => ({
     ...rules,
     controller: { ...rules.controller, refusalRaisesPartitionEpoch: false },

@@ -9,6 +9,12 @@ export const theLastReplicaStanding: Mutant = {
   source: 'KIP-966',
   fault: 'all replicas of a partition fail, one after the other',
   topology: { controllers: 1, brokers: 3 },
-  invariants: ['S21 registrations', 'S23 unclean stops exclude'],
+  invariants: [
+    'S21 registrations',
+    'S23 unclean stops exclude',
+    'S21 brokers are fenced and unfenced for a reason',
+    'S21 leaders are elected by the rules',
+    'S21 ELRs keep the complete replicas',
+  ],
   replace: (rules) => ({ ...rules, controller: { ...rules.controller, mayEmptyIsr: () => false } }),
 }

@@ -16,6 +16,7 @@ export const votesForALogThatLacksRecords: Mutant = {
     'S7 metadata matching',
     'S1 acknowledged records survive',
     'the broker does not throw',
+    'S6 votes follow the rules',
   ],
   replace: (rules) => ({ ...rules, quorum: { ...rules.quorum, isUpToDate: () => true } }),
 }

@@ -14,6 +14,7 @@ export const nobodyNoticedTheRestart: Mutant = {
     'S1 leaders have what is committed',
     'S21 registrations',
     'S21 registration answers',
+    'S21 brokers are fenced and unfenced for a reason',
   ],
   replace: (rules) => ({ ...rules, controller: { ...rules.controller, isSameIncarnation: () => true } }),
 }

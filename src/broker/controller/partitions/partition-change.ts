@@ -176,7 +176,7 @@ function lastKnownLeader(
   if (!tracksEligible || leader !== NO_LEADER) return []
   if (before !== NO_LEADER) return [before]
   // If the partition lost its leader before the ELR was enabled, that leader has stayed in the ISR until now.
-  return isr.length === 1 && inSync.length === 0 ? isr : lastKnownElr
+  return lastKnownElr.length === 0 && inSync.length === 0 ? isr : lastKnownElr
 }
 
 function directoryIn({ replicas, directories }: PartitionImage, brokerId: number): Uuid | undefined {

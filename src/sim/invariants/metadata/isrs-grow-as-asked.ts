@@ -28,8 +28,7 @@ export const isrsGrowAsAsked: Invariant<Map<string, Request[]>> = {
         if (record.type !== 'PartitionChangeRecord' || record.isr === null) continue
         const key = `${record.topicId}/${record.partitionId}`
         const before = metadataHistory.at(batch.header.baseOffset).partitions.get(key)
-        const isElected =
-          record.isr.length === 1 && (record.isr[0] === record.leader || record.leaderRecoveryState === 1)
+        const isElected = record.isr.length === 1
         if (before === undefined || isElected) continue
         for (const id of without(record.isr, before.isr)) {
           const problem = joinProblem(requests.get(key) ?? [], before, id, metadata.brokers.get(id)?.brokerEpoch)

@@ -104,6 +104,26 @@ export class NodeState {
     return Number(this.#model.settings.brokerValue(this.id, name, this.imageEnd))
   }
 
+  /** A boolean broker setting in the node's image. */
+  isEnabled(name: BrokerSettingName): boolean {
+    return this.#model.settings.brokerValue(this.id, name, this.imageEnd) === 'true'
+  }
+
+  /** Whether the node's own clock may show that this long has passed. A write may have stalled it within the current event. */
+  mayHaveWaited(sinceUs: number, durationUs: number): boolean {
+    const stalledUs = (this.wallMs - this.options.wallAtEventMs() + 1) * 1000
+    return (this.#model.nowUs + stalledUs - sinceUs) * (1 + this.#drift) >= durationUs
+  }
+
+  /** Whether the node's own clock must show that more than this has passed. */
+  hasWaited(sinceUs: number, durationUs: number): boolean {
+    return (this.#model.nowUs - sinceUs) * (1 - this.#drift) > durationUs
+  }
+
+  get #drift(): number {
+    return Math.abs(this.options.driftPpm ?? 0) / 1_000_000
+  }
+
   /**
    * The configurations of a replica, oldest first: the one in the image and those that the node is applying, also the recently
    * replaced ones, or all that its topic ever had.

@@ -137,6 +137,7 @@ export class ReplicaState {
   }
 
   applyRestart(offset: number): void {
+    if (!this.isMetadata) this.highWatermark = offset
     this.#batches.length = 0
     this.startOffset = this.flushedEnd = this.activeBase = this.restartOffset = offset
     this.checkpointedStart = this.#startAtLastFlush = 0

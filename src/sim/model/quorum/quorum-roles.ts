@@ -9,7 +9,6 @@ export interface QuorumPart {
   readonly epoch: number
   /** −1 if the node knows no leader. */
   readonly leaderId: number
-  readonly sinceUs: number
 }
 
 export interface PersistedVote {
@@ -23,16 +22,21 @@ export class QuorumRoles {
   readonly #votes = new Map<number, PersistedVote>()
   /** By epoch. */
   readonly #leaders = new Map<number, number>()
+  readonly #persisting = new Set<number>()
   #lastEpoch = -1
 
   constructor(model: Model, bus: FactBus) {
     bus.addPart({
       BrokerStarting: ({ node }) => this.#parts.delete(node),
-      VotePersisted: ({ node, epoch, votedFor }) => this.#votes.set(node, { epoch, votedFor }),
+      StateEntered: ({ node, state }) => state === 'persisting-vote' && this.#persisting.add(node),
+      VotePersisted: ({ node, epoch, votedFor }) => {
+        this.#votes.set(node, { epoch, votedFor })
+        this.#persisting.delete(node)
+      },
       // An observer may forget its epoch with its disk. A voter may not.
       DiskReplaced: ({ node }) => model.voters.includes(node) || this.#votes.delete(node),
       QuorumRoleChanged: ({ node, role, epoch, leaderId }) => {
-        this.#parts.set(node, { role, epoch, leaderId, sinceUs: model.nowUs })
+        this.#parts.set(node, { role, epoch, leaderId })
         if (role !== 'leader') return
         this.#leaders.set(epoch, node)
         this.#lastEpoch = Math.max(this.#lastEpoch, epoch)
@@ -58,6 +62,11 @@ export class QuorumRoles {
   leads(node: number, epoch: number): boolean {
     const part = this.#parts.get(node)
     return part?.role === 'leader' && part.epoch === epoch
+  }
+
+  /** Whether the node has already left its role, and will report the next one when that is durable. */
+  isChangingRole(node: number): boolean {
+    return this.#persisting.has(node)
   }
 
   /** It survives restarts. */

@@ -1,0 +1,36 @@
+import { apiByKey, apis } from '../../../protocol/apis.ts'
+import { errorCode, errorName } from '../../../protocol/errors.ts'
+import type { BrokerHeartbeatRequest } from '../../../protocol/messages/63-broker-heartbeat.ts'
+import type { Invariant } from '../invariant.ts'
+
+/** The requests that only brokers send. They are always well-formed. */
+const ofBrokers: readonly number[] = [
+  ...[apis.brokerRegistration.key, apis.brokerHeartbeat.key, apis.alterPartition.key],
+  ...[apis.allocateProducerIds.key, apis.assignReplicasToDirs.key],
+]
+
+export const controllerRefusals: Invariant = {
+  name: 'S21 the controller refuses only for a reason',
+  statement:
+    "An active controller refuses a broker's request only for an outdated epoch, a duplicate id or a failed append.",
+  source: 'KIP-631',
+  on: {
+    ControllerResponded: (_, { node, term, request, response, states }, { quorum }) => {
+      const { errorCode: code = errorCode.NONE } = response as { readonly errorCode?: number }
+      const refuses = `controller ${node} responds to ${apiByKey(request.api)?.name} with ${errorName(code)}`
+      if (code === errorCode.NOT_CONTROLLER) {
+        const isSteppingDown = quorum.isChangingRole(node) || !quorum.leads(node, term.epoch)
+        return isSteppingDown || `${refuses}, although it is active in epoch ${term.epoch}`
+      }
+      if (!ofBrokers.includes(request.api)) return undefined
+      if (code === errorCode.NONE || code === errorCode.DUPLICATE_BROKER_REGISTRATION) return true
+      if (code === errorCode.KAFKA_STORAGE_ERROR)
+        return term.node.quietSinceUs(['disk', 'space']) > 0 || `${refuses}, although its disk works`
+      const { brokerId, brokerEpoch } = request.body as BrokerHeartbeatRequest
+      const isStale =
+        code === errorCode.STALE_BROKER_EPOCH &&
+        states.some(({ brokers }) => brokers.get(brokerId)?.brokerEpoch !== brokerEpoch)
+      return isStale || `${refuses}, although the request of broker ${brokerId} is valid`
+    },
+  },
+}

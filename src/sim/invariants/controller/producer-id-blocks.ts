@@ -1,0 +1,37 @@
+import { apis } from '../../../protocol/apis.ts'
+import { errorCode } from '../../../protocol/errors.ts'
+import { exchangeOf } from '../../model/controller/controllers.ts'
+import type { Invariant } from '../invariant.ts'
+
+/** As in Kafka. */
+const BLOCK_IDS = 1000
+
+/** The state holds the first id of each block that a controller has handed out. */
+export const producerIdBlocks: Invariant<Set<number>> = {
+  name: 'S21 producer ids are allocated once',
+  statement: 'Blocks of producer ids follow one another, and each is handed to one broker after its commit.',
+  source: 'KIP-730',
+  initial: () => new Set(),
+  on: {
+    ControllerDecided: (_, { node, term, records, before }) => {
+      const record = records.find((each) => each.type === 'ProducerIdsRecord')
+      if (record === undefined) return undefined
+      const allocates = `controller ${node} allocates the producer ids from ${before.nextProducerId} to ${record.nextProducerId}`
+      if (record.nextProducerId !== before.nextProducerId + BLOCK_IDS)
+        return `${allocates}, but a block has ${BLOCK_IDS}`
+      const isRequested = term.pending(apis.allocateProducerIds).some(({ body }) => body.brokerId === record.brokerId)
+      return isRequested || `${allocates} without a request of broker ${record.brokerId}`
+    },
+    ControllerResponded: (handedOut, fact) => {
+      const answer = exchangeOf(fact, apis.allocateProducerIds)?.answer
+      if (answer?.errorCode !== errorCode.NONE) return undefined
+      const { producerIdStart: first, producerIdLen: count } = answer
+      const hands = `controller ${fact.node} hands out ${count} producer ids from ${first} on`
+      if (handedOut.has(first)) return `${hands} for the second time`
+      handedOut.add(first)
+      const isCommitted =
+        count === BLOCK_IDS && fact.committed.slice(1).some(({ nextProducerId }) => nextProducerId === first + count)
+      return isCommitted || `${hands}, but no such block was committed for this request`
+    },
+  },
+}

@@ -1,0 +1,32 @@
+import type { Invariant } from '../invariant.ts'
+import { isAsRecent, type LogEnd, logEndOf } from './metadata-batches.ts'
+
+export const votes: Invariant = {
+  name: 'S6 votes follow the rules',
+  statement:
+    "A voter grants its vote exactly if it is still free in that epoch and the candidate's log is at least as recent as its own.",
+  source: 'Raft §5.2, §5.4.1; KIP-996',
+  on: {
+    VoteAnswered: (_, { node, epoch, candidateId, candidateLog, isPreVote, isGranted }, model) => {
+      const [part, own] = [model.quorum.partOf(node), logEndOf(model, node)]
+      if (candidateLog === undefined || part === undefined) return undefined
+      const logs = `the candidate's log ends at ${described(candidateLog)} and its own at ${described(own)}`
+      const vote = `node ${candidateId} its ${isPreVote ? 'pre-vote' : 'vote'} in epoch ${epoch}`
+      const isRecent = isAsRecent(candidateLog, own)
+      if (isGranted)
+        return (
+          (isRecent && epoch >= part.epoch) || `node ${node}, in epoch ${part.epoch}, grants ${vote}, although ${logs}`
+        )
+      const votedFor = model.quorum.voteOf(node)?.votedFor ?? -1
+      const isBound = isPreVote
+        ? part.role === 'leader' || part.role === 'resigned' || part.role === 'follower'
+        : part.leaderId >= 0 || (votedFor >= 0 && votedFor !== candidateId)
+      if (!isRecent || epoch < part.epoch || (isBound && epoch === part.epoch)) return true
+      return `node ${node}, which is ${part.role} in epoch ${part.epoch}, denies ${vote} without a reason: ${logs}`
+    },
+  },
+}
+
+function described({ epoch, endOffset }: LogEnd): string {
+  return `offset ${endOffset} of epoch ${epoch}`
+}

@@ -1,0 +1,34 @@
+/** What the invariants of replication share about a leader's followers. */
+
+import { without } from '../../model/metadata/node-lists.ts'
+import type { Model } from '../../model/model.ts'
+import type { Replica } from '../../model/nodes/replica.ts'
+import type { FollowerFetch, Leadership } from '../../model/partitions/leaderships.ts'
+
+export function lagUsOf({ node }: Replica): number {
+  return node.setting('replica.lag.time.max.ms') * 1000
+}
+
+/** Whether the leader's image shows the follower's broker as active, in the incarnation that has fetched. */
+export function isEligible(
+  model: Model,
+  { node }: Replica,
+  follower: number,
+  fetch: Pick<FollowerFetch, 'brokerEpoch'>,
+): boolean {
+  const image = model.metadataHistory.at(node.imageEnd)
+  return (
+    image.isActive(follower) &&
+    (fetch.brokerEpoch === -1 || fetch.brokerEpoch === image.brokers.get(follower)?.brokerEpoch)
+  )
+}
+
+/** Every replica that the controller may have in the ISR. */
+export function maximalIsr({ isr, proposed = [] }: Leadership): readonly number[] {
+  return [...isr, ...without(proposed, isr)]
+}
+
+/** A violation by the broker of a replica. */
+export function byReplica({ node, name }: Replica, what: string, offset?: number) {
+  return { message: `${node.name} ${what}`, partition: name, ...(offset === undefined ? {} : { offset }) }
+}

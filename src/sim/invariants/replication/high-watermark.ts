@@ -1,0 +1,80 @@
+import type { PastState } from '../../model/metadata/metadata-history.ts'
+import { listed, without } from '../../model/metadata/node-lists.ts'
+import type { Model } from '../../model/model.ts'
+import type { Replica } from '../../model/nodes/replica.ts'
+import type { FollowerFetch, Leadership } from '../../model/partitions/leaderships.ts'
+import type { Invariant } from '../invariant.ts'
+import { byReplica, isEligible, lagUsOf, maximalIsr } from './followers.ts'
+
+export const highWatermark: Invariant = {
+  name: 'S9 the high watermark follows the fetches',
+  statement:
+    "A leader's high watermark is the offset that its ISR, and the followers about to join it, have confirmed in the current leader epoch. It is neither higher nor lower.",
+  source: 'KIP-101; KIP-497; KIP-966',
+  on: {
+    FollowerFetched: (_, { replica, follower, previousOffset }, { leaderships }) => {
+      const leadership = leaderships.of(replica)
+      if (leadership === undefined) return undefined
+      const confirmed = leadership.fetches.get(follower)?.offset ?? -1
+      if (previousOffset === confirmed) return true
+      const known = confirmed < 0 ? 'it had not fetched' : `it had fetched at ${confirmed}`
+      const what = `counted on node ${follower} having ${replica.name} up to ${previousOffset}, but ${known} in leader epoch ${replica.leaderEpoch}`
+      return byReplica(replica, what, previousOffset)
+    },
+    HighWatermarkMoved: (_, { replica, highWatermark: offset }, model) => {
+      const leadership = model.leaderships.of(replica)
+      if (leadership === undefined) return undefined
+      const problem = tooHighProblem(model, replica, leadership, offset)
+      return (
+        problem === undefined ||
+        byReplica(replica, `raises the high watermark of ${replica.name} to ${offset}, but ${problem}`, offset)
+      )
+    },
+    LeaderSettled: (_, { replica, leadership, sinceUs }, model) => {
+      const { name, highWatermark: offset, node, endOffset, flushedEnd } = replica
+      if (offset >= endOffset) return true
+      const configs = replica.recentConfigs
+      if (
+        configs.some(
+          ({ minInsyncReplicas }) =>
+            leadership.isr.length < Math.min(minInsyncReplicas, replicaCounts(model, replica, leadership).most),
+        )
+      )
+        return true
+      const isRecent = (id: number): boolean =>
+        sinceUs - (leadership.caughtUpUs.get(id) ?? -Infinity) <= lagUsOf(replica) * 1.01 + node.momentUs
+      const counted = [...maximalIsr(leadership), ...[...leadership.caughtUpUs.keys()].filter(isRecent)]
+      const ends = without(counted, [node.id]).map((id) => leadership.fetches.get(id)?.offset ?? -1)
+      const due = Math.min(configs.some(({ flushMessages }) => flushMessages === 1) ? flushedEnd : endOffset, ...ends)
+      const what = `keeps the high watermark of ${name} at ${offset}, although the ISR ${listed(leadership.isr)} has confirmed ${due}`
+      return offset >= due || byReplica(replica, what, offset)
+    },
+  },
+}
+
+function tooHighProblem(model: Model, replica: Replica, leadership: Leadership, offset: number): string | undefined {
+  const { isr, fetches, caughtUpUs } = leadership
+  const minInSync = Math.min(
+    replicaCounts(model, replica, leadership).least,
+    ...replica.recentConfigs.map((each) => each.minInsyncReplicas),
+  )
+  if (isr.length < minInSync) return `its ISR ${listed(isr)} is smaller than min.insync.replicas, ${minInSync}`
+  const isJoining = ([id, fetch]: [number, FollowerFetch]): boolean =>
+    !replica.node.mayHaveWaited(caughtUpUs.get(id) ?? -Infinity, lagUsOf(replica)) &&
+    isEligible(model, replica, id, fetch)
+  const counted = [...maximalIsr(leadership), ...[...fetches].filter(isJoining).map(([id]) => id)]
+  const behind = without(counted, [replica.node.id]).find((id) => (fetches.get(id)?.offset ?? -1) < offset)
+  if (behind === undefined) return undefined
+  const fetch = fetches.get(behind)
+  const role = isr.includes(behind) ? 'is in the ISR' : 'is about to join the ISR'
+  return `node ${behind} ${role} and has ${fetch === undefined ? 'not fetched' : `fetched only at ${fetch.offset}`} in this epoch`
+}
+
+/** The number of replicas that the leader knows of. Its image may be ahead of its partition or behind it. */
+function replicaCounts({ metadataHistory }: Model, { log }: Replica, { partitionEpoch }: Leadership) {
+  const countIn = (state: PastState | undefined) => state?.partitions.get(log?.key ?? '')?.replicas.length
+  const count = countIn(
+    metadataHistory.findLast((state) => state.partitions.get(log?.key ?? '')?.partitionEpoch === partitionEpoch),
+  )
+  return { least: count ?? 1, most: count ?? Infinity }
+}

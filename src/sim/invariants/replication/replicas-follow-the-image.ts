@@ -1,0 +1,93 @@
+import type { PastState } from '../../model/metadata/metadata-history.ts'
+import type { Model } from '../../model/model.ts'
+import type { Node } from '../../model/nodes/node.ts'
+import type { Replica } from '../../model/nodes/replica.ts'
+import type { Invariant } from '../invariant.ts'
+import { byReplica } from './followers.ts'
+
+interface Memory {
+  /** The settings that each replica has reported. */
+  readonly configs: WeakMap<Replica, object>
+  /** The state of each node's image, since when it has had it, and whether its replicas were found to match. */
+  readonly images: Map<number, { readonly state: PastState; readonly sinceUs: number; isMatched: boolean }>
+}
+
+export const replicasFollowTheImage: Invariant<Memory> = {
+  name: 'S7 replicas follow the image',
+  statement:
+    "A broker's replicas have the settings of its metadata image at once, and soon after also its assignments, leaders and ISRs.",
+  source: 'KIP-226; KIP-631',
+  initial: () => ({ configs: new WeakMap(), images: new Map() }),
+  on: {
+    ProcessEnded: ({ images }, { node }) => void images.delete(node),
+    ReplicaConfigured: ({ configs, images }, { node, replica, config }) => {
+      configs.set(replica, config)
+      return void images.delete(node)
+    },
+    NodeTick: ({ configs, images }, { node: id }, model) => {
+      const node = model.node(id)
+      const state = model.metadataHistory.at(node.imageEnd)
+      if (images.get(id)?.state !== state) {
+        images.set(id, { state, sinceUs: model.nowUs, isMatched: false })
+        const replicas = [...node.replicas.values()].filter(
+          ({ role, topicId }) => role !== 'none' && state.topics.has(topicId!),
+        )
+        const wrong = replicas
+          .map((replica) => checkSettings(replica, configs.get(replica)))
+          .find((each) => each !== undefined)
+        if (wrong !== undefined) return wrong
+      }
+      const image = images.get(id)!
+      if (image.isMatched) return undefined
+      const mismatch = firstMismatch(model, node, state)
+      image.isMatched = mismatch === undefined
+      // A log that could not be created is tried again with the next checkpoint.
+      const retryUs =
+        node.quietSinceUs(['space']) > 0 ? node.setting('replica.high.watermark.checkpoint.interval.ms') * 1000 : 0
+      if (
+        mismatch === undefined ||
+        !node.hasWaited(Math.max(image.sinceUs, node.quietSinceUs()), node.slackUs + retryUs)
+      )
+        return true
+      return {
+        ...mismatch,
+        message: `${node.name} has applied the metadata up to offset ${node.imageEnd}, but ${mismatch.message}`,
+      }
+    },
+  },
+}
+
+function checkSettings(replica: Replica, reported: object | undefined) {
+  const actual = new Map(Object.entries(reported ?? replica.config))
+  const [field, value] =
+    Object.entries(replica.config).find(([name, each]) => String(actual.get(name)) !== String(each)) ?? []
+  if (field === undefined) return undefined
+  return byReplica(
+    replica,
+    `runs ${replica.name} with ${field} ${actual.get(field)}, but its image at offset ${replica.node.imageEnd} says ${value}`,
+  )
+}
+
+function firstMismatch(model: Model, node: Node, state: PastState) {
+  for (const [key, assigned] of state.partitions) {
+    if (!assigned.replicas.includes(node.id)) continue
+    const [partition, replica] = [state.nameOf(assigned), model.logs.get(key)?.replicaAt(node.id)]
+    if (replica === undefined || replica.role === 'none')
+      return { partition, message: `has no replica of ${partition}` }
+    const role = assigned.leader === node.id ? 'leader' : 'follower'
+    if (replica.role !== role || replica.leaderEpoch !== assigned.leaderEpoch) {
+      return {
+        partition,
+        message: `is ${replica.role} of ${partition} in epoch ${replica.leaderEpoch}, not ${role} in epoch ${assigned.leaderEpoch}`,
+      }
+    }
+    const known = model.leaderships.of(replica)?.partitionEpoch ?? Infinity
+    if (known < assigned.partitionEpoch)
+      return { partition, message: `leads ${partition} with the ISR of partition epoch ${known}` }
+  }
+  for (const { role, log, name: partition } of node.replicas.values()) {
+    const isAssigned = state.partitions.get(log?.key ?? '')?.replicas.includes(node.id)
+    if (role !== 'none' && !isAssigned) return { partition, message: `still has a replica of ${partition}` }
+  }
+  return undefined
+}

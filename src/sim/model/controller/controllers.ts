@@ -1,0 +1,127 @@
+/**
+ * The terms of the active controllers, and the facts that are derived from them. A decision is reported when it is appended, so it
+ * is checked against exactly what the controller knew, even if it is never committed.
+ */
+
+import type { Api } from '../../../protocol/apis.ts'
+import type { MetadataRecord } from '../../../protocol/metadata-records/table.ts'
+import type { Decoded, Message } from '../../../protocol/schema.ts'
+import type { Batch } from '../../facts/batch.ts'
+import type { AtNode } from '../../facts/facts.ts'
+import type { FactBus } from '../fact-bus.ts'
+import type { FactOf } from '../facts.ts'
+import type { CommittedPartition } from '../metadata/cluster-state.ts'
+import type { PastState } from '../metadata/metadata-history.ts'
+import type { Model } from '../model.ts'
+import { type ControllerRequest, type Term, TermState } from './term.ts'
+
+/** A partition before and after a decision. */
+export interface PartitionChange {
+  readonly name: string
+  readonly from: CommittedPartition
+  readonly to: CommittedPartition
+}
+
+export type ControllerFact = AtNode & {
+  readonly term: Term
+} /** The active controller has appended a batch or the end of a transaction. */ & (
+    | {
+        readonly type: 'ControllerDecided'
+        readonly records: readonly MetadataRecord[]
+        /** The offset of its first batch. */
+        readonly offset: number
+        readonly before: PastState
+        readonly after: PastState
+        /** The existing partitions that have exactly one change record, in a decision that clears no ELR. */
+        readonly changes: readonly PartitionChange[]
+      }
+    /** A controller has responded to a request, and has been active since the request arrived. */
+    | {
+        readonly type: 'ControllerResponded'
+        readonly request: ControllerRequest
+        readonly response: unknown
+        /** The controller's states from the request's arrival until now, and those of them that are committed. */
+        readonly states: readonly PastState[]
+        readonly committed: readonly PastState[]
+      }
+  )
+
+/** Returns the bodies of a request and its response, if they belong to this API. */
+export function exchangeOf<Request extends Message, Response extends Message>(
+  { request, response }: FactOf<'ControllerResponded'>,
+  api: Api<Request, Response>,
+): { readonly asked: Decoded<Request>; readonly answer: Decoded<Response> } | undefined {
+  return request.api === api.key
+    ? { asked: request.body as Decoded<Request>, answer: response as Decoded<Response> }
+    : undefined
+}
+
+export class Controllers {
+  readonly #model: Model
+  readonly #bus: FactBus
+  readonly #terms = new Map<number, TermState>()
+  readonly #snapshotOffsets = new Map<number, number>()
+
+  constructor(model: Model, bus: FactBus) {
+    this.#model = model
+    this.#bus = bus
+    bus.addPart({
+      BrokerStarting: ({ node }) => this.#snapshotOffsets.delete(node),
+      SnapshotLoaded: ({ node, endOffset }) => this.#snapshotOffsets.set(node, endOffset - 1),
+      ControllerElected: ({ node, epoch }) => {
+        // A leader that was replaced before it became active cannot commit anything.
+        if (model.metadata.endOffset !== model.node(node).deliveredEnd) return
+        this.#terms.set(node, new TermState(model, node, epoch, this.#snapshotOffsets.get(node) ?? -1))
+      },
+      ControllerResigned: ({ node }) => this.#terms.delete(node),
+      ProcessEnded: ({ node }) => this.#terms.delete(node),
+      ControllerRequestStarted: (fact) => this.#terms.get(fact.node)?.applyRequest(fact),
+      ControllerRequestAnswered: (fact) => this.#respond(fact),
+      BatchAppended: ({ node, replica, batch }) => replica.isMetadata && this.#append(node, batch),
+      ControllerDecided: (fact) => this.#terms.get(fact.node)?.applyDecision(fact),
+    })
+  }
+
+  /** The term of a node that acts as the active controller. */
+  termAt(node: number): Term | undefined {
+    return this.#terms.get(node)
+  }
+
+  #append(node: number, batch: Batch): void {
+    const term = this.#terms.get(node)
+    if (term?.epoch !== batch.header.leaderEpoch) return
+    const {
+      latest: before,
+      current: { effectiveEnd: offset },
+    } = term.history
+    const records = term.history.apply(batch)
+    const after = term.history.latest
+    if (after === before) return
+    const changes = changesOf(records, before, after)
+    this.#bus.emit({ type: 'ControllerDecided', node, term, records, offset, before, after, changes })
+  }
+
+  #respond(fact: FactOf<'ControllerRequestAnswered'>): void {
+    const { node, response } = fact
+    const term = this.#terms.get(node)
+    const request = term?.applyResponse(fact)
+    if (term === undefined || request === undefined) return
+    const states = term.history.since(request.endOffset)
+    const committed = states.filter(({ endOffset }) => endOffset <= this.#model.node(node).deliveredEnd)
+    this.#bus.emit({ type: 'ControllerResponded', node, term, request, response, states, committed })
+  }
+}
+
+function changesOf(
+  records: readonly MetadataRecord[],
+  before: PastState,
+  after: PastState,
+): readonly PartitionChange[] {
+  if (records.some(({ type }) => type === 'ClearElrRecord')) return []
+  return records.flatMap((record) => {
+    if (record.type !== 'PartitionChangeRecord') return []
+    const [from, to] = [before, after].map((state) => state.partition(record.topicId, record.partitionId))
+    if (from === undefined || to?.partitionEpoch !== from.partitionEpoch + 1) return []
+    return [{ name: after.nameOf(to), from, to }]
+  })
+}

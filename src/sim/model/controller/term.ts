@@ -1,0 +1,158 @@
+/**
+ * What an active controller knows during its term: the metadata including its uncommitted decisions, the requests that it has not
+ * responded to, and the brokers' sessions. A controller handles requests in the order of their arrival, but not always at once.
+ */
+
+import { type Api, apis } from '../../../protocol/apis.ts'
+import { errorCode } from '../../../protocol/errors.ts'
+import type { BrokerRegistrationRequest } from '../../../protocol/messages/62-broker-registration.ts'
+import type { BrokerHeartbeatRequest, BrokerHeartbeatResponse } from '../../../protocol/messages/63-broker-heartbeat.ts'
+import type { Decoded, Message } from '../../../protocol/schema.ts'
+import type { Uuid } from '../../../protocol/uuid.ts'
+import type { FactOf } from '../facts.ts'
+import { type MIN_IN_SYNC, RESOURCE_BROKER } from '../metadata/cluster-state.ts'
+import { MetadataHistory, type PastState } from '../metadata/metadata-history.ts'
+import type { Model } from '../model.ts'
+import type { Node } from '../nodes/node.ts'
+import type { View } from '../view.ts'
+
+export interface ControllerRequest<Body = unknown> {
+  readonly api: number
+  readonly version: number
+  readonly body: Body
+  readonly arrivedUs: number
+  /** The end of the controller's log, and the sessions, when the request arrived. */
+  readonly endOffset: number
+  readonly sessions: ReadonlyMap<number, Session>
+}
+
+export interface Session {
+  readonly brokerEpoch: number
+  /** When the last heartbeat arrived, or else when the term began. */
+  readonly contactUs: number
+  /** The offset in the last heartbeat, or −1 if there was none in this term. */
+  readonly metadataOffset: number
+  /** Two heartbeats were a session timeout apart, so the controller may be about to fence the broker. */
+  readonly hadGap: boolean
+  /** The offset that all active brokers must apply before this one may stop, or −1 outside a controlled shutdown. */
+  readonly shutdownOffset: number
+}
+
+export type Term = View<TermState>
+
+export class TermState {
+  readonly node: Node
+  readonly epoch: number
+  readonly startedUs: number
+  readonly history: MetadataHistory
+  /** The last offset of the snapshot that the node has loaded, or −1. The controller dates all its records there. */
+  readonly snapshotOffset: number
+  readonly sessions = new Map<number, Session>()
+  readonly #model: Model
+  readonly #pending = new Map<unknown, ControllerRequest>()
+
+  constructor(model: Model, node: number, epoch: number, snapshotOffset: number) {
+    this.#model = model
+    this.node = model.node(node)
+    this.epoch = epoch
+    this.startedUs = model.nowUs
+    this.history = new MetadataHistory(model.metadata)
+    this.snapshotOffset = snapshotOffset
+    for (const [id, { brokerEpoch, isFenced }] of model.metadata.brokers) {
+      if (!isFenced) this.sessions.set(id, newSession(brokerEpoch, model.nowUs))
+    }
+  }
+
+  get sessionUs(): number {
+    return this.node.setting('broker.session.timeout.ms') * 1000
+  }
+
+  /** The requests of one API that have no response yet, oldest first. */
+  pending<Request extends Message>(api: Api<Request, Message>): readonly ControllerRequest<Decoded<Request>>[] {
+    return [...this.#pending.values()].filter((request) => request.api === api.key) as ControllerRequest<
+      Decoded<Request>
+    >[]
+  }
+
+  /** The pending heartbeats of a broker's registration in this state. */
+  heartbeats(state: PastState, id: number): readonly BrokerHeartbeatRequest[] {
+    const bodies = this.pending(apis.brokerHeartbeat).map(({ body }) => body)
+    return bodies.filter(
+      ({ brokerId, brokerEpoch }) => brokerId === id && brokerEpoch === state.brokers.get(id)?.brokerEpoch,
+    )
+  }
+
+  mayHaveExpired(id: number): boolean {
+    const session = this.sessions.get(id)
+    return session !== undefined && (session.hadGap || this.node.mayHaveWaited(session.contactUs, this.sessionUs))
+  }
+
+  /** Whether the controller has a reason to take a broker's leaderships and ISR memberships away. */
+  mayRemove(state: PastState, id: number): boolean {
+    const isOther = ({ brokerId, incarnationId }: BrokerRegistrationRequest): boolean =>
+      brokerId === id && incarnationId !== state.brokers.get(id)?.incarnationId
+    return (
+      this.mayHaveExpired(id) ||
+      this.heartbeats(state, id).some(({ wantFence, wantShutDown }) => wantFence || wantShutDown) ||
+      this.pending(apis.brokerRegistration).some(({ body }) => isOther(body)) ||
+      this.pending(apis.unregisterBroker).some(({ body }) => body.brokerId === id)
+    )
+  }
+
+  /** A topic's setting as the controller resolves it. The setting has the same name for brokers. */
+  topicSetting(state: PastState, topicId: Uuid, name: typeof MIN_IN_SYNC | 'unclean.leader.election.enable'): string {
+    return (
+      state.configsOf(state.topics.get(topicId) ?? '').get(name) ??
+      state.configsOf(String(this.node.id), RESOURCE_BROKER).get(name) ??
+      state.configsOf('', RESOURCE_BROKER).get(name) ??
+      this.#model.settings.brokerValue(this.node.id, name, 0)
+    )
+  }
+
+  allowsUnclean(state: PastState, topicId: Uuid): boolean {
+    return this.topicSetting(state, topicId, 'unclean.leader.election.enable').trim().toLowerCase() === 'true'
+  }
+
+  applyRequest({ api, version, request: body }: FactOf<'ControllerRequestStarted'>): void {
+    const { nowUs } = this.#model
+    const { endOffset, brokers } = this.history.current
+    this.#pending.set(body, { api, version, body, arrivedUs: nowUs, endOffset, sessions: new Map(this.sessions) })
+    if (api !== apis.brokerHeartbeat.key) return
+    const { brokerId, brokerEpoch, currentMetadataOffset: metadataOffset } = body as BrokerHeartbeatRequest
+    const broker = brokers.get(brokerId)
+    if (broker?.brokerEpoch !== brokerEpoch) return
+    const hadGap = !broker.isFenced && this.mayHaveExpired(brokerId)
+    const session = this.sessions.get(brokerId) ?? newSession(brokerEpoch, nowUs)
+    this.sessions.set(brokerId, { ...session, contactUs: nowUs, metadataOffset, hadGap })
+  }
+
+  /** Returns the request, unless it arrived before this term. */
+  applyResponse({ api, request: body, response }: FactOf<'ControllerRequestAnswered'>): ControllerRequest | undefined {
+    const request = this.#pending.get(body)
+    this.#pending.delete(body)
+    if (api !== apis.brokerHeartbeat.key || request === undefined) return request
+    const { brokerId, brokerEpoch, wantShutDown } = body as BrokerHeartbeatRequest
+    const { errorCode: code, shouldShutDown } = response as BrokerHeartbeatResponse
+    const session = this.sessions.get(brokerId)
+    if (code !== errorCode.NONE || session?.brokerEpoch !== brokerEpoch) return request
+    if (shouldShutDown) this.sessions.delete(brokerId)
+    else if (wantShutDown && session.shutdownOffset < 0) {
+      this.sessions.set(brokerId, { ...session, shutdownOffset: this.history.current.endOffset - 1 })
+    }
+    return request
+  }
+
+  applyDecision({ records, after }: FactOf<'ControllerDecided'>): void {
+    for (const record of records) {
+      if (!('brokerId' in record)) continue
+      const [session, broker] = [this.sessions.get(record.brokerId), after.brokers.get(record.brokerId)]
+      if (session === undefined) continue
+      if (session.brokerEpoch !== broker?.brokerEpoch) this.sessions.delete(record.brokerId)
+      else if (broker.isFenced) this.sessions.set(record.brokerId, { ...session, hadGap: false })
+    }
+  }
+}
+
+function newSession(brokerEpoch: number, contactUs: number): Session {
+  return { brokerEpoch, contactUs, metadataOffset: -1, hadGap: false, shutdownOffset: -1 }
+}
