@@ -165,7 +165,7 @@ function isContent(bytes: Uint8Array, expected: RecordContent): boolean {
 }
 
 function fillerSeed({ operationId, index, attempt }: ValueParts): number {
-  // Xorshift stays at zero for ever.
+  // Xorshift stays at zero forever.
   return mix(mix(operationId) ^ mix(index + 1) ^ attempt) | 1
 }
 
