@@ -108,3 +108,9 @@ test('deleteRecords refuses a misspelt bound, which would delete everything', ()
   const misspelt = { topic: 't', partition: 0, offset: 3 }
   expect(() => new ScriptedCluster().client().deleteRecords(misspelt)).toThrow(/offset/)
 })
+
+test('a client without a clientId sends the default', async () => {
+  const cluster = new ScriptedCluster()
+  expect(await cluster.until(cluster.client().describeTopics())).toMatchObject({ kind: 'ok' })
+  expect([...cluster.clientIds]).toEqual(['samsa-client'])
+})

@@ -86,6 +86,8 @@ export class ScriptedCluster {
   readonly deleteScripts: (number | 'lose')[] = []
   /** Deletions of records that were asked for. */
   readonly deletions: { node: number; topic: string; partition: number; offset: number }[] = []
+  /** The client ids in the headers of all requests. */
+  readonly clientIds = new Set<string | null>()
   /** Metadata requests that are answered without any topic. */
   ignorantMetadata = 0
   readonly #scripts = new Map<ScriptedLog, ProduceScript[]>()
@@ -130,7 +132,7 @@ export class ScriptedCluster {
 
   client(options: Partial<ClientOptions> = {}): Client {
     const bootstrap = this.#brokers.map((_, index) => ({ host: `broker-${index + 1}`, port }))
-    return new Client(this.#clientWorld, { bootstrap, clientId: 'test', ...options })
+    return new Client(this.#clientWorld, { bootstrap, ...options })
   }
 
   /** Lets virtual time pass until the promise is settled; its value. Fails after ten virtual minutes. */
@@ -165,6 +167,7 @@ export class ScriptedCluster {
   #handle(node: number, world: SimWorld, request: ServerRequest, server: ServerConnection): void {
     const { header, bytes, bodyStart, bodyEnd } = request
     const version = header.apiVersion
+    this.clientIds.add(header.clientId)
     const decode = <M extends Message>(schema: M) => decodeMessage(schema, version, bytes, bodyStart, bodyEnd)
     const reply = <Q extends Message, R extends Message>(api: Api<Q, R>, body: Encodable<R>) =>
       request.reply(encodeResponse(api, version, header.correlationId, body))
