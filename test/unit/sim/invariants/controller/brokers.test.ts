@@ -1,0 +1,207 @@
+import { apis } from '../../../../../src/protocol/apis.ts'
+import { errorCode } from '../../../../../src/protocol/errors.ts'
+import { brokerChanges } from '../../../../../src/sim/invariants/controller/broker-changes.ts'
+import { controllerRefusals } from '../../../../../src/sim/invariants/controller/controller-refusals.ts'
+import { heartbeatResponses } from '../../../../../src/sim/invariants/controller/heartbeat-responses.ts'
+import { isrResponses } from '../../../../../src/sim/invariants/controller/isr-responses.ts'
+import { operatorResponses } from '../../../../../src/sim/invariants/controller/operator-responses.ts'
+import { producerIdBlocks } from '../../../../../src/sim/invariants/controller/producer-id-blocks.ts'
+import { timelyDecisions } from '../../../../../src/sim/invariants/controller/timely-decisions.ts'
+import type { AnyInvariant } from '../../../../../src/sim/invariants/invariant.ts'
+import {
+  brokerChange,
+  ClusterScript,
+  change,
+  describeCases,
+  registration,
+  SESSION_MS,
+  uuid,
+} from '../cluster-script.ts'
+
+const create = (invariant: AnyInvariant) => new ClusterScript(invariant, { 'metadata.max.idle.interval.ms': '0' })
+const fence3 = [brokerChange(3, { fenced: 1 }), change({ isr: [1, 2] })]
+const newProcess = { brokerId: 3, incarnationId: uuid('J'), rack: null }
+const block = (nextProducerId: number) =>
+  ({ type: 'ProducerIdsRecord', version: 0, brokerId: 2, brokerEpoch: 1, nextProducerId }) as const
+
+function fenceAfter(cluster: ClusterScript, ms: number, records = fence3): void {
+  cluster.pass(ms)
+  cluster.commitMetadata(...records)
+}
+
+/** Broker 1 begins a controlled shutdown, and asks again after the others have reported this offset. */
+function shutDown(cluster: ClusterScript, offset: number, shouldShutDown: boolean): void {
+  const first = cluster.heartbeat(1, { wantShutDown: true })
+  cluster.commitMetadata(brokerChange(1, { inControlledShutdown: 1 }), change({ leader: 2, isr: [2, 3] }))
+  first({})
+  for (const id of [2, 3]) cluster.heartbeat(id, { currentMetadataOffset: offset })({})
+  const second = cluster.heartbeat(1, { wantShutDown: true })
+  if (shouldShutDown) cluster.commitMetadata(brokerChange(1, { fenced: 1 }))
+  second({ shouldShutDown, isFenced: shouldShutDown })
+}
+
+describeCases(brokerChanges, create, [
+  ['a broker is fenced when its session has expired', (it) => fenceAfter(it, SESSION_MS), null],
+  ['not earlier', (it) => fenceAfter(it, SESSION_MS - 100), 'although its session of 9000 ms has not expired'],
+  [
+    'and leaves its ISRs',
+    (it) => fenceAfter(it, SESSION_MS, fence3.slice(0, 1)),
+    'out of service, but leaves orders-0',
+  ],
+  [
+    'it is unfenced only after it has applied its registration',
+    (it) => {
+      it.heartbeat(3, { currentMetadataOffset: 1 })
+      it.commitMetadata(brokerChange(3, { fenced: -1 }))
+    },
+    'unfences broker 3',
+  ],
+  [
+    'a live broker is not replaced',
+    (it) => {
+      it.heartbeat(3)({})
+      it.ask(apis.brokerRegistration, newProcess)
+      it.commitMetadata(registration(3, 7, { ...newProcess, fenced: true }), change({ isr: [1, 2] }))
+    },
+    'the session of the old one has not expired',
+  ],
+])
+
+describeCases(heartbeatResponses, create, [
+  ['a broker may stop when the others know its successors', (it) => shutDown(it, 8, true), null],
+  ['not earlier', (it) => shutDown(it, 7, true), 'broker 2 has not applied offset 8'],
+  ['and not later', (it) => shutDown(it, 8, false), 'it must not stop yet'],
+  [
+    'a broker that has caught up is unfenced',
+    (it) => {
+      it.commitMetadata(...fence3)
+      it.heartbeat(3)({ isFenced: true })
+    },
+    'wants to be unfenced',
+  ],
+  [
+    'a new process is a duplicate only of a live one',
+    (it) => {
+      it.ask(apis.brokerRegistration, newProcess)({ errorCode: errorCode.DUPLICATE_BROKER_REGISTRATION })
+    },
+    'no other process has a session',
+  ],
+])
+
+describeCases(isrResponses, create, [
+  [
+    'a valid ISR is committed and reported',
+    (it) => {
+      const respond = it.propose([1, 2])
+      it.commitMetadata(change({ isr: [1, 2] }))
+      respond({ leaderEpoch: 0, partitionEpoch: 1, isr: [1, 2] })
+    },
+    null,
+  ],
+  [
+    'in that order',
+    (it) => it.propose([1, 2])({ leaderEpoch: 0, partitionEpoch: 1, isr: [1, 2] }),
+    'which is not committed',
+  ],
+  [
+    'it is not refused',
+    (it) => it.propose([1, 2])({ errorCode: errorCode.INVALID_UPDATE_VERSION }),
+    'INVALID_UPDATE_VERSION instead of NONE',
+  ],
+  [
+    'a refusal raises the partition epoch',
+    (it) => {
+      it.commitMetadata(...fence3)
+      it.propose([1, 2, 3])({ errorCode: errorCode.INELIGIBLE_REPLICA })
+    },
+    'a delayed copy can still be accepted',
+  ],
+])
+
+function cancel(cluster: ClusterScript, code: number): void {
+  const topics = [{ name: 'orders', partitions: [{ partitionIndex: 0, replicas: null }] }]
+  cluster.ask(apis.alterPartitionReassignments, { topics })({ responses: [{ partitions: [{ errorCode: code }] }] })
+}
+
+describeCases(operatorResponses, create, [
+  [
+    'without a reassignment there is nothing to cancel',
+    (it) => cancel(it, errorCode.NO_REASSIGNMENT_IN_PROGRESS),
+    null,
+  ],
+  ['so a cancellation does not succeed', (it) => cancel(it, errorCode.NONE), 'instead of NO_REASSIGNMENT_IN_PROGRESS'],
+  [
+    'an election of all preferred leaders omits none',
+    (it) => {
+      it.commitMetadata(change({ leader: 2 }))
+      it.ask(apis.electLeaders, { electionType: 0, topicPartitions: null })({ replicaElectionResults: [] })
+    },
+    'an election in orders-0 with ELECTION_NOT_NEEDED',
+  ],
+  ['an unregistered broker is gone', (it) => it.ask(apis.unregisterBroker, { brokerId: 3 })({}), 'still registered'],
+  [
+    'a feature has its new level',
+    (it) => {
+      it.ask(apis.updateFeatures, { featureUpdates: [{ feature: 'group.version', maxVersionLevel: 1 }] })({})
+    },
+    'level 1 of group.version',
+  ],
+])
+
+describeCases(controllerRefusals, create, [
+  [
+    'an old broker epoch is stale',
+    (it) => it.heartbeat(3, { brokerEpoch: 1 })({ errorCode: errorCode.STALE_BROKER_EPOCH }),
+    null,
+  ],
+  [
+    'the current one is not',
+    (it) => it.heartbeat(3)({ errorCode: errorCode.STALE_BROKER_EPOCH }),
+    'the request of broker 3 is valid',
+  ],
+  [
+    'the controller knows that it is active',
+    (it) => it.heartbeat(3)({ errorCode: errorCode.NOT_CONTROLLER }),
+    'it is active in epoch 1',
+  ],
+])
+
+function allocate(cluster: ClusterScript, next: number, producerIdStart: number): void {
+  const respond = cluster.ask(apis.allocateProducerIds, { brokerId: 2, brokerEpoch: 1 })
+  cluster.commitMetadata(block(next))
+  respond({ producerIdStart, producerIdLen: 1000 })
+}
+
+describeCases(producerIdBlocks, create, [
+  ['a block is committed and handed out', (it) => allocate(it, 1000, 0), null],
+  ['it has its full size', (it) => allocate(it, 999, 0), 'a block has 1000'],
+  [
+    'it is handed out once',
+    (it) => {
+      allocate(it, 1000, 0)
+      allocate(it, 2000, 0)
+    },
+    'for the second time',
+  ],
+])
+
+describeCases(timelyDecisions, create, [
+  ['a session may run out', (it) => it.pass(SESSION_MS), null],
+  ['but then the broker is fenced', (it) => it.pass(SESSION_MS + 2000), 'has not fenced the silent broker 1'],
+])
+
+describeCases(
+  timelyDecisions,
+  (invariant) => new ClusterScript(invariant, { 'leader.imbalance.check.interval.seconds': '1' }),
+  [
+    ['an idle log gets NoOp records', (it) => it.pass(2500), 'has appended no NoOp record'],
+    [
+      'the preferred leader returns',
+      (it) => {
+        it.commitMetadata(change({ leader: 2 }))
+        for (let second = 0; second < 3; second++) fenceAfter(it, 1000, [{ type: 'NoOpRecord', version: 0 }])
+      },
+      'has not elected the preferred leader of orders-0',
+    ],
+  ],
+)

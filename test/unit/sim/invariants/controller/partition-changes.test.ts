@@ -1,0 +1,183 @@
+import { apis } from '../../../../../src/protocol/apis.ts'
+import { elrChanges } from '../../../../../src/sim/invariants/controller/elr-changes.ts'
+import { isrChanges } from '../../../../../src/sim/invariants/controller/isr-changes.ts'
+import { leaderElections } from '../../../../../src/sim/invariants/controller/leader-elections.ts'
+import { placement } from '../../../../../src/sim/invariants/controller/placement.ts'
+import { reassignments } from '../../../../../src/sim/invariants/controller/reassignments.ts'
+import type { AnyInvariant } from '../../../../../src/sim/invariants/invariant.ts'
+import { configRecord } from '../../../../support/sim/observed-cluster.ts'
+import {
+  brokerChange,
+  ClusterScript,
+  change,
+  describeCases,
+  directoryOf,
+  newPartition,
+  registration,
+} from '../cluster-script.ts'
+
+const create = (invariant: AnyInvariant) => new ClusterScript(invariant, { 'auto.leader.rebalance.enable': 'false' })
+
+/** The broker asks to be fenced, and the controller fences it with this change. */
+function fence(cluster: ClusterScript, brokers: readonly number[], fields: Readonly<Record<string, unknown>>): void {
+  const responses = brokers.map((id) => cluster.heartbeat(id, { wantFence: true }))
+  cluster.commitMetadata(...brokers.map((id) => brokerChange(id, { fenced: 1 })), change(fields))
+  for (const respond of responses) respond({ isFenced: true })
+}
+
+function shrink(cluster: ClusterScript, isr: readonly number[], fields: object = {}): void {
+  const respond = cluster.propose(isr)
+  cluster.commitMetadata(change({ isr, ...fields }))
+  respond({})
+}
+
+function reassign(cluster: ClusterScript, replicas: readonly number[] | null): void {
+  cluster.ask(apis.alterPartitionReassignments, {
+    topics: [{ name: 'orders', partitions: [{ partitionIndex: 0, replicas }] }],
+  })
+}
+
+const unclean = { leader: 3, isr: [3], leaderRecoveryState: 1 }
+
+describeCases(leaderElections, create, [
+  ['the next replica in sync succeeds a fenced leader', (it) => fence(it, [1], { leader: 2, isr: [2, 3] }), null],
+  ['a later one does not', (it) => fence(it, [1], { leader: 3, isr: [2, 3] }), 'broker 2 is preferred and can lead'],
+  ['nor does nobody', (it) => fence(it, [1], { leader: -1, isr: [2, 3] }), 'broker 2 can lead'],
+  ['nor does a fenced one', (it) => fence(it, [1, 2], { leader: 2, isr: [2, 3] }), 'broker 2 is fenced'],
+  ['a live leader stays', (it) => it.commitMetadata(change({ leader: 2 })), 'broker 1 can still lead'],
+  [
+    'a leader keeps its epoch',
+    (it) => it.commitMetadata(change({ leader: 1 })),
+    'starts a leader epoch without a reason',
+  ],
+  [
+    'unless a replica is removed',
+    (it) => it.commitMetadata(change({ replicas: [1, 2], isr: [1, 2] })),
+    'keeps the leader epoch 0',
+  ],
+  [
+    'a replica that is out of sync does not lead',
+    (it) => {
+      shrink(it, [1, 2])
+      fence(it, [1, 2], unclean)
+    },
+    'unclean elections are disabled',
+  ],
+  [
+    'unless the topic allows it',
+    (it) => {
+      it.commitMetadata(configRecord('unclean.leader.election.enable', 'true', 'orders'))
+      shrink(it, [1, 2])
+      fence(it, [1, 2], unclean)
+    },
+    null,
+  ],
+])
+
+describeCases(isrChanges, create, [
+  ['a leader shrinks its ISR', (it) => shrink(it, [1, 2]), null],
+  ['a live follower stays otherwise', (it) => it.commitMetadata(change({ isr: [1, 2] })), 'broker 3 is alive'],
+  [
+    'a fenced broker does not join',
+    (it) => {
+      fence(it, [3], { isr: [1, 2] })
+      shrink(it, [1, 2, 3])
+    },
+    'broker 3 is fenced or shutting down',
+  ],
+])
+
+describeCases(elrChanges, create, [
+  [
+    'replicas that leave a small ISR become eligible',
+    (it) => fence(it, [2, 3], { isr: [1], eligibleLeaderReplicas: [2, 3] }),
+    null,
+  ],
+  [
+    'all of them',
+    (it) => fence(it, [2, 3], { isr: [1], eligibleLeaderReplicas: [2] }),
+    'broker 3 has all committed records',
+  ],
+  [
+    'but none that left earlier',
+    (it) => {
+      shrink(it, [1, 2])
+      fence(it, [2], { isr: [1], eligibleLeaderReplicas: [2, 3] })
+    },
+    'broker 3 may lack committed records',
+  ],
+  [
+    'and none while the leader may have an old minimum',
+    (it) => shrink(it, [1], { eligibleLeaderReplicas: [2, 3] }),
+    'has not applied the latest',
+  ],
+  [
+    'the last leader is remembered',
+    (it) => fence(it, [1, 2, 3], { leader: -1, isr: [], eligibleLeaderReplicas: [1, 2, 3] }),
+    'none instead of 1',
+  ],
+  [
+    'a new minimum clears the ELR',
+    (it) => {
+      fence(it, [2, 3], { isr: [1], eligibleLeaderReplicas: [2, 3] })
+      it.commitMetadata(configRecord('min.insync.replicas', 3, 'orders'))
+    },
+    'keeps the eligible leaders of orders-0',
+  ],
+])
+
+describeCases(reassignments, create, [
+  [
+    'replicas that are in sync take over at once',
+    (it) => {
+      reassign(it, [2, 1])
+      it.commitMetadata(change({ replicas: [2, 1], isr: [1, 2] }))
+    },
+    null,
+  ],
+  [
+    'and not later',
+    (it) => {
+      reassign(it, [2, 1])
+      it.commitMetadata(change({ replicas: [2, 1, 3], removingReplicas: [3] }))
+    },
+    'does not complete its reassignment',
+  ],
+  [
+    'others do not',
+    (it) => {
+      shrink(it, [1, 3])
+      reassign(it, [2, 1])
+      it.commitMetadata(change({ replicas: [2, 1], isr: [1] }))
+    },
+    'before all target replicas are in sync',
+  ],
+  [
+    'replicas keep their order',
+    (it) => it.commitMetadata(change({ replicas: [1, 3, 2] })),
+    'no request asks for these replicas',
+  ],
+  [
+    'and their directories',
+    (it) => it.commitMetadata(change({ directories: [1, 3, 2].map(directoryOf) })),
+    'the replica of broker 2',
+  ],
+])
+
+describeCases(placement, create, [
+  ['leaders go round the brokers', (it) => it.commitMetadata(newPartition(1, [2, 3]), newPartition(2, [3, 1])), null],
+  ['without a repetition', (it) => it.commitMetadata(newPartition(1, [2, 3]), newPartition(2, [2, 1])), 'leads fewer'],
+  [
+    'all active replicas start in sync',
+    (it) => it.commitMetadata(newPartition(1, [2, 3], { isr: [2] })),
+    'on active brokers are 2, 3',
+  ],
+  [
+    'replicas are spread over racks',
+    (it) => {
+      it.commitMetadata(registration(3, 2, { rack: 'b' }))
+      it.commitMetadata(newPartition(1, [1, 2]))
+    },
+    'the cluster has 2 racks',
+  ],
+])

@@ -1,0 +1,87 @@
+import { apis } from '../../../../../src/protocol/apis.ts'
+import { METADATA_TOPIC_ID } from '../../../../../src/protocol/uuid.ts'
+import type { AnyInvariant } from '../../../../../src/sim/invariants/invariant.ts'
+import { metadataFetches } from '../../../../../src/sim/invariants/quorum/metadata-fetches.ts'
+import { noNeedlessFailover } from '../../../../../src/sim/invariants/quorum/no-needless-failover.ts'
+import { snapshotsAreDue } from '../../../../../src/sim/invariants/quorum/snapshots-are-due.ts'
+import { votes } from '../../../../../src/sim/invariants/quorum/votes.ts'
+import { configRecord } from '../../../../support/sim/observed-cluster.ts'
+import { brokerChange, ClusterScript, describeCases } from '../cluster-script.ts'
+
+const create = (invariant: AnyInvariant) =>
+  new ClusterScript(invariant, { 'metadata.log.max.record.bytes.between.snapshots': '1000' })
+
+/** Node 2, whose log ends at offset 7 of epoch 1, responds to a candidate in epoch 2. */
+function vote(cluster: ClusterScript, endOffset: number, isGranted: boolean): void {
+  cluster.role(2, 'unattached', 2)
+  cluster.trace(2, {
+    type: 'VoteAnswered',
+    epoch: 2,
+    candidateId: 3,
+    isPreVote: false,
+    isGranted,
+    candidateLog: { epoch: 1, endOffset },
+  })
+}
+
+describeCases(votes, create, [
+  ['an equal log gets the vote', (it) => vote(it, 7, true), null],
+  ['always', (it) => vote(it, 7, false), 'denies node 3 its vote in epoch 2 without a reason'],
+  ['a shorter one does not', (it) => vote(it, 6, true), 'grants node 3 its vote'],
+])
+
+function fetch(cluster: ClusterScript, fetchOffset: number, divergesAt: number): void {
+  const topics = [
+    { topicId: METADATA_TOPIC_ID, partitions: [{ fetchOffset, lastFetchedEpoch: 1, currentLeaderEpoch: 1 }] },
+  ]
+  const partitions = [{ errorCode: 0, divergingEpoch: { endOffset: divergesAt }, snapshotId: { endOffset: -1 } }]
+  cluster.answered(1, apis.fetch, { topics }, { responses: [{ partitions }] }, 2)
+}
+
+describeCases(metadataFetches, create, [
+  ['a longer log diverges', (it) => fetch(it, 8, 7), null],
+  ['always', (it) => fetch(it, 8, -1), 'accepts a fetch of node 2 at offset 8'],
+  ['an equal one does not', (it) => fetch(it, 7, 7), 'rejects a fetch of node 2 at offset 7'],
+])
+
+const snapshot = (cluster: ClusterScript) => cluster.trace(2, { type: 'StateEntered', state: 'writing-snapshot' })
+
+describeCases(snapshotsAreDue, create, [
+  [
+    'a snapshot follows enough bytes',
+    (it) => {
+      it.commitMetadata(configRecord('name', 'x'.repeat(1000)))
+      snapshot(it)
+    },
+    null,
+  ],
+  ['and no fewer', snapshot, 'node 2 takes a metadata snapshot after only'],
+])
+
+describeCases(noNeedlessFailover, create, [
+  [
+    'a follower may give up after a disturbance',
+    (it) => {
+      it.pass(20_000)
+      it.clock.apply({ node: 1, peer: 2, resource: 'network', untilUs: it.nowUs })
+      it.role(2, 'prospective', 1, 1)
+    },
+    null,
+  ],
+  [
+    'but not without one',
+    (it) => {
+      it.pass(20_000)
+      it.role(2, 'prospective', 1, 1)
+    },
+    'node 2 gives up on its leader, node 1, in epoch 1',
+  ],
+  [
+    'nor does a running broker fall silent',
+    (it) => {
+      it.pass(30_000)
+      it.commitMetadata(brokerChange(3, { fenced: 1 }))
+    },
+    'fences broker 3 for its silence',
+  ],
+])

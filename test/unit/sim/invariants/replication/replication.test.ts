@@ -1,0 +1,203 @@
+import { crc32c } from '../../../../../src/protocol/crc32c.ts'
+import type { MetadataRecordInput } from '../../../../../src/protocol/metadata-records/table.ts'
+import { encodeBatch } from '../../../../../src/protocol/record-batch-encode.ts'
+import type { AnyInvariant } from '../../../../../src/sim/invariants/invariant.ts'
+import { followersKeepUp } from '../../../../../src/sim/invariants/replication/followers-keep-up.ts'
+import { highWatermark } from '../../../../../src/sim/invariants/replication/high-watermark.ts'
+import { highWatermarksAreKept } from '../../../../../src/sim/invariants/replication/high-watermarks-are-kept.ts'
+import { leadersProposeTheRightIsr } from '../../../../../src/sim/invariants/replication/isr-proposals.ts'
+import { laggingFollowers } from '../../../../../src/sim/invariants/replication/lagging-followers.ts'
+import { noNeedlessTruncation } from '../../../../../src/sim/invariants/replication/needless-truncation.ts'
+import { replicasFollowTheImage } from '../../../../../src/sim/invariants/replication/replicas-follow-the-image.ts'
+import { configRecord } from '../../../../support/sim/observed-cluster.ts'
+import { ClusterScript, change, describeCases, topicId } from '../cluster-script.ts'
+
+const partition = 'orders-0'
+const LAG_MS = 1000
+
+/** All replicas have their roles and two records, which the followers have not confirmed. */
+class Replicas extends ClusterScript {
+  constructor(invariant: AnyInvariant) {
+    super(invariant, { 'replica.lag.time.max.ms': String(LAG_MS), 'replica.socket.timeout.ms': '500' })
+    for (const node of [1, 2, 3]) this.takeRole(node, 0)
+    for (const baseOffset of [0, 1]) {
+      const batch = encodeBatch(
+        { baseOffset, leaderEpoch: 0, records: [{ timestamp: 5, key: null, value: null }] },
+        crc32c,
+      )
+      for (const node of [1, 2, 3]) this.appendBatch(node, partition, batch)
+    }
+  }
+
+  takeRole(node: number, leaderEpoch: number, highWatermark = 0): void {
+    const role = node === 1 ? 'leader' : 'follower'
+    this.trace(node, { type: 'ReplicaRoleChanged', partition, topicId, role, leaderEpoch, highWatermark })
+    if (node === 1) this.adopt(0, [1, 2, 3])
+  }
+
+  adopt(partitionEpoch: number, isr: readonly number[]): void {
+    this.trace(1, { type: 'IsrAdopted', partition, partitionEpoch, isr })
+  }
+
+  /** The leader accepts a fetch, and may move its high watermark in the same event. */
+  fetch(follower: number, offset: number, highWatermark?: number, previousOffset = -1): void {
+    const fetch = { follower, offset, previousOffset, logStartOffset: 0, brokerEpoch: follower - 1 }
+    this.model.applyTrace(1, { type: 'FollowerFetched', partition, ...fetch })
+    if (highWatermark !== undefined) this.model.applyTrace(1, { type: 'HighWatermarkMoved', partition, highWatermark })
+    this.model.applyEventEnd()
+  }
+
+  askFor(ids: readonly number[], partitionEpoch = 0): void {
+    const isr = ids.map((brokerId) => ({ brokerId, brokerEpoch: brokerId - 1 }))
+    this.trace(1, { type: 'IsrChangeAsked', partition, topicId, leaderEpoch: 0, partitionEpoch, isr })
+  }
+
+  /** Node 3 is out of the ISR, and the first record is committed. */
+  dropThird(): void {
+    this.commitMetadata(change({ isr: [1, 2] }))
+    this.adopt(1, [1, 2])
+    this.fetch(2, 1, 1)
+  }
+}
+
+const create = (invariant: AnyInvariant) => new Replicas(invariant)
+
+function bothFetch(cluster: Replicas, highWatermark?: number): void {
+  cluster.fetch(2, 2)
+  cluster.fetch(3, 1, highWatermark)
+}
+
+describeCases(highWatermark, create, [
+  ['it is the lowest offset that the ISR has confirmed', (it) => bothFetch(it, 1), null],
+  ['not higher', (it) => bothFetch(it, 2), 'node 3 is in the ISR and has fetched only at 1'],
+  ['and not lower', (it) => bothFetch(it), 'at 0, although the ISR 1, 2, 3 has confirmed 1'],
+  [
+    'a small ISR commits nothing',
+    (it) => {
+      it.adopt(0, [1])
+      it.fetch(2, 2, 2)
+    },
+    'smaller than min.insync.replicas',
+  ],
+  [
+    'fetches of an earlier epoch do not count',
+    (it) => {
+      it.fetch(2, 2)
+      it.takeRole(1, 2)
+      it.fetch(2, 0, undefined, 2)
+    },
+    'it had not fetched in leader epoch 2',
+  ],
+])
+
+function shrinkAfter(cluster: Replicas, ms: number): void {
+  cluster.pass(ms)
+  cluster.askFor([1, 2])
+}
+
+describeCases(leadersProposeTheRightIsr, create, [
+  ['a follower is removed after it has lagged', (it) => shrinkAfter(it, LAG_MS), null],
+  ['not earlier', (it) => shrinkAfter(it, LAG_MS - 100), 'node 3 has not lagged for 1000 ms'],
+  [
+    'a follower joins only with all committed records',
+    (it) => {
+      it.dropThird()
+      it.fetch(3, 0)
+      it.askFor([1, 2, 3], 1)
+    },
+    'node 3 has fetched at 0',
+  ],
+  [
+    'but then at once',
+    (it) => {
+      it.dropThird()
+      it.fetch(3, 1)
+      it.fetch(3, 2)
+    },
+    'does not propose node 3',
+  ],
+  ['a leader has the committed ISR', (it) => it.adopt(0, [1, 2]), 'partition epoch 0 has the ISR 1, 2, 3'],
+])
+
+describeCases(laggingFollowers, create, [
+  ['a follower may lag until the next check', (it) => it.pass(1.5 * LAG_MS), null],
+  ['not much longer', (it) => it.pass(3 * LAG_MS), 'keeps node 2 in the ISR of orders-0'],
+])
+
+describeCases(followersKeepUp, create, [
+  ['a follower may wait for a timeout', (it) => it.pass(2000), null],
+  ['but then it fetches', (it) => it.pass(10_000), 'node 2 has sent no fetch of orders-0'],
+  [
+    'and learns the high watermark',
+    (it) => {
+      bothFetch(it, 1)
+      it.pass(10_000)
+    },
+    'node 2 has not learned the high watermark 1',
+  ],
+])
+
+describeCases(noNeedlessTruncation, create, [
+  [
+    'a follower removes what its leader lacks',
+    (it) => {
+      it.appendBatch(
+        2,
+        partition,
+        encodeBatch({ baseOffset: 2, leaderEpoch: 0, records: [{ timestamp: 5, key: null, value: null }] }, crc32c),
+      )
+      it.trace(2, { type: 'LogTruncated', partition, endOffset: 2 })
+    },
+    null,
+  ],
+  [
+    'and no more',
+    (it) => it.trace(2, { type: 'LogTruncated', partition, endOffset: 1 }),
+    'has the same batch of epoch 0 at 1',
+  ],
+  [
+    'nor does it skip records',
+    (it) => it.trace(2, { type: 'LogBegunAnew', partition, offset: 2 }),
+    "its leader's log starts at 0",
+  ],
+])
+
+function changeAndWait(cluster: Replicas, record: MetadataRecordInput): void {
+  cluster.commitMetadata(record)
+  cluster.pass(2000)
+}
+
+describeCases(replicasFollowTheImage, create, [
+  ['replicas match an unchanged image', (it) => it.pass(2000), null],
+  [
+    'they follow a new leader',
+    (it) => changeAndWait(it, change({ leader: 2 })),
+    'is leader of orders-0 in epoch 0, not follower in epoch 1',
+  ],
+  ['a new ISR', (it) => changeAndWait(it, change({ isr: [1, 2] })), 'with the ISR of partition epoch 0'],
+  [
+    'a deletion',
+    (it) => changeAndWait(it, { type: 'RemoveTopicRecord', version: 0, topicId }),
+    'still has a replica of orders-0',
+  ],
+  [
+    'and a setting',
+    (it) => {
+      it.trace(2, { type: 'ReplicaConfigured', partition, config: it.model.node(2).replicas.get(partition)!.config })
+      changeAndWait(it, configRecord('retention.ms', 17, 'orders'))
+    },
+    'node 2 runs orders-0 with retentionMs 604800000, but its image at offset 8 says 17',
+  ],
+])
+
+function restartAfter(cluster: Replicas, ms: number, highWatermark: number): void {
+  bothFetch(cluster, 1)
+  cluster.pass(ms)
+  cluster.restart(1)
+  cluster.takeRole(1, 0, highWatermark)
+}
+
+describeCases(highWatermarksAreKept, create, [
+  ['an old high watermark survives a crash', (it) => restartAfter(it, 15_000, 1), null],
+  ['always', (it) => restartAfter(it, 15_000, 0), 'must have checkpointed 1'],
+])
