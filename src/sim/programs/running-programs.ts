@@ -139,6 +139,13 @@ export class RunningPrograms {
     for (const { running } of this.#placed) running.checkHistory?.()
   }
 
+  /** Whether the machine has a process whose `main` is running. */
+  isWorking(node: number): boolean {
+    const launched = this.#launched.get(node)
+    if (launched === undefined || launched.supervisor.state === 'down') return false
+    return launched.process.restart === 'always' || !launched.hasReturned
+  }
+
   nameOf(node: number): string | undefined {
     return this.#launched.get(node)?.process.name
   }

@@ -161,7 +161,7 @@ export class Run implements RunContext {
   violated(kind: ViolationKind, invariant: string, problem: string, where: Where = {}): void {
     const { loop } = this.machines
     const message = this.members.replaceIn(problem)
-    if (kind === 'liveness' && this.violations.length === 0) this.timeline?.addWaits()
+    if (kind === 'liveness' && this.violations.length === 0) this.timeline?.addWaits((node) => this.#isActive(node))
     this.violations.push({ kind, invariant, message, atUs: loop.nowUs, event: loop.events, ...where })
     this.timeline?.add('verdict', `${invariant}: ${message}`)
   }
@@ -178,6 +178,11 @@ export class Run implements RunContext {
   clientNameOf(node: number): string | undefined {
     if (node === OPERATOR.id) return OPERATOR.hostName
     return this.programs.nameOf(node)
+  }
+
+  #isActive(node: number): boolean {
+    const server = this.#byNode.get(node)?.server
+    return server === undefined ? this.programs.isWorking(node) : server.process.state !== 'down'
   }
 
   #newPrograms(programs: readonly PlannedProgram[], clusters: readonly Plan[], rules: Rules): RunningPrograms {

@@ -20,7 +20,7 @@ export interface Line {
    * - `wait`: a request that was pending or kept failing when the run stopped making progress.
    */
   readonly kind?: 'decision' | 'routine' | 'wait'
-  /** The name of a partition's directory, such as `orders-0`. */
+  /** The name of a partition's directory, such as `orders-0`. For a group, it is the partition that stores the group. */
   readonly partition?: string
   /** The offsets of the partition that it affects, as `[start, end)`. */
   readonly offsets?: readonly [number, number]

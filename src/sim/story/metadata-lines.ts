@@ -8,9 +8,9 @@ import { logEnds } from './replication-lines.ts'
 
 /** The model must have applied the records. */
 export function metadataLines(records: readonly MetadataRecord[], model: Model): readonly Line[] {
-  // The settings of a new topic would crowd out everything else.
-  const createsTopic = records.some(({ type }) => type === 'TopicRecord')
-  const others = (createsTopic ? [] : records)
+  // The initial settings of a topic or of the cluster would crowd out everything else.
+  const isInitial = records.some(({ type }) => type === 'TopicRecord' || type === 'FeatureLevelRecord')
+  const others = (isInitial ? [] : records)
     .map((record) => describeRecord(record, model))
     .filter((what) => what !== undefined)
   return [

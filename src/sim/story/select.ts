@@ -6,7 +6,6 @@
  * value of similar ones, so that the story shows different steps.
  */
 
-import { OFFSETS_TOPIC } from '../../broker/coordinator/internal-topics.ts'
 import { METADATA_DIRECTORY } from '../../broker/log/directory/log-directory.ts'
 import type { Violation } from '../facts/violation.ts'
 import type { TimelineEntry } from './entry.ts'
@@ -16,17 +15,19 @@ const FAULTS_SHOWN = 3
 
 const SCORE = {
   fault: 50,
-  kind: { decision: 30, routine: -20, wait: 45, other: 5 },
+  kind: { decision: 30, routine: -20, wait: 50, other: 5 },
   /** The entry is about the violation's partition or group, about what that depends on, or about another one. */
   scope: { same: 40, related: 15, other: -60, none: 0 },
   offset: 35,
   /** For each of up to three names that the entry shares with the violation's message. */
   name: 12,
+  /** The message names the node or client that acts in the entry. */
+  actor: 15,
   /** For each of up to three other words that they share, such as `commit` or `snapshot`. */
   word: 6,
   /** The entry belongs to the event in which the violation was found. */
   sameEvent: 30,
-  /** For the latest entry of its type. It halves with each later one. */
+  /** For the latest entry of its type by its author. It halves with each later one. */
   latest: 24,
   /** For the last entry of the timeline. It falls to zero for the first. */
   recent: 20,
@@ -37,7 +38,7 @@ const SCORE = {
 interface Concern {
   readonly violation: Violation
   readonly partitions: ReadonlySet<string>
-  readonly groups: ReadonlySet<string>
+  readonly groups: ReadonlySet<string | undefined>
   readonly offsets: readonly number[]
   readonly names: ReadonlySet<string>
   readonly stems: ReadonlySet<string>
@@ -49,10 +50,10 @@ export function selectEntries(
   violation: Violation,
   count: number,
 ): readonly TimelineEntry[] {
-  const end = timeline.findIndex(({ who, event }) => who === 'verdict' || event > violation.event)
-  const entries = joinRepeats(end < 0 ? timeline : timeline.slice(0, end))
+  const concern = concernOf(violation, timeline)
+  const entries = joinRepeats(entriesUpTo(concern, timeline))
   if (entries.length <= count) return entries
-  const scores = scoresOf(entries, concernOf(violation, entries))
+  const scores = scoresOf(entries, concern)
   const taken = new Set(entries.filter(isInjectedFault).slice(-FAULTS_SHOWN))
   while (taken.size < count) {
     const types = [...taken].map(({ type }) => type)
@@ -69,23 +70,34 @@ export function isInjectedFault({ who, what }: TimelineEntry): boolean {
   return who === 'fault' && !/healed|^declined/.test(what)
 }
 
+/** A node may report a decision after its first effect, so the decisions in the rest of the violation's event count too. */
+function entriesUpTo(concern: Concern, timeline: readonly TimelineEntry[]): readonly TimelineEntry[] {
+  const verdict = timeline.findIndex(({ who }) => who === 'verdict')
+  return timeline.filter((entry, index) => {
+    if (entry.event > concern.violation.event) return false
+    return verdict < 0 || index < verdict || (entry.kind === 'decision' && scopeOf(entry, concern) === 'same')
+  })
+}
+
 function concernOf(violation: Violation, entries: readonly TimelineEntry[]): Concern {
   const { message, partition, offset } = violation
   const words = new Set(message.split(/[\s,;:()/]+/))
-  const mentioned = (names: readonly (string | undefined)[]) =>
-    names.filter((name): name is string => name !== undefined && words.has(name))
-  const groups = new Set(mentioned(entries.map(({ group }) => group)))
+  const isNamed = (name: string | undefined): boolean => name !== undefined && words.has(name)
   // A client that waits for a coordinator stands for its group.
-  for (const { kind, who, group } of entries)
-    if (kind === 'wait' && group !== undefined && words.has(who)) groups.add(group)
-  // A group's violation names the partitions that it reads, but their logs are not the cause.
-  const partitions = groups.size > 0 ? [] : [partition ?? [], mentioned(entries.map((entry) => entry.partition))].flat()
-  const offsets = offset === undefined ? (message.match(/(?<=offset )\d+/g) ?? []).map(Number) : [offset]
+  const ofGroups = entries.filter(
+    ({ group, kind, who }) => isNamed(group) || (group && kind === 'wait' && isNamed(who)),
+  )
+  const groups = new Set(ofGroups.map(({ group }) => group))
+  // A group's violation names the partitions that it reads, but the partition that stores the group matters more.
+  const partitions =
+    groups.size > 0
+      ? entries.filter(({ group }) => groups.has(group)).map((entry) => entry.partition)
+      : [partition, ...entries.map((entry) => entry.partition).filter(isNamed)]
   return {
     violation,
     groups,
-    partitions: new Set(partitions),
-    offsets,
+    partitions: new Set(partitions.filter((name) => name !== undefined)),
+    offsets: offset === undefined ? (message.match(/(?<=offset )\d+/g) ?? []).map(Number) : [offset],
     names: namesIn(message),
     stems: stemsIn(message),
   }
@@ -96,7 +108,7 @@ function scoresOf(entries: readonly TimelineEntry[], concern: Concern): Readonly
   const later = new Map<string, number>()
   for (let index = entries.length - 1; index >= 0; index--) {
     const entry = entries[index]!
-    const series = [entry.type ?? entry.who, entry.kind, entry.partition, entry.group].join('/')
+    const series = [entry.type, entry.who, entry.kind, entry.partition, entry.group].join('/')
     const newer = later.get(series) ?? 0
     later.set(series, newer + 1)
     const recency = (SCORE.latest >> Math.min(newer, 8)) + (SCORE.recent * index) / entries.length
@@ -116,20 +128,24 @@ function relevanceOf(entry: TimelineEntry, concern: Concern): number {
     SCORE.scope[scope] +
     SCORE.name * Math.min(shared.filter((name) => name !== entry.partition).length, 3) +
     SCORE.word * Math.min([...stemsIn(entry.what)].filter((stem) => concern.stems.has(stem)).length, 3) +
+    ([...namesIn(entry.who)].some((name) => concern.names.has(name)) ? SCORE.actor : 0) +
     (hasOffset ? SCORE.offset : 0) +
-    (entry.event === concern.violation.event ? SCORE.sameEvent : 0)
+    (entry.event === concern.violation.event && entry.kind !== 'wait' ? SCORE.sameEvent : 0)
   )
 }
 
-function scopeOf({ group, partition, what, type }: TimelineEntry, concern: Concern): keyof typeof SCORE.scope {
+function scopeOf({ who, group, partition, what, type }: TimelineEntry, concern: Concern): keyof typeof SCORE.scope {
   const { groups, partitions } = concern
   if (group !== undefined) return groups.has(group) ? 'same' : 'other'
-  // The lines of programs have no fields, but may name a partition.
-  if (partition === undefined) return [...partitions].some((name) => what.includes(name)) ? 'same' : 'none'
-  if (partitions.has(partition)) return 'same'
-  if (groups.size > 0 && partition.startsWith(OFFSETS_TOPIC))
-    return type?.startsWith('Coordinator') ? 'same' : 'related'
-  if (groups.size > 0) return 'other'
+  if (partition === undefined) {
+    // The lines of programs have no fields, but may name a partition.
+    if ([...partitions].some((name) => what.includes(name))) return 'same'
+    if (who !== 'metadata' || groups.size > 0) return 'none'
+    const topics = [...partitions].map((name) => name.slice(0, name.lastIndexOf('-')))
+    if (what.split(' ').some((word) => topics.includes(word))) return 'same'
+    return [...namesIn(what)].some((name) => concern.names.has(name)) ? 'related' : 'none'
+  }
+  if (partitions.has(partition)) return groups.size === 0 || type?.startsWith('Coordinator') ? 'same' : 'related'
   return partitions.size === 0 && partition === METADATA_DIRECTORY ? 'related' : 'other'
 }
 

@@ -1,5 +1,7 @@
 /** The timeline of a recorded run: what the nodes decided, what clients received, and which faults were injected. */
 
+import { OFFSETS_TOPIC } from '../../broker/coordinator/internal-topics.ts'
+import { partitionOfId } from '../../broker/coordinator/partition-of-id.ts'
 import type { SeenRequest } from '../facts/wire-tap.ts'
 import { describeFault } from '../faults/describe.ts'
 import type { Fact, Listeners } from '../model/facts.ts'
@@ -65,10 +67,12 @@ export class Timeline {
     this.add('fault', isDeclined ? `declined: ${what}` : what)
   }
 
-  /** Adds who is waiting for what at this moment. */
-  addWaits(): void {
+  /** Adds who is waiting for what at this moment. `isActive` excludes machines whose process is down or has finished. */
+  addWaits(isActive: (node: number) => boolean): void {
     const { moment, nameOf } = this.#options
-    for (const { node, ...line } of this.#waits.at(moment().atUs, nameOf)) this.add(nameOf(node), line, 'Wait')
+    for (const { node, ...line } of this.#waits.at(moment().atUs, nameOf)) {
+      if (isActive(node)) this.add(nameOf(node), line, 'Wait')
+    }
   }
 
   #listenersOf(narration: Narration, model: Model): Listeners {
@@ -80,9 +84,18 @@ export class Timeline {
       const request = narration === responseLines && 'request' in fact ? (fact.request as SeenRequest) : undefined
       const prefix = request === undefined ? '' : `responds to ${nameOf(request.client)}: `
       for (const line of [describe(fact, model) ?? []].flat()) {
-        this.add(nameOf(fact.node), { ...line, what: prefix + line.what }, fact.type)
+        this.add(nameOf(fact.node), { ...storedIn(line.group, model), ...line, what: prefix + line.what }, fact.type)
       }
     }
     return Object.fromEntries(Object.keys(narration).map((type) => [type, listener]))
   }
+}
+
+/** The partition that stores a group, once it exists. */
+function storedIn(group: string | undefined, { metadata, topicNames }: Model): Pick<Line, 'partition'> {
+  if (group === undefined) return {}
+  const count = [...metadata.partitions.values()].filter(
+    ({ topicId }) => topicNames.get(topicId) === OFFSETS_TOPIC,
+  ).length
+  return count === 0 ? {} : { partition: `${OFFSETS_TOPIC}-${partitionOfId(group, count)}` }
 }

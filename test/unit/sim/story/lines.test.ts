@@ -61,7 +61,7 @@ test('the waits are the requests without a response and those that keep failing,
   respond(2, errorCode.NONE)
   cluster.request(3, apis.listGroups, {})
   cluster.pass(5000)
-  timeline.addWaits()
+  timeline.addWaits(() => true)
   expect(lines(({ kind }) => kind === 'wait')).toEqual([
     'worker-1: keeps getting COORDINATOR_LOAD_IN_PROGRESS for ListGroups from node-1 (4 times in 9 s)',
     'worker-1: has waited 5 s for a response to ListGroups from node-3',
