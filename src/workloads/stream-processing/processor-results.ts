@@ -25,10 +25,10 @@ export async function awaitGroup(
   }
 }
 
-/** Reads from offset 0 to at least the current ends. */
+/** Reads the committed records from offset 0 to at least the current ends. */
 export async function readToEnd(client: Client, partitions: readonly TopicPartition[]): Promise<ConsumedRecord[]> {
   const ends = succeeded(await client.offsets(partitions, 'latest')).value
-  const consumer = client.consumer()
+  const consumer = client.consumer({ isolationLevel: 'read_committed' })
   consumer.assign(partitions.map((partition) => ({ ...partition, from: 0 })))
   const records: ConsumedRecord[] = []
   while (ends.some(({ topic, partition, offset }) => consumer.position(topic, partition)! < offset)) {

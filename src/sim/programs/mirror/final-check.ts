@@ -99,7 +99,8 @@ export class MirrorCheck {
     // The last record shows the mirror's progress. Waiting would not bring an earlier record that is missing.
     const last = original.at(-1)?.value
     if (last !== undefined && !copy.some(({ value }) => value === last)) return `${copyName} lacks ${last}`
-    const forward = positionProblem(source.positions.get(name), target, copyName, repeated(copy) === undefined)
+    const isExact = repeated(copy) === undefined && original.every(({ offset }, index) => offset === index)
+    const forward = positionProblem(source.positions.get(name), target, copyName, isExact)
     if (forward !== undefined || this.#mirrors.length === 1 || original.length === 0) return forward
     return positionProblem(target.positions.get(copyName), source, name, false)
   }

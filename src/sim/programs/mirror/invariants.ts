@@ -16,6 +16,7 @@ export const FOREIGN = 'foreign'
 
 export interface Entry {
   readonly offset: number
+  /** For a tombstone, it names the key. */
   readonly value: string
   /** Key, timestamp and headers. */
   readonly rest: string
@@ -28,9 +29,9 @@ export interface Logs {
 }
 
 export function entryOf({ offset, key, value, timestampMs, headers }: ConsumedRecord): Entry {
-  const text = (bytes: Uint8Array | null): string => (bytes && decodeUtf8(bytes, 0, bytes.length)) ?? ''
-  const rest = [text(key), timestampMs, ...headers.map((header) => `${header.key}=${text(header.value)}`)].join(' ')
-  return { offset, value: text(value), rest }
+  const text = (bytes: Uint8Array | null): string | null => bytes && decodeUtf8(bytes, 0, bytes.length)!
+  const rest = JSON.stringify([text(key), timestampMs, ...headers.map((header) => [header.key, text(header.value)])])
+  return { offset, value: text(value) ?? `the tombstone of ${text(key)}`, rest }
 }
 
 /** Checks that the copy, without duplicates and foreign records, is an unchanged prefix of the original. */

@@ -3,8 +3,9 @@
  * to its copy in the west, and fails back. If a second mirror runs the other way, the west has a topic of its own too.
  */
 
+import { COMPRESSIONS } from '../../../protocol/record-batch.ts'
 import type { PlannedOperation } from '../../../workloads/workload.ts'
-import { type Check, integer, oneOf as isOneOf } from '../../checks/checks.ts'
+import { type Check, integer, oneOf as isOneOf, optional } from '../../checks/checks.ts'
 import { oneOf, type PlanDraw } from '../../draws/plan-draw.ts'
 import type { PlannedService } from '../../plan/plan.ts'
 import type { ClusterIndex } from '../program.ts'
@@ -16,10 +17,11 @@ export const GROUP = 'billing'
 
 /**
  * - `send`: records to the topic of the user's cluster. `intrude`: another producer's records to the copy in the west.
+ * - `send-varied`: the same with null and empty fields, unusual headers and old timestamps. `transact`: a transaction in the east.
  * - `process`: the group reads and commits at the user's cluster, which is a failover if it last used the other one.
  * - `grow`: the east's topic gets partitions up to this one. `configure`: it gets another setting.
  */
-export const operationKinds = ['send', 'intrude', 'process', 'grow', 'configure']
+export const operationKinds = ['send', 'send-varied', 'transact', 'intrude', 'process', 'grow', 'configure']
 
 const interval = integer(10, 5000)
 export const settingChecks: Readonly<Record<string, Check>> = {
@@ -31,6 +33,7 @@ export const settingChecks: Readonly<Record<string, Check>> = {
   refreshIntervalMs: interval,
   checkpointIntervalMs: interval,
   saveIntervalMs: interval,
+  compression: optional(isOneOf(...COMPRESSIONS)),
 }
 
 /** A machine's name starts with the alias of its cluster. A mirror runs at its target. */
@@ -40,6 +43,17 @@ export function homeOf(machine: string): ClusterIndex {
 
 const LAST_MS = 5000
 
+/** The kinds that a plan uses in place of `send`. */
+const SEND_MIXES = [['send'], ['send', 'send-varied'], ['send-varied', 'transact']]
+
+const TOPIC_SETTINGS: readonly Readonly<Record<string, string>>[] = [
+  {},
+  {},
+  { 'message.timestamp.type': 'LogAppendTime' },
+  { 'compression.type': 'lz4' },
+  { 'segment.ms': '300', 'index.interval.bytes': '1' },
+]
+
 export function generateMirror(draw: PlanDraw): Omit<PlannedService, 'kind'> {
   const partitions = 1 + draw('partitions', 0, 2)
   const isTwoWay = draw('two-way', 0, 3) === 0
@@ -47,6 +61,8 @@ export function generateMirror(draw: PlanDraw): Omit<PlannedService, 'kind'> {
   const failbackMs = failoverMs + draw('failback', 0, LAST_MS)
   const rare = ['intrude', 'grow', 'configure'].filter((_, ordinal) => draw('rare', ordinal, 3) === 0)
   const kinds = ['send', 'send', 'send', 'send', 'process', 'process', 'process', ...rare]
+  const sends = oneOf(draw, 'send-mix', SEND_MIXES)
+  const compression = oneOf(draw, 'user-codec', COMPRESSIONS)
   const operations = Array.from({ length: 15 + draw('size', 0, 20) }, (_, id): PlannedOperation => {
     const [kind, atMs] = [oneOf(draw, 'kind', kinds, id), draw('time', id, LAST_MS)]
     const isInWest =
@@ -55,7 +71,11 @@ export function generateMirror(draw: PlanDraw): Omit<PlannedService, 'kind'> {
       (kind === 'send' && isTwoWay && draw('side', id, 4) === 0)
     const actor = `${ALIASES[isInWest ? 1 : 0]}-${kind === 'process' ? 'reader' : 'writer'}`
     const partition = kind === 'grow' ? partitions : draw('partition', id, partitions + (rare.includes('grow') ? 1 : 0))
-    return { id, atMs, actor, kind, topic: '', partition, count: 1 + draw('count', id, 8) }
+    const count = 1 + draw('count', id, 8)
+    const variant = kind === 'send' && !isInWest ? oneOf(draw, 'send', sends, id) : kind
+    // The simulator's transactions wait for their partition to exist.
+    const target = variant === 'transact' ? partition % partitions : partition
+    return { id, atMs, actor, kind: variant, topic: '', partition: target, count, compression }
   })
   return {
     nodes: isTwoWay ? ['west-mirror', 'east-mirror'] : ['west-mirror'],
@@ -68,8 +88,9 @@ export function generateMirror(draw: PlanDraw): Omit<PlannedService, 'kind'> {
       refreshIntervalMs: oneOf(draw, 'refresh', [1000, 3000]),
       checkpointIntervalMs: oneOf(draw, 'checkpoint', [300, 1000]),
       saveIntervalMs: oneOf(draw, 'save', [100, 1000, 5000]),
+      compression: oneOf(draw, 'codec', COMPRESSIONS),
     },
-    topics: [{ name: TOPICS[0], partitions, settings: {} }],
+    topics: [{ name: TOPICS[0], partitions, settings: oneOf(draw, 'topic', TOPIC_SETTINGS) }],
     operations: operations.sort((a, b) => a.atMs - b.atMs),
   }
 }

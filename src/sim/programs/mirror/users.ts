@@ -6,6 +6,7 @@ import type { MirrorSettings } from '../../../mirror/settings.ts'
 import { remoteTopic } from '../../../mirror/topic-names.ts'
 import type { PlannedOperation } from '../../../workloads/workload.ts'
 import type { ClusterIndex, Machine, ProgramContext } from '../program.ts'
+import { transact } from '../transact.ts'
 import { entryOf, FOREIGN } from './invariants.ts'
 import { ALIASES, GROUP, homeOf, TOPICS } from './plan.ts'
 
@@ -28,7 +29,11 @@ export class Users {
   async act(user: Machine, operations: readonly PlannedOperation[]): Promise<void> {
     const home = homeOf(user.name)
     const client = user.client(home, { defaultApiTimeoutMs: 3000 })
-    const producer = client.producer({ deliveryTimeoutMs: 5000, maxBlockMs: 1000 })
+    const producer = client.producer({
+      deliveryTimeoutMs: 5000,
+      maxBlockMs: 1000,
+      compression: operations[0]?.compression ?? 'none',
+    })
     if (home === 1 && operations.some(({ kind }) => kind === 'send')) {
       await client.createTopics([{ name: TOPICS[1], numPartitions: 2 }])
     }
@@ -36,6 +41,8 @@ export class Users {
       const { id, kind, atMs, partition } = operation
       await user.sleepUntil(atMs)
       if (kind === 'send') send(producer, TOPICS[home], 'record', operation)
+      else if (kind === 'send-varied') sendVaried(user, producer, TOPICS[home], operation)
+      else if (kind === 'transact') await this.#transact(user, operation)
       else if (kind === 'intrude') send(producer, this.#copy, FOREIGN, operation)
       else if (kind === 'grow') await client.createPartitions(TOPICS[0], partition + 1)
       else if (kind === 'configure') await client.setTopicConfigs(TOPICS[0], { [SETTING]: String(1_000_000 + id) })
@@ -43,6 +50,15 @@ export class Users {
     }
     await producer.flush()
     client.close()
+  }
+
+  #transact(user: Machine, operation: PlannedOperation): Promise<void> {
+    const { id, count } = operation
+    const contents = Array.from({ length: count }, (_, index) => ({
+      key: String(index),
+      value: `record ${id}.${index}`,
+    }))
+    return transact(this.#context, user, { ...operation, topic: TOPICS[0] }, contents)
   }
 
   async #process(user: Machine, client: Client, { partition, count }: PlannedOperation): Promise<void> {
@@ -56,7 +72,7 @@ export class Users {
       user.log(`moves group ${GROUP} to the ${ALIASES[home]}`)
     }
     const from = committed.value.find((at) => at.topic === topic && at.partition === partition)?.offset ?? 0
-    const consumer = client.consumer({ maxPollRecords: count })
+    const consumer = client.consumer({ maxPollRecords: count, isolationLevel: 'read_committed' })
     consumer.assign([{ topic, partition, from }])
     const polled = await consumer.poll(300)
     consumer.close()
@@ -72,5 +88,26 @@ function send(producer: Producer, topic: string, what: string, { id, partition, 
   for (let index = 0; index < count; index++) {
     const headers = [{ key: 'operation', value: String(id) }]
     void producer.send({ topic, partition, key: String(index), value: `${what} ${id}.${index}`, headers })
+  }
+}
+
+/** Each record has a unique text as its value, or as its key if it is a tombstone. */
+function sendVaried(
+  user: Machine,
+  producer: Producer,
+  topic: string,
+  { id, partition, count }: PlannedOperation,
+): void {
+  for (let index = 0; index < count; index++) {
+    const text = `record ${id}.${index}`
+    const shapes = [
+      { key: null, value: text },
+      { key: '', value: text, headers: [{ key: '', value: '' }] },
+      { key: text, value: null },
+      { value: text, headers: [null, 'b', 'a'].map((value) => ({ key: 'repeated', value })) },
+      { value: text, timestampMs: user.world.clock.wallMs() - 3_600_000 },
+      { key: 'k'.repeat(2000), value: text },
+    ]
+    void producer.send({ topic, partition, ...shapes[(id + index) % shapes.length]! })
   }
 }

@@ -2,10 +2,11 @@
  * The service `processors`: one to three instances of a stream processing application, and users who produce its input.
  *
  * Sessions are shorter than many pauses and network partitions, so instances become zombies. The changelog has small segments, so the cleaner
- * runs during restores. The only operation is `send`: `count` events to one partition of the input.
+ * runs during restores. `send` and `transact` write `count` events to one partition of the input.
  */
 
 import { apis } from '../../../protocol/apis.ts'
+import { COMPRESSIONS } from '../../../protocol/record-batch.ts'
 import { numbered } from '../../../workloads/choices/operation-order.ts'
 import { first, integer, milliseconds, oneOf as mustBeOneOf, wrong } from '../../checks/checks.ts'
 import { oneOf } from '../../draws/plan-draw.ts'
@@ -17,7 +18,7 @@ export const processors: Service = {
   name: 'processors',
   slot: 3,
   needs: { records: true, durableCluster: true },
-  operationKinds: ['send'],
+  operationKinds: ['send', 'transact'],
   settings: {
     application: mustBeOneOf(...Object.keys(applications)),
     assignor: mustBeOneOf('cooperative-sticky', 'range'),
@@ -36,10 +37,13 @@ export const processors: Service = {
   generate(draw) {
     const partitions = 1 + draw('partitions', 0, 3)
     const spanMs = oneOf(draw, 'span', [1500, 3000, 5000])
+    const kinds = oneOf(draw, 'kinds', [['send'], ['send'], ['send', 'send', 'send', 'transact']])
+    const compression = oneOf(draw, 'codec', COMPRESSIONS)
     const sends = Array.from({ length: 8 + draw('sends', 0, 20) }, (_, ordinal) => ({
       atMs: draw('when', ordinal, spanMs),
       actor: `stream-user-${draw('who', ordinal, 2)}`,
-      kind: 'send',
+      kind: oneOf(draw, 'kind', kinds, ordinal),
+      compression,
       topic: INPUT,
       partition: draw('where', ordinal, partitions),
       count: 1 + draw('count', ordinal, 5),

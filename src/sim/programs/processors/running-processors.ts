@@ -4,7 +4,7 @@ import type { Client } from '../../../client/client.ts'
 import { Changelog } from '../../../streams/changelog.ts'
 import { changelogTopicOf } from '../../../streams/changelog-topic.ts'
 import { Processor } from '../../../streams/processor.ts'
-import { ProcessorError } from '../../../streams/processor-error.ts'
+import { ProcessorError, succeeded } from '../../../streams/processor-error.ts'
 import type { ProcessorEvent } from '../../../streams/processor-options.ts'
 import { mix } from '../../../workloads/actor/record-content.ts'
 import { partitionsOf } from '../../../workloads/choices/topic-choices.ts'
@@ -13,6 +13,7 @@ import type { PlannedOperation } from '../../../workloads/workload.ts'
 import { actorProcesses } from '../actors.ts'
 import { CheckFailed } from '../check-failed.ts'
 import type { Machine, ProgramContext, ProgramProcess, RunningProgram } from '../program.ts'
+import { transact } from '../transact.ts'
 import { APPLICATION_ID, applications, eventOf, INPUT, type InputEvent, OUTPUT } from './applications.ts'
 import { checkOutput, checkTables, type SeenTable, sourceOf, TABLE_IS_FOLD } from './invariants.ts'
 
@@ -92,15 +93,17 @@ export class RunningProcessors implements RunningProgram {
 
   /** Outcomes are ignored, because the final check reads the input log. */
   async #produce(user: Machine, operations: readonly PlannedOperation[]): Promise<void> {
-    const producer = user.client().producer({ deliveryTimeoutMs: 10_000, maxBlockMs: 10_000 })
-    for (const { id, atMs, topic, partition, count } of operations) {
+    const producer = user
+      .client()
+      .producer({ deliveryTimeoutMs: 10_000, maxBlockMs: 10_000, compression: operations[0]?.compression ?? 'none' })
+    for (const operation of operations) {
+      const { kind, atMs, topic, partition, count } = operation
+      const records = Array.from({ length: count }, (_, index) => eventRecord(operation, index))
       await user.sleepUntil(atMs)
-      user.log(`sends events to ${topic}-${partition}: ${count}`)
-      for (let index = 0; index < count; index++) {
-        const drawn = mix(mix(id) + index)
-        const timeMs = Math.max(0, atMs - (drawn % 4 === 0 ? (drawn >>> 16) % 1500 : 0))
-        const event: InputEvent = { key: `key-${(drawn >>> 2) % 4}`, timeMs, isLast: (drawn >>> 4) % 5 === 0 }
-        void producer.send({ topic, partition, key: event.key, value: JSON.stringify(event) })
+      if (kind === 'transact') await transact(this.#context, user, operation, records)
+      else {
+        user.log(`sends events to ${topic}-${partition}: ${count}`)
+        for (const record of records) void producer.send({ topic, partition, ...record })
       }
     }
     await producer.flush()
@@ -111,6 +114,7 @@ export class RunningProcessors implements RunningProgram {
     const all = partitionsOf(this.#context.planned.topics)
     const inputs = all.filter(({ topic }) => topic === INPUT)
     const outputs = all.filter(({ topic }) => topic === OUTPUT)
+    await this.#followTransactions(machine)
     const used = await this.#retrying(machine, (client) => awaitGroup(machine.world, client, APPLICATION_ID, inputs))
     await Promise.all(
       used.map(({ partition }) => this.#retrying(machine, (client) => this.#restore(machine, client, partition))),
@@ -128,6 +132,15 @@ export class RunningProcessors implements RunningProgram {
       const application = applications[this.#settings.application]
       checkTables(application, evidence)
       checkOutput(this.#context, application, evidence)
+    }
+  }
+
+  /** A processor commits no offset beyond its last record, so a partition must not end with a transaction marker. */
+  async #followTransactions(machine: Machine): Promise<void> {
+    const transactions = this.#context.planned.operations.filter(({ kind }) => kind === 'transact')
+    for (const operation of new Map(transactions.map((each) => [each.partition, each])).values()) {
+      const record = { topic: INPUT, partition: operation.partition, ...eventRecord(operation, 0) }
+      await this.#retrying(machine, async (client) => succeeded(await client.producer().send(record)))
     }
   }
 
@@ -185,4 +198,12 @@ export class RunningProcessors implements RunningProgram {
       await machine.sleep(RETRY_MS)
     }
   }
+}
+
+/** One of the operation's events. A quarter of them are late, and a fifth end their session. */
+function eventRecord({ id, atMs }: PlannedOperation, index: number): { key: string; value: string } {
+  const drawn = mix(mix(id) + index)
+  const timeMs = Math.max(0, atMs - (drawn % 4 === 0 ? (drawn >>> 16) % 1500 : 0))
+  const event: InputEvent = { key: `key-${(drawn >>> 2) % 4}`, timeMs, isLast: (drawn >>> 4) % 5 === 0 }
+  return { key: event.key, value: JSON.stringify(event) }
 }

@@ -6,7 +6,12 @@ import type { PlannedService } from '../../plan/plan.ts'
 import { subjects } from './schemas.ts'
 
 /** How often each kind of operation is drawn. */
-export const operationWeights = { register: 12, 'register-and-delete': 3, 'look-up': 3, list: 2, restart: 1 } as const
+const operationWeights = { register: 12, 'register-and-delete': 3, 'look-up': 3, list: 2, restart: 1 } as const
+
+/** Each of these uses subjects of its own. One of them takes the place of `register-and-delete`. */
+const scratchKinds = ['register-and-delete', 'register-again', 'delete-referenced']
+
+export const operationKinds = [...new Set([...Object.keys(operationWeights), ...scratchKinds])]
 
 const USERS = 4
 const SCHEMAS = 24
@@ -23,7 +28,7 @@ export function generateRegistry(draw: PlanDraw): Omit<PlannedService, 'kind'> {
       // On a coarse grid, so that requests coincide.
       atMs: 500 + 250 * draw('time', id, 18),
       actor: `schema-user-${1 + draw('user', id, USERS)}`,
-      kind: oneOf(draw, 'kind', kinds, id),
+      kind: oneOf(draw, 'kind', kinds, id).replace('register-and-delete', oneOf(draw, 'scratch', scratchKinds, id)),
       topic: oneOf(draw, 'subject', used, id),
       partition: draw('node', id, nodes.length),
       count: draw('schema', id, SCHEMAS),

@@ -7,7 +7,7 @@ import { CheckFailed } from '../check-failed.ts'
 import type { Machine, ProgramContext, Service } from '../program.ts'
 import { runInstance } from './instance.ts'
 import { REGISTRY_ANSWERS, RegistryModel } from './invariants.ts'
-import { generateRegistry, operationWeights } from './plan.ts'
+import { generateRegistry, operationKinds } from './plan.ts'
 import { schemaNumbered, subjects } from './schemas.ts'
 import { RegistryUser, type Retries } from './user.ts'
 
@@ -22,7 +22,7 @@ export const registryService: Service = {
   name: 'registry',
   slot: 1,
   needs: { records: true, durableCluster: true },
-  operationKinds: Object.keys(operationWeights),
+  operationKinds,
   settings: {
     groups: oneOf('shared', 'separate'),
     userTimeoutMs: integer(100, 10_000),

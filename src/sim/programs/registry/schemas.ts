@@ -35,6 +35,11 @@ export function schemaNumbered(number: number): string {
   })
 }
 
+/** A schema whose field has the type that `schemaNumbered` defines. It needs a reference. */
+export function referringSchema(number: number): string {
+  return JSON.stringify({ type: 'record', name: 'Outer', doc: `${number}`, fields: [{ name: 'x', type: 'R' }] })
+}
+
 /** `schema 7 (int = 0)`. */
 export function schemaWords(schema: string): string {
   const field = fieldOf(schema)

@@ -5,8 +5,8 @@ import type { PlannedOperation } from '../../../workloads/workload.ts'
 import { CheckFailed } from '../check-failed.ts'
 import type { Machine, ProgramContext } from '../program.ts'
 import { STOP } from './instance.ts'
-import { type ListedVersion, REGISTRY_ANSWERS, type RegistryModel } from './invariants.ts'
-import { schemaNumbered, schemaWords } from './schemas.ts'
+import { type ListedVersion, REGISTRATIONS_STAY, REGISTRY_ANSWERS, type RegistryModel } from './invariants.ts'
+import { referringSchema, schemaNumbered, schemaWords } from './schemas.ts'
 import { addressOf, send } from './transport.ts'
 
 /** How often and how long a request is tried. */
@@ -40,6 +40,8 @@ export class RegistryUser {
     this.nodes = this.#context.planned.nodes.map((_, index, all) => all[(partition + index) % all.length]!)
     if (kind === 'register' && (await this.configure(subject))) await this.register(subject, schemaNumbered(count))
     else if (kind === 'register-and-delete') await this.#registerAndDelete(`scratch-${id}`, schemaNumbered(id))
+    else if (kind === 'register-again') await this.#registerAgain(`scratch-${id}`, schemaNumbered(id))
+    else if (kind === 'delete-referenced') await this.#deleteReferenced(id)
     else if (kind === 'look-up') await this.#lookUp()
     else if (kind === 'list') await this.list()
     else if (kind === 'restart') await this.restart(this.nodes[0]!)
@@ -54,10 +56,10 @@ export class RegistryUser {
   }
 
   /** Returns whether it was acknowledged. */
-  async register(subject: string, schema: string): Promise<boolean> {
+  async register(subject: string, schema: string, references?: readonly object[]): Promise<boolean> {
     const known = this.#model.find(subject, schema)
     this.#machine.log(`registers ${schemaWords(schema)} in ${subject}`)
-    const answer = await this.#ask('POST', `subjects/${subject}/versions`, { schema })
+    const answer = await this.#ask('POST', `subjects/${subject}/versions`, { schema, references })
     if (answer === undefined) return false
     const { status, body } = answer
     if (status === 200) this.#model.onRegistered({ subject, schema, id: (body as { id: number }).id })
@@ -84,6 +86,25 @@ export class RegistryUser {
     await this.#ask('DELETE', `subjects/${subject}`)
     const answer = await this.#ask('DELETE', `subjects/${subject}?permanent`)
     if (answer?.status === 200) this.#context.covered('registry: a schema is deleted permanently')
+  }
+
+  async #registerAgain(subject: string, schema: string): Promise<void> {
+    if (!(await this.register(subject, schema))) return
+    const answer = await this.#ask('DELETE', `subjects/${subject}/versions/1`)
+    if (answer?.status !== 200 || !(await this.register(subject, schema))) return
+    this.#context.covered('registry: a deleted schema is registered again')
+  }
+
+  /** No instance may delete a schema that an acknowledged one refers to. */
+  async #deleteReferenced(id: number): Promise<void> {
+    const subject = `scratch-${id}`
+    if (!(await this.register(subject, schemaNumbered(id)))) return
+    if (!(await this.register(`referring-${id}`, referringSchema(id), [{ name: 'R', subject, version: 1 }]))) return
+    const answer = await this.#ask('DELETE', `subjects/${subject}`)
+    if (answer?.status === 200) {
+      throw new CheckFailed(REGISTRATIONS_STAY, `${subject} was deleted, although referring-${id} refers to it`)
+    }
+    if (answer !== undefined) this.#context.covered('registry: a referenced schema is kept')
   }
 
   /** Asks for the newest id, which an instance is the least likely to have read. */
