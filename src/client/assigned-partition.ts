@@ -29,6 +29,8 @@ export class AssignedPartition {
    * (KIP-320).
    */
   wasServed = false
+  /** The follower that the leader has redirected to, and until when in monotonic microseconds (KIP-392). */
+  readReplica: { readonly node: number; readonly untilUs: number } | undefined
   fetched: FetchedRecords | undefined
   problem: Failure | undefined
   /** Consecutive transient errors, for the backoff. */

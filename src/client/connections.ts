@@ -48,7 +48,9 @@ export class Connections extends ConnectionPool<number> {
     options: RequestOptions,
     done: RequestDone<Response>,
   ): void {
-    super.request(id, api, body, { ...options, timeoutMs: options.timeoutMs ?? this.#settings.requestTimeoutMs }, done)
+    const { requestTimeoutMs, apiVersionsMax } = this.#settings
+    const versionMax = Math.min(options.versionMax ?? api.versions.max, apiVersionsMax[api.name] ?? api.versions.max)
+    super.request(id, api, body, { ...options, versionMax, timeoutMs: options.timeoutMs ?? requestTimeoutMs }, done)
   }
 
   /**

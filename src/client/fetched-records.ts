@@ -24,6 +24,7 @@ import {
 import { type Decompressor, decompressBatch } from '../protocol/record-batch-compression.ts'
 import { checkBatchFrame } from '../protocol/record-batch-validation.ts'
 import { RecordCursor, type RecordHeader } from '../protocol/records.ts'
+import type { Uuid } from '../protocol/uuid.ts'
 import { CompressionError } from '../world/codecs.ts'
 import type { Failure } from './outcomes.ts'
 
@@ -42,6 +43,8 @@ export interface ConsumedRecord {
   readonly key: Uint8Array | null
   readonly value: Uint8Array | null
   readonly headers: readonly RecordHeader[]
+  /** Present with the option `includeTopicIds`. */
+  readonly topicId?: Uuid
 }
 
 /** The size of a record's key, value and headers, counting one byte for each character of a header's key. */
@@ -105,6 +108,8 @@ export class FetchedRecords {
   /** The start of the current or next batch. */
   #at = 0
   #cursor: RecordCursor | undefined
+  /** If it is set, each record gets it. */
+  topicId: Uuid | undefined
 
   constructor(
     bytes: Uint8Array,
@@ -133,7 +138,8 @@ export class FetchedRecords {
         const { offset, timestamp, key, value, headers } = cursor.record()
         const { topic, partition: number } = partition
         const timestampType = batchTimestampType(this.#bytes, this.#at)
-        into.add({ topic, partition: number, offset, timestampMs: timestamp, timestampType, key, value, headers })
+        const record = { topic, partition: number, offset, timestampMs: timestamp, timestampType, key, value, headers }
+        into.add(this.topicId === undefined ? record : { ...record, topicId: this.topicId })
         partition.offset = offset + 1
       } else if (cursor.problem === undefined) this.#finish(partition)
       else return unreadable(partition, errorCode.INVALID_RECORD, cursor.problem)

@@ -1,12 +1,12 @@
 /**
- * Fetches a consumer's partitions from their leaders, with one fetch in flight per broker.
+ * Fetches a consumer's partitions from their leaders, or from the followers that they redirect to, with one fetch in flight per broker.
  *
  * The next fetch goes to a broker only when all records of its last response have been returned, so at most one
  * response (`fetchMaxBytes`) is buffered per broker. A transient error refreshes the metadata and pauses the partition.
  * Any other error becomes the partition's `problem`. Decoding is in `fetched-records.ts`, and offset lookups are in
  * `offset-query.ts`.
  *
- * Source: KIP-74 (bounds), KIP-227 (sessions), KIP-320 (leader epochs, truncation), KIP-516 (topic ids).
+ * Source: KIP-74 (bounds), KIP-227 (sessions), KIP-320 (leader epochs, truncation), KIP-392 (followers), KIP-516 (topic ids).
  */
 
 import { apis } from '../protocol/apis.ts'
@@ -59,31 +59,41 @@ export class Fetcher {
    * partition is paused.
    */
   fetch(partitions: readonly AssignedPartition[], nowUs: number): number {
-    const byLeader = new Map<number, AssignedPartition[]>()
+    const byNode = new Map<number, AssignedPartition[]>()
     const held = new Set<number>()
     let dueUs = never
     for (const partition of partitions) {
-      const leader = this.#services.metadata.leaderOf(partition.topic, partition.partition)
-      if (leader < 0) this.refresh()
-      else if (partition.fetched !== undefined || partition.problem !== undefined) held.add(leader)
+      const node = this.#nodeOf(partition, nowUs)
+      if (node < 0) this.refresh()
+      else if (partition.fetched !== undefined || partition.problem !== undefined) held.add(node)
       else if (partition.seek !== undefined) {
         const holdUntilUs = this.#holdUntilUs(partition)
         if (holdUntilUs > nowUs) {
-          held.add(leader)
+          held.add(node)
           dueUs = Math.min(dueUs, holdUntilUs)
         }
       } else if (partition.retryAtUs > nowUs) dueUs = Math.min(dueUs, partition.retryAtUs)
       else {
-        const group = byLeader.get(leader)
-        if (group === undefined) byLeader.set(leader, [partition])
+        const group = byNode.get(node)
+        if (group === undefined) byNode.set(node, [partition])
         else group.push(partition)
       }
     }
-    for (const [leader, group] of byLeader) {
-      const source = this.#source(leader)
-      if (!source.isFetching && !held.has(leader)) this.#send(leader, source, group)
+    for (const [node, group] of byNode) {
+      const source = this.#source(node)
+      if (!source.isFetching && !held.has(node)) this.#send(node, source, group)
     }
     return dueUs
+  }
+
+  /** The broker to fetch from, or −1. A redirection expires with the metadata, because the follower may have left the ISR. */
+  #nodeOf(partition: AssignedPartition, nowUs: number): number {
+    const { metadata } = this.#services
+    const { readReplica, seek } = partition
+    const isValid = readReplica !== undefined && nowUs < readReplica.untilUs && metadata.nodes.has(readReplica.node)
+    if (isValid && seek === undefined) return readReplica.node
+    partition.readReplica = undefined
+    return metadata.leaderOf(partition.topic, partition.partition)
   }
 
   /**
@@ -104,15 +114,16 @@ export class Fetcher {
     })
   }
 
-  #send(leader: number, source: Source, group: readonly AssignedPartition[]): void {
+  #send(node: number, source: Source, group: readonly AssignedPartition[]): void {
     const positions = group.map((partition) => this.#positionOf(partition))
+    const isRedirected = group.map(({ readReplica }) => readReplica !== undefined)
     const hasIds = positions.every(({ topicId }) => topicId !== ZERO_UUID)
     const plan = source.session.plan(positions)
     const { connections } = this.#services
     source.isFetching = true
     const options = hasIds ? {} : { versionMax: 12 }
     connections.request(
-      leader,
+      node,
       apis.fetch,
       (version) => this.#body(plan, version),
       options,
@@ -124,18 +135,20 @@ export class Fetcher {
         } else {
           source.session.answered(response.errorCode, response.sessionId)
           if (response.errorCode !== errorCode.NONE) this.#pause(group)
-          else this.#take(group, positions, response)
+          else this.#take(group, positions, response, isRedirected)
         }
         this.#owner.progressed()
       },
     )
   }
 
-  #positionOf({ topic, partition, offset, lastEpoch }: AssignedPartition): FetchPosition {
+  #positionOf({ topic, partition, offset, lastEpoch, readReplica }: AssignedPartition): FetchPosition {
     const { metadata } = this.#services
     const topicId = metadata.topic(topic)?.id ?? ZERO_UUID
     const currentLeaderEpoch = metadata.partition(topic, partition)?.leaderEpoch ?? -1
-    return { topic, topicId, partition, offset, currentLeaderEpoch, lastFetchedEpoch: lastEpoch }
+    // A follower that lags would take the position for a divergence.
+    const lastFetchedEpoch = readReplica === undefined ? lastEpoch : -1
+    return { topic, topicId, partition, offset, currentLeaderEpoch, lastFetchedEpoch }
   }
 
   #body(plan: FetchPlan, version: number): FetchRequestInput {
@@ -153,6 +166,7 @@ export class Fetcher {
       minBytes: fetchMinBytes,
       maxBytes: fetchMaxBytes,
       isolationLevel: this.#settings.isolationLevel === 'read_committed' ? 1 : 0,
+      rackId: this.#services.settings.clientRack,
       sessionId: plan.sessionId,
       sessionEpoch: plan.sessionEpoch,
       topics: byTopic(plan.named, named),
@@ -160,7 +174,12 @@ export class Fetcher {
     }
   }
 
-  #take(group: readonly AssignedPartition[], positions: readonly FetchPosition[], response: FetchResponse): void {
+  #take(
+    group: readonly AssignedPartition[],
+    positions: readonly FetchPosition[],
+    response: FetchResponse,
+    isRedirected: readonly boolean[],
+  ): void {
     const answers = new Map<string, PartitionAnswer>()
     for (const topic of response.responses) {
       for (const answer of topic.partitions) {
@@ -175,17 +194,25 @@ export class Fetcher {
       // the request.
       if (answer === undefined || !partition.isAssigned || partition.offset !== offset) continue
       const isDeposed = !partition.wasServed && currentLeaderEpoch >= 0 && currentLeaderEpoch < partition.readEpoch
-      if (answer.errorCode === errorCode.NONE) this.#accept(partition, answer)
+      if (answer.errorCode === errorCode.NONE) this.#accept(partition, answer, topicId)
+      // Only the leader decides whether a position is out of range.
+      else if (isRedirected[index]) this.#pause([partition])
       else if (isDeposed && answer.errorCode === errorCode.OFFSET_OUT_OF_RANGE) this.#pause([partition])
       else this.#refused(partition, answer, response)
     }
   }
 
-  #accept(partition: AssignedPartition, answer: PartitionAnswer): void {
+  #accept(partition: AssignedPartition, answer: PartitionAnswer, topicId: Uuid): void {
     partition.failures = 0
     partition.wasServed = true
     const { epoch, endOffset } = answer.divergingEpoch
-    if (epoch >= 0) {
+    if (answer.preferredReadReplica >= 0) {
+      const { world, settings, metadata } = this.#services
+      const untilUs = world.clock.monotonicUs() + settings.metadataMaxAgeMs * 1000
+      if (metadata.nodes.has(answer.preferredReadReplica))
+        partition.readReplica = { node: answer.preferredReadReplica, untilUs }
+      else this.#pause([partition])
+    } else if (epoch >= 0) {
       const { topic, partition: number, offset } = partition
       const message = `${topic}-${number} was truncated to offset ${endOffset} of leader epoch ${epoch}`
       const detail = `${message}; records before offset ${offset} that were already read are gone, and reading continues from there`
@@ -195,6 +222,7 @@ export class Fetcher {
     } else if (answer.records !== null && answer.records.length > 0) {
       const aborted = this.#settings.isolationLevel === 'read_committed' ? answer.abortedTransactions : null
       partition.fetched = new FetchedRecords(answer.records, this.#crc32c, this.#services.world.codecs, aborted ?? [])
+      if (this.#settings.includeTopicIds) partition.fetched.topicId = topicId
     }
   }
 
@@ -211,12 +239,13 @@ export class Fetcher {
     }
   }
 
-  /** Pauses the partitions and refreshes the metadata. */
+  /** Pauses the partitions and refreshes the metadata. Their next fetch goes to the leader. */
   #pause(partitions: readonly AssignedPartition[]): void {
     const { world, settings } = this.#services
     const nowUs = world.clock.monotonicUs()
     for (const partition of partitions) {
       partition.failures++
+      partition.readReplica = undefined
       const { retryBackoffMs, retryBackoffMaxMs } = settings
       const pauseMs = backoffMs(world.random, retryBackoffMs, retryBackoffMaxMs, partition.failures)
       partition.retryAtUs = nowUs + pauseMs * 1000
@@ -224,11 +253,11 @@ export class Fetcher {
     this.refresh()
   }
 
-  #source(leader: number): Source {
-    let source = this.#sources.get(leader)
+  #source(node: number): Source {
+    let source = this.#sources.get(node)
     if (source === undefined) {
       source = { session: new FetchSession(this.#settings.fetchSessions), isFetching: false }
-      this.#sources.set(leader, source)
+      this.#sources.set(node, source)
     }
     return source
   }

@@ -20,6 +20,8 @@ export const clientFields: FieldKinds<ClientOptions> = {
   metadataMaxIdleMs: 'a number',
   defaultApiTimeoutMs: 'a number',
   allowAutoCreateTopics: 'true or false',
+  clientRack: 'text',
+  apiVersionsMax: 'an object',
 }
 
 export const newTopicFields: FieldKinds<NewTopic> = {
@@ -53,6 +55,7 @@ export const producerFields: FieldKinds<ProducerOptions> = {
   maxBlockMs: 'a number',
   firstSequence: 'a number',
   failsInOrder: 'true or false',
+  includeTopicIds: 'true or false',
 }
 
 export const consumerFields: FieldKinds<ConsumerOptions> = {
@@ -66,6 +69,7 @@ export const consumerFields: FieldKinds<ConsumerOptions> = {
   autoOffsetReset: ['earliest', 'latest', 'error'],
   checkCrcs: 'true or false',
   isolationLevel: ['read_uncommitted', 'read_committed'],
+  includeTopicIds: 'true or false',
 }
 
 export const groupConsumerFields: FieldKinds<GroupConsumerOptions> = {

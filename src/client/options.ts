@@ -36,6 +36,16 @@ export interface ClientOptions {
    * 0.1.
    */
   readonly allowAutoCreateTopics?: boolean
+  /**
+   * The rack of the client. A broker with a rack-aware `replica.selector.class` redirects consumers to a replica in this rack
+   * (KIP-392). Default: none. Since 0.1.
+   */
+  readonly clientRack?: string
+  /**
+   * The highest version to use for some APIs, such as `{ Fetch: 11 }`, in order to act as an older client. Default: the highest
+   * that both sides support. Since 0.1.
+   */
+  readonly apiVersionsMax?: Readonly<Record<string, number>>
 }
 
 export interface ProducerOptions {
@@ -81,6 +91,11 @@ export interface ProducerOptions {
    * Since 0.1.
    */
   readonly failsInOrder?: boolean
+  /**
+   * Whether an acknowledgement has the id of the topic that stored the record, which distinguishes a recreated topic from
+   * its predecessor (KIP-516). Default false. Since 0.1.
+   */
+  readonly includeTopicIds?: boolean
 }
 
 export interface ConsumerOptions {
@@ -110,6 +125,8 @@ export interface ConsumerOptions {
   readonly checkCrcs?: boolean
   /** Whether records of aborted and open transactions are read (KIP-98). Default 'read_uncommitted'. Since 0.1. */
   readonly isolationLevel?: 'read_uncommitted' | 'read_committed'
+  /** Whether each record has the id of the topic that it was fetched from (KIP-516). Default false. Since 0.1. */
+  readonly includeTopicIds?: boolean
 }
 
 /** Client options with the defaults filled in. */
@@ -135,6 +152,8 @@ export function clientSettings(options: ClientOptions): ClientSettings {
     metadataMaxIdleMs: 300_000,
     defaultApiTimeoutMs: 60_000,
     allowAutoCreateTopics: false,
+    clientRack: '',
+    apiVersionsMax: {},
     ...options,
   }
 }
@@ -153,6 +172,7 @@ export function producerSettings(options: ProducerOptions): ProducerSettings {
     maxBlockMs: 60_000,
     firstSequence: 0,
     failsInOrder: false,
+    includeTopicIds: false,
     compression: 'none',
     ...options,
     acks,
@@ -180,6 +200,7 @@ export function consumerSettings(options: ConsumerOptions): ConsumerSettings {
     autoOffsetReset: 'error',
     checkCrcs: true,
     isolationLevel: 'read_uncommitted',
+    includeTopicIds: false,
     ...options,
   }
 }

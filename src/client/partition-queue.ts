@@ -7,7 +7,7 @@
  *   - A batch keeps its id, epoch and sequence across retries, so that the broker can detect duplicates.
  *   - A batch is retried only when it is the oldest one with sequence numbers.
  *   - The first batch of an epoch is sent alone until it is acknowledged. A leader accepts any sequence from an unknown
- *     producer, so a later batch could otherwise overtake it.
+ *     producer, so a later batch could otherwise overtake it. The same applies to the first batch for a recreated topic.
  *   - No batch is numbered if it would push a pending one out of the five that a broker remembers. A new leader may
  *     acknowledge later batches while an earlier one still waits for the old leader.
  *   - A batch that is too large for the topic is split. The parts share its sequence numbers and its place.
@@ -17,6 +17,7 @@
  */
 
 import { nextSequence, REMEMBERED_BATCHES } from '../protocol/record-batch.ts'
+import type { Uuid } from '../protocol/uuid.ts'
 import { assert } from '../world/assert.ts'
 import type { ProducerBatch } from './producer-batch.ts'
 import { type ClientRules, clientRules } from './rules.ts'
@@ -54,6 +55,7 @@ export class PartitionQueue {
   #mayGapClose = false
   /** Whether a batch with the current id and epoch is in the log. */
   #isEstablished = false
+  #topicId: Uuid | undefined
 
   /** `firstSequence` applies to the first id and epoch only. Later ones start at 0. */
   constructor(topic: string, partition: number, firstSequence = 0, rules: ClientRules = clientRules) {
@@ -105,6 +107,12 @@ export class PartitionQueue {
     return isBefore(batch, this.inFlight[0]) && isBefore(batch, this.#firstSequencedWaiting())
   }
 
+  /** Notes the id of the topic that the next batches go to. A topic with another id does not know the producer. */
+  useTopicId(topicId: Uuid): void {
+    if (topicId !== this.#topicId) this.#isEstablished = false
+    this.#topicId = topicId
+  }
+
   /** Whether the head, which must exist, may be sent now. `identity` is undefined without idempotence. */
   readiness(identity: ProducerIdAndEpoch | undefined, maxInFlight: number): Readiness {
     const batch = this.head
@@ -135,12 +143,12 @@ export class PartitionQueue {
     return batch
   }
 
-  /** Removes an in-flight batch that was acknowledged. */
-  acknowledged(batch: ProducerBatch): void {
+  /** Removes an in-flight batch that the topic with this id has acknowledged. Default: the current topic. */
+  acknowledged(batch: ProducerBatch, topicId = this.#topicId): void {
     this.#land(batch)
     if (!batch.isSequenced) return
     this.#sequenced--
-    this.#isEstablished = true
+    this.#isEstablished ||= topicId === this.#topicId
     countOvertaking(this.inFlight, batch)
     countOvertaking(this.waiting, batch)
   }

@@ -7,6 +7,7 @@
 
 import { BATCH_HEADER_BYTES, nextSequence } from '../protocol/record-batch.ts'
 import type { RecordInput } from '../protocol/record-batch-encode.ts'
+import type { Uuid } from '../protocol/uuid.ts'
 import { assert } from '../world/assert.ts'
 import type { Failure } from './outcomes.ts'
 
@@ -20,6 +21,8 @@ interface Acknowledged {
   readonly offset: number | undefined
   /** The record's create time, or the broker's time if the topic uses LogAppendTime. In ms since the Unix epoch. */
   readonly timestampMs: number
+  /** Present with the option `includeTopicIds`. */
+  readonly topicId?: Uuid
 }
 
 /** Receives the outcome of one record. */
@@ -114,15 +117,16 @@ export class ProducerBatch {
    * Completes every record successfully. `baseOffset` is -1 if unknown. `appendTimeMs` is -1 if records keep their
    * create time.
    */
-  acknowledge(baseOffset: number, appendTimeMs: number): void {
+  acknowledge(baseOffset: number, appendTimeMs: number, topicId?: Uuid): void {
     const { partition, records } = this
     for (let index = 0; index < records.length; index++) {
-      this.#settlers[index]!({
+      const outcome: Acknowledged = {
         kind: 'acknowledged',
         partition,
         offset: baseOffset < 0 ? undefined : baseOffset + index,
         timestampMs: appendTimeMs < 0 ? records[index]!.timestamp : appendTimeMs,
-      })
+      }
+      this.#settlers[index]!(topicId === undefined ? outcome : { ...outcome, topicId })
     }
   }
 

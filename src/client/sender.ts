@@ -7,6 +7,7 @@
  * bounded by `deliveryTimeoutMs`, and no request outlasts the deadlines of its batches.
  */
 
+import { ZERO_UUID } from '../protocol/uuid.ts'
 import type { Timer } from '../world/clock.ts'
 import type { Accumulator } from './accumulator.ts'
 import { backoffMs } from './backoff.ts'
@@ -126,6 +127,7 @@ export class Sender {
     if (readyUs > nowUs) return Math.min(readyUs, expiryUs)
     const identity = this.#identity?.current()
     if (this.#identity !== undefined && identity === undefined) return expiryUs
+    queue.useTopicId(this.#services.metadata.topic(queue.topic)?.id ?? ZERO_UUID)
     const readiness = queue.readiness(identity, this.#settings.maxInFlight)
     if (readiness === 'needs-new-epoch') {
       this.#identity?.renew(queue.identity)
@@ -200,10 +202,14 @@ export class Sender {
     if (refusesEpoch(code)) this.#identity?.discard(batch.producerId)
     switch (verdictOn(batch, queue, code)) {
       case 'acknowledged':
-        queue.acknowledged(batch)
+        queue.acknowledged(batch, departure.topicId)
         if (queue.isEmpty) this.#failing.delete(queue)
         this.#accumulator.settled(queue, batch)
-        batch.acknowledge(answer.baseOffset, answer.logAppendTimeMs)
+        batch.acknowledge(
+          answer.baseOffset,
+          answer.logAppendTimeMs,
+          this.#settings.includeTopicIds ? departure.topicId : undefined,
+        )
         return
       case 'renumber':
         // The first batch of a new epoch is sent immediately. If that is rejected too, it backs off exponentially.

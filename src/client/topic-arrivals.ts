@@ -78,7 +78,8 @@ export class TopicArrivals {
   arrive(target: Target, incoming: Incoming): void {
     const { metadata, world } = this.#services
     const waiting = this.#waiting.get(target.topic)
-    if (waiting === undefined && this.#partitionCount(target.topic) > 0) {
+    // A partition beyond the known ones may have been added since the last refresh.
+    if (waiting === undefined && this.#partitionCount(target.topic) > Math.max(target.partition ?? 0, 0)) {
       this.#goOn(target, incoming)
       return
     }
@@ -152,10 +153,6 @@ export class TopicArrivals {
       const message = `a record was not sent: ${topic} has partitions 0 to ${count - 1}, not ${partition}`
       this.#accumulator.release(incoming.size)
       incoming.settle(clientFailure('definite', 'INVALID_PARTITION', message))
-      // Partitions may have been added, so the metadata is refreshed for the next send.
-      const { metadata, world } = this.#services
-      metadata.want(topic, wantedUntilUs(this.#services, world.clock.monotonicUs()))
-      this.#refresh()
     }
   }
 

@@ -6,6 +6,7 @@ import { deletedBelow } from './checker/deleted-prefix.ts'
 import { isExplainedBy } from './checker/explained-findings.ts'
 import { withoutFailovers } from './checker/failovers.ts'
 import { type Release, releasedBy } from './checker/releases.ts'
+import { historyOf, incarnationsIn } from './checker/topic-incarnations.ts'
 import type { Operation } from './history/operation.ts'
 import { RequestCopies, type RequestCopy } from './history/request-copies.ts'
 import type { OracleFinding } from './oracles/oracle-anomalies.ts'
@@ -25,6 +26,29 @@ export function judgeHistory(
   recorded: readonly Operation[],
   excuses: Excuses = {},
 ): readonly (Finding | OracleFinding)[] {
+  const incarnations = incarnationsIn(recorded)
+  if (incarnations.length === 0) return findingsOf(workload, recorded, excuses)
+  return incarnations.flatMap((incarnation) => {
+    const releases = excuses.releases?.filter(({ topicId }) => topicId === incarnation.topicId)
+    const findings = findingsOf(workload, historyOf(recorded, incarnation), {
+      ...excuses,
+      ...(releases && { releases }),
+    })
+    return findings.filter(({ anomaly }) => !incarnation.isDeleted || isProvable(anomaly, releases !== undefined))
+  })
+}
+
+/** A deleted topic has no final read. Only releases can say whether a consumer was allowed to skip its records. */
+function isProvable(anomaly: string, knowsReleases: boolean): boolean {
+  if (anomaly === 'lost-write' || anomaly === 'unseen') return false
+  return knowsReleases || !anomaly.endsWith('poll-skip')
+}
+
+function findingsOf(
+  workload: Workload,
+  recorded: readonly Operation[],
+  excuses: Excuses,
+): readonly (Finding | OracleFinding)[] {
   const { releases = [] } = excuses
   const operations = withoutFailovers(recorded, releases)
   const lost = releasedBy(releases, 'power-loss')
@@ -37,6 +61,6 @@ export function judgeHistory(
     ...(deleted === undefined ? {} : { deletedBelow: deleted }),
     ...(rowChangeOf === undefined ? {} : { rowChangeOf }),
   }
-  const findings = [...checkHistory(operations, options), ...workload.judge(operations, lost, releases, copies)]
+  const findings = [...checkHistory(operations, options), ...workload.judge(operations, lost, excuses.releases, copies)]
   return findings.filter((finding) => !isExplainedBy(releases, finding))
 }

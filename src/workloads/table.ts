@@ -2,6 +2,7 @@
 
 import { activityTracking } from './activity-tracking/activity-tracking.ts'
 import { changingTables } from './changing-tables/changing-tables.ts'
+import { changingTopics } from './changing-topics/changing-topics.ts'
 import { expiringEvents } from './expiring-events/expiring-events.ts'
 import { groupMembership } from './group-membership/group-membership.ts'
 import { messaging } from './messaging/messaging.ts'
@@ -20,6 +21,7 @@ export const workloads: readonly Workload[] = [
   expiringEvents,
   topicAdministration,
   changingTables,
+  changingTopics,
   metricsAndLogs,
   streamProcessing,
 ]

@@ -44,6 +44,10 @@ export interface PlannedOperation {
    * group.
    */
   readonly member?: MemberProfile
+  /** The settings that it creates a topic with or alters, by Kafka's names. Null restores a default. */
+  readonly settings?: Readonly<Record<string, string | null>>
+  /** For the kind `request`: the name of the API, and the seed of the version and the arguments (`inspector/`). */
+  readonly request?: { readonly api: string; readonly variant: number }
 }
 
 /** The randomness of a workload: a uniform integer in `[0, below)` that is a function of purpose and ordinal. */

@@ -48,6 +48,7 @@ export interface RecordsDeleted extends Addressed {
 
 export type PartitionResponse = Produced | Fetched | OffsetListed | RecordsDeleted
 
+const CONSUMER = -1
 const NO_RECORDS = new Uint8Array(0)
 
 export function produced({ request, body }: ResponseFact<'Produce'>): readonly Produced[] {
@@ -72,6 +73,8 @@ export function fetched({ request, body }: ResponseFact<'Fetch'>): readonly Fetc
 }
 
 export function offsetsListed({ request, body }: ResponseFact<'ListOffsets'>): readonly OffsetListed[] {
+  // Only consumers are limited to committed records.
+  if (request.body.replicaId !== CONSUMER) return []
   return body.topics.flatMap(({ name: topic, partitions }) =>
     partitions.map(({ partitionIndex: index, ...found }): OffsetListed => {
       const requested = lastNamed(request.body.topics, topic, index)

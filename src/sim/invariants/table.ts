@@ -87,7 +87,6 @@ import { consistentRead } from './records/consistent-read.ts'
 import { deletionsLast } from './records/deletions-last.ts'
 import { idempotence } from './records/idempotence.ts'
 import { monotoneEpochs } from './records/monotone-epochs.ts'
-import { offsetsForTimes } from './records/offsets-for-times.ts'
 import { producerOrder } from './records/producer-order.ts'
 import { protocol } from './records/protocol.ts'
 import { retention } from './records/retention.ts'
@@ -109,13 +108,24 @@ import { leadersProposeTheRightIsr } from './replication/isr-proposals.ts'
 import { laggingFollowers } from './replication/lagging-followers.ts'
 import { noNeedlessTruncation } from './replication/needless-truncation.ts'
 import { replicasFollowTheImage } from './replication/replicas-follow-the-image.ts'
+import { describedBrokers } from './responses/cluster/described-brokers.ts'
+import { describedPartitions } from './responses/cluster/described-partitions.ts'
+import { describedQuorum } from './responses/cluster/described-quorum.ts'
+import { describedSettings } from './responses/cluster/described-settings.ts'
+import { fixedResponses } from './responses/cluster/fixed-responses.ts'
 import { peersAreUnderstood } from './responses/peers-are-understood.ts'
+import { describedProducers } from './responses/replicas/described-producers.ts'
+import { epochEnds } from './responses/replicas/epoch-ends.ts'
+import { fetches } from './responses/replicas/fetches.ts'
+import { listedOffsets } from './responses/replicas/listed-offsets.ts'
+import { logDirectories } from './responses/replicas/log-directories.ts'
+import { produces } from './responses/replicas/produces.ts'
+import { recordDeletions } from './responses/replicas/record-deletions.ts'
 
 const records: readonly AnyInvariant[] = [
   acknowledgedRecordsSurvive,
   consistentRead,
   timestamps,
-  offsetsForTimes,
   monotoneEpochs,
   watermarks,
   idempotence,
@@ -230,7 +240,21 @@ const groups: readonly AnyInvariant[] = [
   coordinatorsRespondInTime,
 ]
 
-const responses: readonly AnyInvariant[] = [peersAreUnderstood]
+const responses: readonly AnyInvariant[] = [
+  peersAreUnderstood,
+  produces,
+  fetches,
+  listedOffsets,
+  epochEnds,
+  recordDeletions,
+  describedProducers,
+  logDirectories,
+  describedBrokers,
+  describedPartitions,
+  describedSettings,
+  describedQuorum,
+  fixedResponses,
+]
 
 const progress: readonly AnyInvariant[] = [
   replicasCatchUp,

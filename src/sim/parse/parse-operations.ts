@@ -4,11 +4,13 @@ import { topicSettingProblem } from '../../broker/config/topic-settings.ts'
 import { topicNameProblem } from '../../broker/controller/topic-name.ts'
 import { re2Patterns } from '../../patterns.ts'
 import { COMPRESSIONS } from '../../protocol/record-batch.ts'
+import { inspectedApis } from '../../workloads/inspector/inspector.ts'
 import type { PlannedTopic } from '../../workloads/workload.ts'
 import type { Check, Json, JsonPath, Problem } from '../checks/checks.ts'
 import {
   first,
   integer,
+  isObject,
   itemId,
   listOf,
   MILLISECONDS,
@@ -76,6 +78,12 @@ const member: Check = (value, at) => {
   return assignor === foreign ? wrong(assignor, [...at, 'assignor'], expected) : undefined
 }
 
+/** Like the settings of a topic, but null is allowed. The cluster decides whether it accepts the names and values. */
+const settingChanges: Check = (value, at) => {
+  if (!isObject(value)) return wrong(value, at, 'an object')
+  return settingsShape(Object.fromEntries(Object.entries(value).map(([setting, given]) => [setting, given ?? ''])), at)
+}
+
 /** A list of operations of these kinds. */
 export function operationsOf(allowed: readonly string[]): Check {
   const operation = object({
@@ -88,6 +96,8 @@ export function operationsOf(allowed: readonly string[]): Check {
     count: integer(0, planLimits.count),
     compression: optional(oneOf(...COMPRESSIONS)),
     member: optional(member),
+    settings: optional(settingChanges),
+    request: optional(object({ api: oneOf(...inspectedApis), variant: integer(0, 2 ** 31 - 1) })),
   })
   return listOf(operation, planLimits.operations)
 }

@@ -22,9 +22,11 @@ import {
   trueOrFalse,
   wrong,
 } from '../checks/checks.ts'
+import { planLimits } from '../checks/limits.ts'
 import { similarMutants } from '../mutants/similar-mutants.ts'
 import { mutantNamed } from '../mutants/table.ts'
 import { noteChecks } from '../plan/notes.ts'
+import { olderClients } from '../plan/older-clients.ts'
 import { PLAN_VERSION, type Plan, SERVICES_PLAN_VERSION } from '../plan/plan.ts'
 import { NODE_ID_MAX, nodesIn, SECOND_CLUSTER_BASE } from '../plan/topology.ts'
 import type { Program } from '../programs/program.ts'
@@ -62,6 +64,8 @@ const machine = {
   clock: optional(clock),
   disk: optional(disk),
 }
+const client = object({ actor: text, rack: optional(text), like: optional(oneOf(...Object.keys(olderClients))) })
+
 const node = object({ id: nodeId, ...machine })
 const secondNode = object({ id: integer(SECOND_CLUSTER_BASE + 1, SECOND_CLUSTER_BASE + NODE_ID_MAX), ...machine })
 
@@ -85,6 +89,7 @@ const shapeOf = ({ workloads }: Catalog): Check =>
         batchBytes: optional(integer(1, INT_MAX, 'a whole number of bytes')),
       }),
     ),
+    clients: optional(listOf(client, planLimits.clients)),
     nodes: listOf(node, NODE_ID_MAX),
     settings: settingsShape,
     network,

@@ -13,6 +13,7 @@ import type { DiskProfile } from '../devices/sim-disk/disk-profile.ts'
 import type { NetworkProfile } from '../devices/sim-network/network-profile.ts'
 import type { Fault } from '../faults/fault.ts'
 import type { PlanNotes } from './notes.ts'
+import type { OlderClient } from './older-clients.ts'
 
 export type { Fault, NodeTarget, Trigger } from '../faults/fault.ts'
 export type { Strike, StrikeKind } from '../faults/kinds/table.ts'
@@ -48,6 +49,8 @@ export interface Plan extends PlanNotes {
   readonly workload: string
   /** Overrides the options of the workload's producers. */
   readonly producers?: PlannedProducers
+  /** How some actors' clients differ from the others. */
+  readonly clients?: readonly PlannedClient[]
   readonly topics: readonly PlannedTopic[]
   readonly operations: readonly PlannedOperation[]
   readonly faults: readonly Fault[]
@@ -76,6 +79,15 @@ export interface PlannedService {
   readonly topics: readonly PlannedTopic[]
   /** Ids and actors are unique in the whole plan. */
   readonly operations: readonly PlannedOperation[]
+}
+
+/** Options of one actor's client. */
+export interface PlannedClient {
+  readonly actor: string
+  /** Its consumers may be redirected to a follower in this rack (KIP-392). */
+  readonly rack?: string
+  /** It uses no newer versions of the APIs than this client does. Default: the newest. */
+  readonly like?: OlderClient
 }
 
 /** Options of all producers of a plan. */

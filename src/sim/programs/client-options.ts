@@ -1,6 +1,7 @@
 /** The options that all simulated clients start from. */
 
 import type { ClientOptions } from '../../client/options.ts'
+import { olderClients } from '../plan/older-clients.ts'
 import type { Plan } from '../plan/plan.ts'
 import { bootstrapOf } from '../plan/topology.ts'
 
@@ -8,6 +9,7 @@ import { bootstrapOf } from '../plan/topology.ts'
 export function clientOptionsOf(plan: Plan, name: string, rotation: number): ClientOptions {
   const bootstrap = bootstrapOf(plan)
   const first = rotation % bootstrap.length
+  const { rack, like } = plan.clients?.find(({ actor }) => actor === name) ?? {}
   return {
     bootstrap: [...bootstrap.slice(first), ...bootstrap.slice(0, first)],
     clientId: name,
@@ -16,5 +18,8 @@ export function clientOptionsOf(plan: Plan, name: string, rotation: number): Cli
     defaultApiTimeoutMs: 30_000,
     // Only the plan creates topics.
     allowAutoCreateTopics: false,
+    // A consumer stays with a follower until its metadata expires.
+    ...(rack === undefined ? {} : { clientRack: rack, metadataMaxAgeMs: 3000 }),
+    ...(like === undefined ? {} : { apiVersionsMax: olderClients[like] }),
   }
 }

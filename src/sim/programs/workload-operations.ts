@@ -1,5 +1,6 @@
 /** Validates the operations of a plan against its workload and its topics. */
 
+import { REQUEST_KIND } from '../../workloads/inspector/inspector.ts'
 import type { Workload } from '../../workloads/workload.ts'
 import { first, integer, type JsonPath, type Problem, similar, wrong } from '../checks/checks.ts'
 import type { Plan } from '../plan/plan.ts'
@@ -21,6 +22,22 @@ export function workloadOperationsProblem(
     const at = [...path, 'operations', index]
     if (ids.has(id)) return wrong(id, [...at, 'id'], 'unique among the operations')
     ids.add(id)
+    const isRequest = operation.kind === REQUEST_KIND
+    if (isRequest !== (operation.request !== undefined)) {
+      return wrong(
+        operation.request,
+        [...at, 'request'],
+        `an object if the kind is ${REQUEST_KIND}, and otherwise absent`,
+      )
+    }
+    if (isRequest !== (planned.find(({ actor }) => actor === operation.actor)!.kind === REQUEST_KIND)) {
+      return wrong(
+        operation.actor,
+        [...at, 'actor'],
+        `an actor with only operations of the kind ${REQUEST_KIND}, or none`,
+      )
+    }
+    if (isRequest) return undefined
     const invalid = operationProblem?.(operation)
     if (invalid !== undefined) return wrong(operation[invalid.field], [...at, invalid.field], invalid.expected)
     if (usesAnyTopic || used === '') return undefined

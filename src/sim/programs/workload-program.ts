@@ -2,6 +2,7 @@
 
 import type { Client } from '../../client/client.ts'
 import { History } from '../../workloads/history/history.ts'
+import { inspect, REQUEST_KIND } from '../../workloads/inspector/inspector.ts'
 import { judgeHistory } from '../../workloads/judge-history.ts'
 import type { ActorSession, Workload } from '../../workloads/workload.ts'
 import { nodesIn } from '../plan/topology.ts'
@@ -17,7 +18,7 @@ const CHECKED_DESPITE_DAMAGE: ReadonlySet<string> = new Set(['unwritten-read', '
 export function workloadProgram(workload: Workload): Program {
   return {
     name: workload.name,
-    operationKinds: workload.operationKinds,
+    operationKinds: [...workload.operationKinds, REQUEST_KIND],
     needs: { records: workload.writesRecords, durableCluster: workload.needsDurableCluster ?? false },
     problem: (planned, at) => workloadOperationsProblem(workload, planned, at),
     start: (context) => startWorkload(workload, context),
@@ -50,7 +51,7 @@ function startWorkload(workload: Workload, context: ProgramContext): RunningProg
   const hasFinalRead = nodesIn(plan, 'broker').length > 0 && plan.services === undefined
   return {
     processes: actorProcesses(planned.operations, (machine, own, index) =>
-      workload.act(openSession(machine, index), own),
+      (own[0]!.kind === REQUEST_KIND ? inspect : workload.act)(openSession(machine, index), own),
     ),
     ...(hasFinalRead ? { finalCheck: { name: 'final-reader', main: readAll } } : {}),
     idleMs: workload.idleMs?.(planned.operations) ?? 0,

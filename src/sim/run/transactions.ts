@@ -5,6 +5,7 @@
  * A marker is written again if its leader was replaced before it was committed. A duplicate marker is harmless.
  */
 
+import type { AppendResult } from '../../broker/log/log-appender.ts'
 import type { Partition } from '../../broker/replication/partition.ts'
 import type { Partitions } from '../../broker/replication/partitions.ts'
 import { encodeEndTxnMarker } from '../../protocol/control-records.ts'
@@ -60,17 +61,27 @@ export class Transactions {
         const state = written && partition.acknowledgement(written.epoch, written.endOffset, ACKS_ALL)
         if (state === errorCode.NONE) return true
         if (written === undefined || typeof state === 'number') {
-          const result = partition.appendAsLeader(batch())
+          const result = this.#append(led, batch())
           written =
-            result.kind === 'appended' ? { epoch: partition.leaderEpoch, endOffset: result.endOffset } : undefined
+            result?.kind === 'appended' ? { epoch: partition.leaderEpoch, endOffset: result.endOffset } : undefined
           partitions.completeWaiting()
           // This leader has replicated the batch from an earlier one.
-          if (result.kind === 'duplicate') return true
+          if (result?.kind === 'duplicate') return true
         }
       }
       await this.#sleep(POLL_US)
     }
     return false
+  }
+
+  /** Returns undefined if a fault has killed the broker during the append, so that the rest of it ran on a dead disk. */
+  #append({ partitions, partition }: Led, batch: Uint8Array): AppendResult | undefined {
+    try {
+      return partition.appendAsLeader(batch)
+    } catch (error) {
+      if (this.#brokers().includes(partitions)) throw error
+      return undefined
+    }
   }
 
   /** If several brokers act as the leader, the one with the highest epoch is used. */

@@ -47,7 +47,9 @@ export function membersOf({ operations }: Pick<Draft, 'operations'>): readonly M
   return operations.flatMap(({ actor, member }) => (member === undefined ? [] : [{ actor, profile: member }]))
 }
 
-/** Whether one of the workload's topics is compacted from the start. */
-export function hasCompactedTopics({ topics }: Pick<Draft, 'topics'>): boolean {
-  return topics.some(({ settings }) => settings['cleanup.policy']?.includes('compact'))
+/** Whether one of the workload's topics is compacted, from the start or after a change. */
+export function hasCompactedTopics({ topics, operations }: Pick<Draft, 'topics' | 'operations'>): boolean {
+  return [...topics, ...operations].some(({ settings = {} }) =>
+    (settings['cleanup.policy'] ?? settings['log.cleanup.policy'])?.includes('compact'),
+  )
 }

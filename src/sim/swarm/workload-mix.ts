@@ -2,6 +2,7 @@
 
 import { activityTracking } from '../../workloads/activity-tracking/activity-tracking.ts'
 import { changingTables } from '../../workloads/changing-tables/changing-tables.ts'
+import { changingTopics } from '../../workloads/changing-topics/changing-topics.ts'
 import { expiringEvents } from '../../workloads/expiring-events/expiring-events.ts'
 import { groupMembership } from '../../workloads/group-membership/group-membership.ts'
 import { messaging } from '../../workloads/messaging/messaging.ts'
@@ -24,6 +25,7 @@ export const workloadMix: readonly Share[] = [
   { workload: messaging, oneBroker: 2, severalBrokers: 3 },
   { workload: expiringEvents, oneBroker: 3, severalBrokers: 2 },
   { workload: changingTables, oneBroker: 4, severalBrokers: 4 },
+  { workload: changingTopics, oneBroker: 3, severalBrokers: 4 },
   { workload: orderProcessing, oneBroker: 3, severalBrokers: 3 },
   { workload: groupMembership, oneBroker: 6, severalBrokers: 4 },
   { workload: topicAdministration, oneBroker: 1, severalBrokers: 3 },

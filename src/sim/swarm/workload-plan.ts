@@ -7,10 +7,12 @@ import type { Workload } from '../../workloads/workload.ts'
 import type { Chooser } from '../draws/chooser.ts'
 import { PLAN_VERSION, type Plan, type PlannedNode } from '../plan/plan.ts'
 import { nodesIn } from '../plan/topology.ts'
+import { drawClients } from './clients.ts'
 import { drawDevices, drawPacketLoss } from './devices.ts'
 import type { PlanHead } from './draft.ts'
 import { numberChains } from './faults/chain.ts'
 import { drawChains } from './faults/draw-chains.ts'
+import { drawInspections } from './inspections.ts'
 import { drawProducers, withSmallBatches } from './producers.ts'
 import { withSettings } from './settings/table.ts'
 
@@ -54,8 +56,9 @@ export function generateWorkloadPlan(
     clock,
     workload: workload.name,
     ...(Object.keys(producers).length === 0 ? {} : { producers }),
+    ...drawClients(choose.within('clients'), draft),
     topics,
-    operations,
+    operations: [...operations, ...drawInspections(choose.within('inspections'), draft)],
     faults: numberChains(drawChains(choose.within('faults'), draft)),
   }
 }

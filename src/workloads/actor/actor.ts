@@ -257,7 +257,7 @@ export class Actor {
   }
 
   /** Returns all topics except internal ones, or undefined if the call fails. */
-  async listTopics(): Promise<readonly TopicShape[] | undefined> {
+  async listTopics(includeIds = false): Promise<readonly TopicShape[] | undefined> {
     const { history, client } = this.#session
     const token = history.invoke(this.#process, 'list-topics', { value: [] })
     const outcome = await client.describeTopics()
@@ -267,7 +267,11 @@ export class Actor {
     }
     const shapes = outcome.value
       .filter(({ isInternal }) => !isInternal)
-      .map(({ name, partitions }) => ({ topic: name, partitions: partitions.length }))
+      .map(({ name, partitions, topicId }) => ({
+        topic: name,
+        partitions: partitions.length,
+        ...(includeIds ? { topicId } : {}),
+      }))
     history.ok(token, shapes)
     return shapes
   }

@@ -32,6 +32,24 @@ export function readWhatIsLeft(session: ActorSession): Promise<void> {
   return readThroughout(session, 'what is left')
 }
 
+/**
+ * Implements `Workload.readAll` for workloads that delete and recreate topics. It reads the topics that exist. A broker may
+ * list a topic that was just deleted, so the read starts again if the listing changes.
+ */
+export async function readWhatExists(session: ActorSession): Promise<void> {
+  const reader = new Reader(session, 'earliest', true)
+  const own = ownTopics(session)
+  const list = async () => (await reader.listTopics()).filter(({ topic }) => own.has(topic))
+  for (;;) {
+    const listed = await list()
+    const isStale = async () => JSON.stringify(await list()) !== JSON.stringify(listed)
+    const partitions = partitionsOf(listed.map(({ topic, partitions }) => ({ name: topic, partitions })))
+    const isRead = (await reader.read(partitions, isStale)) && (await reader.lookUpEarliest(partitions, isStale))
+    if (isRead && !(await isStale())) return
+    await reader.retry('The list of topics did not become stable')
+  }
+}
+
 async function readThroughout(session: ActorSession, what: 'all' | 'what is left'): Promise<void> {
   const reader = new Reader(session, what === 'all' ? 'error' : 'earliest')
   const own = ownTopics(session)
@@ -51,13 +69,18 @@ function ownTopics({ topics, history }: ActorSession): ReadonlySet<string> {
   return new Set([...topics.map(({ name }) => name), ...created])
 }
 
+/** Checks whether the topics have changed since the partitions were listed. */
+type IsStale = () => Promise<boolean>
+
 class Reader {
   readonly #session: ActorSession
   readonly #actor: Actor
   readonly #autoOffsetReset: 'error' | 'earliest'
+  readonly #includeTopicIds: boolean
   readonly #deadlineUs: number
 
-  constructor(session: ActorSession, autoOffsetReset: 'error' | 'earliest') {
+  constructor(session: ActorSession, autoOffsetReset: 'error' | 'earliest', includeTopicIds = false) {
+    this.#includeTopicIds = includeTopicIds
     this.#session = session
     this.#actor = new Actor(session)
     this.#autoOffsetReset = autoOffsetReset
@@ -66,50 +89,69 @@ class Reader {
 
   async listTopics(): Promise<readonly TopicShape[]> {
     for (;;) {
-      const shapes = await this.#actor.listTopics()
+      const shapes = await this.#actor.listTopics(this.#includeTopicIds)
       if (shapes !== undefined) return shapes
-      await this.#retry('The topics could not be listed')
+      await this.retry('The topics could not be listed')
     }
   }
 
-  async read(partitions: readonly TopicPartition[]): Promise<void> {
-    const consumer = this.#session.client.consumer({ autoOffsetReset: this.#autoOffsetReset })
+  /** Returns false if it gave up because the partitions are stale. */
+  async read(partitions: readonly TopicPartition[], isStale?: IsStale): Promise<boolean> {
+    const options = { autoOffsetReset: this.#autoOffsetReset, includeTopicIds: this.#includeTopicIds }
+    const consumer = this.#session.client.consumer(options)
     const reading: Reading = { partitions, from: 'beginning' }
     this.#actor.assign(consumer, reading)
-    const ends = await this.#endsOf(consumer, partitions)
+    const ends = await this.#endsOf(consumer, partitions, isStale)
+    const isRead = ends !== undefined && (await this.#pollTo(ends, consumer, reading, isStale))
+    consumer.close()
+    return isRead
+  }
+
+  /** Returns false if it gave up because the partitions are stale. */
+  async lookUpEarliest(partitions: readonly TopicPartition[], isStale?: IsStale): Promise<boolean> {
+    const consumer = this.#session.client.consumer({})
+    let found = await this.#actor.earliestOffsets(consumer, partitions)
+    while (found === undefined && !(isStale !== undefined && (await isStale()))) {
+      await this.retry('The earliest offsets could not be listed')
+      found = await this.#actor.earliestOffsets(consumer, partitions)
+    }
+    consumer.close()
+    return found !== undefined
+  }
+
+  /** Pauses before another attempt. @throws {WorkloadStuck} if the time is up. */
+  retry(what: string): Promise<void> {
+    this.#checkTime(what)
+    return this.#actor.pause(pauseMs)
+  }
+
+  async #pollTo(ends: readonly EndOffset[], consumer: Consumer, reading: Reading, isStale?: IsStale): Promise<boolean> {
     for (;;) {
       const unread = ends.filter((end) => end.offset > (consumer.position(end.topic, end.partition) ?? 0))
-      if (unread.length === 0) break
+      if (unread.length === 0) return true
       const polled = await this.#actor.poll(consumer)
       const problem = polled.kind === 'failed' ? polled : undefined
+      const hasProgressed = polled.kind === 'records' && polled.records.length > 0
+      if (!hasProgressed && isStale !== undefined && (await isStale())) return false
       if (problem !== undefined && lostPositionErrors.has(problem.error)) this.#actor.assign(consumer, reading)
       const where = unread.map((end) => `${keyOf(end)} before offset ${end.offset}`).join(', ')
       const what = `The final read did not finish (${where})`
       if (problem === undefined) this.#checkTime(what)
-      else await this.#retry(`${what} (${problem.message})`)
+      else await this.retry(`${what} (${problem.message})`)
     }
-    consumer.close()
   }
 
-  async lookUpEarliest(partitions: readonly TopicPartition[]): Promise<void> {
-    const consumer = this.#session.client.consumer({})
-    while ((await this.#actor.earliestOffsets(consumer, partitions)) === undefined) {
-      await this.#retry('The earliest offsets could not be listed')
-    }
-    consumer.close()
-  }
-
-  async #endsOf(consumer: Consumer, partitions: readonly TopicPartition[]): Promise<readonly EndOffset[]> {
+  async #endsOf(
+    consumer: Consumer,
+    partitions: readonly TopicPartition[],
+    isStale?: IsStale,
+  ): Promise<readonly EndOffset[] | undefined> {
     for (;;) {
       const outcome = await consumer.endOffsets(partitions)
       if (outcome.kind === 'ok') return outcome.value
-      await this.#retry(`The end offsets could not be listed (${outcome.message})`)
+      if (isStale !== undefined && (await isStale())) return undefined
+      await this.retry(`The end offsets could not be listed (${outcome.message})`)
     }
-  }
-
-  #retry(what: string): Promise<void> {
-    this.#checkTime(what)
-    return this.#actor.pause(pauseMs)
   }
 
   #checkTime(what: string): void {

@@ -11,15 +11,17 @@ import { decodeContent, type RecordContent } from './record-content.ts'
 /** A record that was sent, with the offset and append time of its acknowledgement. */
 export function sentRecord(send: Send, outcome: SendOutcome | undefined, record: RecordContent | undefined): Send {
   if (outcome?.kind !== 'acknowledged' || outcome.offset === undefined) return send
-  const { offset, timestampMs } = outcome
-  return timestampMs === record?.timestampMs ? { ...send, offset } : { ...send, offset, appendTimeMs: timestampMs }
+  const { offset, timestampMs, topicId } = outcome
+  const sent =
+    timestampMs === record?.timestampMs ? { ...send, offset } : { ...send, offset, appendTimeMs: timestampMs }
+  return topicId === undefined ? sent : { ...sent, topicId }
 }
 
 /** A record that was read from the partition of that name. */
 export function polledRecord(key: Key, record: ConsumedRecord): PolledRecord {
-  const { offset, timestampMs } = record
+  const { offset, timestampMs, timestampType, topicId } = record
   const value = decodeContent(record)
-  return record.timestampType === 'CreateTime'
-    ? { key, offset, value }
-    : { key, offset, value, appendTimeMs: timestampMs }
+  const polled =
+    timestampType === 'CreateTime' ? { key, offset, value } : { key, offset, value, appendTimeMs: timestampMs }
+  return topicId === undefined ? polled : { ...polled, topicId }
 }

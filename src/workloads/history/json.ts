@@ -60,6 +60,7 @@ type CarriedName =
   | 'below'
   | 'lowWatermark'
   | 'appendTimeMs'
+  | 'topicId'
   | 'member'
   | 'news'
   | 'group'
@@ -76,7 +77,7 @@ const fieldProblems: { readonly [F in ActionName]: (operation: Candidate) => str
     if (acks !== 0 && acks !== 1 && acks !== 'all') return "acks is 0, 1 or 'all'"
     if (typeof idempotent !== 'boolean') return 'idempotent is true or false'
     const isSend = (send: Candidate) =>
-      isValue(send.value) && (send.offset === undefined || isCount(send.offset)) && isTime(send.appendTimeMs)
+      isValue(send.value) && (send.offset === undefined || isCount(send.offset)) && hasValidExtras(send)
     return isListOf(value, (send) => isObject(send) && isText(send.key) && isSend(send))
       ? undefined
       : 'value is a list of sends'
@@ -147,13 +148,16 @@ function isValue(value: unknown): boolean {
   return isText(value) || Number.isSafeInteger(value)
 }
 
-function isTime(value: unknown): boolean {
-  return value === undefined || Number.isSafeInteger(value)
+/** Checks the optional fields of sends, polled records and topics. */
+function hasValidExtras({ appendTimeMs, topicId }: Candidate): boolean {
+  return (
+    (appendTimeMs === undefined || Number.isSafeInteger(appendTimeMs)) && (topicId === undefined || isText(topicId))
+  )
 }
 
 function isRecord(value: unknown): boolean {
   if (!isObject(value)) return false
-  return isText(value.key) && isCount(value.offset) && isValue(value.value) && isTime(value.appendTimeMs)
+  return isText(value.key) && isCount(value.offset) && isValue(value.value) && hasValidExtras(value)
 }
 
 function isProfile(value: unknown): boolean {
@@ -166,7 +170,7 @@ function isNews(value: unknown): boolean {
 }
 
 function isTopicShape(value: unknown): boolean {
-  return isObject(value) && isText(value.topic) && isCount(value.partitions)
+  return isObject(value) && isText(value.topic) && isCount(value.partitions) && hasValidExtras(value)
 }
 
 function isTopicSetting(value: unknown): boolean {

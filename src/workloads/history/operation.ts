@@ -25,6 +25,8 @@ export interface Send {
   readonly offset?: number
   /** The append time in the acknowledgement, in milliseconds. Absent if the record kept its own timestamp. */
   readonly appendTimeMs?: number
+  /** The id of the topic that acknowledged it, in workloads that recreate topics. */
+  readonly topicId?: string
 }
 
 /** A record as a poll returned it. */
@@ -34,6 +36,8 @@ export interface PolledRecord {
   readonly value: Value
   /** The record's timestamp in milliseconds, if it is the broker's append time (KIP-32). */
   readonly appendTimeMs?: number
+  /** The id of the topic that it was read from, in workloads that recreate topics. */
+  readonly topicId?: string
 }
 
 /** How a client takes part in a group. */
@@ -90,6 +94,8 @@ export interface RecordDeletion {
 export interface TopicShape {
   readonly topic: string
   readonly partitions: number
+  /** Its id in a listing, in workloads that recreate topics. */
+  readonly topicId?: string
 }
 
 /** One configuration of a topic. */

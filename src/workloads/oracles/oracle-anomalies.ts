@@ -52,6 +52,11 @@ export const oracleAnomalies = {
     definition: 'In the final read, a row that was written and not deleted is missing.',
     workloads: ['changing-tables'],
   },
+  'removed-without-cause': {
+    definition:
+      'The final read did not return an acknowledged record that no retention, deletion or compaction had removed.',
+    workloads: ['changing-topics'],
+  },
   'topic-made-twice': {
     definition: 'A topic was created twice without a deletion in between, or is listed twice.',
     workloads: ['topic-administration'],

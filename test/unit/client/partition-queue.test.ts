@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest'
 import { PartitionQueue } from '../../../src/client/partition-queue.ts'
 import { ProducerBatch } from '../../../src/client/producer-batch.ts'
+import { uuidFromBytes } from '../../../src/protocol/uuid.ts'
 
 const identity = { producerId: 9, epoch: 0 }
 
@@ -29,6 +30,20 @@ function established(): PartitionQueue {
   queue.acknowledged(queue.take(identity))
   return queue
 }
+
+test('the first batch for a recreated topic is sent alone, even if the old topic acknowledges another meanwhile', () => {
+  const [oldId, newId] = [1, 2].map((byte) => uuidFromBytes(new Uint8Array(16).fill(byte)))
+  const queue = queueOf([1, 1, 1, 1, 1])
+  queue.useTopicId(oldId!)
+  queue.acknowledged(queue.take(identity), oldId)
+  const [second, third] = [queue.take(identity), queue.take(identity)]
+  queue.useTopicId(newId!)
+  queue.acknowledged(second, oldId)
+  expect(queue.readiness(identity, 5)).toBe('blocked')
+  queue.acknowledged(third, newId)
+  queue.take(identity)
+  expect(queue.readiness(identity, 5)).toBe('sendable')
+})
 
 test('no more batches fly than allowed', () => {
   const queue = established()

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { partsOf } from '../../../src/workloads/actor/record-content.ts'
+import { changingTopics } from '../../../src/workloads/changing-topics/changing-topics.ts'
 import { toJson } from '../../../src/workloads/history/json.ts'
 import type { Operation } from '../../../src/workloads/history/operation.ts'
 import { judgeHistory } from '../../../src/workloads/judge-history.ts'
@@ -8,6 +9,9 @@ import { WorkloadStuck } from '../../../src/workloads/workload-errors.ts'
 import { amount } from '../../support/amount.ts'
 import { chooseBy } from '../../support/workloads/choose.ts'
 import { simulate } from '../../support/workloads/simulated-run.ts'
+
+/** A send may find that max.message.bytes was lowered, or that its partition has gone with a recreated topic. */
+const causedByChanges: readonly unknown[] = ['MESSAGE_TOO_LARGE', 'INVALID_PARTITION']
 
 const seeds = amount([1, 2, 3], [1])
 
@@ -49,12 +53,9 @@ describe.each(workloads.filter(({ writesRecords }) => writesRecords))('the workl
     const times = operations.map(({ atMs }) => atMs)
     expect(times).toEqual([...times].sort((left, right) => left - right))
     expect(times.at(-1)).toBeLessThanOrEqual(20_000)
-    const created = operations.filter(({ kind }) => kind === 'create-topic')
-    const partitions = new Map([
-      ...topics.map((topic) => [topic.name, topic.partitions] as const),
-      ...created.map((operation) => [operation.topic, operation.count] as const),
-    ])
+    const partitions = new Map(topics.map((topic) => [topic.name, topic.partitions]))
     for (const operation of operations) {
+      if (['create-topic', 'add-partitions'].includes(operation.kind)) partitions.set(operation.topic, operation.count)
       if (operation.kind.startsWith('send'))
         expect(operation.partition).toBeLessThan(partitions.get(operation.topic) ?? 0)
       expect(operation.count).toBeGreaterThanOrEqual(1)
@@ -66,7 +67,8 @@ describe.each(workloads.filter(({ writesRecords }) => writesRecords))('the workl
     expect(judgeHistory(workload, history)).toEqual([])
     const ended = endings(history)
     expect(ended.get('send ok') ?? 0).toBeGreaterThan(5)
-    expect(ended.get('send fail') ?? 0).toBe(0)
+    const refusals = history.flatMap(({ f, type, error }) => (f === 'send' && type === 'fail' ? [error] : []))
+    expect(refusals.filter((error) => workload !== changingTopics || !causedByChanges.includes(error))).toEqual([])
     // Of two members with one name, one is told to go, or to wait.
     const errors = history.flatMap(({ f, type, error }) => (f === 'poll' && type === 'fail' ? [error] : []))
     expect(errors.filter((error) => !error?.endsWith('_INSTANCE_ID'))).toEqual([])

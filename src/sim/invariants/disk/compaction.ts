@@ -95,9 +95,9 @@ function withCleaning(before: Cleanings | undefined, { node, recentConfigs }: Re
 function tableProblem(look: Look): Problem | undefined {
   const { replica, left, known } = look
   const aborted = abortedBatches(replica.batches)
-  const counted = replica.batches.filter(({ header }) => header.lastOffset >= replica.startOffset)
-  const written = lastRecords(counted, aborted, known.endOffset)
-  const found = lastRecords(left, aborted, known.endOffset)
+  const isInLog = ({ header }: Batch): boolean => header.lastOffset >= replica.startOffset
+  const written = lastRecords(replica.batches.filter(isInLog), aborted, known.endOffset)
+  const found = lastRecords(left.filter(isInLog), aborted, known.endOffset)
   for (const [key, last] of written.below) {
     const now = found.below.get(key)
     if (now?.offset === last.offset) continue

@@ -1,6 +1,7 @@
 import type { DiskView } from '../../facts/disk-view.ts'
 import { firstOpenOffset } from '../../facts/transactions-in.ts'
 import { hasPolicy } from '../../model/metadata/settings.ts'
+import type { Node } from '../../model/nodes/node.ts'
 import type { Replica } from '../../model/nodes/replica.ts'
 import { checkEach, type Invariant } from '../invariant.ts'
 import { Waits } from './waits.ts'
@@ -34,8 +35,7 @@ export const logsAreCompacted: Invariant<{ readonly waits: Waits; readonly clean
         const cleaned = cleanedTo.get(replica) ?? 0
         const offset = hasPolicy(replica.config, 'compact') ? cleanableEnd(replica, disk, cleaned) : undefined
         const waitedUs = waits.measure(model, node, log.key, offset !== undefined)
-        if (offset === undefined || waitedUs <= BACKOFFS * node.setting('log.cleaner.backoff.ms') * 1000 + node.slackUs)
-          return undefined
+        if (offset === undefined || waitedUs <= roundUsMax(node)) return undefined
         return {
           message: `${partition} is compacted only up to ${cleaned}, but could be compacted up to ${offset}`,
           partition,
@@ -44,6 +44,14 @@ export const logsAreCompacted: Invariant<{ readonly waits: Waits; readonly clean
       })
     },
   },
+}
+
+/** A throttled round reads its log twice and writes it once, and all logs share the rate. */
+function roundUsMax(node: Node): number {
+  const batches = [...node.replicas.values()].flatMap((replica) => (replica.mayBeCompacted ? replica.batches : []))
+  const ioBytes = 3 * batches.reduce((sum, { bytes }) => sum + bytes.length, 0)
+  const throttledUs = (ioBytes / node.setting('log.cleaner.io.max.bytes.per.second')) * 1_000_000
+  return BACKOFFS * node.setting('log.cleaner.backoff.ms') * 1000 + throttledUs + node.slackUs
 }
 
 /** The offset up to which the log must be cleaned now, or undefined if it need not be. */

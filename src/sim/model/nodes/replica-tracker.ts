@@ -119,6 +119,10 @@ export class ReplicaTracker {
       LogMissing: (fact) => stateOf(fact).applyLoad(0, 0),
       LogLoaded: (fact) => this.#load(stateOf(fact), fact.startOffset, fact.endOffset),
       ReplicaRoleChanged: (fact) => stateOf(fact).applyRole(fact, this.#model.nowUs),
+      StateEntered: ({ node, state, partition = '' }) => {
+        if (state === 'swapping-segments') this.#model.node(node).replicas.get(partition)?.applySwap(true)
+      },
+      SegmentsCleaned: (fact) => stateOf(fact).applySwap(false),
       SegmentRolled: (fact) => set(fact, 'activeBase', fact.baseOffset),
       HighWatermarkMoved: (fact) => set(fact, 'highWatermark', fact.highWatermark),
       LogStartMoved: (fact) => set(fact, 'startOffset', Math.max(fact.replica.startOffset, fact.startOffset)),

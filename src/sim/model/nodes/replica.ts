@@ -40,6 +40,11 @@ export class ReplicaState {
   restartOffset = 0
   /** The log was truncated or restarted, and nothing has been appended since. */
   isTruncated = false
+  /** Counts the changes other than appends and deletions: truncations, loads, and the beginning and end of a cleaner's swap. */
+  rewrites = 0
+  /** A cleaned segment is replacing others, or has ever done so. */
+  isSwapping = false
+  wasCleaned = false
   /** The metadata took the replica from this node, which may have removed the log even if it has the replica again. */
   wasMovedAway = false
   /** The leader-epoch checkpoint on the disk was written when the log started at this offset or above. */
@@ -136,6 +141,12 @@ export class ReplicaState {
     this.#cut(endOffset)
   }
 
+  applySwap(isSwapping: boolean): void {
+    this.rewrites++
+    this.isSwapping = isSwapping
+    this.wasCleaned = true
+  }
+
   applyRestart(offset: number): void {
     if (!this.isMetadata) this.highWatermark = offset
     this.#batches.length = 0
@@ -150,12 +161,14 @@ export class ReplicaState {
     this.startOffset = this.checkpointedStart = this.#startAtLastFlush = startOffset
     this.flushedEnd = endOffset
     this.activeBase = 0
+    this.isSwapping = false
     // No event reports the initial high watermark of a log without other replicas.
     this.highWatermark = this.isMetadata && this.node.isInCluster ? 0 : endOffset
     this.#cut(endOffset)
   }
 
   #cut(endOffset: number): void {
+    this.rewrites++
     this.#batches.length = firstBatchFrom(this.#batches, endOffset)
     this.#producers.rebuild(this.#batches, this.startOffset)
     this.endOffset = endOffset

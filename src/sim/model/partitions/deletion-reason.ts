@@ -43,7 +43,10 @@ export class DeletionReasons {
 function isExpired(replica: Replica, startOffset: number, config: LogConfig): boolean {
   const { retentionMs, retentionBytes } = hasPolicy(config, 'delete') ? config : { retentionMs: -1, retentionBytes: -1 }
   const expiredBelowMs = retentionMs < 0 ? -Infinity : replica.node.wallMs - retentionMs
-  const batches = replica.batchesFrom(Math.max(replica.startOffset, replica.log?.startOffset ?? 0))
+  const releasedEnd = Math.max(replica.startOffset, replica.log?.startOffset ?? 0)
+  // A follower may follow its leader's log start into the middle of a batch.
+  if (startOffset <= releasedEnd) return true
+  const batches = replica.batchesFrom(releasedEnd)
   const young = batches.findLastIndex(
     ({ header }) => header.baseOffset < startOffset && header.maxTimestamp >= expiredBelowMs,
   )

@@ -1,5 +1,6 @@
 /** Draws the settings of logs, fetches and the cleaner. Sizes and periods are so small that a short run reaches them. */
 
+import { RACK_AWARE_SELECTOR } from '../../../broker/config/replication-settings.ts'
 import type { Chooser } from '../../draws/chooser.ts'
 import { type Draft, hasCompactedTopics, type Settings } from '../draft.ts'
 import { always, sometimes } from './values.ts'
@@ -15,6 +16,8 @@ export function drawLogSettings(choose: Chooser, draft: Draft): Settings {
       'num.partitions': [1, 2, 3],
       'max.incremental.fetch.session.cache.slots': [0, 1, 3],
       'internal.fetch.piece.bytes': [100, 1000, 4096],
+      'log.segment.delete.delay.ms': [0, 200, 3000],
+      'internal.disk.reserve.bytes': [4096, 65_536],
     }),
     ...sometimes(choose, 4, {
       // These are rare, because a power loss has little to destroy if everything is flushed at once.
@@ -22,7 +25,11 @@ export function drawLogSettings(choose: Chooser, draft: Draft): Settings {
       'log.flush.interval.ms': [5, 100, 1000],
       'connections.max.idle.ms': [1000, 3000],
       'fetch.max.bytes': [1024, 8192],
+      'log.roll.ms': [300, 2000],
     }),
+    ...(draft.nodes.some(({ rack }) => rack !== undefined)
+      ? sometimes(choose, 2, { 'replica.selector.class': [RACK_AWARE_SELECTOR] })
+      : {}),
     ...(draft.workload.keepsEverything ? {} : always(choose, { 'log.retention.check.interval.ms': [50, 200, 1000] })),
     ...(hasCompactedTopics(draft) ? drawCleanerSettings(choose) : {}),
     // The clocks of machines differ by more than the default allows.
@@ -37,6 +44,11 @@ function drawCleanerSettings(choose: Chooser): Settings {
       'log.cleaner.dedupe.buffer.size': [96, 240],
       'log.cleaner.io.buffer.size': [200, 3000],
       'log.cleaner.threads': [2, 4],
+    }),
+    ...sometimes(choose, 3, {
+      'log.cleaner.io.buffer.load.factor': [0.5, 1],
+      // A throttled round lasts long enough to meet a truncation, a deletion or a change of the settings.
+      'log.cleaner.io.max.bytes.per.second': [20_000, 100_000],
     }),
   }
 }

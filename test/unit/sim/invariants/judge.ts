@@ -16,7 +16,6 @@ import { consistentRead } from '../../../../src/sim/invariants/records/consisten
 import { deletionsLast } from '../../../../src/sim/invariants/records/deletions-last.ts'
 import { idempotence } from '../../../../src/sim/invariants/records/idempotence.ts'
 import { monotoneEpochs } from '../../../../src/sim/invariants/records/monotone-epochs.ts'
-import { offsetsForTimes } from '../../../../src/sim/invariants/records/offsets-for-times.ts'
 import { producerOrder } from '../../../../src/sim/invariants/records/producer-order.ts'
 import { retention } from '../../../../src/sim/invariants/records/retention.ts'
 import { timestamps } from '../../../../src/sim/invariants/records/timestamps.ts'
@@ -65,7 +64,7 @@ interface Answered {
 }
 
 const invariants = [
-  ...[acknowledgedRecordsSurvive, consistentRead, timestamps, offsetsForTimes, monotoneEpochs, watermarks],
+  ...[acknowledgedRecordsSurvive, consistentRead, timestamps, monotoneEpochs, watermarks],
   ...[idempotence, producerOrder, storageRefinement, compaction, retention, deletionsLast, lossIsNoticed],
 ]
 

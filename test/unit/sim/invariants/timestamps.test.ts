@@ -1,10 +1,6 @@
 import { describe, expect, test } from 'vitest'
-import { apis } from '../../../../src/protocol/apis.ts'
 import { crc32c } from '../../../../src/protocol/crc32c.ts'
-import { compressBatch } from '../../../../src/protocol/record-batch-compression.ts'
-import { encodeBatch } from '../../../../src/protocol/record-batch-encode.ts'
 import { setLogAppendTime } from '../../../../src/protocol/record-batch-patch.ts'
-import { simCodecs } from '../../../../src/sim/devices/sim-codecs.ts'
 import { type BatchOfTest, batch, Judge } from './judge.ts'
 
 /** A batch to which the broker gave that time. */
@@ -59,56 +55,6 @@ describe('S5: whose time a record has', () => {
     judge.produced(batch({ at: 0, timestamp: 500 }), { baseOffset: 0, logAppendTimeMs: 501 })
     expect(judge.broken[0]).toMatch(
       /^S5 timestamps: the producer of the batch at 0 of orders-0 received the append time 501, but the batch has CreateTime 500/,
-    )
-  })
-})
-
-describe('S5: the offset for a time', () => {
-  const records = [1000, 3000, 2000].map((timestamp) => ({ timestamp, key: null, value: new Uint8Array(20) }))
-  const packed = compressBatch(encodeBatch({ baseOffset: 0, leaderEpoch: 4, records }, crc32c), simCodecs, 'gzip')
-
-  /** What the judge says of an answer, with a compressed batch at 0…2 and one with the broker's time, 5000, at 3…4. */
-  const told = (soughtMs: number, offset: number, timestamp: number, leaderEpoch = -1, startOffset = 0) => {
-    const judge = new Judge()
-    judge.append(packed.slice())
-    judge.configure({ 'log.message.timestamp.type': 'LogAppendTime' }, false)
-    judge.nowMs = 5000
-    judge.append(stamped({ at: 3, count: 2, timestamp: 10, leaderEpoch: 6 }, 5000))
-    if (startOffset > 0) judge.event({ type: 'LogStartMoved', partition: 'orders-0', startOffset })
-    judge.replica('orders-0').flushedEnd = 5
-    judge.broken.length = 0
-    const answer = { partitionIndex: 0, errorCode: 0, offset, timestamp, leaderEpoch }
-    judge.said(
-      apis.listOffsets,
-      { topics: [{ name: 'orders', partitions: [{ partitionIndex: 0, timestamp: soughtMs }] }] },
-      { topics: [{ name: 'orders', partitions: [answer] }] },
-    )
-    return judge.broken
-  }
-
-  test.each([
-    { soughtMs: 0, offset: 0, timestamp: 1000, epoch: 4 },
-    { soughtMs: 1001, offset: 1, timestamp: 3000, epoch: 4 },
-    { soughtMs: 3001, offset: 3, timestamp: 5000, epoch: 6 },
-  ])('is the first record of $soughtMs or later: $offset', ({ soughtMs, offset, timestamp, epoch }) => {
-    expect(told(soughtMs, offset, timestamp, epoch)).toEqual([])
-    expect(told(soughtMs, offset + 1, timestamp)).toHaveLength(1)
-    expect(told(soughtMs, offset, timestamp - 1)).toHaveLength(1)
-    expect(told(soughtMs, offset, timestamp, epoch + 1)).toEqual([
-      expect.stringMatching(new RegExp(`^S5 offsets for times: .* and the epoch there is ${epoch}$`)),
-    ])
-  })
-
-  test('is none below the start of the log, and an answer that was overtaken by a deletion passes', () => {
-    expect(told(0, 2, 2000, -1, 2)).toEqual([])
-    expect(told(0, 4, 5000, -1, 4)).toEqual([])
-    expect(told(0, 0, 1000, -1, 2)).toEqual([])
-    expect(told(0, 3, 5000, -1, 2)).toHaveLength(1)
-  })
-
-  test("is no record's where none is as late", () => {
-    expect(told(6000, 3, 5000)[0]).toMatch(
-      /S5 offsets for times: a lookup of timestamp 6000 in orders-0 returned offset 3 with timestamp 5000 and epoch -1; no record has such a timestamp, and the epoch there is 6/,
     )
   })
 })

@@ -1,0 +1,40 @@
+import { errorCode } from '../../../../protocol/errors.ts'
+import type { Invariant, Outcome } from '../../invariant.ts'
+import { checkCode, checkEquals, codesIf } from '../codes.ts'
+
+/** Kafka's pattern for the name and version of a client's software. */
+const SOFTWARE_WORD = /^[a-z\d]([a-z\d.-]*[a-z\d])?$/i
+
+export const fixedResponses: Invariant = {
+  name: 'S31 fixed responses',
+  statement:
+    'Requests about ACLs and transactions are refused as unsupported, and malformed ApiVersions and InitProducerId requests as invalid.',
+  source: 'KIP-140; KIP-360; KIP-511',
+  on: {
+    DescribeAclsResponse: (_, { body }) => checkDisabled('DescribeAcls', [body], 1),
+    CreateAclsResponse: (_, { request, body }) =>
+      checkDisabled('CreateAcls', body.results, request.body.creations.length),
+    DeleteAclsResponse: (_, { request, body }) =>
+      checkDisabled('DeleteAcls', body.filterResults, request.body.filters.length),
+    ApiVersionsResponse(_, { request: { version, body: software }, body }) {
+      const isValid = [software.clientSoftwareName, software.clientSoftwareVersion].every((word) =>
+        SOFTWARE_WORD.test(word),
+      )
+      return checkCode('ApiVersions', body.errorCode, codesIf({ INVALID_REQUEST: version >= 3 && !isValid }))
+    },
+    InitProducerIdResponse(_, { request, body }) {
+      const { transactionalId, producerId, producerEpoch } = request.body
+      const isInvalid = transactionalId !== null || producerId < 0 !== producerEpoch < 0
+      // The broker may be waiting for a block of ids from the controller.
+      if (!isInvalid && body.errorCode === errorCode.COORDINATOR_LOAD_IN_PROGRESS) return undefined
+      return checkCode('InitProducerId', body.errorCode, codesIf({ INVALID_REQUEST: isInvalid }))
+    },
+  },
+}
+
+function checkDisabled(what: string, results: readonly { readonly errorCode: number }[], count: number): Outcome {
+  const codes = results.map((result) => result.errorCode)
+  return checkEquals(`${what}, as error codes,`, codes, [
+    Array.from({ length: count }, () => errorCode.SECURITY_DISABLED),
+  ])
+}

@@ -1,0 +1,50 @@
+/** Compares error codes and other parts of a response with what the model expects. */
+
+import { errorCode, errorName } from '../../../protocol/errors.ts'
+import type { Outcome } from '../invariant.ts'
+
+/** The codes whose conditions are true. */
+export function codesIf(conditions: Readonly<Partial<Record<keyof typeof errorCode, boolean>>>): readonly number[] {
+  return Object.entries(conditions).flatMap(([name, holds]) =>
+    holds ? [errorCode[name as keyof typeof errorCode]] : [],
+  )
+}
+
+/** Whether the code is one of these refusals, or NONE if there are none. A request with several errors may get any of them. */
+export function isExpected(code: number, refusals: readonly number[]): boolean {
+  return refusals.length === 0 ? code === errorCode.NONE : refusals.includes(code)
+}
+
+/** `what` says what was requested, as the subject of a sentence. */
+export function checkCode(what: string, code: number, refusals: readonly number[]): true | string {
+  if (isExpected(code, refusals)) return true
+  return `${what} returned ${errorName(code)}; expected ${refusals.map(errorName).join(' or ') || 'NONE'}`
+}
+
+/** Holds if the response equals one of the alternatives as JSON. The last alternative is the newest. */
+export function checkEquals(what: string, actual: unknown, alternatives: readonly unknown[]): Outcome {
+  const text = JSON.stringify(actual)
+  if (alternatives.some((expected) => JSON.stringify(expected) === text)) return true
+  return `${what} returned ${text}; expected ${JSON.stringify(alternatives.at(-1))}`
+}
+
+/** Holds if the value is in `[least, most]`. */
+export function checkBetween(what: string, value: number, least: number, most: number): true | string {
+  if (value >= least && value <= most) return true
+  return `${what} ${value}; expected ${least === most ? least : `${least} to ${most}`}`
+}
+
+/** The first violation, or `true`. */
+export function firstViolation(...outcomes: readonly Outcome[]): Outcome {
+  return outcomes.find((outcome) => outcome !== undefined && outcome !== true) ?? true
+}
+
+/** Kafka's `Topic.validate`. */
+export function isValidTopicName(name: string): boolean {
+  return /^[\w.-]{1,249}$/.test(name) && name !== '.' && name !== '..'
+}
+
+/** Kafka's `Topic.isInternal`. */
+export function isInternalName(name: string): boolean {
+  return ['__consumer_offsets', '__transaction_state', '__share_group_state'].includes(name)
+}

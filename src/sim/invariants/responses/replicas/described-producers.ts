@@ -1,0 +1,56 @@
+import { errorCode } from '../../../../protocol/errors.ts'
+import type { FactOf } from '../../../model/facts.ts'
+import { lastSequenceOf } from '../../../model/nodes/producers.ts'
+import { checkEach, type Invariant, type Outcome } from '../../invariant.ts'
+import { checkCode, checkEquals, codesIf, isValidTopicName } from '../codes.ts'
+import { Intervals } from '../intervals.ts'
+import { checkRouted, type Served } from './routing.ts'
+
+type Described = FactOf<'DescribeProducersResponse'>['body']['topics'][number]['partitions'][number]
+
+export const describedProducers: Invariant<Intervals> = {
+  name: 'S30 described producers',
+  statement:
+    'A replica describes each idempotent producer that it must remember, with the epoch, sequence and time of its last batch.',
+  source: 'KIP-664',
+  scope: 'node',
+  initial: () => new Intervals(),
+  on: {
+    DescribeProducersRequest: (intervals, fact, model) => intervals.begin(model, fact, entriesOf(fact.body)),
+    DescribeProducersResponse(intervals, fact, model) {
+      const results = fact.body.topics.flatMap(({ partitions }) => partitions)
+      return checkEach(entriesOf(fact.request.body).entries(), ([at, entry]) => {
+        const described = results[at]
+        if (described === undefined) return `the DescribeProducers response omits ${entry.topic}-${entry.index}`
+        const invalid = codesIf({ INVALID_TOPIC_EXCEPTION: !isValidTopicName(entry.topic) })
+        const routed = { ...entry, code: described.errorCode, invalid, isForAnyReplica: true }
+        return checkRouted(intervals, model, fact, routed, (served) => checkProducers(served, described))
+      })
+    },
+  },
+}
+
+function entriesOf({ topics }: FactOf<'DescribeProducersRequest'>['body']) {
+  return topics.flatMap(({ name: topic, partitionIndexes }) => partitionIndexes.map((index) => ({ topic, index })))
+}
+
+function checkProducers({ what, before }: Served, { errorCode: code, activeProducers }: Described): Outcome {
+  const { replica } = before
+  if (code !== errorCode.NONE) return checkCode(what, code, [])
+  if (replica.endOffset !== before.endOffset) return undefined
+  const hasWritten = (id: number) => replica.batches.some(({ header }) => header.producerId === id)
+  const stranger = activeProducers.find(({ producerId }) => !hasWritten(producerId))
+  if (stranger !== undefined) return `${what} returned producer ${stranger.producerId}, which has not written there`
+  return checkEach(replica.producers, ([producerId, { headers, mayBeForgotten }]) => {
+    const last = headers.at(-1)!
+    if (mayBeForgotten || last.isTransactional) return undefined
+    const { producerEpoch, lastSequence, lastTimestamp } =
+      activeProducers.find((one) => one.producerId === producerId) ?? {}
+    const expected = {
+      producerEpoch: last.producerEpoch,
+      lastSequence: lastSequenceOf(last),
+      lastTimestamp: last.maxTimestamp,
+    }
+    return checkEquals(`${what} and producer ${producerId}`, { producerEpoch, lastSequence, lastTimestamp }, [expected])
+  })
+}

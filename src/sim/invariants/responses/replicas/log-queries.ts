@@ -1,0 +1,77 @@
+/** What a replica's batches imply for the requests that read it. Nothing here uses the broker's indexes or caches. */
+
+import { readEndTxnMarker } from '../../../../protocol/control-records.ts'
+import { decompressBatch } from '../../../../protocol/record-batch-compression.ts'
+import { type DecodedRecord, decodeRecords } from '../../../../protocol/records.ts'
+import { CompressionError } from '../../../../world/codecs.ts'
+import { simCodecs } from '../../../devices/sim-codecs.ts'
+import type { Batch } from '../../../facts/batch.ts'
+import { segmentsOn } from '../../../facts/log-files.ts'
+import type { Replica } from '../../../model/nodes/replica.ts'
+
+/** The batches that end at or above the offset, as compaction has left them. Undefined while segments are being swapped. */
+export function storedBatches(replica: Replica, offset: number): readonly Batch[] | undefined {
+  if (!replica.wasCleaned) return replica.batchesFrom(offset)
+  if (replica.isSwapping) return undefined
+  const batches = segmentsOn(replica.node.disk(), replica.name).flatMap((segment) => segment.batches)
+  return batches.filter(({ header }) => header.lastOffset >= offset)
+}
+
+/** The records of a well-formed batch. */
+export function recordsOf(bytes: Uint8Array): readonly DecodedRecord[] {
+  const plain = decompressBatch(bytes, 0, simCodecs)
+  return plain instanceof CompressionError ? [] : decodeRecords(plain, 0)
+}
+
+/** The marker that ends the transaction of a batch, if the replica has it. */
+export function markerOf(
+  replica: Replica,
+  { header }: Batch,
+): { readonly offset: number; readonly isAborted?: boolean } | undefined {
+  const isMarker = (later: Batch) => later.header.isControl && later.header.producerId === header.producerId
+  const marker = replica.batchesFrom(header.lastOffset + 1).find(isMarker)
+  return marker && { offset: marker.header.baseOffset, ...readEndTxnMarker(marker.bytes, 0) }
+}
+
+/**
+ * The last stable offset for a high watermark: the first offset of a transaction whose marker is not below `markersEnd`.
+ * It stays within the log.
+ */
+export function lastStableOffset(
+  replica: Replica,
+  startOffset: number,
+  highWatermark: number,
+  markersEnd = highWatermark,
+): number {
+  const isOpen = (batch: Batch): boolean =>
+    batch.header.isTransactional &&
+    !batch.header.isControl &&
+    (markerOf(replica, batch)?.offset ?? Infinity) >= markersEnd
+  const first = replica.batches.find(isOpen)?.header.baseOffset ?? highWatermark
+  return Math.min(highWatermark, Math.max(first, startOffset))
+}
+
+/** What a leader may return as the end of an epoch. Compaction and epochs without records leave some freedom. */
+export interface EpochEnd {
+  readonly leastEpoch: number
+  readonly leastOffset: number
+  readonly mostOffset: number
+}
+
+/** `before` is the leader at the beginning of the request. `epoch` must not be above its own. */
+export function endOfEpoch(
+  replica: Replica,
+  epoch: number,
+  before: Pick<Replica, 'endOffset' | 'leaderEpoch'>,
+): EpochEnd {
+  const { batches, startOffset, endOffset } = replica
+  const last = batches.findLast(({ header }) => header.leaderEpoch <= epoch)?.header
+  const next = batches.find(({ header }) => header.leaderEpoch > epoch)?.header
+  const leastEpoch = last !== undefined && last.lastOffset >= startOffset ? last.leaderEpoch : 0
+  if (epoch === before.leaderEpoch) return { leastEpoch: epoch, leastOffset: before.endOffset, mostOffset: endOffset }
+  return {
+    leastEpoch,
+    leastOffset: (last?.lastOffset ?? -1) + 1,
+    mostOffset: Math.max(next?.baseOffset ?? endOffset, startOffset),
+  }
+}

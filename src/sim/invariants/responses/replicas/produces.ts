@@ -1,0 +1,144 @@
+import type { LogConfig } from '../../../../broker/config/topic-settings.ts'
+import { errorCode } from '../../../../protocol/errors.ts'
+import {
+  BATCH_HEADER_BYTES,
+  batchBaseOffset,
+  batchBytes,
+  batchCompression,
+  nextSequence,
+  readBatchHeader,
+} from '../../../../protocol/record-batch.ts'
+import { checkBatchFrame } from '../../../../protocol/record-batch-validation.ts'
+import { simCodecs } from '../../../devices/sim-codecs.ts'
+import type { FactOf } from '../../../model/facts.ts'
+import { hasPolicy } from '../../../model/metadata/settings.ts'
+import type { Model } from '../../../model/model.ts'
+import { lastSequenceOf } from '../../../model/nodes/producers.ts'
+import { checkEach, type Invariant, type Outcome } from '../../invariant.ts'
+import { checkCode, codesIf, isExpected, isInternalName } from '../codes.ts'
+import { Intervals } from '../intervals.ts'
+import { recordsOf } from './log-queries.ts'
+import { checkRouted, type Served } from './routing.ts'
+
+type Response = FactOf<'ProduceResponse'>
+
+const ZSTD_SINCE = 7
+
+/** These depend on the other replicas, whose invariants check them. Only a request with acks=all may get them. */
+const replicationErrors: readonly number[] = [errorCode.NOT_ENOUGH_REPLICAS, errorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND]
+
+export const produces: Invariant<Intervals> = {
+  name: 'S30 produces',
+  statement:
+    "A leader accepts a batch exactly if it is well-formed, obeys the topic's settings, and continues its producer's sequence.",
+  source: 'Kafka protocol guide; KIP-32; KIP-98; KIP-110',
+  scope: 'node',
+  initial: () => new Intervals(),
+  on: {
+    ProduceRequest: (intervals, fact, model) => intervals.begin(model, fact, entriesOf(fact.body)),
+    ProduceResponse(intervals, fact, model) {
+      const results = fact.body.responses.flatMap(({ partitionResponses }) => partitionResponses)
+      return checkEach(entriesOf(fact.request.body).entries(), ([at, entry]) => {
+        const code = results[at]?.errorCode ?? -1
+        const topic = model.topicNames.get(entry.topicId) ?? entry.topic
+        const invalid = formErrors(fact, topic, entry.records)
+        const isOfReplication = fact.request.body.acks === -1 && replicationErrors.includes(code)
+        if (isOfReplication || code === errorCode.REQUEST_TIMED_OUT) return undefined
+        return checkRouted(intervals, model, fact, { ...entry, code, invalid }, (served) =>
+          checkContent(served, model, fact, { batch: entry.records!, code }),
+        )
+      })
+    },
+  },
+}
+
+function entriesOf({ topicData }: Response['request']['body']) {
+  return topicData.flatMap(({ name: topic, topicId, partitionData }) =>
+    partitionData.map(({ index, records }) => ({ topic, topicId, index, records })),
+  )
+}
+
+/** The errors that no state of the broker can change. */
+function formErrors({ request }: Response, topic: string, records: Uint8Array | null): readonly number[] {
+  const isOneBatch =
+    records !== null && records.length >= BATCH_HEADER_BYTES && batchBytes(records, 0) === records.length
+  const isCorrupt = isOneBatch && checkBatchFrame(records, 0, records.length, simCodecs.crc32c) !== undefined
+  return codesIf({
+    INVALID_REQUIRED_ACKS: Math.abs(request.body.acks) > 1,
+    INVALID_TOPIC_EXCEPTION: isInternalName(topic),
+    INVALID_RECORD: !isOneBatch || batchBaseOffset(records, 0) !== 0,
+    CORRUPT_MESSAGE: isCorrupt,
+    // The size is checked before the checksum.
+    MESSAGE_TOO_LARGE: isCorrupt,
+    UNSUPPORTED_COMPRESSION_TYPE: isOneBatch && request.version < ZSTD_SINCE && batchCompression(records, 0) === 'zstd',
+  })
+}
+
+interface Attempt {
+  readonly batch: Uint8Array
+  readonly code: number
+}
+
+function checkContent(served: Served, model: Model, { request }: Response, { batch, code }: Attempt): Outcome {
+  const { replica, configs } = served.before
+  const { node, topicId } = replica
+  const since = model.settings.logConfigs(
+    node.id,
+    topicId,
+    served.states[0]!.endOffset,
+    Math.max(node.imageEnd, node.deliveredEnd),
+  )
+  const ofSequence = sequenceErrors(served, batch)
+  if (ofSequence === undefined && sequenceCodes.includes(code)) return undefined
+  const slackMs = (model.nowUs - request.atUs) / 1000 + 1
+  const expectations = [...new Set([...configs, ...since])].map((config) =>
+    contentErrors(config, batch, code, node.wallMs, slackMs),
+  )
+  if (expectations.includes(undefined)) return undefined
+  const refusals = expectations.map((ofContent) => [...ofContent!, ...(ofSequence ?? [])])
+  return checkCode(served.what, code, refusals.find((one) => isExpected(code, one)) ?? refusals.at(-1)!)
+}
+
+/** Returns undefined if the result depends on the size after recompression, or on the exact time. */
+function contentErrors(config: LogConfig, batch: Uint8Array, code: number, nowMs: number, slackMs: number) {
+  const isRecompressed = !['producer', batchCompression(batch, 0)].includes(
+    config.compressionType.replace('uncompressed', 'none'),
+  )
+  const isOfSize = code === errorCode.MESSAGE_TOO_LARGE || code === errorCode.RECORD_LIST_TOO_LARGE
+  if (isRecompressed && isOfSize) return undefined
+  const records = recordsOf(batch)
+  const isUntimely = (marginMs: number): boolean =>
+    config.timestampType === 'CreateTime' &&
+    records.some(
+      ({ timestamp }) =>
+        nowMs - timestamp > config.timestampBeforeMaxMs + marginMs ||
+        timestamp - nowMs > config.timestampAfterMaxMs + marginMs,
+    )
+  if (isUntimely(slackMs) !== isUntimely(-slackMs)) return undefined
+  return codesIf({
+    MESSAGE_TOO_LARGE: batch.length > config.maxMessageBytes,
+    RECORD_LIST_TOO_LARGE: batch.length > config.segmentBytes,
+    INVALID_RECORD: hasPolicy(config, 'compact') && records.some(({ key }) => key === null),
+    INVALID_TIMESTAMP: isUntimely(0),
+  })
+}
+
+const sequenceCodes: readonly number[] = [errorCode.OUT_OF_ORDER_SEQUENCE_NUMBER, errorCode.INVALID_PRODUCER_EPOCH]
+
+/**
+ * Returns undefined if the producer has written since the request was sent, or if the batch may be a retry. S10 checks the
+ * batches that are appended, and the retries.
+ */
+function sequenceErrors({ before: { replica, endOffset } }: Served, batch: Uint8Array): readonly number[] | undefined {
+  const { producerId, producerEpoch, baseSequence } = readBatchHeader(batch, 0)
+  const producer = replica.producers.get(producerId)
+  if (producer === undefined) return []
+  const last = producer.headers.at(-1)!
+  if (producer.mayBeForgotten || last.lastOffset >= endOffset) return undefined
+  if (producerEpoch < last.producerEpoch) return [errorCode.INVALID_PRODUCER_EPOCH]
+  if (baseSequence === (producerEpoch > last.producerEpoch ? 0 : nextSequence(lastSequenceOf(last), 1))) return []
+  const mayBeRetry = producer.headers.some(
+    (header) => header.producerEpoch === producerEpoch && header.baseSequence === baseSequence,
+  )
+  return mayBeRetry ? undefined : [errorCode.OUT_OF_ORDER_SEQUENCE_NUMBER]
+}

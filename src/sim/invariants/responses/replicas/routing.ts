@@ -1,0 +1,56 @@
+/** What all requests about a partition have in common: only the right replica serves them (KIP-320, KIP-516). */
+
+import { errorCode } from '../../../../protocol/errors.ts'
+import type { OnWire } from '../../../facts/facts.ts'
+import type { Model } from '../../../model/model.ts'
+import type { Outcome } from '../../invariant.ts'
+import { checkCode, codesIf } from '../codes.ts'
+import { type Address, type Intervals, isById, type PartitionInterval, type ReplicaBefore } from '../intervals.ts'
+
+/** One partition of a request, and the error code of its response. */
+export interface Routed extends Address {
+  readonly code: number
+  /** The leader epoch in the request. Default: −1, none. */
+  readonly currentEpoch?: number
+  /** Default: only the leader. */
+  readonly isForAnyReplica?: boolean
+  /** Errors of the request itself, which the broker may check first. */
+  readonly invalid?: readonly number[]
+}
+
+/** A request that has reached a replica which may serve it. */
+export interface Served extends PartitionInterval {
+  readonly before: ReplicaBefore
+  /** The request, as the subject of a sentence. */
+  readonly what: string
+}
+
+/** Checks that a misdirected or invalid request was refused, and leaves any other one to `check`. */
+export function checkRouted(
+  intervals: Intervals,
+  model: Model,
+  fact: OnWire,
+  routed: Routed,
+  check: (served: Served) => Outcome,
+): Outcome {
+  const interval = intervals.partition(model, fact, routed)
+  if (interval === undefined || routed.code === errorCode.KAFKA_STORAGE_ERROR) return undefined
+  const { name, before } = interval
+  const what = `${fact.request.api.name} v${fact.request.version} for ${name}`
+  const refusals = [...(routed.invalid ?? []), ...misdirections(interval, routed)]
+  const outcome =
+    refusals.length > 0 ? checkCode(what, routed.code, refusals) : check({ ...interval, before: before!, what })
+  return typeof outcome === 'string' ? { message: outcome, partition: name } : outcome
+}
+
+function misdirections({ topicId, exists, before }: PartitionInterval, routed: Routed): readonly number[] {
+  if (topicId === undefined && isById(routed)) return [errorCode.UNKNOWN_TOPIC_ID]
+  if (!exists) return [errorCode.UNKNOWN_TOPIC_OR_PARTITION]
+  if (before === undefined) return [errorCode.NOT_LEADER_OR_FOLLOWER]
+  const { currentEpoch = -1, isForAnyReplica = false } = routed
+  return codesIf({
+    NOT_LEADER_OR_FOLLOWER: before.role !== 'leader' && !isForAnyReplica,
+    FENCED_LEADER_EPOCH: currentEpoch >= 0 && currentEpoch < before.leaderEpoch,
+    UNKNOWN_LEADER_EPOCH: currentEpoch > before.leaderEpoch,
+  })
+}

@@ -1,0 +1,27 @@
+/** Draws how the clients of some actors differ: older versions of the APIs, and racks from whose followers they read. */
+
+import { changingTopics } from '../../workloads/changing-topics/changing-topics.ts'
+import type { Chooser } from '../draws/chooser.ts'
+import { type OlderClient, olderClients } from '../plan/older-clients.ts'
+import type { Plan, PlannedClient } from '../plan/plan.ts'
+import type { Draft } from './draft.ts'
+
+export function drawClients(choose: Chooser, { operations, nodes, settings, workload }: Draft): Pick<Plan, 'clients'> {
+  // The log start of a follower lags, so it may serve records that the leader has reported as deleted.
+  const readsFollowers = 'replica.selector.class' in settings && workload.keepsEverything
+  const racks = readsFollowers ? nodes.flatMap(({ rack }) => rack ?? []) : []
+  // Members of groups need topic ids, and so does the oracle of recreated topics.
+  const hasOlder = workload !== changingTopics && choose.oneIn('has-older', 2)
+  const members = new Set(operations.flatMap(({ actor, member }) => (member === undefined ? [] : [actor])))
+  const clients: PlannedClient[] = []
+  for (const actor of new Set(operations.map((operation) => operation.actor))) {
+    const own = choose.within(actor)
+    const isOlder = hasOlder && !members.has(actor) && own.oneIn('is-older', 2)
+    const client = {
+      ...(racks.length > 0 ? { rack: own.pick('rack', racks) } : {}),
+      ...(isOlder ? { like: own.pick('like', Object.keys(olderClients) as OlderClient[]) } : {}),
+    }
+    if (Object.keys(client).length > 0) clients.push({ actor, ...client })
+  }
+  return clients.length === 0 ? {} : { clients }
+}

@@ -1,0 +1,50 @@
+/**
+ * The inspector is an actor that any workload can have. It calls the APIs that workloads do not need, at all versions and with
+ * valid and invalid arguments, and it changes nothing that a workload relies on. It checks nothing itself: the simulator's
+ * invariants check each response (`sim/invariants/responses`).
+ *
+ * Its operations have the kind `request`. The arguments follow from an operation's `variant` and the cluster's metadata.
+ */
+
+import type { MetadataResponse } from '../../protocol/messages/03-metadata.ts'
+import { Actor } from '../actor/actor.ts'
+import { Requester } from '../actor/requester.ts'
+import type { ActorSession, PlannedOperation } from '../workload.ts'
+import { changes } from './changes.ts'
+import { descriptions } from './descriptions.ts'
+import { Dice } from './dice.ts'
+import { type Inspect, Inspection } from './inspection.ts'
+import { replicaReads } from './replica-reads.ts'
+import { replicaWrites } from './replica-writes.ts'
+
+export const REQUEST_KIND = 'request'
+
+const byApi: Readonly<Record<string, Inspect>> = { ...descriptions, ...replicaReads, ...replicaWrites, ...changes }
+
+/** The names of the APIs that an operation can call. */
+export const inspectedApis: readonly string[] = Object.keys(byApi)
+
+/** Short, so that a dead broker does not hold up the later operations. */
+const REQUEST_TIMEOUT_MS = 1000
+/** Older metadata is refreshed before an operation. */
+const METADATA_AGE_MAX_US = 500_000
+
+/** Performs operations of the kind `request` in order. One is skipped if no broker describes the cluster. */
+export async function inspect(session: ActorSession, operations: readonly PlannedOperation[]): Promise<void> {
+  const { world, client } = session
+  const actor = new Actor(session)
+  const requester = new Requester(client, REQUEST_TIMEOUT_MS)
+  let cluster: MetadataResponse | undefined
+  let staleAtUs = 0
+  for (const { atMs, request } of operations) {
+    await actor.until(atMs)
+    if (world.clock.monotonicUs() >= staleAtUs) {
+      cluster = (await requester.describeCluster()) ?? cluster
+      staleAtUs = world.clock.monotonicUs() + METADATA_AGE_MAX_US
+    }
+    if (request === undefined || cluster === undefined || cluster.brokers.length === 0) continue
+    await byApi[request.api]!(new Inspection(world, requester, cluster, new Dice(request.variant)))
+    if (request.api in changes) staleAtUs = 0
+  }
+  requester.close()
+}
