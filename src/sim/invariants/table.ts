@@ -108,11 +108,15 @@ import { leadersProposeTheRightIsr } from './replication/isr-proposals.ts'
 import { laggingFollowers } from './replication/lagging-followers.ts'
 import { noNeedlessTruncation } from './replication/needless-truncation.ts'
 import { replicasFollowTheImage } from './replication/replicas-follow-the-image.ts'
+import { requestedChanges } from './responses/changes/requested-changes.ts'
+import { settingChanges } from './responses/changes/setting-changes.ts'
+import { topicChanges } from './responses/changes/topic-changes.ts'
 import { describedBrokers } from './responses/cluster/described-brokers.ts'
 import { describedPartitions } from './responses/cluster/described-partitions.ts'
 import { describedQuorum } from './responses/cluster/described-quorum.ts'
 import { describedSettings } from './responses/cluster/described-settings.ts'
 import { fixedResponses } from './responses/cluster/fixed-responses.ts'
+import { listedReassignments } from './responses/cluster/listed-reassignments.ts'
 import { peersAreUnderstood } from './responses/peers-are-understood.ts'
 import { describedProducers } from './responses/replicas/described-producers.ts'
 import { epochEnds } from './responses/replicas/epoch-ends.ts'
@@ -253,7 +257,11 @@ const responses: readonly AnyInvariant[] = [
   describedPartitions,
   describedSettings,
   describedQuorum,
+  listedReassignments,
   fixedResponses,
+  topicChanges,
+  settingChanges,
+  requestedChanges,
 ]
 
 const progress: readonly AnyInvariant[] = [

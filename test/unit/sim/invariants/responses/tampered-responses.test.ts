@@ -46,6 +46,9 @@ const cases: readonly (readonly [string, string, ...string[]])[] = [
   ['S31 fixed responses', 'ApiVersionsResponse', 'errorCode'],
   ['S31 fixed responses', 'InitProducerIdResponse', 'errorCode'],
   ['S31 fixed responses', 'CreateAclsResponse', 'errorCode', 'results'],
+  ['S32 topic changes', 'ControllerResponded', 'errorCode'],
+  ['S32 setting changes', 'ControllerResponded', 'errorCode'],
+  ['S32 only requests change topics', 'ControllerResponded', 'errorCode'],
 ]
 const tamperings = cases.flatMap(([name, fact, ...fields]) => fields.map((field) => ({ name, fact, field })))
 
