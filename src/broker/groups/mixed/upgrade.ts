@@ -2,8 +2,8 @@
  * Converts a classic group with members to a consumer group. Each member keeps its last assignment, and the generation
  * becomes the epoch. The joining member then bumps the epoch, which makes the others rejoin.
  *
- * A static member that only replaces itself does not bump the epoch. Unlike in Kafka, a group that was rebalancing
- * still gets a new target, because its last assignment may leave partitions without an owner.
+ * A static member that only replaces itself does not bump the epoch. Unlike in Kafka, the group still gets a new
+ * target if it was rebalancing, or if its assignment does not match its subscriptions. Its leader would have repaired that.
  *
  * Source: Kafka's `GroupMetadataManager` (`validateOnlineUpgrade`) and `ConsumerGroup.fromClassicGroup`.
  */
@@ -51,7 +51,8 @@ export function upgraded(
     members.push({ ...member, assigned })
   }
   // The hash of no topics makes the next heartbeat compute a new target.
-  const names = new Set(group.phase.kind === 'stable' ? members.flatMap((member) => member.topics) : [])
+  const isTarget = group.phase.kind === 'stable' && isComplete(members, topics)
+  const names = new Set(isTarget ? members.flatMap((member) => member.topics) : [])
   return [
     ...members.map((member) => subscriberRecord(groupId, member)),
     groupRecord(groupId, group.generation, hashOf(names, topics)),
@@ -59,6 +60,22 @@ export function upgraded(
     targetEpochRecord(groupId, group.generation),
     ...members.map((member) => holdingRecord(groupId, member)),
   ]
+}
+
+/** Whether the members have all partitions of their topics, and no others. No partition is assigned twice. */
+function isComplete(members: readonly ConsumerMember[], topics: TopicsOfCluster): boolean {
+  const subscribed = new Set(members.flatMap((member) => member.topics))
+  let missing = [...subscribed].reduce((sum, name) => sum + (topics.topic(name)?.partitions.length ?? 0), 0)
+  for (const member of members) {
+    const names = new Set(member.topics)
+    for (const [topicId, partitions] of member.assigned) {
+      const name = topics.topicById(topicId)?.name ?? ''
+      const count = names.has(name) ? (topics.topic(name)?.partitions.length ?? 0) : 0
+      if ([...partitions].some((index) => index < 0 || index >= count)) return false
+      missing -= partitions.size
+    }
+  }
+  return missing === 0
 }
 
 function memberFrom(member: ClassicMember, group: ClassicGroup, topics: TopicsOfCluster): ConsumerMember | string {
