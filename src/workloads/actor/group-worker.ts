@@ -100,6 +100,17 @@ export class GroupWorker {
     })
   }
 
+  /** Commits its position in each of these partitions that it owns and has read up to the offset. */
+  async commitReached(ends: readonly EndOffset[]): Promise<void> {
+    const reached = ends.filter((end) => this.hasReached([end]))
+    const offsets = reached.map(({ topic, partition }) => ({
+      topic,
+      partition,
+      offset: this.#consumer!.position(topic, partition)!,
+    }))
+    await Promise.race([this.#gone, this.#commit(offsets)])
+  }
+
   /** A number that rises with each record that is processed. */
   progress(partitions: readonly TopicPartition[]): number {
     return partitions.reduce((sum, { topic, partition }) => sum + (this.#consumer?.position(topic, partition) ?? 0), 0)

@@ -40,6 +40,8 @@ export interface PowerLoss extends Released {
   readonly reason: 'power-loss'
   /** The latest time at which a response from before the loss can have reached a client. Default: unknown. */
   readonly answeredUntilUs?: number
+  /** The offset commits among the records, if the partition belongs to `__consumer_offsets`. */
+  readonly commits?: readonly { readonly group: string; readonly key: Key; readonly offset: number }[]
 }
 
 /** Only the leader had these records when it acknowledged them with acks=1, and its successor continued without them. */

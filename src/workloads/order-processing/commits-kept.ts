@@ -16,9 +16,6 @@ import { RequestCopies } from '../history/request-copies.ts'
 import type { OracleFinding } from '../oracles/oracle-anomalies.ts'
 import { type Commit, GroupCommits, type Standing } from './group-commits.ts'
 
-/** The topic that stores committed offsets. */
-const offsetsTopic = '__consumer_offsets'
-
 export function commitsLost(
   operations: readonly Operation[],
   losses: readonly PowerLoss[],
@@ -61,11 +58,17 @@ interface Member {
   readonly assigned: Map<Key, Standing>
 }
 
-/** Whether a power loss before `later` may have removed a commit. */
-export function mayBeForgotten({ invocation }: Commit, losses: readonly PowerLoss[], later: Operation): boolean {
-  return losses.some(
-    ({ key, atTimeUs }) => key.startsWith(offsetsTopic) && invocation.timeUs <= atTimeUs && atTimeUs <= later.timeUs,
-  )
+/** Whether a power loss before `later` has removed the commit, or a later one for which compaction may have removed it. */
+export function mayBeForgotten(
+  { invocation, key, offset }: Commit,
+  losses: readonly PowerLoss[],
+  later: Operation,
+): boolean {
+  return losses
+    .filter(({ atTimeUs }) => invocation.timeUs <= atTimeUs && atTimeUs <= later.timeUs)
+    .some(({ commits = [] }) =>
+      commits.some((lost) => lost.group === invocation.group && lost.key === key && lost.offset >= offset),
+    )
 }
 
 /**

@@ -5,12 +5,14 @@
  * Operations: `send` (`count` orders to one partition), and `create-topic` if members subscribe by pattern. Members
  * read all planned topics and have these operations: `work` (joins the group if necessary, then `count` polls with
  * their processing), `linger` (the same, but processing takes longer than the group waits), `leave`, and `crash` (stops
- * abruptly at exactly that time). A member whose next operation uses the other protocol leaves and joins again. At the
- * end, one more member of each group processes what is left. Oracles: `processed-orders.ts`, `commits-kept.ts`.
+ * abruptly at exactly that time). A member whose next operation uses the other protocol leaves and joins again. With
+ * `finish`, the existing members work until their group has committed every partition to its end. Only if records are left
+ * after that does a new member process them. Oracles: `processed-orders.ts`, `commits-kept.ts`.
  */
 
 import type { Producer } from '../../client/producer.ts'
-import { Actor } from '../actor/actor.ts'
+import type { EndOffset } from '../../client/topic-partition.ts'
+import { Actor, keyOf } from '../actor/actor.ts'
 import { GroupWorker } from '../actor/group-worker.ts'
 import { readAll } from '../actor/read-all.ts'
 import { recordValue } from '../actor/record-content.ts'
@@ -28,7 +30,7 @@ const name = 'order-processing'
 /** How long the last member of a group may go without a record while some are left, in milliseconds. */
 const idleMsMax = 60_000
 
-const memberKinds = ['work', 'linger', 'leave', 'crash']
+const memberKinds = ['work', 'linger', 'leave', 'crash', 'finish']
 
 export const orderProcessing: Workload = {
   name,
@@ -91,7 +93,23 @@ class Processing {
     const worker = this.#workerAs(member)
     if (kind === 'work') await worker.work(count)
     else if (kind === 'linger') await worker.work(count, lingerMs(member))
+    else if (kind === 'finish') await this.#finish(member)
     else throw new UnknownOperationKind(name, kind)
+  }
+
+  /** No member joins or leaves until the group is done, so a partition that none of them reads keeps all of them waiting. */
+  async #finish(member: MemberProfile): Promise<void> {
+    const { client, history, topics } = this.#session
+    const reader = client.consumer({})
+    for (;;) {
+      const ends = await reader.endOffsets(partitionsOf(topics))
+      const left = ends.kind === 'ok' ? uncommitted(history.operations, member.group, ends.value) : undefined
+      if (left?.length === 0) break
+      const worker = this.#workerAs(member)
+      await worker.work(1)
+      await worker.commitReached(left ?? [])
+    }
+    reader.close()
   }
 
   /**
@@ -135,6 +153,20 @@ class Processing {
   }
 }
 
+/** The ends that no acknowledged commit of the group has reached. */
+function uncommitted(
+  operations: readonly Operation[],
+  group: string,
+  ends: readonly EndOffset[],
+): readonly EndOffset[] {
+  const commits = operations.flatMap((one) =>
+    one.f === 'commit' && one.type === 'ok' && one.group === group ? one.value : [],
+  )
+  return ends.filter(
+    (end) => end.offset > 0 && !commits.some(({ key, offset }) => key === keyOf(end) && offset >= end.offset),
+  )
+}
+
 /** One profile for each group: a dynamic member that works as fast as possible. */
 function profilesIn(operations: readonly Operation[]): readonly MemberProfile[] {
   const profiles = new Map<string, MemberProfile>()
@@ -156,7 +188,8 @@ async function workOff(session: ActorSession, profile: MemberProfile): Promise<n
   const reader = session.client.consumer({})
   const worker = new GroupWorker(session, profile, partitions)
   let ends = await reader.endOffsets(partitions)
-  while (ends.kind === 'failed' || !worker.hasReached(ends.value)) {
+  const isDone = ends.kind === 'ok' && uncommitted(session.history.operations, profile.group, ends.value).length === 0
+  while (!isDone && (ends.kind === 'failed' || !worker.hasReached(ends.value))) {
     if (ends.kind === 'failed') ends = await reader.endOffsets(partitions)
     if (clock.monotonicUs() > deadlineUs) {
       throw new WorkloadStuck(`The group ${profile.group} has records left, but processed none in ${idleMsMax} ms.`)

@@ -10,7 +10,7 @@
 import { chooseCompression } from '../choices/compression-choices.ts'
 import { type Draft, numbered } from '../choices/operation-order.ts'
 import { rushOf } from '../choices/rushes.ts'
-import { choosePartition, chooseTopics } from '../choices/topic-choices.ts'
+import { choosePartition, chooseTopics, partitionsOf } from '../choices/topic-choices.ts'
 import type { MemberProfile } from '../history/operation.ts'
 import type { Choose, PlannedOperation, PlannedTopic } from '../workload.ts'
 import { chooseLateTopics, ordersPattern } from './late-topics.ts'
@@ -20,6 +20,9 @@ import { chooseMoves, inOtherProtocol, movesOfMember } from './protocol-moves.ts
 const burstMax = 10
 /** The most polls in one operation of a member. */
 const pollsMax = 6
+
+/** The time that the last orders get to arrive, in milliseconds. */
+const LAST_ORDERS_MS = 200
 
 /** The operations of members. Most are `work`; `linger` and `crash` force the others to take over. */
 const turns = ['work', 'work', 'work', 'work', 'linger', 'leave', 'crash', 'crash'] as const
@@ -70,7 +73,21 @@ export function planProcessing(
     })
   }
   drafts.push(...restarts.map((restart): Draft => ({ ...restart, kind: 'work', count: pollsMax })))
+  drafts.push(...lastRound(topics, members, Math.max(...drafts.map(({ atMs }) => atMs))))
   return { topics, operations: numbered(isByPattern ? [...drafts, ...chooseLateTopics(choose, spanMs)] : drafts) }
+}
+
+/** One more order for each partition, which the existing members must process. Of two with one instance id, the first does. */
+function lastRound(topics: readonly PlannedTopic[], members: readonly PlannedMember[], atMs: number): readonly Draft[] {
+  const isTwin = ({ member: { group, instance } }: PlannedMember, at: number): boolean =>
+    instance !== undefined &&
+    members.slice(0, at).some(({ member }) => member.group === group && member.instance === instance)
+  return [
+    ...partitionsOf(topics).map((partition) => ({ atMs, actor: 'shop-late', kind: 'send', ...partition, count: 1 })),
+    ...members
+      .filter((member, at) => !isTwin(member, at))
+      .map((member) => ({ ...ofMember(member, atMs + LAST_ORDERS_MS), kind: 'finish', count: 1 })),
+  ]
 }
 
 interface PlannedMember {

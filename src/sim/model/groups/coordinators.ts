@@ -27,11 +27,9 @@ import { applyChange, endReplacement } from './classic/changes.ts'
 import { ClassicGroup } from './classic/classic-group.ts'
 import { applyRejoinDecision, deferralOf } from './consumer-requests.ts'
 import { decide, reachesGroup, validationErrors } from './requests.ts'
-import { recordsByGroup, withMarker, withRecord } from './stored-group.ts'
+import { OFFSETS_TOPIC, recordsByGroup, withMarker, withRecord } from './stored-group.ts'
 import { type GroupState, Term } from './term.ts'
 import { applyLoad, applyRecords, applyWrite } from './writes.ts'
-
-export const OFFSETS_TOPIC = '__consumer_offsets'
 
 interface Pending {
   readonly request: GroupRequest

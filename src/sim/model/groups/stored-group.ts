@@ -14,6 +14,8 @@ type ValueOf<Type> = NonNullable<Extract<GroupRecord, { readonly type: Type }>['
 export type ClassicRecord = ValueOf<'GroupMetadata'>
 export type Subscriber = ValueOf<'ConsumerGroupMemberMetadata'>
 
+export const OFFSETS_TOPIC = '__consumer_offsets'
+
 /** The epoch of a static member that has left and intends to return. */
 export const AWAY_EPOCH = -2
 export const memberStates = { stable: 0, revoking: 1, waiting: 2 } as const
@@ -73,6 +75,19 @@ export function recordsByGroup({ header, bytes }: Batch): ReadonlyMap<string, re
     groups.set(id, [...(groups.get(id) ?? []), { record, recordOffset: offset, producerId }])
   }
   return groups
+}
+
+/** The offsets that a batch commits. */
+export function commitsIn(
+  batch: Batch,
+): readonly { readonly group: string; readonly key: string; readonly offset: number }[] {
+  return [...recordsByGroup(batch)].flatMap(([group, records]) =>
+    records.reduce(withRecord, { offsets: [] }).offsets.map(({ topic, partition, value }) => ({
+      group,
+      key: `${topic}-${partition}`,
+      offset: Number(value.offset),
+    })),
+  )
 }
 
 export function withRecord(group: StoredGroup, { record, ...place }: LoggedRecord): StoredGroup {

@@ -16,6 +16,7 @@ import { type Batch, sameBytes } from '../../facts/batch.ts'
 import { NEVER } from '../../loop/event-loop.ts'
 import type { FactBus } from '../fact-bus.ts'
 import type { AtReplica, FactOf } from '../facts.ts'
+import { commitsIn, OFFSETS_TOPIC } from '../groups/stored-group.ts'
 import type { Model } from '../model.ts'
 import type { Replica } from '../nodes/replica.ts'
 import { missedDeletions } from './missed-deletions.ts'
@@ -109,9 +110,13 @@ export class Releases {
   }
 
   /** A replicated partition loses nothing, because the loss budget leaves a complete replica. */
-  #lose({ log, node, endOffset: before }: Replica, endOffset: number): void {
+  #lose(replica: Replica, endOffset: number): void {
+    const { log, node, endOffset: before } = replica
     if (log === undefined || endOffset >= before || log.replicationFactor > 1) return
-    log.releases.push({ reason: 'power-loss', ...this.#range(log, endOffset, before, node.lastLossUs) })
+    const commits = log.name.startsWith(`${OFFSETS_TOPIC}-`)
+      ? { commits: replica.batchesFrom(endOffset).flatMap(commitsIn) }
+      : {}
+    log.releases.push({ reason: 'power-loss', ...this.#range(log, endOffset, before, node.lastLossUs), ...commits })
     ;(log as PartitionLogState).applyCut(endOffset)
   }
 

@@ -39,6 +39,19 @@ export const slowCoordinatorFailover: Scenario = {
   ],
 }
 
+/** A coordinator restarts, and a read with which it loads its groups fails. */
+export const failedCoordinatorLoad: Scenario = {
+  weight: ({ members }) => (members.length > 0 ? 8 : 0),
+  roundMs: 4000,
+  draw: (choose, scope) => [
+    { trigger: afterMs(0), strike: drawStrike(choose, scope, restarts) },
+    {
+      trigger: { on: 'disk', operation: 'read', nth: 1, path: '__consumer_offsets', afterState: 'coordinator-loading' },
+      strike: { kind: 'disk-error' },
+    },
+  ],
+}
+
 /** Draws how a member is absent. Some absences end before the group can notice them. */
 export function drawAbsence(choose: Chooser, scope: FaultScope, { sessionMs, pollMs }: MemberProfile): Strike {
   const noticedMs = choose.pick('noticed', [0, sessionMs, sessionMs, pollMs, sessionMs + pollMs])

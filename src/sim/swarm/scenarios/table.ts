@@ -9,7 +9,7 @@ import {
   failedRead,
   restartsOnFullDisk,
 } from './disks.ts'
-import { absentMember, slowCoordinatorFailover } from './groups.ts'
+import { absentMember, failedCoordinatorLoad, slowCoordinatorFailover } from './groups.ts'
 import { diskReplacement, leadershipRoundTrip, partitionMove, rollingRestart } from './maintenance.ts'
 import {
   flappingFollower,
@@ -60,4 +60,5 @@ export const scenarios: readonly Scenario[] = [
   leadershipRoundTrip,
   absentMember,
   slowCoordinatorFailover,
+  failedCoordinatorLoad,
 ]

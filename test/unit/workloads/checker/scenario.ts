@@ -69,9 +69,9 @@ export class Scenario {
   }
 
   /** The power fails now, and takes `[fromOffset, endOffset)`. */
-  losePower(key: Key, fromOffset: number, endOffset: number): void {
+  losePower(key: Key, fromOffset: number, endOffset: number, commits: PowerLoss['commits'] = []): void {
     this.nowUs += 1
-    this.excuses.push({ reason: 'power-loss', key, fromOffset, endOffset, atTimeUs: this.nowUs })
+    this.excuses.push({ reason: 'power-loss', key, fromOffset, endOffset, atTimeUs: this.nowUs, commits })
   }
 
   check(options: CheckOptions = {}): readonly Finding[] {

@@ -1,5 +1,5 @@
 import type { Call } from '../../../model/groups/call.ts'
-import { OFFSETS_TOPIC } from '../../../model/groups/coordinators.ts'
+import { OFFSETS_TOPIC } from '../../../model/groups/stored-group.ts'
 import type { Term } from '../../../model/groups/term.ts'
 import type { Model } from '../../../model/model.ts'
 import type { Invariant } from '../../invariant.ts'
