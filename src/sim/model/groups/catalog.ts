@@ -75,7 +75,7 @@ export function topicNamed({ topics }: Catalog, name: string): CatalogTopic | un
   return topics.find((topic) => topic.name === name)
 }
 
-export function topicWithId({ topics }: Catalog, id: string): CatalogTopic | undefined {
+function topicWithId({ topics }: Catalog, id: string): CatalogTopic | undefined {
   return topics.find((topic) => topic.id === id)
 }
 

@@ -31,7 +31,7 @@ export function keysOfTopic({ id, partitions }: CatalogTopic): PartitionKeys {
   return Array.from({ length: partitions }, (_, index) => `${id}/${index}`)
 }
 
-export function topicIdOf(key: string): string {
+function topicIdOf(key: string): string {
   return key.slice(0, key.lastIndexOf('/'))
 }
 

@@ -39,7 +39,7 @@ export function join(term: Term, group: ClassicGroup, call: Call<'JoinGroup'>): 
 }
 
 /** While members rejoin, only those that have rejoined count towards `group.max.size`. */
-export function isFull(term: Term, group: ClassicGroup, memberId: string): boolean {
+function isFull(term: Term, group: ClassicGroup, memberId: string): boolean {
   const counted = group.all.filter((member) => group.phase !== 'PreparingRebalance' || member.join !== undefined)
   return counted.length >= term.node.setting('group.max.size') && !counted.some(({ id }) => id === memberId)
 }
