@@ -13,7 +13,7 @@ import type { EventLoop } from '../loop/event-loop.ts'
 import { nobody } from '../loop/event-queue.ts'
 
 /** The delay before a restart, unless a fault sets another one. */
-export const RESTART_DELAY_MS = 500
+const RESTART_DELAY_MS = 500
 
 /**
  * - `always`: the process exits when `main` returns, and is restarted after every exit.

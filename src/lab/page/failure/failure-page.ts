@@ -199,7 +199,12 @@ export class FailurePage {
       isNamed: true,
     })
     const goTo = (us: number): void => this.#player.goTo(us)
-    const last = run.violation && { ...run.violation, who: '', what: 'the invariant is violated' }
+    const last = run.violation && {
+      atUs: run.violation.atUs,
+      event: run.violation.event,
+      who: '',
+      what: 'the invariant is violated',
+    }
     drawEntries(elementOf('story'), { entries: story, atUs, goTo, last })
     drawSteps(elementOf('steps'), { entries: run.timeline, atUs, goTo })
   }
