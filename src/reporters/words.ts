@@ -33,6 +33,7 @@ export const eventWords: Readonly<Record<BrokerEvent['type'], string>> = {
   LogFlushed: 'a log was flushed',
   SegmentRolled: 'a segment was rolled',
   SegmentDeleted: 'a segment was deleted',
+  ProducerExpired: 'an idle producer was forgotten',
   CleaningBegun: 'the cleaning of a log began',
   SegmentsCleaned: 'segments were replaced by a compacted one',
   LogCleaned: 'a log was compacted',

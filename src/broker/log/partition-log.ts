@@ -254,6 +254,14 @@ export class PartitionLog {
     return retainedStart(this.segments, this.config, nowMs, limit)
   }
 
+  /** Forgets the producers that have not written for `expirationMs`. */
+  expireProducers(nowMs: number, expirationMs: number): void {
+    const { observer, directory } = this.#parts
+    for (const producerId of this.producers.expire(nowMs, expirationMs)) {
+      if (observer.watching) observer.tell({ type: 'ProducerExpired', partition: directory, producerId })
+    }
+  }
+
   /** Describes, for a log line, which segments retention deletes up to `start` and why. */
   whyDeleted(start: number): string {
     return whyDeleted(this.segments, this.config, start)

@@ -39,6 +39,8 @@ export type BrokerEvent =
   | { readonly type: 'LogFlushed'; readonly partition: string; readonly endOffset: number }
   | { readonly type: 'SegmentRolled'; readonly partition: string; readonly baseOffset: number }
   | { readonly type: 'SegmentDeleted'; readonly partition: string; readonly baseOffset: number }
+  /** The log has forgotten an idle producer, and will accept any sequence number from it. */
+  | { readonly type: 'ProducerExpired'; readonly partition: string; readonly producerId: number }
   /** The cleaner starts on the segments below `endOffset`. */
   | { readonly type: 'CleaningBegun'; readonly partition: string; readonly endOffset: number }
   /** The cleaner has replaced the segments that held `[baseOffset, endOffset)` with one that starts at `baseOffset`. */

@@ -115,7 +115,7 @@ export class Housekeeping {
   #retain(done: () => void = () => undefined): void {
     const { world, settings, partitions } = this.#options
     const nowMs = world.clock.wallMs()
-    for (const { log } of partitions.all()) log.producers.expire(nowMs, settings.value('producer.id.expiration.ms'))
+    for (const { log } of partitions.all()) log.expireProducers(nowMs, settings.value('producer.id.expiration.ms'))
     // Start offsets must not move while a removal is pending, because it would also remove the files below the new
     // offset.
     if (this.#flushesDue > 0) return done()

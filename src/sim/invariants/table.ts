@@ -87,6 +87,7 @@ import { consistentRead } from './records/consistent-read.ts'
 import { deletionsLast } from './records/deletions-last.ts'
 import { idempotence } from './records/idempotence.ts'
 import { monotoneEpochs } from './records/monotone-epochs.ts'
+import { producerExpiry } from './records/producer-expiry.ts'
 import { producerOrder } from './records/producer-order.ts'
 import { protocol } from './records/protocol.ts'
 import { retention } from './records/retention.ts'
@@ -133,6 +134,7 @@ const records: readonly AnyInvariant[] = [
   monotoneEpochs,
   watermarks,
   idempotence,
+  producerExpiry,
   producerOrder,
   retention,
   deletionsLast,

@@ -21,7 +21,7 @@ import type { PartitionLog } from './partitions/partition-log.ts'
 /** The trace events about one replica, or about a node's copy of the metadata log. */
 export const replicaEvents = [
   ...['LogLoaded', 'BatchAppended', 'LogFlushed', 'LogStartMoved', 'LogTruncated', 'LogBegunAnew'],
-  ...['SegmentRolled', 'SegmentDeleted', 'CleaningBegun', 'SegmentsCleaned', 'LogCleaned'],
+  ...['SegmentRolled', 'SegmentDeleted', 'ProducerExpired', 'CleaningBegun', 'SegmentsCleaned', 'LogCleaned'],
   ...[
     'HighWatermarkMoved',
     'ReplicaRoleChanged',

@@ -42,6 +42,7 @@ const events: Readonly<Record<BrokerEvent['type'], true>> = {
   LogFlushed: true,
   SegmentRolled: true,
   SegmentDeleted: true,
+  ProducerExpired: true,
   CleaningBegun: true,
   SegmentsCleaned: true,
   LogCleaned: true,

@@ -187,7 +187,10 @@ export class Run implements RunContext {
 
   #newPrograms(programs: readonly PlannedProgram[], clusters: readonly Plan[], rules: Rules): RunningPrograms {
     const { plan, machines, timeline } = this
-    const serving = () => this.sites[0].servers.flatMap(({ process: { partitions } }) => partitions ?? [])
+    const serving = () =>
+      this.sites[0].servers.flatMap(({ id, process: { partitions } }) =>
+        machines.loop.isPaused(id) ? [] : (partitions ?? []),
+      )
     return new RunningPrograms({
       machines,
       programs,

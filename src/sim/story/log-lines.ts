@@ -48,6 +48,10 @@ export const logLines: Narration = {
     what: `deletes segment ${baseOffset} of ${replica.name}`,
     partition: replica.name,
   }),
+  ProducerExpired: ({ replica, producerId }) => ({
+    what: `forgets the idle producer ${producerId} of ${replica.name}`,
+    partition: replica.name,
+  }),
   SegmentsCleaned: ({ replica, baseOffset, endOffset }) =>
     decision(`compacts ${offsetRange(baseOffset, endOffset)} of ${replica.name}`, replica, baseOffset, endOffset),
   LogStartMoved: ({ replica, startOffset }) => {

@@ -137,6 +137,22 @@ function replacedOf(
   return replaced
 }
 
+/** The values that the retry of an earlier change of their row has overwritten. Idempotence prevents that, unless it has expired. */
+function overwritten(
+  { offsets, copiesAt, copiesOf }: Pick<KeyEvidence, 'offsets' | 'copiesAt' | 'copiesOf'>,
+  rowChangeOf: (value: Value) => RowChange | undefined,
+): readonly Value[] {
+  const retriedLater = new Set<string>()
+  const values: Value[] = []
+  for (const { value, attempt } of offsets.toReversed().flatMap((offset) => copiesAt.get(offset)!)) {
+    const row = rowChangeOf(value)?.row
+    if (row === undefined) continue
+    if (retriedLater.has(row)) values.push(value)
+    if (attempt?.invocation.idempotent === false || copiesOf.get(value)!.length > 1) retriedLater.add(row)
+  }
+  return values
+}
+
 /** Whether the attempt was in flight at that operation, so that it may land after the operation's records. */
 function isUnderWay({ invocation, completion }: Attempt, { index }: Operation): boolean {
   return invocation.index < index && index < (completion?.index ?? Infinity)
@@ -207,7 +223,10 @@ class Gatherer implements Omit<KeyEvidence, 'offsets' | 'replaced'> {
     }
     const { key, losses, deletedBelow, attempts, readings, readValues, copiesAt, copiesOf } = this
     const offsets = [...copiesAt.keys()].sort((left, right) => left - right)
-    const replaced = replacedOf(attempts, rowChangeOf)
+    const replaced = new Set([
+      ...replacedOf(attempts, rowChangeOf),
+      ...overwritten({ offsets, copiesAt, copiesOf }, rowChangeOf),
+    ])
     return { key, losses, deletedBelow, attempts, readings, readValues, copiesAt, copiesOf, offsets, replaced }
   }
 

@@ -1,4 +1,4 @@
-/** The two anomalies that a release causes beyond the records that it removes. */
+/** The anomalies that a release causes beyond the records that it removes. */
 
 import type { Key, Value } from '../history/operation.ts'
 import type { Deletion, Release } from './releases.ts'
@@ -10,10 +10,12 @@ interface AnyFinding {
   readonly offsets: readonly number[]
 }
 
-/** Whether a finding is only about a batch that was stored again after its deletion, or a row whose tombstone a replica missed. */
+/** Whether a finding is only about a batch of a producer that its leader did not know, or a row whose tombstone a replica missed. */
 export function isExplainedBy(releases: readonly Release[], finding: AnyFinding): boolean {
   return releases.some((release) => {
     if (release.key !== finding.key) return false
+    const hasOvertaken = finding.anomaly === 'int-nonmonotonic-send' && finding.offsets[1] === release.fromOffset
+    if (release.reason === 'producer-expired' && hasOvertaken) return true
     if ('storedAgain' in release) return release.storedAgain.some((batch) => isAboutSecondCopy(finding, batch))
     if (release.reason !== 'compaction' || finding.anomaly !== 'row-went-back') return false
     return release.missed.some(({ keptValue }) => keptValue === finding.values.at(-1))

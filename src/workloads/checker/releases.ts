@@ -51,7 +51,16 @@ export interface Failover extends Released {
   readonly values: readonly Value[]
 }
 
+/**
+ * A leader accepted this batch without checking its sequence, because its producer had been idle for
+ * `producer.id.expiration.ms`. The batch may have overtaken an earlier one, or be a second copy.
+ */
+export interface ProducerExpiry extends Released, Pick<Deletion, 'storedAgain'> {
+  readonly reason: 'producer-expired'
+}
+
 export type Release =
+  | ProducerExpiry
   | Deletion
   | Compaction
   | PowerLoss

@@ -136,15 +136,18 @@ export class ProducerState {
 
   /**
    * Forgets producers whose last timestamp is `expirationMs` old, unless they have an open transaction. Producers choose their
-   * timestamps, so one that writes old records stays for as long as it may retry; Kafka forgets it.
+   * timestamps, so one that writes old records stays for as long as it may retry; Kafka forgets it. Returns their ids.
    */
-  expire(nowMs: number, expirationMs: number): void {
+  expire(nowMs: number, expirationMs: number): readonly number[] {
+    const expired: number[] = []
     for (const { producerId, lastTimestamp, activeMs } of [...this.#entries.values()]) {
       const isOpen = this.#transactions.firstOffsetOf(producerId) !== undefined
       const mayRetry = activeMs !== undefined && nowMs - activeMs < Math.min(expirationMs, RETRY_WINDOW_MS)
       if (isOpen || mayRetry || nowMs - lastTimestamp < expirationMs) continue
       this.#entries.delete(producerId)
+      expired.push(producerId)
     }
+    return expired
   }
 
   /** Asserts that the state fits a log that ends at `endOffset`. With `producerId`, the other producers are skipped. */

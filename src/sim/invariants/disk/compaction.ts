@@ -156,9 +156,9 @@ function markerProblem(look: Look): Problem | undefined {
 function producerProblem({ replica, left, known }: Look): Problem | undefined {
   if (known.wasTruncated) return undefined
   const there = new Set(left.map(({ header }) => header.lastOffset))
-  for (const [producerId, { headers }] of replica.producers) {
+  for (const [producerId, { headers, expiredEnd }] of replica.producers) {
     const { lastOffset } = headers.at(-1)!
-    if (lastOffset < replica.startOffset || there.has(lastOffset)) continue
+    if (lastOffset < Math.max(replica.startOffset, expiredEnd) || there.has(lastOffset)) continue
     return {
       message: `the last batch of producer ${producerId}, at ${lastOffset}, was removed`,
       offset: lastOffset,

@@ -108,9 +108,10 @@ function oneSnapshotProblem(bytes: Uint8Array, replica: Replica, offset: number)
       return `has epoch ${epoch}, sequence ${lastSequence} at ${lastOffset} for producer ${producerId}, but ${truth}`
     }
   }
-  for (const [producerId, { headers }] of replica.producers) {
+  for (const [producerId, { headers, expiredEnd }] of replica.producers) {
     const last = bounds.has(producerId) ? undefined : lastBelow(headers, offset)
-    if (last !== undefined && last.lastOffset >= replica.startOffset) return `lacks producer ${producerId}`
+    if (last !== undefined && last.lastOffset >= Math.max(replica.startOffset, expiredEnd))
+      return `lacks producer ${producerId}`
   }
   return undefined
 }

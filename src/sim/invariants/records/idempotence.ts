@@ -45,7 +45,7 @@ export const idempotence: Invariant = {
 function knownBatches({ producers }: Replica, { producerId, producerEpoch }: BatchHeader): readonly BatchHeader[] {
   const producer = producers.get(producerId)
   if (producer === undefined || producer.mayBeForgotten) return []
-  const recent = producer.headers.slice(-REMEMBERED)
+  const recent = producer.headers.slice(-REMEMBERED).filter(({ lastOffset }) => lastOffset >= producer.expiredEnd)
   const isBeforeRestart = (one: BatchHeader, at: number): boolean =>
     one.producerEpoch !== producerEpoch ||
     (at + 1 < recent.length && isSequenceRewound(lastSequenceOf(one), recent[at + 1]!.baseSequence))

@@ -5,25 +5,54 @@ import { type BatchHeader, nextSequence } from '../../../protocol/record-batch.t
 export interface Producer {
   /** The headers of its batches in offset order, without markers. There is at least one. */
   readonly headers: readonly BatchHeader[]
+  /** A replica has expired the producer after its batches below this offset. Otherwise it is 0. */
+  readonly expiredEnd: number
   /**
-   * All its batches were below the log start offset when the log was loaded or truncated, so the broker may not know it. An
-   * unknown producer may use any sequence and epoch (KIP-360).
+   * The broker may not know the producer, because it has expired, or because all its batches were below the log start offset
+   * when the log was loaded or truncated. An unknown producer may use any sequence and epoch (KIP-360).
    */
   readonly mayBeForgotten: boolean
 }
 
-export class Producers extends Map<number, { headers: BatchHeader[]; mayBeForgotten: boolean }> {
+class ProducerState implements Producer {
+  readonly headers: BatchHeader[] = []
+  wasBelowStart = false
+  readonly #expiredEnd: () => number
+
+  constructor(expiredEnd: () => number) {
+    this.#expiredEnd = expiredEnd
+  }
+
+  get expiredEnd(): number {
+    return this.#expiredEnd()
+  }
+
+  get mayBeForgotten(): boolean {
+    return this.wasBelowStart || this.headers.at(-1)!.lastOffset < this.expiredEnd
+  }
+}
+
+export class Producers extends Map<number, ProducerState> {
+  readonly #expiredEndOf: (producerId: number) => number
+
+  constructor(expiredEndOf: (producerId: number) => number) {
+    super()
+    this.#expiredEndOf = expiredEndOf
+  }
+
   add(header: BatchHeader): void {
-    if (header.producerId < 0 || header.isControl) return
-    const headers = this.get(header.producerId)?.headers ?? []
-    headers.push(header)
-    this.set(header.producerId, { headers, mayBeForgotten: false })
+    const { producerId, isControl } = header
+    if (producerId < 0 || isControl) return
+    const producer = this.get(producerId) ?? new ProducerState(() => this.#expiredEndOf(producerId))
+    producer.headers.push(header)
+    producer.wasBelowStart = false
+    this.set(producerId, producer)
   }
 
   rebuild(batches: readonly { readonly header: BatchHeader }[], startOffset: number): void {
     this.clear()
     for (const { header } of batches) this.add(header)
-    for (const producer of this.values()) producer.mayBeForgotten = producer.headers.at(-1)!.lastOffset < startOffset
+    for (const producer of this.values()) producer.wasBelowStart = producer.headers.at(-1)!.lastOffset < startOffset
   }
 }
 

@@ -53,7 +53,7 @@ export class ReplicaState {
   readonly epochsLed = new Set<number>()
   readonly epochsLost = new Set<number>()
   readonly #batches: Batch[] = []
-  readonly #producers = new Producers()
+  readonly #producers = new Producers((producerId) => this.log?.expiredEnds.get(producerId) ?? 0)
   #startAtLastFlush = 0
 
   constructor(node: Node, name: string, createdUs: number) {

@@ -4,7 +4,7 @@
  */
 
 import { errorCode } from '../../../protocol/errors.ts'
-import { BATCH_HEADER_BYTES } from '../../../protocol/record-batch.ts'
+import { BATCH_HEADER_BYTES, type BatchHeader } from '../../../protocol/record-batch.ts'
 import { decompressBatch } from '../../../protocol/record-batch-compression.ts'
 import { decodeRecords } from '../../../protocol/records.ts'
 import { decodeContent } from '../../../workloads/actor/record-content.ts'
@@ -40,6 +40,7 @@ export class Releases {
   /** Adds what must see a replica before it changes. */
   addBeforeReplicas(): void {
     this.#bus.addPart({
+      BatchAppended: (fact) => this.#noteAfterExpiry(fact),
       LogStartMoved: (fact) => this.#delete(fact),
       LogLoaded: ({ replica, endOffset }) => this.#lose(replica, endOffset),
       LogMissing: ({ replica }) => this.#lose(replica, 0),
@@ -55,6 +56,10 @@ export class Releases {
         for (const replica of this.#model.node(node).replicas.values()) served({ node, replica })
       },
       CleaningBegun: (fact) => this.#compact(fact),
+      ProducerExpired: ({ replica: { log, producers }, producerId }) => {
+        const endOffset = (producers.get(producerId)?.headers.at(-1)?.lastOffset ?? -1) + 1
+        log?.expiredEnds.set(producerId, Math.max(log.expiredEnds.get(producerId) ?? 0, endOffset))
+      },
       BatchAppended: (fact) => (fact.replica.role === 'leader' ? this.#noteStoredAgain(fact) : this.#noteMissed(fact)),
       Produced: (fact) => this.#noteAcknowledged(fact),
       PartitionSettled: ({ log, partition: { replicas, isr } }) => {
@@ -151,6 +156,22 @@ export class Releases {
     const fate = first && log.fateOf(first)
     if (typeof fate !== 'object' || !('storedAgain' in fate)) return
     fate.storedAgain.push({ firstOffset: first!.header.baseOffset, secondOffset, recordCount })
+  }
+
+  /** A leader that has expired a producer accepts its next batch out of order, and stores the retries of earlier ones again. */
+  #noteAfterExpiry({ replica, batch }: FactOf<'BatchAppended'>): void {
+    const { producerId, baseOffset: secondOffset, lastOffset, recordCount } = batch.header
+    const { log, role } = replica
+    const { headers = [], expiredEnd = 0 } = replica.producers.get(producerId) ?? {}
+    if (log === undefined || role !== 'leader' || expiredEnd === 0) return
+    const [value] = valuesOf(batch).values()
+    const isFirstCopy = ({ baseOffset }: BatchHeader) =>
+      baseOffset < expiredEnd && valuesOf(replica.batchAt(baseOffset)!).get(baseOffset) === value
+    const storedAgain = headers
+      .filter(isFirstCopy)
+      .map(({ baseOffset: firstOffset }) => ({ firstOffset, secondOffset, recordCount }))
+    if (storedAgain.length === 0 && headers.at(-1)!.lastOffset >= expiredEnd) return
+    log.releases.push({ reason: 'producer-expired', ...this.#range(log, secondOffset, lastOffset + 1), storedAgain })
   }
 
   #noteAcknowledged({ replica, acks, errorCode: code, baseOffset }: FactOf<'Produced'>): void {

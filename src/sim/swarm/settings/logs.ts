@@ -30,10 +30,18 @@ export function drawLogSettings(choose: Chooser, draft: Draft): Settings {
     ...(draft.nodes.some(({ rack }) => rack !== undefined)
       ? sometimes(choose, 2, { 'replica.selector.class': [RACK_AWARE_SELECTOR] })
       : {}),
-    ...(draft.workload.keepsEverything ? {} : always(choose, { 'log.retention.check.interval.ms': [50, 200, 1000] })),
+    ...(draft.workload.keepsEverything ? {} : drawExpirySettings(choose)),
     ...(hasCompactedTopics(draft) ? drawCleanerSettings(choose) : {}),
     // The clocks of machines differ by more than the default allows.
     'log.message.timestamp.after.max.ms': '9000000000',
+  }
+}
+
+/** The oracles of the other workloads count records, so they cannot accept the duplicate of an expired producer. */
+function drawExpirySettings(choose: Chooser): Settings {
+  return {
+    ...always(choose, { 'log.retention.check.interval.ms': [50, 200, 1000] }),
+    ...sometimes(choose, 3, { 'producer.id.expiration.ms': [1000, 3000] }),
   }
 }
 

@@ -140,7 +140,7 @@ describe('S9: the high watermark', () => {
     const listed = (offset: number, code = 0) =>
       judge.said(
         apis.listOffsets,
-        { topics: [] },
+        { replicaId: -1, topics: [] },
         { topics: [{ name: 'safe', partitions: [{ partitionIndex: 0, errorCode: code, offset }] }] },
       )
     listed(1)

@@ -180,7 +180,7 @@ describe('S9: a consumer', () => {
     const list = (timestamp: number, offset: number) => {
       const topic = { name: 'orders', partitions: [{ partitionIndex: 0, timestamp }] }
       const answer = { name: 'orders', partitions: [{ partitionIndex: 0, errorCode: 0, offset }] }
-      judge.said(1, apis.listOffsets, { topics: [topic] }, { topics: [answer] })
+      judge.said(1, apis.listOffsets, { replicaId: -1, topics: [topic] }, { topics: [answer] })
     }
     list(-1, 2)
     expect(judge.broken).toEqual([])
