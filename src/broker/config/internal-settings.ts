@@ -35,6 +35,13 @@ export const internalSettings = {
     isHiddenUnlessSet: true,
     doc: 'How many partitions the controller places or changes at a time, for example when it fences a broker.',
   },
+  'internal.snapshot.piece.bytes': {
+    type: 'int',
+    default: 1_048_576,
+    min: 1,
+    isHiddenUnlessSet: true,
+    doc: 'The most bytes of a metadata snapshot that the quorum leader sends in one response.',
+  },
   'internal.fetch.piece.bytes': {
     type: 'int',
     default: 1_048_576,

@@ -12,9 +12,6 @@ import { METADATA_TOPIC } from '../quorum/raft-wire.ts'
 import { readPiece } from '../quorum/snapshots/read-piece.ts'
 import { handler, type Services } from './services.ts'
 
-/** The largest chunk, in bytes. */
-const PIECE_BYTES_MAX = 1024 * 1024
-
 export const handleFetchSnapshot = handler(apis.fetchSnapshot, (services, _context, request, answer) => {
   const { quorum, world, directory } = services
   const partition = request.topics[0]?.partitions[0]
@@ -39,7 +36,7 @@ export const handleFetchSnapshot = handler(apis.fetchSnapshot, (services, _conte
   const elsewhere = leadershipProblem(services, partition.currentLeaderEpoch)
   if (elsewhere !== undefined) return reply(elsewhere)
   if (!quorum.hasSnapshot(snapshotId, request.replicaId)) return reply(errorCode.SNAPSHOT_NOT_FOUND)
-  const maxBytes = Math.max(0, Math.min(request.maxBytes, PIECE_BYTES_MAX))
+  const maxBytes = Math.max(0, Math.min(request.maxBytes, services.settings.value('internal.snapshot.piece.bytes')))
   readPiece(world, METADATA_DIRECTORY, snapshotId, { position, maxBytes }, (outcome) => {
     if (outcome === 'out-of-range') return reply(errorCode.POSITION_OUT_OF_RANGE)
     if (outcome === 'gone') return reply(errorCode.SNAPSHOT_NOT_FOUND)

@@ -52,6 +52,7 @@ import { metadataConverges } from './metadata/convergence.ts'
 import { earlierIncarnationsAreRefused } from './metadata/earlier-incarnations.ts'
 import { eligibleLeaders } from './metadata/eligible-leaders.ts'
 import { isrsGrowAsAsked } from './metadata/isrs-grow-as-asked.ts'
+import { membership } from './metadata/membership.ts'
 import { metadataMatching } from './metadata/metadata-matching.ts'
 import { openTransactions } from './metadata/open-transactions.ts'
 import { registrationAnswers } from './metadata/registration-answers.ts'
@@ -75,6 +76,7 @@ import { followersCopyTheirLeader } from './quorum/followers-copy-their-leader.t
 import { leaderCompleteness } from './quorum/leader-completeness.ts'
 import { logMatching } from './quorum/log-matching.ts'
 import { metadataFetches } from './quorum/metadata-fetches.ts'
+import { metadataRetention } from './quorum/metadata-retention.ts'
 import { monotoneQuorumEpochs } from './quorum/monotone-quorum-epochs.ts'
 import { noNeedlessFailover } from './quorum/no-needless-failover.ts'
 import { onlyTheLeaderAppends } from './quorum/only-the-leader-appends.ts'
@@ -102,6 +104,8 @@ import { leadersHaveWhatIsCommitted } from './replicas/leaders-have-what-is-comm
 import { onlyTheLeaderAppendsRecords } from './replicas/only-the-leader-appends.ts'
 import { otherEpochsAreRefused } from './replicas/other-epochs-are-refused.ts'
 import { shownIsCommitted } from './replicas/shown-is-committed.ts'
+import { deletionsWaitForFollowers } from './replication/deletions-wait.ts'
+import { followersUseSessions } from './replication/fetch-sessions.ts'
 import { followersKeepUp } from './replication/followers-keep-up.ts'
 import { highWatermark } from './replication/high-watermark.ts'
 import { highWatermarksAreKept } from './replication/high-watermarks-are-kept.ts'
@@ -118,6 +122,7 @@ import { describedQuorum } from './responses/cluster/described-quorum.ts'
 import { describedSettings } from './responses/cluster/described-settings.ts'
 import { fixedResponses } from './responses/cluster/fixed-responses.ts'
 import { listedReassignments } from './responses/cluster/listed-reassignments.ts'
+import { leadersThrottle } from './replication/throttles.ts'
 import { peersAreUnderstood } from './responses/peers-are-understood.ts'
 import { describedProducers } from './responses/replicas/described-producers.ts'
 import { epochEnds } from './responses/replicas/epoch-ends.ts'
@@ -176,6 +181,9 @@ const replication: readonly AnyInvariant[] = [
   replicasFollowTheImage,
   laggingFollowers,
   followersKeepUp,
+  followersUseSessions,
+  leadersThrottle,
+  deletionsWaitForFollowers,
 ]
 
 const metadata: readonly AnyInvariant[] = [
@@ -191,6 +199,7 @@ const metadata: readonly AnyInvariant[] = [
   votes,
   metadataFetches,
   snapshotsAreDue,
+  metadataRetention,
   noNeedlessFailover,
   metadataMatching,
   answeredIsCommitted,
@@ -203,6 +212,7 @@ const metadata: readonly AnyInvariant[] = [
   isrsGrowAsAsked,
   topicsAreUnique,
   uncleanStopsExclude,
+  membership,
   metadataConverges,
 ]
 

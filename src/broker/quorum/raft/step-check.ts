@@ -31,6 +31,7 @@ export function checkStep(before: RaftState, event: RaftEvent, step: Step, aroun
   if (after.turn !== before.turn) return checkNewRole(transition)
   assert(after.role.kind === before.role.kind, 'a new role starts a new turn')
   checkNoChangeWasDue(transition)
+  checkRetries(transition)
   if (before.role.kind === 'leader' && after.role.kind === 'leader') checkLeading(transition, before.role, after.role)
   if (before.role.kind === 'follower' && after.role.kind === 'follower') {
     checkFetchTimeout(transition, before.role, after.role)
@@ -88,6 +89,26 @@ function checkNoChangeWasDue({ before, event, after, around }: Transition): void
   assert(!namesLeader || election.leaderId !== NOBODY, 'a node without a leader follows the one that a response names')
 }
 
+/** A role that waits for other nodes counts their responses, and asks again if there is none. */
+function checkRetries({ before, event, after, effects, around }: Transition): void {
+  const { role } = after
+  if (event.type === 'deadline' && role.kind === 'unattached' && around.nowUs >= before.role.deadlineUs) {
+    assert(sent(effects, 'fetch').length === 1, 'an observer without a leader asks a voter')
+  }
+  if (event.type !== 'answered' || event.turn !== before.turn) return
+  const { by, request, answer } = event
+  const isRetried = sent(effects, request.kind).some(({ to, delayUs }) => to === by && delayUs > 0)
+  if (request.kind === 'begin-epoch' && role.kind === 'leader') {
+    assert(
+      isRetried === (answer === undefined && !role.replicas.has(by)),
+      'a leader announces its epoch until it is known',
+    )
+  }
+  if (request.kind !== 'vote' || (role.kind !== 'prospective' && role.kind !== 'candidate')) return
+  assert(isRetried === (answer === undefined), 'a vote is requested until there is a response')
+  if (answer !== undefined) assert((answer.granted ? role.granted : role.refused).includes(by), 'each vote is counted')
+}
+
 function checkNewRole(transition: Transition): void {
   const { before, event, after, effects, around } = transition
   const { role } = after
@@ -109,6 +130,7 @@ function checkNewRole(transition: Transition): void {
     case 'resigned':
       assert(before.role.kind === 'leader', 'only a leader resigns')
       assert(event.type === 'deadline' || event.type === 'resign', 'a leader resigns on request or after a timeout')
+      assert(hasBestSuccessorFirst(before.role, effects), 'a leader prefers the successor with the longest log')
       return assert(reachesAll('end-epoch'), 'a leader announces its resignation')
     case 'follower':
       assert(!role.hasFetched, 'a new follower has not heard from its leader')
@@ -116,6 +138,12 @@ function checkNewRole(transition: Transition): void {
     case 'unattached':
       return assert(isVoter(around) || role.deadlineUs <= nowUs, 'an observer looks for a leader at once')
   }
+}
+
+function hasBestSuccessorFirst({ replicas }: Leader, effects: readonly Effect[]): boolean {
+  const [request] = sent(effects, 'end-epoch').map((effect) => effect.request)
+  const ends = request?.kind === 'end-epoch' ? request.successors.map((id) => replicas.get(id)?.endOffset ?? -1) : []
+  return ends.every((end) => end <= ends[0]!)
 }
 
 /** Whether the event is the vote that completes a majority. */

@@ -70,13 +70,13 @@ function spreadProblem(
     without(replicas, active).some((fenced) => rackOf(fenced) === rackOf(id)),
   )
   if (passedOver !== undefined) return `broker ${passedOver} is unfenced and in the same rack as a fenced replica`
-  // Leaders go round the brokers if there is one rack, and otherwise round the racks.
+  // Leaders go round the brokers if there is one rack, and otherwise the first ones go round the racks.
   const round = earlier.slice(earlier.length - (earlier.length % active.length)).map((each) => each.leader)
   if (racks === 1)
     return round.includes(leader)
       ? `broker ${listed(without(active, round))} leads fewer of the new partitions`
       : undefined
-  const isRoundOfRacks = round.length < racks && new Set(active.map(rackOf)).size === racks
+  const isRoundOfRacks = earlier.length < racks && new Set(active.map(rackOf)).size === racks
   return isRoundOfRacks && round.map(rackOf).includes(rackOf(leader))
     ? 'another rack leads fewer of the new partitions'
     : undefined

@@ -29,5 +29,10 @@ export function convergenceProblem(
     if (!core.includes(id) && isFenced === false) return `broker ${id} is unreachable but not fenced`
     if (core.includes(id) && isFenced !== false) return `broker ${id} is ${isFenced ? 'fenced' : 'not registered'}`
   }
+  for (const partition of model.metadata.partitions.values()) {
+    const misplaced = partition.replicas.find((id) => core.includes(id) && !model.metadata.isAvailable(partition, id))
+    if (misplaced !== undefined)
+      return `broker ${misplaced} cannot lead ${model.metadata.nameOf(partition)}, because it lacks that log directory`
+  }
   return undefined
 }

@@ -104,6 +104,11 @@ export class NodeState {
     return Number(this.#model.settings.brokerValue(this.id, name, this.imageEnd))
   }
 
+  /** The end of the oldest image that work in progress may be using. */
+  get recentImageEnd(): number {
+    return this.#earlierImages[0]?.endOffset ?? this.imageEnd
+  }
+
   /** A boolean broker setting in the node's image. */
   isEnabled(name: BrokerSettingName): boolean {
     return this.#model.settings.brokerValue(this.id, name, this.imageEnd) === 'true'
@@ -131,7 +136,7 @@ export class NodeState {
   logConfigs({ topicId }: Replica, period: 'current' | 'recent' | 'all'): readonly LogConfig[] {
     const { settings } = this.#model
     if (period === 'all') return settings.logConfigs(this.id, topicId, 0, Infinity)
-    const from = period === 'recent' ? (this.#earlierImages[0]?.endOffset ?? this.imageEnd) : this.imageEnd
+    const from = period === 'recent' ? this.recentImageEnd : this.imageEnd
     return settings.logConfigs(this.id, topicId, from, Math.max(this.deliveredEnd, this.imageEnd))
   }
 

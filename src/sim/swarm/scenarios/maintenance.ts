@@ -24,6 +24,20 @@ export const partitionMove: Scenario = {
   },
 }
 
+/** A topic is throttled, and a broker then has to catch up. */
+export const throttledReplica: Scenario = {
+  weight: withReplicas(4),
+  roundMs: 8000,
+  draw: (choose, scope) => [
+    { trigger: afterMs(0), strike: drawStrike(choose, scope, ['throttle']) },
+    {
+      node: choose.pick('node', scope.brokers),
+      trigger: afterMs(choose.between('soon', 100, 2000)),
+      strike: { kind: 'clean-restart', downMs: choose.pick('down', [500, 3000]) },
+    },
+  ],
+}
+
 /** Each node stops as soon as the one before is ready, whether or not that one has caught up. */
 export const rollingRestart: Scenario = {
   weight: ({ nodes }) => (nodes.length > 1 ? 2 : 0),

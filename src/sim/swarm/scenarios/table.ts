@@ -10,7 +10,7 @@ import {
   restartsOnFullDisk,
 } from './disks.ts'
 import { absentMember, failedCoordinatorLoad, slowCoordinatorFailover } from './groups.ts'
-import { diskReplacement, leadershipRoundTrip, partitionMove, rollingRestart } from './maintenance.ts'
+import { diskReplacement, leadershipRoundTrip, partitionMove, rollingRestart, throttledReplica } from './maintenance.ts'
 import {
   flappingFollower,
   messageOutlivesRestart,
@@ -55,6 +55,7 @@ export const scenarios: readonly Scenario[] = [
   partlyCutOff,
   stalledClients,
   partitionMove,
+  throttledReplica,
   rollingRestart,
   diskReplacement,
   leadershipRoundTrip,

@@ -22,6 +22,7 @@ export function drawQuorumSettings(choose: Chooser, { nodes }: Draft): Settings 
       'internal.metadata.batch.records': [1, 1, 3],
       'internal.controller.slice.partitions': [1, 3],
       'internal.metadata.slice.records': [1, 5],
+      'internal.snapshot.piece.bytes': [300, 1000],
       'metadata.max.retention.ms': [2000],
       'controller.quorum.retry.backoff.ms': [5, 100],
       'unclean.leader.election.interval.ms': [700, 3000],

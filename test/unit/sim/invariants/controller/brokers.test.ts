@@ -8,6 +8,7 @@ import { operatorResponses } from '../../../../../src/sim/invariants/controller/
 import { producerIdBlocks } from '../../../../../src/sim/invariants/controller/producer-id-blocks.ts'
 import { timelyDecisions } from '../../../../../src/sim/invariants/controller/timely-decisions.ts'
 import type { AnyInvariant } from '../../../../../src/sim/invariants/invariant.ts'
+import { membership } from '../../../../../src/sim/invariants/metadata/membership.ts'
 import {
   brokerChange,
   ClusterScript,
@@ -205,3 +206,40 @@ describeCases(
     ],
   ],
 )
+
+function stop(cluster: ClusterScript, node: number): void {
+  cluster.trace(node, { type: 'BrokerRegistered', brokerId: node, brokerEpoch: node - 1 })
+  cluster.trace(node, { type: 'BrokerStopping' })
+  cluster.trace(node, { type: 'LogsClosing' })
+}
+
+describeCases(membership, create, [
+  [
+    'a broker stops after it is fenced',
+    (it) => {
+      it.commitMetadata(...fence3)
+      stop(it, 3)
+    },
+    null,
+  ],
+  ['it does not stop earlier', (it) => stop(it, 3), 'node 3 stops before its controlled shutdown has finished'],
+  ['a quorum leader resigns before it stops', (it) => stop(it, 1), 'node 1 stops without resigning'],
+  [
+    'a broker reports no offset that it has not applied',
+    (it) => {
+      it.trace(3, { type: 'BrokerRegistered', brokerId: 3, brokerEpoch: 2 })
+      it.heartbeat(3, { currentMetadataOffset: 7 })
+    },
+    'has applied only those below 7',
+  ],
+  [
+    'a broker reports its clean shutdown',
+    (it) => {
+      it.trace(3, { type: 'BrokerRegistered', brokerId: 3, brokerEpoch: 2 })
+      it.trace(3, { type: 'BrokerStarting', clean: true })
+      it.trace(3, { type: 'BrokerRegistering', incarnationId: newProcess.incarnationId })
+      it.ask(apis.brokerRegistration, { ...newProcess, previousBrokerEpoch: -1 })
+    },
+    'but it was in epoch 2',
+  ],
+])

@@ -2,10 +2,11 @@ import { apis } from '../../../../../src/protocol/apis.ts'
 import { METADATA_TOPIC_ID } from '../../../../../src/protocol/uuid.ts'
 import type { AnyInvariant } from '../../../../../src/sim/invariants/invariant.ts'
 import { metadataFetches } from '../../../../../src/sim/invariants/quorum/metadata-fetches.ts'
+import { metadataRetention } from '../../../../../src/sim/invariants/quorum/metadata-retention.ts'
 import { noNeedlessFailover } from '../../../../../src/sim/invariants/quorum/no-needless-failover.ts'
 import { snapshotsAreDue } from '../../../../../src/sim/invariants/quorum/snapshots-are-due.ts'
 import { votes } from '../../../../../src/sim/invariants/quorum/votes.ts'
-import { configRecord } from '../../../../support/sim/observed-cluster.ts'
+import { configRecord, METADATA } from '../../../../support/sim/observed-cluster.ts'
 import { brokerChange, ClusterScript, describeCases } from '../cluster-script.ts'
 
 const create = (invariant: AnyInvariant) =>
@@ -85,3 +86,31 @@ describeCases(noNeedlessFailover, create, [
     'fences broker 3 for its silence',
   ],
 ])
+
+function writeSnapshots(cluster: ClusterScript, bytes: number): void {
+  for (const end of [1, 7])
+    cluster.filesOf(2).set(`${METADATA}/${String(end).padStart(20, '0')}-0000000001.checkpoint`, new Uint8Array(bytes))
+  cluster.trace(2, { type: 'SnapshotWritten', endOffset: 7, epoch: 1 })
+}
+
+function trim(cluster: ClusterScript, bytes: number): void {
+  writeSnapshots(cluster, bytes)
+  cluster.trace(2, { type: 'LogStartMoved', partition: METADATA, startOffset: 7 })
+}
+
+describeCases(
+  metadataRetention,
+  (invariant) => new ClusterScript(invariant, { 'metadata.max.retention.bytes': '1000' }),
+  [
+    ['metadata beyond the limit is deleted', (it) => trim(it, 501), null],
+    ['metadata within the limit is not', (it) => trim(it, 500), 'although no retention limit is exceeded'],
+    [
+      'metadata beyond the limit does not stay',
+      (it) => {
+        writeSnapshots(it, 501)
+        it.pass(2000)
+      },
+      'node 2 keeps 2 metadata snapshots',
+    ],
+  ],
+)

@@ -1,7 +1,10 @@
+import { apis } from '../../../../../src/protocol/apis.ts'
 import { crc32c } from '../../../../../src/protocol/crc32c.ts'
 import type { MetadataRecordInput } from '../../../../../src/protocol/metadata-records/table.ts'
 import { encodeBatch } from '../../../../../src/protocol/record-batch-encode.ts'
 import type { AnyInvariant } from '../../../../../src/sim/invariants/invariant.ts'
+import { deletionsWaitForFollowers } from '../../../../../src/sim/invariants/replication/deletions-wait.ts'
+import { followersUseSessions } from '../../../../../src/sim/invariants/replication/fetch-sessions.ts'
 import { followersKeepUp } from '../../../../../src/sim/invariants/replication/followers-keep-up.ts'
 import { highWatermark } from '../../../../../src/sim/invariants/replication/high-watermark.ts'
 import { highWatermarksAreKept } from '../../../../../src/sim/invariants/replication/high-watermarks-are-kept.ts'
@@ -9,6 +12,7 @@ import { leadersProposeTheRightIsr } from '../../../../../src/sim/invariants/rep
 import { laggingFollowers } from '../../../../../src/sim/invariants/replication/lagging-followers.ts'
 import { noNeedlessTruncation } from '../../../../../src/sim/invariants/replication/needless-truncation.ts'
 import { replicasFollowTheImage } from '../../../../../src/sim/invariants/replication/replicas-follow-the-image.ts'
+import { leadersThrottle } from '../../../../../src/sim/invariants/replication/throttles.ts'
 import { configRecord } from '../../../../support/sim/observed-cluster.ts'
 import { ClusterScript, change, describeCases, topicId } from '../cluster-script.ts'
 
@@ -200,4 +204,54 @@ function restartAfter(cluster: Replicas, ms: number, highWatermark: number): voi
 describeCases(highWatermarksAreKept, create, [
   ['an old high watermark survives a crash', (it) => restartAfter(it, 15_000, 1), null],
   ['always', (it) => restartAfter(it, 15_000, 0), 'must have checkpointed 1'],
+])
+
+/** Node 3 fetches on the wire, and receives so many bytes in session 7. */
+function fetchOnWire(cluster: Replicas, sessionEpoch: number, fetchOffset: number, bytes = 0): void {
+  const topics = [{ topicId, partitions: [{ partition: 0, fetchOffset }] }]
+  const responses = [{ topicId, partitions: [{ partitionIndex: 0, records: new Uint8Array(bytes) }] }]
+  const request = { sessionId: sessionEpoch === 0 ? 0 : 7, sessionEpoch, topics }
+  cluster.pass(1)
+  cluster.answered(1, apis.fetch, request, { errorCode: 0, sessionId: 7, responses }, 3)
+}
+
+function fetchTwice(cluster: Replicas, sessionEpoch: number, fetchOffset: number): void {
+  fetchOnWire(cluster, 0, 0)
+  fetchOnWire(cluster, sessionEpoch, fetchOffset)
+}
+
+describeCases(followersUseSessions, create, [
+  ['the next fetch has the next epoch and what has changed', (it) => fetchTwice(it, 1, 2), null],
+  ['it does not start a new session', (it) => fetchTwice(it, 0, 2), 'after session 7, epoch 0'],
+  ['it does not repeat a partition', (it) => fetchTwice(it, 1, 0), 'repeats a partition'],
+])
+
+function sendThrottled(cluster: Replicas, firstBytes: number): void {
+  cluster.dropThird()
+  cluster.commitMetadata(
+    configRecord('leader.replication.throttled.rate', 10),
+    configRecord('leader.replication.throttled.replicas', '*', 'orders'),
+  )
+  cluster.pass(2000)
+  fetchOnWire(cluster, 0, 0, firstBytes)
+  fetchOnWire(cluster, 1, 1, 100)
+}
+
+describeCases(leadersThrottle, create, [
+  ['a follower that is out of sync gets records within the rate', (it) => sendThrottled(it, 110), null],
+  ['it gets none beyond the rate', (it) => sendThrottled(it, 111), 'after 111 bytes in 11 s'],
+])
+
+function deleteRecords(cluster: Replicas, lowWatermark: number): void {
+  bothFetch(cluster, 1)
+  cluster.pass(1)
+  const request = { topics: [{ name: 'orders', partitions: [{ partitionIndex: 0, offset: lowWatermark }] }] }
+  cluster.answered(1, apis.deleteRecords, request, {
+    topics: [{ name: 'orders', partitions: [{ partitionIndex: 0, errorCode: 0, lowWatermark }] }],
+  })
+}
+
+describeCases(deletionsWaitForFollowers, create, [
+  ['the low watermark is the start of all logs', (it) => deleteRecords(it, 0), null],
+  ['it is not higher', (it) => deleteRecords(it, 1), 'the log of node 2 starts at 0'],
 ])

@@ -1,0 +1,68 @@
+import { apis } from '../../../protocol/apis.ts'
+import type { BrokerRegistrationRequest } from '../../../protocol/messages/62-broker-registration.ts'
+import type { BrokerHeartbeatRequest } from '../../../protocol/messages/63-broker-heartbeat.ts'
+import type { Uuid } from '../../../protocol/uuid.ts'
+import type { Model } from '../../model/model.ts'
+import type { Invariant } from '../invariant.ts'
+
+interface Membership {
+  /** The broker epoch of the node's current process, and that of the last process if it stopped cleanly. */
+  epoch: number
+  cleanEpoch: number
+  incarnationId: Uuid | undefined
+  stoppingUs: number
+}
+
+export const membership: Invariant<Map<number, Membership>> = {
+  name: 'S21 nodes join and leave in order',
+  statement:
+    'A broker reports its last clean shutdown and its metadata offset truthfully, and a node hands over its leaderships before it stops.',
+  source: 'KIP-631; KIP-966; KIP-595',
+  initial: () => new Map(),
+  on: {
+    BrokerStarting: (nodes, { node, clean }) => {
+      const cleanEpoch = clean ? (nodes.get(node)?.epoch ?? -1) : -1
+      nodes.set(node, { epoch: -1, cleanEpoch, incarnationId: undefined, stoppingUs: 0 })
+    },
+    BrokerRegistering: (nodes, { node, incarnationId }) => void Object.assign(nodes.get(node) ?? {}, { incarnationId }),
+    BrokerRegistered: (nodes, { node, brokerEpoch: epoch }) => void Object.assign(nodes.get(node) ?? {}, { epoch }),
+    BrokerStopping: (nodes, { node }, { nowUs }) => void Object.assign(nodes.get(node) ?? {}, { stoppingUs: nowUs }),
+    ControllerRequestStarted: (nodes, { api, request }, model) => {
+      if (api === apis.brokerRegistration.key)
+        return checkRegistration(nodes, request as BrokerRegistrationRequest, model)
+      if (api !== apis.brokerHeartbeat.key) return undefined
+      const { brokerId: id, brokerEpoch, currentMetadataOffset: offset } = request as BrokerHeartbeatRequest
+      if (nodes.get(id)?.epoch !== brokerEpoch) return undefined
+      const { imageEnd } = model.node(id)
+      return (
+        offset < imageEnd ||
+        `broker ${id} reports the metadata offset ${offset}, but has applied only those below ${imageEnd}`
+      )
+    },
+    LogsClosing: (nodes, { node: id }, model) => {
+      const [own, node, registered] = [nodes.get(id), model.node(id), model.metadata.brokers.get(id)]
+      if (model.voters.length > 1 && model.quorum.partOf(id)?.role === 'leader')
+        return `node ${id} stops without resigning from the quorum`
+      if (own === undefined || registered?.brokerEpoch !== own.epoch) return undefined
+      const hasTimedOut = node.mayHaveWaited(own.stoppingUs, node.setting('broker.session.timeout.ms') * 1000)
+      return (
+        registered.isFenced ||
+        hasTimedOut ||
+        `${node.name} stops before its controlled shutdown has finished or timed out`
+      )
+    },
+  },
+}
+
+function checkRegistration(
+  nodes: ReadonlyMap<number, Membership>,
+  request: BrokerRegistrationRequest,
+  { metadata }: Model,
+) {
+  const { brokerId: id, incarnationId, previousBrokerEpoch } = request
+  const own = nodes.get(id)
+  // A process whose registration had ended when it stopped has no epoch to report.
+  if (own?.incarnationId !== incarnationId || metadata.brokers.get(id)?.brokerEpoch !== own.cleanEpoch) return undefined
+  const reported = `broker ${id} reports a clean shutdown in epoch ${previousBrokerEpoch}`
+  return previousBrokerEpoch === own.cleanEpoch || `${reported}, but it was in epoch ${own.cleanEpoch}`
+}

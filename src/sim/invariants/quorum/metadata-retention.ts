@@ -1,0 +1,54 @@
+import { METADATA_DIRECTORY } from '../../../broker/log/directory/log-directory.ts'
+import { snapshotEndsOn } from '../../facts/log-files.ts'
+import { LOCAL } from '../../model/clock.ts'
+import type { Model } from '../../model/model.ts'
+import type { Node } from '../../model/nodes/node.ts'
+import type { Invariant } from '../invariant.ts'
+import { atOffset } from './metadata-batches.ts'
+
+/** The state holds, for each node, when it wrote a snapshot after which retention has not been checked. */
+export const metadataRetention: Invariant<Map<number, number>> = {
+  name: 'S22 metadata is retained within its limits',
+  statement:
+    'A node deletes its oldest metadata snapshot exactly if it has a newer one and a retention limit is exceeded.',
+  source: 'KIP-630',
+  initial: () => new Map(),
+  on: {
+    LogStartMoved: (_, { replica: { isMetadata, node }, startOffset }, model) => {
+      if (!isMetadata) return undefined
+      const message = `${node.name} deletes the metadata below offset ${startOffset}, although no retention limit is exceeded`
+      return isExceeded(model, node, ['.checkpoint', '.log'], node.wallMs) || atOffset(startOffset, message)
+    },
+    SnapshotWritten: (written, { node }, { nowUs }) => void written.set(node, nowUs),
+    SnapshotLoaded: (written, { node }) => void written.delete(node),
+    ProcessEnded: (written, { node }) => void written.delete(node),
+    StateEntered: (written, { node, state }) => {
+      if (state === 'writing-snapshot' || state === 'fetching-snapshot') written.delete(node)
+    },
+    NodeTick: (written, { node: id }, model) => {
+      const [node, sinceUs] = [model.node(id), written.get(id)]
+      if (sinceUs === undefined || !node.hasWaited(sinceUs, node.slackUs)) return undefined
+      written.delete(id)
+      const ends = snapshotEndsOn(node.disk())
+      if (node.quietSinceUs([...LOCAL, 'clock']) > sinceUs || ends.length < 2) return undefined
+      // The log has grown since retention ran, so only the snapshots count.
+      const writtenMs = node.wallMs - Math.ceil((model.nowUs - sinceUs) / 900)
+      return (
+        !isExceeded(model, node, ['.checkpoint'], writtenMs) ||
+        `${node.name} keeps ${ends.length} metadata snapshots, although a retention limit is exceeded`
+      )
+    },
+  },
+}
+
+function isExceeded({ metadataLog }: Model, node: Node, suffixes: readonly string[], wallMs: number): boolean {
+  const disk = node.disk()
+  const names = disk.filesIn(METADATA_DIRECTORY).filter((name) => suffixes.some((suffix) => name.endsWith(suffix)))
+  const bytes = names.reduce((sum, name) => sum + (disk.read(METADATA_DIRECTORY, name)?.length ?? 0), 0)
+  const oldestEnd = Math.min(...snapshotEndsOn(disk))
+  // The clocks of successive leaders may differ, so the last record need not be the newest.
+  const times = metadataLog.batches.flatMap(({ header }) => (header.lastOffset < oldestEnd ? header.maxTimestamp : []))
+  const ageMs = wallMs - times.reduce((newest, time) => Math.max(newest, time), -1)
+  const [bytesMax, ageMaxMs] = [node.setting('metadata.max.retention.bytes'), node.setting('metadata.max.retention.ms')]
+  return (bytesMax >= 0 && bytes > bytesMax) || (ageMaxMs >= 0 && ageMs > ageMaxMs)
+}

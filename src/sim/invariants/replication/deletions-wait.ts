@@ -1,0 +1,29 @@
+import { errorCode } from '../../../protocol/errors.ts'
+import { without } from '../../model/metadata/node-lists.ts'
+import type { Invariant } from '../invariant.ts'
+import { byReplica } from './followers.ts'
+
+export const deletionsWaitForFollowers: Invariant = {
+  name: 'S1 deletions wait for the followers',
+  statement:
+    'DeleteRecords reports a low watermark only after every unfenced follower has confirmed that its log starts there.',
+  source: 'KIP-107',
+  on: {
+    RecordsDeleted: (_, { replica, request, errorCode: code, lowWatermark }, model) => {
+      const leadership = model.leaderships.of(replica)
+      if (code !== errorCode.NONE || leadership === undefined || leadership.adoptedUs >= request.atUs) return undefined
+      // The response may have been decided in any of the images that the leader has had in this partition epoch.
+      const key = replica.log?.key ?? ''
+      const images = model.metadataHistory
+        .since(0)
+        .filter(({ partitions }) => (partitions.get(key)?.partitionEpoch ?? -1) >= leadership.partitionEpoch)
+      const followers = without(images[0]?.partitions.get(key)?.replicas ?? [], [replica.node.id])
+      const startOf = (id: number): number => leadership.fetches.get(id)?.logStartOffset ?? -1
+      const behind = followers.find(
+        (id) => startOf(id) < lowWatermark && images.every(({ brokers }) => brokers.get(id)?.isFenced === false),
+      )
+      const what = `reports the low watermark ${lowWatermark} of ${replica.name}, but the log of node ${behind} starts at ${startOf(behind ?? -1)}`
+      return behind === undefined || byReplica(replica, what, lowWatermark)
+    },
+  },
+}

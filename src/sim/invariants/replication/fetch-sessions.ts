@@ -1,0 +1,51 @@
+import { errorCode } from '../../../protocol/errors.ts'
+import type { FetchRequest } from '../../../protocol/messages/01-fetch.ts'
+import type { SeenRequest } from '../../facts/wire-tap.ts'
+import type { Invariant } from '../invariant.ts'
+
+/** The last fetch of a follower that belongs to a session, and the session id of its response if that has been sent. */
+interface LastFetch {
+  readonly request: SeenRequest
+  sessionId?: number
+}
+
+/** The state is by follower and leader. */
+export const followersUseSessions: Invariant<Map<string, LastFetch>> = {
+  name: 'S24 followers use their fetch sessions',
+  statement:
+    'A follower continues its fetch session with the next epoch, and lists only the partitions that have changed.',
+  source: 'KIP-227',
+  initial: () => new Map(),
+  on: {
+    // A follower starts a new session if it has had no partitions of that leader in between.
+    ReplicaRoleChanged: (fetches, { node }) => {
+      for (const key of fetches.keys()) if (key.startsWith(`${node}/`)) fetches.delete(key)
+    },
+    FetchRequest: (fetches, { node, request, body, isFromClient }) => {
+      if (isFromClient || body.sessionEpoch < 0) return undefined
+      const last = fetches.get(`${request.client}/${node}`)
+      fetches.set(`${request.client}/${node}`, { request })
+      // A connection is closed when its request times out, so the follower has received the last response on this one.
+      if (!last?.sessionId || last.request.connection !== request.connection) return undefined
+      const before = last.request.body as FetchRequest
+      const fetch = `node ${request.client} fetches from node ${node} in session ${body.sessionId}, epoch ${body.sessionEpoch},`
+      if (body.sessionId !== last.sessionId || body.sessionEpoch !== before.sessionEpoch + 1) {
+        return `${fetch} after session ${last.sessionId}, epoch ${before.sessionEpoch}`
+      }
+      const known = new Set(entriesOf(before))
+      return (
+        !entriesOf(body).some((entry) => known.has(entry)) || `${fetch} and repeats a partition that has not changed`
+      )
+    },
+    FetchResponse: (fetches, { node, request, body }) => {
+      const last = fetches.get(`${request.client}/${node}`)
+      if (last?.request === request && body.errorCode === errorCode.NONE) last.sessionId = body.sessionId
+    },
+  },
+}
+
+function entriesOf({ topics }: FetchRequest): readonly string[] {
+  return topics.flatMap(({ topicId, partitions }) =>
+    partitions.map((partition) => topicId + Object.values(partition).join()),
+  )
+}
