@@ -228,7 +228,6 @@ export class Broker {
     const { world, observer, partitions, groups, lifecycle, channel, quorumPeers, peers, replicaPeers, quorum } =
       this.#parts
     await this.leave()
-    this.#snapshots?.stop()
     groups.stop()
     partitions.stop()
     await this.#until((done) => this.#clients.close(done))
@@ -237,6 +236,7 @@ export class Broker {
     )
     await this.#until((done) => quorum.stop(done))
     await this.#until((done) => this.#controllerListener.close(done))
+    await this.#until((done) => (this.#snapshots === undefined ? done() : this.#snapshots.stop(done)))
     channel.close()
     quorumPeers.close()
     for (const connections of [peers, ...replicaPeers]) connections.close()

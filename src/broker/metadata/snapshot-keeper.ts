@@ -45,6 +45,8 @@ export class SnapshotKeeper {
   /** Set between a failed snapshot and the next attempt. */
   #retry: Timer | undefined
   #timer: Timer | undefined
+  /** Set by `stop`. */
+  #whenStopped: (() => void) | undefined
 
   constructor(options: SnapshotKeeperOptions) {
     this.#options = options
@@ -85,10 +87,12 @@ export class SnapshotKeeper {
     this.#retainLater()
   }
 
-  /** Stops retention and retries. */
-  stop(): void {
+  /** Stops retention and takes no more snapshots. Calls `done` when the one in progress has closed its file. */
+  stop(done: () => void): void {
+    this.#whenStopped = done
     this.#timer?.cancel()
     this.#retry?.cancel()
+    if (!this.#isWriting) done()
   }
 
   #retainLater(): void {
@@ -116,7 +120,7 @@ export class SnapshotKeeper {
   /** Called after each batch that the image has applied, and after a failure. */
   #takeIfDue(): void {
     const { settings, world, image } = this.#options
-    if (this.#retry !== undefined) return
+    if (this.#retry !== undefined || this.#whenStopped !== undefined) return
     const sinceMs = Math.floor((world.clock.monotonicUs() - this.#lastUs) / 1000)
     const isDue =
       this.#bytesSince >= settings.value('metadata.log.max.record.bytes.between.snapshots') ||
@@ -136,6 +140,10 @@ export class SnapshotKeeper {
     const options = { world, observer, rules, directory: METADATA_DIRECTORY, lastContainedTimestamp: this.#timestamp }
     const id = takeSnapshot(options, image, (error) => {
       this.#isWriting = false
+      if (this.#whenStopped !== undefined) {
+        if (error !== undefined) directory.haltUnlessFull(error)
+        return this.#whenStopped()
+      }
       if (error !== undefined) {
         // Restore the counters, so that the snapshot is still due.
         this.#bytesSince += bytes

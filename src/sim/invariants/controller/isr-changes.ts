@@ -1,6 +1,6 @@
-import { sameMembers, without } from '../../model/metadata/node-lists.ts'
+import { without } from '../../model/metadata/node-lists.ts'
 import type { Invariant } from '../invariant.ts'
-import { eachChange, isReady, isUnclean, proposalsFor } from './partition-changes.ts'
+import { eachChange, isProposed, isReady, isUnclean } from './partition-changes.ts'
 
 export const isrChanges: Invariant = {
   name: 'S21 ISRs change for a reason',
@@ -11,18 +11,11 @@ export const isrChanges: Invariant = {
     ControllerDecided: eachChange((change, decision) => {
       const { from, to } = change
       const { term, before } = decision
-      const proposals = proposalsFor(decision, from)
       const [left, joined] = [without(from.isr, to.isr), without(to.isr, from.isr)]
       if (isUnclean(decision, change) || (joined.length === 1 && from.elr.includes(to.leader))) return undefined
       const inactive = joined.find((id) => !before.isActive(id))
       if (inactive !== undefined) return `broker ${inactive} is fenced or shutting down`
-      const isProposed = proposals.some(({ isr }) =>
-        sameMembers(
-          to.isr,
-          isr.filter((id) => to.replicas.includes(id)),
-        ),
-      )
-      if (isProposed) return undefined
+      if (isProposed(decision, change)) return undefined
       if (joined.length > 0) return 'its leader has not requested that ISR'
       if (from.isRecovering && !to.isRecovering) return 'its leader has not reported that it has recovered'
       const kept = left.find((id) => to.replicas.includes(id) && isReady(term, before, from, id))

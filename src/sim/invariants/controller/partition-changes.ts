@@ -7,7 +7,7 @@ import type { Term } from '../../model/controller/term.ts'
 import type { FactOf } from '../../model/facts.ts'
 import type { CommittedPartition } from '../../model/metadata/cluster-state.ts'
 import type { PastState } from '../../model/metadata/metadata-history.ts'
-import { listed } from '../../model/metadata/node-lists.ts'
+import { listed, sameMembers, without } from '../../model/metadata/node-lists.ts'
 
 export type Decision = FactOf<'ControllerDecided'>
 
@@ -85,8 +85,13 @@ export function requestedMoves(
   return entries.filter(({ partitionIndex }) => partitionIndex === index).map(({ replicas }) => replicas)
 }
 
+/** Whether the new ISR is one that the leader has proposed, less the replicas that a reassignment removes. */
+export function isProposed(decision: Decision, { from, to }: Pick<PartitionChange, 'from' | 'to'>): boolean {
+  return proposalsFor(decision, from).some(({ isr }) => sameMembers(to.isr, without(isr, without(isr, to.replicas))))
+}
+
 /** Whether the change starts from a replica that may lack committed records. */
 export function isUnclean(decision: Decision, { from, to }: PartitionChange): boolean {
-  const complete = [...from.isr, ...from.elr, ...proposalsFor(decision, from).flatMap(({ isr }) => isr)]
+  const complete = [...from.isr, ...from.elr, ...(isProposed(decision, { from, to }) ? to.isr : [])]
   return to.isr.length === 1 && !complete.includes(to.isr[0]!)
 }
