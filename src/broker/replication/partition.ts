@@ -18,6 +18,7 @@ import { DiskError } from '../../world/disk.ts'
 import type { AppendResult } from '../log/log-appender.ts'
 import type { PartitionLog } from '../log/partition-log.ts'
 import type { FollowerFetch, FollowerProgress } from './follower-progress.ts'
+import type { FollowerRole } from './follower-role.ts'
 import { maximal } from './isr.ts'
 import { IsrProposals } from './isr-proposals.ts'
 import { type Assignment, LeaderRole } from './leader-role.ts'
@@ -49,15 +50,6 @@ export interface PartitionOptions extends PartitionHost {
   /** The checkpointed high watermark, or 0 if there is none. */
   readonly highWatermark: number
   readonly assignment: Assignment
-}
-
-interface FollowerRole {
-  readonly kind: 'follower'
-  /** −1 if there is no leader. */
-  readonly leaderId: number
-  readonly epoch: number
-  /** Whether this leader has found the log to match its own. */
-  readonly isMatched?: boolean
 }
 
 /** The kind of reader, which determines how far it may read: a replica, or a consumer with its isolation level. */
@@ -190,7 +182,10 @@ export class Partition {
   /** Called when the log's flushed offset has advanced. */
   flushed(): void {
     this.#logMoved()
-    if (this.#role.kind === 'follower') this.#around.followingChanged(this)
+    if (this.#role.kind !== 'follower') return
+    const { reported } = this.#role
+    if (reported && !this.#isCutting) this.learnFromLeader(reported.highWatermark, reported.logStartOffset)
+    this.#around.followingChanged(this)
   }
 
   /**
@@ -328,7 +323,7 @@ export class Partition {
 
   /** As a follower: whether it has records that are not known to be committed, and that its leader has not compared yet. */
   get hasUnmatchedTail(): boolean {
-    return this.#role.kind === 'follower' && !this.#role.isMatched && this.#highWatermark < this.log.endOffset
+    return this.#role.kind === 'follower' && !this.#role.reported && this.#highWatermark < this.log.endOffset
   }
 
   /** As a follower: appends one of the leader's batches unchanged at the log end. */
@@ -343,7 +338,7 @@ export class Partition {
   /** As a follower: adopts the leader's high watermark and log start offset. */
   learnFromLeader(highWatermark: number, logStartOffset: number): void {
     assert(this.#role.kind === 'follower' && !this.#isCutting, 'only a follower learns from its leader')
-    if (!this.#role.isMatched) this.#role = { ...this.#role, isMatched: true }
+    this.#role = { ...this.#role, reported: { highWatermark, logStartOffset } }
     this.#raise(Math.min(highWatermark, this.#around.rules.vouchedEnd(this.log)))
     if (logStartOffset > this.log.startOffset && logStartOffset <= this.#highWatermark) {
       this.log.moveStart(logStartOffset, 'keep')

@@ -1,6 +1,7 @@
 import { beforeEach, describe, expect, it } from 'vitest'
 import { Broker } from '../../../../src/broker/broker.ts'
 import { METADATA_DIRECTORY } from '../../../../src/broker/log/directory/log-directory.ts'
+import type { BrokerEvent } from '../../../../src/broker/observe/events.ts'
 import { Client } from '../../../../src/client/client.ts'
 import { SimulatedMachine } from '../../../support/worlds/simulated-machine.ts'
 
@@ -28,6 +29,21 @@ async function killAndStart(): Promise<{ readonly replayed: number; readonly sna
   const snapshots = machine.names(METADATA_DIRECTORY).filter((name) => name.endsWith('.checkpoint')).length
   return { replayed, snapshots }
 }
+
+it('a broker that is writing a snapshot finishes it before it stops', async () => {
+  machine.crash('kill')
+  const settings = { 'metadata.log.max.record.bytes.between.snapshots': '1' }
+  broker = await machine.run(Broker.start(machine.startProcess(), { listen, settings }))
+  await machine.run(broker.stop())
+  const events = machine.events as readonly BrokerEvent[]
+  const untilClosing = events.slice(
+    0,
+    events.findIndex(({ type }) => type === 'LogsClosing'),
+  )
+  const begun = untilClosing.filter((event) => event.type === 'StateEntered' && event.state === 'writing-snapshot')
+  expect(begun.length).toBeGreaterThan(0)
+  expect(untilClosing.filter(({ type }) => type === 'SnapshotWritten')).toHaveLength(begun.length)
+})
 
 describe('a broker that is killed again and again', () => {
   it('takes a snapshot after a start that applied very many metadata records, and the next one begins there', async () => {

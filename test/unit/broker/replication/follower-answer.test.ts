@@ -56,6 +56,15 @@ describe('a follower', () => {
     expect(partition).toMatchObject({ highWatermark: 7, log: { endOffset: 7 } })
   })
 
+  it('that must flush first takes the high watermark after its flush, because a session does not repeat it', async () => {
+    partition.log.configure({ ...partition.log.config, flushMessages: 1 })
+    partition.log.onFlushed(() => partition.flushed())
+    take({ records: joined([{ baseOffset: 0 }]), highWatermark: 1 })
+    expect(partition.highWatermark).toBe(0)
+    await machine.runEvents(50)
+    expect(partition.highWatermark).toBe(1)
+  })
+
   it('takes nothing of a damaged batch, nor what follows it, and says which it was', () => {
     const records = joined([{ baseOffset: 0 }, { baseOffset: 1 }, { baseOffset: 2 }])
     records[records.length / 3 + 65]! ^= 1
