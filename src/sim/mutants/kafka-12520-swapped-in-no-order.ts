@@ -8,7 +8,12 @@ export const swappedInNoOrder: Mutant = {
     'The cleaner swaps segments with renames and does not sync between them. If the file system reorders the renames, a crash leaves neither the old segments nor the new one.',
   source: 'KAFKA-12520; KAFKA-6264',
   fault: 'a power loss while segments are replaced',
-  invariants: ['S19 compaction', 'S20 storage refinement', 'S1 acknowledged records survive'],
+  invariants: [
+    'S19 compaction',
+    'S20 checkpoints are true',
+    'S20 storage refinement',
+    'S1 acknowledged records survive',
+  ],
   replace: (rules) => ({
     ...rules,
     log: {

@@ -9,7 +9,7 @@ import type { Trigger } from '../../faults/fault.ts'
 import type { StrikeKind } from '../../faults/kinds/table.ts'
 import { afterMs, aroundRequest } from '../faults/chain.ts'
 import type { Scenario } from '../faults/scenario.ts'
-import { crashes, drawStrike, type FaultScope, restarts, separations } from '../faults/scope.ts'
+import { crashes, drawQuickRestart, drawStrike, type FaultScope, restarts, separations } from '../faults/scope.ts'
 
 const withVoters = (weight: number) => (scope: FaultScope) => (scope.controllers.length > 1 ? weight : 0)
 
@@ -83,22 +83,33 @@ export const unansweredRequest: Scenario = {
   ],
 }
 
-/** Some nodes cannot apply a metadata record. Soon after, the leader fails, so that one of them may take over. */
+/**
+ * Some nodes cannot apply a metadata record. A restart makes the controller write records, and then the leader fails, so
+ * that one of those nodes may take over.
+ */
 export const failoverAfterFailedApply: Scenario = {
-  weight: ({ nodes }) => (nodes.length > 1 ? 4 : 0),
-  roundMs: 4000,
-  draw: (choose, scope) => {
-    const strike = drawStrike(choose, scope, ['failed-apply'])
-    const victims = choose.shuffled('nodes', scope.nodes).slice(0, choose.upTo('count', scope.nodes.length))
-    return [
-      ...victims.map((node) => ({ trigger: afterMs(0), node, strike })),
-      {
-        trigger: { on: 'event', type: 'MetadataCommitted', nth: choose.upTo('nth', 16) },
-        node: 'leader',
-        strike: drawStrike(choose.within('failover'), scope, [...failures, 'clean-restart', 'clean-restart']),
-      },
-    ]
-  },
+  weight: ({ nodes }) => (nodes.length > 1 ? 8 : 0),
+  roundMs: 3000,
+  draw: (choose, scope) => [
+    ...choose
+      .shuffled('nodes', scope.nodes)
+      .slice(choose.between('spared', 0, 1))
+      .map((node) => ({
+        trigger: afterMs(0),
+        node,
+        strike: drawStrike(choose.within(node), scope, ['failed-apply']),
+      })),
+    {
+      trigger: afterMs(0),
+      node: choose.pick('restarted', scope.nodes),
+      strike: drawQuickRestart(choose, scope, ['clean-restart']),
+    },
+    {
+      trigger: afterMs(choose.between('failover', 200, 2500)),
+      node: 'leader',
+      strike: drawStrike(choose.within('failover'), scope, [...failures, 'clean-restart', 'clean-restart']),
+    },
+  ],
 }
 
 /** The responses of one leader after the other are held until its successor leads, and arrive in a later epoch. */

@@ -20,7 +20,7 @@ export function withReplicas(weight: number): Scenario['weight'] {
 
 /** One partition leader after the other fails while it accepts records that its followers do not have yet. */
 export const failingPartitionLeaders: Scenario = {
-  weight: withReplicas(7),
+  weight: withReplicas(10),
   roundMs: 7000,
   draw: (choose, scope) =>
     choose.several('links', 2, 6, (each) => ({ trigger: whileProducing(each), strike: drawFailure(each, scope) })),
@@ -61,7 +61,7 @@ export const failingReplicas: Scenario = {
  * while it accepts records, so that each has records that its successor lacks.
  */
 export const handoversDuringSplit: Scenario = {
-  weight: withReplicas(6),
+  weight: withReplicas(14),
   roundMs: 5000,
   draw: (choose, scope) => {
     const forMs = choose.pick('for', [1500, 4000, 10_000])

@@ -26,8 +26,14 @@ export const failedApply: FaultKind<FailedApply> = {
   describe: (_strike, victim) => `${victim.name} cannot apply a metadata record`,
 }
 
-/** Later decisions depend most on topics and partitions. Without a type, the next record is usually about a broker. */
+/** Without a type, the next record is usually about a broker. */
 const recordTypes: readonly (MetadataRecord['type'] | undefined)[] = [
-  ...(['TopicRecord', 'TopicRecord', 'RemoveTopicRecord', 'RemoveTopicRecord', 'PartitionRecord'] as const),
-  ...(['PartitionChangeRecord', 'ConfigRecord', 'RegisterBrokerRecord', 'ProducerIdsRecord', undefined] as const),
+  ...([
+    'TopicRecord',
+    'RemoveTopicRecord',
+    'PartitionRecord',
+    'PartitionChangeRecord',
+    'PartitionChangeRecord',
+  ] as const),
+  ...(['ConfigRecord', 'RegisterBrokerRecord', 'ProducerIdsRecord', undefined, undefined] as const),
 ]
