@@ -9,16 +9,16 @@ export const CONTROLLERS_MAX = 5
 export const BROKERS_MAX = 5
 
 /** The weights of 0 to 5 controllers. An even number can split into halves without a majority. */
-const controllerWeights = [0, 6, 1, 13, 1, 3]
+const controllerWeights = [0, 8, 1, 18, 1, 2]
 /** The weights of 0 to 5 brokers. Three are the fewest that show most of replication, and each further one costs events. */
-const brokerWeights = [1, 3, 4, 18, 4, 2]
+const brokerWeights = [1, 3, 5, 27, 3, 1]
 
 /** Controllers come first. Brokers are either separate nodes, or the controllers themselves as far as there are enough. */
 export function drawNodes(choose: Chooser, topology: Topology): readonly PlannedNode[] {
   const controllers = topology.controllers ?? drawCount(choose, 'controllers', controllerWeights)
   const weights = topology.workloads === undefined ? brokerWeights : brokerWeights.with(0, 0)
   const brokers = topology.brokers ?? drawCount(choose, 'brokers', weights)
-  const isCombined = choose.oneIn('combined', 2) || controllers + brokers > NODE_ID_MAX
+  const isCombined = !choose.oneIn('separate', 3) || controllers + brokers > NODE_ID_MAX
   const combined = isCombined ? Math.min(controllers, brokers) : 0
   const racks = choose.pick('racks', [0, 0, 2, 3])
   const clocksDiffer = choose.oneIn('clocks-differ', 2)
