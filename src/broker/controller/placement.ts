@@ -109,7 +109,9 @@ class Racks {
     const placed = [leaderRack.brokerId]
     // The leader's rack is skipped in the first pass over the racks.
     let isFirstWalk = true
+    let stepsLeft = (replicas + 1) * this.#racks.length
     for (let at = this.#start; placed.length < replicas; at = (at + 1) % this.#racks.length) {
+      assert(stepsLeft-- > 0, 'each pass over the racks finds a broker')
       if (isFirstWalk && at === leaderRack.at) {
         isFirstWalk = false
         continue

@@ -14,6 +14,7 @@ export function soleVoter(world: World, observer: Observer, directory: LogDirect
   return new QuorumNode({
     ...{ world, observer, rules: quorumRules, directory, voters: [directory.meta.nodeId] },
     timeouts: quorumTimeouts(new BrokerSettings()),
+    sliceRecords: new BrokerSettings().value('internal.metadata.slice.records'),
     snapshotRules,
     send: () => undefined,
     askForPiece: () => undefined,

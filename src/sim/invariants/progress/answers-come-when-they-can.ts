@@ -36,7 +36,7 @@ export const answersComeWhenTheyCan: Invariant<State> = {
   initial: () => ({ pending: new Map(), changedUs: new Map(), imageUs: 0 }),
   on: {
     ...{ BatchAppended: changed, LogFlushed: changed, HighWatermarkMoved: changed, ReplicaRoleChanged: changed },
-    ...{ LogStartMoved: changed, LogTruncated: changed, LogLoaded: changed },
+    ...{ LogStartMoved: changed, LogTruncated: changed, LogLoaded: changed, IsrAdopted: changed },
     ...{ QuorumRoleChanged: quorumChanged, VotePersisted: quorumChanged, MetadataCommitted: quorumChanged },
     ...{ SnapshotWritten: quorumChanged, SnapshotLoaded: quorumChanged },
     ImageApplied: (state, _, { nowUs }) => void Object.assign(state, { imageUs: nowUs }),
@@ -73,7 +73,11 @@ function checkResponse({ pending, changedUs, imageUs }: State, response: Respons
   const momentUs = node.momentUs + (partition === METADATA_DIRECTORY ? QUORUM_SYNCS * node.options.syncUs : 0)
   const lateUs = doneUs - Math.max(beganUs, imageUs, ...partitions.map((name) => changedUs.get(name) ?? 0))
   const heldMs = Math.round((doneUs - beganUs) / 1000)
-  const what = lateUs > momentUs ? completedByCondition(response) : undefined
+  // Nothing wakes a follower's fetch when the throttled rate has fallen.
+  const isThrottled = (name: string) =>
+    node.replicas.get(name)?.recentConfigs.some((each) => each.leaderThrottled !== '')
+  const mayWait = !response.isFromClient && partition !== METADATA_DIRECTORY && partitions.some(isThrottled)
+  const what = lateUs > momentUs && !mayWait ? completedByCondition(response) : undefined
   if (what !== undefined) {
     const message = `${what} completed after ${heldMs} ms, but could have completed ${Math.round(lateUs / 1000)} ms earlier, at the last change to ${partitions.join(', ')}`
     return { message, ...where }

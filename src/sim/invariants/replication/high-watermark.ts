@@ -12,9 +12,16 @@ export const highWatermark: Invariant = {
     "A leader's high watermark is the offset that its ISR, and the followers about to join it, have confirmed in the current leader epoch. It is neither higher nor lower.",
   source: 'KIP-101; KIP-497; KIP-966',
   on: {
-    FollowerFetched: (_, { replica, follower, previousOffset }, { leaderships }) => {
+    FollowerFetched: (_, { replica, follower, brokerEpoch, previousOffset }, { leaderships, metadataHistory }) => {
       const leadership = leaderships.of(replica)
       if (leadership === undefined) return undefined
+      const registered = metadataHistory.at(replica.node.imageEnd).brokers.get(follower)
+      if (registered?.isFenced === false && brokerEpoch >= 0 && brokerEpoch < registered.brokerEpoch) {
+        return byReplica(
+          replica,
+          `counts a fetch of node ${follower} from broker epoch ${brokerEpoch}, which has ended`,
+        )
+      }
       const confirmed = leadership.fetches.get(follower)?.offset ?? -1
       if (previousOffset === confirmed) return true
       const known = confirmed < 0 ? 'it had not fetched' : `it had fetched at ${confirmed}`

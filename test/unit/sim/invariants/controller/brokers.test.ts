@@ -43,9 +43,13 @@ function shutDown(cluster: ClusterScript, offset: number, shouldShutDown: boolea
 
 describeCases(brokerChanges, create, [
   ['a broker is fenced when its session has expired', (it) => fenceAfter(it, SESSION_MS), null],
-  ['not earlier', (it) => fenceAfter(it, SESSION_MS - 100), 'although its session of 9000 ms has not expired'],
   [
-    'and leaves its ISRs',
+    'a broker is not fenced earlier',
+    (it) => fenceAfter(it, SESSION_MS - 100),
+    'although its session of 9000 ms has not expired',
+  ],
+  [
+    'a fenced broker leaves its ISRs',
     (it) => fenceAfter(it, SESSION_MS, fence3.slice(0, 1)),
     'out of service, but leaves orders-0',
   ],
@@ -70,8 +74,8 @@ describeCases(brokerChanges, create, [
 
 describeCases(heartbeatResponses, create, [
   ['a broker may stop when the others know its successors', (it) => shutDown(it, 8, true), null],
-  ['not earlier', (it) => shutDown(it, 7, true), 'broker 2 has not applied offset 8'],
-  ['and not later', (it) => shutDown(it, 8, false), 'it must not stop yet'],
+  ['a broker does not stop before the others know', (it) => shutDown(it, 7, true), 'broker 2 has not applied offset 8'],
+  ['a broker does not wait after the others know', (it) => shutDown(it, 8, false), 'it must not stop yet'],
   [
     'a broker that has caught up is unfenced',
     (it) => {
@@ -100,12 +104,12 @@ describeCases(isrResponses, create, [
     null,
   ],
   [
-    'in that order',
+    'an ISR is not reported before its commit',
     (it) => it.propose([1, 2])({ leaderEpoch: 0, partitionEpoch: 1, isr: [1, 2] }),
     'which is not committed',
   ],
   [
-    'it is not refused',
+    'a valid ISR is not refused',
     (it) => it.propose([1, 2])({ errorCode: errorCode.INVALID_UPDATE_VERSION }),
     'INVALID_UPDATE_VERSION instead of NONE',
   ],
@@ -130,7 +134,11 @@ describeCases(operatorResponses, create, [
     (it) => cancel(it, errorCode.NO_REASSIGNMENT_IN_PROGRESS),
     null,
   ],
-  ['so a cancellation does not succeed', (it) => cancel(it, errorCode.NONE), 'instead of NO_REASSIGNMENT_IN_PROGRESS'],
+  [
+    'a cancellation without a reassignment does not succeed',
+    (it) => cancel(it, errorCode.NONE),
+    'instead of NO_REASSIGNMENT_IN_PROGRESS',
+  ],
   [
     'an election of all preferred leaders omits none',
     (it) => {
@@ -156,7 +164,7 @@ describeCases(controllerRefusals, create, [
     null,
   ],
   [
-    'the current one is not',
+    'the current broker epoch is not stale',
     (it) => it.heartbeat(3)({ errorCode: errorCode.STALE_BROKER_EPOCH }),
     'the request of broker 3 is valid',
   ],
@@ -188,7 +196,11 @@ describeCases(producerIdBlocks, create, [
 
 describeCases(timelyDecisions, create, [
   ['a session may run out', (it) => it.pass(SESSION_MS), null],
-  ['but then the broker is fenced', (it) => it.pass(SESSION_MS + 2000), 'has not fenced the silent broker 1'],
+  [
+    'a broker is fenced soon after its session',
+    (it) => it.pass(SESSION_MS + 2000),
+    'has not fenced the silent broker 1',
+  ],
 ])
 
 describeCases(

@@ -41,9 +41,17 @@ const unclean = { leader: 3, isr: [3], leaderRecoveryState: 1 }
 
 describeCases(leaderElections, create, [
   ['the next replica in sync succeeds a fenced leader', (it) => fence(it, [1], { leader: 2, isr: [2, 3] }), null],
-  ['a later one does not', (it) => fence(it, [1], { leader: 3, isr: [2, 3] }), 'broker 2 is preferred and can lead'],
-  ['nor does nobody', (it) => fence(it, [1], { leader: -1, isr: [2, 3] }), 'broker 2 can lead'],
-  ['nor does a fenced one', (it) => fence(it, [1, 2], { leader: 2, isr: [2, 3] }), 'broker 2 is fenced'],
+  [
+    'a later replica does not succeed a fenced leader',
+    (it) => fence(it, [1], { leader: 3, isr: [2, 3] }),
+    'broker 2 is preferred and can lead',
+  ],
+  [
+    'a partition with a live replica in sync keeps a leader',
+    (it) => fence(it, [1], { leader: -1, isr: [2, 3] }),
+    'broker 2 can lead',
+  ],
+  ['a fenced broker is not elected', (it) => fence(it, [1, 2], { leader: 2, isr: [2, 3] }), 'broker 2 is fenced'],
   ['a live leader stays', (it) => it.commitMetadata(change({ leader: 2 })), 'broker 1 can still lead'],
   [
     'a leader keeps its epoch',
@@ -51,7 +59,7 @@ describeCases(leaderElections, create, [
     'starts a leader epoch without a reason',
   ],
   [
-    'unless a replica is removed',
+    'removing a replica starts a leader epoch',
     (it) => it.commitMetadata(change({ replicas: [1, 2], isr: [1, 2] })),
     'keeps the leader epoch 0',
   ],
@@ -64,7 +72,7 @@ describeCases(leaderElections, create, [
     'unclean elections are disabled',
   ],
   [
-    'unless the topic allows it',
+    'a replica that is out of sync leads if the topic allows it',
     (it) => {
       it.commitMetadata(configRecord('unclean.leader.election.enable', 'true', 'orders'))
       shrink(it, [1, 2])
@@ -94,12 +102,12 @@ describeCases(elrChanges, create, [
     null,
   ],
   [
-    'all of them',
+    'no complete replica is left out of the ELR',
     (it) => fence(it, [2, 3], { isr: [1], eligibleLeaderReplicas: [2] }),
     'broker 3 has all committed records',
   ],
   [
-    'but none that left earlier',
+    'a replica that left earlier is not eligible',
     (it) => {
       shrink(it, [1, 2])
       fence(it, [2], { isr: [1], eligibleLeaderReplicas: [2, 3] })
@@ -107,7 +115,7 @@ describeCases(elrChanges, create, [
     'broker 3 may lack committed records',
   ],
   [
-    'and none while the leader may have an old minimum',
+    'no replica becomes eligible while the leader may have an old minimum',
     (it) => shrink(it, [1], { eligibleLeaderReplicas: [2, 3] }),
     'has not applied the latest',
   ],
@@ -136,7 +144,7 @@ describeCases(reassignments, create, [
     null,
   ],
   [
-    'and not later',
+    'a reassignment does not wait when all are in sync',
     (it) => {
       reassign(it, [2, 1])
       it.commitMetadata(change({ replicas: [2, 1, 3], removingReplicas: [3] }))
@@ -144,7 +152,7 @@ describeCases(reassignments, create, [
     'does not complete its reassignment',
   ],
   [
-    'others do not',
+    'replicas that are out of sync do not take over',
     (it) => {
       shrink(it, [1, 3])
       reassign(it, [2, 1])
@@ -158,7 +166,7 @@ describeCases(reassignments, create, [
     'no request asks for these replicas',
   ],
   [
-    'and their directories',
+    'replicas keep their directories',
     (it) => it.commitMetadata(change({ directories: [1, 3, 2].map(directoryOf) })),
     'the replica of broker 2',
   ],
@@ -166,7 +174,11 @@ describeCases(reassignments, create, [
 
 describeCases(placement, create, [
   ['leaders go round the brokers', (it) => it.commitMetadata(newPartition(1, [2, 3]), newPartition(2, [3, 1])), null],
-  ['without a repetition', (it) => it.commitMetadata(newPartition(1, [2, 3]), newPartition(2, [2, 1])), 'leads fewer'],
+  [
+    'no broker leads twice in one round',
+    (it) => it.commitMetadata(newPartition(1, [2, 3]), newPartition(2, [2, 1])),
+    'leads fewer',
+  ],
   [
     'all active replicas start in sync',
     (it) => it.commitMetadata(newPartition(1, [2, 3], { isr: [2] })),

@@ -27,8 +27,12 @@ function vote(cluster: ClusterScript, endOffset: number, isGranted: boolean): vo
 
 describeCases(votes, create, [
   ['an equal log gets the vote', (it) => vote(it, 7, true), null],
-  ['always', (it) => vote(it, 7, false), 'denies node 3 its vote in epoch 2 without a reason'],
-  ['a shorter one does not', (it) => vote(it, 6, true), 'grants node 3 its vote'],
+  [
+    'an equal log is not denied the vote',
+    (it) => vote(it, 7, false),
+    'denies node 3 its vote in epoch 2 without a reason',
+  ],
+  ['a shorter log does not get the vote', (it) => vote(it, 6, true), 'grants node 3 its vote'],
 ])
 
 function fetch(cluster: ClusterScript, fetchOffset: number, divergesAt: number): void {
@@ -41,8 +45,8 @@ function fetch(cluster: ClusterScript, fetchOffset: number, divergesAt: number):
 
 describeCases(metadataFetches, create, [
   ['a longer log diverges', (it) => fetch(it, 8, 7), null],
-  ['always', (it) => fetch(it, 8, -1), 'accepts a fetch of node 2 at offset 8'],
-  ['an equal one does not', (it) => fetch(it, 7, 7), 'rejects a fetch of node 2 at offset 7'],
+  ['a longer log is not accepted', (it) => fetch(it, 8, -1), 'accepts a fetch of node 2 at offset 8'],
+  ['an equal log does not diverge', (it) => fetch(it, 7, 7), 'rejects a fetch of node 2 at offset 7'],
 ])
 
 const snapshot = (cluster: ClusterScript) => cluster.trace(2, { type: 'StateEntered', state: 'writing-snapshot' })
@@ -56,7 +60,7 @@ describeCases(snapshotsAreDue, create, [
     },
     null,
   ],
-  ['and no fewer', snapshot, 'node 2 takes a metadata snapshot after only'],
+  ['a snapshot does not follow too few bytes', snapshot, 'node 2 takes a metadata snapshot after only'],
 ])
 
 describeCases(noNeedlessFailover, create, [
@@ -70,7 +74,7 @@ describeCases(noNeedlessFailover, create, [
     null,
   ],
   [
-    'but not without one',
+    'a follower does not give up without a disturbance',
     (it) => {
       it.pass(20_000)
       it.role(2, 'prospective', 1, 1)
@@ -78,7 +82,7 @@ describeCases(noNeedlessFailover, create, [
     'node 2 gives up on its leader, node 1, in epoch 1',
   ],
   [
-    'nor does a running broker fall silent',
+    'a running broker does not fall silent',
     (it) => {
       it.pass(30_000)
       it.commitMetadata(brokerChange(3, { fenced: 1 }))

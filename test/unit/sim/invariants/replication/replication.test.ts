@@ -14,7 +14,7 @@ import { noNeedlessTruncation } from '../../../../../src/sim/invariants/replicat
 import { replicasFollowTheImage } from '../../../../../src/sim/invariants/replication/replicas-follow-the-image.ts'
 import { leadersThrottle } from '../../../../../src/sim/invariants/replication/throttles.ts'
 import { configRecord } from '../../../../support/sim/observed-cluster.ts'
-import { ClusterScript, change, describeCases, topicId } from '../cluster-script.ts'
+import { ClusterScript, change, describeCases, registration, topicId } from '../cluster-script.ts'
 
 const partition = 'orders-0'
 const LAG_MS = 1000
@@ -73,8 +73,8 @@ function bothFetch(cluster: Replicas, highWatermark?: number): void {
 
 describeCases(highWatermark, create, [
   ['it is the lowest offset that the ISR has confirmed', (it) => bothFetch(it, 1), null],
-  ['not higher', (it) => bothFetch(it, 2), 'node 3 is in the ISR and has fetched only at 1'],
-  ['and not lower', (it) => bothFetch(it), 'at 0, although the ISR 1, 2, 3 has confirmed 1'],
+  ['it is not higher', (it) => bothFetch(it, 2), 'node 3 is in the ISR and has fetched only at 1'],
+  ['it is not lower', (it) => bothFetch(it), 'at 0, although the ISR 1, 2, 3 has confirmed 1'],
   [
     'a small ISR commits nothing',
     (it) => {
@@ -82,6 +82,14 @@ describeCases(highWatermark, create, [
       it.fetch(2, 2, 2)
     },
     'smaller than min.insync.replicas',
+  ],
+  [
+    'fetches of an earlier process do not count',
+    (it) => {
+      it.commitMetadata(registration(2, 7))
+      it.fetch(2, 2)
+    },
+    'from broker epoch 1, which has ended',
   ],
   [
     'fetches of an earlier epoch do not count',
@@ -101,7 +109,7 @@ function shrinkAfter(cluster: Replicas, ms: number): void {
 
 describeCases(leadersProposeTheRightIsr, create, [
   ['a follower is removed after it has lagged', (it) => shrinkAfter(it, LAG_MS), null],
-  ['not earlier', (it) => shrinkAfter(it, LAG_MS - 100), 'node 3 has not lagged for 1000 ms'],
+  ['a follower is not removed earlier', (it) => shrinkAfter(it, LAG_MS - 100), 'node 3 has not lagged for 1000 ms'],
   [
     'a follower joins only with all committed records',
     (it) => {
@@ -112,7 +120,7 @@ describeCases(leadersProposeTheRightIsr, create, [
     'node 3 has fetched at 0',
   ],
   [
-    'but then at once',
+    'a follower that has caught up is proposed at once',
     (it) => {
       it.dropThird()
       it.fetch(3, 1)
@@ -125,14 +133,14 @@ describeCases(leadersProposeTheRightIsr, create, [
 
 describeCases(laggingFollowers, create, [
   ['a follower may lag until the next check', (it) => it.pass(1.5 * LAG_MS), null],
-  ['not much longer', (it) => it.pass(3 * LAG_MS), 'keeps node 2 in the ISR of orders-0'],
+  ['a follower does not lag much longer', (it) => it.pass(3 * LAG_MS), 'keeps node 2 in the ISR of orders-0'],
 ])
 
 describeCases(followersKeepUp, create, [
   ['a follower may wait for a timeout', (it) => it.pass(2000), null],
-  ['but then it fetches', (it) => it.pass(10_000), 'node 2 has sent no fetch of orders-0'],
+  ['a follower fetches after the timeout', (it) => it.pass(10_000), 'node 2 has sent no fetch of orders-0'],
   [
-    'and learns the high watermark',
+    'a follower learns the high watermark',
     (it) => {
       bothFetch(it, 1)
       it.pass(10_000)
@@ -155,12 +163,12 @@ describeCases(noNeedlessTruncation, create, [
     null,
   ],
   [
-    'and no more',
+    'a follower keeps what its leader has',
     (it) => it.trace(2, { type: 'LogTruncated', partition, endOffset: 1 }),
     'has the same batch of epoch 0 at 1',
   ],
   [
-    'nor does it skip records',
+    'a follower skips no records',
     (it) => it.trace(2, { type: 'LogBegunAnew', partition, offset: 2 }),
     "its leader's log starts at 0",
   ],
@@ -178,14 +186,14 @@ describeCases(replicasFollowTheImage, create, [
     (it) => changeAndWait(it, change({ leader: 2 })),
     'is leader of orders-0 in epoch 0, not follower in epoch 1',
   ],
-  ['a new ISR', (it) => changeAndWait(it, change({ isr: [1, 2] })), 'with the ISR of partition epoch 0'],
+  ['they follow a new ISR', (it) => changeAndWait(it, change({ isr: [1, 2] })), 'with the ISR of partition epoch 0'],
   [
-    'a deletion',
+    'they follow a deletion',
     (it) => changeAndWait(it, { type: 'RemoveTopicRecord', version: 0, topicId }),
     'still has a replica of orders-0',
   ],
   [
-    'and a setting',
+    'they follow a new setting',
     (it) => {
       it.trace(2, { type: 'ReplicaConfigured', partition, config: it.model.node(2).replicas.get(partition)!.config })
       changeAndWait(it, configRecord('retention.ms', 17, 'orders'))
@@ -203,7 +211,7 @@ function restartAfter(cluster: Replicas, ms: number, highWatermark: number): voi
 
 describeCases(highWatermarksAreKept, create, [
   ['an old high watermark survives a crash', (it) => restartAfter(it, 15_000, 1), null],
-  ['always', (it) => restartAfter(it, 15_000, 0), 'must have checkpointed 1'],
+  ['an old high watermark is not lost', (it) => restartAfter(it, 15_000, 0), 'must have checkpointed 1'],
 ])
 
 /** Node 3 fetches on the wire, and receives so many bytes in session 7. */
