@@ -12,6 +12,7 @@
  */
 
 import type { MetadataRecord } from '../protocol/metadata-records/table.ts'
+import { DiskError } from '../world/disk.ts'
 import { type FieldKinds, fieldProblem, textsProblem } from '../world/field-problem.ts'
 import type { Address } from '../world/network.ts'
 import { promised } from '../world/promises.ts'
@@ -231,8 +232,11 @@ export class Broker {
     groups.stop()
     partitions.stop()
     await this.#until((done) => this.#clients.close(done))
+    // On a full disk the previous checkpoint stays. That is safe, because a lower high watermark soon catches up.
     await promised<void>(world.promises, (done) =>
-      partitions.checkpointHighWatermarks((error) => done(error, undefined)),
+      partitions.checkpointHighWatermarks((error) => {
+        done(error instanceof DiskError && error.code === 'FULL' ? undefined : error, undefined)
+      }),
     )
     await this.#until((done) => quorum.stop(done))
     await this.#until((done) => this.#controllerListener.close(done))
