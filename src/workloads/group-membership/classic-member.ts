@@ -150,6 +150,7 @@ export class ClassicMember extends Member {
 
   #failed(error: number | undefined): 'now' | 'later' | 'fenced' {
     const isUnknown = error === errorCode.UNKNOWN_MEMBER_ID || error === errorCode.FENCED_INSTANCE_ID
+    if (error === errorCode.REBALANCE_IN_PROGRESS) this.askedToRebalance()
     if (isUnknown) this.memberId = ''
     if (isUnknown || error === errorCode.ILLEGAL_GENERATION) {
       this.generation = -1

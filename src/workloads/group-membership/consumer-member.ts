@@ -63,6 +63,8 @@ export class ConsumerMember extends Member {
     this.generation = response.memberEpoch
     this.#intervalMs = response.heartbeatIntervalMs
     this.#assigned = response.assignment?.topicPartitions ?? this.#assigned
+    const sizeOf = (topics: Owned): number => topics.flatMap(({ partitions }) => partitions).length
+    if (sizeOf(this.#assigned) < sizeOf(this.owned)) this.askedToRebalance()
     const isNew = JSON.stringify(this.#assigned) !== JSON.stringify(fields.topicPartitions)
     return isNew && channel.nowMs >= this.stalledUntilMs ? 'now' : 'later'
   }

@@ -25,7 +25,7 @@ export function forge(channel: Channel, member: Member, earlier: Claim): Promise
   )
   const ofProtocol =
     member instanceof ClassicMember
-      ? [join, join, sync, sync, heartbeat, leave]
+      ? [join, join, misuseIssuedId, sync, sync, heartbeat, leave]
       : Array<Forgery>(6).fill(consumerHeartbeat)
   const forgery = channel.pick(
     ...ofProtocol,
@@ -70,6 +70,14 @@ const join: Forgery = (channel, { groupId, memberId, instanceId }, member) => {
       channel.pick({ protocols: [] }, { protocolType: '' }, { protocolType: 'connect' }),
     ),
   })
+}
+
+/** Gets a member id, and then leaves with it or uses it in a request that may not fit. */
+const misuseIssuedId: Forgery = async (channel, claim, member) => {
+  const response = await join(channel, { ...claim, memberId: '', instanceId: null }, member)
+  const { memberId = '' } = (response ?? {}) as { memberId?: string }
+  const issued = { ...claim, memberId, instanceId: channel.pick(null, 'desk-unknown') }
+  return channel.pick(join, join, leave, heartbeat)(channel, issued, member)
 }
 
 const sync: Forgery = (channel, { groupId, memberId, instanceId, generation: generationId }) => {

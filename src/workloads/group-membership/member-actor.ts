@@ -1,5 +1,6 @@
 /** The actor of one group member. It starts and stops the processes of the member, and makes them misbehave. */
 
+import { apis } from '../../protocol/apis.ts'
 import type { ActorSession, PlannedOperation } from '../workload.ts'
 import { Channel } from './channel.ts'
 import { ClassicMember } from './classic-member.ts'
@@ -13,8 +14,8 @@ import { type Claim, commit, fetchOffsets, outsider } from './offset-requests.ts
 const actions = {
   /** Sends nothing. */
   freeze: (member, { count }) => Object.assign(member, { frozenUntilMs: after(member, count) }),
-  /** Sends heartbeats, but neither rejoins nor revokes. */
-  stall: (member, { count }) => Object.assign(member, { stalledUntilMs: after(member, count) }),
+  /** When it is next asked to rejoin or to revoke, it only sends heartbeats. */
+  stall: (member, { count }) => Object.assign(member, { nextStallMs: count * member.heartbeatMs }),
   /** Rejoins, and sends heartbeats instead of SyncGroup. */
   'delay-sync': (member, { count }) => Object.assign(member, { syncsFromMs: after(member, count) }).rejoin(),
   'miss-response': (member) => Object.assign(member, { missesResponse: true }),
@@ -65,6 +66,7 @@ export class MemberActor {
     if (kind === 'forge')
       for (let sent = 0; sent < count; sent++) this.#started.push(forge(this.#side, member, this.#earlier))
     else if (kind !== 'start') this.#started.push(actions[kind as keyof typeof actions](member, operation))
+    if (kind === 'commit') this.#started.push(this.#fetchDuringCommit(member))
     if (this.#earlier.groupId === '' || this.#side.below(4) === 0) this.#earlier = member.claim
   }
 
@@ -72,6 +74,12 @@ export class MemberActor {
     this.#stop()
     this.#side.close()
     await Promise.all(this.#started)
+  }
+
+  /** The commit is probably appended and not yet replicated when this arrives. */
+  async #fetchDuringCommit({ profile }: Member): Promise<void> {
+    await this.#side.pause(this.#side.pick(0.2, 1, 3))
+    await fetchOffsets(this.#side, outsider(profile.group), this.#side.versionOf(apis.offsetFetch))
   }
 
   /** `partition` selects the style of the client. It subscribes to `topic`, or to all topics of the plan. */

@@ -25,6 +25,8 @@ export abstract class Member {
   frozenUntilMs = 0
   stalledUntilMs = 0
   syncsFromMs = 0
+  /** For how long it will stall when it is next asked to rejoin or to revoke. */
+  nextStallMs = 0
   /** Whether it ignores its next response, as if that were lost. */
   missesResponse = false
   #isStopped = false
@@ -66,6 +68,11 @@ export abstract class Member {
 
   /** Sends the next request, and says when the one after it is due. */
   protected abstract step(): Promise<'now' | 'later' | 'fenced'>
+
+  protected askedToRebalance(): void {
+    this.stalledUntilMs = Math.max(this.stalledUntilMs, this.channel.nowMs + this.nextStallMs)
+    this.nextStallMs = 0
+  }
 
   protected unlessMissed<Response>(response: Response | undefined): Response | undefined {
     const isMissed = this.missesResponse

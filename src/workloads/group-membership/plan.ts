@@ -118,7 +118,7 @@ export function planMembership(
       topic: '',
       actor: 'group-owner',
     })),
-    ...draw('topic-owner', ofTopicOwner, size >> 3, spanMs).map((draft) => ({
+    ...draw('topic-owner', ofTopicOwner, size >> 2, spanMs).map((draft) => ({
       ...draft,
       partition: 0,
       actor: 'topic-owner',
@@ -139,6 +139,7 @@ function chooseMembers(choose: Choose, ordinal: number, group: string) {
   ])
   const [staticOneIn, readsAll] = [pick('static', 0, [1, 2, 100]), pick('reads-all', 0, [true, false])]
   const assignor = pick('assignor', 0, [0, 1])
+  const pattern = pick('pattern', 0, [{}, {}, { pattern: 'events-.*' }])
   return Array.from({ length: pick('members', 0, ordinal === 0 ? [2, 3, 4, 5, 6, 12] : [1, 2, 3]) }, (_, index) => {
     // Now and then two members have the same instance id.
     const instance =
@@ -153,7 +154,7 @@ function chooseMembers(choose: Choose, ordinal: number, group: string) {
     const profiles = protocols.map(
       (protocol): MemberProfile =>
         protocol === 'consumer'
-          ? { ...usual, protocol, assignor: assignor === 0 ? 'range' : 'uniform' }
+          ? { ...usual, ...pattern, protocol, assignor: assignor === 0 ? 'range' : 'uniform' }
           : { ...usual, assignor: assignor === 0 ? 'range' : 'cooperative-sticky' },
     )
     return { actor: `${group}-${index}`, profiles, readsAll }

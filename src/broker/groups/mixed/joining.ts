@@ -57,8 +57,9 @@ export function onJoin(
   if (remaining !== undefined && classic !== undefined) {
     // If the group must rebalance, the member gets its old epoch. It then sees a different generation and rejoins.
     const { epoch } = remaining.isSettled ? next.member : identified.member
+    const replaced = group.members.get(identified.replacedId ?? '')
     const reports = [
-      ...memberReplaced(group.members.get(identified.replacedId!)!, next.member),
+      ...(replaced === undefined ? [] : memberReplaced(replaced, next.member)),
       ...(classic.reports ?? []),
     ]
     return { ...classic, reports, timers: [], answer: joined(epoch) }

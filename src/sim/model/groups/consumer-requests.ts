@@ -17,6 +17,7 @@ import { type GroupState, groupSettingOf, type Term } from './term.ts'
 /** A large group gets a new target after this time, or after one change for this number of members (KIP-1263). */
 const ASSIGNMENT_INTERVAL_MS = 1000
 const MEMBERS_PER_CHANGE = 10
+const PATTERN_LENGTH_SAFE = 500
 
 export function consumerHeartbeat(term: Term, state: GroupState, call: Call<'ConsumerGroupHeartbeat'>): void {
   const { memberId, memberEpoch, instanceId, subscribedTopicRegex: pattern } = call.body
@@ -41,6 +42,9 @@ export function consumerHeartbeat(term: Term, state: GroupState, call: Call<'Con
     ],
   )
   if (refuse(call, ofSender, memberEpoch < 0 ? [] : errors)) return
+  // The broker limits the size of a pattern with its repetitions expanded, which the model does not compute.
+  if (pattern !== null && (pattern.length > PATTERN_LENGTH_SAFE || /\{|\(\?/.test(pattern)))
+    call.possibleErrors = [errorCode.INVALID_REGULAR_EXPRESSION]
   call.waitsFor = 'commit'
   if (memberEpoch >= 0)
     start(

@@ -146,6 +146,7 @@ export class Coordinators {
     const calls = current.filter((call) => call.term === term)
     for (const call of calls) this.#noteWrite(term, call, error, endOffset)
     if (error !== errorCode.NONE) term.failedUs = term.nowUs
+    term.hasRefusedBatch ||= error === errorCode.UNKNOWN_SERVER_ERROR
     if (endOffset > baseOffset) this.#applyBatch(term, term.replica.batches.at(-1)!, calls)
     term.appliedEnd = endOffset
     // Only the deletion of groups takes several writes, and only JoinGroup goes on after its write.

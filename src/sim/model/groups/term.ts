@@ -17,6 +17,9 @@ import { hasOffsets } from './stored-group.ts'
 /** A coordinator retries the removal of a member after this time, if it could not write it. */
 const WRITE_RETRY_US = 1_000_000
 
+/** Slices for the offsets that a sweep has already deleted. */
+const SWEEP_SLICES_SPARE = 50
+
 export class GroupState {
   readonly id: string
   /** The stored group after each batch that changed it, oldest first. */
@@ -67,6 +70,8 @@ export class Term {
   appliedEnd = 0
   /** When a write last failed. */
   failedUs: number | undefined
+  /** Whether a write has failed because it was too large. */
+  hasRefusedBatch = false
   /** The latest wall time of the node. Its clock may have jumped back since. */
   latestWallMs = 0
   readonly #model: Model
@@ -119,9 +124,21 @@ export class Term {
     return deadline !== undefined && mustHaveExpired(this.node, this.nowUs, deadline, this.quietSinceUs)
   }
 
+  /** How long work may take that yields to other events this number of times. */
+  slicesMs(slices: number): number {
+    return (slices * (1000 + this.node.options.timersLateUs)) / 1000
+  }
+
+  /** How long it may take to look at every offset and group once. */
+  get sweepMs(): number {
+    return this.slicesMs(
+      [...this.groups.values()].reduce((sum, { stored }) => sum + 1 + stored.offsets.length, SWEEP_SLICES_SPARE),
+    )
+  }
+
   /** Whether a whole retention check must have run since then. It works in slices, and the next one is set when it ends. */
   hasCheckedRetentionSince(sinceUs: number): boolean {
-    const ms = this.node.setting('offsets.retention.check.interval.ms') + (2 * this.node.slackUs) / 1000
+    const ms = this.node.setting('offsets.retention.check.interval.ms') + 2 * this.sweepMs
     return this.mustHaveExpired({ sinceUs, ms })
   }
 

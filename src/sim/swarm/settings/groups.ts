@@ -42,7 +42,7 @@ function drawLimits(choose: Chooser): Settings {
       'group.consumer.min.session.timeout.ms': [100],
       'group.consumer.min.heartbeat.interval.ms': [10],
       'group.max.session.timeout.ms': [3200],
-      'offsets.retention.check.interval.ms': [200, 1000],
+      'offsets.retention.check.interval.ms': [200, 1000, 4000],
       'internal.offsets.retention.ms': [500, 2000, 5000, -1],
       'offsets.retention.minutes': [1],
     }),

@@ -207,6 +207,16 @@ describe('a group whose last member of the new protocol leaves', () => {
 describe('a static member that changes its protocol', () => {
   const groupInstanceId = 'i'
 
+  it('may keep its member id when it returns to the classic protocol', async () => {
+    const broker = await startMixed()
+    await beat(broker, 'n', 0, { instanceId: groupInstanceId })
+    const again = await broker.ask(apis.joinGroup, {
+      ...{ groupId: 'g', sessionTimeoutMs: SESSION_MS, rebalanceTimeoutMs: 60_000, memberId: 'n' },
+      ...{ protocolType: 'consumer', protocols: says([0, 1]), groupInstanceId },
+    })
+    expect([errorName(again.errorCode), again.memberId, await look(broker)]).toEqual(['NONE', 'n', 'classic Stable'])
+  })
+
   it('goes on with what it had, in either direction', async () => {
     const broker = await startMixed()
     await aloneWithAll(broker, { groupInstanceId })

@@ -7,6 +7,9 @@ import type { GroupState } from '../../../model/groups/term.ts'
 import { checkEach, type Invariant } from '../../invariant.ts'
 import { differenceOf, findProblem, inGroup } from '../messages.ts'
 
+/** A matching takes a slice for each pattern, and waits for those of other groups. */
+const SLICES_MAX = 20
+
 /** When a heartbeat first found that the matches of a group lack `what`, and when one came that had to start the matching. */
 interface Lack {
   readonly what: string
@@ -22,14 +25,16 @@ export const patternsAreMatched: Invariant<WeakMap<GroupState, Lack>> = {
   kind: 'liveness',
   initial: () => new WeakMap(),
   on: {
-    GroupWritten: (_, fact, model) =>
-      checkEach(fact.records, ({ record }) => {
+    GroupWritten: (lacks, fact, model) => {
+      if (patternsOf(fact.before.consumer).join() !== patternsOf(fact.after.consumer).join()) lacks.delete(fact.group)
+      return checkEach(fact.records, ({ record }) => {
         if (record.type !== 'ConsumerGroupRegularExpression' || record.value === null) return undefined
         const { regularExpression: pattern } = record.key
         const expected = matchesOf(model.groups.catalogs.at(Number(record.value.version) + 1), pattern)
         const problem = differenceOf(expected, record.value.topics, 'topics')
         return inGroup(fact, problem && `the matches of ${pattern} are wrong: ${problem}`)
-      }),
+      })
+    },
     GroupCallAnswered: (lacks, { call }) => {
       const { term, group } = call
       if (
@@ -41,16 +46,15 @@ export const patternsAreMatched: Invariant<WeakMap<GroupState, Lack>> = {
         return undefined
       // A coordinator does not try again if the matches were too large to be written.
       const what =
-        group.stored.consumer && term.failedUs === undefined ? lackOf(term.catalog, group.stored.consumer) : undefined
+        group.stored.consumer && !term.hasRefusedBatch ? lackOf(term.catalog, group.stored.consumer) : undefined
       const lack = lacks.get(group)
       if (what === undefined) return void lacks.delete(group)
-      if (lack?.what !== what || lack.sinceUs < group.changedUs)
-        return void lacks.set(group, { what, sinceUs: term.nowUs })
+      if (lack?.what !== what) return void lacks.set(group, { what, sinceUs: term.nowUs })
       const interval = { sinceUs: lack.sinceUs, ms: term.node.setting('internal.group.regex.interval.ms') }
       // The matching starts with a heartbeat, which may have waited long for its response.
       const isDue = term.mustHaveExpired({ ...interval, ms: interval.ms + (term.nowUs - call.waitsSinceUs) / 1000 })
       if (lack.dueUs === undefined) return void (isDue && lacks.set(group, { ...lack, dueUs: term.nowUs }))
-      const isLate = term.mustHaveExpired({ sinceUs: lack.dueUs, ms: term.node.slackUs / 1000 })
+      const isLate = term.mustHaveExpired({ sinceUs: lack.dueUs, ms: term.slicesMs(SLICES_MAX) })
       return inGroup(
         { term, group },
         isLate ? `${what} is still not matched after the refresh interval of ${interval.ms} ms` : undefined,
@@ -59,8 +63,12 @@ export const patternsAreMatched: Invariant<WeakMap<GroupState, Lack>> = {
   },
 }
 
+function patternsOf(group: ConsumerGroup | undefined): readonly string[] {
+  return [...new Set(membersOf(group).map(patternOf).filter(Boolean))].sort()
+}
+
 function lackOf(catalog: Catalog, group: ConsumerGroup): string | undefined {
-  return findProblem(new Set(membersOf(group).map(patternOf).filter(Boolean)), (pattern) => {
+  return findProblem(patternsOf(group), (pattern) => {
     const matches = group.matches.get(pattern)
     if (matches === undefined) return `the pattern ${pattern}`
     const missing = matchesOf(catalog, pattern).find((name) => !matches.includes(name))

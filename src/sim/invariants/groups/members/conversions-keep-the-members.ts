@@ -1,6 +1,13 @@
 import type { FactOf } from '../../../model/facts.ts'
 import type { ClassicGroup } from '../../../model/groups/classic/classic-group.ts'
-import { heldByOthers, membersOf, targetOf, usesClassicProtocol } from '../../../model/groups/consumer-group.ts'
+import {
+  gapInTarget,
+  heldByOthers,
+  membersOf,
+  patternOf,
+  targetOf,
+  usesClassicProtocol,
+} from '../../../model/groups/consumer-group.ts'
 import {
   assignmentIn,
   existing,
@@ -38,7 +45,8 @@ export const conversionsKeepTheMembers: Invariant = {
         return before.consumer && inGroup(fact, missedDowngrade(fact, before.consumer, after.consumer))
       const problem =
         after.classic === undefined
-          ? problemOfUpgrade(fact, group.classic, after.consumer)
+          ? (problemOfUpgrade(fact, group.classic, after.consumer) ??
+            needlessRebalance(fact, group.classic, after.consumer))
           : 'the classic record is left'
       return inGroup(fact, problem && `the upgrade is wrong: ${problem}`)
     },
@@ -84,6 +92,27 @@ function problemOfUpgrade(
   })
 }
 
+/** A static member that only changes its protocol must not disturb a stable group whose assignment is complete. */
+function needlessRebalance(
+  { term: { catalog } }: FactOf<'GroupWritten'>,
+  classic: ClassicGroup,
+  group: ConsumerGroup,
+): string | undefined {
+  if (classic.phase !== 'Stable' || group.epoch === classic.generation || group.members.size !== classic.members.size)
+    return undefined
+  const targets = new Map<string, PartitionKeys>()
+  for (const member of membersOf(group)) {
+    const { instanceId, subscribedTopicNames } = member.subscriber
+    const earlier = classic.members.get(member.id) ?? classic.all.find((one) => one.instanceId === instanceId)!
+    const topics = [...new Set(subscriptionIn(earlier.protocols[0]!.metadata)?.topics)].sort()
+    if (topics.join() !== subscribedTopicNames.join() || patternOf(member) !== '') return undefined
+    targets.set(member.id, keysByName(catalog, assignmentIn(earlier.assignment)?.assignedPartitions ?? []))
+  }
+  return gapInTarget(catalog, { ...group, targets }) === undefined
+    ? 'it starts a rebalance, although nothing has changed'
+    : undefined
+}
+
 /** Members that have missed a generation claim partitions that others have now. The oldest member keeps such a partition. */
 function isClaimedTwice({ catalog }: Term, classic: ClassicGroup, keys: PartitionKeys): boolean {
   const claims = classic.all.flatMap(({ assignment, protocols }) => {
@@ -102,7 +131,10 @@ function problemOfDowngrade(
   record: ClassicRecord,
 ): string | undefined {
   const { catalog } = term
-  const kept = membersOf(before).filter(({ id }) => record.members.some(({ memberId }) => memberId === id))
+  const joiningId = call?.api === 'JoinGroup' ? call.body.memberId : ''
+  const kept = membersOf(before).filter(
+    ({ id }) => id !== joiningId && record.members.some(({ memberId }) => memberId === id),
+  )
   const isAtTarget = (member: ConsumerMember): boolean =>
     member.epoch === before.epoch && member.state === memberStates.stable
   const problem = firstProblem(

@@ -1,4 +1,5 @@
-import { membersOf, patternOf, successorOf } from '../../../model/groups/consumer-group.ts'
+import type { Catalog } from '../../../model/groups/catalog.ts'
+import { gapInTarget, membersOf, patternOf, successorOf } from '../../../model/groups/consumer-group.ts'
 import type { ConsumerGroup } from '../../../model/groups/stored-group.ts'
 import { topicsOf } from '../../../model/groups/writes.ts'
 import type { Invariant } from '../../invariant.ts'
@@ -32,7 +33,7 @@ export const rebalancesHaveACause: Invariant = {
         return inGroup(fact, change && `the epoch stays ${after.epoch}, although ${change}`)
       const hasOtherTopics =
         after.topicsHash !== before.topicsHash && topicsOf(fact.term, after) !== fact.group.topicsAtEpoch
-      const hasCause = change !== undefined || hasOtherTopics || after.matches !== before.matches
+      const hasCause = change !== undefined || hasOtherTopics || hasOtherMatches(fact.term.catalog, before, after)
       return inGroup(
         fact,
         hasCause ? undefined : `the epoch rose to ${after.epoch}, although no member and no topic has changed`,
@@ -54,4 +55,12 @@ function changeOf(before: ConsumerGroup, after: ConsumerGroup): string | undefin
     const isChanged = hasOtherNames || (isMatched && pattern !== (earlier === undefined ? '' : patternOf(earlier)))
     return isChanged ? `${member.subscriber.clientId} has a new subscription` : undefined
   })
+}
+
+/** A pattern that matches nothing matters only if a member has switched to it and must give up its partitions. */
+function hasOtherMatches(catalog: Catalog, before: ConsumerGroup, after: ConsumerGroup): boolean {
+  const isChanged = [...after.matches].some(
+    ([pattern, names]) => names.join() !== (before.matches.get(pattern) ?? []).join(),
+  )
+  return isChanged || (after.matches !== before.matches && gapInTarget(catalog, after) !== undefined)
 }

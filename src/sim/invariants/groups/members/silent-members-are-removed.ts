@@ -4,7 +4,7 @@ import { membersOf, usesClassicProtocol } from '../../../model/groups/consumer-g
 import type { AtGroup } from '../../../model/groups/facts.ts'
 import type { ConsumerMember } from '../../../model/groups/stored-group.ts'
 import type { Term } from '../../../model/groups/term.ts'
-import { checkEach, type Invariant } from '../../invariant.ts'
+import { checkEach, type Invariant, type Outcome } from '../../invariant.ts'
 import { firstProblem, inGroup, nameOf } from '../messages.ts'
 
 export const silentMembersAreRemoved: Invariant = {
@@ -14,11 +14,10 @@ export const silentMembersAreRemoved: Invariant = {
   source: 'KIP-62; KIP-394; KIP-848',
   kind: 'liveness',
   on: {
-    GroupTick: (_, fact) => {
-      const { classic, stored } = fact.group
-      if (classic !== undefined) return inGroup(fact, overdueClassic(fact.term, classic))
-      return checkEach(membersOf(stored.consumer), (member) => inGroup(fact, overdueConsumer(fact, member)))
-    },
+    GroupTick: (_, fact) => checkDeadlines(fact),
+    // A removal that comes late may come between two ticks.
+    ClassicGroupChanged: (_, fact) => (fact.change.type === 'MemberRemoved' ? checkDeadlines(fact) : undefined),
+    GroupWritten: (_, fact) => (fact.call === undefined ? checkDeadlines(fact) : undefined),
     GroupSettled: (_, fact) => {
       const [staying] = fact.group.classic?.leaving ?? []
       return staying === undefined ? undefined : inGroup(fact, `the member ${staying} has left but was not removed`)
@@ -32,6 +31,12 @@ export const silentMembersAreRemoved: Invariant = {
       })
     },
   },
+}
+
+function checkDeadlines(fact: AtGroup): Outcome {
+  const { classic, stored } = fact.group
+  if (classic !== undefined) return inGroup(fact, overdueClassic(fact.term, classic))
+  return checkEach(membersOf(stored.consumer), (member) => inGroup(fact, overdueConsumer(fact, member)))
 }
 
 function overdueClassic(term: Term, { all, pendingIds }: ClassicGroup): string | undefined {

@@ -36,7 +36,7 @@ export const unusedOffsetsExpire: Invariant<WeakMap<object, number>> = {
           const sinceUs = Math.max(dueSince.get(offset)!, group.changedUs, term.node.quietSinceUs(['clock']))
           const isPrompt = isOrphaned && term.failedUs === undefined
           const isLate = isPrompt
-            ? term.mustHaveExpired({ sinceUs, ms: term.node.slackUs / 1000 })
+            ? term.mustHaveExpired({ sinceUs, ms: term.sweepMs })
             : term.hasCheckedRetentionSince(sinceUs)
           const why = isOrphaned ? 'its topic was deleted' : 'it has expired'
           return inGroup(

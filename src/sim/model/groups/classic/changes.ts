@@ -60,8 +60,8 @@ function add(term: Term, group: ClassicGroup, identity: MemberIdentity, call: Ca
   const delayMs = term.node.setting('group.initial.rebalance.delay.ms')
   const { earliest } = joinDeadline
   joinDeadline.latest = term.deadline(2 * delayMs + term.node.momentUs / 1000)
-  if (term.mayHaveExpired({ ...earliest, ms: delayMs })) return
-  joinDeadline.earliest = { ...earliest, ms: Math.max(delayMs, Math.min(2 * delayMs, joinDeadline.firstMs)) }
+  const extendedMs = Math.min((term.nowUs - earliest.sinceUs) / 1000 + delayMs, joinDeadline.firstMs)
+  joinDeadline.earliest = { ...earliest, ms: Math.max(earliest.ms, extendedMs) }
 }
 
 /** A static member takes the place of its previous incarnation, or gives it back because the write has failed. */

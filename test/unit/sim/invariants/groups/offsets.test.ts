@@ -109,7 +109,7 @@ describe('L7 unused offsets expire', () => {
 
   test('an expired offset goes with the next retention check', () => {
     const scene = new CoordinatorScene(name, { settings, stored: [position(5)] })
-    expect([scene.pass(4400).violation, scene.pass(800).violation]).toEqual([
+    expect([scene.pass(2500).violation, scene.pass(800).violation]).toEqual([
       undefined,
       'the offset of orders-0 is still there, although it has expired',
     ])
