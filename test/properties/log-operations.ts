@@ -169,6 +169,7 @@ const kept = {
   segmentMs: fc.constantFrom(2000, 2 ** 40),
   segmentIndexBytes: fc.constantFrom(40, 2 ** 20),
   indexIntervalBytes: fc.constantFrom(0, 150, 4096),
+  readBytes: fc.constantFrom(256, 65_536),
   retentionMs: fc.constantFrom(-1, 1500),
   retentionBytes: fc.constantFrom(-1, 0, 800),
   maxMessageBytes: fc.constant(2 ** 24),

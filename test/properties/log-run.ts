@@ -248,7 +248,7 @@ export class LogRun {
     this.model.start = start
     this.verify()
     // As a broker does it: what a start has passed is durable before files go.
-    this.log.flush(() => this.#stored.directory.removeDeleted())
+    this.log.flush(() => this.#stored.directory.removeDeleted(1))
     if (interruption !== undefined) return this.#interrupt(Promise.resolve(), interruption)
     await this.machine.runAll()
     this.#durableStart = start

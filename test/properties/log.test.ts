@@ -34,7 +34,7 @@ const repeated = { ...sent, how: 'duplicate' } as const
 const forgottenProducer: [number, LogConfig, Operation[]] = [
   35835562,
   {
-    ...{ segmentBytes: 400, segmentMs: 2000, segmentIndexBytes: 40, indexIntervalBytes: 0 },
+    ...{ segmentBytes: 400, segmentMs: 2000, segmentIndexBytes: 40, indexIntervalBytes: 0, readBytes: 256 },
     ...{ retentionMs: -1, retentionBytes: 0, maxMessageBytes: 2 ** 24, flushMessages: 1, flushMs: 1 },
     ...{ timestampType: 'CreateTime', timestampBeforeMaxMs: 2 ** 50, timestampAfterMaxMs: 2 ** 50 },
     ...{ compressionType: 'producer', gzipLevel: -1, lz4Level: 9, zstdLevel: 3 },

@@ -49,6 +49,20 @@ export const internalSettings = {
     isHiddenUnlessSet: true,
     doc: 'A large fetch response is read in pieces of this size while the earlier pieces are being sent. Less than a quarter of this size is read before the response begins.',
   },
+  'internal.log.read.bytes': {
+    type: 'int',
+    default: 65_536,
+    min: 256,
+    isHiddenUnlessSet: true,
+    doc: 'How many bytes of a segment are processed at a time by recovery, by a search and by the cleaner, unless a single batch is larger.',
+  },
+  'internal.log.slice.logs': {
+    type: 'int',
+    default: 10,
+    min: 1,
+    isHiddenUnlessSet: true,
+    doc: 'From how many logs retention deletes segments at a time. Other work runs between the slices.',
+  },
   'internal.coordinator.load.bytes': {
     type: 'int',
     default: 262_144,

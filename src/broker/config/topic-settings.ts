@@ -17,6 +17,8 @@ export interface LogConfig {
   readonly segmentMs: number
   readonly segmentIndexBytes: number
   readonly indexIntervalBytes: number
+  /** The broker's `internal.log.read.bytes`. A topic cannot override it. */
+  readonly readBytes: number
   /** −1: no limit. */
   readonly retentionMs: number
   /** −1: no limit. */
@@ -328,7 +330,7 @@ export function topicSettingProblem(name: string, value: string | null): string 
 
 /** Applies a topic's overrides to the broker's settings. Invalid overrides are ignored. */
 export function logConfigOf(broker: BrokerValues, overrides: ReadonlyMap<string, string>): LogConfig {
-  const config: Record<string, SettingValue> = {}
+  const config: Record<string, SettingValue> = { readBytes: broker.value('internal.log.read.bytes') }
   for (const setting of table) {
     const own = overrides.get(setting.name)
     if (setting.field === undefined || (setting.isHiddenUnlessSet === true && own === undefined)) continue

@@ -15,7 +15,6 @@
 import type { BatchHeader } from '../../protocol/record-batch.ts'
 import { assert } from '../../world/assert.ts'
 import type { World } from '../../world/world.ts'
-import type { LogConfig } from '../config/topic-settings.ts'
 import { writeEpochs } from './epoch-checkpoint.ts'
 import { syncDirectory, syncFile } from './files.ts'
 import type { LeaderEpochs } from './leader-epochs.ts'
@@ -24,14 +23,14 @@ import { listSnapshots, removeSnapshot } from './producers/snapshot-files.ts'
 import { recoverProducers } from './recovery/producer-recovery.ts'
 import type { LogRules } from './rules.ts'
 import { walkSegment } from './segments/log-walk.ts'
-import { Segment } from './segments/segment.ts'
+import { Segment, type SegmentConfig } from './segments/segment.ts'
 
 /** The parts of a log that a truncation changes. */
 export interface Truncated {
   readonly world: World
   readonly rules: LogRules
   readonly directory: string
-  readonly config: Pick<LogConfig, 'indexIntervalBytes'>
+  readonly config: SegmentConfig
   /** Changed in place. */
   readonly segments: Segment[]
   readonly startOffset: number
@@ -82,7 +81,7 @@ export function cutSegments(truncated: Truncated, { endOffset, kept, isRestart }
   const last =
     kept?.segment ??
     segments.find(({ baseOffset }) => baseOffset === endOffset) ??
-    new Segment(world, directory, endOffset, config.indexIntervalBytes)
+    new Segment(world, directory, endOffset, config)
   const stay = kept === undefined ? [last] : segments.slice(0, segments.indexOf(last) + 1)
   const gone = segments.filter((segment) => !stay.includes(segment))
   segments.splice(0, segments.length, ...stay)

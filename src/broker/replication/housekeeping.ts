@@ -21,9 +21,6 @@ const FIRST_AFTER_MS = 30_000
 /** The retention interval while the disk is full, because retention frees space. */
 const FULL_DISK_CHECK_MS = 5000
 
-/** Logs per event in a retention pass. Each may need a new segment. */
-const LOGS_PER_EVENT = 10
-
 export interface HousekeepingOptions {
   readonly world: World
   readonly observer: Observer
@@ -119,7 +116,7 @@ export class Housekeeping {
     // Start offsets must not move while a removal is pending, because it would also remove the files below the new
     // offset.
     if (this.#flushesDue > 0) return done()
-    const slices = { clock: world.clock, stepsMax: LOGS_PER_EVENT, goesOn: () => !this.#isStopped }
+    const slices = { clock: world.clock, stepsMax: this.#logsPerEvent, goesOn: () => !this.#isStopped }
     inSlices(slices, this.#moveStarts(nowMs), done)
   }
 
@@ -133,7 +130,7 @@ export class Housekeeping {
     let hasRemovable = false
     const flushed = (): void => {
       if (--this.#flushesDue > 0) return
-      if (hasRemovable) directory.removeDeleted()
+      if (hasRemovable) directory.removeDeleted(this.#logsPerEvent)
       for (const act of this.#removalAwaited.splice(0)) this.#afterRemoval(act)
     }
     // The pass itself counts as a pending flush, so that nothing is removed before it has ended.
@@ -152,6 +149,10 @@ export class Housekeeping {
       yield
     }
     flushed()
+  }
+
+  get #logsPerEvent(): number {
+    return this.#options.settings.value('internal.log.slice.logs')
   }
 
   #moveStart(log: PartitionLog, start: number): void {

@@ -19,6 +19,7 @@ export const goesOnAfterAFailedApply: Mutant = {
     'S21 leaders are elected by the rules',
     'S21 ISRs change for a reason',
     'S21 heartbeats get their due',
+    'S32 topic changes',
   ],
   replace: (rules) => ({ ...rules, controller: { ...rules.controller, afterFailedApply: () => 'go-on' } }),
 }

@@ -18,6 +18,7 @@ export const anybodyMayAskADeposedLeader: Mutant = {
     'S4 acknowledged by enough replicas',
     'S9 shown is committed',
     'L2 answers come when they can',
+    'S30 fetches',
   ],
   replace: (rules) => ({ ...rules, replication: { ...rules.replication, epochProblem: () => undefined } }),
 }

@@ -98,7 +98,7 @@ function newLog(parts: ReturnType<typeof partsOf>): PartitionLog {
   world.disk.makeDirectory(directory)
   return new PartitionLog({
     ...parts,
-    segments: [new Segment(world, directory, 0, config.indexIntervalBytes)],
+    segments: [new Segment(world, directory, 0, config)],
     startOffset: 0,
     cleanedTo: 0,
     producers: new ProducerState(logRules),

@@ -3,7 +3,7 @@
  * map is full or the part ends. Then all segments up to that point are rewritten, in groups, without the records that a
  * later one supersedes.
  *
- * The round yields to other events between reads and after every `EVENT_BYTES`. If the log is truncated, removed or no
+ * The round yields to other events between reads and after every `readBytes`. If the log is truncated, removed or no
  * longer compacted meanwhile, the round is abandoned; finished groups remain. Source: Kafka's `Cleaner`.
  */
 
@@ -28,9 +28,6 @@ import type { Dirtiness } from './dirtiness.ts'
 import { KeyMapping } from './key-mapping.ts'
 import { OffsetMap } from './offset-map.ts'
 import { groupSegments } from './segment-groups.ts'
-
-/** The bytes of batches processed in one event. A compressed batch may expand to much more. */
-const EVENT_BYTES = 65_536
 
 /** While it is throttled, the cleaner checks this often whether to abandon the round. */
 const PAUSE_MAX_US = 100_000
@@ -148,7 +145,7 @@ export class CleaningRound {
   async #cleanGroup(group: readonly Segment[], known: Known): Promise<boolean> {
     const { world, log } = this.#options
     const { baseOffset } = group[0]!
-    const cleaned = new Segment(world, log.directory, baseOffset, log.config.indexIntervalBytes, '.cleaned')
+    const cleaned = new Segment(world, log.directory, baseOffset, log.config, '.cleaned')
     assert(cleaned.bytes === 0, 'what an earlier cleaning left is gone')
     try {
       const isChanged = await this.#copy(group, cleaned, known)
@@ -216,14 +213,14 @@ export class CleaningRound {
     for (let from = position; from < segment.bytes && !this.#isAbandoned; ) {
       const bytes = await this.#reader.read(segment, from)
       await this.#throttle(bytes.length)
-      let eventEnd = EVENT_BYTES
+      let eventEnd = segment.readBytes
       for (let at = 0; at < bytes.length; ) {
         const header = readBatchHeader(bytes, at)
         if (!decoding(segment, from + at, () => visit(bytes, at, header))) return
         at += header.sizeBytes
         if (at < eventEnd || at === bytes.length) continue
         await nextEvent(world)
-        eventEnd = at + EVENT_BYTES
+        eventEnd = at + segment.readBytes
       }
       await passed?.()
       from += bytes.length

@@ -48,8 +48,6 @@ export const METADATA_DIRECTORY = '__cluster_metadata-0'
 
 /** The number of small files that are read concurrently at startup. */
 const READS_AT_ONCE = 16
-/** Logs whose expired segments are deleted in one event. */
-const REMOVALS_PER_EVENT = 10
 
 export class LogDirectory {
   readonly meta: MetaProperties
@@ -199,7 +197,7 @@ export class LogDirectory {
       rules,
       directory,
       config,
-      segments: [new Segment(world, directory, 0, config.indexIntervalBytes)],
+      segments: [new Segment(world, directory, 0, config)],
       startOffset: 0,
       cleanedTo: 0,
       producers: new ProducerState(rules),
@@ -286,11 +284,11 @@ export class LogDirectory {
     return this.#startOffsets.persisted(directory) ?? 0
   }
 
-  /** Persists the start offsets, and then removes the segments below them. */
-  removeDeleted(): void {
+  /** Persists the start offsets, and then removes the segments below them, from `logsMax` logs in one event. */
+  removeDeleted(logsMax: number): void {
     this.#startOffsets.write((error) => {
       if (error !== undefined) return this.haltUnlessFull(error)
-      const slices = { clock: this.#options.world.clock, stepsMax: REMOVALS_PER_EVENT, goesOn: () => !this.#isStopping }
+      const slices = { clock: this.#options.world.clock, stepsMax: logsMax, goesOn: () => !this.#isStopping }
       inSlices(slices, this.#removeBelowStarts(), () => undefined)
     })
   }

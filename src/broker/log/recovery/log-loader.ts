@@ -284,7 +284,7 @@ class LogLoader {
 
   #open(base: number): Segment {
     const { world, directory, config } = this.#options
-    const segment = new Segment(world, directory, base, config.indexIntervalBytes)
+    const segment = new Segment(world, directory, base, config)
     if (this.#files.has(offsetFileName(base, 'txnindex'))) segment.transactions.open()
     return segment
   }

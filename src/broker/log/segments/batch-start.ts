@@ -8,7 +8,9 @@ import type { BufferPool } from '../../../world/buffer-pool.ts'
 import type { Segment } from './segment.ts'
 
 /** The size of one such read. It covers the distance between index entries unless batches are large. */
-export const LOOK_BYTES = 16_384
+export function lookBytes({ readBytes }: Segment): number {
+  return Math.ceil(readBytes / 4)
+}
 
 export interface StartSearch {
   readonly segment: Segment
@@ -27,7 +29,8 @@ export function findBatchStart(
   from: number = search.segment.positionOf(search.offset).from,
 ): void {
   const { segment, offset, buffers } = search
-  const bytes = Math.min(segment.positionOf(offset).until - from + BATCH_HEADER_BYTES, segment.bytes - from, LOOK_BYTES)
+  const slack = segment.positionOf(offset).until - from + BATCH_HEADER_BYTES
+  const bytes = Math.min(slack, segment.bytes - from, lookBytes(segment))
   const buffer = buffers.take(Math.max(bytes, 0))
   segment.file.read(from, buffer, (error, count) => {
     const passed = error === undefined ? skipBatches(buffer, count, offset) : 0

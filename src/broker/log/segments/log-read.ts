@@ -19,7 +19,7 @@ import { RecordCursor } from '../../../protocol/records.ts'
 import type { BufferPool } from '../../../world/buffer-pool.ts'
 import type { DiskError } from '../../../world/disk.ts'
 import type { LogRules } from '../rules.ts'
-import { findBatchStart, LOOK_BYTES } from './batch-start.ts'
+import { findBatchStart, lookBytes } from './batch-start.ts'
 import { scanBatches } from './scan.ts'
 import type { Segment } from './segment.ts'
 
@@ -80,7 +80,7 @@ function readFrom(place: Place, read: LogRead, done: ReadDone): void {
   const { from, until } = segment.positionOf(read.offset)
   const slack = until - from + BATCH_HEADER_BYTES
   const readNear = (): void => readAt(place, from, Math.min(read.maxBytes + slack, segment.bytes - from), read, done)
-  if (slack <= LOOK_BYTES || read.buffers === undefined) return readNear()
+  if (slack <= lookBytes(segment) || read.buffers === undefined) return readNear()
   // Much data may precede the wanted batch, so locating it first is cheaper than reading all of that.
   findBatchStart({ segment, offset: read.offset, buffers: read.buffers }, (start) => {
     if (start === undefined) return readNear()

@@ -9,11 +9,12 @@ import { BATCH_HEADER_BYTES, batchBytes } from '../../../protocol/record-batch.t
 import { DiskError, type DiskFile } from '../../../world/disk.ts'
 import { asDiskError } from '../files.ts'
 
-const CHUNK_BYTES = 64 * 1024
+/** The size of one read if the file's owner does not choose one. */
+const READ_BYTES = 64 * 1024
 
 export interface Scan {
   /** The file's owner. It is asked for the file before each read, because renaming a segment reopens its file. */
-  readonly source: { readonly file: DiskFile }
+  readonly source: { readonly file: DiskFile; readonly readBytes?: number }
   /** A position at which a batch starts. */
   readonly from: number
   /** The walk sees no byte at or past this position. */
@@ -27,7 +28,7 @@ export interface Scan {
 
 /** `done` gets the position of the first byte that no visited batch covers. */
 export function scanBatches(scan: Scan, done: (error: DiskError | undefined, position: number) => void): void {
-  new BatchScan(scan, done).readOn(scan.from, CHUNK_BYTES)
+  new BatchScan(scan, done).readOn(scan.from)
 }
 
 class BatchScan {
@@ -40,7 +41,8 @@ class BatchScan {
     this.#done = done
   }
 
-  readOn(position: number, want: number): void {
+  readOn(position: number, bytesMin = 0): void {
+    const want = Math.max(bytesMin, this.#scan.source.readBytes ?? READ_BYTES)
     const bytes = Math.min(want, this.#scan.until - position)
     if (bytes < BATCH_HEADER_BYTES) return this.#done(undefined, position)
     if (this.#buffer.length < bytes) this.#buffer = new Uint8Array(bytes)
@@ -59,7 +61,7 @@ class BatchScan {
       if (size < BATCH_HEADER_BYTES || position + size > this.#scan.until) return this.#done(undefined, position)
       if (at + size > count) {
         if (isEnd) return this.#done(undefined, position)
-        return this.readOn(position, Math.max(size, CHUNK_BYTES))
+        return this.readOn(position, size)
       }
       const verdict = this.#visit(at, at + size, position)
       if (verdict instanceof DiskError) return this.#done(verdict, position)
@@ -67,7 +69,7 @@ class BatchScan {
       at += size
     }
     if (at === 0 || isEnd) return this.#done(undefined, start + at)
-    this.readOn(start + at, CHUNK_BYTES)
+    this.readOn(start + at)
   }
 
   /** A visitor that rebuilds an index writes to the disk, so it can throw a `DiskError`. */

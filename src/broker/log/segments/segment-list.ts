@@ -38,14 +38,14 @@ export class SegmentList {
   }
 
   /** Starts a new active segment at `baseOffset`, after the batches of the current one. @throws {DiskError} */
-  roll(baseOffset: number, { indexIntervalBytes }: LogConfig): void {
+  roll(baseOffset: number, config: LogConfig): void {
     assert(baseOffset >= this.active.batchesEnd, 'a segment begins behind the batches of the one before')
     const { world, directory, observer } = this.#parts
     const { endOffset, batchesEnd } = this.active
     this.active.finish()
     this.#takeSnapshot(baseOffset)
     this.#flusher.segmentFinished(this.active)
-    this.#segments.push(new Segment(world, directory, baseOffset, indexIntervalBytes))
+    this.#segments.push(new Segment(world, directory, baseOffset, config))
     if (endOffset > baseOffset) {
       // The log was truncated inside a gap, which now belongs to the new segment.
       this.#segments.at(-2)!.endAt(batchesEnd)

@@ -10,6 +10,7 @@ import { type BatchHeader, readBatchHeader } from '../../../protocol/record-batc
 import { assert } from '../../../world/assert.ts'
 import type { Disk, DiskFile } from '../../../world/disk.ts'
 import type { World } from '../../../world/world.ts'
+import type { LogConfig } from '../../config/topic-settings.ts'
 import { joinPath, offsetFileName, type SegmentFileKind } from '../files.ts'
 import { type IndexColumns, offsetIndex, type SparseIndex, timeIndex } from './offset-index.ts'
 import { TransactionIndex } from './transaction-index.ts'
@@ -20,6 +21,8 @@ import { TransactionIndex } from './transaction-index.ts'
  */
 export type SegmentSuffix = '' | '.cleaned' | '.swap' | '.deleted'
 
+export type SegmentConfig = Pick<LogConfig, 'indexIntervalBytes' | 'readBytes'>
+
 export class Segment {
   readonly baseOffset: number
   readonly directory: string
@@ -28,6 +31,8 @@ export class Segment {
   readonly transactions: TransactionIndex
   /** The wall time in ms at which this process opened the segment. */
   readonly openedMs: number
+  /** The size of one read of a scan. */
+  readonly readBytes: number
   readonly #clock: World['clock']
   readonly #indexIntervalBytes: number
   #file: DiskFile
@@ -50,7 +55,7 @@ export class Segment {
     { disk, clock }: World,
     directory: string,
     baseOffset: number,
-    indexIntervalBytes: number,
+    { indexIntervalBytes, readBytes }: SegmentConfig,
     suffix: SegmentSuffix = '',
   ) {
     this.baseOffset = baseOffset
@@ -65,6 +70,7 @@ export class Segment {
     this.openedMs = clock.wallMs()
     this.#writtenMs = this.#file.size > 0 ? this.#file.modifiedMs : this.openedMs
     this.#indexIntervalBytes = indexIntervalBytes
+    this.readBytes = readBytes
     this.#endOffset = baseOffset
     this.#batchesEnd = baseOffset
   }

@@ -16,6 +16,8 @@ export function drawLogSettings(choose: Chooser, draft: Draft): Settings {
       'num.partitions': [1, 2, 3],
       'max.incremental.fetch.session.cache.slots': [0, 1, 3],
       'internal.fetch.piece.bytes': [100, 1000, 4096],
+      'internal.log.read.bytes': [256, 700, 3000],
+      'internal.log.slice.logs': [1, 2],
       'log.segment.delete.delay.ms': [0, 200, 3000],
       'internal.disk.reserve.bytes': [4096, 65_536],
     }),

@@ -97,7 +97,7 @@ describe('checkpoints', () => {
     appendAll(log, [{}, {}, {}])
     await flush(machine, log)
     log.moveStart(1)
-    directory.removeDeleted()
+    directory.removeDeleted(1)
     await machine.runAll()
     await machine.run(
       new Promise<void>((resolve) => directory.checkpoint(() => resolve(machine.world.promises.mark()))),
@@ -189,7 +189,7 @@ describe('checkpoints', () => {
     appendAll(log, [{}, {}, {}])
     await flush(machine, log)
     log.moveStart(3)
-    directory.removeDeleted()
+    directory.removeDeleted(1)
     await machine.runAll()
     await machine.run(directory.stop())
     expect(text(machine.peek('log-start-offset-checkpoint'))).toBe('0\n1\norders 0 3\n')
