@@ -25,6 +25,8 @@ export interface FaultScope extends DrawScope {
   readonly electionMs: number
   /** Whether the cleaner has work and runs often enough to be hit. */
   readonly compacts: boolean
+  /** Whether scenarios may cut the power. Without power losses, a missing record never has that excuse. */
+  readonly cutsPower: boolean
   /** The kinds of this plan's random faults. Preferred ones are listed several times. */
   readonly kinds: readonly StrikeKind[]
 }
@@ -60,6 +62,7 @@ export function faultScopeOf(choose: Chooser, draft: Draft, serviceApis: readonl
     sessionMs: Number(settings['broker.session.timeout.ms'] ?? 9000),
     lagMs: Number(settings['replica.lag.time.max.ms'] ?? 30_000),
     electionMs: fetchTimeoutMs(settings),
+    cutsPower: !choose.oneIn('keeps-power', 5),
     compacts: Number(settings['log.cleaner.backoff.ms'] ?? 15_000) <= 1000,
   }
   return { ...scope, kinds: drawKinds(choose.within('kinds'), scope) }
@@ -79,7 +82,9 @@ export function drawStrike(
   kinds: readonly StrikeKind[],
   durationMs?: number,
 ): Strike {
-  const possible = kinds.filter((kind) => isPossible(kindOf({ kind }), scope))
+  const possible = kinds
+    .map((kind) => (kind === 'power-loss' && !scope.cutsPower ? 'process-kill' : kind))
+    .filter((kind) => isPossible(kindOf({ kind }), scope))
   const { kind, draw } = kindOf({ kind: choose.pick('kind', possible) })
   return {
     kind,

@@ -16,7 +16,9 @@ export const faultsInStates: Scenario = {
   roundMs: 4000,
   draw: (choose, scope) => {
     const inState = (each: Chooser): Link => {
-      const state = each.pick('state', statesOf(scope))
+      const state = each.weighted('state', statesOf(scope), (name) =>
+        rareAreas.includes(namedStates[name].area) ? 4 : 1,
+      )
       if (each.oneIn('at-disk', 3)) return atDiskOperation(each, scope, state)
       return {
         trigger: { on: 'state', state, nth: each.upTo('nth', 3) },
@@ -44,6 +46,9 @@ const reaches: Readonly<Record<StateArea, (scope: FaultScope) => boolean>> = {
   'classic-group': hasProtocol('classic'),
   'consumer-group': hasProtocol('consumer'),
 }
+
+/** Only some workloads reach these areas, so their plans prefer them. */
+const rareAreas: readonly StateArea[] = ['cleaner', 'coordinator', 'classic-group', 'consumer-group']
 
 function statesOf(scope: FaultScope): readonly StateName[] {
   return (Object.keys(namedStates) as StateName[]).filter((state) => reaches[namedStates[state].area](scope))

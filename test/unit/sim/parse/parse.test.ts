@@ -5,7 +5,9 @@ import type { Plan } from '../../../../src/sim/plan/plan.ts'
 import { generateClusterPlan } from '../../../../src/sim/swarm/cluster-plan.ts'
 import { generatePlan } from '../../../../src/sim/swarm/single-broker-plan.ts'
 
-const plan = generatePlan(3)
+const plan = Array.from({ length: 20 }, (_, seed) => generatePlan(seed)).find(
+  ({ workload }) => workload === 'messaging',
+)!
 const node = { id: 1, roles: ['controller', 'broker'] }
 const fault = { id: 1, trigger: { on: 'time', atMs: 1 }, strike: { kind: 'reset-connections' } }
 const outage = { kind: 'power-outage', nodes: [1, 3], downMs: 1 }
@@ -98,7 +100,10 @@ describe('reading a plan', () => {
       'faults[0].strike.forMs must be a whole number of',
     ],
     [{ faults: [{ ...fault, strike: { kind: 'stall', forMs: 1 } }] }, 'faults[0].strike.direction is missing'],
-    [{ faults: [{ ...fault, trigger: { on: 'Friday' } }] }, 'faults[0].trigger.on must be one of time, event, state, disk'],
+    [
+      { faults: [{ ...fault, trigger: { on: 'Friday' } }] },
+      'faults[0].trigger.on must be one of time, event, state, disk',
+    ],
     [{ faults: [{ ...fault, trigger: { on: 'time', atMs: 0.5 } }] }, 'faults[0].trigger.atMs must be a whole number'],
     [{ faults: [{ ...fault, trigger: { on: 'disk', operation: 'sync', nth: 0 } }] }, 'faults[0].trigger.nth must be'],
     [

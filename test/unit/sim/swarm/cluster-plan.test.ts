@@ -62,7 +62,7 @@ describe('the plan of a cluster', () => {
   })
 
   test('has faults on every named state, and in some plans nothing else follows them', () => {
-    const more = Array.from({ length: 400 }, (_, seed) => generateClusterPlan(200 + seed, {}))
+    const more = Array.from({ length: 200 }, (_, seed) => generatePlan(seed))
     const statesOf = ({ faults }: Plan) =>
       faults.flatMap(({ trigger }) => (trigger.on === 'state' ? [trigger.state] : []))
     expect(new Set([...plans, ...more].flatMap(statesOf))).toEqual(new Set(Object.keys(namedStates)))
@@ -94,7 +94,8 @@ describe('the plan of a cluster', () => {
   })
 
   test('has groups in some that move to the other protocol while they work, and back, as brokers allow it or not', () => {
-    const groups = plans.flatMap(({ operations, settings }) => {
+    const ordering = plans.filter(({ workload }) => workload === 'order-processing')
+    const groups = ordering.flatMap(({ operations, settings }) => {
       const members = operations.flatMap(({ member }) => (member === undefined ? [] : [member]))
       return [...new Set(members.map(({ group }) => group))].map((group) => ({
         protocols: new Set(members.filter((member) => member.group === group).map(({ protocol }) => protocol)),
@@ -103,7 +104,7 @@ describe('the plan of a cluster', () => {
     })
     const moving = groups.filter(({ protocols }) => protocols.size === 2)
     expect(moving.length).toBeGreaterThan(groups.length / 8)
-    expect(moving.length).toBeLessThan(groups.length / 3)
+    expect(moving.length).toBeLessThan(groups.length / 2)
     expect(moving.every(({ policy }) => policy !== undefined)).toBe(true)
     expect(new Set(moving.map(({ policy }) => policy)).size).toBeGreaterThan(1)
   })

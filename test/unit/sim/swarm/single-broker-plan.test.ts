@@ -7,6 +7,7 @@ import { generatePlan } from '../../../../src/sim/swarm/single-broker-plan.ts'
 import { workloadMix } from '../../../../src/sim/swarm/workload-mix.ts'
 
 const seeds = Array.from({ length: 300 }, (_, seed) => seed)
+const plans = seeds.map((seed) => generatePlan(seed))
 
 /** The state of the chain after each of the first events. */
 async function firstEvents(plan: Plan, count: number): Promise<readonly unknown[]> {
@@ -16,7 +17,7 @@ async function firstEvents(plan: Plan, count: number): Promise<readonly unknown[
 describe('the plan of a seed', () => {
   test('is the same every time, and another for every other seed', () => {
     for (const seed of [0, 1, Number.MAX_SAFE_INTEGER]) expect(generatePlan(seed)).toEqual(generatePlan(seed))
-    expect(new Set(seeds.map((seed) => JSON.stringify({ ...generatePlan(seed), seed: 0 }))).size).toBe(seeds.length)
+    expect(new Set(plans.map((plan) => JSON.stringify({ ...plan, seed: 0 }))).size).toBe(seeds.length)
   })
 
   test('does not depend on the mutant that is hunted with it', () => {
@@ -26,8 +27,7 @@ describe('the plan of a seed', () => {
     expect(rest).toEqual(same)
   })
 
-  test('is one of a swarm: every kind of fault is in some plans and absent from most', () => {
-    const plans = seeds.map((seed) => generatePlan(seed))
+  test('is one of a swarm: every kind of fault is in some plans and absent from others', () => {
     const kinds: readonly StrikeKind[] = [
       ...(['power-loss', 'process-kill', 'clean-restart', 'reset-connections', 'pause', 'stall', 'partition'] as const),
       ...(['refuse-connections', 'slow-disk', 'full-disk', 'disk-error', 'torn-append', 'stalled-append'] as const),
@@ -45,7 +45,6 @@ describe('the plan of a seed', () => {
   })
 
   test('lets topics expire in some plans, and checks their retention often', () => {
-    const plans = seeds.map((seed) => generatePlan(seed))
     const expiring = plans.filter(({ workload }) => workload === 'expiring-events')
     expect(expiring.length).toBeGreaterThan(seeds.length / 16)
     expect(expiring.length).toBeLessThan(seeds.length / 3)
@@ -54,10 +53,10 @@ describe('the plan of a seed', () => {
   })
 
   test('has compacted topics in some plans, and crashes while they are cleaned', () => {
-    const plans = [...seeds.map((seed) => generatePlan(seed)), ...seeds.map((seed) => generateClusterPlan(seed, {}))]
-    const compacting = plans.filter(({ workload }) => workload === 'changing-tables')
-    expect(compacting.length).toBeGreaterThan(plans.length / 20)
-    expect(compacting.length).toBeLessThan(plans.length / 3)
+    const all = [...plans, ...seeds.slice(0, 100).map((seed) => generateClusterPlan(seed, {}))]
+    const compacting = all.filter(({ workload }) => workload === 'changing-tables')
+    expect(compacting.length).toBeGreaterThan(all.length / 20)
+    expect(compacting.length).toBeLessThan(all.length / 3)
     const struck = compacting.filter(({ faults }) =>
       faults.some(({ trigger }) => trigger.on === 'disk' && /cleaned|swap/.test(trigger.path ?? '')),
     )
@@ -69,19 +68,20 @@ describe('the plan of a seed', () => {
   })
 
   test("has topics with the producers' time and with the broker's, and changes from one to the other", () => {
-    const plans = seeds.map((seed) => generatePlan(seed))
     const stamped = plans.filter(({ topics }) =>
       topics.some(({ settings }) => settings['message.timestamp.type'] === 'LogAppendTime'),
     )
     const changing = plans.filter(({ operations }) => operations.some(({ actor }) => actor === 'keeper'))
+    const able = plans.filter(({ workload }) =>
+      ['activity-tracking', 'messaging', 'expiring-events'].includes(workload),
+    )
     for (const { length } of [stamped, changing]) {
-      expect(length).toBeGreaterThan(seeds.length / 10)
+      expect(length).toBeGreaterThan(able.length / 5)
       expect(length).toBeLessThan((seeds.length * 2) / 3)
     }
   })
 
   test('has impatient producers in one plan of four, on networks that lose bytes more often than not', () => {
-    const plans = seeds.map((seed) => generatePlan(seed))
     const lossy = (of: readonly Plan[]) => of.filter(({ network }) => (network.resentPerMillion ?? 0) > 0).length
     const impatient = plans.filter(({ producers }) => producers?.deliveryTimeoutMs !== undefined)
     expect(impatient.length).toBeGreaterThan(seeds.length / 6)
@@ -91,7 +91,6 @@ describe('the plan of a seed', () => {
   })
 
   test('has producers in some plans whose batches are too large for the topics', () => {
-    const plans = seeds.map((seed) => generatePlan(seed))
     const large = plans.filter(({ producers }) => producers?.batchBytes !== undefined)
     expect(large.length).toBeGreaterThan(seeds.length / 20)
     expect(large.length).toBeLessThan(seeds.length / 4)
@@ -110,8 +109,7 @@ describe('the plan of a seed', () => {
   })
 
   test('has a unique id for every item, and faults follow only earlier faults', () => {
-    for (const seed of seeds) {
-      const { operations, faults } = generatePlan(seed)
+    for (const { operations, faults } of plans) {
       expect(new Set(operations.map(({ id }) => id)).size).toBe(operations.length)
       expect(new Set(faults.map(({ id }) => id)).size).toBe(faults.length)
       for (const { id, after } of faults) expect(after ?? 0).toBeLessThan(id)

@@ -20,5 +20,5 @@ export const replacedDisk: FaultKind<ReplacedDisk> = {
   inject: ({ downMs }, target) => target.victim().wipe(downMs, true),
   disturbs: ({ downMs }, node) => ({ nodes: [node], forMs: downMs, process: 'down' }),
   simpler: (strike) => shorter(strike, 'downMs'),
-  describe: (_strike, victim) => `the disk${victim.of} is replaced by an empty one`,
+  describe: (_strike, victim) => `${victim.name} restarts on an empty disk`,
 }
