@@ -37,6 +37,7 @@ export class ClassicMember extends Member {
   /** The response to its last JoinGroup, until it has its assignment. */
   #joined: JoinGroupResponse | undefined
   #protocol = ''
+  #syncsFromMs = 0
 
   get protocolType(): string {
     return this.#configuration.type ?? 'consumer'
@@ -57,7 +58,7 @@ export class ClassicMember extends Member {
   protected step(): Promise<'now' | 'later' | 'fenced'> {
     const { nowMs } = this.channel
     if (this.#mustJoin && (nowMs >= this.stalledUntilMs || this.generation < 0)) return this.#join()
-    return this.#joined !== undefined && nowMs >= this.syncsFromMs ? this.#sync(this.#joined) : this.#heartbeat()
+    return this.#joined !== undefined && nowMs >= this.#syncsFromMs ? this.#sync(this.#joined) : this.#heartbeat()
   }
 
   leave(): Promise<unknown> {
@@ -96,6 +97,10 @@ export class ClassicMember extends Member {
       return this.#failed(error)
     this.memberId = response.memberId
     if (error !== errorCode.NONE) return 'now'
+    if (response.generationId !== this.generation) {
+      this.#syncsFromMs = this.channel.nowMs + this.nextSyncDelayMs
+      this.nextSyncDelayMs = 0
+    }
     this.generation = response.generationId
     this.#protocol = response.protocolName ?? ''
     this.#joined = response

@@ -13,11 +13,12 @@ import { type Claim, commit, fetchOffsets, outsider } from './offset-requests.ts
 /** What each operation does to a running member. Durations are `count` heartbeat intervals. */
 const actions = {
   /** Sends nothing. */
-  freeze: (member, { count }) => Object.assign(member, { frozenUntilMs: after(member, count) }),
+  freeze: (member, { count }) =>
+    Object.assign(member, { frozenUntilMs: member.channel.nowMs + count * member.heartbeatMs }),
   /** When it is next asked to rejoin or to revoke, it only sends heartbeats. */
   stall: (member, { count }) => Object.assign(member, { nextStallMs: count * member.heartbeatMs }),
-  /** Rejoins, and sends heartbeats instead of SyncGroup. */
-  'delay-sync': (member, { count }) => Object.assign(member, { syncsFromMs: after(member, count) }).rejoin(),
+  /** Rejoins, and in its next generation sends heartbeats instead of SyncGroup. */
+  'delay-sync': (member, { count }) => Object.assign(member, { nextSyncDelayMs: count * member.heartbeatMs }).rejoin(),
   'miss-response': (member) => Object.assign(member, { missesResponse: true }),
   rejoin: (member) => member.rejoin(),
   /** Adds `topic` to the subscription, or removes it. */
@@ -33,10 +34,6 @@ const actions = {
 } satisfies Record<string, (member: Member, operation: PlannedOperation) => unknown>
 
 export const memberOperationKinds = ['start', 'stop', 'leave', 'forge', ...Object.keys(actions)]
-
-function after({ channel, heartbeatMs }: Member, intervals: number): number {
-  return channel.nowMs + intervals * heartbeatMs
-}
 
 export class MemberActor {
   readonly #session: ActorSession

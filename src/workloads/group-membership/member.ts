@@ -21,12 +21,13 @@ export abstract class Member {
   topics: readonly string[]
   memberId = ''
   generation = -1
-  /** Until these times it sends nothing, does not rejoin or revoke, and does not send SyncGroup. */
+  /** Until these times it sends nothing, and does not rejoin or revoke. */
   frozenUntilMs = 0
   stalledUntilMs = 0
-  syncsFromMs = 0
   /** For how long it will stall when it is next asked to rejoin or to revoke. */
   nextStallMs = 0
+  /** For how long it will not send SyncGroup in its next generation. */
+  nextSyncDelayMs = 0
   /** Whether it ignores its next response, as if that were lost. */
   missesResponse = false
   #isStopped = false

@@ -32,7 +32,7 @@ const ofMembers: Mix = [
   ] as const),
   ['freeze', 2, [2, 3, 5, 8]],
   ['stall', 3, [3, 8, 16]],
-  ['delay-sync', 2, [1, 4, 16]],
+  ['delay-sync', 3, [1, 6, 16]],
   ['reconfigure', 3, [0, 1, 2, 3, 4, 5, 6]],
   ['forge', 8, [1, 2, 4]],
 ]
