@@ -93,9 +93,9 @@ export class Term {
     return this.#catalogs.at(this.node.imageEnd)
   }
 
-  /** The metadata that the node is about to publish. Parts of the broker may see it before the others. */
-  get nextCatalog(): Catalog {
-    return this.#catalogs.at(Math.max(this.node.imageEnd, this.node.deliveredEnd))
+  /** The committed metadata. A coordinator may act on it before its node reports the image. */
+  get latestCatalog(): Catalog {
+    return this.#catalogs.at(Infinity)
   }
 
   /** Since when nothing has kept the coordinator from acting on its timeouts. */

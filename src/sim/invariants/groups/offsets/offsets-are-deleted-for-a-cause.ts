@@ -59,11 +59,11 @@ function isDeletedBy({ deletes = [] }: Call, offset: StoredOffset): boolean {
 
 function mayDelete({ term, group, call }: FactOf<'GroupWritten'>, offset: StoredOffset): boolean {
   if (call?.api === 'DeleteGroups' && call.errors.length === 0) return true
-  if ((call !== undefined && isDeletedBy(call, offset)) || isOfDeletedTopic(term.nextCatalog, offset) !== 'no')
+  if ((call !== undefined && isDeletedBy(call, offset)) || isOfDeletedTopic(term.latestCatalog, offset) !== 'no')
     return true
   // A tombstone also deletes the offsets of open transactions for its partition.
   const ofPartition = group.stored.offsets.filter((other) => isSamePartition(offset, other))
-  if (ofPartition.some((other) => isOfDeletedTopic(term.nextCatalog, other) !== 'no')) return true
+  if (ofPartition.some((other) => isOfDeletedTopic(term.latestCatalog, other) !== 'no')) return true
   return Math.max(term.latestWallMs, term.node.wallMs) >= expiryMsOf(term, group, offset)
 }
 
