@@ -6,7 +6,7 @@ import { pathToFileURL } from 'node:url'
 const [dist, from, count] = process.argv.slice(2)
 const load = (file) => import(new URL(file, pathToFileURL(`${dist}/`)).href)
 const { nodeHost } = await load('campaign/node-host.js')
-const { generatePlan } = await load('sim/plan/generate.js')
+const { generatePlan } = await load('sim/swarm/single-broker-plan.js')
 const { simulate } = await load('sim/run/simulate.js')
 
 const host = nodeHost()
