@@ -7,6 +7,7 @@
 import { Piscina } from 'piscina'
 import { type HuntOutcome, type HuntTask, hunt } from './hunt.ts'
 import type { SeedOutcome } from './outcome.ts'
+import { watchPulse } from './pulse.ts'
 import { runSeeds, type SeedBatch } from './run-seeds.ts'
 import type { Simulator } from './simulator.ts'
 
@@ -26,9 +27,11 @@ export interface TaskLimits {
   readonly batchMs: number
   /** A search runs hundreds of plans, and hundreds more to shrink what it finds. */
   readonly huntMs: number
+  /** How long a worker may run without yielding. */
+  readonly stuckMs: number
 }
 
-const taskLimits: TaskLimits = { batchMs: 600_000, huntMs: 3_600_000 }
+const taskLimits: TaskLimits = { batchMs: 600_000, huntMs: 3_600_000, stuckMs: 20_000 }
 
 /** Starts `jobs` threads that load `worker`, a module with the exports of `worker.ts`. */
 export function workerPool(jobs: number, worker: URL, limits = taskLimits): WorkPool {
@@ -37,8 +40,24 @@ export function workerPool(jobs: number, worker: URL, limits = taskLimits): Work
   // A worker that fails to load rejects no task, so without this the tasks would wait forever.
   const broken = new Promise<never>((_, reject) => pool.once('error', reject))
   broken.catch(() => undefined)
-  const run = <T>(name: string, task: unknown, msMax: number): Promise<T> =>
-    Promise.race([broken, turns.take(() => pool.run(task, { name, signal: AbortSignal.timeout(msMax) }) as Promise<T>)])
+  const watched = async <T>(name: string, task: object, msMax: number): Promise<T> => {
+    const abort = new AbortController()
+    const timer = setTimeout(() => abort.abort(), msMax)
+    const { pulse, stop } = watchPulse(limits.stuckMs, () => abort.abort('stuck'))
+    try {
+      return await pool.run({ ...task, pulse }, { name, signal: abort.signal })
+    } catch (error) {
+      if (abort.signal.reason !== 'stuck') throw error
+      throw new Error(
+        `one event ran for ${limits.stuckMs / 1000} s, so the simulated code is probably in an endless loop`,
+      )
+    } finally {
+      clearTimeout(timer)
+      stop()
+    }
+  }
+  const run = <T>(name: string, task: object, msMax: number): Promise<T> =>
+    Promise.race([broken, turns.take(() => watched<T>(name, task, msMax))])
   return {
     jobs,
     runSeeds: (batch) => run('runSeeds', batch, limits.batchMs),

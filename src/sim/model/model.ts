@@ -45,6 +45,8 @@ export interface ModelOptions {
   readonly nodes: readonly NodeOptions[]
   /** False for a single node that runs without a quorum of its own on the network. */
   readonly isCluster: boolean
+  /** Whether faults may exceed the loss budget. If not, a loss beyond it is a violation. Default: no. */
+  readonly isBeyondContract?: boolean
   readonly nowUs: () => number
   readonly clock: UndisturbedClock
   /** The average latency of the network in one direction. */
@@ -113,7 +115,7 @@ export class ModelState {
     this.#releases.addAfterReplicas()
     this.#inspections = new Inspections(bus)
     this.deletionReasons = new DeletionReasons(bus)
-    this.lossWindows = new LossWindows(this, bus)
+    this.lossWindows = new LossWindows(this, bus, options.isBeyondContract ?? false)
     this.isrProposals = new IsrProposals(this, bus)
     this.requestCopies = new CopiesOnWire(this, bus)
     this.groups = this.#groups = new Coordinators(this, bus)

@@ -52,6 +52,7 @@ export class Site {
     const model = new ModelState({
       nodes: plan.nodes.map((planned) => addMachine(machines, plan, planned)),
       isCluster: isCluster(plan),
+      isBeyondContract: plan.profile !== 'default',
       nowUs: () => machines.loop.nowUs,
       clock,
       latencyUs: machines.network.profile.latencyMeanUs,

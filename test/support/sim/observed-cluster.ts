@@ -21,6 +21,7 @@ export interface ObservedOptions {
   readonly invariants: readonly AnyInvariant[]
   /** Each is a broker and a controller. Default: one node, with the id 1. */
   readonly nodes?: readonly number[]
+  readonly isBeyondContract?: boolean
   readonly settings?: Readonly<Record<string, string>>
 }
 
@@ -45,12 +46,13 @@ export class ObservedCluster {
   readonly #files = new Map<number, Map<string, Uint8Array>>()
   #correlationId = 0
 
-  constructor({ invariants, nodes = [1], settings = {} }: ObservedOptions) {
+  constructor({ invariants, isBeyondContract = false, nodes = [1], settings = {} }: ObservedOptions) {
     const wallMs = () => this.epochMs + this.nowUs / 1000
     const usual = { roles: ['broker', 'controller'], settings, syncUs: 0, timersLateUs: 0 } as const
     this.model = new ModelState({
       nodes: nodes.map((id) => ({ ...usual, id, disk: this.#diskOf(id), wallMs, wallAtEventMs: wallMs })),
       isCluster: nodes.length > 1,
+      isBeyondContract,
       nowUs: () => this.nowUs,
       clock: this.clock,
       latencyUs: 500,

@@ -17,7 +17,8 @@ export async function runSeeds({ from, count }) {
   return seeds.map(outcome)
 }
 
-/** Takes one millisecond per seed. */
-export async function hunt({ seeds }) {
+/** Takes one millisecond per seed, or never yields. */
+export async function hunt({ mutant, seeds, pulse }) {
+  if (mutant === 'endless') Atomics.wait(pulse, 0, Atomics.add(pulse, 0, 1) + 1)
   await new Promise((resolve) => setTimeout(resolve, seeds))
 }

@@ -23,12 +23,26 @@ test('workers that exit, throw or reject unseen cost their seed only; every othe
 })
 
 test('the time that a task may take begins when a worker has it, and ends it when it is over', async () => {
-  const limited = workerPool(1, new URL('./dying-worker.mjs', import.meta.url), { batchMs: 10_000, huntMs: 1000 })
+  const limited = workerPool(1, new URL('./dying-worker.mjs', import.meta.url), {
+    batchMs: 10_000,
+    huntMs: 1000,
+    stuckMs: 10_000,
+  })
   pool = limited
   const hunts = [400, 400, 400, 400, 60_000, 1].map((ms) => limited.hunt({ mutant: 'none', from: 1, seeds: ms }))
   await Promise.all(hunts.slice(0, 4))
   await expect(hunts[4]).rejects.toThrow('aborted')
   await hunts[5]
+})
+
+test('a worker that never yields is replaced long before its task times out', async () => {
+  pool = workerPool(1, new URL('./dying-worker.mjs', import.meta.url), {
+    batchMs: 60_000,
+    huntMs: 60_000,
+    stuckMs: 500,
+  })
+  await expect(pool.hunt({ mutant: 'endless', from: 1, seeds: 1 })).rejects.toThrow('probably in an endless loop')
+  await pool.hunt({ mutant: 'none', from: 1, seeds: 1 })
 })
 
 test('a worker module that cannot be loaded is an error, not an endless wait', async () => {

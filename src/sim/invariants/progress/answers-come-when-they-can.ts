@@ -3,23 +3,33 @@ import { apis } from '../../../protocol/apis.ts'
 import { errorCode } from '../../../protocol/errors.ts'
 import type { AtReplica, FactOf } from '../../model/facts.ts'
 import type { Model } from '../../model/model.ts'
+import type { Replica } from '../../model/nodes/replica.ts'
 import type { Invariant, Outcome } from '../invariant.ts'
 
 /** More syncs than the quorum makes between two of its events, with slow ones counted several times. */
 const QUORUM_SYNCS = 15
 /** The number of pending requests to remember. A request whose connection broke never gets a response. */
 const PENDING_MAX = 512
+const FLUSHES_MAX = 32
+const ACKS_LEADER = 1
 
 interface State {
   /** When the broker began to handle each request and when its response was ready, by client, API and correlation id. */
   readonly pending: Map<string, { readonly beganUs: number; doneUs?: number }>
   /** When something last changed that may complete a delayed operation, by directory. */
   readonly changedUs: Map<string, number>
+  /** The flushes of each log since it was last truncated or loaded. */
+  readonly flushes: Map<string, { readonly endOffset: number; readonly atUs: number }[]>
   imageUs: number
 }
 
 function changed({ changedUs }: State, { replica }: AtReplica, { nowUs }: Model): void {
   changedUs.set(replica.name, nowUs)
+}
+
+function shortened(state: State, fact: AtReplica, model: Model): void {
+  changed(state, fact, model)
+  state.flushes.delete(fact.replica.name)
 }
 
 function quorumChanged({ changedUs }: State, _fact: unknown, { nowUs }: Model): void {
@@ -33,12 +43,19 @@ export const answersComeWhenTheyCan: Invariant<State> = {
   source: 'Kafka’s DelayedOperationPurgatory',
   kind: 'liveness',
   scope: 'node',
-  initial: () => ({ pending: new Map(), changedUs: new Map(), imageUs: 0 }),
+  initial: () => ({ pending: new Map(), changedUs: new Map(), flushes: new Map(), imageUs: 0 }),
   on: {
-    ...{ BatchAppended: changed, LogFlushed: changed, HighWatermarkMoved: changed, ReplicaRoleChanged: changed },
-    ...{ LogStartMoved: changed, LogTruncated: changed, LogLoaded: changed, IsrAdopted: changed },
+    ...{ BatchAppended: changed, HighWatermarkMoved: changed, ReplicaRoleChanged: changed },
+    ...{ LogStartMoved: changed, LogTruncated: shortened, LogLoaded: shortened, IsrAdopted: changed },
     ...{ QuorumRoleChanged: quorumChanged, VotePersisted: quorumChanged, MetadataCommitted: quorumChanged },
     ...{ SnapshotWritten: quorumChanged, SnapshotLoaded: quorumChanged },
+    LogFlushed(state, fact, model) {
+      const { replica, endOffset } = fact
+      changed(state, fact, model)
+      const flushes = state.flushes.get(replica.name) ?? []
+      if (!replica.isMetadata)
+        state.flushes.set(replica.name, [...flushes.slice(-FLUSHES_MAX), { endOffset, atUs: model.nowUs }])
+    },
     ImageApplied: (state, _, { nowUs }) => void Object.assign(state, { imageUs: nowUs }),
     BrokerStarting: ({ pending }) => pending.clear(),
     // A broker that stops completes what still waits.
@@ -59,7 +76,8 @@ export const answersComeWhenTheyCan: Invariant<State> = {
 
 type Response = FactOf<'ProduceResponse' | 'FetchResponse'>
 
-function checkResponse({ pending, changedUs, imageUs }: State, response: Response, model: Model): Outcome {
+function checkResponse(state: State, response: Response, model: Model): Outcome {
+  const { pending, changedUs, imageUs } = state
   const { api, clientId, correlationId } = response.request
   const key = `${clientId}/${api.key}/${correlationId}`
   const { beganUs = 0, doneUs } = pending.get(key) ?? {}
@@ -71,7 +89,9 @@ function checkResponse({ pending, changedUs, imageUs }: State, response: Respons
   const where = partition === undefined ? {} : { partition }
   // The quorum handles one event at a time, and some of them wait for the disk.
   const momentUs = node.momentUs + (partition === METADATA_DIRECTORY ? QUORUM_SYNCS * node.options.syncUs : 0)
-  const lateUs = doneUs - Math.max(beganUs, imageUs, ...partitions.map((name) => changedUs.get(name) ?? 0))
+  const readyUs = (name: string, at: number) =>
+    flushedUs(state, response, node.replicas.get(name), at) ?? changedUs.get(name) ?? 0
+  const lateUs = doneUs - Math.max(beganUs, imageUs, ...partitions.map(readyUs))
   const heldMs = Math.round((doneUs - beganUs) / 1000)
   // Nothing wakes a follower's fetch when the throttled rate has fallen.
   const isThrottled = (name: string) =>
@@ -86,6 +106,20 @@ function checkResponse({ pending, changedUs, imageUs }: State, response: Respons
   const { maxWaitMs } = response.request.body
   if (doneUs - beganUs <= Math.max(maxWaitMs, 0) * 1000 + momentUs) return true
   return { message: `a fetch that may wait for ${maxWaitMs} ms was held for ${heldMs} ms`, ...where }
+}
+
+/** With acks=1, a batch waits only for the first flush that covers it. `at` is the position of its partition in the response. */
+function flushedUs(
+  { flushes }: State,
+  response: Response,
+  replica: Replica | undefined,
+  at: number,
+): number | undefined {
+  if (response.type !== 'ProduceResponse' || response.request.body.acks !== ACKS_LEADER) return undefined
+  const { baseOffset } = response.body.responses.flatMap(({ partitionResponses }) => partitionResponses)[at]!
+  return replica?.flushesFirst
+    ? flushes.get(replica.name)?.find(({ endOffset }) => endOffset > baseOffset)?.atUs
+    : undefined
 }
 
 function partitionsOf(response: Response, { topicNames }: Model): readonly string[] {

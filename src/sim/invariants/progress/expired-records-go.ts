@@ -32,7 +32,7 @@ export const expiredRecordsGo: Invariant<Waits> = {
           }
         }
         const isLeft = (segments[1] ?? Infinity) <= offset
-        if (waits.measure(model, node, `${log.key}/${offset}/files`, isLeft) <= boundUs)
+        if (waits.measure(model, node, `${log.key}/${segments[0]}/files`, isLeft) <= boundUs)
           return due !== undefined || undefined
         return {
           message: `${partition} starts at ${offset}, but its segment ${segments[0]} is still on disk`,

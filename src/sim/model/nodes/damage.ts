@@ -1,5 +1,5 @@
 /**
- * Damage that the durability contract does not cover: corrupted files and wiped disks.
+ * Damage that the durability contract does not cover: corrupted files, wiped disks, and crashes beyond the loss budget.
  *
  * Corruption releases the partition in whose directory it happened. Corruption of the metadata log releases all partitions,
  * because they depend on it. A wiped disk releases nothing that is checked on its own node, because a new broker starts there.
@@ -24,6 +24,11 @@ export class Damage {
     this.#directories.add(directory)
     this.hasOccurred = true
     this.harmsQuorum ||= directory === METADATA_DIRECTORY
+  }
+
+  applyExcessLoss(partition: string): void {
+    this.#directories.add(partition)
+    this.hasOccurred = true
   }
 
   applyWipe(): void {

@@ -28,10 +28,12 @@ interface Crash {
 
 export class LossWindows {
   readonly #model: Model
+  readonly #isBeyondContract: boolean
   readonly #windows = new Map<PartitionLog, Map<number, Crash>>()
   readonly #incarnationIds = new Map<number, readonly Uuid[]>()
 
-  constructor(model: Model, bus: FactBus) {
+  constructor(model: Model, bus: FactBus, isBeyondContract: boolean) {
+    this.#isBeyondContract = isBeyondContract
     this.#model = model
     bus.addPart({
       BrokerRegistering: ({ node, incarnationId }) =>
@@ -79,6 +81,9 @@ export class LossWindows {
       const window = this.#windows.get(log) ?? new Map<number, Crash>()
       const isVictim = takes(cause, log) || window.get(node)?.isVictim === true
       this.#windows.set(log, window.set(node, { brokerEpoch, incarnationIds, isVictim }))
+      const victims = this.victims(log).length
+      if (!this.#isBeyondContract || victims === 0 || this.#survives(log, new Set(window.keys()), victims)) continue
+      this.#model.node(node).damage.applyExcessLoss(log.name)
     }
   }
 

@@ -76,6 +76,22 @@ describe('L2: a produce', () => {
   })
 })
 
+test('L2: a produce with acks=1 does not wait for a later flush than the one that covers it', () => {
+  const broker = new TimedBroker({}, { 'flush.messages': '1' })
+  const respond = broker.asked(apis.produce, { acks: 1, topicData: [] })
+  for (const at of [0, 1]) {
+    broker.pass(200)
+    broker.append({ at })
+    broker.event({ type: 'LogFlushed', partition: orders, endOffset: at + 1 })
+  }
+  respond({
+    responses: [
+      { name: 'orders', topicId: ZERO_UUID, partitionResponses: [{ index: 0, errorCode: 0, baseOffset: 0 }] },
+    ],
+  })
+  expect(broker.violations).toEqual([expect.stringContaining('could have completed 200 ms earlier')])
+})
+
 describe('L7: on a full disk', () => {
   test('a broker takes records again once there is room', () => {
     const broker = new TimedBroker()

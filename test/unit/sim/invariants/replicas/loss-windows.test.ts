@@ -58,3 +58,20 @@ describe('the power of a broker', () => {
     expect(others()).toEqual([true, true])
   })
 })
+
+test.each([
+  { isBeyondContract: true, crashed: [2], isDamaged: false },
+  { isBeyondContract: true, crashed: [2, 3], isDamaged: true },
+  { isBeyondContract: false, crashed: [2, 3], isDamaged: false },
+])(
+  'a loss beyond the budget is damage only in a plan that allows it: %j',
+  ({ isBeyondContract, crashed, isDamaged }) => {
+    const judge = new ReplicasJudge([1, 2, 3], [], isBeyondContract)
+    judge.register([1, 1], [2, 2], [3, 3])
+    judge.leads(1, 0)
+    for (const node of [2, 3]) judge.follows(node, 0)
+    judge.append([1, 2, 3], { at: 0 })
+    for (const node of crashed) judge.crash(node, 'power-loss')
+    expect(judge.model.isDamaged).toBe(isDamaged)
+  },
+)

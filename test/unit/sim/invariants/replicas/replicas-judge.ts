@@ -31,8 +31,12 @@ export class ReplicasJudge extends ObservedCluster {
   topicId = 'qbuXg9PTauJKI-DL-Nsqww' as Uuid
 
   /** All replicas are in sync, and the first one leads. */
-  constructor(replicas: readonly number[] = [1, 2, 3], invariants: readonly AnyInvariant[] = usual) {
-    super({ invariants, nodes: replicas, settings: { 'min.insync.replicas': '2' } })
+  constructor(
+    replicas: readonly number[] = [1, 2, 3],
+    invariants: readonly AnyInvariant[] = usual,
+    isBeyondContract = false,
+  ) {
+    super({ invariants, isBeyondContract, nodes: replicas, settings: { 'min.insync.replicas': '2' } })
     this.create(replicas)
   }
 
