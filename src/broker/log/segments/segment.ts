@@ -219,16 +219,16 @@ export class Segment {
    */
   truncate(endOffset: number, position: number, tail: readonly BatchHeader[]): void {
     this.cut(position)
+    this.#batchesEnd = (tail.at(-1)?.lastOffset ?? this.baseOffset - 1) + 1
     this.offsets.truncate(this.offsets.floor(endOffset - 1) + 1)
     let times = this.times.entries
-    while (times > 0 && this.times.valueAt(times - 1)! >= endOffset) times--
+    while (times > 0 && this.times.valueAt(times - 1)! >= this.#batchesEnd) times--
     this.times.truncate(times)
     this.#maxTimestamp = this.times.lastKey ?? -1
     this.#maxTimestampOffset = this.times.lastValue ?? -1
     if (position === 0) this.#firstTimestamp = undefined
     for (const header of tail) this.#note(header)
     this.#endOffset = endOffset
-    this.#batchesEnd = (tail.at(-1)?.lastOffset ?? this.baseOffset - 1) + 1
     assert(this.#batchesEnd <= endOffset, 'a segment is cut behind the batches that stay')
   }
 
