@@ -39,7 +39,9 @@ export class SnapshotKeeper {
   #recordsSince = 0
   /** Bytes of an open transaction, which is not in the image yet. */
   #bytesOpen = 0
+  /** The newest timestamp in the image, and the newest including an open transaction. */
   #timestamp = -1
+  #timestampOpen = -1
   #lastUs: number
   #isWriting = false
   /** Set between a failed snapshot and the next attempt. */
@@ -54,12 +56,13 @@ export class SnapshotKeeper {
     options.quorum.listen({
       committed: ({ bytes, records, timestamp, endOffset }) => {
         this.#bytesOpen += bytes
+        this.#timestampOpen = Math.max(this.#timestampOpen, timestamp)
         if (options.image.endOffset >= endOffset) {
           this.#bytesSince += this.#bytesOpen
           this.#bytesOpen = 0
+          this.#timestamp = Math.max(this.#timestamp, this.#timestampOpen)
         }
         this.#recordsSince += records.length
-        this.#timestamp = Math.max(this.#timestamp, timestamp)
         this.#takeIfDue()
       },
       snapshotBegun: () => ({
