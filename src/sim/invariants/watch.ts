@@ -16,12 +16,13 @@ type Listener = (state: unknown, fact: Fact, model: Model) => Outcome
 
 export function watch(model: Model, invariants: readonly AnyInvariant[], outcomes: Outcomes): void {
   for (const invariant of invariants) {
+    const { scope, initial } = invariant
     const states = new Map<number | undefined, unknown>()
     const listen = (listener: Listener) => (fact: Fact) => {
-      const node = invariant.scope === 'node' && 'node' in fact ? fact.node : undefined
-      let state = states.get(node)
-      if (state === undefined && invariant.initial !== undefined) {
-        state = invariant.initial()
+      const node = scope === 'node' && 'node' in fact ? fact.node : undefined
+      let state = initial === undefined ? undefined : states.get(node)
+      if (state === undefined && initial !== undefined) {
+        state = initial()
         states.set(node, state)
       }
       const outcome = listener(state, fact, model)

@@ -21,12 +21,20 @@ interface Version {
   readonly values: Map<string, string>
 }
 
+/** The configuration of a topic's logs at one node, for images that end at `endOffset` or later. */
+interface ConfigSince {
+  readonly endOffset: number
+  readonly config: LogConfig
+}
+
 export class Settings {
   readonly #static: ReadonlyMap<number, BrokerSettings>
   /** By topic id, or `broker/` and a node id. The cluster's defaults have no node id. */
   readonly #versions = new Map<string, Version[]>()
   readonly #topicIds = new Map<string, Uuid>()
   readonly #logConfigs = new Map<string, LogConfig>()
+  /** The results of `#history` since the last change, by node and topic. Invariants ask for them after most events. */
+  readonly #histories = new Map<number, Map<Uuid | undefined, readonly ConfigSince[]>>()
 
   constructor(nodes: readonly { readonly id: number; readonly settings: Readonly<Record<string, string>> }[]) {
     this.#static = new Map(nodes.map(({ id, settings }) => [id, new BrokerSettings(settings)]))
@@ -40,23 +48,23 @@ export class Settings {
 
   /** The configuration of a topic's logs at a node whose image ends at the offset. Equal versions give the same object. */
   logConfig(node: number, topicId: Uuid | undefined, offset: number): LogConfig {
-    const created = this.#versions.get(topicId ?? '')?.[0]?.endOffset ?? 0
-    const changedAt = Math.max(created, ...this.#changes(node, topicId).filter((change) => change <= offset))
-    const key = `${node}/${topicId}/${changedAt}`
-    const config = this.#logConfigs.get(key) ?? this.#resolve(node, topicId, changedAt)
-    this.#logConfigs.set(key, config)
-    return config
+    const history = this.#history(node, topicId)
+    return (history.findLast(({ endOffset }) => endOffset <= offset) ?? history[0]!).config
   }
 
   /** Every configuration that a topic's logs had at a node while its image grew from one offset to the other. */
   logConfigs(node: number, topicId: Uuid | undefined, fromOffset: number, toOffset: number): readonly LogConfig[] {
-    const changes = this.#changes(node, topicId).filter((change) => change > fromOffset && change <= toOffset)
-    return [...new Set([fromOffset, ...changes].map((offset) => this.logConfig(node, topicId, offset)))]
+    const configs = [this.logConfig(node, topicId, fromOffset)]
+    for (const { endOffset, config } of this.#history(node, topicId)) {
+      if (endOffset > fromOffset && endOffset <= toOffset && config !== configs.at(-1)) configs.push(config)
+    }
+    return configs
   }
 
   /** Applies the records that take effect with the batch that ends at `endOffset`. */
   apply(records: readonly MetadataRecord[], endOffset: number): void {
     for (const record of records) {
+      if (record.type === 'TopicRecord' || record.type === 'ConfigRecord') this.#histories.clear()
       if (record.type === 'TopicRecord') {
         this.#topicIds.set(record.name, record.topicId)
         this.#versions.set(record.topicId, [{ endOffset, values: new Map() }])
@@ -75,6 +83,22 @@ export class Settings {
 
   #at(resource: string, offset: number): ReadonlyMap<string, string> | undefined {
     return this.#versions.get(resource)?.findLast(({ endOffset }) => endOffset <= offset)?.values
+  }
+
+  /** The configurations of a topic's logs at a node, oldest first, beginning with the topic's creation. */
+  #history(node: number, topicId: Uuid | undefined): readonly ConfigSince[] {
+    const known = this.#histories.get(node)?.get(topicId)
+    if (known !== undefined) return known
+    const created = this.#versions.get(topicId ?? '')?.[0]?.endOffset ?? 0
+    const changes = this.#changes(node, topicId).filter((change) => change > created)
+    const history = [created, ...changes.sort((left, right) => left - right)].map((endOffset) => {
+      const key = `${node}/${topicId}/${endOffset}`
+      const config = this.#logConfigs.get(key) ?? this.#resolve(node, topicId, endOffset)
+      this.#logConfigs.set(key, config)
+      return { endOffset, config }
+    })
+    this.#histories.set(node, (this.#histories.get(node) ?? new Map()).set(topicId, history))
+    return history
   }
 
   #changes(node: number, topicId: Uuid | undefined): readonly number[] {
