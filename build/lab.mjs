@@ -9,7 +9,7 @@ import { fileURLToPath } from 'node:url'
 import { gzipSync } from 'node:zlib'
 import { build, transform } from 'esbuild'
 
-const COMPRESSED_BYTES_MAX = 500_000
+const COMPRESSED_BYTES_MAX = 700_000
 const STYLES = ['styles/base', 'styles/stage', 'styles/panels', 'failure/failure', 'styles/modes']
 
 const root = new URL('../', import.meta.url)

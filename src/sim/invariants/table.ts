@@ -26,7 +26,7 @@ import { storageRefinement } from './disk/storage-refinement.ts'
 import { survivesFullDisk } from './disk/survives-full-disk.ts'
 import { assignedPartitionsHaveOneOwner } from './groups/assignments/assigned-partitions-have-one-owner.ts'
 import { memberEpochsNeverFall } from './groups/assignments/member-epochs-never-fall.ts'
-import { membersHearWhatIsOnRecord } from './groups/assignments/members-hear-what-is-on-record.ts'
+import { membersHearWhatIsCommitted } from './groups/assignments/members-hear-what-is-committed.ts'
 import { onePartitionHasOneOwner } from './groups/assignments/one-partition-has-one-owner.ts'
 import { partitionsFindAReader } from './groups/assignments/partitions-find-a-reader.ts'
 import { patternsAreMatched } from './groups/assignments/patterns-are-matched.ts'
@@ -238,7 +238,7 @@ const groups: readonly AnyInvariant[] = [
   onePartitionHasOneOwner,
   assignedPartitionsHaveOneOwner,
   memberEpochsNeverFall,
-  membersHearWhatIsOnRecord,
+  membersHearWhatIsCommitted,
   errorsHaveACause,
   membersAreRemovedForACause,
   rebalancesHaveACause,

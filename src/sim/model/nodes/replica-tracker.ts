@@ -91,7 +91,7 @@ export class ReplicaTracker {
     if (before !== undefined) this.#remove(node, before)
     const replica = new ReplicaState(node, name, this.#model.nowUs)
     if (before?.wasMovedAway) {
-      // An empty log that was moved away and back cannot be told from a new one, and may still name its epochs.
+      // An empty log that was moved away and back looks like a new one, and may still name its epochs.
       for (const epoch of [...before.epochsLed, ...before.epochsLost]) replica.epochsLost.add(epoch)
     }
     node.replicas.set(name, replica)

@@ -8,7 +8,7 @@ export const generationsHaveTheJoinedMembers: Invariant = {
   name: 'S16 generations have the joined members',
   statement:
     'A classic group begins its next generation when all members have joined or the deadline has passed. Its leader has joined, ' +
-    'its protocol has won the vote, and each member is told so.',
+    'its protocol has won the vote, and each member receives this result.',
   source: 'KIP-62; KIP-134; KIP-394; KIP-814',
   on: {
     ClassicGroupChanged: (_, fact) => {

@@ -151,7 +151,7 @@ function deletions(fact: Responded): readonly Change[] {
   if (exchange === undefined) return []
   const entries = deletionsIn(exchange.asked)
   const isMalformed = ({ name, topicId }: Deletion) => (name === null) === (topicId === ZERO_UUID)
-  // The results of a malformed entry and of its well-formed twin cannot be told apart.
+  // The results of a malformed entry and of its well-formed twin cannot be distinguished.
   const checked = entries.some(isMalformed) ? entries.filter(() => entries.every(isMalformed)) : entries
   return checked.map((entry) => {
     const idIn = (state: PastState, { name, topicId }: Deletion) =>

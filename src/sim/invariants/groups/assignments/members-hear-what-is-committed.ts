@@ -14,7 +14,7 @@ import { groupSettingOf } from '../../../model/groups/term.ts'
 import type { Invariant } from '../../invariant.ts'
 import { differenceOf, nameOf } from '../messages.ts'
 
-export const membersHearWhatIsOnRecord: Invariant = {
+export const membersHearWhatIsCommitted: Invariant = {
   name: 'S16 members hear what is on record',
   statement:
     'A member of a consumer group receives its stored epoch, and its stored assignment whenever it may not know it. ' +
