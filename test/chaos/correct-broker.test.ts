@@ -7,6 +7,7 @@ import { runSeeds } from '../../src/campaign/run-seeds.ts'
 import type { Simulator } from '../../src/campaign/simulator.ts'
 import { brokenLines, sizeLine, tallyLines } from '../../src/reporters/campaign/tally.ts'
 import type { ChaosReport } from '../../src/reporters/chaos-report.ts'
+import { generateClusterPlan } from '../../src/sim/swarm/cluster-plan.ts'
 import { generatePlan } from '../../src/sim/swarm/single-broker-plan.ts'
 import { amount } from '../support/amount.ts'
 
@@ -67,8 +68,7 @@ test.each([
 })
 
 test('groups form where the delay of their first rebalance is negative', async () => {
-  const plan = generatePlan(7)
-  expect(plan.workload).toBe('order-processing')
+  const plan = generateClusterPlan(7, { controllers: 1, brokers: 1, workloads: ['order-processing'] })
   const settings = { ...plan.settings, 'group.initial.rebalance.delay.ms': '-1' }
   expect((await alone.run({ ...plan, settings, faults: [] })).violations).toEqual([])
 })

@@ -21,20 +21,6 @@ const sample: readonly string[] = [
   'kafka-14618-snapshot-named-after-its-last-record',
   'kip-32-append-time-told-and-not-given',
 ]
-/**
- * Where the slowest hunts begin; they end at the same seed as all others. Delete an entry when its mutant survives after a change of the
- * plans. `samsa mutants` says how many seeds each needs from the start.
- */
-const firstSeeds: Readonly<Record<string, number>> = {
-  'kafka-5600-served-before-loaded': 96,
-  'kafka-7692-sequences-do-not-wrap': 43,
-  'kafka-12520-swapped-in-no-order': 420,
-  'kafka-14275-goes-on-after-a-failed-apply': 192,
-  'kafka-7235-a-request-of-an-earlier-life': 43,
-  'kip-101-progress-of-a-skipped-epoch': 148,
-  'kip-903-in-sync-by-an-earlier-life': 76,
-  'raft-takes-answers-to-an-earlier-role': 120,
-}
 const pattern = process.env['SAMSA_MUTANTS']
 const hunted = mutants.filter(({ name }) =>
   pattern === undefined ? sample.includes(name) : new RegExp(pattern).test(name),
@@ -47,8 +33,7 @@ const pool: WorkPool =
 const simulator = realSimulator()
 const hunts = new Map(
   hunted.map(({ name, topology }) => {
-    const from = firstSeeds[name] ?? 0
-    const outcome = pool.hunt({ mutant: name, from, seeds: seedsMax - from, topology })
+    const outcome = pool.hunt({ mutant: name, from: 0, seeds: seedsMax, topology })
     outcome.catch(() => undefined)
     return [name, outcome]
   }),
