@@ -72,17 +72,20 @@ export function leave(controller: Decider, brokerIds: readonly number[], departu
   const epochOf = (id: number) => controller.state.broker(id)?.brokerEpoch
   const epochs = brokerIds.map(epochOf)
   const { departures } = controller
+  let hasSeveralSlices = false
   const next = (max: number) => {
     const leaving = brokerIds.filter((id, at) => epochOf(id) === epochs[at])
     const changes = changesOnLeave(controller, leaving, max, departure)
     const isLast = changes.length < max
+    hasSeveralSlices ||= !isLast
     if (isLast) departures.delete(brokerIds)
     else departures.add(brokerIds)
     return { slice: isLast ? [...departure.finish(leaving), ...changes] : changes, isLast }
   }
   inSlices(controller, next, (refusal) => {
     // If the brokers stay after all, they must lead the partitions that the earlier slices left without a leader.
-    if (departures.delete(brokerIds)) controller.retryElections()
+    departures.delete(brokerIds)
+    if (refusal !== undefined && hasSeveralSlices) controller.retryElections()
     done(refusal)
   })
 }

@@ -23,7 +23,8 @@ export const acknowledgedByEnough: Invariant = {
         const held = log.replicaAt(id)?.batchAt(offset)
         return held !== undefined && log.holds(held)
       })
-      const present = holders.length + model.lossWindows.victims(log).length
+      const hadIt = (id: number) => holders.includes(id) || model.lossWindows.mayHaveLost(log, id, offset)
+      const present = log.partition.replicas.filter(hadIt).length
       if (present >= log.replicationFactor || present >= log.minInSync) return true
       const message = `${acknowledged}; min.insync.replicas requires ${log.minInSync} replicas, but only ${holders.length} have it (${holders.join(', ') || 'none'})`
       return { message, offset }

@@ -24,6 +24,8 @@ interface Crash {
   /** The node's processes until the crash. One of their registrations may still be committed, which does not count. */
   readonly incarnationIds: readonly Uuid[]
   readonly isVictim: boolean
+  /** The highest log end offset that the replica had at a crash in this window. */
+  readonly endOffset: number
 }
 
 export class LossWindows {
@@ -66,6 +68,12 @@ export class LossWindows {
     return [...(this.#windows.get(log) ?? [])].filter(([, { isVictim }]) => isVictim).map(([node]) => node)
   }
 
+  /** Whether a replica is a victim that had this offset when it crashed. */
+  mayHaveLost(log: PartitionLog, node: number, offset: number): boolean {
+    const crash = this.#windows.get(log)?.get(node)
+    return crash?.isVictim === true && offset < crash.endOffset
+  }
+
   /** Whether a replica is a victim whose broker has not registered again, so that the controller cannot know of the loss. */
   isUndetected(log: PartitionLog, node: number): boolean {
     const crash = this.#windows.get(log)?.get(node)
@@ -80,7 +88,8 @@ export class LossWindows {
       if (!log.isAssignedTo(node) || !isAtRisk(log)) continue
       const window = this.#windows.get(log) ?? new Map<number, Crash>()
       const isVictim = takes(cause, log) || window.get(node)?.isVictim === true
-      this.#windows.set(log, window.set(node, { brokerEpoch, incarnationIds, isVictim }))
+      const endOffset = Math.max(log.replicaAt(node)?.endOffset ?? 0, window.get(node)?.endOffset ?? 0)
+      this.#windows.set(log, window.set(node, { brokerEpoch, incarnationIds, isVictim, endOffset }))
       const victims = this.victims(log).length
       if (!this.#isBeyondContract || victims === 0 || this.#survives(log, new Set(window.keys()), victims)) continue
       this.#model.node(node).damage.applyExcessLoss(log.name)

@@ -97,6 +97,21 @@ describe('between the slices of a change', () => {
     expect(controller.state.broker(2)?.fenced).toBe(true)
   })
 
+  it('a broker whose fencing fails at the last slice leads its partitions again', async () => {
+    const decide = controller.decide.bind(controller)
+    let slices = 0
+    controller.decide = (...decision) => {
+      quorum.isFull = ++slices === 4
+      decide(...decision)
+    }
+    fenceBrokers(controller, [2], ignore)
+    await pass(10)
+    expect([leaders(), controller.state.broker(2)?.fenced]).toEqual([[-1, -1, -1], false])
+    quorum.isFull = false
+    await pass(1500)
+    expect(leaders()).toEqual([2, 2, 2])
+  })
+
   it('a full disk delays the elections for a returning broker only until it has space', async () => {
     fenceBrokers(controller, [2], ignore)
     await pass(10)

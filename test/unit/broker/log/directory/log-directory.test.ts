@@ -37,6 +37,16 @@ const restart = (how: 'kill' | 'powerLoss'): Promise<LogDirectory> => {
 }
 
 describe('the clean-shutdown marker', () => {
+  it('covers a batch that was appended while the logs were being flushed', async () => {
+    const directory = await machine.run(start())
+    const log = directory.create('orders-0', topicId, config)
+    appendAll(log, [{}])
+    const stopped = directory.stop()
+    machine.world.clock.setTimer(1, () => appendAll(log, [{}]))
+    await machine.run(stopped)
+    expect(text(machine.peek('recovery-point-offset-checkpoint'))).toBe('0\n1\norders 0 2\n')
+  })
+
   it('is left by a stop and gone, for good, before anything is loaded', async () => {
     const first = await machine.run(start())
     expect(first.isClean).toBe(false)

@@ -123,6 +123,19 @@ describe('S4: what is acknowledged for all replicas in sync', () => {
     ])
   })
 
+  test('counts a replica that lost power only for what it had then', () => {
+    const judge = replicated()
+    judge.change({ isr: [1, 2] })
+    judge.truncate(3, 2)
+    judge.reload(2, 'power-loss', 2)
+    judge.append([1], { at: 3 })
+    judge.high([1], 4)
+    acknowledge(judge, 2)
+    expect(judge.found('S4')).toEqual([])
+    acknowledge(judge, 3)
+    expect(judge.found('S4')).toHaveLength(1)
+  })
+
   test('lies in as many logs as must be in sync', () => {
     const judge = replicated()
     judge.change({ isr: [1] })
