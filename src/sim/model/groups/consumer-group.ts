@@ -26,6 +26,13 @@ export function successorOf({ id, subscriber }: ConsumerMember, other: ConsumerG
   )
 }
 
+/** Whether the call starts a new incarnation of a static member. Its epochs start again, even if it keeps its member id. */
+export function isRestartOf(call: Call | undefined, { subscriber: { instanceId } }: ConsumerMember): boolean {
+  if (instanceId === null) return false
+  if (call?.api === 'JoinGroup') return call.body.memberId === '' && call.body.groupInstanceId === instanceId
+  return call?.api === 'ConsumerGroupHeartbeat' && call.body.memberEpoch === 0 && call.body.instanceId === instanceId
+}
+
 /** The partitions that the request of a member lists as its own. Returns undefined if it is not its request, or lists none. */
 export function reportedBy(call: Call, { id, subscriber }: ConsumerMember): PartitionKeys | undefined {
   const isSender = (memberId: string, instanceId: string | null): boolean =>

@@ -1,4 +1,4 @@
-import { membersOf } from '../../../model/groups/consumer-group.ts'
+import { isRestartOf, membersOf } from '../../../model/groups/consumer-group.ts'
 import { AWAY_EPOCH } from '../../../model/groups/stored-group.ts'
 import type { Invariant } from '../../invariant.ts'
 import { findProblem, inGroup } from '../messages.ts'
@@ -16,18 +16,9 @@ export const memberEpochsNeverFall: Invariant = {
       const problem =
         problemOf('the group', before?.epoch, after.epoch, before === undefined ? after.epoch : before.epoch + 1) ??
         problemOf('the target assignment', before?.targetEpoch, after.targetEpoch, after.epoch) ??
-        findProblem(ofMembers, ({ id, subscriber, epoch }) => {
-          // A static member that returns under its old id starts again.
-          const isReturning =
-            fact.call?.api === 'ConsumerGroupHeartbeat' &&
-            fact.call.body.memberEpoch === 0 &&
-            subscriber.instanceId !== null
-          return problemOf(
-            subscriber.clientId,
-            isReturning ? undefined : before?.members.get(id)?.epoch,
-            epoch,
-            after.targetEpoch,
-          )
+        findProblem(ofMembers, (member) => {
+          const earlier = isRestartOf(fact.call, member) ? undefined : before?.members.get(member.id)
+          return problemOf(member.subscriber.clientId, earlier?.epoch, member.epoch, after.targetEpoch)
         })
       return inGroup(fact, problem)
     },

@@ -4,6 +4,7 @@ import {
   gapInTarget,
   hasCurrentTarget,
   heldByOthers,
+  isRestartOf,
   patternOf,
   reportedBy,
   subscribedPartitions,
@@ -64,7 +65,7 @@ function problemOfMember(call: Call, group: ConsumerGroup, member: ConsumerMembe
   const gained = earlier === undefined ? [] : without(without(member.assigned, earlier.assigned), target)
   const lost = without(earlier?.assigned ?? [], member.assigned).filter((key) => target.includes(key))
   const isRevoking = member.revoking.length > 0
-  const isSame = earlier?.id === member.id && earlier.epoch !== AWAY_EPOCH && earlier.previousEpoch !== 0
+  const isSame = earlier !== undefined && !isRestartOf(call, member)
   const problem = firstProblem(
     [gained.length > 0, `has got ${names(gained)}, which is not in its target`],
     [lost.length > 0, `has lost ${names(lost)}, which is in its target`],

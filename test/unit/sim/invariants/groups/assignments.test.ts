@@ -186,6 +186,17 @@ test.each([
   )
 })
 
+test('L6 partitions find a reader: a static member that restarts under its member id has no previous epoch', () => {
+  const stored = [...aAlone, joined('a', { instanceId: 'desk', ...asClassic }), inEpoch(4), ...targets(4, {})]
+  const violations = [{ instanceId: 'desk' }, {}].map((fields) => {
+    const scene = new CoordinatorScene('L6 partitions find a reader', { stored })
+    const answer = scene.beat('a', 0, [], fields)
+    scene.write(joined('a', { instanceId: 'desk' }), holding('a', 4, [0, 1], [], 0))
+    return answer(4).violation
+  })
+  expect(violations).toEqual([undefined, expect.stringContaining('has the previous epoch 0')])
+})
+
 describe('L6 patterns are matched', () => {
   const options = {
     stored: [...aAlone, joined('a', { subscribedTopicRegex: 'o.*' })],

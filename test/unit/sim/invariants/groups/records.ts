@@ -116,9 +116,10 @@ export function holding(
   memberEpoch: number,
   assigned: readonly number[] = [],
   revoking: readonly number[] = [],
+  previousMemberEpoch = memberEpoch - 1,
 ): GroupRecordInput {
   const value = {
-    ...{ version: 0, memberEpoch, previousMemberEpoch: memberEpoch - 1, state: revoking.length > 0 ? 1 : 0 },
+    ...{ version: 0, memberEpoch, previousMemberEpoch, state: revoking.length > 0 ? 1 : 0 },
     assignedPartitions: [{ topicId: ordersId, partitions: assigned }],
     partitionsPendingRevocation: [{ topicId: ordersId, partitions: revoking }],
   }
