@@ -230,7 +230,6 @@ export class PartitionLog {
     const cutAt = Math.max(offset, this.#startOffset)
     if (cutAt < this.endOffset) await this.truncate(cutAt)
     assert(this.#access.isOpen, 'a log restarts only when it is idle')
-    const isAbove = offset > this.endOffset
     await this.#access.whileTruncating(async () => {
       if (offset < this.endOffset) await this.#lowerRecoveryPoint(offset)
       // The old epochs do not apply to the new records, which may skip some epochs.
@@ -242,7 +241,7 @@ export class PartitionLog {
     })
     this.#checkIfEnabled()
     // Otherwise the next start would conclude that the log has lost its first segments.
-    if (isAbove) await persistCheckpoints(this.#parts)
+    if (offset > 0) await persistCheckpoints(this.#parts)
   }
 
   /**

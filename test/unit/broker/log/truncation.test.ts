@@ -201,6 +201,18 @@ describe('a log that begins anew', () => {
     expect(await valuesOf(machine, loaded)).toEqual(['x'])
   })
 
+  it('checkpoints its new start, also if that is where it ended', async () => {
+    machine = new SimulatedMachine()
+    const starts: number[] = []
+    log = createLog(machine, settings, (of, done) => {
+      starts.push(of.startOffset)
+      done(undefined)
+    })
+    replicate(log, [{ baseOffset: 0, values: ['a', 'b', 'c'] }])
+    await machine.run(log.beginAt(3))
+    expect(starts).toEqual([3])
+  })
+
   it('may do so below its end while it is empty, with its recovery point on record before', async () => {
     machine = new SimulatedMachine()
     const points: number[] = []
@@ -210,7 +222,7 @@ describe('a log that begins anew', () => {
     })
     await machine.run(log.beginAt(105))
     await machine.run(log.beginAt(100))
-    expect([log.startOffset, log.endOffset, points]).toEqual([100, 100, [105, 100]])
+    expect([log.startOffset, log.endOffset, points]).toEqual([100, 100, [105, 100, 100]])
     replicate(log, [{ baseOffset: 100, values: ['a', 'b', 'c', 'd', 'e', 'f', 'g'] }])
     log.moveStart(105)
     expect(await valuesOf(machine, log)).toEqual(['f', 'g'])
