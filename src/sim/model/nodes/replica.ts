@@ -93,8 +93,9 @@ export class ReplicaState {
     return this.isMetadata || this.node.logConfigs(this, 'all').every(({ flushMessages }) => flushMessages === 1)
   }
 
-  /** Whether compaction has ever been enabled. */
+  /** Whether compaction has ever been enabled here, or has run on a replica whose gaps this one may have copied. */
   get mayBeCompacted(): boolean {
+    if (this.log?.releases.some(({ reason }) => reason === 'compaction')) return true
     return !this.isMetadata && this.node.logConfigs(this, 'all').some((config) => hasPolicy(config, 'compact'))
   }
 
