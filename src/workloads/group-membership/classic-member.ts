@@ -104,6 +104,7 @@ export class ClassicMember extends Member {
     this.generation = response.generationId
     this.#protocol = response.protocolName ?? ''
     this.#joined = response
+    this.inRebalance()
     this.#mustJoin = this.topics !== topics || this.#configuration !== configuration
     return 'now'
   }

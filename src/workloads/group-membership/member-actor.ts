@@ -51,7 +51,7 @@ export class MemberActor {
 
   /** Any operation starts the member if it is not running. Only `leave` waits for a response. */
   async perform(operation: PlannedOperation): Promise<void> {
-    const { kind, count } = operation
+    const { kind } = operation
     if (kind === 'leave') {
       this.#member?.stop()
       await this.#member?.leave()
@@ -59,11 +59,10 @@ export class MemberActor {
     if (kind === 'leave' || kind === 'stop' || kind === 'start') this.#stop()
     if (kind === 'leave' || kind === 'stop') return
     const member = this.#member ?? this.#start(operation)
-    this.#side.topics = member.channel.topics
-    if (kind === 'forge')
-      for (let sent = 0; sent < count; sent++) this.#started.push(forge(this.#side, member, this.#earlier))
-    else if (kind !== 'start') this.#started.push(actions[kind as keyof typeof actions](member, operation))
-    if (kind === 'commit') this.#started.push(this.#fetchDuringCommit(member))
+    // The states of a rebalance are short, so half of the requests wait for the next one.
+    const waits = (kind === 'commit' || kind === 'forge') && this.#side.below(2) === 0
+    if (waits) member.duringRebalance.push(() => this.#act(member, operation))
+    else if (kind !== 'start') this.#act(member, operation)
     if (this.#earlier.groupId === '' || this.#side.below(4) === 0) this.#earlier = member.claim
   }
 
@@ -71,6 +70,14 @@ export class MemberActor {
     this.#stop()
     this.#side.close()
     await Promise.all(this.#started)
+  }
+
+  #act(member: Member, operation: PlannedOperation): void {
+    const { kind, count } = operation
+    this.#side.topics = member.channel.topics
+    if (kind !== 'forge') this.#started.push(actions[kind as keyof typeof actions](member, operation))
+    else for (let sent = 0; sent < count; sent++) this.#started.push(forge(this.#side, member, this.#earlier))
+    if (kind === 'commit') this.#started.push(this.#fetchDuringCommit(member))
   }
 
   /** The commit is probably appended and not yet replicated when this arrives. */

@@ -30,6 +30,8 @@ export abstract class Member {
   nextSyncDelayMs = 0
   /** Whether it ignores its next response, as if that were lost. */
   missesResponse = false
+  /** What it does when it is next in the middle of a rebalance. */
+  readonly duringRebalance: (() => void)[] = []
   #isStopped = false
 
   constructor(channel: Channel, profile: MemberProfile, style: ClientStyle, topics: readonly string[]) {
@@ -70,7 +72,12 @@ export abstract class Member {
   /** Sends the next request, and says when the one after it is due. */
   protected abstract step(): Promise<'now' | 'later' | 'fenced'>
 
+  protected inRebalance(): void {
+    if (!this.#isStopped) for (const act of this.duringRebalance.splice(0)) act()
+  }
+
   protected askedToRebalance(): void {
+    if (this.channel.below(2) === 0) this.inRebalance()
     this.stalledUntilMs = Math.max(this.stalledUntilMs, this.channel.nowMs + this.nextStallMs)
     this.nextStallMs = 0
   }

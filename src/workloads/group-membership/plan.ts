@@ -1,9 +1,9 @@
 /**
  * Generates the plan of the workload *group membership*.
  *
- * Actors: `GROUP-0` … (members), `group-owner`, which works on groups, and `topic-owner`, which works on topics. A group has classic
- * members, members of the consumer protocol, or both. Each plan uses a random part of the kinds of operation, so that rare ones are
- * not always disturbed by common ones.
+ * Actors: `GROUP-0` … (members), `group-owner`, which works on groups, and `topic-owner`, which works on topics. One group has
+ * only classic members, and the other has members of the consumer protocol or of both. Each plan uses a random part of the kinds
+ * of operation, so that rare ones are not always disturbed by common ones.
  */
 
 import { type Draft, numbered } from '../choices/operation-order.ts'
@@ -54,7 +54,7 @@ const ofTopicOwner: Mix = [
   ['create-topic', 4, [1, 3, 7]],
   ['delete-topic', 2],
   ['grow-topic', 3, [1, 2]],
-  ['limit-batches', 1, [200, 400, 900, 0]],
+  ['limit-batches', 2, [200, 300, 600, 0, 0]],
   ['import-offsets', 2, [0, 500, 1000]],
 ]
 
@@ -103,7 +103,7 @@ export function planMembership(
   })
   const ends = members.flatMap((member, ordinal) =>
     [
-      { kind: 'start', atMs: choose('first-when', ordinal, 1500) },
+      { kind: 'start', atMs: choose('first-when', ordinal, pick('first-span', 0, [300, 1500])) },
       { kind: pick('last-kind', ordinal, ['stop', 'leave']), atMs: spanMs + choose('last-when', ordinal, 1500) },
     ].map((end) =>
       asMember({ ...end, topic: pick('first-topic', ordinal, names), partition: 0, count: 1 }, 1000 + ordinal, member),
@@ -131,16 +131,14 @@ export function planMembership(
 function chooseMembers(choose: Choose, ordinal: number, group: string) {
   const pick = <T>(purpose: string, at: number, items: readonly T[]): T =>
     items[choose(purpose, 100 * ordinal + at, items.length)]!
-  const protocols = pick('protocols', 0, [
-    ['classic'],
-    ['consumer'],
-    ['classic', 'consumer'],
-    ['classic', 'classic', 'classic', 'consumer'],
-  ])
+  const isClassic = choose('classic-group', 0, 2) === ordinal
+  const protocols = isClassic
+    ? ['classic']
+    : pick('protocols', 0, [['consumer'], ['classic', 'consumer'], ['classic', 'classic', 'classic', 'consumer']])
   const [staticOneIn, readsAll] = [pick('static', 0, [1, 2, 100]), pick('reads-all', 0, [true, false])]
   const assignor = pick('assignor', 0, [0, 1])
   const pattern = pick('pattern', 0, [{}, {}, { pattern: 'events-.*' }])
-  return Array.from({ length: pick('members', 0, ordinal === 0 ? [2, 3, 4, 5, 6, 12] : [1, 2, 3]) }, (_, index) => {
+  return Array.from({ length: pick('members', 0, ordinal === 0 ? [2, 3, 4, 5, 6, 12] : [2, 3]) }, (_, index) => {
     // Now and then two members have the same instance id.
     const instance =
       choose('is-static', 100 * ordinal + index, staticOneIn) === 0

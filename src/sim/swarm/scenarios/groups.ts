@@ -39,17 +39,30 @@ export const slowCoordinatorFailover: Scenario = {
   ],
 }
 
-/** A coordinator restarts, and a read with which it loads its groups fails. */
+/** A coordinator gives up its load after this number of failed reads. */
+const READ_ATTEMPTS = 10
+
+/**
+ * A coordinator restarts, and reads with which it loads its groups fail. If too many do, the groups are not served until its next
+ * restart, which members that must process records cannot wait for.
+ */
 export const failedCoordinatorLoad: Scenario = {
-  weight: ({ members }) => (members.length > 0 ? 8 : 0),
+  weight: ({ members }) => (members.length > 0 ? 12 : 0),
   roundMs: 4000,
-  draw: (choose, scope) => [
-    { trigger: afterMs(0), strike: drawStrike(choose, scope, restarts) },
-    {
-      trigger: { on: 'disk', operation: 'read', nth: 1, path: '__consumer_offsets', afterState: 'coordinator-loading' },
-      strike: { kind: 'disk-error' },
-    },
-  ],
+  draw: (choose, scope) => {
+    const failures = scope.draft.workload.writesRecords ? 1 : choose.pick('failures', [1, READ_ATTEMPTS])
+    const read = { on: 'disk', operation: 'read', nth: 1, path: '__consumer_offsets-0' } as const
+    return [
+      { trigger: afterMs(0), strike: drawStrike(choose, scope, restarts) },
+      ...Array.from({ length: failures }, (_, at) => ({
+        trigger: at === 0 ? ({ ...read, afterState: 'coordinator-loading' } as const) : read,
+        strike: { kind: 'disk-error' } as const,
+      })),
+      ...(failures === 1
+        ? []
+        : [{ trigger: afterMs(500), strike: drawStrike(choose.within('again'), scope, restarts) }]),
+    ]
+  },
 }
 
 /** Draws how a member is absent. Some absences end before the group can notice them. */

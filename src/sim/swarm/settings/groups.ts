@@ -6,6 +6,7 @@
 import { heartbeatMsOf } from '../../../workloads/actor/group-worker.ts'
 import type { MemberProfile } from '../../../workloads/history/operation.ts'
 import type { Chooser } from '../../draws/chooser.ts'
+import { nodesIn } from '../../plan/topology.ts'
 import { type Draft, membersOf, replicationFactorOf, type Settings } from '../draft.ts'
 import { always, sometimes } from './values.ts'
 
@@ -15,11 +16,11 @@ export function drawGroupSettings(choose: Chooser, draft: Draft): Settings {
   return {
     ...consumerProtocolSettings(profiles),
     ...(migrates(profiles) ? always(choose, { 'group.consumer.migration.policy': policies }) : {}),
+    ...drawOffsetsReplicas(choose, draft),
     ...always(choose, {
       'group.min.session.timeout.ms': [100],
-      'group.initial.rebalance.delay.ms': [0, 100, 1000],
+      'group.initial.rebalance.delay.ms': [0, 100, 300, 1000],
       'offsets.topic.num.partitions': [1, 2, 3],
-      'offsets.topic.replication.factor': [replicationFactorOf(draft)],
       'offsets.topic.segment.bytes': [1000, 4096, 1_048_576],
       'offsets.commit.timeout.ms': [500, 5000],
       'log.cleaner.backoff.ms': [20, 100, 15_000],
@@ -33,6 +34,12 @@ export function drawGroupSettings(choose: Chooser, draft: Draft): Settings {
     }),
     ...(draft.workload.writesRecords ? {} : drawLimits(choose)),
   }
+}
+
+/** With one broker and one controller, the default factor is lowered to what is possible. */
+function drawOffsetsReplicas(choose: Chooser, draft: Draft): Settings {
+  const isAlone = nodesIn(draft, 'broker').length === 1 && nodesIn(draft, 'controller').length === 1
+  return sometimes(choose, isAlone ? 2 : 1, { 'offsets.topic.replication.factor': [replicationFactorOf(draft)] })
 }
 
 /** Settings that refuse members or delete offsets. Members that must process every record could not work with them. */

@@ -14,6 +14,8 @@ import { groupSettingOf } from '../../../model/groups/term.ts'
 import type { Invariant } from '../../invariant.ts'
 import { differenceOf, nameOf } from '../messages.ts'
 
+const ASSIGNMENT_VERSION_MAX = 3
+
 export const membersHearWhatIsCommitted: Invariant = {
   name: 'S16 members hear what is on record',
   statement:
@@ -73,6 +75,10 @@ function problemOfClassic(
   const { catalog } = call
   if (member === undefined) return 'the member is not stored'
   if (call.api === 'SyncGroup') {
+    // A client can decode its assignment only up to the version of its own subscription.
+    const [own] = member.subscriber.classicMemberMetadata?.supportedProtocols ?? []
+    const [version, given] = [Math.min(own?.metadata[1] ?? 0, ASSIGNMENT_VERSION_MAX), call.response.assignment[1]]
+    if (given !== version) return `the assignment has version ${given} instead of ${version}`
     const received = keysByName(catalog, assignmentIn(call.response.assignment)?.assignedPartitions ?? [])
     return otherThan(catalog, received, { ...member, assigned: existing(catalog, member.assigned) })
   }

@@ -1,16 +1,18 @@
 import { expiryMsOf, isOfDeletedTopic } from '../../../model/groups/retention.ts'
-import { hasOffsets } from '../../../model/groups/stored-group.ts'
+import { hasOffsets, type StoredOffset } from '../../../model/groups/stored-group.ts'
 import { checkEach, type Invariant } from '../../invariant.ts'
 import { inGroup } from '../messages.ts'
 
-export const unusedOffsetsExpire: Invariant<WeakMap<object, number>> = {
+export const unusedOffsetsExpire: Invariant<
+  WeakMap<StoredOffset, { readonly sinceUs: number; readonly isOrphaned: boolean }>
+> = {
   name: 'L7 unused offsets expire',
   statement:
     'The offsets of a deleted topic are deleted at once. Expired offsets, and groups without members and offsets, are deleted ' +
     'by the next retention check.',
   source: 'KIP-211',
   kind: 'liveness',
-  // Since when each offset has been due for deletion.
+  // Since when each offset has been due for deletion, and why.
   initial: () => new WeakMap(),
   on: {
     GroupTick: (dueSince, fact) => {
@@ -32,8 +34,8 @@ export const unusedOffsetsExpire: Invariant<WeakMap<object, number>> = {
         (offset) => {
           const isOrphaned = isOfDeletedTopic(term.catalog, offset) === 'yes'
           if (!isOrphaned && term.node.wallMs < expiryMsOf(term, group, offset)) return void dueSince.delete(offset)
-          if (!dueSince.has(offset)) dueSince.set(offset, term.nowUs)
-          const sinceUs = Math.max(dueSince.get(offset)!, group.changedUs, term.node.quietSinceUs(['clock']))
+          if (dueSince.get(offset)?.isOrphaned !== isOrphaned) dueSince.set(offset, { sinceUs: term.nowUs, isOrphaned })
+          const sinceUs = Math.max(dueSince.get(offset)!.sinceUs, group.changedUs, term.node.quietSinceUs(['clock']))
           const isPrompt = isOrphaned && term.failedUs === undefined
           const isLate = isPrompt
             ? term.mustHaveExpired({ sinceUs, ms: term.sweepMs })

@@ -121,6 +121,15 @@ describe('L7 unused offsets expire', () => {
     expect(scene.pass(1500).violation).toBe('the offset of orders-0 is still there, although its topic was deleted')
   })
 
+  test('an expired offset has that time too when its topic is deleted', () => {
+    const scene = new CoordinatorScene(name, {
+      settings: { 'internal.offsets.retention.ms': '0' },
+      stored: [position(5)],
+    })
+    scene.pass(2000).cluster.commitMetadata({ type: 'RemoveTopicRecord', version: 0, topicId: ordersId })
+    expect(scene.pass(250).violation).toBeUndefined()
+  })
+
   test('an empty group without offsets goes too', () => {
     expect(new CoordinatorScene(name, { settings, stored: [classicGroup(3, {})] }).pass(3000).violation).toContain(
       'has not deleted the group',

@@ -20,7 +20,7 @@ export function subscription(owned: readonly number[] = []): Uint8Array {
 }
 
 export function assignmentOf(partitions: readonly number[]): Uint8Array {
-  return encodeConsumerProtocol(consumerProtocolAssignment, 0, {
+  return encodeConsumerProtocol(consumerProtocolAssignment, 1, {
     assignedPartitions: [{ topic: 'orders', partitions }],
   })
 }
