@@ -77,8 +77,11 @@ export async function measureNextSeed(measurement: Measurement, builds: Builds):
 function noteRun(measurement: Measurement, trial: Trial, normal: SeedRun, run: SeedRun | undefined): void {
   trial.reached++
   trial.altered++
-  // The planted process is often cold, so the normal run is the better measure of what an event costs.
-  if (run !== undefined) trial.extraSeconds += normal.seconds * (run.events / normal.events - 1)
+  if (run !== undefined) {
+    // The measured time is too high if the process was cold, and the estimate by events if the run spun on cheap ones.
+    const seconds = Math.min(run.seconds, (normal.seconds * run.events) / normal.events)
+    trial.extraSeconds += seconds - normal.seconds
+  }
   if (run?.violation === null) return
   const seconds = measurement.seconds + normal.seconds + Math.max(trial.extraSeconds, 0)
   trial.end = { seed: measurement.seeds + 1, seconds, violation: run?.violation ?? null }

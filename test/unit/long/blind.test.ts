@@ -110,6 +110,18 @@ describe('a measurement', () => {
     expect(reportOf(measurement, labelled('equivalent'), 8).caughtPercent).toBeCloseTo(66.7, 1)
   })
 
+  test('charges a run that spins for its measured time, not for its events', async () => {
+    const spinning: RunSeed = async (request) => {
+      const normal = (await run({ ...request, on: [] }))!
+      return request.on.length === 0
+        ? normal
+        : { ...normal, events: 10_000, seconds: 4, violation: 'time stands still' }
+    }
+    const measurement = started()
+    await measureNextSeed(measurement, { normal: run, planted: spinning })
+    expect(measurement.trials[0]!.end?.seconds).toBe(4)
+  })
+
   test('stops if planting alone changes a run', async () => {
     const other: RunSeed = async (request) => ({ ...(await run(request))!, hash: 'b' })
     await expect(measureNextSeed(started(), { normal: run, planted: other })).rejects.toThrow('another hash')

@@ -3,20 +3,26 @@ import { partitionsOn, segmentsOn } from '../../facts/log-files.ts'
 import { checkEach, type Invariant, type Outcome } from '../invariant.ts'
 import { lastIndexedTimestamp } from './derived-files.ts'
 
+const MARKER = '.kafka_cleanshutdown'
+
 export const cleanStop: Invariant<{ closingUs: number }> = {
   name: 'S20 clean stop',
   statement:
-    'Unless its disk is full, a broker that stops leaves the clean shutdown marker, no open file, and time indexes that end with the largest timestamp of their segment.',
+    'Unless its disk is full, a broker that stops leaves the clean shutdown marker, no open file, and time indexes that end with the largest timestamp of their segment. The next start skips recovery.',
   source: "Kafka's LogManager.shutdown and LogSegment.close; KIP-33",
   scope: 'node',
   initial: () => ({ closingUs: 0 }),
   on: {
+    BrokerStarting(_, { node, clean }, model) {
+      if (clean || !model.node(node).disk().hasFile(MARKER)) return undefined
+      return 'the broker recovers its logs, although it has found a clean shutdown marker'
+    },
     LogsClosing: (state, _, { nowUs }) => void Object.assign(state, { closingUs: nowUs }),
     BrokerStopped({ closingUs }, fact, model) {
       const node = model.node(fact.node)
       if (node.quietSinceUs(['space']) >= closingUs) return undefined
       const disk = node.disk()
-      if (!disk.hasFile('.kafka_cleanshutdown')) return 'the broker has stopped without a clean shutdown marker'
+      if (!disk.hasFile(MARKER)) return 'the broker has stopped without a clean shutdown marker'
       const [open] = disk.openFiles()
       if (open !== undefined) return `the broker has stopped, but ${open} is still open`
       return node.hadFullDisk || checkEach(partitionsOn(disk), (partition) => checkTimeIndexes(disk, partition))

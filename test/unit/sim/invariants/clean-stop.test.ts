@@ -24,6 +24,15 @@ function violationsOfStop(change: (cluster: ObservedCluster) => unknown): readon
   return cluster.violations
 }
 
+test('a broker that finds the marker must not recover its logs', () => {
+  const cluster = new ObservedCluster({ invariants: [cleanStop] })
+  cluster.trace(1, { type: 'BrokerStarting', clean: false })
+  expect(cluster.violations).toEqual([])
+  cluster.filesOf(1).set(MARKER, new Uint8Array(0))
+  cluster.trace(1, { type: 'BrokerStarting', clean: false })
+  expect(cluster.violations).toEqual([expect.stringContaining('recovers its logs')])
+})
+
 describe('a broker that stops', () => {
   test('may leave a directory that is in order', () => {
     expect(violationsOfStop(() => undefined)).toEqual([])
