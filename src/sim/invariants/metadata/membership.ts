@@ -1,6 +1,7 @@
 import { apis } from '../../../protocol/apis.ts'
+import { errorCode } from '../../../protocol/errors.ts'
 import type { BrokerRegistrationRequest } from '../../../protocol/messages/62-broker-registration.ts'
-import type { BrokerHeartbeatRequest } from '../../../protocol/messages/63-broker-heartbeat.ts'
+import type { BrokerHeartbeatRequest, BrokerHeartbeatResponse } from '../../../protocol/messages/63-broker-heartbeat.ts'
 import type { Uuid } from '../../../protocol/uuid.ts'
 import type { Model } from '../../model/model.ts'
 import type { Invariant } from '../invariant.ts'
@@ -11,6 +12,8 @@ interface Membership {
   cleanEpoch: number
   incarnationId: Uuid | undefined
   stoppingUs: number
+  /** The controller has refused its epoch, so it has no leaderships to hand over. That may not be committed yet. */
+  isUnregistered?: boolean
 }
 
 export const membership: Invariant<Map<number, Membership>> = {
@@ -25,7 +28,8 @@ export const membership: Invariant<Map<number, Membership>> = {
       nodes.set(node, { epoch: -1, cleanEpoch, incarnationId: undefined, stoppingUs: 0 })
     },
     BrokerRegistering: (nodes, { node, incarnationId }) => void Object.assign(nodes.get(node) ?? {}, { incarnationId }),
-    BrokerRegistered: (nodes, { node, brokerEpoch: epoch }) => void Object.assign(nodes.get(node) ?? {}, { epoch }),
+    BrokerRegistered: (nodes, { node, brokerEpoch: epoch }) =>
+      void Object.assign(nodes.get(node) ?? {}, { epoch, isUnregistered: false }),
     BrokerStopping: (nodes, { node }, { nowUs }) => void Object.assign(nodes.get(node) ?? {}, { stoppingUs: nowUs }),
     ControllerRequestStarted: (nodes, { api, request }, model) => {
       if (api === apis.brokerRegistration.key)
@@ -39,11 +43,18 @@ export const membership: Invariant<Map<number, Membership>> = {
         `broker ${id} reports the metadata offset ${offset}, but has applied only those below ${imageEnd}`
       )
     },
+    ControllerRequestAnswered: (nodes, { api, request, response }) => {
+      if (api !== apis.brokerHeartbeat.key) return
+      const { brokerId, brokerEpoch } = request as BrokerHeartbeatRequest
+      const own = nodes.get(brokerId)
+      const isStale = (response as BrokerHeartbeatResponse | undefined)?.errorCode === errorCode.STALE_BROKER_EPOCH
+      if (own?.epoch === brokerEpoch && isStale) own.isUnregistered = true
+    },
     LogsClosing: (nodes, { node: id }, model) => {
       const [own, node, registered] = [nodes.get(id), model.node(id), model.metadata.brokers.get(id)]
       if (model.voters.length > 1 && model.quorum.partOf(id)?.role === 'leader')
         return `node ${id} stops without resigning from the quorum`
-      if (own === undefined || registered?.brokerEpoch !== own.epoch) return undefined
+      if (own === undefined || registered?.brokerEpoch !== own.epoch || own.isUnregistered) return undefined
       const hasTimedOut = node.mayHaveWaited(own.stoppingUs, node.setting('broker.session.timeout.ms') * 1000)
       return (
         registered.isFenced ||

@@ -7,6 +7,8 @@ import type { Invariant } from '../invariant.ts'
 interface LastFetch {
   readonly request: SeenRequest
   sessionId?: number
+  /** How many of the next requests may start a new session. */
+  restarts: number
 }
 
 /** The state is by follower and leader. */
@@ -17,16 +19,17 @@ export const followersUseSessions: Invariant<Map<string, LastFetch>> = {
   source: 'KIP-227',
   initial: () => new Map(),
   on: {
-    // A follower starts a new session if it has had no partitions of that leader in between.
+    // A follower starts a new session if it has had no partitions of that leader in between. One more request of the old
+    // session may still be waiting for its connection.
     ReplicaRoleChanged: (fetches, { node }) => {
-      for (const key of fetches.keys()) if (key.startsWith(`${node}/`)) fetches.delete(key)
+      for (const [key, last] of fetches) if (key.startsWith(`${node}/`)) last.restarts = 2
     },
     FetchRequest: (fetches, { node, request, body, isFromClient }) => {
       if (isFromClient || body.sessionEpoch < 0) return undefined
       const last = fetches.get(`${request.client}/${node}`)
-      fetches.set(`${request.client}/${node}`, { request })
+      fetches.set(`${request.client}/${node}`, { request, restarts: Math.max((last?.restarts ?? 0) - 1, 0) })
       // A connection is closed when its request times out, so the follower has received the last response on this one.
-      if (!last?.sessionId || last.request.connection !== request.connection) return undefined
+      if (!last?.sessionId || last.restarts > 0 || last.request.connection !== request.connection) return undefined
       const before = last.request.body as FetchRequest
       const fetch = `node ${request.client} fetches from node ${node} in session ${body.sessionId}, epoch ${body.sessionEpoch},`
       if (body.sessionId !== last.sessionId || body.sessionEpoch !== before.sessionEpoch + 1) {
