@@ -61,6 +61,8 @@ function heartbeatNow(
   const { sessions } = controller
   const standing = standingOf(controller, registration)
   const next = nextStanding(controller, registration, standing, request)
+  // The broker may be unregistered by the time the response is sent.
+  const isCaughtUp = currentMetadataOffset >= controller.state.registrationOffset(brokerId)
   sessions.touch(brokerId, registration.brokerEpoch, controller.options.world.clock.monotonicUs())
   sessions.noteMetadataOffset(brokerId, currentMetadataOffset)
   controller.watchSessions()
@@ -71,7 +73,7 @@ function heartbeatNow(
         ? refused(refusal)
         : {
             errorCode: errorCode.NONE,
-            isCaughtUp: currentMetadataOffset >= controller.state.registrationOffset(brokerId),
+            isCaughtUp,
             isFenced: next === 'fenced' || next === 'shutdown-now',
             shouldShutDown: next === 'shutdown-now',
           },
