@@ -184,8 +184,27 @@ export class LeaderFetcher {
       this.#underWay = undefined
       if (response?.errorCode === errorCode.NONE) this.#session.answered(response.sessionId)
       else this.#session.lost()
+      if (response?.sessionId === NO_SESSION.sessionId) this.#rotate(response)
       this.#answered(asked, response)
     })
+  }
+
+  /**
+   * Only the first partition with records gets a batch above the size limit (KIP-74), so it moves to the end, behind the rest of
+   * its topic. Otherwise a busy partition would starve the later ones. In a session the leader changes the order.
+   */
+  #rotate({ responses }: FetchResponse): void {
+    for (const { topicId, partitions } of responses) {
+      const first = partitions.find(({ records }) => (records?.length ?? 0) > 0)
+      if (first === undefined) continue
+      const isFirst = ([, { partition }]: readonly [string, Followed]) => partition.index === first.partitionIndex
+      const ofTopic = [...this.#followed].filter(([, { partition }]) => partition.topicId === topicId)
+      for (const [key, followed] of [...ofTopic.filter((one) => !isFirst(one)), ...ofTopic.filter(isFirst)]) {
+        this.#followed.delete(key)
+        this.#followed.set(key, followed)
+      }
+      return
+    }
   }
 
   #fetchBeside(asked: ReadonlyMap<string, Asked>): void {
