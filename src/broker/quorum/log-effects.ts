@@ -29,6 +29,9 @@ export interface LogEffectsOptions {
 
 export class LogEffects {
   readonly #options: LogEffectsOptions
+  /** The number of retention passes in progress. */
+  #retentions = 0
+  #whenRetained: (() => void) | undefined
 
   constructor(options: LogEffectsOptions) {
     this.#options = options
@@ -79,8 +82,23 @@ export class LogEffects {
   /** See `QuorumNode.retain`. */
   retain(limits: MetadataLimits, committedEnd: number): void {
     const { log, directory, world } = this.#options
-    const haltUnlessFull = (error: unknown): void => directory.haltUnlessFull(asDiskError(error))
-    world.promises.whenSettled(log.retain(limits, committedEnd), () => undefined, haltUnlessFull)
+    const ended = (): void => {
+      if (--this.#retentions === 0) this.#whenRetained?.()
+    }
+    this.#retentions++
+    world.promises.whenSettled(log.retain(limits, committedEnd), ended, (error) => {
+      directory.haltUnlessFull(asDiskError(error))
+      ended()
+    })
+  }
+
+  /** Calls `done` when retention has no snapshot open. */
+  whenRetained(done: () => void): void {
+    if (this.#retentions === 0) return done()
+    this.#whenRetained = () => {
+      this.#whenRetained = undefined
+      done()
+    }
   }
 
   /**

@@ -2,12 +2,13 @@
  * Replaces the log and the delivered state of a lagging follower with the leader's snapshot. KIP-630.
  *
  * Other events are handled during the download, but wait during the installation. The snapshot is not installed if the
- * node is no longer a follower, or has reached its offset in the meantime.
+ * node has changed its role or leader, or has reached its offset in the meantime.
  */
 
 import { DiskError } from '../../world/disk.ts'
 import type { World } from '../../world/world.ts'
 import { type LogDirectory, METADATA_DIRECTORY } from '../log/directory/log-directory.ts'
+import { asDiskError } from '../log/files.ts'
 import type { Observer } from '../observe/observer.ts'
 import type { EventQueue } from './event-queue.ts'
 import type { Effect } from './raft/raft-events.ts'
@@ -15,6 +16,7 @@ import type { RaftState, ReplicaKey } from './raft/raft-state.ts'
 import { downloadSnapshot, type SnapshotPiece } from './snapshot-download.ts'
 import type { SnapshotRules } from './snapshots/rules.ts'
 import { SnapshotError } from './snapshots/snapshot-error.ts'
+import { removeSnapshot } from './snapshots/snapshot-files.ts'
 import { type SnapshotId, snapshotFileName } from './snapshots/snapshot-id.ts'
 
 /** How long a downloaded snapshot waits before it checks again whether the current step has finished. */
@@ -51,6 +53,7 @@ export class SnapshotReplacement {
   readonly #options: SnapshotReplacementOptions
   /** An abandoned download may still be reading or syncing its file, and the next one would write to the same file. */
   #isDownloading = false
+  #isWaitingToInstall = false
   #interrupt: () => void = () => undefined
   #whenStopped: () => void = () => undefined
 
@@ -62,7 +65,7 @@ export class SnapshotReplacement {
   fetch({ snapshot: id, from, turn }: Extract<Effect, { type: 'fetch-snapshot' }>): void {
     const { world, rules, directory, self, askForPiece, queue, state } = this.#options
     const { epoch } = state().election
-    if (this.#isDownloading) return queue.post({ type: 'snapshot-given-up', turn })
+    if (this.#isDownloading || this.#isWaitingToInstall) return queue.post({ type: 'snapshot-given-up', turn })
     this.#isDownloading = true
     this.#options.observer.enter('fetching-snapshot')
     this.#interrupt = downloadSnapshot({
@@ -74,7 +77,7 @@ export class SnapshotReplacement {
       onEnd: (outcome) => {
         this.#isDownloading = false
         if (queue.isClosed) return this.#whenStopped()
-        if (outcome === 'whole') return this.#install(id)
+        if (outcome === 'whole') return this.#install(id, turn)
         if (outcome instanceof SnapshotError) this.#refused(outcome, from)
         else if (outcome !== 'given-up') directory.haltUnlessFull(outcome)
         queue.post({ type: 'snapshot-given-up', turn })
@@ -98,13 +101,18 @@ export class SnapshotReplacement {
     )
   }
 
-  /** Installs the snapshot as soon as no step or delivery is in progress. */
-  #install(id: SnapshotId): void {
+  /**
+   * Installs the snapshot as soon as no step or delivery is in progress. After a change of role the node fetches again, and the
+   * snapshot could replace records that it has acknowledged since.
+   */
+  #install(id: SnapshotId, turn: number): void {
     const { world, directory, queue, state, delivery, replaceBy, onFailed } = this.#options
-    const isWanted = state().role.kind === 'follower' && id.endOffset > delivery.end
-    if (!isWanted || queue.isClosed) return
+    this.#isWaitingToInstall = false
+    if (id.endOffset <= delivery.end || queue.isClosed) return
+    if (state().turn !== turn) return this.#discard(id)
     if (queue.isHeld || delivery.isUnderWay) {
-      world.clock.setTimer(WAIT_US, () => this.#install(id))
+      this.#isWaitingToInstall = true
+      world.clock.setTimer(WAIT_US, () => this.#install(id, turn))
       return
     }
     queue.hold()
@@ -116,5 +124,15 @@ export class SnapshotReplacement {
     world.promises.whenSettled(replaceBy(id), isReplaced, (error) =>
       error instanceof DiskError ? directory.fail(error) : onFailed(error as Error),
     )
+  }
+
+  /** Retention does not know a snapshot that was never installed. */
+  #discard(id: SnapshotId): void {
+    const { world, directory } = this.#options
+    try {
+      removeSnapshot(world.disk, METADATA_DIRECTORY, id)
+    } catch (error) {
+      directory.haltUnlessFull(asDiskError(error))
+    }
   }
 }

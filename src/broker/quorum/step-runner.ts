@@ -115,7 +115,7 @@ export class StepRunner {
       if (queue.isClosed) return
       queue.close(() => {
         leadership.end()
-        this.#replacement.stop(done)
+        this.#replacement.stop(() => this.#effects.whenRetained(done))
       })
     })
   }
