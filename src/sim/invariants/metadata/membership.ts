@@ -12,8 +12,11 @@ interface Membership {
   cleanEpoch: number
   incarnationId: Uuid | undefined
   stoppingUs: number
-  /** The controller has refused its epoch, so it has no leaderships to hand over. That may not be committed yet. */
-  isUnregistered?: boolean
+  /**
+   * The controller has told it to stop, or has refused its epoch, so it has no leaderships to hand over. The metadata may not show
+   * that: the unregistration may be uncommitted, and an older heartbeat that arrives late unfences the broker again.
+   */
+  mayStop?: boolean
 }
 
 export const membership: Invariant<Map<number, Membership>> = {
@@ -29,7 +32,7 @@ export const membership: Invariant<Map<number, Membership>> = {
     },
     BrokerRegistering: (nodes, { node, incarnationId }) => void Object.assign(nodes.get(node) ?? {}, { incarnationId }),
     BrokerRegistered: (nodes, { node, brokerEpoch: epoch }) =>
-      void Object.assign(nodes.get(node) ?? {}, { epoch, isUnregistered: false }),
+      void Object.assign(nodes.get(node) ?? {}, { epoch, mayStop: false }),
     BrokerStopping: (nodes, { node }, { nowUs }) => void Object.assign(nodes.get(node) ?? {}, { stoppingUs: nowUs }),
     ControllerRequestStarted: (nodes, { api, request }, model) => {
       if (api === apis.brokerRegistration.key)
@@ -47,14 +50,15 @@ export const membership: Invariant<Map<number, Membership>> = {
       if (api !== apis.brokerHeartbeat.key) return
       const { brokerId, brokerEpoch } = request as BrokerHeartbeatRequest
       const own = nodes.get(brokerId)
-      const isStale = (response as BrokerHeartbeatResponse | undefined)?.errorCode === errorCode.STALE_BROKER_EPOCH
-      if (own?.epoch === brokerEpoch && isStale) own.isUnregistered = true
+      const answer = response as BrokerHeartbeatResponse | undefined
+      const mayStop = answer?.errorCode === errorCode.STALE_BROKER_EPOCH || answer?.shouldShutDown === true
+      if (own?.epoch === brokerEpoch && mayStop) own.mayStop = true
     },
     LogsClosing: (nodes, { node: id }, model) => {
       const [own, node, registered] = [nodes.get(id), model.node(id), model.metadata.brokers.get(id)]
       if (model.voters.length > 1 && model.quorum.partOf(id)?.role === 'leader')
         return `node ${id} stops without resigning from the quorum`
-      if (own === undefined || registered?.brokerEpoch !== own.epoch || own.isUnregistered) return undefined
+      if (own === undefined || registered?.brokerEpoch !== own.epoch || own.mayStop) return undefined
       const hasTimedOut = node.mayHaveWaited(own.stoppingUs, node.setting('broker.session.timeout.ms') * 1000)
       return (
         registered.isFenced ||

@@ -27,6 +27,12 @@ function changed({ changedUs }: State, { replica }: AtReplica, { nowUs }: Model)
   changedUs.set(replica.name, nowUs)
 }
 
+function appended(state: State, fact: FactOf<'BatchAppended'>, model: Model): void {
+  changed(state, fact, model)
+  // The first batch of a new log: earlier flushes were those of a deleted topic with the same name.
+  if (fact.batch.header.baseOffset === 0) state.flushes.delete(fact.replica.name)
+}
+
 function shortened(state: State, fact: AtReplica, model: Model): void {
   changed(state, fact, model)
   state.flushes.delete(fact.replica.name)
@@ -45,7 +51,7 @@ export const answersComeWhenTheyCan: Invariant<State> = {
   scope: 'node',
   initial: () => ({ pending: new Map(), changedUs: new Map(), flushes: new Map(), imageUs: 0 }),
   on: {
-    ...{ BatchAppended: changed, HighWatermarkMoved: changed, ReplicaRoleChanged: changed },
+    ...{ BatchAppended: appended, HighWatermarkMoved: changed, ReplicaRoleChanged: changed },
     ...{ LogStartMoved: changed, LogTruncated: shortened, LogLoaded: shortened, IsrAdopted: changed },
     ...{ QuorumRoleChanged: quorumChanged, VotePersisted: quorumChanged, MetadataCommitted: quorumChanged },
     ...{ SnapshotWritten: quorumChanged, SnapshotLoaded: quorumChanged },

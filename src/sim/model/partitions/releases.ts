@@ -199,9 +199,9 @@ function valuesOf({ header: { timestampType }, bytes }: Batch): ReadonlyMap<numb
   const plain = decompressBatch(bytes, 0, simCodecs)
   const records = plain instanceof CompressionError ? [] : decodeRecords(plain, 0)
   return new Map(
-    records.map(({ offset, key, value, timestamp }) => [
+    records.map(({ offset, key, value, headers, timestamp }) => [
       offset,
-      decodeContent({ key, value, timestampMs: timestamp, timestampType }),
+      decodeContent({ key, value, headers, timestampMs: timestamp, timestampType }),
     ]),
   )
 }

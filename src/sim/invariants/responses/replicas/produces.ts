@@ -107,6 +107,8 @@ function contentErrors(config: LogConfig, batch: Uint8Array, code: number, nowMs
   const isOfSize = code === errorCode.MESSAGE_TOO_LARGE || code === errorCode.RECORD_LIST_TOO_LARGE
   if (isRecompressed && isOfSize) return undefined
   const records = recordsOf(batch)
+  const { producerId, producerEpoch } = readBatchHeader(batch, 0)
+  const lacksEpoch = producerId >= 0 && producerEpoch < 0
   const isUntimely = (marginMs: number): boolean =>
     config.timestampType === 'CreateTime' &&
     records.some(
@@ -118,7 +120,7 @@ function contentErrors(config: LogConfig, batch: Uint8Array, code: number, nowMs
   return codesIf({
     MESSAGE_TOO_LARGE: batch.length > config.maxMessageBytes,
     RECORD_LIST_TOO_LARGE: batch.length > config.segmentBytes,
-    INVALID_RECORD: hasPolicy(config, 'compact') && records.some(({ key }) => key === null),
+    INVALID_RECORD: lacksEpoch || (hasPolicy(config, 'compact') && records.some(({ key }) => key === null)),
     INVALID_TIMESTAMP: isUntimely(0),
   })
 }
