@@ -67,7 +67,10 @@ describe('the same plan', () => {
 describe('another plan', () => {
   test('has another hash: another seed, one fault less, one record less', async () => {
     const candidates = Array.from({ length: 25 }, (_, index) => generatePlan(from + index))
-    const plan = candidates.find(({ faults }) => faults.some(({ trigger }) => trigger.on === 'time'))!
+    const plan = candidates.find(
+      ({ faults, operations }) =>
+        operations[0]?.kind.startsWith('send') && faults.some(({ trigger }) => trigger.on === 'time'),
+    )!
     const [first, ...others] = plan.operations
     const changed: readonly Plan[] = [
       plan,

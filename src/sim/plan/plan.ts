@@ -15,7 +15,7 @@ import type { Fault } from '../faults/fault.ts'
 import type { PlanNotes } from './notes.ts'
 import type { OlderClient } from './older-clients.ts'
 
-export type { Fault, NodeTarget, Trigger } from '../faults/fault.ts'
+export type { Fault, Trigger } from '../faults/fault.ts'
 export type { Strike, StrikeKind } from '../faults/kinds/table.ts'
 
 /** The version of plans that have one cluster and no service. */

@@ -3,7 +3,7 @@
 import type { Draft } from '../choices/operation-order.ts'
 
 /** The topic of an application. */
-export const applicationTopic = 'app'
+const applicationTopic = 'app'
 
 type Step = Pick<Draft, 'kind' | 'count' | 'settings'> & { readonly thenWaitsMs?: number }
 

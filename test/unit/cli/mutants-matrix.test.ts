@@ -6,7 +6,7 @@ import { madeUpSimulator } from '../campaign/fake-simulator.ts'
 async function row(name: string, firstSeed: number) {
   const outcome = await hunt(
     { mutant: name, from: 1, seeds: 20 },
-    madeUpSimulator(({ seed }) => seed >= firstSeed),
+    madeUpSimulator(({ seed, mutant }) => mutant !== null && seed >= firstSeed),
   )
   return { mutant: { name }, outcome: { ...outcome, effort: { ...outcome.effort, wallMs: firstSeed * 500 } } }
 }

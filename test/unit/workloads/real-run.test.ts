@@ -11,9 +11,14 @@ import { quickSettings } from '../../support/workloads/simulated-run.ts'
 const CHANGES = new Set(['send', 'create-topic', 'delete-topic', 'set-config'])
 
 it.each(workloads)('the workload $name finds nothing wrong with a broker on real sockets', async (workload) => {
+  let groupBatches = 0
+  const emit = (event: { type: string; partition?: string }) => {
+    if (event.type === 'BatchAppended' && event.partition?.startsWith('__consumer_offsets')) groupBatches++
+  }
   const worlds = Array.from({ length: 2 }, () =>
     createRealWorld({
       directory: 'memory',
+      trace: { listening: true, emit },
       onHalt: (reason) => {
         throw reason
       },
@@ -32,7 +37,8 @@ it.each(workloads)('the workload $name finds nothing wrong with a broker on real
     const history = await runReal(world, broker.address, workload, { ...plan, operations })
     expect(judgeHistory(workload, history.operations)).toEqual([])
     const changes = history.operations.filter(({ f, type }) => CHANGES.has(f) && type === 'ok')
-    expect(changes.length).toBeGreaterThan(3)
+    // Group members record no history. What they change is written to the offsets topic.
+    expect(workload.name === 'group-membership' ? groupBatches : changes.length).toBeGreaterThan(3)
   } finally {
     for (const each of worlds) each.close()
   }

@@ -106,21 +106,6 @@ describe('a group that commits after it has processed', () => {
     readAll()
     expect(anomalies([])).toEqual([])
   })
-
-  it.each([
-    ['another group', { group: 'shipping', key, offset: 2 }],
-    ['another partition', { group: 'billing', key: 'returns-0', offset: 2 }],
-    ['an earlier position', { group: 'billing', key, offset: 1 }],
-  ])('may not do so after a power loss that took the commit of %s', (_, lost) => {
-    members.join(first, 1)
-    members.commit(first, 2, 1)
-    scenario.losePower('__consumer_offsets-1', 0, 3, [lost])
-    members.process(first, 0, 1)
-    members.join(second, 2)
-    members.commit(second, 2, 2)
-    members.process(second, 0, 1)
-    expect(anomalies([])).toContain('order-processed-twice')
-  })
 })
 
 describe('a group that commits before it processes', () => {
@@ -160,6 +145,21 @@ describe('a group that commits before it processes', () => {
     members.commit(second, 2, 2)
     members.process(second, 0, 1)
     expect(anomalies([])).toEqual([])
+  })
+
+  it.each([
+    ['another group', { group: 'shipping', key, offset: 2 }],
+    ['another partition', { group: 'billing', key: 'returns-0', offset: 2 }],
+    ['an earlier position', { group: 'billing', key, offset: 1 }],
+  ])('may not do so after a power loss that took the commit of %s', (_, lost) => {
+    members.join(first, 1)
+    members.commit(first, 2, 1)
+    scenario.losePower('__consumer_offsets-1', 0, 3, [lost])
+    members.process(first, 0, 1)
+    members.join(second, 2)
+    members.commit(second, 2, 2)
+    members.process(second, 0, 1)
+    expect(anomalies([])).toContain('order-processed-twice')
   })
 })
 
