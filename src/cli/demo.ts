@@ -29,7 +29,7 @@ const HUNT_SEEDS_MAX = 200
 
 /** Runs the command and returns its exit code. */
 export async function demo(options: DemoOptions, provenance: Provenance): Promise<ExitCode> {
-  // Its story is short, and few seeds are needed to catch it.
+  // It loses acknowledged records, which needs no explanation, and few seeds are needed to catch it.
   const mutant = directoryNotSynced
   print(`1. A historical bug is put back into the broker: ${mutant.name}.`)
   print(mutant.story)

@@ -73,11 +73,13 @@ test('a field that is given twice is refused, because one of its values would be
 })
 
 test('replay says when a saved failure no longer shows, and --search finds it at a nearby timing', async () => {
-  // The power fails at the right moment, but with this seed no page is torn.
-  const plan = JSON.parse(readFileSync(new URL('plans/torn-tail-missed.json', import.meta.url), 'utf8'))
-  const invariant = 'S20 storage refinement'
+  const released = JSON.parse(readFileSync(new URL('../released/plans/kafka-3919.json', import.meta.url), 'utf8'))
+  const invariant = 'S1 acknowledged records survive'
   const failure = { kind: 'safety', invariant, message: 'gone', atUs: 1, hash: '0'.repeat(16), samsaVersion: '0.0.9' }
-  writeFileSync(path('plan.json'), JSON.stringify({ ...plan, failure }))
+  // The power fails just before the records are sent.
+  const faults = [{ id: 1, trigger: { on: 'time', atMs: 9425 }, strike: { kind: 'power-loss', downMs: 1 } }]
+  const operations = released.operations.slice(1, 2)
+  writeFileSync(path('plan.json'), JSON.stringify({ ...released, operations, faults, failure }))
   const missed = await run('replay', 'plan.json')
   expect(missed.stdout).toContain('THE SAVED FAILURE NO LONGER SHOWS (saved by samsa 0.0.9')
   expect(missed.stdout).toContain('npx samsa replay plan.json --search')

@@ -12,13 +12,11 @@ test.for(readdirSync(folder))('%s', async (name) => {
   const parsed = parsePlan(json)
   if ('problem' in parsed) throw new Error(parsed.problem)
   expect(parsed.plan).toEqual(json)
-  if (parsed.plan.mutant !== null) {
-    // The mutant is caught at its first flush, before the power loss that would remove the records.
-    const caught = await realSimulator().run(parsed.plan)
-    expect(caught.violations.map(({ invariant }) => invariant)).toEqual(['S20 flushed is durable'])
-  }
-  const { violations, struck } = await realSimulator().run({ ...parsed.plan, mutant: null })
-  expect(violations).toEqual([])
+  const { violations, struck } = await realSimulator().run(parsed.plan)
+  const { mutant } = parsed.plan
+  expect(violations.map(({ invariant }) => invariant)).toEqual(
+    mutant === null ? [] : ['S1 acknowledged records survive'],
+  )
   expect([...struck.values()].reduce((sum, count) => sum + count, 0)).toBeGreaterThan(0)
 })
 

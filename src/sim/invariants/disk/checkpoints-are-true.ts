@@ -59,7 +59,8 @@ function checkSynced({ name: partition, startOffset }: Replica, disk: DiskView, 
   const bases = disk.numbered(partition, 'log', 0).map(({ offset }) => offset)
   const isTrusted = (next = Number.MAX_SAFE_INTEGER) => next < recoveryPoint && next > startOffset
   const files = bases.flatMap((base, at) =>
-    isTrusted(bases[at + 1])
+    // A power loss removes a segment whose directory entry is not synced, and S1 reports the lost records.
+    isTrusted(bases[at + 1]) && durable.has(segmentFileName(base, 'log'))
       ? ['log', 'index', 'timeindex', 'txnindex'].map((kind) => segmentFileName(base, kind))
       : [],
   )

@@ -6,8 +6,8 @@ import { checkEach, type Invariant, type Outcome } from '../invariant.ts'
 export const flushedIsDurable: Invariant<Set<Replica>> = {
   name: 'S20 flushed is durable',
   statement:
-    'What a log reports as flushed or loaded would survive a power loss at that instant, and so would a truncation once the log appends again.',
-  source: 'KAFKA-3919; durability contract',
+    'The segment files of a log are synced as far as it reports them as flushed or loaded, and so is a truncation once the log appends again.',
+  source: 'fsync(2); durability contract',
   scope: 'node',
   initial: () => new Set(),
   on: {
@@ -27,15 +27,17 @@ function checkRecords({ name, node }: Replica, fromOffset: number, endOffset: nu
   const segments = fromOffset < endOffset ? disk.numbered(name, 'log', 0) : []
   return checkEach(segments.entries(), ([at, { offset: baseOffset, name: file }]) => {
     if (baseOffset >= endOffset || (segments[at + 1]?.offset ?? Infinity) <= fromOffset) return undefined
-    const bytes = disk.read(name, file)!
     // A sync covers whole batches.
-    const position = durable.get(file)?.currentBytes ?? 0
+    const position = durable.get(file)?.currentBytes
+    // A power loss removes a file whose directory entry is not synced, and S1 reports the lost records.
+    if (position === undefined) return undefined
+    const bytes = disk.read(name, file)!
     if (position + BATCH_HEADER_BYTES > bytes.length || batchBaseOffset(bytes, position) >= endOffset) return true
     const offset = batchBaseOffset(bytes, position)
-    const what = durable.has(file)
-      ? `${file} is synced only up to offset ${offset}`
-      : `the directory entry of ${file} is not synced`
-    return { message: `${name} counts as flushed up to ${endOffset}, but ${what}`, offset }
+    return {
+      message: `${name} counts as flushed up to ${endOffset}, but ${file} is synced only up to offset ${offset}`,
+      offset,
+    }
   })
 }
 

@@ -28,7 +28,7 @@ describe('a flush', () => {
     [{ 0: 2, 2: 1 }, 3, undefined],
     [{ 0: 1 }, 1, undefined],
     [{ 0: 1 }, 2, `${segment(0)} is synced only up to offset 1`],
-    [{ 0: 2 }, 3, `the directory entry of ${segment(2)} is not synced`],
+    [{ 0: 2, 2: 0 }, 3, `${segment(2)} is synced only up to offset 2`],
   ])('with %j synced, up to %i: %s', (synced, endOffset, problem) => {
     const broker = written(synced)
     broker.event({ type: 'LogFlushed', partition: orders, endOffset })
