@@ -45,6 +45,10 @@ const { metafile } = await build({
   format: 'esm',
   target: 'node20.19',
   packages: 'external',
+  // Names stay, for stack traces.
+  minifyWhitespace: true,
+  minifySyntax: true,
+  lineLimit: 120,
   metafile: true,
   logLevel: 'warning',
   plugins: [withoutOtherCommands, originalUrls],

@@ -52,6 +52,10 @@ const bundle = (outfile, options) =>
     format: 'cjs',
     target: 'node20.19',
     packages: 'external',
+    // Names stay, for stack traces.
+    minifyWhitespace: true,
+    minifySyntax: true,
+    lineLimit: 120,
     logLevel: 'warning',
     banner: {
       js: `const __samsa = require('node:path').join(__dirname, ${JSON.stringify(relative(dirname(join(dist, outfile)), dist) || '.')})`,
