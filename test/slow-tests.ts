@@ -4,7 +4,7 @@ const inFolder = (folder: string, ...names: readonly string[]) => names.map((nam
 
 /** These run on every push, by `npm run test:long thorough -- --sample`. */
 export const slowSample: readonly string[] = [
-  ...inFolder('cli', 'bench', 'chaos', 'leader-blows', 'merge', 'pictures', 'readme', 'replay', 'up-cluster'),
+  ...inFolder('cli', 'bench', 'chaos', 'kafka', 'leader-blows', 'merge', 'pictures', 'readme', 'replay', 'up-cluster'),
   ...inFolder(
     'compatibility',
     'apache-boots',
@@ -14,7 +14,7 @@ export const slowSample: readonly string[] = [
     'avro-schemas',
     'broker-kills',
   ),
-  ...inFolder('compatibility', 'cluster', 'doctor', 'serializers'),
+  ...inFolder('compatibility', 'cluster', 'compression', 'doctor', 'serializers'),
   ...inFolder('examples', 'bug-your-users-will-find', 'ci-validators', 'documents', 'examples'),
   ...inFolder('lab', 'every-lesson'),
   ...inFolder('released', 'programs'),

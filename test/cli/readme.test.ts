@@ -16,7 +16,8 @@ import { isInstalled } from '../support/processes/commands.ts'
 import { freePort } from '../support/processes/free-port.ts'
 import { readmeCommands } from './readme-commands.ts'
 
-const commands = readmeCommands()
+// No test has a Kubernetes cluster. `test/examples/ci-validators.test.ts` validates the files that kubectl is given.
+const commands = readmeCommands().filter(({ line }) => !line.startsWith('kubectl '))
 const ofSamsa = (name: string) => commands.filter(({ line }) => line.startsWith(`npx samsa ${name}`))
 const ofTerminal = commands.filter(({ line }) => /npx samsa (produce|consume|topics|groups)\b/.test(line))
 const ofKcat = commands.filter(({ line }) => /\bkcat\b/.test(line))
@@ -31,7 +32,8 @@ const SHORTER: readonly (readonly [RegExp, string, readonly number[]])[] = [
   [/^npx samsa bench --image$/, '200 --repeats 1', [0]],
   [/^npx samsa bench --workload\b/, '--quick --rate 100', [0]],
   [/^npx samsa bench$/, '--quick --no-latency --no-floor', [0]],
-  [/^npx samsa (replay|format|info|random-uuid|lab|grade|mutants --list)\b/, '', [0]],
+  [/^npx samsa replay .*--search$/, '3', [0]],
+  [/^npx samsa (replay|merge|format|info|random-uuid|lab|grade|mutants --list)\b/, '', [0]],
 ]
 
 let folder = ''
@@ -88,6 +90,10 @@ const short = commands.filter(({ line }) => SHORTER.some(([pattern]) => pattern.
 
 test.for(short.map(({ line }) => line))('%s', async (line) => {
   if (line.startsWith('npx samsa info')) await toItsEnd(ofSamsa('format')[0]!.line)
+  if (line.startsWith('npx samsa merge')) {
+    for (const shard of ofSamsa('chaos').filter((each) => each.line.includes('--shard')))
+      await toItsEnd(`${shard.line} --seeds 2 --jobs 1`)
+  }
   const [, options, codes] = SHORTER.find(([pattern]) => pattern.test(line))!
   const { code, said } = await toItsEnd(`${line} ${options}`)
   expect(codes, said).toContain(code)

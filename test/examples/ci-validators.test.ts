@@ -35,14 +35,16 @@ function run(command: string, ...args: readonly string[]) {
 test('actionlint accepts the workflow', ({ skip }) => {
   if (actionlint === undefined) return skip('set SAMSA_ACTIONLINT to the path of actionlint')
   expect(run(actionlint, example('github-actions.yml'))).toEqual({ status: 0, output: '' })
-  expect(run(actionlint, misspelt('github-actions.yml', 'job-total', 'jobs')).output).toContain('"jobs" is not defined')
+  expect(run(actionlint, misspelt('github-actions.yml', 'matrix.shard', 'matrix.part')).output).toContain(
+    '"part" is not defined',
+  )
 })
 
 test('the Jobs match the schemas of Kubernetes', ({ skip }) => {
   if (validators === undefined) return skip(INSTALL)
   const validate = (...paths: readonly string[]) => run(join(validators, 'kubernetes-validate'), '--strict', ...paths)
   const { status, output } = validate(example('kubernetes-shards.yaml'), example('kubernetes-merge.yaml'))
-  expect(output.match(/Validated/g), output).toHaveLength(3)
+  expect(output.match(/passed for resource/g), output).toHaveLength(3)
   expect(status).toBe(0)
   expect(validate(misspelt('kubernetes-merge.yaml', 'backoffLimit', 'backofLimit')).output).toContain('backofLimit')
 })

@@ -35,7 +35,7 @@ test('a failure is run in the browser as in Node, and told', async ({ skip }) =>
   await page.until(`/run [0-9a-f]{16}/.test(document.querySelector('#run').textContent)`)
   expect(await textOf('#run')).toBe(`seed 1, run ${hash}`)
   expect(await textOf('#title')).toBe(
-    'Invariant violated: committed records are the same on every replica, and never change',
+    'Invariant violated: below its high watermark, every replica has exactly the committed records. No replica truncates a committed record',
   )
   expect((await textOf('#seen')).toLowerCase()).toContain(violations[0]!.message)
   expect(await textOf('#logs .marked-name')).toBe('offset 7')
@@ -69,7 +69,8 @@ test('only a run with groups has a chart of who owned each partition', async ({ 
   skip(whyNoChromium !== undefined, whyNoChromium)
   expect(await page.read(`document.querySelector('#owners').hidden`)).toBe(true)
   const path = join(folder, 'groups.html')
-  writeRunPage(path, generatePlan(7))
+  const plans = Array.from({ length: 50 }, (_, seed) => generatePlan(seed))
+  writeRunPage(path, { ...plans.find(({ workload }) => workload === 'order-processing')!, faults: [] })
   const groups = await Page.open(pathToFileURL(path).href, { width: 1280, height: 720 })
   onTestFinished(() => groups.close())
   await groups.until(`document.querySelector('#owners i') !== null`)

@@ -8,9 +8,10 @@
 import { setTimeout as pause } from 'node:timers/promises'
 import fc from 'fast-check'
 import { errorCode } from '../../../src/protocol/errors.ts'
+import type { ConsumerGroupDescribeResponse } from '../../../src/protocol/messages/69-consumer-group-describe.ts'
 import type { MembersOptions } from './compare-members.ts'
 import { actsOfMixedGroup, type MixedAct } from './mixed-act.ts'
-import { MixedArm } from './mixed-arm.ts'
+import { MixedArm, PARTITIONS } from './mixed-arm.ts'
 
 /** Time in which a request that can be answered is. */
 const SETTLE_MS = 10
@@ -74,9 +75,22 @@ function isBetter({ samsa, apache }: Looks, before: string): boolean {
   const untilTarget = (text: string): string => text.replaceAll(/"assignment":.*?"targetAssignment"/g, '')
   const epochOf = (text: string): number => Number(/"groupEpoch":(\d+)/.exec(text)?.[1])
   const isAssignedAnew = apache.includes('"groupState":"Stable"') && epochOf(samsa) === epochOf(apache) + 1
+  if (before.startsWith('Stable') && isAssignedAnew && leavesPartitionsUnread(apache)) return true
   return (
     /^(Preparing|Completing)Rebalance/.test(before) && (isAssignedAnew || untilTarget(samsa) === untilTarget(apache))
   )
+}
+
+/** Whether the target of a consumer group gives some partition of its topics to no member that subscribes to it. */
+function leavesPartitionsUnread(description: string): boolean {
+  const { members } = JSON.parse(description) as ConsumerGroupDescribeResponse['groups'][number]
+  return [...new Set(members.flatMap(({ subscribedTopicNames }) => subscribedTopicNames))].some((topic) => {
+    const assigned = members
+      .filter(({ subscribedTopicNames }) => subscribedTopicNames.includes(topic))
+      .flatMap(({ targetAssignment }) => targetAssignment.topicPartitions)
+      .flatMap(({ topicName, partitions }) => (topicName === topic ? partitions : []))
+    return assigned.length < PARTITIONS[topic.slice(-1) as keyof typeof PARTITIONS]
+  })
 }
 
 /** Waits until both groups look the same, and the same consumers were answered; or for as long as that may take. */

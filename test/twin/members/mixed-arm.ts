@@ -17,7 +17,7 @@ import { type HeartbeatAnswer, NewConsumer } from './new-consumer.ts'
 /** Between two looks whether a broker's coordinator has heard of new topics. */
 const LOOK_MS = 20
 /** By the letter with which its name ends. */
-const PARTITIONS = { a: 5, b: 2, c: 2 }
+export const PARTITIONS = { a: 5, b: 2, c: 2 }
 /** Who is a dynamic member. It reads `c` and leaves no life behind, for dynamic members of a topic go by their ids, which brokers draw. */
 const DYNAMIC = MIXED_CONSUMERS - 1
 const ofDynamic: Readonly<Partial<Record<MixedActKind, MixedActKind>>> = { subscribe: 'everything', restart: 'leave' }

@@ -48,7 +48,8 @@ describe.each(workloads.filter(({ writesRecords }) => writesRecords))('the workl
   it.each([1, 2, 3, 4, 5, 6, 7, 8])('draws a plan that can be carried out (seed %i)', (seed) => {
     const { topics, operations } = workload.generate(chooseBy(seed), 40)
     expect(operations.length).toBeGreaterThan(30)
-    expect(operations.length).toBeLessThan(60)
+    // The last round of order-processing depends on the partitions and members, not on the size.
+    expect(operations.filter(({ kind }) => kind !== 'finish').length).toBeLessThan(60)
     expect(operations.map(({ id }) => id)).toEqual(operations.map((_, index) => index))
     const times = operations.map(({ atMs }) => atMs)
     expect(times).toEqual([...times].sort((left, right) => left - right))

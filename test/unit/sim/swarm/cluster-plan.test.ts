@@ -79,7 +79,11 @@ describe('the plan of a cluster', () => {
     for (const { settings, nodes } of ofGroups) {
       expect(Number(settings['offsets.topic.num.partitions'])).toBeLessThan(4)
       const brokers = nodes.filter(({ roles }) => roles.includes('broker')).length
-      expect(Number(settings['offsets.topic.replication.factor'])).toBeLessThanOrEqual(brokers)
+      // The default adapts to a cluster with one broker and one controller.
+      const isAlone = brokers === 1 && nodes.filter(({ roles }) => roles.includes('controller')).length === 1
+      expect(Number(settings['offsets.topic.replication.factor'] ?? (isAlone ? 1 : undefined))).toBeLessThanOrEqual(
+        brokers,
+      )
     }
     const triggers = ofGroups.flatMap(({ faults }) => faults.map(({ trigger }) => trigger))
     expect(triggers.some((trigger) => 'partition' in trigger && trigger.partition === '__consumer_offsets-0')).toBe(
