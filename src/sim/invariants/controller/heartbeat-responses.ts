@@ -83,15 +83,15 @@ function fencingProblem(
 }
 
 function shutdownProblem(
-  { request, states }: Responded,
+  { term, request, states }: Responded,
   asked: BrokerHeartbeatRequest,
   answer: BrokerHeartbeatResponse,
 ) {
   const { brokerId: id, wantShutDown, wantFence } = asked
   const dueOffset = request.sessions.get(id)?.shutdownOffset ?? -1
-  const lagging = (state: PastState): number | undefined =>
+  const lagging = (state: PastState, sessions = request.sessions): number | undefined =>
     [...state.brokers.keys()].find(
-      (other) => state.isActive(other) && (request.sessions.get(other)?.metadataOffset ?? -1) < dueOffset,
+      (other) => state.isActive(other) && (sessions.get(other)?.metadataOffset ?? -1) < dueOffset,
     )
   const leads = ({ partitions }: PastState): boolean => [...partitions.values()].some(({ leader }) => leader === id)
   if (!answer.shouldShutDown) {
@@ -106,7 +106,8 @@ function shutdownProblem(
   if (expired || wantFence) return undefined
   if (states.slice(0, -1).every(leads))
     return 'it may stop, although other brokers have had no time to learn of its successors'
-  const behind = states.map(lagging)
+  // A heartbeat that has to wait may be decided after those that arrived later.
+  const behind = states.flatMap((state) => [lagging(state), lagging(state, term.sessions)])
   return behind.includes(undefined)
     ? undefined
     : `it may stop, although broker ${behind[0]} has not applied offset ${dueOffset}`
