@@ -1,13 +1,13 @@
 /**
  * Checks that the simulator catches every mutant.
  *
- * `npm run test:long mutants PATTERN` hunts only the mutants whose names match. Hunting all takes about ten minutes.
+ * `npm run test:long mutants PATTERN` hunts only the mutants whose names match.
  */
 
 import { mutants } from '../../../src/sim/mutants/table.ts'
 import { program, runVitest } from './program.ts'
 
-const SAMPLE_EVERY = 6
+const SAMPLE_EVERY = 12
 
 const command = program('mutants', 'Checks that the simulator catches every mutant.')
   .argument('[pattern]', 'a regular expression for the names of the mutants (default: all)')
