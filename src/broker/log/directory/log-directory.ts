@@ -325,9 +325,10 @@ export class LogDirectory {
         isFlushed = (await this.#flushed(log, waitsUntilUs)) && isFlushed
       }
     }
+    const ends = new Map([...this.#logs.values()].map((log) => [log, log.endOffset]))
     await flush(this.#logs.values())
-    // A follower that was restarting its log appends one more batch when that is done.
-    const late = [...this.#logs.values()].filter(needsRecovery)
+    // A follower may have been truncating its log, or restarting it. After a restart it appends one more batch.
+    const late = [...this.#logs.values()].filter((log) => needsRecovery(log) || log.endOffset !== ends.get(log))
     if (isFlushed && late.length > 0) await flush(late)
     if (world.checksState)
       assert(!isFlushed || !late.some(needsRecovery), 'a log needs no recovery after a clean shutdown')
