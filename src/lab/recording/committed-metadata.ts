@@ -2,7 +2,7 @@
 
 import { METADATA_DIRECTORY } from '../../broker/log/directory/log-directory.ts'
 import type { BrokerEvent } from '../../broker/observe/events.ts'
-import { readBatchHeader } from '../../protocol/record-batch.ts'
+import { Batch } from '../../sim/facts/batch.ts'
 import { ClusterState } from '../../sim/model/metadata/cluster-state.ts'
 import { changedPartitions, type NamedPartition } from '../../sim/story/changed-partitions.ts'
 
@@ -25,10 +25,9 @@ export class CommittedMetadata {
     const changed: NamedPartition[] = []
     while (event.type === 'MetadataCommitted' && this.#endOffset < event.endOffset) {
       // The first node to commit a batch is the leader, which has it in its log.
-      const bytes = this.#appended.get(`${node}/${this.#endOffset}`)!
-      const header = readBatchHeader(bytes, 0)
-      this.#endOffset = header.lastOffset + 1
-      changed.push(...changedPartitions(this.#state, this.#state.apply({ header, bytes })))
+      const batch = new Batch(this.#appended.get(`${node}/${this.#endOffset}`)!)
+      this.#endOffset = batch.header.lastOffset + 1
+      changed.push(...changedPartitions(this.#state, this.#state.apply(batch)))
     }
     return changed
   }

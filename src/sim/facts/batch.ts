@@ -4,6 +4,8 @@ import {
   BATCH_ATTRIBUTE,
   type BatchHeader,
   batchAttributes,
+  batchBaseOffset,
+  batchCrc,
   batchLastOffsetDelta,
   batchRecordCount,
   readBatchHeader,
@@ -12,14 +14,60 @@ import { plainRecords } from '../../protocol/record-batch-compression.ts'
 import { RecordCursor } from '../../protocol/records.ts'
 import { simCodecs } from '../devices/sim-codecs.ts'
 
-export interface Batch {
-  readonly header: BatchHeader
-  readonly bytes: Uint8Array
+export interface KeyedRecord {
+  readonly offset: number
+  /** One character for each byte. Undefined for a record without a key. */
+  readonly key: string | undefined
+  readonly isTombstone: boolean
+  readonly batch: Batch
 }
 
-/** Copies a batch out of a borrowed buffer. */
-export function copyBatch(bytes: Uint8Array): Batch {
-  return { header: readBatchHeader(bytes, 0), bytes: bytes.slice() }
+/** The bytes of a batch, which must not change while it is in use, and what is decoded from them. */
+export class Batch {
+  readonly header: BatchHeader
+  readonly bytes: Uint8Array
+  #records: readonly KeyedRecord[] | undefined
+
+  constructor(bytes: Uint8Array) {
+    this.header = readBatchHeader(bytes, 0)
+    this.bytes = bytes
+  }
+
+  /** Its records, decoded on first use. A marker has none. */
+  get records(): readonly KeyedRecord[] {
+    this.#records ??= this.header.isControl ? [] : keyedRecordsOf(this)
+    return this.#records
+  }
+}
+
+function keyedRecordsOf(batch: Batch): readonly KeyedRecord[] {
+  const plain = plainRecords(batch.bytes, 0, simCodecs)
+  const cursor = new RecordCursor(batch.bytes, 0, plain)
+  const bytes = plain ?? batch.bytes
+  const records: KeyedRecord[] = []
+  while (cursor.next()) {
+    const { offset, keyStart, keyLength, valueLength } = cursor
+    let key = ''
+    for (let at = keyStart; at < keyStart + keyLength; at++) key += String.fromCharCode(bytes[at]!)
+    records.push({ offset, key: keyLength < 0 ? undefined : key, isTombstone: valueLength < 0, batch })
+  }
+  return records
+}
+
+/** Keeps one copy of each appended batch. Replicas share it, so it is decoded once, and equal batches are mostly identical. */
+export class BatchCopies {
+  readonly #byChecksum = new Map<number, Batch>()
+
+  /** Returns a batch with the content of the borrowed buffer. */
+  of(bytes: Uint8Array): Batch {
+    // The checksum does not cover the base offset. The key has 30 bits, so that it is a small integer.
+    const key = (batchCrc(bytes, 0) ^ batchBaseOffset(bytes, 0)) & 0x3fff_ffff
+    const known = this.#byChecksum.get(key)
+    if (known !== undefined && sameBytes(known.bytes, bytes)) return known
+    const batch = new Batch(bytes.slice())
+    this.#byChecksum.set(key, batch)
+    return batch
+  }
 }
 
 /** The index of the first batch that ends at or above the offset, or the number of batches if there is none. */
@@ -41,6 +89,7 @@ export function batchAt(batches: readonly Batch[], offset: number): Batch | unde
 }
 
 export function sameBytes(a: Uint8Array, b: Uint8Array): boolean {
+  if (a === b) return true
   if (a.length !== b.length) return false
   for (let index = 0; index < a.length; index++) if (a[index] !== b[index]) return false
   return true
@@ -51,7 +100,7 @@ export function sameBytes(a: Uint8Array, b: Uint8Array): boolean {
  * differently, but never changes a record's offset or content.
  */
 export function sameBatch(one: Uint8Array, other: Uint8Array): boolean {
-  if (one === other || sameBytes(one, other)) return true
+  if (sameBytes(one, other)) return true
   if (!isCleaned(one) && !isCleaned(other)) return false
   if (placeOf(one) !== placeOf(other)) return false
   const records = recordsOf(one)

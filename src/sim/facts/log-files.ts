@@ -1,16 +1,21 @@
 /** Reads log directories from the simulated disk, independently of the broker's code. */
 
 import { METADATA_DIRECTORY } from '../../broker/log/directory/log-directory.ts'
-import { BATCH_HEADER_BYTES, batchBytes, readBatchHeader } from '../../protocol/record-batch.ts'
+import { BATCH_HEADER_BYTES, batchBytes } from '../../protocol/record-batch.ts'
 import { checkBatchFrame } from '../../protocol/record-batch-validation.ts'
 import { decodeUtf8 } from '../../protocol/utf8.ts'
 import { simCodecs } from '../devices/sim-codecs.ts'
-import type { Batch } from './batch.ts'
+import { Batch } from './batch.ts'
 import type { DiskView } from './disk-view.ts'
 
-export interface DiskBatch extends Batch {
+export class DiskBatch extends Batch {
   /** The position of its first byte in the segment. */
   readonly position: number
+
+  constructor(bytes: Uint8Array, position: number) {
+    super(bytes)
+    this.position = position
+  }
 }
 
 export interface DiskSegment {
@@ -22,16 +27,21 @@ export interface DiskSegment {
 
 /** The names of the partition directories, without stray ones and those that wait to be deleted. */
 export function partitionsOn(disk: DiskView): string[] {
-  return disk
-    .directories()
-    .filter((name) => !/-(stray|delete)$/.test(name) && disk.filesIn(name).some((file) => file.endsWith('.log')))
+  return disk.directories().filter((name) => !/-(stray|delete)$/.test(name) && disk.numbered(name, 'log').length > 0)
 }
 
 /** The segments of a partition from a base offset on, ascending. */
 export function segmentsOn(disk: DiskView, partition: string, from = 0): DiskSegment[] {
   return disk
     .numbered(partition, 'log', from)
-    .map(({ offset, name }) => readSegment(offset, disk.read(partition, name)!))
+    .map(({ offset, name }) => disk.decoded(partition, name, (bytes) => readSegment(offset, bytes))!)
+}
+
+/** The batches in all segments of a partition. */
+export function batchesOn(disk: DiskView, partition: string): DiskBatch[] {
+  const all: DiskBatch[] = []
+  for (const { batches } of segmentsOn(disk, partition)) for (const batch of batches) all.push(batch)
+  return all
 }
 
 function readSegment(baseOffset: number, bytes: Uint8Array): DiskSegment {
@@ -40,7 +50,7 @@ function readSegment(baseOffset: number, bytes: Uint8Array): DiskSegment {
   while (at + BATCH_HEADER_BYTES <= bytes.length) {
     if (checkBatchFrame(bytes, at, bytes.length, simCodecs.crc32c) !== undefined) break
     const end = at + batchBytes(bytes, at)
-    batches.push({ header: readBatchHeader(bytes, at), position: at, bytes: bytes.subarray(at, end) })
+    batches.push(new DiskBatch(bytes.subarray(at, end), at))
     at = end
   }
   return { baseOffset, batches, garbageBytes: bytes.length - at }
@@ -58,15 +68,10 @@ export function latestSnapshotOn(disk: DiskView): readonly DiskBatch[] {
 }
 
 function snapshotNames(disk: DiskView): readonly string[] {
-  return disk.filesIn(METADATA_DIRECTORY).filter((name) => /^\d{20}-\d{10}\.checkpoint$/.test(name))
-}
-
-/** The batches of a partition in `[from, to)`. */
-export function readBatches(disk: DiskView, partition: string, from: number, to: number): Uint8Array[] {
-  return segmentsOn(disk, partition)
-    .flatMap(({ batches }) => batches)
-    .filter(({ header }) => header.baseOffset >= from && header.lastOffset < to)
-    .map(({ bytes }) => bytes)
+  return disk
+    .withExtension(METADATA_DIRECTORY, 'checkpoint')
+    .map(({ name }) => name)
+    .filter((name) => /^\d{20}-\d{10}\.checkpoint$/.test(name))
 }
 
 /** The topic id in a directory's `partition.metadata`, or undefined if the file is missing or incomplete. */
@@ -75,16 +80,18 @@ export function topicIdOn(disk: DiskView, partition: string): string | undefined
   return bytes && /topic_id: ([\w-]{22})/.exec(decodeUtf8(bytes, 0, bytes.length) ?? '')?.[1]
 }
 
-/** The name of a file that belongs to the segment at this offset. */
-export function segmentFileName(baseOffset: number, extension: string): string {
-  return `${String(baseOffset).padStart(20, '0')}.${extension}`
-}
-
 /** The entries of a checkpoint such as `recovery-point-offset-checkpoint`, by the name of the partition's directory. */
 export function offsetCheckpointOn(disk: DiskView, file: string): ReadonlyMap<string, number> {
-  const bytes = disk.read('', file)
-  const lines = (bytes && decodeUtf8(bytes, 0, bytes.length))?.trimEnd().split('\n').slice(2) ?? []
-  return new Map(
-    lines.map((line) => line.split(' ')).map(([topic, index, offset]) => [`${topic}-${index}`, Number(offset)]),
-  )
+  return disk.decoded('', file, readOffsetCheckpoint) ?? new Map()
+}
+
+function readOffsetCheckpoint(bytes: Uint8Array): ReadonlyMap<string, number> {
+  const entries = checkpointEntries(bytes) ?? []
+  return new Map(entries.map(([topic, index, offset]) => [`${topic}-${index}`, Number(offset)]))
+}
+
+/** The fields of each line after the version and the count. Returns undefined if the file is not text. */
+export function checkpointEntries(bytes: Uint8Array): readonly (readonly string[])[] | undefined {
+  const lines = decodeUtf8(bytes, 0, bytes.length)?.trimEnd().split('\n')
+  return lines?.slice(2).map((line) => line.split(' '))
 }

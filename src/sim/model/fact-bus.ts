@@ -2,7 +2,8 @@
 
 import type { Fact, FactType, Listeners } from './facts.ts'
 
-type Listener = (fact: Fact) => void
+/** `node` is that of the fact. Facts have many shapes, so the bus reads it once for all listeners. */
+type Listener = (fact: Fact, node?: number) => void
 
 export class FactBus {
   readonly #byType = new Map<FactType, { readonly listeners: Listener[]; readonly parts: Listener[] }>()
@@ -20,7 +21,8 @@ export class FactBus {
   emit(fact: Fact): void {
     const receivers = this.#byType.get(fact.type)
     if (receivers === undefined) return
-    for (const listener of receivers.listeners) listener(fact)
+    const { node } = fact as { readonly node?: number }
+    for (const listener of receivers.listeners) listener(fact, node)
     for (const part of receivers.parts) part(fact)
   }
 

@@ -5,6 +5,38 @@ import type { Plan } from '../plan/plan.ts'
 
 const CHECKED = 'checked '
 
+interface Counter {
+  count: number
+}
+
+/** The counters of one run. Code that counts often keeps its `Counter`, and so neither builds nor looks up the name again. */
+export class Counters {
+  readonly #byName = new Map<string, Counter>()
+
+  /** The counters that are above zero. */
+  get counts(): ReadonlyMap<string, number> {
+    return new Map([...this.#byName].flatMap(([name, { count }]) => (count > 0 ? [[name, count] as const] : [])))
+  }
+
+  named(name: string): Counter {
+    let counter = this.#byName.get(name)
+    if (counter === undefined) {
+      counter = { count: 0 }
+      this.#byName.set(name, counter)
+    }
+    return counter
+  }
+
+  /** Returns a function that adds one to the counter of an item. It builds the name once for each item. */
+  by<Item>(nameOf: (item: Item) => string): (item: Item) => void {
+    const counters = new Map<Item, Counter>()
+    return (item) => {
+      if (!counters.has(item)) counters.set(item, this.named(nameOf(item)))
+      counters.get(item)!.count++
+    }
+  }
+}
+
 /** Returns the counters to which a finished run adds one: for each of its services, and each invariant that it checked. */
 export function runCounters({ services = [] }: Plan, coverage: ReadonlyMap<string, number>): readonly string[] {
   const checked = [...coverage.keys()].filter((counter) => counter.startsWith(CHECKED))

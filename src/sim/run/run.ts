@@ -23,7 +23,7 @@ import type { Reached } from '../shrink/unreached.ts'
 import { MemberNames } from '../story/member-names.ts'
 import { Timeline } from '../story/timeline.ts'
 import { Arrivals } from './arrivals.ts'
-import { requestCounter } from './counters.ts'
+import { Counters, requestCounter } from './counters.ts'
 import type { Moment, Onlooker } from './onlooker.ts'
 import { OPERATOR, Operator } from './operator.ts'
 import type { Server } from './server.ts'
@@ -48,10 +48,11 @@ export class Run implements RunContext {
   readonly clock = new UndisturbedClock(() => this.machines.loop.nowUs)
   readonly faults: FaultEngine
   readonly struck = new Map<string, number>()
-  readonly coverage = new Map<string, number>()
+  readonly coverage = new Counters()
   readonly violations: Violation[] = []
   readonly members = new MemberNames()
   readonly timeline: Timeline | undefined
+  readonly #countRequest = this.coverage.by(requestCounter)
   readonly #injectedFaults: number[] = []
   /** When the times of the plan started. */
   #beginUs = 0
@@ -172,7 +173,7 @@ export class Run implements RunContext {
   }
 
   covered(what: string): void {
-    count(this.coverage, what)
+    this.coverage.named(what).count++
   }
 
   clientNameOf(node: number): string | undefined {
@@ -226,7 +227,7 @@ export class Run implements RunContext {
   }
 
   #onRequest(request: SeenRequest): void {
-    this.covered(requestCounter(request.api))
+    this.#countRequest(request.api)
     this.#arrivals?.announce(request)
     this.#byNode.get(request.server)!.site.onRequest(request)
     const node = this.#byNode.has(request.client) ? request.client : request.server

@@ -85,7 +85,7 @@ export async function simulate(planned: Plan, host: Host, given: SimulateOptions
     run.violated(isStuck ? 'liveness' : 'simulator', 'time goes on', messageOf(error))
     if (error instanceof Error && error.stack !== undefined) run.timeline?.add('verdict', error.stack)
   }
-  for (const counter of runCounters(plan, run.coverage)) run.covered(counter)
+  for (const counter of runCounters(plan, run.coverage.counts)) run.covered(counter)
   return {
     violations: run.violations,
     hash: hash.digest,
@@ -94,7 +94,7 @@ export async function simulate(planned: Plan, host: Host, given: SimulateOptions
     events: loop.events,
     virtualUs: loop.nowUs,
     struck: run.struck,
-    coverage: run.coverage,
+    coverage: run.coverage.counts,
     timeline: run.timeline?.entries ?? [],
     recordedEvents: hash.recorded,
     history: run.programs.history,

@@ -4,6 +4,7 @@
  */
 
 import type { BrokerEvent } from '../../broker/observe/events.ts'
+import type { StateName } from '../../broker/observe/states.ts'
 import type { SimulatedMachines } from '../devices/simulated-machines.ts'
 import type { SeenRequest, SeenResponse } from '../facts/wire-tap.ts'
 import type { AnyInvariant } from '../invariants/invariant.ts'
@@ -18,7 +19,7 @@ import { changedPartitions } from '../story/changed-partitions.ts'
 import type { MemberNames } from '../story/member-names.ts'
 import type { Timeline } from '../story/timeline.ts'
 import { countChangedSettings } from './changed-settings.ts'
-import { checkedCounter, stateCounter } from './counters.ts'
+import { type Counters, checkedCounter, stateCounter } from './counters.ts'
 import type { Moment, Onlooker } from './onlooker.ts'
 import { addMachine, Server } from './server.ts'
 import type { Violation, ViolationKind } from './verdict.ts'
@@ -33,6 +34,7 @@ export interface RunContext {
   readonly timeline: Timeline | undefined
   readonly members: MemberNames
   readonly moment: Moment
+  readonly coverage: Counters
   violated(kind: ViolationKind, invariant: string, message: string, where?: Where): void
   /** Adds one to a coverage counter. */
   covered(what: string): void
@@ -46,6 +48,7 @@ export class Site {
   readonly model: ModelState
   readonly #run: RunContext
   readonly #onlooker: Onlooker | undefined
+  readonly #countState: (state: StateName) => void
 
   constructor(run: RunContext, plan: Plan, rules: Rules, onlooker?: Onlooker) {
     const { machines, clock, timeline } = run
@@ -61,6 +64,7 @@ export class Site {
     this.model = model
     this.#run = run
     this.#onlooker = onlooker
+    this.#countState = run.coverage.by(stateCounter)
     this.servers = plan.nodes.map((planned) => {
       const onMessage = (message: string) => timeline?.add(this.#nameOf(planned.id), { what: message, kind: 'routine' })
       return new Server({ machines, plan, planned, rules, model, onMessage })
@@ -80,14 +84,16 @@ export class Site {
   /** Checks these invariants from now on. */
   watch(watched: readonly AnyInvariant[]): void {
     const run = this.#run
-    const counters = new Map(watched.map((invariant) => [invariant, checkedCounter(invariant)]))
-    watch(this.model, watched, {
-      checked: (invariant) => run.covered(counters.get(invariant)!),
-      violated: (invariant, { message, ...where }) => {
-        run.covered(counters.get(invariant)!)
-        run.violated(invariant.kind ?? 'safety', invariant.name, message, where)
-      },
-      excused: ({ name }) => run.covered(`excused ${name}`),
+    watch(this.model, watched, (invariant) => {
+      const checks = run.coverage.named(checkedCounter(invariant))
+      return {
+        checked: () => checks.count++,
+        violated: ({ message, ...where }) => {
+          checks.count++
+          run.violated(invariant.kind ?? 'safety', invariant.name, message, where)
+        },
+        excused: () => run.covered(`excused ${invariant.name}`),
+      }
     })
   }
 
@@ -103,7 +109,7 @@ export class Site {
 
   onEvent(node: number, event: BrokerEvent): void {
     this.#run.covered(event.type)
-    if (event.type === 'StateEntered') this.#run.covered(stateCounter(event.state))
+    if (event.type === 'StateEntered') this.#countState(event.state)
     this.#onlooker?.onBroker(this.#run.moment, node, event)
     this.model.applyTrace(node, event)
   }

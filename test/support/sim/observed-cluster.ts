@@ -57,11 +57,11 @@ export class ObservedCluster {
       clock: this.clock,
       latencyUs: 500,
     })
-    watch(this.model, invariants, {
-      checked: ({ name }) => this.checked.add(name),
-      violated: ({ name }, { message }) => this.violations.push(`${name}: ${message}`),
+    watch(this.model, invariants, ({ name }) => ({
+      checked: () => this.checked.add(name),
+      violated: ({ message }) => this.violations.push(`${name}: ${message}`),
       excused: () => undefined,
-    })
+    }))
   }
 
   /** The files of a node, by path. */
@@ -119,21 +119,28 @@ export class ObservedCluster {
   #diskOf(node: number): ViewedDisk {
     const files = this.filesOf(node)
     const paths = () => [...files.keys()].sort()
+    const filesIn = (directory: string) =>
+      paths().flatMap((path) => (path.startsWith(`${directory}/`) ? [path.slice(directory.length + 1)] : []))
+    const durableFile = (directory: string, name: string) => this.durableFiles.get(directory)?.get(name)
     const { openFiles, locks } = this
     return {
-      files: paths,
       openFiles,
       get isLocked() {
         return locks.has(node)
       },
       directories: () => [...new Set(paths().map((path) => path.slice(0, path.indexOf('/'))))],
-      filesIn: (directory) =>
-        paths().flatMap((path) => (path.startsWith(`${directory}/`) ? [path.slice(directory.length + 1)] : [])),
-      durableFilesIn: (directory) => this.durableFiles.get(directory) ?? new Map(),
+      filesIn,
+      durableNamesIn: (directory) => [...(this.durableFiles.get(directory)?.keys() ?? [])],
+      durableFile,
+      unsyncedIn: (directory) =>
+        filesIn(directory).filter(
+          (name) => (durableFile(directory, name)?.currentBytes ?? 0) < files.get(`${directory}/${name}`)!.length,
+        ),
       look: (directory, name) => {
         const path = directory === '' ? name : `${directory}/${name}`
         if (files.has(path)) this.reads.push(path)
-        return files.get(path)
+        // Tests change files in place, and a view may assume that the same array has the same content.
+        return files.get(path)?.subarray()
       },
     }
   }

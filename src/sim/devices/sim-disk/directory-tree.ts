@@ -19,13 +19,47 @@ export type Inode = FileInode | DirectoryInode
 export class DirectoryInode {
   readonly kind = 'directory'
   readonly id: number
-  /** The entries that processes see. */
-  entries = new Map<string, Inode>()
   /** The entries that survive a power loss. */
   readonly durableEntries = new Map<string, Inode>()
+  #entries = new Map<string, Inode>()
+  /** Derived from the entries on demand, and dropped when they change. */
+  #names: readonly string[] | undefined
+  #subdirectories: readonly string[] | undefined
 
   constructor(id: number) {
     this.id = id
+  }
+
+  /** The entries that processes see. */
+  get entries(): ReadonlyMap<string, Inode> {
+    return this.#entries
+  }
+
+  /** The names of the entries, in order of creation. It is the same array until they change. */
+  get names(): readonly string[] {
+    this.#names ??= [...this.#entries.keys()]
+    return this.#names
+  }
+
+  /** The sorted names of the entries that are directories. */
+  get subdirectories(): readonly string[] {
+    this.#subdirectories ??= this.names.filter((name) => this.#entries.get(name)!.kind === 'directory').sort()
+    return this.#subdirectories
+  }
+
+  /** Links a name to an inode, or unlinks it. */
+  link(name: string, inode: Inode | undefined): void {
+    if ((inode ?? this.#entries.get(name))?.kind === 'directory') this.#subdirectories = undefined
+    this.#names = undefined
+    if (inode === undefined) this.#entries.delete(name)
+    else this.#entries.set(name, inode)
+  }
+
+  /** Goes back to the durable entries, here and in all directories below. */
+  revert(): void {
+    this.#entries = new Map(this.durableEntries)
+    this.#names = this.#subdirectories = undefined
+    for (const inode of this.#entries.values()) if (inode.kind === 'directory') inode.revert()
   }
 }
 
@@ -94,7 +128,7 @@ export class DirectoryTree {
 
   createFile(place: Place): FileInode {
     const file = new FileInode(++this.#inodes)
-    this.#change([{ ...place, inode: file }])
+    this.#change([changeOf(place, file)])
     return file
   }
 
@@ -115,15 +149,12 @@ export class DirectoryTree {
   }
 
   remove(place: Place): void {
-    this.#change([{ ...place, inode: undefined }])
+    this.#change([changeOf(place, undefined)])
   }
 
   /** `from` must exist. An existing entry at `to` is replaced. */
   rename(from: Place, to: Place): void {
-    this.#change([
-      { ...from, inode: undefined },
-      { ...to, inode: from.inode },
-    ])
+    this.#change([changeOf(from, undefined), changeOf(to, from.inode)])
   }
 
   /** Makes the directory's changes among the first `operations` operations durable. */
@@ -158,7 +189,7 @@ export class DirectoryTree {
       else for (const change of operation.changes) lost.add(keyOf(change))
     }
     this.#journal = []
-    restore(this.root)
+    this.root.revert()
   }
 
   /** Calls `act` for every file, sorted by path components. */
@@ -179,10 +210,7 @@ export class DirectoryTree {
   }
 
   #change(changes: readonly EntryChange[]): void {
-    for (const { directory, name, inode } of changes) {
-      if (inode === undefined) directory.entries.delete(name)
-      else directory.entries.set(name, inode)
-    }
+    for (const { directory, name, inode } of changes) directory.link(name, inode)
     this.#journal.push({ ordinal: this.#operations++, changes })
     if (this.#journal.length > JOURNAL_MAX) for (const old of this.#journal.splice(0, JOURNAL_MAX / 2)) apply(old)
   }
@@ -211,16 +239,15 @@ function partOf(path: string, from: number, end: number): string {
   return part
 }
 
+function changeOf({ directory, name }: Place, inode: Inode | undefined): EntryChange {
+  return { directory, name, inode }
+}
+
 function apply(operation: EntryOperation): void {
   for (const { directory, name, inode } of operation.changes) {
     if (inode === undefined) directory.durableEntries.delete(name)
     else directory.durableEntries.set(name, inode)
   }
-}
-
-function restore(directory: DirectoryInode): void {
-  directory.entries = new Map(directory.durableEntries)
-  for (const inode of directory.entries.values()) if (inode.kind === 'directory') restore(inode)
 }
 
 function addName(names: Map<DirectoryInode, Set<string>>, { directory, name }: EntryChange): void {

@@ -49,6 +49,8 @@ export class FileInode {
 
   #content = NO_BYTES
   #size = 0
+  /** The result of `view`, until the content changes. */
+  #view: Uint8Array | undefined
   #durable = NO_BYTES
   #durableSize = 0
   /** Durable bytes below this position belong to the current content. A truncation lowers it until the next sync. */
@@ -90,6 +92,7 @@ export class FileInode {
     }
     assert(at === end, 'the parts have the bytes that are appended')
     this.#size = end
+    this.#view = undefined
     this.#stamp(start, end)
   }
 
@@ -98,6 +101,7 @@ export class FileInode {
     this.#content.fill(0, size, this.#size)
     this.#stamps.fill(CLEAN, Math.ceil(size / PAGE_BYTES))
     this.#size = size
+    this.#view = undefined
     this.#durableValid = Math.min(this.#durableValid, size)
     if (size % PAGE_BYTES !== 0) this.#stamp(size, size + 1)
     for (const pending of this.#pending) pending.size = Math.min(pending.size, size)
@@ -162,6 +166,7 @@ export class FileInode {
       if (this.#stamps[page] !== DROPPED || !reverts(page)) continue
       const from = page * PAGE_BYTES
       this.#content.set(this.#durablePart(from, Math.min(from + PAGE_BYTES, this.#size)), from)
+      this.#view = undefined
       this.#stamps[page] = CLEAN
     }
   }
@@ -191,12 +196,14 @@ export class FileInode {
   flip(position: number, bits: number): void {
     assert(position < this.#size, 'a corrupted byte is within the file')
     this.#content[position] = this.#content[position]! ^ bits
+    this.#view = undefined
     if (position < this.#durableSize) this.#durable[position] = this.#durable[position]! ^ bits
   }
 
-  /** A view of the content, valid until the file changes. */
+  /** A view of the content, valid until the file changes. Until then, every call returns the same array. */
   view(): Uint8Array {
-    return this.#content.subarray(0, this.#size)
+    this.#view ??= this.#content.subarray(0, this.#size)
+    return this.#view
   }
 
   /** A copy of the content. */
@@ -212,6 +219,7 @@ export class FileInode {
   #startFrom(left: Uint8Array<ArrayBuffer>): void {
     this.#content = left
     this.#size = left.length
+    this.#view = undefined
     this.#durable = left.slice()
     this.#durableSize = left.length
     this.#durableValid = left.length

@@ -38,6 +38,8 @@ interface OpenFile {
   processEnded(): void
 }
 
+const NO_NAMES: readonly string[] = []
+
 export class SimDisk {
   readonly loop: EventLoop
   readonly draws: KeyedDraws
@@ -224,20 +226,28 @@ export class SimDisk {
     return inode?.kind === 'file' ? inode.view() : undefined
   }
 
-  /** The sizes of the files that any power loss leaves in a top-level directory, and how much of each is its current content. */
-  durableFilesIn(directory: string): ReadonlyMap<string, { readonly bytes: number; readonly currentBytes: number }> {
-    const within = this.#directory(directory)
-    const files = new Map<string, { bytes: number; currentBytes: number }>()
-    if (within === undefined || (directory !== '' && this.tree.root.durableEntries.get(directory) !== within))
-      return files
-    for (const [name, inode] of within.durableEntries) {
-      if (inode.kind !== 'file') continue
-      files.set(name, {
-        bytes: inode.durableSize,
-        currentBytes: within.entries.get(name) === inode ? inode.durablePrefix : 0,
-      })
-    }
-    return files
+  /** The names in a top-level directory that survive any power loss. */
+  durableNamesIn(directory: string): readonly string[] {
+    return [...(this.#durableDirectory(directory)?.durableEntries.keys() ?? [])]
+  }
+
+  /** The size of the file that any power loss leaves under a name, and how much of it is the name's current content. */
+  durableFile(directory: string, name: string): { readonly bytes: number; readonly currentBytes: number } | undefined {
+    const within = this.#durableDirectory(directory)
+    const inode = within?.durableEntries.get(name)
+    if (inode?.kind !== 'file') return undefined
+    return { bytes: inode.durableSize, currentBytes: within!.entries.get(name) === inode ? inode.durablePrefix : 0 }
+  }
+
+  /** The names of the files in a top-level directory that have content which a power loss may take. */
+  unsyncedIn(directory: string): readonly string[] {
+    const durable = this.#durableDirectory(directory)?.durableEntries
+    const names: string[] = []
+    this.#directory(directory)?.entries.forEach((inode, name) => {
+      if (inode.kind !== 'file' || inode.size === 0) return
+      if (inode.durablePrefix < inode.size || durable?.get(name) !== inode) names.push(name)
+    })
+    return names
   }
 
   /** A copy of the content that survives any power loss, provided that the file's name does. Throws `NOT_FOUND`. */
@@ -257,14 +267,12 @@ export class SimDisk {
 
   /** The sorted names of the top-level directories. */
   directories(): readonly string[] {
-    const { entries } = this.tree.root
-    return [...entries.keys()].filter((name) => entries.get(name)!.kind === 'directory').sort()
+    return this.tree.root.subdirectories
   }
 
   /** The names in a top-level directory, in order of creation. Empty if the directory does not exist. */
   filesIn(directory: string): readonly string[] {
-    const inode = this.tree.root.entries.get(directory)
-    return inode?.kind === 'directory' ? [...inode.entries.keys()] : []
+    return this.#directory(directory)?.names ?? NO_NAMES
   }
 
   /** The paths of all files, sorted by path components. */
@@ -278,6 +286,12 @@ export class SimDisk {
   #directory(name: string): DirectoryInode | undefined {
     const inode = name === '' ? this.tree.root : this.tree.root.entries.get(name)
     return inode?.kind === 'directory' ? inode : undefined
+  }
+
+  /** A top-level directory, if its own name survives any power loss. */
+  #durableDirectory(name: string): DirectoryInode | undefined {
+    const inode = this.#directory(name)
+    return name === '' || this.tree.root.durableEntries.get(name) === inode ? inode : undefined
   }
 
   #processEnded(): void {

@@ -1,10 +1,11 @@
-import type { DiskView } from '../../facts/disk-view.ts'
-import { offsetCheckpointOn, segmentFileName } from '../../facts/log-files.ts'
+import { type DiskView, firstFileFrom } from '../../facts/disk-view.ts'
+import { offsetCheckpointOn } from '../../facts/log-files.ts'
 import type { Replica } from '../../model/nodes/replica.ts'
 import { checkEach, type Invariant, type Outcome } from '../invariant.ts'
 
 const RECOVERY_POINTS = 'recovery-point-offset-checkpoint'
 const START_OFFSETS = 'log-start-offset-checkpoint'
+const SEGMENT_FILES = ['log', 'index', 'timeindex', 'txnindex']
 const MARKER = '.kafka_cleanshutdown'
 
 export const checkpointsAreTrue: Invariant = {
@@ -28,7 +29,7 @@ export const checkpointsAreTrue: Invariant = {
     },
     BatchAppended(_, { replica }) {
       const isFirst = replica.endOffset === replica.flushedEnd && !replica.isMetadata
-      if (!isFirst || !replica.node.disk().durableFilesIn('').has(MARKER)) return
+      if (!isFirst || replica.node.disk().durableFile('', MARKER) === undefined) return
       return `${replica.name} appends, but a power loss would restore the marker of the last clean shutdown`
     },
     BrokerStopped(_, fact, model) {
@@ -55,22 +56,22 @@ export const checkpointsAreTrue: Invariant = {
 
 /** A restart trusts each segment that is followed by one that begins below the recovery point. */
 function checkSynced({ name: partition, startOffset }: Replica, disk: DiskView, recoveryPoint: number): Outcome {
-  const durable = disk.durableFilesIn(partition)
-  const bases = disk.numbered(partition, 'log', 0).map(({ offset }) => offset)
-  const isTrusted = (next = Number.MAX_SAFE_INTEGER) => next < recoveryPoint && next > startOffset
-  const files = bases.flatMap((base, at) =>
+  const segments = disk.numbered(partition, 'log')
+  const isTrusted = (at: number): boolean => {
+    const next = segments[at + 1]?.offset ?? Number.MAX_SAFE_INTEGER
     // A power loss removes a segment whose directory entry is not synced, and S1 reports the lost records.
-    isTrusted(bases[at + 1]) && durable.has(segmentFileName(base, 'log'))
-      ? ['log', 'index', 'timeindex', 'txnindex'].map((kind) => segmentFileName(base, kind))
-      : [],
-  )
-  return checkEach(files, (file) => {
-    const bytes = disk.read(partition, file)?.length ?? 0
+    return next < recoveryPoint && next > startOffset && disk.durableFile(partition, segments[at]!.name) !== undefined
+  }
+  if (!segments.some((_, at) => isTrusted(at))) return undefined
+  for (const { name, offset, extension } of disk.unsyncedIn(partition)) {
+    const at = firstFileFrom(segments, offset)
+    if (segments[at]?.offset !== offset || !SEGMENT_FILES.includes(extension) || !isTrusted(at)) continue
     // A segment that the cleaner has just renamed is durable under its temporary name.
-    if ((durable.get(file)?.currentBytes ?? 0) >= bytes || durable.has(`${file}.swap`)) return true
+    if (disk.durableFile(partition, `${name}.swap`) !== undefined) continue
     return {
-      message: `a restart would trust ${file} of ${partition} without recovery, but it is not synced`,
+      message: `a restart would trust ${name} of ${partition} without recovery, but it is not synced`,
       partition,
     }
-  })
+  }
+  return true
 }

@@ -14,7 +14,7 @@ export const cleanStop: Invariant<{ closingUs: number }> = {
   initial: () => ({ closingUs: 0 }),
   on: {
     BrokerStarting(_, { node, clean }, model) {
-      if (clean || !model.node(node).disk().hasFile(MARKER)) return undefined
+      if (clean || model.node(node).disk().read('', MARKER) === undefined) return undefined
       return 'the broker recovers its logs, although it has found a clean shutdown marker'
     },
     LogsClosing: (state, _, { nowUs }) => void Object.assign(state, { closingUs: nowUs }),
@@ -22,7 +22,7 @@ export const cleanStop: Invariant<{ closingUs: number }> = {
       const node = model.node(fact.node)
       if (node.quietSinceUs(['space']) >= closingUs) return undefined
       const disk = node.disk()
-      if (!disk.hasFile(MARKER)) return 'the broker has stopped without a clean shutdown marker'
+      if (disk.read('', MARKER) === undefined) return 'the broker has stopped without a clean shutdown marker'
       const [open] = disk.openFiles()
       if (open !== undefined) return `the broker has stopped, but ${open} is still open`
       return node.hadFullDisk || checkEach(partitionsOn(disk), (partition) => checkTimeIndexes(disk, partition))

@@ -1,6 +1,5 @@
 import { batchDeleteHorizon } from '../../../protocol/record-batch.ts'
-import { abortedBatches, recordsIn } from '../../facts/last-records.ts'
-import { segmentsOn } from '../../facts/log-files.ts'
+import { abortedBatches } from '../../facts/last-records.ts'
 import type { Replica } from '../../model/nodes/replica.ts'
 import { checkEach, type Invariant } from '../invariant.ts'
 
@@ -18,11 +17,11 @@ export const compactionRemoves: Invariant<Map<Replica, number>> = {
       begunMs.set(replica, isAlone ? replica.node.wallMs : -Infinity)
     },
     LogCleaned(begunMs, { replica, endOffset }) {
-      const { name, node, startOffset } = replica
+      const { name, startOffset } = replica
       const aborted = abortedBatches(replica.batches)
       const offsets = new Map<string | undefined, number>()
-      const left = segmentsOn(node.disk(), name).flatMap(({ batches }) => batches)
-      return checkEach(recordsIn(left), ({ offset, key, isTombstone, batch }) => {
+      const left = replica.batchesOnDisk().flatMap(({ records }) => records)
+      return checkEach(left, ({ offset, key, isTombstone, batch }) => {
         if (offset < startOffset || offset >= endOffset) return undefined
         const kept = (what: string, at = offset) => ({
           message: `${name} is cleaned up to ${endOffset}, but still has ${what}`,

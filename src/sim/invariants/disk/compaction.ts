@@ -1,7 +1,6 @@
 import { batchDeleteHorizon } from '../../../protocol/record-batch.ts'
 import type { Batch } from '../../facts/batch.ts'
 import { abortedBatches, lastRecords } from '../../facts/last-records.ts'
-import { type DiskBatch, segmentsOn } from '../../facts/log-files.ts'
 import { firstOpenOffset, transactionsIn } from '../../facts/transactions-in.ts'
 import type { AtReplica } from '../../model/facts.ts'
 import { hasPolicy } from '../../model/metadata/settings.ts'
@@ -26,7 +25,7 @@ interface Cleanings {
 interface Look {
   readonly replica: Replica
   /** The batches on the disk. */
-  readonly left: readonly DiskBatch[]
+  readonly left: readonly Batch[]
   readonly known: Cleanings
 }
 
@@ -60,11 +59,11 @@ export const compaction: Invariant<Map<Replica, Cleanings>> = {
       known.endOffset = Math.min(known.endOffset, endOffset)
       while ((known.reached.at(-1)?.endOffset ?? 0) > endOffset) known.reached.pop()
     },
-    LogInspected(cleanings, { replica, disk }) {
+    LogInspected(cleanings, { replica }) {
       const known = cleanings.get(replica)
       if (known?.hasChanged !== true) return
       known.hasChanged = false
-      const look = { replica, known, left: segmentsOn(disk, replica.name).flatMap(({ batches }) => batches) }
+      const look = { replica, known, left: replica.batchesOnDisk() }
       const problem = tableProblem(look) ?? markerProblem(look) ?? producerProblem(look)
       return problem === undefined || { ...problem, message: `${replica.name}: ${problem.message}` }
     },

@@ -1,17 +1,16 @@
 /** Compares the indexes, producer snapshots and epoch checkpoint of a log with its batches, for S20. */
 
 import type { BatchHeader } from '../../../protocol/record-batch.ts'
-import { decodeUtf8 } from '../../../protocol/utf8.ts'
 import { simCodecs } from '../../devices/sim-codecs.ts'
 import { type Batch, firstBatchFrom } from '../../facts/batch.ts'
 import type { DiskView } from '../../facts/disk-view.ts'
-import { type DiskSegment, segmentFileName } from '../../facts/log-files.ts'
+import { checkpointEntries, type DiskSegment } from '../../facts/log-files.ts'
 import { lastSequenceOf } from '../../model/nodes/producers.ts'
 import type { Replica } from '../../model/nodes/replica.ts'
 
 /** The content of a segment's index, or undefined if it has none. */
 export function indexFile(disk: DiskView, partition: string, offset: number, kind: string): DataView | undefined {
-  const bytes = disk.read(partition, segmentFileName(offset, kind))
+  const bytes = disk.readNumbered(partition, offset, kind)
   if (bytes === undefined) return undefined
   return new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength)
 }
@@ -126,33 +125,36 @@ function lastBelow(headers: readonly BatchHeader[] | undefined, offset: number):
  * epoch before it appends, so an epoch may have no batches. Every epoch with flushed records must have an entry.
  */
 export function epochCheckpointProblem(disk: DiskView, replica: Replica): string | undefined {
-  const bytes = disk.read(replica.name, 'leader-epoch-checkpoint')
-  if (bytes === undefined) return undefined
-  const text = decodeUtf8(bytes, 0, bytes.length)
-  if (text === undefined) return 'the leader-epoch checkpoint cannot be parsed'
+  const entries = disk.decoded(replica.name, 'leader-epoch-checkpoint', readEpochCheckpoint)
+  if (entries === undefined) return undefined
+  if (entries === 'malformed') return 'the leader-epoch checkpoint cannot be parsed'
   const noted = new Set<number>()
   const begins = epochBegins(replica.batches)
-  for (const line of text.trimEnd().split('\n').slice(2)) {
-    const [epoch, startOffset] = line.split(' ').map(Number)
+  for (const { epoch, startOffset } of entries) {
     // An entry for truncated records is removed before the next append, or by the next start.
-    if (replica.isTruncated && (startOffset! >= replica.endOffset || replica.batches.length === 0)) continue
-    const first = begins.get(epoch!)
-    if (first === undefined && isLeftOver(replica, epoch!, startOffset!)) continue
+    if (replica.isTruncated && (startOffset >= replica.endOffset || replica.batches.length === 0)) continue
+    const first = begins.get(epoch)
+    if (first === undefined && isLeftOver(replica, epoch, startOffset)) continue
     const highest = Math.max(first ?? 0, Math.min(replica.startOffset, replica.endOffset))
     const isRight =
       first === undefined
-        ? replica.epochsLed.has(epoch!) && isBetweenEpochs(replica.batches, epoch!, startOffset!)
-        : startOffset! >= first && startOffset! <= highest
+        ? replica.epochsLed.has(epoch) && isBetweenEpochs(replica.batches, epoch, startOffset)
+        : startOffset >= first && startOffset <= highest
     if (!isRight) {
       const truth = first === undefined ? 'no record has that epoch' : `its first record is at ${first}`
       return `the leader-epoch checkpoint says that epoch ${epoch} starts at ${startOffset}, but ${truth}`
     }
-    if (startOffset! < replica.checkpointedStart) {
+    if (startOffset < replica.checkpointedStart) {
       return `the leader-epoch checkpoint has epoch ${epoch} starting at ${startOffset}, although the log start offset was ${replica.checkpointedStart} before the last flush`
     }
-    noted.add(epoch!)
+    noted.add(epoch)
   }
   return missingEpochProblem(replica, noted)
+}
+
+function readEpochCheckpoint(bytes: Uint8Array) {
+  const entries = checkpointEntries(bytes)
+  return entries?.map(([epoch, offset]) => ({ epoch: Number(epoch), startOffset: Number(offset) })) ?? 'malformed'
 }
 
 /**

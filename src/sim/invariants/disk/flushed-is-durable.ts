@@ -1,4 +1,5 @@
 import { BATCH_HEADER_BYTES, batchBaseOffset } from '../../../protocol/record-batch.ts'
+import { firstFileFrom } from '../../facts/disk-view.ts'
 import type { Replica } from '../../model/nodes/replica.ts'
 import { checkEach, type Invariant, type Outcome } from '../invariant.ts'
 
@@ -22,13 +23,13 @@ export const flushedIsDurable: Invariant<Set<Replica>> = {
 }
 
 function checkRecords({ name, node }: Replica, fromOffset: number, endOffset: number): Outcome {
+  if (fromOffset >= endOffset) return undefined
   const disk = node.disk()
-  const durable = disk.durableFilesIn(name)
-  const segments = fromOffset < endOffset ? disk.numbered(name, 'log', 0) : []
-  return checkEach(segments.entries(), ([at, { offset: baseOffset, name: file }]) => {
-    if (baseOffset >= endOffset || (segments[at + 1]?.offset ?? Infinity) <= fromOffset) return undefined
+  const all = disk.numbered(name, 'log')
+  const segments = all.slice(Math.max(0, firstFileFrom(all, fromOffset + 1) - 1), firstFileFrom(all, endOffset))
+  return checkEach(segments, ({ name: file }) => {
     // A sync covers whole batches.
-    const position = durable.get(file)?.currentBytes
+    const position = disk.durableFile(name, file)?.currentBytes
     // A power loss removes a file whose directory entry is not synced, and S1 reports the lost records.
     if (position === undefined) return undefined
     const bytes = disk.read(name, file)!
@@ -43,11 +44,12 @@ function checkRecords({ name, node }: Replica, fromOffset: number, endOffset: nu
 
 /** Otherwise a power loss could mix the truncated records with the new ones. */
 function checkTruncation({ name, node, endOffset: offset }: Replica): Outcome {
-  return checkEach(node.disk().durableFilesIn(name), ([file, { bytes, currentBytes }]) => {
-    const [baseOffset, extension] = file.split('.')
-    if (extension !== 'log' || !file.endsWith('.log') || bytes === currentBytes) return true
+  const disk = node.disk()
+  return checkEach(disk.durableFilesIn(name), ({ name: file, offset: baseOffset, extension }) => {
+    const { bytes, currentBytes } = disk.durableFile(name, file)!
+    if (extension !== 'log' || bytes === currentBytes) return true
     // Retention and compaction need not have synced their removals yet.
-    if (Number(baseOffset) < offset && currentBytes === 0) return undefined
+    if (baseOffset < offset && currentBytes === 0) return undefined
     return {
       message: `${name} appends after its truncation to ${offset}, but a power loss would restore the old ${file}`,
       offset,

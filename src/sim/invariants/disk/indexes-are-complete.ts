@@ -13,9 +13,9 @@ export const indexesAreComplete: Invariant = {
     LogInspected(_, { replica, disk, segments }) {
       const { name, node } = replica
       if (replica.log === undefined || replica.isTruncated || node.hadFullDisk) return
-      const firstBase = disk.numbered(name, 'log', 0)[0]?.offset ?? 0
+      const firstBase = disk.numbered(name, 'log')[0]?.offset ?? 0
       const orphan = ['index', 'timeindex', 'txnindex', 'snapshot']
-        .map((kind) => disk.numbered(name, kind, 0)[0])
+        .map((kind) => disk.numbered(name, kind)[0])
         .find((file) => file && file.offset < firstBase)
       if (orphan !== undefined && node.incarnation === 1)
         return `${name} still has ${orphan.name}, but its first segment is ${firstBase}`

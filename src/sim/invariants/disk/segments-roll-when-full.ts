@@ -1,6 +1,5 @@
 import type { LogConfig } from '../../../broker/config/topic-settings.ts'
 import { type BatchHeader, batchMaxTimestamp } from '../../../protocol/record-batch.ts'
-import { segmentFileName } from '../../facts/log-files.ts'
 import type { AtReplica } from '../../model/facts.ts'
 import { hasPolicy } from '../../model/metadata/settings.ts'
 import type { Replica } from '../../model/nodes/replica.ts'
@@ -65,7 +64,7 @@ function check(replica: Replica, segment: Segment, next: BatchHeader, nowUs: num
     return undefined
   const disk = replica.node.disk()
   const [index, timeIndex] = ['index', 'timeindex'].map(
-    (kind) => disk.read(name, segmentFileName(from.baseOffset, kind))?.length ?? 0,
+    (kind) => disk.readNumbered(name, from.baseOffset, kind)?.length ?? 0,
   )
   // The time index keeps space for the entry that a roll adds.
   const indexBytes = Math.max(index! + OFFSET_ENTRY_BYTES, timeIndex! + 2 * TIME_ENTRY_BYTES)
@@ -86,7 +85,7 @@ function exceededLimit(config: LogConfig, { bytes, firstMs = -1 }: Segment, next
 /** The active segment without the batch that was just written to it. */
 function activeOnDisk({ name, node }: Replica, appended: BatchHeader): Segment {
   const disk = node.disk()
-  const last = disk.numbered(name, 'log', 0).at(-1)!
+  const last = disk.numbered(name, 'log').at(-1)!
   const content = disk.read(name, last.name)!
   const bytes = content.length - appended.sizeBytes
   return { baseOffset: last.offset, bytes, firstMs: bytes > 0 ? batchMaxTimestamp(content, 0) : undefined }

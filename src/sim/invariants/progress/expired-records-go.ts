@@ -21,7 +21,7 @@ export const expiredRecordsGo: Invariant<Waits> = {
       return checkEach(node.replicas.values(), (replica) => {
         const { name: partition, log, startOffset: offset } = replica
         if (log === undefined || replica.endOffset === 0) return undefined
-        const segments = disk.numbered(partition, 'log', 0).map((file) => file.offset)
+        const segments = disk.numbered(partition, 'log').map((file) => file.offset)
         const due = expiredEnd(replica, segments)
         // Each move of the start is progress: a follower may copy expired records as fast as it deletes them.
         if (waits.measure(model, node, `${log.key}/${offset}`, due !== undefined) > boundUs) {

@@ -1,3 +1,4 @@
+import type { Node } from '../../model/nodes/node.ts'
 import { checkEach, type Invariant } from '../invariant.ts'
 import { Waits } from './waits.ts'
 
@@ -14,23 +15,7 @@ export const leftoversGo: Invariant<Waits> = {
     SegmentsCleaned: (waits) => waits.clear(),
     NodeTick(waits, fact, model) {
       const node = model.node(fact.node)
-      const disk = node.disk()
-      const cleaned = [...node.replicas.values()].filter(({ log }) =>
-        log?.releases.some(({ reason }) => reason === 'compaction'),
-      )
-      const leftovers = [
-        ...disk
-          .directories()
-          .flatMap((path) =>
-            path.endsWith('-delete') ? [{ path, partition: path.slice(0, path.lastIndexOf('.')) }] : [],
-          ),
-        ...cleaned.flatMap(({ name: partition }) =>
-          disk
-            .filesIn(partition)
-            .flatMap((file) => (file.endsWith('.deleted') ? [{ path: `${partition}/${file}`, partition }] : [])),
-        ),
-      ]
-      return checkEach(leftovers, ({ path, partition }) => {
+      return checkEach(leftoversOf(node), ({ path, partition }) => {
         const topicIds = [
           undefined,
           ...[...model.logs.values()].filter(({ name }) => name === partition).map(({ topicId }) => topicId),
@@ -42,4 +27,18 @@ export const leftoversGo: Invariant<Waits> = {
       })
     },
   },
+}
+
+function leftoversOf(node: Node): readonly { readonly path: string; readonly partition: string }[] {
+  const disk = node.disk()
+  const leftovers = []
+  for (const path of disk.directories()) {
+    if (path.endsWith('-delete')) leftovers.push({ path, partition: path.slice(0, path.lastIndexOf('.')) })
+  }
+  for (const { name: partition, log } of node.replicas.values()) {
+    if (!log?.wasCompacted) continue
+    for (const { name } of disk.withExtension(partition, 'deleted'))
+      leftovers.push({ path: `${partition}/${name}`, partition })
+  }
+  return leftovers
 }

@@ -60,7 +60,7 @@ function cleanableEnd(replica: Replica, disk: DiskView, cleanedTo: number): numb
   // A marker that is not committed may still be truncated.
   const committed = replica.batches.filter(({ header }) => header.lastOffset < replica.highWatermark)
   const stable = Math.min(replica.highWatermark, replica.flushedEnd, firstOpenOffset(committed) ?? Infinity)
-  const segments = disk.numbered(replica.name, 'log', 0)
+  const segments = disk.numbered(replica.name, 'log')
   let [dirtyBytes, bytes, end] = [0, 0, 0]
   for (const [index, { offset, name }] of segments.entries()) {
     const next = segments[index + 1]?.offset ?? Infinity

@@ -17,7 +17,7 @@ export const metadataRetention: Invariant<Map<number, number>> = {
     LogStartMoved: (_, { replica: { isMetadata, node }, startOffset }, model) => {
       if (!isMetadata) return undefined
       const message = `${node.name} deletes the metadata below offset ${startOffset}, although no retention limit is exceeded`
-      return isExceeded(model, node, ['.checkpoint', '.log'], node.wallMs) || atOffset(startOffset, message)
+      return isExceeded(model, node, ['checkpoint', 'log'], node.wallMs) || atOffset(startOffset, message)
     },
     SnapshotWritten: (written, { node }, { nowUs }) => void written.set(node, nowUs),
     SnapshotLoaded: (written, { node }) => void written.delete(node),
@@ -34,17 +34,17 @@ export const metadataRetention: Invariant<Map<number, number>> = {
       // The log has grown since retention ran, so only the snapshots count.
       const writtenMs = node.wallMs - Math.ceil((model.nowUs - sinceUs) / 900)
       return (
-        !isExceeded(model, node, ['.checkpoint'], writtenMs) ||
+        !isExceeded(model, node, ['checkpoint'], writtenMs) ||
         `${node.name} keeps ${ends.length} metadata snapshots, although a retention limit is exceeded`
       )
     },
   },
 }
 
-function isExceeded({ metadataLog }: Model, node: Node, suffixes: readonly string[], wallMs: number): boolean {
+function isExceeded({ metadataLog }: Model, node: Node, extensions: readonly string[], wallMs: number): boolean {
   const disk = node.disk()
-  const names = disk.filesIn(METADATA_DIRECTORY).filter((name) => suffixes.some((suffix) => name.endsWith(suffix)))
-  const bytes = names.reduce((sum, name) => sum + (disk.read(METADATA_DIRECTORY, name)?.length ?? 0), 0)
+  const files = extensions.flatMap((extension) => disk.withExtension(METADATA_DIRECTORY, extension))
+  const bytes = files.reduce((sum, { name }) => sum + (disk.read(METADATA_DIRECTORY, name)?.length ?? 0), 0)
   const oldestEnd = Math.min(...snapshotEndsOn(disk))
   // The clocks of successive leaders may differ, so the last record need not be the newest.
   const times = metadataLog.batches.flatMap(({ header }) => (header.lastOffset < oldestEnd ? header.maxTimestamp : []))

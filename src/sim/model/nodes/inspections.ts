@@ -74,7 +74,7 @@ export class Inspections {
 
   #inspect(replica: Replica, disk: DiskView): void {
     // The cleaner is replacing segments, and will trace the end of that.
-    if (disk.filesIn(replica.name).some((name) => name.endsWith('.swap'))) return
+    if (disk.withExtension(replica.name, 'swap').length > 0) return
     this.#changed.delete(replica)
     this.#written.delete(replica)
     const fromOffset = this.#fromOffsets.get(replica) ?? 0

@@ -55,11 +55,13 @@ export class NodeState {
   /** What some dozen consecutive syncs may take. */
   readonly slackUs: number
   readonly #model: Model
+  readonly #disk: DiskView
   /** The ends of the earlier images that work in progress may be using, and when each was replaced. */
   #earlierImages: { readonly endOffset: number; readonly untilUs: number }[] = []
 
   constructor(model: Model, options: NodeOptions) {
     this.#model = model
+    this.#disk = new DiskView(options.disk)
     this.id = options.id
     this.options = options
     this.momentUs = 15_000 + 5 * options.timersLateUs
@@ -89,9 +91,8 @@ export class NodeState {
     return this.replicas.get(METADATA_DIRECTORY) ?? new ReplicaState(this, METADATA_DIRECTORY, 0)
   }
 
-  /** The files as they are now. Each call lists the directories again. */
   disk(): DiskView {
-    return new DiskView(this.options.disk)
+    return this.#disk
   }
 
   /** See `UndisturbedClock.quietSinceUs`. */

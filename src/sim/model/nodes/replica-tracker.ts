@@ -6,9 +6,9 @@
 import { errorCode } from '../../../protocol/errors.ts'
 import { batchBytes, batchLastOffset } from '../../../protocol/record-batch.ts'
 import { type Uuid, ZERO_UUID } from '../../../protocol/uuid.ts'
-import { copyBatch } from '../../facts/batch.ts'
+import { BatchCopies } from '../../facts/batch.ts'
 import type { OnWire } from '../../facts/facts.ts'
-import { readBatches, topicIdOn } from '../../facts/log-files.ts'
+import { batchesOn, topicIdOn } from '../../facts/log-files.ts'
 import type { PartitionResponse } from '../../facts/partition-responses.ts'
 import type { FactBus } from '../fact-bus.ts'
 import type { AtReplica, Fact, Listeners, ReplicaEvent } from '../facts.ts'
@@ -23,6 +23,7 @@ export class ReplicaTracker {
   readonly #logOf: (topicId: Uuid, name: string) => PartitionLog
   /** The replicas of earlier processes that the current process of their node has not loaded yet. */
   readonly #awaited = new Set<ReplicaState>()
+  readonly #copies = new BatchCopies()
 
   constructor(model: Model, bus: FactBus, logOf: (topicId: Uuid, name: string) => PartitionLog) {
     this.#model = model
@@ -43,7 +44,7 @@ export class ReplicaTracker {
     const isInUse = type === 'BatchAppended' || type === 'LogBegunAnew' || type === 'ReplicaRoleChanged'
     if (isInUse && !isRemoval && this.#awaited.has(replica)) replica = this.#notLoaded(node, replica)
     if (event.type === 'ReplicaRoleChanged') replica.log ??= this.#logOf(event.topicId, name)
-    const batch = event.type === 'BatchAppended' ? copyBatch(event.batch) : undefined
+    const batch = event.type === 'BatchAppended' ? this.#copies.of(event.batch) : undefined
     this.#bus.emit(Object.assign(event, { replica, batch }) as Fact)
     if (isRemoval) this.#remove(node, replica)
   }
@@ -147,8 +148,9 @@ export class ReplicaTracker {
     if (log?.isAssignedTo(node.id)) replica.wasMovedAway = false
     replica.applyLoad(startOffset, endOffset)
     if (endOffset <= tracedEnd) return
-    for (const bytes of readBatches(node.disk(), name, tracedEnd, endOffset)) {
-      this.#bus.emit({ type: 'BatchRecovered', node: node.id, replica, batch: copyBatch(bytes) })
+    for (const { header, bytes } of batchesOn(node.disk(), name)) {
+      if (header.baseOffset < tracedEnd || header.lastOffset >= endOffset) continue
+      this.#bus.emit({ type: 'BatchRecovered', node: node.id, replica, batch: this.#copies.of(bytes) })
     }
   }
 }

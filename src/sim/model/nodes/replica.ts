@@ -7,7 +7,8 @@ import type { LogConfig } from '../../../broker/config/topic-settings.ts'
 import { METADATA_DIRECTORY } from '../../../broker/log/directory/log-directory.ts'
 import type { ReplicaRole } from '../../../broker/observe/events.ts'
 import type { Uuid } from '../../../protocol/uuid.ts'
-import { type Batch, batchAt, firstBatchFrom } from '../../facts/batch.ts'
+import { type Batch, batchAt, firstBatchFrom, sameBytes } from '../../facts/batch.ts'
+import { batchesOn } from '../../facts/log-files.ts'
 import type { FactOf } from '../facts.ts'
 import { hasPolicy } from '../metadata/settings.ts'
 import type { PartitionLog } from '../partitions/partition-log.ts'
@@ -95,7 +96,7 @@ export class ReplicaState {
 
   /** Whether compaction has ever been enabled here, or has run on a replica whose gaps this one may have copied. */
   get mayBeCompacted(): boolean {
-    if (this.log?.releases.some(({ reason }) => reason === 'compaction')) return true
+    if (this.log?.wasCompacted) return true
     return !this.isMetadata && this.node.logConfigs(this, 'all').some((config) => hasPolicy(config, 'compact'))
   }
 
@@ -112,6 +113,14 @@ export class ReplicaState {
   /** The batches from the one that holds the offset. */
   batchesFrom(offset: number): readonly Batch[] {
     return this.#batches.slice(firstBatchFrom(this.#batches, offset))
+  }
+
+  /** The batches in its files. One that is still as it was appended is given as that batch, which may be decoded already. */
+  batchesOnDisk(): readonly Batch[] {
+    return batchesOn(this.node.disk(), this.name).map((stored) => {
+      const appended = this.batchAt(stored.header.baseOffset)
+      return appended !== undefined && sameBytes(appended.bytes, stored.bytes) ? appended : stored
+    })
   }
 
   applyAppend(batch: Batch): void {

@@ -28,6 +28,8 @@ export class PartitionLogState {
   endOffset = 0
   /** How often a power loss has taken committed records from the only replica. */
   cuts = 0
+  /** Whether a cleaner has begun to compact any replica. */
+  wasCompacted = false
   /** For each producer that a replica has expired, the end of its batches there. Followers copy what their leader then accepts. */
   readonly expiredEnds = new Map<number, number>()
   /** In the order of their times. */

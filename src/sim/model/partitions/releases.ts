@@ -126,9 +126,11 @@ export class Releases {
   }
 
   /** Source: `docs/decisions/0022-tombstones-wait-for-replicas.md`. */
-  #compact({ replica: { log, node }, endOffset }: FactOf<'CleaningBegun'>): void {
+  #compact({ replica, endOffset }: FactOf<'CleaningBegun'>): void {
+    const log = replica.log as PartitionLogState | undefined
     if (log === undefined) return
-    const includesDeletions = node.imageEnd < (this.#outOfSyncSince.get(log) ?? Infinity)
+    log.wasCompacted = true
+    const includesDeletions = replica.node.imageEnd < (this.#outOfSyncSince.get(log) ?? Infinity)
     log.releases.push({ reason: 'compaction', ...this.#range(log, 0, endOffset), includesDeletions, missed: [] })
   }
 

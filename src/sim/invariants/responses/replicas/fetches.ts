@@ -1,6 +1,6 @@
 import { errorCode } from '../../../../protocol/errors.ts'
-import { batchBytes, readBatchHeader } from '../../../../protocol/record-batch.ts'
-import type { Batch } from '../../../facts/batch.ts'
+import { batchBytes } from '../../../../protocol/record-batch.ts'
+import { Batch } from '../../../facts/batch.ts'
 import type { FactOf } from '../../../model/facts.ts'
 import type { Model } from '../../../model/model.ts'
 import { checkEach, type Invariant, type Outcome } from '../../invariant.ts'
@@ -178,7 +178,7 @@ function checkAborted({ what, before: { replica } }: Served, batch: Batch, { abo
 function batchesIn(records: Uint8Array): readonly Batch[] {
   const batches: Batch[] = []
   for (let at = 0; at < records.length; at += batchBytes(records, at)) {
-    batches.push({ header: readBatchHeader(records, at), bytes: records.subarray(at, at + batchBytes(records, at)) })
+    batches.push(new Batch(records.subarray(at, at + batchBytes(records, at))))
   }
   return batches
 }

@@ -78,7 +78,7 @@ function checkDescribed(intervals: Intervals, model: Model, fact: Described, add
   // Segments below the log start may have been removed in the meantime.
   if (replica.isSwapping || replica.endOffset !== before.endOffset) return undefined
   const disk = node.disk()
-  const bytes = disk.numbered(name, 'log', 0).reduce((sum, file) => sum + disk.read(name, file.name)!.length, 0)
+  const bytes = disk.numbered(name, 'log').reduce((sum, file) => sum + disk.read(name, file.name)!.length, 0)
   return checkBetween(
     `DescribeLogDirs returned for ${name} the size`,
     described.partitionSize,

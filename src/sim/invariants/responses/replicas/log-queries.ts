@@ -6,14 +6,13 @@ import { type DecodedRecord, decodeRecords } from '../../../../protocol/records.
 import { CompressionError } from '../../../../world/codecs.ts'
 import { simCodecs } from '../../../devices/sim-codecs.ts'
 import type { Batch } from '../../../facts/batch.ts'
-import { segmentsOn } from '../../../facts/log-files.ts'
 import type { Replica } from '../../../model/nodes/replica.ts'
 
 /** The batches that end at or above the offset, as compaction has left them. Undefined while segments are being swapped. */
 export function storedBatches(replica: Replica, offset: number): readonly Batch[] | undefined {
   if (!replica.wasCleaned) return replica.batchesFrom(offset)
   if (replica.isSwapping) return undefined
-  const batches = segmentsOn(replica.node.disk(), replica.name).flatMap((segment) => segment.batches)
+  const batches = replica.batchesOnDisk()
   return batches.filter(({ header }) => header.lastOffset >= offset)
 }
 
