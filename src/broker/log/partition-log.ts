@@ -51,6 +51,8 @@ export class PartitionLog {
   readonly #compaction: LogCompaction
   #startOffset: number
   #config: LogConfig
+  /** The latest truncation or restart, which may still be in progress. */
+  #truncation: Promise<void> | undefined
 
   constructor(parts: LogParts) {
     this.#parts = parts
@@ -205,7 +207,12 @@ export class PartitionLog {
    * @throws {DiskError} with the log unchanged if the recovery point cannot be persisted. A later failure fails the log
    * directory.
    */
-  async truncate(endOffset: number): Promise<void> {
+  truncate(endOffset: number): Promise<void> {
+    this.#truncation = this.#truncate(endOffset)
+    return this.#truncation
+  }
+
+  async #truncate(endOffset: number): Promise<void> {
     assert(endOffset >= this.#startOffset, 'a truncation ends at or above the start')
     assert(this.#access.isOpen, 'only one truncation runs at a time')
     if (endOffset >= this.endOffset) {
@@ -226,9 +233,14 @@ export class PartitionLog {
    * Records from that offset on are truncated first. Resolves when the removal is durable. @throws {DiskError} as
    * `truncate` does.
    */
-  async beginAt(offset: number): Promise<void> {
+  beginAt(offset: number): Promise<void> {
+    this.#truncation = this.#beginAt(offset)
+    return this.#truncation
+  }
+
+  async #beginAt(offset: number): Promise<void> {
     const cutAt = Math.max(offset, this.#startOffset)
-    if (cutAt < this.endOffset) await this.truncate(cutAt)
+    if (cutAt < this.endOffset) await this.#truncate(cutAt)
     assert(this.#access.isOpen, 'a log restarts only when it is idle')
     await this.#access.whileTruncating(async () => {
       if (offset < this.endOffset) await this.#lowerRecoveryPoint(offset)
@@ -325,12 +337,16 @@ export class PartitionLog {
     this.#checkIfEnabled()
   }
 
-  /** Prepares a clean shutdown, by writing what the next start needs to avoid scanning the batches. */
+  /**
+   * Prepares a clean shutdown, by writing what the next start needs to avoid scanning the batches. It waits for a
+   * truncation or restart in progress. The caller of that resumes first, and may still append to the log or discard it.
+   */
   async prepareClose(): Promise<void> {
+    await Promise.allSettled([this.#truncation])
     await promised<void>(this.#parts.world.promises, (done) =>
       this.#access.interruptCleaner(() => done(undefined, undefined)),
     )
-    this.#segments.finish()
+    if (this.isOpen) this.#segments.finish()
   }
 
   /** Applies new settings. An existing segment keeps its index interval. */

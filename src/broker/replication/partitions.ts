@@ -227,6 +227,7 @@ export class Partitions {
   /** Stops the periodic tasks and the metadata updates before a clean shutdown. */
   stop(): void {
     this.#isLoaded = false
+    this.#unmade.clear()
     this.#housekeeping.stop()
     this.#cleaner.stop()
     this.#follower.stop()

@@ -310,7 +310,7 @@ export class LogDirectory {
 
   /**
    * Flushes and closes every log, and writes the clean-shutdown marker with the broker epoch (default: -1, none).
-   * Nothing may be appended afterwards.
+   * Truncations and restarts in progress are completed first. No other change to a log may start after this call.
    */
   async stop(brokerEpoch = -1): Promise<void> {
     const { world, observer, room } = this.#options
@@ -319,19 +319,11 @@ export class LogDirectory {
     observer.enter('closing-logs')
     const waitsUntilUs = world.clock.monotonicUs() + STOP_WAIT_US
     let isFlushed = true
-    const flush = async (logs: Iterable<PartitionLog>): Promise<void> => {
-      for (const log of logs) {
-        await log.prepareClose()
-        isFlushed = (await this.#flushed(log, waitsUntilUs)) && isFlushed
-      }
+    for (const log of this.#logs.values()) {
+      await log.prepareClose()
+      // A removal that waited for a truncation may have begun in the meantime.
+      if (log.isOpen) isFlushed = (await this.#flushed(log, waitsUntilUs)) && isFlushed
     }
-    const ends = new Map([...this.#logs.values()].map((log) => [log, log.endOffset]))
-    await flush(this.#logs.values())
-    // A follower may have been truncating its log, or restarting it. After a restart it appends one more batch.
-    const late = [...this.#logs.values()].filter((log) => needsRecovery(log) || log.endOffset !== ends.get(log))
-    if (isFlushed && late.length > 0) await flush(late)
-    if (world.checksState)
-      assert(!isFlushed || !late.some(needsRecovery), 'a log needs no recovery after a clean shutdown')
     // Without the marker, the next start trusts only the checkpoints.
     if (!isFlushed || !(await this.#leaveInOrder(brokerEpoch))) {
       observer.warn('the disk is too full to write the clean shutdown marker; the next start will run log recovery')
@@ -344,7 +336,10 @@ export class LogDirectory {
     const { world } = this.#options
     try {
       await promised<void>(world.promises, (done) => this.checkpoint((error) => done(error, undefined)))
-      for (const log of this.#logs.values()) log.close()
+      for (const log of this.#logs.values()) {
+        assert(log.recoveryPoint === log.endOffset, 'a log needs no recovery after a clean shutdown')
+        log.close()
+      }
       await promised<void>(world.promises, (done) => writeMarker(world, brokerEpoch, (error) => done(error, undefined)))
       return true
     } catch (error) {
@@ -429,8 +424,4 @@ export class LogDirectory {
     }
     return offsets
   }
-}
-
-function needsRecovery({ recoveryPoint, endOffset }: PartitionLog): boolean {
-  return recoveryPoint !== endOffset
 }

@@ -4,7 +4,15 @@ import type { PartitionLog } from '../../../../../src/broker/log/partition-log.t
 import { logRules } from '../../../../../src/broker/log/rules.ts'
 import { Observer } from '../../../../../src/broker/observe/observer.ts'
 import type { Uuid } from '../../../../../src/protocol/uuid.ts'
-import { appendAll, bytesOf, configOf, flush, text, valuesOf } from '../../../../support/broker/log-fixture.ts'
+import {
+  appendAll,
+  bytesOf,
+  configOf,
+  flush,
+  replicate,
+  text,
+  valuesOf,
+} from '../../../../support/broker/log-fixture.ts'
 import { SimulatedMachine } from '../../../../support/worlds/simulated-machine.ts'
 
 const topicId = 'oNQbK3Q1TxiKpGVDqZ3CQA' as Uuid
@@ -36,17 +44,39 @@ const restart = (how: 'kill' | 'powerLoss'): Promise<LogDirectory> => {
   return machine.run(start())
 }
 
-describe('the clean-shutdown marker', () => {
-  it('covers a batch that was appended while the logs were being flushed', async () => {
-    const directory = await machine.run(start())
-    const log = directory.create('orders-0', topicId, config)
-    appendAll(log, [{}])
-    const stopped = directory.stop()
-    machine.world.clock.setTimer(1, () => appendAll(log, [{}]))
-    await machine.run(stopped)
-    expect(text(machine.peek('recovery-point-offset-checkpoint'))).toBe('0\n1\norders 0 2\n')
+describe('a clean stop', () => {
+  let directory: LogDirectory
+  let log: PartitionLog
+
+  beforeEach(async () => {
+    directory = await machine.run(start())
+    log = directory.create('orders-0', topicId, configOf())
+    appendAll(log, [{ timestamp: 1000 }, { timestamp: 2000 }, { timestamp: 3000 }])
   })
 
+  it('waits for a truncation, and then indexes the largest remaining timestamp', async () => {
+    await machine.run(Promise.all([log.truncate(2), directory.stop()]))
+    expect(text(machine.peek('recovery-point-offset-checkpoint'))).toBe('0\n1\norders 0 2\n')
+    expect(log.segments[0]!.times.lastKey).toBe(2000)
+    expect(machine.names('orders-0')).toContain('00000000000000000002.snapshot')
+  })
+
+  it('waits for a restart, and covers the batch that a follower appends after it', async () => {
+    const restarted = log.beginAt(10).then(() => replicate(log, [{}]))
+    await machine.run(Promise.all([restarted, directory.stop()]))
+    expect(text(machine.peek('recovery-point-offset-checkpoint'))).toBe('0\n1\norders 0 11\n')
+    expect(machine.names('')).toContain('.kafka_cleanshutdown')
+  })
+
+  it('skips a log that is removed when its truncation ends', async () => {
+    const removed = log.truncate(2).then(() => directory.remove(log, 0, () => undefined))
+    await machine.run(Promise.all([removed, directory.stop()]))
+    expect(text(machine.peek('recovery-point-offset-checkpoint'))).toBe('0\n0\n')
+    expect(machine.names('')).toContain('.kafka_cleanshutdown')
+  })
+})
+
+describe('the clean-shutdown marker', () => {
   it('is left by a stop and gone, for good, before anything is loaded', async () => {
     const first = await machine.run(start())
     expect(first.isClean).toBe(false)
