@@ -310,7 +310,7 @@ export class LogDirectory {
 
   /**
    * Flushes and closes every log, and writes the clean-shutdown marker with the broker epoch (default: -1, none).
-   * Truncations and restarts in progress are completed first. No other change to a log may start after this call.
+   * Truncations, restarts and removals in progress are completed first. No other change may start after this call.
    */
   async stop(brokerEpoch = -1): Promise<void> {
     const { world, observer, room } = this.#options
@@ -322,8 +322,10 @@ export class LogDirectory {
     for (const log of this.#logs.values()) {
       await log.prepareClose()
       // A removal that waited for a truncation may have begun in the meantime.
-      if (log.isOpen) isFlushed = (await this.#flushed(log, waitsUntilUs)) && isFlushed
+      if (log.isOpen) isFlushed = (await this.#unlessFull((done) => log.flush(done), waitsUntilUs)) && isFlushed
     }
+    // The next start would trust a discarded log that is not renamed yet.
+    isFlushed &&= await this.#unlessFull((done) => this.#removal.whenIdle(done), waitsUntilUs)
     // Without the marker, the next start trusts only the checkpoints.
     if (!isFlushed || !(await this.#leaveInOrder(brokerEpoch))) {
       observer.warn('the disk is too full to write the clean shutdown marker; the next start will run log recovery')
@@ -348,22 +350,19 @@ export class LogDirectory {
     }
   }
 
-  /** Flushes a log before it is closed. Returns false if the disk is still full at `untilUs`. */
-  #flushed(log: PartitionLog, untilUs: number): Promise<boolean> {
+  /** Waits for a step of the shutdown. Gives up and returns false if the disk is full at `untilUs` or later. */
+  #unlessFull(step: (done: () => void) => void, untilUs: number): Promise<boolean> {
     const { clock, promises } = this.#options.world
     return promised<boolean>(promises, (done) => {
-      let isOver = false
-      const end = (isFlushed: boolean): void => {
-        if (!isOver) done(undefined, isFlushed)
-        isOver = true
+      const giveUpIfFull = (): void => {
+        if (this.isFull) done(undefined, false)
+        else timer = clock.setTimer(STOP_WAIT_US, giveUpIfFull)
       }
-      const giveUp = (): void => {
-        if (isOver) return
-        if (this.isFull) end(false)
-        else clock.setTimer(STOP_WAIT_US, giveUp)
-      }
-      log.flush(() => end(true))
-      if (this.isFull) clock.setTimer(Math.max(0, untilUs - clock.monotonicUs()), giveUp)
+      let timer = clock.setTimer(Math.max(0, untilUs - clock.monotonicUs()), giveUpIfFull)
+      step(() => {
+        timer.cancel()
+        done(undefined, true)
+      })
     })
   }
 

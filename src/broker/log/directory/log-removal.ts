@@ -48,6 +48,7 @@ export class LogRemoval {
   /** Logs that are renamed but still in the checkpoints. */
   #renamed: Leaving[] = []
   #isForgetting = false
+  #whenIdle: (() => void) | undefined
 
   constructor(options: LogRemovalOptions) {
     this.#options = options
@@ -64,6 +65,12 @@ export class LogRemoval {
     assert(!this.#leaving.has(directory), 'a name is not reused while its log is being removed')
     this.#leaving.add(directory)
     log.discard(() => this.#rename({ directory, delayMs, done }))
+  }
+
+  /** For a shutdown: calls `done` once every removed log is durably renamed and no longer in the checkpoints. */
+  whenIdle(done: () => void): void {
+    if (this.#leaving.size === 0) done()
+    else this.#whenIdle = done
   }
 
   /** Deletes the directories that an earlier incarnation renamed. */
@@ -125,6 +132,7 @@ export class LogRemoval {
     for (const { directory, done } of group) {
       this.#leaving.delete(directory)
       done()
+      if (this.#leaving.size === 0) this.#whenIdle?.()
       yield
     }
   }

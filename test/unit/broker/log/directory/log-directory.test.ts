@@ -68,6 +68,17 @@ describe('a clean stop', () => {
     expect(machine.names('')).toContain('.kafka_cleanshutdown')
   })
 
+  it('waits until a removed log has been flushed and renamed', async () => {
+    machine.node.disk.injector = ({ kind, path }) =>
+      kind === 'sync' && path.startsWith('orders-0/') ? { kind: 'delay', us: 5_000_000 } : undefined
+    directory.remove(log, 60_000, () => undefined)
+    await machine.run(directory.stop())
+    machine.crash('powerLoss')
+    machine.startProcess()
+    expect(machine.names('')).toContain('.kafka_cleanshutdown')
+    expect(machine.names('')).not.toContain('orders-0')
+  })
+
   it('skips a log that is removed when its truncation ends', async () => {
     const removed = log.truncate(2).then(() => directory.remove(log, 0, () => undefined))
     await machine.run(Promise.all([removed, directory.stop()]))
