@@ -3,6 +3,8 @@
  *
  * Other events are handled during the download, but wait during the installation. The snapshot is not installed if the
  * node has changed its role or leader, or has reached its offset in the meantime.
+ *
+ * States: idle → downloading → downloaded → idle. A download that fails or is abandoned returns to idle directly.
  */
 
 import { DiskError } from '../../world/disk.ts'
@@ -11,6 +13,7 @@ import { type LogDirectory, METADATA_DIRECTORY } from '../log/directory/log-dire
 import { asDiskError } from '../log/files.ts'
 import type { Observer } from '../observe/observer.ts'
 import type { EventQueue } from './event-queue.ts'
+import type { MetadataLog } from './metadata-log.ts'
 import type { Effect } from './raft/raft-events.ts'
 import type { RaftState, ReplicaKey } from './raft/raft-state.ts'
 import { downloadSnapshot, type SnapshotPiece } from './snapshot-download.ts'
@@ -42,6 +45,7 @@ export interface SnapshotReplacementOptions {
   readonly askForPiece: AskVoterForPiece
   readonly queue: EventQueue
   readonly state: () => RaftState
+  readonly log: Pick<MetadataLog, 'startOffset' | 'addSnapshot'>
   readonly delivery: { readonly end: number; readonly isUnderWay: boolean }
   /** Resets the log to the snapshot's end and delivers the snapshot. @throws {SnapshotError | DiskError} */
   readonly replaceBy: (id: SnapshotId) => Promise<void>
@@ -51,9 +55,8 @@ export interface SnapshotReplacementOptions {
 
 export class SnapshotReplacement {
   readonly #options: SnapshotReplacementOptions
-  /** An abandoned download may still be reading or syncing its file, and the next one would write to the same file. */
-  #isDownloading = false
-  #isWaitingToInstall = false
+  /** Only one snapshot is handled at a time: an abandoned download may still use the file that the next would write. */
+  #phase: 'idle' | 'downloading' | 'downloaded' = 'idle'
   #interrupt: () => void = () => undefined
   #whenStopped: () => void = () => undefined
 
@@ -65,8 +68,8 @@ export class SnapshotReplacement {
   fetch({ snapshot: id, from, turn }: Extract<Effect, { type: 'fetch-snapshot' }>): void {
     const { world, rules, directory, self, askForPiece, queue, state } = this.#options
     const { epoch } = state().election
-    if (this.#isDownloading || this.#isWaitingToInstall) return queue.post({ type: 'snapshot-given-up', turn })
-    this.#isDownloading = true
+    if (this.#phase !== 'idle') return queue.post({ type: 'snapshot-given-up', turn })
+    this.#phase = 'downloading'
     this.#options.observer.enter('fetching-snapshot')
     this.#interrupt = downloadSnapshot({
       id,
@@ -75,7 +78,7 @@ export class SnapshotReplacement {
       isWanted: () => state().turn === turn && !queue.isClosed,
       onPiece: () => queue.post({ type: 'snapshot-goes-on', turn }),
       onEnd: (outcome) => {
-        this.#isDownloading = false
+        this.#phase = outcome === 'whole' ? 'downloaded' : 'idle'
         if (queue.isClosed) return this.#whenStopped()
         if (outcome === 'whole') return this.#install(id, turn)
         if (outcome instanceof SnapshotError) this.#refused(outcome, from)
@@ -87,7 +90,7 @@ export class SnapshotReplacement {
 
   /** Calls `done` when no download has a file open. The queue must be closed. */
   stop(done: () => void): void {
-    if (!this.#isDownloading) return done()
+    if (this.#phase !== 'downloading') return done()
     this.#whenStopped = done
     this.#interrupt()
   }
@@ -107,13 +110,17 @@ export class SnapshotReplacement {
    */
   #install(id: SnapshotId, turn: number): void {
     const { world, directory, queue, state, delivery, replaceBy, onFailed } = this.#options
-    this.#isWaitingToInstall = false
-    if (id.endOffset <= delivery.end || queue.isClosed) return
-    if (state().turn !== turn) return this.#discard(id)
-    if (queue.isHeld || delivery.isUnderWay) {
-      this.#isWaitingToInstall = true
+    // The next start finds the file, as it would after a crash.
+    if (queue.isClosed) return
+    const isWanted = state().turn === turn && id.endOffset > delivery.end
+    if (isWanted && (queue.isHeld || delivery.isUnderWay)) {
       world.clock.setTimer(WAIT_US, () => this.#install(id, turn))
       return
+    }
+    this.#phase = 'idle'
+    if (!isWanted) {
+      this.#discard(id)
+      return queue.post({ type: 'snapshot-given-up', turn })
     }
     queue.hold()
     this.#options.observer.enter('installing-snapshot')
@@ -126,13 +133,18 @@ export class SnapshotReplacement {
     )
   }
 
-  /** Retention does not know a snapshot that was never installed. */
+  /**
+   * Leaves no file that retention does not know. A snapshot of delivered records that are still in the log is handed to
+   * retention instead of being deleted, because the node's own snapshot of that offset has the same name.
+   */
   #discard(id: SnapshotId): void {
-    const { world, directory } = this.#options
+    const { world, directory, log, delivery } = this.#options
+    if (log.startOffset <= id.endOffset && id.endOffset <= delivery.end) return log.addSnapshot(id)
     try {
       removeSnapshot(world.disk, METADATA_DIRECTORY, id)
     } catch (error) {
-      directory.haltUnlessFull(asDiskError(error))
+      // Retention may have deleted the file as the node's own.
+      if (asDiskError(error).code !== 'NOT_FOUND') directory.haltUnlessFull(asDiskError(error))
     }
   }
 }

@@ -240,6 +240,7 @@ export class StepRunner {
       rules: snapshotRules,
       askForPiece,
       queue,
+      log,
       delivery: this.#delivery,
       state: () => this.#state!,
       replaceBy: async (id) => {

@@ -3,19 +3,22 @@ import { BrokerSettings } from '../../../../src/broker/config/broker-settings.ts
 import { LogDirectory, METADATA_DIRECTORY } from '../../../../src/broker/log/directory/log-directory.ts'
 import { logRules } from '../../../../src/broker/log/rules.ts'
 import { Observer } from '../../../../src/broker/observe/observer.ts'
+import { EventQueue } from '../../../../src/broker/quorum/event-queue.ts'
 import type { SnapshotReceiver } from '../../../../src/broker/quorum/quorum.ts'
 import { QuorumNode } from '../../../../src/broker/quorum/quorum-node.ts'
 import type { PeerAnswer, PeerRequest } from '../../../../src/broker/quorum/raft/raft-events.ts'
+import type { RaftState } from '../../../../src/broker/quorum/raft/raft-state.ts'
 import { quorumRules } from '../../../../src/broker/quorum/rules.ts'
 import { downloadSnapshot, type SnapshotPiece } from '../../../../src/broker/quorum/snapshot-download.ts'
+import { SnapshotReplacement } from '../../../../src/broker/quorum/snapshot-replacement.ts'
 import { snapshotRules } from '../../../../src/broker/quorum/snapshots/rules.ts'
 import { removeSnapshotLeftovers } from '../../../../src/broker/quorum/snapshots/snapshot-files.ts'
-import { snapshotFileName } from '../../../../src/broker/quorum/snapshots/snapshot-id.ts'
+import { type SnapshotId, snapshotFileName } from '../../../../src/broker/quorum/snapshots/snapshot-id.ts'
 import { writeSnapshot } from '../../../../src/broker/quorum/snapshots/snapshot-writer.ts'
 import { quorumTimeouts } from '../../../../src/broker/quorum/timeouts.ts'
 import type { MetadataRecord, MetadataRecordInput } from '../../../../src/protocol/metadata-records/table.ts'
 import { encodeBatch } from '../../../../src/protocol/record-batch-encode.ts'
-import { METADATA_TOPIC_ID } from '../../../../src/protocol/uuid.ts'
+import { METADATA_TOPIC_ID, ZERO_UUID } from '../../../../src/protocol/uuid.ts'
 import { SimulatedMachine } from '../../../support/worlds/simulated-machine.ts'
 
 const id = { endOffset: 40, epoch: 1 }
@@ -216,5 +219,60 @@ describe('a snapshot that a follower fetches', () => {
     })
     await follower.runAll()
     expect([ends, follower.names(METADATA_DIRECTORY).includes(name)]).toEqual([['given-up'], false])
+  })
+})
+
+describe('a downloaded snapshot that waits for a delivery', () => {
+  /** Downloads the snapshot in turn 1, and then ends the delivery with the node in the given state. */
+  async function outcome(after: { readonly turn: number; readonly startOffset: number; readonly end: number }) {
+    const machine = new SimulatedMachine()
+    const { world } = machine
+    const observer = new Observer(world.trace)
+    const directory = await machine.run(LogDirectory.open({ world, observer, rules: logRules, nodeId: 1 }))
+    world.disk.makeDirectory(METADATA_DIRECTORY)
+    const [installed, registered]: [SnapshotId[], SnapshotId[]] = [[], []]
+    const node = { turn: 1, startOffset: 0, end: 0, isUnderWay: true, election: { epoch: 1 } }
+    const queue: EventQueue = new EventQueue(() => queue.release())
+    queue.release()
+    new SnapshotReplacement({
+      ...{ world, observer, directory, queue, rules: snapshotRules, self: { id: 1, directoryId: ZERO_UUID } },
+      askForPiece: (_to, _asked, done) =>
+        world.clock.setTimer(1, () => done({ bytes: whole, position: 0, size: whole.length })),
+      state: () => node as unknown as RaftState,
+      delivery: node,
+      log: Object.assign(node, { addSnapshot: (added: SnapshotId) => registered.push(added) }),
+      replaceBy: async (replacing) => void installed.push(replacing),
+      onFailed: (error) => world.halt(error),
+    }).fetch({ type: 'fetch-snapshot', snapshot: id, from: LEADER, turn: 1 })
+    await machine.runEvents(50)
+    expect(machine.names(METADATA_DIRECTORY)).toEqual([name])
+    Object.assign(node, after, { isUnderWay: false })
+    await machine.runAll()
+    expect(machine.halts).toEqual([])
+    return { installed, registered, files: machine.names(METADATA_DIRECTORY) }
+  }
+
+  it('is installed when the delivery ends', async () => {
+    expect(await outcome({ turn: 1, startOffset: 0, end: 30 })).toEqual({
+      installed: [id],
+      registered: [],
+      files: [name],
+    })
+  })
+
+  it('is deleted if the role has changed', async () => {
+    expect(await outcome({ turn: 2, startOffset: 0, end: 30 })).toEqual({ installed: [], registered: [], files: [] })
+  })
+
+  it('is left to retention if its records have been delivered from the log', async () => {
+    expect(await outcome({ turn: 2, startOffset: 0, end: 40 })).toEqual({
+      installed: [],
+      registered: [id],
+      files: [name],
+    })
+  })
+
+  it('is deleted if the log starts after it', async () => {
+    expect(await outcome({ turn: 2, startOffset: 50, end: 60 })).toEqual({ installed: [], registered: [], files: [] })
   })
 })
