@@ -190,21 +190,25 @@ export class LeaderFetcher {
   }
 
   /**
-   * Only the first partition with records gets a batch above the size limit (KIP-74), so it moves to the end, behind the rest of
-   * its topic. Otherwise a busy partition would starve the later ones. In a session the leader changes the order.
+   * Only the first partition with records gets a batch above the size limit (KIP-74), so it moves to the end, or it could
+   * starve the later ones. Its topic moves with it, because a request lists each topic once. In a session, the leader
+   * rotates the partitions.
    */
   #rotate({ responses }: FetchResponse): void {
     for (const { topicId, partitions } of responses) {
       const first = partitions.find(({ records }) => (records?.length ?? 0) > 0)
       if (first === undefined) continue
-      const isFirst = ([, { partition }]: readonly [string, Followed]) => partition.index === first.partitionIndex
-      const ofTopic = [...this.#followed].filter(([, { partition }]) => partition.topicId === topicId)
-      for (const [key, followed] of [...ofTopic.filter((one) => !isFirst(one)), ...ofTopic.filter(isFirst)]) {
-        this.#followed.delete(key)
-        this.#followed.set(key, followed)
-      }
+      for (const { partitionIndex } of [...partitions, first])
+        this.#moveToEnd(keyOf({ topicId, index: partitionIndex }))
       return
     }
+  }
+
+  #moveToEnd(key: string): void {
+    const followed = this.#followed.get(key)
+    if (followed === undefined) return
+    this.#followed.delete(key)
+    this.#followed.set(key, followed)
   }
 
   #fetchBeside(asked: ReadonlyMap<string, Asked>): void {
@@ -231,7 +235,7 @@ export class LeaderFetcher {
     const { world, rules } = this.#options
     for (const { topicId, partitions } of responses) {
       for (const answer of partitions) {
-        const one = asked.get(`${topicId}/${answer.partitionIndex}`)
+        const one = asked.get(keyOf({ topicId, index: answer.partitionIndex }))
         if (one === undefined || this.#followed.get(keyOf(one.followed.partition)) !== one.followed) continue
         const taken = takeAnswer({ codecs: world.codecs, rules }, one.followed.partition, one.position, answer)
         const { partition } = one.followed
@@ -331,6 +335,6 @@ function byTopic<T>(targets: readonly SessionTarget[], tell: (target: SessionTar
   return [...topics.values()]
 }
 
-function keyOf({ topicId, index }: Partition): string {
+function keyOf({ topicId, index }: Pick<Partition, 'topicId' | 'index'>): string {
   return `${topicId}/${index}`
 }
