@@ -27,6 +27,8 @@ export class MetadataRefresher {
   #isBusy = false
   #failures = 0
   #tries = 0
+  #roundsStarted = 0
+  #lastSuccessfulRound = 0
   /** Monotonic times in microseconds, or undefined until such a round has ended. */
   #lastEndUs: number | undefined
   #lastLearntUs: number | undefined
@@ -36,6 +38,16 @@ export class MetadataRefresher {
     this.#settings = settings
     this.#connections = connections
     this.#metadata = metadata
+  }
+
+  /** The number of rounds that have started. */
+  get roundsStarted(): number {
+    return this.#roundsStarted
+  }
+
+  /** Whether the cache has a response that was requested after `roundsStarted` had this value. */
+  hasRefreshedSince(roundsStarted: number): boolean {
+    return this.#lastSuccessfulRound > roundsStarted
   }
 
   /** Calls `done` when the next round to start has ended, even if it failed. Never calls it synchronously. */
@@ -65,6 +77,7 @@ export class MetadataRefresher {
     this.#round = this.#waiting
     this.#waiting = []
     this.#tries = 0
+    this.#roundsStarted++
     this.#metadata.forgetUnwanted(this.#world.clock.monotonicUs())
     this.#tryNext()
   }
@@ -86,6 +99,7 @@ export class MetadataRefresher {
         if (response !== undefined && response.errorCode === 0) {
           this.#metadata.learn(response, isOfAll)
           this.#lastLearntUs = this.#world.clock.monotonicUs()
+          this.#lastSuccessfulRound = this.#roundsStarted
           this.#endRound(0)
         } else if (this.#tries < triesMax && !connections.isClosed) this.#tryNext()
         else this.#endRound(this.#failures + 1)

@@ -3,8 +3,9 @@
  *
  * Once the partitions are known, the topic's records are released in arrival order, and later ones pass straight
  * through. If the topic is missing and will not be auto-created, they fail as soon as that is certain
- * (`missing-topic.ts`). The producer's `bufferBytes` bounds the waiting records. They were never sent, so all failures
- * here are definite.
+ * (`missing-topic.ts`). A record for an unknown partition fails only if metadata that was requested after its arrival
+ * lacks that partition too. The producer's `bufferBytes` bounds the waiting records. They were never sent, so all
+ * failures here are definite.
  */
 
 import { errorCode } from '../protocol/errors.ts'
@@ -25,6 +26,8 @@ interface Arrival {
   readonly target: Target
   readonly incoming: Incoming
   readonly deadlineUs: number
+  /** The number of metadata rounds that had started before the record arrived. */
+  readonly rounds: number
 }
 
 /** How long a topic is unknown before the cause is checked, and the interval between checks, in microseconds. */
@@ -76,7 +79,7 @@ export class TopicArrivals {
 
   /** Accepts a record. Its buffer space is already reserved. */
   arrive(target: Target, incoming: Incoming): void {
-    const { metadata, world } = this.#services
+    const { metadata, refresher, world } = this.#services
     const waiting = this.#waiting.get(target.topic)
     // A partition beyond the known ones may have been added since the last refresh.
     if (waiting === undefined && this.#partitionCount(target.topic) > Math.max(target.partition ?? 0, 0)) {
@@ -85,7 +88,7 @@ export class TopicArrivals {
     }
     this.#accumulator.eras.begin(incoming.era)
     const deadlineUs = world.clock.monotonicUs() + this.#settings.maxBlockMs * 1000
-    const arrival: Arrival = { target, incoming, deadlineUs }
+    const arrival: Arrival = { target, incoming, deadlineUs, rounds: refresher.roundsStarted }
     if (waiting !== undefined) waiting.push(arrival)
     else this.#waiting.set(target.topic, [arrival])
     metadata.want(target.topic, wantedUntilUs(this.#services, world.clock.monotonicUs()))
@@ -114,15 +117,24 @@ export class TopicArrivals {
   /** Releases the topic's records if its partitions are now known, or fails them if they never will be. */
   #review(topic: string): void {
     const code = this.#services.metadata.topic(topic)?.errorCode ?? errorCode.NONE
-    if (this.#partitionCount(topic) > 0) {
-      const arrivals = this.#forget(topic)
-      for (const { target, incoming } of arrivals) {
-        this.#goOn(target, incoming)
-        this.#accumulator.eras.end(incoming.era)
-      }
-    } else if (finalErrors.has(code)) {
+    if (this.#partitionCount(topic) > 0) this.#release(topic)
+    else if (finalErrors.has(code)) {
       this.#failTopic(topic, failureOfCode(code, `metadata of ${topic} was asked for`, null))
     } else if (code === errorCode.UNKNOWN_TOPIC_OR_PARTITION) this.#askWhy(topic)
+  }
+
+  /** Releases the records in order, up to the first one whose partition may be newer than the metadata. */
+  #release(topic: string): void {
+    const count = this.#partitionCount(topic)
+    const arrivals = this.#forget(topic)
+    const kept = arrivals.findIndex(
+      ({ target, rounds }) => (target.partition ?? 0) >= count && !this.#services.refresher.hasRefreshedSince(rounds),
+    )
+    if (kept >= 0) this.#waiting.set(topic, arrivals.splice(kept))
+    for (const { target, incoming } of arrivals) {
+      this.#goOn(target, incoming)
+      this.#accumulator.eras.end(incoming.era)
+    }
   }
 
   /** Checks why the topic is missing, but only after a short delay, because most unknown topics are just being created. */
@@ -183,7 +195,7 @@ export class TopicArrivals {
   }
 
   /** Removes and returns the records that wait for the topic. */
-  #forget(topic: string): readonly Arrival[] {
+  #forget(topic: string): Arrival[] {
     const arrivals = this.#waiting.get(topic) ?? []
     this.#waiting.delete(topic)
     this.#missing.delete(topic)

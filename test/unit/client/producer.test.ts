@@ -3,6 +3,7 @@ import type { SendOutcome } from '../../../src/client/producer-batch.ts'
 import { apis } from '../../../src/protocol/apis.ts'
 import { errorCode } from '../../../src/protocol/errors.ts'
 import { ascii, ScriptedCluster } from './scripted-cluster.ts'
+import { ScriptedLog } from './scripted-log.ts'
 
 function offsets(outcomes: readonly SendOutcome[]): (number | undefined | string)[] {
   return outcomes.map((outcome) => (outcome.kind === 'acknowledged' ? outcome.offset : outcome.error))
@@ -133,6 +134,28 @@ test('a record for a partition that is not there fails definitely', async () => 
   cluster.addTopic('t', 2)
   const outcome = await cluster.until(cluster.client().producer().send({ topic: 't', partition: 2, value: null }))
   expect(outcome).toMatchObject({ certainty: 'definite', error: 'INVALID_PARTITION' })
+})
+
+test('a record for a new partition is not failed by metadata that was requested before it', async () => {
+  const cluster = new ScriptedCluster()
+  const logs = cluster.addTopic('t', 1)
+  const producer = cluster.client().producer()
+  const first = producer.send({ topic: 't', value: ascii('first') })
+  // The response with one partition is in flight.
+  while (!cluster.asked.includes('Metadata')) cluster.machines.loop.step()
+  logs.push(new ScriptedLog(1))
+  const later = [1, 0].map((partition) => producer.send({ topic: 't', partition, value: ascii('later') }))
+  expect(offsets(await cluster.until(Promise.all([first, ...later])))).toEqual([0, 0, 1])
+})
+
+test('a record for a new partition waits while no broker returns metadata', async () => {
+  const cluster = new ScriptedCluster()
+  const logs = cluster.addTopic('t', 1)
+  const producer = cluster.client({ requestTimeoutMs: 100 }).producer({ maxBlockMs: 600_000 })
+  await cluster.until(producer.send({ topic: 't', value: null }))
+  logs.push(new ScriptedLog(1))
+  cluster.machines.network.partition(1, 100, 'both', cluster.machines.loop.nowUs + 300_000_000)
+  expect(offsets([await cluster.until(producer.send({ topic: 't', partition: 1, value: null }))])).toEqual([0])
 })
 
 test('a record beyond the buffer fails clearly, and fits again once others are settled', async () => {
