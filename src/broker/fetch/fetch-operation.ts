@@ -4,7 +4,7 @@
  *
  * It stops waiting early on an error or a diverging log. Otherwise it stays in the purgatory, and checks again whenever
  * one of its partitions changes. The available bytes are estimated from the indexes, so nothing is read while it waits.
- * Source: Kafka's `DelayedFetch`.
+ * Source: Kafka's `ReplicaManager.fetchMessages` and `DelayedFetch`.
  *
  * Large ranges for consumers are only located here; the connection reads them while it sends (`log/segments/stored-batches.ts`).
  * Followers' records are always read here, because they may be uncommitted and be truncated if the leader is deposed.
@@ -59,6 +59,8 @@ export class FetchOperation implements DelayedOperation {
   #gathered: Fetched[] = []
   #bytes = 0
   #gathering = false
+  /** Whether the current read counts only if it yields `minBytes`. */
+  #isTentative = false
   #timeIsUp: boolean
   readonly #memory: FetchMemory
   #isAbandoned = false
@@ -86,7 +88,11 @@ export class FetchOperation implements DelayedOperation {
   }
 
   start(): void {
-    this.#readOrWait()
+    if (this.#isDue()) return this.#gather()
+    // The first batch may exceed its partition's limit (KIP-74), and only a read can tell whether it reaches `minBytes`.
+    this.#isTentative = this.#targets.some(({ maxBytes }) => maxBytes < this.#limits.minBytes)
+    if (this.#isTentative) this.#gather()
+    else this.#wait()
   }
 
   /** Cancels the fetch because the client is gone. Does nothing after the response. */
@@ -288,8 +294,11 @@ export class FetchOperation implements DelayedOperation {
   #gatheredAll(): void {
     this.#gathering = false
     const hasUrgent = this.#gathered.some(isUrgent)
-    // The read may have found no batch below the end, because the log is compacted or has changed.
-    if (this.#bytes === 0 && !hasUrgent && !this.#timeIsUp && this.#limits.minBytes > 0 && this.#targets.length > 0) {
+    const wasTentative = this.#isTentative
+    this.#isTentative = false
+    // Any read may have found no batch below the end, because the log is compacted or has changed.
+    const isTooLittle = this.#bytes < (wasTentative ? this.#limits.minBytes : Math.min(this.#limits.minBytes, 1))
+    if (isTooLittle && !hasUrgent && !this.#timeIsUp && this.#targets.length > 0) {
       const hasMoved = this.#gathered.some((one) => this.#hasMovedSince(one))
       this.#drop()
       return hasMoved ? this.#readOrWait() : this.#wait()

@@ -123,6 +123,19 @@ describe('a fetch', () => {
     expect(topicIdOf(9)).not.toBe(ZERO_UUID)
   })
 
+  it.each([
+    ['responds at once if the first batch alone reaches minBytes', 0, 1, 0],
+    ['responds at once if the first batch exceeds the limit and reaches minBytes', 50, 150, 0],
+    ['waits, as in Kafka, if the first batch is too small', 50, 300, 500],
+  ])('whose partition limit is below minBytes %s', async (_what, partitionMaxBytes, minBytes, waitMs) => {
+    broker.append(...three)
+    const { clock } = broker.machine.world
+    const startUs = clock.monotonicUs()
+    const { records } = await fetch({ partitionMaxBytes, minBytes, maxWaitMs: 500 })
+    expect(records.length).toBe(batchBytes(records, 0))
+    expect(Math.round((clock.monotonicUs() - startUs) / 100_000) * 100).toBe(waitMs)
+  })
+
   it('waits for as many bytes as it wants at least, and no longer than it may', async () => {
     broker.append(three[0]!)
     const { clock } = broker.machine.world
