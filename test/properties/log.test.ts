@@ -128,7 +128,9 @@ it('whatever byte of a log is wrong that is trusted without a look, it can be lo
 it('a segment keeps no indexed timestamp when a truncation removes a batch whose base offset has rotted', async () => {
   const planned = [1000, -1, 3001, 5002].map((timestamp) => ({ ...plain, records: [{ bytes: 0, timestamp }] }))
   const rot = { file: 9, position: 4, bit: 0 }
-  const run = (await rottenRun(new LogRun(0, forgottenProducer[1]), planned, rot, 'stop'))!
+  // Only a compacted log is loaded with such a gap.
+  const config: LogConfig = { ...forgottenProducer[1], cleanupPolicy: 'compact' }
+  const run = (await rottenRun(new LogRun(0, config), planned, rot, 'stop'))!
   expect(run.log.endOffset).toBe(2 ** 24 + 4)
   await run.machine.run(run.log.truncate(2 ** 23))
   expect(run.log.segments.at(-1)).toMatchObject({ baseOffset: 3, bytes: 0, maxTimestamp: -1 })

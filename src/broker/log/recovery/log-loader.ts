@@ -7,7 +7,8 @@
  *
  * A gap in the offsets may come from compaction or from data loss:
  * - A power loss leaves no gap within a segment, but a flipped bit in an offset looks like one. Such a gap is accepted
- *   if the topic is or was compacted.
+ *   if the topic is or was compacted. After a clean shutdown the batches are trusted, so a gap is rejected only if it
+ *   leads past the checkpointed log end. Kafka accepts every gap.
  * - Between segments, a power loss may have removed a segment or its end. samsa never leaves a gap there (`roll.ts`),
  *   so one is accepted only below the recovery point or the cleaner's checkpoint, or if there are no checkpoints
  *   because only the partitions were copied.
@@ -244,8 +245,10 @@ class LogLoader {
 
   /** `next` is the base offset of the next segment, if there is one. */
   async #trust(segment: Segment, next: number | undefined): Promise<void> {
-    const { world, rules } = this.#options
-    const { surplus, isReindexed } = await trustSegment({ world, rules, segment, onBatch: () => undefined })
+    const { world, rules, recoveryPoint } = this.#options
+    // The last segment is trusted only after a clean shutdown, which checkpoints the log end as the recovery point.
+    const knownEnd = next === undefined && !this.#isCompacted ? recoveryPoint : undefined
+    const { surplus, isReindexed } = await trustSegment({ world, rules, segment, knownEnd, onBatch: () => undefined })
     this.#truncatedBytes += surplus
     if (surplus > 0 || isReindexed) this.#changed.add(segment)
     // A missing transaction index is normal. But if the offset index was deleted to force a rebuild, assume that this

@@ -68,6 +68,11 @@ async function indexesToCheck(world: World, segment: Segment): ReturnType<typeof
   }
 }
 
+export interface TrustedLoad extends SegmentLoad {
+  /** The offset at which the log is known to end, if no gap may lead past it. */
+  readonly knownEnd: number | undefined
+}
+
 /** The result of loading a trusted segment. */
 export interface TrustedSegment {
   /** The number of invalid bytes that were still truncated. */
@@ -77,7 +82,7 @@ export interface TrustedSegment {
 }
 
 /** Loads a segment that a clean shutdown or a flush has made durable. */
-export async function trustSegment(load: SegmentLoad): Promise<TrustedSegment> {
+export async function trustSegment(load: TrustedLoad): Promise<TrustedSegment> {
   const { segment } = load
   const indexBytes = segment.offsets.bytes + segment.times.bytes
   let isValid = await readIndexes(load)
@@ -92,11 +97,14 @@ export async function trustSegment(load: SegmentLoad): Promise<TrustedSegment> {
 }
 
 /** Accounts for the batches from `from` on, the batch of the last index entry. */
-async function walkTail(load: SegmentLoad, from: number): Promise<number> {
-  const { segment } = load
+async function walkTail(load: TrustedLoad, from: number): Promise<number> {
+  const { segment, knownEnd = -1 } = load
   const end = await walk(load, from, (bytes, at, _end, position) => {
     const header = readBatchHeader(bytes, at)
     if (!follows(segment, header)) return false
+    // The batches before an index entry are not read, so the batch that it names only seems to follow a gap.
+    const isAfterGap = header.baseOffset > segment.endOffset && (position > from || from === 0)
+    if (isAfterGap && segment.endOffset < knownEnd && knownEnd <= header.lastOffset) return false
     segment.account(header, position)
     load.onBatch(header, markerIn(bytes, at, header))
     return true

@@ -12,6 +12,7 @@ import {
   killAndLoad,
   load,
   logFile,
+  replicate,
   snapshotFile,
   text,
   timeIndexFile,
@@ -333,6 +334,41 @@ describe('a log that was cleanly closed', () => {
     )
     expect(loaded.endOffset).toBe(10)
     expect(machine.events.at(-1)).toMatchObject({ type: 'LogLoaded', recovered: false, truncatedBytes: 0 })
+  })
+
+  it.each([
+    ['the first batch', 0, 9],
+    ['the last batch', 1, 10],
+  ])(
+    'is truncated with a warning if the base offset of %s of its last segment has rotted',
+    async (_which, batch, end) => {
+      appendAll(log, [{ values: [value(10)] }])
+      await close()
+      const lines: string[] = []
+      const rot = () => {
+        machine.node.disk.rot(logFile(9), batch * BATCH_BYTES + 4, 0)
+        // Without an index entry after it, the first batch is scanned.
+        cutFile(indexFile(9), batch * 8)
+      }
+      const loaded = await reloadAfter(machine, rot, {
+        isClean: true,
+        recoveryPoint: 11,
+        onLine: (line) => lines.push(line),
+      })
+      expect([loaded.endOffset, await valuesOf(machine, loaded)]).toEqual([end, values(end)])
+      expect(lines).toEqual([expect.stringContaining(`at offset ${end}`)])
+    },
+  )
+
+  it.each([
+    ['is its checkpointed end', 21],
+    ['has no checkpoint entry', 0],
+    ['has no checkpoint file', undefined],
+  ])('keeps a real gap in its last segment if the end %s', async (_what, recoveryPoint) => {
+    replicate(log, [{ baseOffset: 20 }])
+    await close()
+    const loaded = await reloadAfter(machine, () => cutFile(indexFile(9), 0), { isClean: true, recoveryPoint })
+    expect(loaded.endOffset).toBe(21)
   })
 
   it('has lost nothing to a power loss', async () => {
