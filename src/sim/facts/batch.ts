@@ -16,6 +16,7 @@ import { simCodecs } from '../devices/sim-codecs.ts'
 
 export interface KeyedRecord {
   readonly offset: number
+  readonly timestamp: number
   /** One character for each byte. Undefined for a record without a key. */
   readonly key: string | undefined
   readonly isTombstone: boolean
@@ -33,9 +34,9 @@ export class Batch {
     this.bytes = bytes
   }
 
-  /** Its records, decoded on first use. A marker has none. */
+  /** Its records, decoded on first use. */
   get records(): readonly KeyedRecord[] {
-    this.#records ??= this.header.isControl ? [] : keyedRecordsOf(this)
+    this.#records ??= keyedRecordsOf(this)
     return this.#records
   }
 }
@@ -46,10 +47,10 @@ function keyedRecordsOf(batch: Batch): readonly KeyedRecord[] {
   const bytes = plain ?? batch.bytes
   const records: KeyedRecord[] = []
   while (cursor.next()) {
-    const { offset, keyStart, keyLength, valueLength } = cursor
+    const { offset, timestamp, keyStart, keyLength, valueLength } = cursor
     let key = ''
     for (let at = keyStart; at < keyStart + keyLength; at++) key += String.fromCharCode(bytes[at]!)
-    records.push({ offset, key: keyLength < 0 ? undefined : key, isTombstone: valueLength < 0, batch })
+    records.push({ offset, timestamp, key: keyLength < 0 ? undefined : key, isTombstone: valueLength < 0, batch })
   }
   return records
 }
@@ -86,6 +87,13 @@ export function firstBatchFrom(batches: readonly Batch[], offset: number): numbe
 export function batchAt(batches: readonly Batch[], offset: number): Batch | undefined {
   const found = batches[firstBatchFrom(batches, offset)]
   return found !== undefined && found.header.baseOffset <= offset ? found : undefined
+}
+
+/** The total size of the batches. */
+export function bytesOf(batches: readonly Batch[]): number {
+  let total = 0
+  for (const { header } of batches) total += header.sizeBytes
+  return total
 }
 
 export function sameBytes(a: Uint8Array, b: Uint8Array): boolean {

@@ -12,8 +12,8 @@ export function lastRecords(
   const below = new Map<string, KeyedRecord>()
   const above: number[] = []
   for (const batch of batches) {
-    const { baseOffset } = batch.header
-    if (baseOffset < upTo && aborted.has(baseOffset)) continue
+    const { baseOffset, isControl } = batch.header
+    if (isControl || (baseOffset < upTo && aborted.has(baseOffset))) continue
     for (const record of batch.records) {
       if (record.offset >= upTo) above.push(record.offset)
       else if (record.key !== undefined) below.set(record.key, record)

@@ -71,7 +71,7 @@ class Frames {
     if (this.#isLost) return
     const [first] = parts
     const bytes =
-      this.#rest.length === 0 && parts.length === 1 && first !== undefined ? first : joined(this.#rest, parts)
+      this.#rest.length === 0 && parts.length === 1 && first !== undefined ? first : joined([this.#rest, ...parts])
     let at = 0
     while (at + 4 <= bytes.length) {
       const length = ((bytes[at]! << 24) | (bytes[at + 1]! << 16) | (bytes[at + 2]! << 8) | bytes[at + 3]!) >>> 0
@@ -193,12 +193,12 @@ export class WireTap {
   }
 }
 
-function joined(rest: Uint8Array, parts: readonly Uint8Array[]): Uint8Array {
-  let length = rest.length
+/** Copies the parts into one array. */
+export function joined(parts: readonly Uint8Array[]): Uint8Array {
+  let length = 0
   for (const part of parts) length += part.length
   const whole = new Uint8Array(length)
-  whole.set(rest)
-  let at = rest.length
+  let at = 0
   for (const part of parts) {
     whole.set(part, at)
     at += part.length

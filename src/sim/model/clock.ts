@@ -12,7 +12,8 @@ export const EVERYTHING: readonly Resource[] = [...LOCAL, 'network', 'clock']
 /** A broker looks for free space only every second or two. */
 const SPACE_RETRY_US = 3_000_000
 
-interface Machine extends Record<Exclude<Resource, 'network'>, number> {
+interface Machine extends Record<Resource, number> {
+  /** By peer for outgoing traffic, and by −1 − peer for incoming traffic. `network` is the latest of them. */
   readonly links: Map<number, number>
   busyUs: number
   busyUntilUs: number
@@ -30,9 +31,7 @@ export class UndisturbedClock {
   quietSinceUs(node: number, needs: readonly Resource[] = LOCAL): number {
     const machine = this.#machine(node)
     let sinceUs = 0
-    for (const need of needs) {
-      sinceUs = need === 'network' ? Math.max(sinceUs, ...machine.links.values()) : Math.max(sinceUs, machine[need])
-    }
+    for (const need of needs) sinceUs = Math.max(sinceUs, machine[need])
     return sinceUs
   }
 
@@ -56,8 +55,8 @@ export class UndisturbedClock {
     } else if (resource === 'network') {
       // Each direction has its own entry, because one may be healed without the other.
       const endUs = isLifted ? untilUs : Math.max(machine.links.get(peer) ?? 0, untilUs)
-      machine.links.set(peer, endUs)
-      this.#machine(peer).links.set(-1 - node, endUs)
+      setLink(machine, peer, endUs)
+      setLink(this.#machine(peer), -1 - node, endUs)
     } else if (isLifted) machine[resource] = untilUs + (resource === 'space' ? SPACE_RETRY_US : 0)
     else machine[resource] = Math.max(machine[resource], untilUs)
   }
@@ -65,9 +64,14 @@ export class UndisturbedClock {
   #machine(node: number): Machine {
     let machine = this.#machines.get(node)
     if (machine === undefined) {
-      machine = { process: 0, disk: 0, space: 0, clock: 0, links: new Map(), busyUs: 0, busyUntilUs: 0 }
+      machine = { process: 0, disk: 0, space: 0, clock: 0, network: 0, links: new Map(), busyUs: 0, busyUntilUs: 0 }
       this.#machines.set(node, machine)
     }
     return machine
   }
+}
+
+function setLink(machine: Machine, link: number, endUs: number): void {
+  machine.links.set(link, endUs)
+  machine.network = endUs >= machine.network ? endUs : Math.max(...machine.links.values())
 }

@@ -181,7 +181,7 @@ export class ModelState {
   }
 
   applyTrace(node: number, event: BrokerEvent): void {
-    const fact: TraceFact = { ...event, node }
+    const fact: TraceFact = { node, ...event }
     if (isReplicaEvent.has(fact.type)) this.#replicas.trace(this.#nodes.get(node)!, fact as ReplicaEvent)
     else this.#bus.emit(fact as Fact)
   }
@@ -258,10 +258,12 @@ export class ModelState {
       FetchResponse: split(fetched),
       ListOffsetsResponse: split(offsetsListed),
       DeleteRecordsResponse: split(recordsDeleted),
-      Response: (fact) => {
-        const { api, body } = fact.request
-        const isOfRecords = api === apis.fetch && (body as FetchRequest).topics[0]?.topicId !== METADATA_TOPIC_ID
-        if (api !== apis.produce && !isOfRecords) this.#responses.push({ ...fact, type: 'ResponseSettled' })
+      Response: ({ node, request, isFromClient, body }) => {
+        const { api } = request
+        const isOfRecords =
+          api === apis.fetch && (request.body as FetchRequest).topics[0]?.topicId !== METADATA_TOPIC_ID
+        if (api !== apis.produce && !isOfRecords)
+          this.#responses.push({ type: 'ResponseSettled', node, request, isFromClient, body })
       },
     }
   }

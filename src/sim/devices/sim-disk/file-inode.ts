@@ -3,8 +3,8 @@
  *
  * A page is clean, dirty (stamped with the generation in which it changed) or dropped. A page is dropped if its sync
  * failed: the kernel considers it clean although it was never written (fsyncgate; Rebello et al., ATC 2020). A sync
- * covers the pages and the size at the time of its call, however long it takes. Both contents are zero beyond their
- * sizes. `power-loss.ts` decides what survives a power loss.
+ * covers the pages and the size at the time of its call, however long it takes. The content is zero beyond its
+ * size. `power-loss.ts` decides what survives a power loss.
  */
 
 import { assert } from '../../../world/assert.ts'
@@ -18,7 +18,7 @@ export const ALL_SECTORS = 0xff
 const NO_BYTES = new Uint8Array(0)
 const GROWN_BYTES_MIN = 2048
 const CLEAN = 0
-const DROPPED = 0xffff_ffff
+const DROPPED = 0x3fff_ffff
 
 /** A sync in progress. */
 export interface PendingSync {
@@ -51,16 +51,17 @@ export class FileInode {
   #size = 0
   /** The result of `view`, until the content changes. */
   #view: Uint8Array | undefined
-  #durable = NO_BYTES
+  /** Undefined while the durable content is a prefix of the content, which is so until a truncation or a failed sync. */
+  #durable: Uint8Array | undefined
   #durableSize = 0
   /** Durable bytes below this position belong to the current content. A truncation lowers it until the next sync. */
   #durableValid = 0
   /** Stamp of each page of the content. */
-  #stamps = new Uint32Array(0)
+  #stamps: number[] = []
   #generation = 1
   /** All pages below this index are clean. */
   #lowestUnclean = 0
-  readonly #pending = new Set<PendingSync>()
+  #pending: readonly PendingSync[] = []
 
   constructor(id: number) {
     this.id = id
@@ -98,6 +99,7 @@ export class FileInode {
 
   /** Truncates the file to `size`. */
   truncate(size: number): void {
+    this.#separateDurable()
     this.#content.fill(0, size, this.#size)
     this.#stamps.fill(CLEAN, Math.ceil(size / PAGE_BYTES))
     this.#size = size
@@ -116,23 +118,23 @@ export class FileInode {
 
   beginSync(): PendingSync {
     const pending = { generation: this.#generation++, size: this.#size }
-    this.#pending.add(pending)
+    this.#pending = [...this.#pending, pending]
     return pending
   }
 
   /** Makes the pages that the sync covers durable. */
   completeSync(sync: PendingSync): void {
-    this.#pending.delete(sync)
-    this.#reserveDurable(sync.size)
+    this.#pending = this.#pending.filter((pending) => pending !== sync)
+    if (this.#durable !== undefined && sync.size > this.#durable.length) this.#durable = grown(this.#durable, sync.size)
     this.#eachCovered(sync, (page, stamp) => {
       const from = page * PAGE_BYTES
       const to = Math.min(from + PAGE_BYTES, sync.size)
-      if (from < to) this.#durable.set(this.#content.subarray(from, to), from)
+      if (from < to) this.#durable?.set(this.#content.subarray(from, to), from)
       // A page that changed after the call stays dirty, though its older bytes are durable.
       if (stamp <= sync.generation) this.#stamps[page] = CLEAN
     })
     const size = Math.max(sync.size, this.#durableValid)
-    this.#durable.fill(0, size, Math.max(size, this.#durableSize))
+    this.#durable?.fill(0, size, Math.max(size, this.#durableSize))
     this.#durableSize = size
     this.#durableValid = size
     this.#raiseLowestUnclean()
@@ -140,7 +142,8 @@ export class FileInode {
 
   /** Fails the sync. The kernel marks its pages clean and never writes them. */
   failSync(sync: PendingSync): void {
-    this.#pending.delete(sync)
+    this.#separateDurable()
+    this.#pending = this.#pending.filter((pending) => pending !== sync)
     this.#eachCovered(sync, (page, stamp) => {
       if (stamp <= sync.generation) this.#stamps[page] = DROPPED
     })
@@ -160,7 +163,7 @@ export class FileInode {
    * content.
    */
   afterKill(reverts: (page: number) => boolean): void {
-    this.#pending.clear()
+    this.#pending = []
     this.openHandles = 0
     for (let page = this.#lowestUnclean; page < this.#pages(); page++) {
       if (this.#stamps[page] !== DROPPED || !reverts(page)) continue
@@ -177,7 +180,7 @@ export class FileInode {
    */
   afterPowerLoss(size: number, sectorsKept: (page: number) => number): void {
     const left = new Uint8Array(size)
-    left.set(this.#durable.subarray(0, Math.min(size, this.#durableSize)))
+    left.set(this.#durableBytes.subarray(0, Math.min(size, this.#durableSize)))
     for (let page = this.#lowestUnclean; page < this.#pages(); page++) {
       const stamp = this.#stamps[page]!
       if (stamp === CLEAN || stamp === DROPPED) continue
@@ -197,7 +200,8 @@ export class FileInode {
     assert(position < this.#size, 'a corrupted byte is within the file')
     this.#content[position] = this.#content[position]! ^ bits
     this.#view = undefined
-    if (position < this.#durableSize) this.#durable[position] = this.#durable[position]! ^ bits
+    if (this.#durable !== undefined && position < this.#durableSize)
+      this.#durable[position] = this.#durable[position]! ^ bits
   }
 
   /** A view of the content, valid until the file changes. Until then, every call returns the same array. */
@@ -213,19 +217,19 @@ export class FileInode {
 
   /** A copy of the durable content. */
   durable(): Uint8Array {
-    return this.#durable.slice(0, this.#durableSize)
+    return this.#durableBytes.slice(0, this.#durableSize)
   }
 
   #startFrom(left: Uint8Array<ArrayBuffer>): void {
     this.#content = left
     this.#size = left.length
     this.#view = undefined
-    this.#durable = left.slice()
+    this.#durable = undefined
     this.#durableSize = left.length
     this.#durableValid = left.length
-    this.#stamps = new Uint32Array(this.#pages())
+    this.#stamps = new Array<number>(this.#pages()).fill(CLEAN)
     this.#lowestUnclean = 0
-    this.#pending.clear()
+    this.#pending = []
     this.openHandles = 0
   }
 
@@ -239,7 +243,7 @@ export class FileInode {
   #durablePart(from: number, to: number): Uint8Array {
     const part = new Uint8Array(to - from)
     const end = Math.min(to, this.#durableSize)
-    if (from < end) part.set(this.#durable.subarray(from, end))
+    if (from < end) part.set(this.#durableBytes.subarray(from, end))
     return part
   }
 
@@ -269,17 +273,17 @@ export class FileInode {
   }
 
   #reserve(bytes: number): void {
-    if (bytes <= this.#content.length) return
-    this.#content = grown(this.#content, bytes)
-    const pages = Math.ceil(this.#content.length / PAGE_BYTES)
-    if (pages <= this.#stamps.length) return
-    const stamps = new Uint32Array(pages)
-    stamps.set(this.#stamps)
-    this.#stamps = stamps
+    if (bytes > this.#content.length) this.#content = grown(this.#content, bytes)
+    while (this.#stamps.length * PAGE_BYTES < bytes) this.#stamps.push(CLEAN)
   }
 
-  #reserveDurable(bytes: number): void {
-    if (bytes > this.#durable.length) this.#durable = grown(this.#durable, bytes)
+  /** The first `#durableSize` of these bytes are the durable content. */
+  get #durableBytes(): Uint8Array {
+    return this.#durable ?? this.#content
+  }
+
+  #separateDurable(): void {
+    this.#durable ??= this.#content.slice(0, this.#durableSize)
   }
 }
 

@@ -39,10 +39,8 @@ export class ProcessDisk implements Disk {
 
   list(path: string): readonly DirectoryEntry[] {
     if (!this.#incarnation.alive) return []
-    const entries = [...this.#disk.tree.directoryAt(path).entries]
-    return entries
-      .map(([name, { kind }]): DirectoryEntry => ({ name, kind }))
-      .sort((a, b) => (a.name < b.name ? -1 : 1))
+    const { names, entries } = this.#disk.tree.directoryAt(path)
+    return names.toSorted().map((name) => ({ name, kind: entries.get(name)!.kind }))
   }
 
   open(path: string, options: { readonly create: boolean }): DiskFile {

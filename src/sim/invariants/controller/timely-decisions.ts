@@ -4,28 +4,29 @@ import type { Term } from '../../model/controller/term.ts'
 import type { Invariant } from '../invariant.ts'
 import { candidatesOf, described, isReady } from './partition-changes.ts'
 
-/** The state holds since when each overdue decision has been due, by controller epoch and subject. */
-export const timelyDecisions: Invariant<Map<string, number>> = {
+/** The state holds since when each decision of a controller's term has been due, by subject. */
+export const timelyDecisions: Invariant<WeakMap<Term, ReadonlyMap<string, number>>> = {
   name: 'L4 the controller acts in time',
   statement:
     'An undisturbed controller fences a silent broker after the session timeout, elects leaders at its intervals, and keeps the metadata log moving.',
   source: 'KIP-631; KIP-835',
   kind: 'liveness',
-  initial: () => new Map(),
+  initial: () => new WeakMap(),
   on: {
     NodeTick: (dueSince, { node }, model) => {
       const term = model.controllers.termAt(node)
       if (term === undefined) return undefined
       const { endOffset, isInTransaction } = term.history.current
       const duties = isInTransaction ? [] : [...fencings(term), ...elections(term), ...heartbeatOfLog(term, endOffset)]
-      const subjects = new Set(duties.map(({ subject }) => `${node}/${term.epoch}/${subject}`))
-      for (const key of dueSince.keys()) if (key.startsWith(`${node}/`) && !subjects.has(key)) dueSince.delete(key)
+      const before = dueSince.get(term)
+      const due = new Map<string, number>()
+      dueSince.set(term, due)
       for (const { subject, withinUs, message } of duties) {
-        const key = `${node}/${term.epoch}/${subject}`
-        dueSince.set(key, dueSince.get(key) ?? model.nowUs)
-        const sinceUs = Math.max(dueSince.get(key)!, term.node.quietSinceUs())
+        const dueUs = before?.get(subject) ?? model.nowUs
+        due.set(subject, dueUs)
+        const sinceUs = Math.max(dueUs, term.node.quietSinceUs())
         if (term.node.hasWaited(sinceUs, withinUs + term.node.slackUs)) {
-          return `controller ${node} ${message} after ${Math.round((model.nowUs - sinceUs) / 1000)} ms`
+          return `controller ${node} ${message()} after ${Math.round((model.nowUs - sinceUs) / 1000)} ms`
         }
       }
       return true
@@ -37,7 +38,7 @@ interface Duty {
   /** It changes whenever the wait starts again. */
   readonly subject: string
   readonly withinUs: number
-  readonly message: string
+  readonly message: () => string
 }
 
 /** A controller waits for the commit of one fencing before the next. */
@@ -47,7 +48,7 @@ function* fencings(term: Term): Generator<Duty> {
   for (const [id, { isFenced, brokerEpoch }] of state.brokers) {
     if (isFenced) continue
     const subject = `broker ${id}/${brokerEpoch}/${term.sessions.get(id)?.contactUs}`
-    yield { subject, withinUs: term.sessionUs, message: `has not fenced the silent broker ${id}` }
+    yield { subject, withinUs: term.sessionUs, message: () => `has not fenced the silent broker ${id}` }
   }
 }
 
@@ -60,14 +61,19 @@ function* elections(term: Term): Generator<Duty> {
   const balances = node.isEnabled('auto.leader.rebalance.enable')
   for (const [key, partition] of state.partitions) {
     const { topicId, leader, replicas, partitionEpoch } = partition
-    if (leader === replicas[0]) continue
+    if (leader === replicas[0] || (leader >= 0 && !balances)) continue
     const subject = `${key}/${partitionEpoch}`
     const isAvailable = (id: number): boolean => isReady(term, state, partition, id)
-    const message = `has not elected a leader of ${state.nameOf(partition)} ${described(partition)}`
+    const lacks = (whom: string) => () =>
+      `has not elected ${whom} of ${state.nameOf(partition)} ${described(partition)}`
     if (leader < 0 && (term.allowsUnclean(state, topicId) ? replicas : candidatesOf(partition)).some(isAvailable)) {
-      yield { subject, withinUs: node.setting('unclean.leader.election.interval.ms') * 1000, message }
+      yield {
+        subject,
+        withinUs: node.setting('unclean.leader.election.interval.ms') * 1000,
+        message: lacks('a leader'),
+      }
     } else if (balances && partition.isr.includes(replicas[0]!) && isAvailable(replicas[0]!)) {
-      yield { subject, withinUs: balanceUs, message: message.replace('a leader', 'the preferred leader') }
+      yield { subject, withinUs: balanceUs, message: lacks('the preferred leader') }
     }
   }
 }
@@ -76,5 +82,5 @@ function* elections(term: Term): Generator<Duty> {
 function* heartbeatOfLog({ node }: Term, endOffset: number): Generator<Duty> {
   const withinUs = node.setting('metadata.max.idle.interval.ms') * 1000
   if (withinUs > 0 && node.isInCluster)
-    yield { subject: `log ${endOffset}`, withinUs, message: 'has appended no NoOp record' }
+    yield { subject: `log ${endOffset}`, withinUs, message: () => 'has appended no NoOp record' }
 }

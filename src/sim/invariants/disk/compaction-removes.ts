@@ -22,7 +22,7 @@ export const compactionRemoves: Invariant<Map<Replica, number>> = {
       const offsets = new Map<string | undefined, number>()
       const left = replica.batchesOnDisk().flatMap(({ records }) => records)
       return checkEach(left, ({ offset, key, isTombstone, batch }) => {
-        if (offset < startOffset || offset >= endOffset) return undefined
+        if (batch.header.isControl || offset < startOffset || offset >= endOffset) return undefined
         const kept = (what: string, at = offset) => ({
           message: `${name} is cleaned up to ${endOffset}, but still has ${what}`,
           offset: at,

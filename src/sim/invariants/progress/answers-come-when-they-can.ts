@@ -72,6 +72,7 @@ export const answersComeWhenTheyCan: Invariant<State> = {
       pending.set(`${clientId}/${api}/${correlationId}`, { beganUs: model.nowUs })
     },
     RequestAnswered({ pending }, { api, clientId, correlationId }, { nowUs }) {
+      if (api !== apis.fetch.key && api !== apis.produce.key) return
       const times = pending.get(`${clientId}/${api}/${correlationId}`)
       if (times !== undefined) times.doneUs = nowUs
     },
@@ -90,6 +91,9 @@ function checkResponse(state: State, response: Response, model: Model): Outcome 
   const node = model.node(response.node)
   pending.delete(key)
   if (doneUs === undefined || doneUs - beganUs <= node.momentUs || node.quietSinceUs() > beganUs) return undefined
+  const completed = completedByCondition(response)
+  const allowedUs = response.type === 'ProduceResponse' ? Infinity : Math.max(response.request.body.maxWaitMs, 0) * 1000
+  if (completed === undefined && doneUs - beganUs <= allowedUs + node.momentUs) return true
   const partitions = partitionsOf(response, model)
   const [partition] = partitions
   const where = partition === undefined ? {} : { partition }
@@ -102,16 +106,13 @@ function checkResponse(state: State, response: Response, model: Model): Outcome 
   // Nothing wakes a follower's fetch when the throttled rate has fallen.
   const isThrottled = (name: string) =>
     node.replicas.get(name)?.recentConfigs.some((each) => each.leaderThrottled !== '')
-  const mayWait = !response.isFromClient && partition !== METADATA_DIRECTORY && partitions.some(isThrottled)
-  const what = lateUs > momentUs && !mayWait ? completedByCondition(response) : undefined
-  if (what !== undefined) {
-    const message = `${what} completed after ${heldMs} ms, but could have completed ${Math.round(lateUs / 1000)} ms earlier, at the last change to ${partitions.join(', ')}`
+  const mayWait = () => !response.isFromClient && partition !== METADATA_DIRECTORY && partitions.some(isThrottled)
+  if (completed !== undefined && lateUs > momentUs && !mayWait()) {
+    const message = `${completed} completed after ${heldMs} ms, but could have completed ${Math.round(lateUs / 1000)} ms earlier, at the last change to ${partitions.join(', ')}`
     return { message, ...where }
   }
-  if (response.type === 'ProduceResponse') return true
-  const { maxWaitMs } = response.request.body
-  if (doneUs - beganUs <= Math.max(maxWaitMs, 0) * 1000 + momentUs) return true
-  return { message: `a fetch that may wait for ${maxWaitMs} ms was held for ${heldMs} ms`, ...where }
+  if (doneUs - beganUs <= allowedUs + momentUs) return true
+  return { message: `a fetch that may wait for ${allowedUs / 1000} ms was held for ${heldMs} ms`, ...where }
 }
 
 /** With acks=1, a batch waits only for the first flush that covers it. `at` is the position of its partition in the response. */
@@ -129,33 +130,32 @@ function flushedUs(
 }
 
 function partitionsOf(response: Response, { topicNames }: Model): readonly string[] {
-  const topics =
-    response.type === 'ProduceResponse'
-      ? response.body.responses.map(
-          (one) => [one.name, one.topicId, one.partitionResponses.map(({ index }) => index)] as const,
-        )
-      : response.body.responses.map(
-          (one) => [one.topic, one.topicId, one.partitions.map((each) => each.partitionIndex)] as const,
-        )
-  return topics.flatMap(([name, id, indexes]) =>
-    indexes.map((index) => `${name || (topicNames.get(id) ?? METADATA_DIRECTORY.slice(0, -2))}-${index}`),
-  )
+  const names: string[] = []
+  for (const one of response.body.responses) {
+    const topic =
+      ('name' in one ? one.name : one.topic) || (topicNames.get(one.topicId) ?? METADATA_DIRECTORY.slice(0, -2))
+    if ('name' in one) for (const { index } of one.partitionResponses) names.push(`${topic}-${index}`)
+    else for (const { partitionIndex } of one.partitions) names.push(`${topic}-${partitionIndex}`)
+  }
+  return names
 }
 
 /** Describes an operation that completed because of its condition. Returns undefined if it may have timed out. */
 function completedByCondition(response: Response): string | undefined {
   if (response.type === 'ProduceResponse') {
-    const partitions = response.body.responses.flatMap(({ partitionResponses }) => partitionResponses)
-    return partitions.every((one) => one.errorCode === errorCode.NONE)
-      ? 'a produce whose records are acknowledged'
-      : undefined
+    const isAcknowledged = response.body.responses.every(({ partitionResponses }) =>
+      partitionResponses.every((one) => one.errorCode === errorCode.NONE),
+    )
+    return isAcknowledged ? 'a produce whose records are acknowledged' : undefined
   }
   const { minBytes, maxBytes } = response.request.body
   let bytes = 0
-  for (const { errorCode: code, divergingEpoch, records } of response.body.responses.flatMap((one) => one.partitions)) {
-    if (code !== errorCode.NONE) return 'a fetch that returns an error'
-    if (divergingEpoch.endOffset >= 0) return 'a fetch with a diverging epoch'
-    bytes += records?.length ?? 0
+  for (const { partitions } of response.body.responses) {
+    for (const { errorCode: code, divergingEpoch, records } of partitions) {
+      if (code !== errorCode.NONE) return 'a fetch that returns an error'
+      if (divergingEpoch.endOffset >= 0) return 'a fetch with a diverging epoch'
+      bytes += records?.length ?? 0
+    }
   }
   return bytes > 0 && bytes >= Math.min(minBytes, maxBytes) ? 'a fetch with enough records available' : undefined
 }

@@ -1,3 +1,5 @@
+import { bytesOf, firstBatchFrom } from '../../facts/batch.ts'
+import { type FileName, firstFileFrom } from '../../facts/disk-view.ts'
 import { hasPolicy } from '../../model/metadata/settings.ts'
 import type { Replica } from '../../model/nodes/replica.ts'
 import { checkEach, type Invariant } from '../invariant.ts'
@@ -21,21 +23,21 @@ export const expiredRecordsGo: Invariant<Waits> = {
       return checkEach(node.replicas.values(), (replica) => {
         const { name: partition, log, startOffset: offset } = replica
         if (log === undefined || replica.endOffset === 0) return undefined
-        const segments = disk.numbered(partition, 'log').map((file) => file.offset)
+        const segments = disk.numbered(partition, 'log')
         const due = expiredEnd(replica, segments)
         // Each move of the start is progress: a follower may copy expired records as fast as it deletes them.
-        if (waits.measure(model, node, `${log.key}/${offset}`, due !== undefined) > boundUs) {
+        if (due !== undefined && waits.measure(model, node, `${log.key}/${offset}`) > boundUs) {
           return {
             message: `${partition} still starts at ${offset}, although its records below ${due} exceed the retention limits`,
             partition,
             offset,
           }
         }
-        const isLeft = (segments[1] ?? Infinity) <= offset
-        if (waits.measure(model, node, `${log.key}/${segments[0]}/files`, isLeft) <= boundUs)
+        const isLeft = (segments[1]?.offset ?? Infinity) <= offset
+        if (!isLeft || waits.measure(model, node, `${log.key}/${segments[0]!.offset}/files`) <= boundUs)
           return due !== undefined || undefined
         return {
-          message: `${partition} starts at ${offset}, but its segment ${segments[0]} is still on disk`,
+          message: `${partition} starts at ${offset}, but its segment ${segments[0]!.offset} is still on disk`,
           partition,
           offset,
         }
@@ -45,20 +47,23 @@ export const expiredRecordsGo: Invariant<Waits> = {
 }
 
 /** The end of the first segment with visible records, if it must be deleted. */
-function expiredEnd(replica: Replica, segments: readonly number[]): number | undefined {
+function expiredEnd(replica: Replica, segments: readonly FileName[]): number | undefined {
   const { config, startOffset, node } = replica
   const { retentionMs, retentionBytes } = config
-  const first = segments.findLast((offset) => offset <= startOffset)
-  const end = segments.find((offset) => offset > startOffset) ?? replica.endOffset
+  const next = firstFileFrom(segments, startOffset + 1)
+  const first = next > 0 ? segments[next - 1]!.offset : undefined
+  const end = segments[next]?.offset ?? replica.endOffset
   if (!hasPolicy(config, 'delete') || first === undefined || end > replica.highWatermark || end <= startOffset)
     return undefined
-  let [bytesAfter, newestMs, isEmpty] = [0, -1, true]
-  for (const { header, bytes } of replica.batchesFrom(first)) {
-    if (header.baseOffset >= end) bytesAfter += bytes.length
-    else [newestMs, isEmpty] = [Math.max(newestMs, header.maxTimestamp), false]
+  const { batches } = replica
+  const from = firstBatchFrom(batches, first)
+  let at = from
+  let newestMs = -1
+  for (; at < batches.length && batches[at]!.header.baseOffset < end; at++) {
+    newestMs = Math.max(newestMs, batches[at]!.header.maxTimestamp)
   }
   // Records without a timestamp expire by the time of their file, and the size of a compacted log is unknown here.
-  const isOld = retentionMs >= 0 && newestMs >= 0 && newestMs < node.wallMs - retentionMs
-  const isSurplus = retentionBytes >= 0 && !isEmpty && bytesAfter >= retentionBytes && !replica.mayBeCompacted
-  return isOld || isSurplus ? end : undefined
+  if (retentionMs >= 0 && newestMs >= 0 && newestMs < node.wallMs - retentionMs) return end
+  if (retentionBytes < 0 || at === from || replica.mayBeCompacted) return undefined
+  return bytesOf(batches.slice(at)) >= retentionBytes ? end : undefined
 }

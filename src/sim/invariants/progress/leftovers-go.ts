@@ -1,3 +1,4 @@
+import type { Model } from '../../model/model.ts'
 import type { Node } from '../../model/nodes/node.ts'
 import { checkEach, type Invariant } from '../invariant.ts'
 import { Waits } from './waits.ts'
@@ -16,13 +17,10 @@ export const leftoversGo: Invariant<Waits> = {
     NodeTick(waits, fact, model) {
       const node = model.node(fact.node)
       return checkEach(leftoversOf(node), ({ path, partition }) => {
-        const topicIds = [
-          undefined,
-          ...[...model.logs.values()].filter(({ name }) => name === partition).map(({ topicId }) => topicId),
-        ]
-        const configs = topicIds.flatMap((topicId) => model.settings.logConfigs(node.id, topicId, 0, Infinity))
-        const delayMs = Math.max(...configs.map(({ fileDeleteDelayMs }) => fileDeleteDelayMs))
-        if (waits.measure(model, node, path, true) <= delayMs * 1000 + node.slackUs) return true
+        const waitedUs = waits.measure(model, node, path)
+        if (waitedUs <= node.slackUs) return true
+        const delayMs = longestDelayMs(model, node, partition)
+        if (waitedUs <= delayMs * 1000 + node.slackUs) return true
         return { message: `${path} is still on disk, but should have been deleted after ${delayMs} ms`, partition }
       })
     },
@@ -41,4 +39,15 @@ function leftoversOf(node: Node): readonly { readonly path: string; readonly par
       leftovers.push({ path: `${partition}/${name}`, partition })
   }
   return leftovers
+}
+
+/** The files may belong to any topic that had this name, under any of its configurations. */
+function longestDelayMs({ logs, settings }: Model, node: Node, partition: string): number {
+  const topicIds = [...logs.values()].filter(({ name }) => name === partition).map(({ topicId }) => topicId)
+  let delayMs = 0
+  for (const topicId of [undefined, ...topicIds]) {
+    for (const config of settings.logConfigs(node.id, topicId, 0, Infinity))
+      delayMs = Math.max(delayMs, config.fileDeleteDelayMs)
+  }
+  return delayMs
 }

@@ -1,3 +1,4 @@
+import { bytesOf, firstBatchFrom } from '../../facts/batch.ts'
 import type { DiskView } from '../../facts/disk-view.ts'
 import { firstOpenOffset } from '../../facts/transactions-in.ts'
 import { hasPolicy } from '../../model/metadata/settings.ts'
@@ -34,8 +35,7 @@ export const logsAreCompacted: Invariant<{ readonly waits: Waits; readonly clean
         if (log === undefined) return undefined
         const cleaned = cleanedTo.get(replica) ?? 0
         const offset = hasPolicy(replica.config, 'compact') ? cleanableEnd(replica, disk, cleaned) : undefined
-        const waitedUs = waits.measure(model, node, log.key, offset !== undefined)
-        if (offset === undefined || waitedUs <= roundUsMax(node)) return undefined
+        if (offset === undefined || waits.measure(model, node, log.key) <= roundUsMax(node)) return undefined
         return {
           message: `${partition} is compacted only up to ${cleaned}, but could be compacted up to ${offset}`,
           partition,
@@ -48,8 +48,8 @@ export const logsAreCompacted: Invariant<{ readonly waits: Waits; readonly clean
 
 /** A throttled round reads its log twice and writes it once, and all logs share the rate. */
 function roundUsMax(node: Node): number {
-  const batches = [...node.replicas.values()].flatMap((replica) => (replica.mayBeCompacted ? replica.batches : []))
-  const ioBytes = 3 * batches.reduce((sum, { bytes }) => sum + bytes.length, 0)
+  let ioBytes = 0
+  for (const replica of node.replicas.values()) if (replica.mayBeCompacted) ioBytes += 3 * bytesOf(replica.batches)
   const throttledUs = (ioBytes / node.setting('log.cleaner.io.max.bytes.per.second')) * 1_000_000
   return BACKOFFS * node.setting('log.cleaner.backoff.ms') * 1000 + throttledUs + node.slackUs
 }
@@ -57,25 +57,28 @@ function roundUsMax(node: Node): number {
 /** The offset up to which the log must be cleaned now, or undefined if it need not be. */
 function cleanableEnd(replica: Replica, disk: DiskView, cleanedTo: number): number | undefined {
   const { minCleanableDirtyRatio, minCompactionLagMs } = replica.config
+  const { name, batches, highWatermark } = replica
   // A marker that is not committed may still be truncated.
-  const committed = replica.batches.filter(({ header }) => header.lastOffset < replica.highWatermark)
-  const stable = Math.min(replica.highWatermark, replica.flushedEnd, firstOpenOffset(committed) ?? Infinity)
-  const segments = disk.numbered(replica.name, 'log')
+  const open = replica.hasTransactions
+    ? firstOpenOffset(batches.slice(0, firstBatchFrom(batches, highWatermark)))
+    : undefined
+  const stable = Math.min(highWatermark, replica.flushedEnd, open ?? Infinity)
+  const cleanEnd = Math.max(cleanedTo, replica.startOffset)
+  const segments = disk.numbered(name, 'log')
+  const stableEnd = segments.findLast(({ offset }) => offset <= stable)?.offset ?? 0
+  if (stableEnd <= cleanEnd) return undefined
+  const youngMs = replica.node.wallMs - minCompactionLagMs
   let [dirtyBytes, bytes, end] = [0, 0, 0]
-  for (const [index, { offset, name }] of segments.entries()) {
-    const next = segments[index + 1]?.offset ?? Infinity
-    if (next > stable) break
-    const isDirty = next > Math.max(cleanedTo, replica.startOffset)
+  for (let index = 0; segments[index]!.offset < stableEnd; index++) {
+    const { offset, name: file } = segments[index]!
+    const next = segments[index + 1]!.offset
+    const isDirty = next > cleanEnd
     if (isDirty) {
       // Producers have clocks of their own, so the newest record need not be the last.
-      const held = replica.batches.filter(({ header }) => header.baseOffset < next && header.baseOffset >= offset)
-      if (
-        held.length === 0 ||
-        held.some(({ header }) => header.maxTimestamp > replica.node.wallMs - minCompactionLagMs)
-      )
-        break
+      const held = replica.batchesBetween(offset, next)
+      if (held.length === 0 || held.some(({ header }) => header.maxTimestamp > youngMs)) break
     }
-    const size = disk.read(replica.name, name)?.length ?? 0
+    const size = disk.read(name, file)?.length ?? 0
     bytes += size
     if (isDirty) dirtyBytes += size
     end = next

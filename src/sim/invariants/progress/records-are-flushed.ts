@@ -19,7 +19,7 @@ export const recordsAreFlushed: Invariant<Waits> = {
         const isMany = endOffset - offset >= flushMessages
         if (!isMany && flushMs === Number.MAX_SAFE_INTEGER) return undefined
         // A flush of some records starts a new wait, and so does a change of the limits.
-        const waitedUs = waits.measure(model, node, `${log.key}/${offset}/${flushMs}/${isMany && flushMessages}`, true)
+        const waitedUs = waits.measure(model, node, `${log.key}/${offset}/${flushMs}/${isMany && flushMessages}`)
         if (waitedUs <= (isMany ? 0 : flushMs * 1000) + node.slackUs) return true
         const limit = isMany ? `flush.messages is ${flushMessages}` : `flush.ms is ${flushMs}`
         return {

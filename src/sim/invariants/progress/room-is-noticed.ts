@@ -16,8 +16,9 @@ export const roomIsNoticed: Invariant<{ readonly waits: Waits; isFull: boolean }
     },
     BrokerStarting: (state) => void Object.assign(state, { isFull: false }),
     NodeTick({ waits, isFull }, fact, model) {
+      if (!isFull) return
       const node = model.node(fact.node)
-      const waitedUs = waits.measure(model, node, 'full', isFull)
+      const waitedUs = waits.measure(model, node, 'full')
       if (waitedUs <= node.slackUs) return
       return `records are still rejected, although the disk has had free space for ${Math.round(waitedUs / 1000)} ms`
     },

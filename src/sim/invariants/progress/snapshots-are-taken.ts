@@ -1,4 +1,5 @@
 import { METADATA_DIRECTORY } from '../../../broker/log/directory/log-directory.ts'
+import { bytesOf } from '../../facts/batch.ts'
 import type { Invariant } from '../invariant.ts'
 
 /** A node looks at its backlog only when it applies a batch, so this many must have followed. */
@@ -33,8 +34,7 @@ export const snapshotsAreTaken: Invariant<State> = {
       if (state.due !== undefined) return void state.due.reminders++
       const batches = node.metadataLog.batchesFrom(state.coveredEnd)
       const applied = batches.filter(({ header }) => !header.isControl && header.lastOffset < fact.endOffset)
-      const bytes = applied.reduce((sum, batch) => sum + batch.bytes.length, 0)
-      if (bytes > node.setting(LIMIT)) state.due = { sinceUs: model.nowUs, reminders: 0 }
+      if (bytesOf(applied) > node.setting(LIMIT)) state.due = { sinceUs: model.nowUs, reminders: 0 }
     },
     NodeTick({ coveredEnd: offset, due }, fact, model) {
       const node = model.node(fact.node)

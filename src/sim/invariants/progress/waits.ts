@@ -16,15 +16,18 @@ export class Waits {
     this.#needs = needs
   }
 
-  /** Records whether the condition holds at this `NodeTick`. One that is left out at a tick does not hold. It returns for how many microseconds it has. */
-  measure(model: Model, node: Node, condition: string, holds: boolean): number {
+  /**
+   * Records that the condition holds at this `NodeTick`, and returns for how many microseconds it has held. A wait starts again after
+   * a tick without this call.
+   */
+  measure(model: Model, node: Node, condition: string): number {
     const wait = this.#waits.get(condition)
     const diskBusyUs = model.clock.diskBusyUs(node.id)
-    if (!holds) this.#waits.delete(condition)
-    else if (wait?.tick === node.ticks - 1 && wait.sinceUs >= node.quietSinceUs(this.#needs)) {
+    if (wait?.tick === node.ticks - 1 && wait.sinceUs >= node.quietSinceUs(this.#needs)) {
       wait.tick = node.ticks
       return model.nowUs - wait.sinceUs - (diskBusyUs - wait.diskBusyUs)
-    } else this.#waits.set(condition, { sinceUs: model.nowUs, diskBusyUs, tick: node.ticks })
+    }
+    this.#waits.set(condition, { sinceUs: model.nowUs, diskBusyUs, tick: node.ticks })
     return 0
   }
 

@@ -1,3 +1,4 @@
+import { bytesOf } from '../../facts/batch.ts'
 import type { Invariant } from '../invariant.ts'
 import { atOffset } from './metadata-batches.ts'
 
@@ -28,7 +29,7 @@ export const snapshotsAreDue: Invariant<Map<number, Count>> = {
       const batches = model.metadataLog.batches.filter(
         ({ header }) => header.baseOffset >= count.offset && header.lastOffset < node.imageEnd,
       )
-      const bytes = batches.reduce((sum, batch) => sum + batch.bytes.length, 0)
+      const bytes = bytesOf(batches)
       const isDue =
         bytes >= node.setting('metadata.log.max.record.bytes.between.snapshots') ||
         node.mayHaveWaited(count.sinceUs, node.setting('metadata.log.max.snapshot.interval.ms') * 1000) ||

@@ -39,7 +39,7 @@ export const producerExpiry: Invariant<State> = {
         return checkEach(replica.producers, ([producerId, { headers, mayBeForgotten }]) => {
           const last = headers.at(-1)!
           if (mayBeForgotten || last.isTransactional || last.maxTimestamp > expiredBelowMs) return undefined
-          const waitedUs = waits.measure(model, node, `${replica.log!.key}/${producerId}`, true)
+          const waitedUs = waits.measure(model, node, `${replica.log!.key}/${producerId}`)
           if (waitedUs <= node.setting('log.retention.check.interval.ms') * 1000 + node.slackUs) return undefined
           return {
             message: `${replica.name} still remembers the expired producer ${producerId}`,

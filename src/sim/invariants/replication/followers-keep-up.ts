@@ -4,9 +4,11 @@ import type { Replica } from '../../model/nodes/replica.ts'
 import type { Invariant } from '../invariant.ts'
 import { byReplica } from './followers.ts'
 
+const NEEDS = [...LOCAL, 'network'] as const
+
 /** A follower's state, and since when it has stayed in that state although its leader is ahead or gets no fetch. */
 interface Standstill {
-  readonly position: string
+  readonly position: readonly unknown[]
   readonly sinceUs: number
 }
 
@@ -29,13 +31,14 @@ export const followersKeepUp: Invariant<WeakMap<Replica, Standstill>> = {
         isChecked = true
         const { leaderEpoch, startOffset, highWatermark, endOffset } = replica
         const lack = lackOf(replica, leader)
-        const position = `${leaderEpoch}/${startOffset}/${highWatermark}/${endOffset}/${lack ? '' : model.leaderships.of(leader)?.fetches.get(id)?.atUs}`
-        if (standstills.get(replica)?.position !== position)
+        const fetchedUs = lack === undefined ? model.leaderships.of(leader)?.fetches.get(id)?.atUs : -1
+        const position = [leaderEpoch, startOffset, highWatermark, endOffset, fetchedUs]
+        const standstill = standstills.get(replica)
+        if (!standstill?.position.every((value, at) => value === position[at])) {
           standstills.set(replica, { position, sinceUs: model.nowUs })
-        const sinceUs = Math.max(
-          standstills.get(replica)!.sinceUs,
-          ...[replica, leader].map(({ node }) => node.quietSinceUs([...LOCAL, 'network'])),
-        )
+          continue
+        }
+        const sinceUs = Math.max(standstill.sinceUs, replica.node.quietSinceUs(NEEDS), leader.node.quietSinceUs(NEEDS))
         if (!replica.node.hasWaited(sinceUs, patienceUs(model, replica, leader))) continue
         const waited = `${Math.round((model.nowUs - sinceUs) / 1000)} ms`
         return byReplica(
@@ -56,11 +59,14 @@ function leaderOf(model: Model, follower: Replica): Replica | undefined {
   )
   if (leader === undefined || !leader.node.isServing) return undefined
   const known = model.metadataHistory.at(leader.node.imageEnd).partitions.get(leader.log!.key)
-  const isThrottled = leader.recentConfigs
-    .concat(follower.recentConfigs)
-    .some((each) => each.leaderThrottled + each.followerThrottled !== '')
   const isInSync = model.leaderships.of(leader)?.isr.includes(follower.node.id) === true
-  return known?.replicas.includes(follower.node.id) && (isInSync || !isThrottled) ? leader : undefined
+  return known?.replicas.includes(follower.node.id) && (isInSync || !(isThrottled(leader) || isThrottled(follower)))
+    ? leader
+    : undefined
+}
+
+function isThrottled({ recentConfigs }: Replica): boolean {
+  return recentConfigs.some(({ leaderThrottled, followerThrottled }) => leaderThrottled + followerThrottled !== '')
 }
 
 function lackOf(follower: Replica, leader: Replica): string | undefined {

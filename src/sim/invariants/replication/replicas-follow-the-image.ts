@@ -1,3 +1,4 @@
+import type { LogConfig } from '../../../broker/config/topic-settings.ts'
 import type { PastState } from '../../model/metadata/metadata-history.ts'
 import type { Model } from '../../model/model.ts'
 import type { Node } from '../../model/nodes/node.ts'
@@ -5,9 +6,14 @@ import type { Replica } from '../../model/nodes/replica.ts'
 import type { Invariant } from '../invariant.ts'
 import { byReplica } from './followers.ts'
 
+/** The settings that a replica has reported, and the model's configuration that they were last found to match. */
+interface Reported {
+  readonly config: object
+  matched: LogConfig | undefined
+}
+
 interface Memory {
-  /** The settings that each replica has reported. */
-  readonly configs: WeakMap<Replica, object>
+  readonly configs: WeakMap<Replica, Reported>
   /** The state of each node's image, since when it has had it, and whether its replicas were found to match. */
   readonly images: Map<number, { readonly state: PastState; readonly sinceUs: number; isMatched: boolean }>
 }
@@ -21,7 +27,7 @@ export const replicasFollowTheImage: Invariant<Memory> = {
   on: {
     ProcessEnded: ({ images }, { node }) => void images.delete(node),
     ReplicaConfigured: ({ configs, images }, { node, replica, config }) => {
-      configs.set(replica, config)
+      configs.set(replica, { config, matched: undefined })
       return void images.delete(node)
     },
     NodeTick: ({ configs, images }, { node: id }, model) => {
@@ -57,15 +63,17 @@ export const replicasFollowTheImage: Invariant<Memory> = {
   },
 }
 
-function checkSettings(replica: Replica, reported: object | undefined) {
-  const actual = new Map(Object.entries(reported ?? replica.config))
-  const [field, value] =
-    Object.entries(replica.config).find(([name, each]) => String(actual.get(name)) !== String(each)) ?? []
-  if (field === undefined) return undefined
-  return byReplica(
-    replica,
-    `runs ${replica.name} with ${field} ${actual.get(field)}, but its image at offset ${replica.node.imageEnd} says ${value}`,
-  )
+function checkSettings(replica: Replica, reported: Reported | undefined) {
+  const { config } = replica
+  if (reported === undefined || reported.matched === config) return undefined
+  const actual = reported.config as LogConfig
+  for (const field of Object.keys(config) as (keyof LogConfig)[]) {
+    if (actual[field] === config[field] || String(actual[field]) === String(config[field])) continue
+    const image = `its image at offset ${replica.node.imageEnd} says ${config[field]}`
+    return byReplica(replica, `runs ${replica.name} with ${field} ${actual[field]}, but ${image}`)
+  }
+  reported.matched = config
+  return undefined
 }
 
 function firstMismatch(model: Model, node: Node, state: PastState) {

@@ -5,9 +5,10 @@ import type { Outcome } from '../invariant.ts'
 
 /** The codes whose conditions are true. */
 export function codesIf(conditions: Readonly<Partial<Record<keyof typeof errorCode, boolean>>>): readonly number[] {
-  return Object.entries(conditions).flatMap(([name, holds]) =>
-    holds ? [errorCode[name as keyof typeof errorCode]] : [],
-  )
+  const codes: number[] = []
+  let name: keyof typeof errorCode
+  for (name in conditions) if (conditions[name]) codes.push(errorCode[name])
+  return codes
 }
 
 /** Whether the code is one of these refusals, or NONE if there are none. A request with several errors may get any of them. */
@@ -23,9 +24,20 @@ export function checkCode(what: string, code: number, refusals: readonly number[
 
 /** Holds if the response equals one of the alternatives as JSON. The last alternative is the newest. */
 export function checkEquals(what: string, actual: unknown, alternatives: readonly unknown[]): Outcome {
+  if (alternatives.some((expected) => hasSameItems(actual, expected))) return true
   const text = JSON.stringify(actual)
   if (alternatives.some((expected) => JSON.stringify(expected) === text)) return true
   return `${what} returned ${text}; expected ${JSON.stringify(alternatives.at(-1))}`
+}
+
+/** Most comparisons are of lists of numbers, which need no JSON. */
+function hasSameItems(one: unknown, other: unknown): boolean {
+  return (
+    Array.isArray(one) &&
+    Array.isArray(other) &&
+    one.length === other.length &&
+    one.every((item, at) => item === other[at])
+  )
 }
 
 /** Holds if the value is in `[least, most]`. */

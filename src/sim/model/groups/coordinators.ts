@@ -9,6 +9,7 @@ import { errorCode } from '../../../protocol/errors.ts'
 import { decodeResponse } from '../../../protocol/headers.ts'
 import type { Batch } from '../../facts/batch.ts'
 import type { AtNode } from '../../facts/facts.ts'
+import { joined } from '../../facts/wire-tap.ts'
 import type { FactBus } from '../fact-bus.ts'
 import type { FactOf, Listeners } from '../facts.ts'
 import type { Model } from '../model.ts'
@@ -110,7 +111,7 @@ export class Coordinators {
           if (term.state !== 'serving') continue
           for (const group of term.groups.values()) {
             this.#bus.emit({ type: 'GroupTick', node, term, group })
-            if (!group.exists && term.hasCheckedRetentionSince(group.usedUs)) group.mayLinger = false
+            if (group.mayLinger && !group.exists && term.hasCheckedRetentionSince(group.usedUs)) group.mayLinger = false
           }
         }
       },
@@ -243,7 +244,7 @@ export class Coordinators {
     broker.pending.delete(traced!)
     if (frame === undefined) return
     const { request, calls } = pending
-    const bytes = Uint8Array.from((frame as readonly Uint8Array[]).flatMap((part) => [...part]))
+    const bytes = joined(frame as readonly Uint8Array[])
     const { body: response } = decodeResponse(groupApisByKey.get(api)!.api, request.version, bytes, 4)
     if (request.api === 'ListGroups') {
       this.#bus.emit({ type: 'GroupsListed', node, request, response: response as ResponseOf<'ListGroups'> })
@@ -268,7 +269,8 @@ export class Coordinators {
   /** The partition of a group is Java's hash of its id, modulo the number of partitions. */
   #termFor(node: number, groupId: string): Term | undefined {
     const count = topicNamed(this.#catalogAt(node), OFFSETS_TOPIC)?.partitions ?? 1
-    const hash = groupId.split('').reduce((sum, unit) => (sum * 31 + unit.charCodeAt(0)) | 0, 0)
+    let hash = 0
+    for (let at = 0; at < groupId.length; at++) hash = (hash * 31 + groupId.charCodeAt(at)) | 0
     return this.#at(node).terms.get(`${OFFSETS_TOPIC}-${(Math.abs(hash) % 2 ** 31) % count}`)
   }
 
@@ -277,8 +279,11 @@ export class Coordinators {
   }
 
   #at(node: number): AtBroker {
-    const broker = this.#brokers.get(node) ?? { terms: new Map(), pending: new Map(), current: [] }
-    this.#brokers.set(node, broker)
+    let broker = this.#brokers.get(node)
+    if (broker === undefined) {
+      broker = { terms: new Map(), pending: new Map(), current: [] }
+      this.#brokers.set(node, broker)
+    }
     return broker
   }
 }

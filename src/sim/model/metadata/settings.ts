@@ -21,10 +21,25 @@ interface Version {
   readonly values: Map<string, string>
 }
 
-/** The configuration of a topic's logs at one node, for images that end at `endOffset` or later. */
-interface ConfigSince {
+/** A resolved value for images that end at `endOffset` or later. */
+interface Since {
   readonly endOffset: number
-  readonly config: LogConfig
+}
+
+interface ConfigSince extends Since {
+  /** The configuration of a topic's logs, as a list of one. Most queries return this list. */
+  readonly configs: readonly [LogConfig]
+}
+
+interface ValueSince extends Since {
+  readonly text: string
+  readonly number: number
+}
+
+/** What has been resolved for one node. It is kept until a record changes it, because invariants ask for it after most events. */
+interface Resolved {
+  readonly byTopic: Map<Uuid | undefined, readonly ConfigSince[]>
+  readonly bySetting: Map<BrokerSettingName, readonly ValueSince[]>
 }
 
 export class Settings {
@@ -33,8 +48,7 @@ export class Settings {
   readonly #versions = new Map<string, Version[]>()
   readonly #topicIds = new Map<string, Uuid>()
   readonly #logConfigs = new Map<string, LogConfig>()
-  /** The results of `#history` since the last change, by node and topic. Invariants ask for them after most events. */
-  readonly #histories = new Map<number, Map<Uuid | undefined, readonly ConfigSince[]>>()
+  readonly #resolved = new Map<number, Resolved>()
 
   constructor(nodes: readonly { readonly id: number; readonly settings: Readonly<Record<string, string>> }[]) {
     this.#static = new Map(nodes.map(({ id, settings }) => [id, new BrokerSettings(settings)]))
@@ -42,36 +56,44 @@ export class Settings {
 
   /** A broker setting, for a node whose image ends at the offset. */
   brokerValue(node: number, name: BrokerSettingName, offset: number): string {
-    const dynamic = this.#at(`broker/${node}`, offset)?.get(name) ?? this.#at('broker/', offset)?.get(name)
-    return dynamic ?? String(this.#static.get(node)!.valueAtStart(name))
+    return validAt(this.#valueHistory(node, name), offset).text
+  }
+
+  /** Like `brokerValue`, for a numeric setting. */
+  brokerNumber(node: number, name: BrokerSettingName, offset: number): number {
+    return validAt(this.#valueHistory(node, name), offset).number
   }
 
   /** The configuration of a topic's logs at a node whose image ends at the offset. Equal versions give the same object. */
   logConfig(node: number, topicId: Uuid | undefined, offset: number): LogConfig {
-    const history = this.#history(node, topicId)
-    return (history.findLast(({ endOffset }) => endOffset <= offset) ?? history[0]!).config
+    return validAt(this.#configHistory(node, topicId), offset).configs[0]
   }
 
   /** Every configuration that a topic's logs had at a node while its image grew from one offset to the other. */
   logConfigs(node: number, topicId: Uuid | undefined, fromOffset: number, toOffset: number): readonly LogConfig[] {
-    const configs = [this.logConfig(node, topicId, fromOffset)]
-    for (const { endOffset, config } of this.#history(node, topicId)) {
-      if (endOffset > fromOffset && endOffset <= toOffset && config !== configs.at(-1)) configs.push(config)
+    const history = this.#configHistory(node, topicId)
+    const first = validAt(history, fromOffset)
+    if (first === history[history.length - 1]) return first.configs
+    const all = [first.configs[0]]
+    for (const { endOffset, configs } of history) {
+      if (endOffset > fromOffset && endOffset <= toOffset && configs[0] !== all.at(-1)) all.push(configs[0])
     }
-    return configs
+    return all
   }
 
   /** Applies the records that take effect with the batch that ends at `endOffset`. */
   apply(records: readonly MetadataRecord[], endOffset: number): void {
     for (const record of records) {
-      if (record.type === 'TopicRecord' || record.type === 'ConfigRecord') this.#histories.clear()
       if (record.type === 'TopicRecord') {
+        this.#forgetTopic(record.topicId)
         this.#topicIds.set(record.name, record.topicId)
         this.#versions.set(record.topicId, [{ endOffset, values: new Map() }])
       }
       if (record.type !== 'ConfigRecord' || (record.resourceType !== TOPIC && record.resourceType !== BROKER)) continue
       const { resourceType, resourceName, name, value } = record
       const resource = resourceType === TOPIC ? (this.#topicIds.get(resourceName) ?? '?') : `broker/${resourceName}`
+      if (resourceType === TOPIC) this.#forgetTopic(resource as Uuid)
+      else this.#resolved.clear()
       const versions = this.#versions.get(resource) ?? []
       this.#versions.set(resource, versions)
       if (versions.at(-1)?.endOffset !== endOffset)
@@ -85,25 +107,55 @@ export class Settings {
     return this.#versions.get(resource)?.findLast(({ endOffset }) => endOffset <= offset)?.values
   }
 
-  /** The configurations of a topic's logs at a node, oldest first, beginning with the topic's creation. */
-  #history(node: number, topicId: Uuid | undefined): readonly ConfigSince[] {
-    const known = this.#histories.get(node)?.get(topicId)
+  #forgetTopic(topicId: Uuid): void {
+    for (const { byTopic } of this.#resolved.values()) byTopic.delete(topicId)
+  }
+
+  #resolvedAt(node: number): Resolved {
+    let resolved = this.#resolved.get(node)
+    if (resolved === undefined) {
+      resolved = { byTopic: new Map(), bySetting: new Map() }
+      this.#resolved.set(node, resolved)
+    }
+    return resolved
+  }
+
+  /** The values of a broker setting at a node, oldest first. */
+  #valueHistory(node: number, name: BrokerSettingName): readonly ValueSince[] {
+    const { bySetting } = this.#resolvedAt(node)
+    const known = bySetting.get(name)
     if (known !== undefined) return known
-    const created = this.#versions.get(topicId ?? '')?.[0]?.endOffset ?? 0
-    const changes = this.#changes(node, topicId).filter((change) => change > created)
-    const history = [created, ...changes.sort((left, right) => left - right)].map((endOffset) => {
-      const key = `${node}/${topicId}/${endOffset}`
-      const config = this.#logConfigs.get(key) ?? this.#resolve(node, topicId, endOffset)
-      this.#logConfigs.set(key, config)
-      return { endOffset, config }
+    const history = [-1, ...this.#changes(node, undefined)].map((endOffset) => {
+      const dynamic = this.#at(`broker/${node}`, endOffset)?.get(name) ?? this.#at('broker/', endOffset)?.get(name)
+      const text = dynamic ?? String(this.#static.get(node)!.valueAtStart(name))
+      return { endOffset, text, number: Number(text) }
     })
-    this.#histories.set(node, (this.#histories.get(node) ?? new Map()).set(topicId, history))
+    bySetting.set(name, history)
     return history
   }
 
+  /** The configurations of a topic's logs at a node, oldest first, beginning with the topic's creation. */
+  #configHistory(node: number, topicId: Uuid | undefined): readonly ConfigSince[] {
+    const { byTopic } = this.#resolvedAt(node)
+    const known = byTopic.get(topicId)
+    if (known !== undefined) return known
+    const created = this.#versions.get(topicId ?? '')?.[0]?.endOffset ?? 0
+    const changes = this.#changes(node, topicId).filter((change) => change > created)
+    const history = [created, ...changes].map((endOffset): ConfigSince => {
+      const key = `${node}/${topicId}/${endOffset}`
+      const config = this.#logConfigs.get(key) ?? this.#resolve(node, topicId, endOffset)
+      this.#logConfigs.set(key, config)
+      return { endOffset, configs: [config] }
+    })
+    byTopic.set(topicId, history)
+    return history
+  }
+
+  /** The ascending offsets at which the dynamic settings of the topic, the broker or the cluster changed. */
   #changes(node: number, topicId: Uuid | undefined): readonly number[] {
     const resources = [topicId ?? '', `broker/${node}`, 'broker/']
-    return resources.flatMap((resource) => this.#versions.get(resource) ?? []).map(({ endOffset }) => endOffset)
+    const versions = resources.flatMap((resource) => this.#versions.get(resource) ?? [])
+    return versions.map(({ endOffset }) => endOffset).sort((left, right) => left - right)
   }
 
   #resolve(node: number, topicId: Uuid | undefined, offset: number): LogConfig {
@@ -116,8 +168,16 @@ export class Settings {
       const isText = type === 'string' || type === 'list'
       config[field] = isText ? text.replaceAll(' ', '') : Math.min(Number(text), Number.MAX_SAFE_INTEGER)
     }
-    return config as unknown as LogConfig
+    // The copy has a fixed shape, which makes reading its fields faster.
+    return { ...config } as unknown as LogConfig
   }
+}
+
+/** The last entry at or below the offset, or else the first. */
+function validAt<Entry extends Since>(history: readonly Entry[], offset: number): Entry {
+  let at = history.length - 1
+  while (at > 0 && history[at]!.endOffset > offset) at--
+  return history[at]!
 }
 
 /** Whether a log's `cleanup.policy` includes this policy. */

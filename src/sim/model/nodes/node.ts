@@ -102,7 +102,7 @@ export class NodeState {
 
   /** A numeric broker setting in the node's image. */
   setting(name: BrokerSettingName): number {
-    return Number(this.#model.settings.brokerValue(this.id, name, this.imageEnd))
+    return this.#model.settings.brokerNumber(this.id, name, this.imageEnd)
   }
 
   /** The end of the oldest image that work in progress may be using. */
@@ -164,7 +164,7 @@ export class NodeState {
   applyTick(): void {
     this.ticks++
     const overUs = this.#model.nowUs - this.slackUs
-    if (this.quietSinceUs() < overUs)
+    if (this.#earlierImages.length > 0 && this.quietSinceUs() < overUs)
       this.#earlierImages = this.#earlierImages.filter(({ untilUs }) => untilUs > overUs)
   }
 }

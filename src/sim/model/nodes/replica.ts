@@ -53,6 +53,8 @@ export class ReplicaState {
   /** The epochs in which this replica was the leader, or of which a crash took batches. They may have no batches. */
   readonly epochsLed = new Set<number>()
   readonly epochsLost = new Set<number>()
+  /** Whether it has ever had a batch of a transaction. */
+  hasTransactions = false
   readonly #batches: Batch[] = []
   readonly #producers = new Producers((producerId) => this.log?.expiredEnds.get(producerId) ?? 0)
   #startAtLastFlush = 0
@@ -115,6 +117,15 @@ export class ReplicaState {
     return this.#batches.slice(firstBatchFrom(this.#batches, offset))
   }
 
+  /** The batches whose base offsets are in `[from, to)`. */
+  batchesBetween(from: number, to: number): readonly Batch[] {
+    const indexOf = (offset: number): number => {
+      const index = firstBatchFrom(this.#batches, offset)
+      return (this.#batches[index]?.header.baseOffset ?? offset) < offset ? index + 1 : index
+    }
+    return this.#batches.slice(indexOf(from), indexOf(to))
+  }
+
   /** The batches in its files. One that is still as it was appended is given as that batch, which may be decoded already. */
   batchesOnDisk(): readonly Batch[] {
     return batchesOn(this.node.disk(), this.name).map((stored) => {
@@ -125,6 +136,7 @@ export class ReplicaState {
 
   applyAppend(batch: Batch): void {
     this.#batches.push(batch)
+    this.hasTransactions ||= batch.header.isTransactional
     this.#producers.add(batch.header)
     this.endOffset = Math.max(this.endOffset, batch.header.lastOffset + 1)
     this.isTruncated = false

@@ -2,6 +2,7 @@
 
 import type { LogConfig } from '../../../broker/config/topic-settings.ts'
 import type { Deletion } from '../../../workloads/checker/releases.ts'
+import { bytesOf } from '../../facts/batch.ts'
 import type { SeenRequest } from '../../facts/wire-tap.ts'
 import type { FactBus } from '../fact-bus.ts'
 import { hasPolicy } from '../metadata/settings.ts'
@@ -51,7 +52,5 @@ function isExpired(replica: Replica, startOffset: number, config: LogConfig): bo
     ({ header }) => header.baseOffset < startOffset && header.maxTimestamp >= expiredBelowMs,
   )
   if (young < 0) return true
-  return (
-    retentionBytes >= 0 && batches.slice(young + 1).reduce((sum, { bytes }) => sum + bytes.length, 0) >= retentionBytes
-  )
+  return retentionBytes >= 0 && bytesOf(batches.slice(young + 1)) >= retentionBytes
 }

@@ -55,13 +55,21 @@ export class PartitionLogState {
 
   /** The copies that the nodes have, whether or not the metadata still assigns them. */
   get replicas(): readonly Replica[] {
-    return this.#model.nodes.map(({ id }) => this.replicaAt(id)).filter((replica) => replica !== undefined)
+    const replicas: Replica[] = []
+    for (const node of this.#model.nodes) {
+      const replica = node.replicas.get(this.name)
+      if (replica?.log === this) replicas.push(replica)
+    }
+    return replicas
   }
 
   /** The lowest `min.insync.replicas` that a node may be applying, limited to the replication factor. */
   get minInSync(): number {
-    const values = this.replicas.flatMap(({ recentConfigs }) => recentConfigs.map((one) => one.minInsyncReplicas))
-    return Math.min(this.replicationFactor, ...values)
+    let least = this.replicationFactor
+    for (const { recentConfigs } of this.replicas) {
+      for (const { minInsyncReplicas } of recentConfigs) least = Math.min(least, minInsyncReplicas)
+    }
+    return least
   }
 
   /** Replicas that a reassignment is adding do not count yet. */

@@ -17,25 +17,28 @@ interface Lack {
   readonly dueUs?: number
 }
 
-export const patternsAreMatched: Invariant<WeakMap<GroupState, Lack>> = {
+/** The topics that match each pattern in a version of the metadata. Compiling a pattern is too slow for every heartbeat. */
+type Matches = WeakMap<Catalog, Map<string, readonly string[]>>
+
+export const patternsAreMatched: Invariant<{ readonly lacks: WeakMap<GroupState, Lack>; readonly known: Matches }> = {
   name: 'L6 patterns are matched',
   statement:
     'The stored matches of a pattern are the topics that match it. A new pattern or topic is matched within the refresh interval.',
   source: 'KIP-848',
   kind: 'liveness',
-  initial: () => new WeakMap(),
+  initial: () => ({ lacks: new WeakMap(), known: new WeakMap() }),
   on: {
-    GroupWritten: (lacks, fact, model) => {
+    GroupWritten: ({ lacks, known }, fact, model) => {
       if (patternsOf(fact.before.consumer).join() !== patternsOf(fact.after.consumer).join()) lacks.delete(fact.group)
       return checkEach(fact.records, ({ record }) => {
         if (record.type !== 'ConsumerGroupRegularExpression' || record.value === null) return undefined
         const { regularExpression: pattern } = record.key
-        const expected = matchesOf(model.groups.catalogs.at(Number(record.value.version) + 1), pattern)
+        const expected = matchesOf(known, model.groups.catalogs.at(Number(record.value.version) + 1), pattern)
         const problem = differenceOf(expected, record.value.topics, 'topics')
         return inGroup(fact, problem && `the matches of ${pattern} are wrong: ${problem}`)
       })
     },
-    GroupCallAnswered: (lacks, { call }) => {
+    GroupCallAnswered: ({ lacks, known }, { call }) => {
       const { term, group } = call
       if (
         call.api !== 'ConsumerGroupHeartbeat' ||
@@ -46,7 +49,7 @@ export const patternsAreMatched: Invariant<WeakMap<GroupState, Lack>> = {
         return undefined
       // A coordinator does not try again if the matches were too large to be written.
       const what =
-        group.stored.consumer && !term.hasRefusedBatch ? lackOf(term.catalog, group.stored.consumer) : undefined
+        group.stored.consumer && !term.hasRefusedBatch ? lackOf(known, term.catalog, group.stored.consumer) : undefined
       const lack = lacks.get(group)
       if (what === undefined) return void lacks.delete(group)
       if (lack?.what !== what) return void lacks.set(group, { what, sinceUs: term.nowUs })
@@ -67,16 +70,22 @@ function patternsOf(group: ConsumerGroup | undefined): readonly string[] {
   return [...new Set(membersOf(group).map(patternOf).filter(Boolean))].sort()
 }
 
-function lackOf(catalog: Catalog, group: ConsumerGroup): string | undefined {
+function lackOf(known: Matches, catalog: Catalog, group: ConsumerGroup): string | undefined {
   return findProblem(patternsOf(group), (pattern) => {
     const matches = group.matches.get(pattern)
     if (matches === undefined) return `the pattern ${pattern}`
-    const missing = matchesOf(catalog, pattern).find((name) => !matches.includes(name))
+    const missing = matchesOf(known, catalog, pattern).find((name) => !matches.includes(name))
     return missing && `the topic ${missing}`
   })
 }
 
-function matchesOf({ topics }: Catalog, text: string): readonly string[] {
+function matchesOf(known: Matches, catalog: Catalog, pattern: string): readonly string[] {
+  const byPattern = known.get(catalog) ?? new Map<string, readonly string[]>()
+  if (!byPattern.has(pattern)) known.set(catalog, byPattern.set(pattern, match(catalog, pattern)))
+  return byPattern.get(pattern)!
+}
+
+function match({ topics }: Catalog, text: string): readonly string[] {
   const pattern = re2Patterns.compile(text)
   return topics
     .map(({ name }) => name)

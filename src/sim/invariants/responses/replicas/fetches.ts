@@ -140,7 +140,7 @@ function checkBatches(served: Served, { request }: Response, { wanted, result, i
   if (stored === undefined) return undefined
   // A consumer may be spared the batches that compaction has emptied.
   const offsetsOf = (batches: readonly Batch[]) =>
-    batches.flatMap(({ header }) => (header.recordCount > 0 ? [header.baseOffset] : []))
+    batches.filter(({ header }) => header.recordCount > 0).map(({ header }) => header.baseOffset)
   const [actual, due] = [offsetsOf(received), offsetsOf(stored)]
   if (isEmpty && due.length > 0 && due[0]! < leastEnd)
     return `${what} returned nothing, although offset ${due[0]} was readable`

@@ -1,9 +1,10 @@
 import { errorCode } from '../../../../protocol/errors.ts'
+import type { Batch, KeyedRecord } from '../../../facts/batch.ts'
 import type { FactOf } from '../../../model/facts.ts'
 import { checkEach, type Invariant, type Outcome } from '../../invariant.ts'
 import { checkBetween, checkCode, checkEquals, codesIf } from '../codes.ts'
 import { Intervals } from '../intervals.ts'
-import { lastStableOffset, recordsOf, storedBatches } from './log-queries.ts'
+import { lastStableOffset, storedBatches } from './log-queries.ts'
 import { checkRouted, type Served } from './routing.ts'
 
 type Listed = FactOf<'ListOffsetsResponse'>['body']['topics'][number]['partitions'][number]
@@ -104,10 +105,11 @@ function checkLookup({ what, before }: Served, { timestamp, least, most, hasEpoc
     startOffset !== replica.startOffset || (timestamp === MAX_TIMESTAMP && endOffset !== replica.endOffset)
   const batches = hasMoved ? undefined : storedBatches(replica, startOffset)
   if (batches === undefined) return undefined
-  const candidates = batches.filter(({ header }) => header.maxTimestamp >= timestamp)
-  const records = candidates.flatMap(({ bytes }) => recordsOf(bytes)).filter(({ offset }) => offset >= startOffset)
-  const soughtMs = timestamp >= 0 ? timestamp : records.reduce((max, record) => Math.max(max, record.timestamp), 0)
-  const due = records.find((record) => record.timestamp >= soughtMs)
+  const soughtMs = timestamp >= 0 ? timestamp : largestTimestamp(batches, startOffset)
+  const isDue = (record: KeyedRecord) => record.offset >= startOffset && record.timestamp >= soughtMs
+  const due = batches
+    .find((batch) => batch.header.maxTimestamp >= timestamp && batch.records.some(isDue))
+    ?.records.find(isDue)
   const offset = due?.offset ?? Infinity
   const epoch = hasEpoch ? replica.batchAt(offset)?.header.leaderEpoch : -1
   const [found, nothing] = [
@@ -116,4 +118,12 @@ function checkLookup({ what, before }: Served, { timestamp, least, most, hasEpoc
   ]
   const actual = { offset: listed.offset, timestamp: listed.timestamp, epoch: listed.leaderEpoch }
   return checkEquals(what, actual, [...(offset >= least ? [nothing] : []), ...(offset < most ? [found] : [])])
+}
+
+function largestTimestamp(batches: readonly Batch[], startOffset: number): number {
+  let largest = 0
+  for (const { records } of batches) {
+    for (const { offset, timestamp } of records) if (offset >= startOffset) largest = Math.max(largest, timestamp)
+  }
+  return largest
 }

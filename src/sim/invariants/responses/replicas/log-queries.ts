@@ -1,10 +1,6 @@
 /** What a replica's batches imply for the requests that read it. Nothing here uses the broker's indexes or caches. */
 
 import { readEndTxnMarker } from '../../../../protocol/control-records.ts'
-import { decompressBatch } from '../../../../protocol/record-batch-compression.ts'
-import { type DecodedRecord, decodeRecords } from '../../../../protocol/records.ts'
-import { CompressionError } from '../../../../world/codecs.ts'
-import { simCodecs } from '../../../devices/sim-codecs.ts'
 import type { Batch } from '../../../facts/batch.ts'
 import type { Replica } from '../../../model/nodes/replica.ts'
 
@@ -14,12 +10,6 @@ export function storedBatches(replica: Replica, offset: number): readonly Batch[
   if (replica.isSwapping) return undefined
   const batches = replica.batchesOnDisk()
   return batches.filter(({ header }) => header.lastOffset >= offset)
-}
-
-/** The records of a well-formed batch. */
-export function recordsOf(bytes: Uint8Array): readonly DecodedRecord[] {
-  const plain = decompressBatch(bytes, 0, simCodecs)
-  return plain instanceof CompressionError ? [] : decodeRecords(plain, 0)
 }
 
 /** The marker that ends the transaction of a batch, if the replica has it. */
@@ -42,6 +32,7 @@ export function lastStableOffset(
   highWatermark: number,
   markersEnd = highWatermark,
 ): number {
+  if (!replica.hasTransactions) return highWatermark
   const isOpen = (batch: Batch): boolean =>
     batch.header.isTransactional &&
     !batch.header.isControl &&

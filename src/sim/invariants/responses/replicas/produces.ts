@@ -8,7 +8,10 @@ import {
   nextSequence,
   readBatchHeader,
 } from '../../../../protocol/record-batch.ts'
+import { decompressBatch } from '../../../../protocol/record-batch-compression.ts'
 import { checkBatchFrame } from '../../../../protocol/record-batch-validation.ts'
+import { decodeRecords } from '../../../../protocol/records.ts'
+import { CompressionError } from '../../../../world/codecs.ts'
 import { simCodecs } from '../../../devices/sim-codecs.ts'
 import type { FactOf } from '../../../model/facts.ts'
 import { hasPolicy } from '../../../model/metadata/settings.ts'
@@ -17,7 +20,6 @@ import { lastSequenceOf } from '../../../model/nodes/producers.ts'
 import { checkEach, type Invariant, type Outcome } from '../../invariant.ts'
 import { checkCode, codesIf, isExpected, isInternalName } from '../codes.ts'
 import { Intervals } from '../intervals.ts'
-import { recordsOf } from './log-queries.ts'
 import { checkRouted, type Served } from './routing.ts'
 
 type Response = FactOf<'ProduceResponse'>
@@ -106,7 +108,8 @@ function contentErrors(config: LogConfig, batch: Uint8Array, code: number, nowMs
   )
   const isOfSize = code === errorCode.MESSAGE_TOO_LARGE || code === errorCode.RECORD_LIST_TOO_LARGE
   if (isRecompressed && isOfSize) return undefined
-  const records = recordsOf(batch)
+  const plain = decompressBatch(batch, 0, simCodecs)
+  const records = plain instanceof CompressionError ? [] : decodeRecords(plain, 0)
   const { producerId, producerEpoch } = readBatchHeader(batch, 0)
   const lacksEpoch = producerId >= 0 && producerEpoch < 0
   const isUntimely = (marginMs: number): boolean =>
