@@ -49,6 +49,13 @@ export const internalSettings = {
     isHiddenUnlessSet: true,
     doc: 'A large fetch response is read in pieces of this size while the earlier pieces are being sent. Less than a quarter of this size is read before the response begins.',
   },
+  'internal.replica.side.fetch.wait.ms': {
+    type: 'int',
+    default: 20,
+    min: 1,
+    isHiddenUnlessSet: true,
+    doc: 'How long a leader holds the extra fetch that a follower sends for partitions which its pending fetch does not include.',
+  },
   'internal.log.read.bytes': {
     type: 'int',
     default: 65_536,

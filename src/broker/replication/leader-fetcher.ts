@@ -57,8 +57,6 @@ interface Asked {
   readonly position: FetchPosition
 }
 
-/** The maximum wait of a side fetch, in ms. */
-const BESIDE_WAIT_MS = 20
 /** Errors after which a new session starts immediately. */
 const SESSION_ERRORS: readonly number[] = [
   errorCode.FETCH_SESSION_ID_NOT_FOUND,
@@ -214,7 +212,8 @@ export class LeaderFetcher {
   #fetchBeside(asked: ReadonlyMap<string, Asked>): void {
     this.#besideUnderWay = true
     const targets = [...asked.values()].map((one) => this.#targetOf(one))
-    this.#send(this.#options.peersBeside, { ...NO_SESSION, targets }, BESIDE_WAIT_MS, (response) => {
+    const waitMs = this.#options.settings.value('internal.replica.side.fetch.wait.ms')
+    this.#send(this.#options.peersBeside, { ...NO_SESSION, targets }, waitMs, (response) => {
       this.#besideUnderWay = false
       this.#answered(asked, response)
     })

@@ -98,6 +98,8 @@ const shapeOf = ({ workloads }: Catalog): Check =>
     eligibleLeaders: optional(trueOrFalse),
     secondCluster: optional(object({ nodes: listOf(secondNode, NODE_ID_MAX), settings: settingsShape })),
     leftBroken: optional(listOf(object({ node: nodeId, how: oneOf('down', 'deaf', 'mute', 'cut-off') }), NODE_ID_MAX)),
+    overtimeMs: optional(integer(0, planLimits.timeMs, 'a whole number of milliseconds')),
+    finalRestarts: optional(listOf(oneOf('controller', 'broker'), NODE_ID_MAX)),
     topics: checkedElsewhere,
     operations: checkedElsewhere,
     faults: checkedElsewhere,

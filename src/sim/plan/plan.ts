@@ -59,6 +59,13 @@ export interface Plan extends PlanNotes {
    * progress. Default: every node is healed.
    */
   readonly leftBroken?: readonly LeftBroken[]
+  /**
+   * Faults are healed when the programs have finished, and at the latest 20 s after the last operation is due. With this
+   * field they are also healed once everything is due and no fault has been injected for this many milliseconds.
+   */
+  readonly overtimeMs?: number
+  /** For each of these roles, one node restarts cleanly at the end of the run. Default: a broker, then a controller. */
+  readonly finalRestarts?: readonly NodeRole[]
   /** False for a cluster without eligible leader replicas (KIP-966), as older ones are. Default: true. */
   readonly eligibleLeaders?: boolean
   /** Programs that run beside the cluster, at most one of each kind. Version 3. */

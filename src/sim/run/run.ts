@@ -52,6 +52,8 @@ export class Run implements RunContext {
   readonly violations: Violation[] = []
   readonly members = new MemberNames()
   readonly timeline: Timeline | undefined
+  /** When a fault was last injected. */
+  lastFaultUs = 0
   readonly #countRequest = this.coverage.by(requestCounter)
   readonly #injectedFaults: number[] = []
   /** When the times of the plan started. */
@@ -249,7 +251,10 @@ export class Run implements RunContext {
   }
 
   #onFault(fault: Fault, isDeclined: boolean, node: number): void {
-    if (!isDeclined) this.#injectedFaults.push(fault.id)
+    if (!isDeclined) {
+      this.#injectedFaults.push(fault.id)
+      this.lastFaultUs = this.machines.loop.nowUs
+    }
     count(this.struck, isDeclined ? `declined ${fault.strike.kind}` : fault.strike.kind)
     const name = this.#byNode.get(node)?.server.name ?? this.clientNameOf(node)
     this.#onlooker?.onFault(this.moment, fault, isDeclined, node)

@@ -19,8 +19,10 @@ export function drawDevices(choose: Chooser): Pick<Plan, 'network' | 'disk' | 'c
     network: {
       latencyMeanUs: choose.pick('latency', [300, 500, 2000, 15_000]),
       // Every piece of a message is an event, so small pieces are rare.
-      splitPerMillion: choose.pick('split', [0, 0, 0, 50_000, 50_000, 400_000]),
-      segmentBytesMax: choose.pick('segment', [65_536, 65_536, 65_536, 65_536, 65_536, 1460, 1460, 100]),
+      splitPerMillion: choose.pick('split', [0, 0, 0, 0, 20_000, 20_000, 20_000, 300_000]),
+      segmentBytesMax: choose.oneIn('small-segments', 3)
+        ? choose.weighted('segment', [150, 1460], (bytes) => bytes)
+        : 65_536,
       receiveWindowBytes: choose.pick('window', [262_144, 262_144, 4096]),
       sendBufferBytes: choose.pick('send-buffer', [65_536, 65_536, 2048]),
     },

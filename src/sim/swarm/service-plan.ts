@@ -10,6 +10,7 @@ import { SECOND_CLUSTER_BASE, type Topology } from '../plan/topology.ts'
 import { serviceKinds } from '../programs/table.ts'
 import { drawDevices } from './devices.ts'
 import type { PlanHead } from './draft.ts'
+import { drawEnding } from './ending.ts'
 import { numberChains } from './faults/chain.ts'
 import { drawChains } from './faults/draw-chains.ts'
 import { faultScopeOf } from './faults/scope.ts'
@@ -35,7 +36,7 @@ export function generateServicePlan(choose: Chooser, head: PlanHead, topology: T
   })
   const secondCluster = kinds.some((kind) => kind.needs?.secondCluster) ? drawSecondCluster(choose) : undefined
   const settings = {
-    ...always(choose, { 'metadata.max.idle.interval.ms': [0], 'log.cleaner.backoff.ms': [200, 200, 15_000] }),
+    ...always(choose, { 'metadata.max.idle.interval.ms': [0], 'log.cleaner.backoff.ms': [500, 500, 15_000] }),
     ...drawReplicationSettings(choose.within('replication'), { nodes }),
   }
   const lastMs = Math.max(1000, ...services.flatMap(({ operations }) => operations.map(({ atMs }) => atMs)))
@@ -70,6 +71,7 @@ export function generateServicePlan(choose: Chooser, head: PlanHead, topology: T
         ? []
         : drawSecondClusterFaults(choose.within('second'), scope, secondCluster.nodes)),
     ]),
+    ...drawEnding(choose.within('ending'), draft),
   }
 }
 
@@ -83,7 +85,7 @@ function drawSecondCluster(choose: Chooser): NonNullable<Plan['secondCluster']> 
     'default.replication.factor': String(count),
     'min.insync.replicas': String(Math.min(count, 2)),
     'replica.lag.time.max.ms': '2000',
-    'broker.heartbeat.interval.ms': '500',
+    'broker.heartbeat.interval.ms': '650',
     'broker.session.timeout.ms': '2000',
     'metadata.max.idle.interval.ms': '0',
   }

@@ -10,6 +10,7 @@ import { nodesIn } from '../plan/topology.ts'
 import { drawClients } from './clients.ts'
 import { drawDevices, drawPacketLoss } from './devices.ts'
 import type { PlanHead } from './draft.ts'
+import { drawEnding } from './ending.ts'
 import { numberChains } from './faults/chain.ts'
 import { drawChains } from './faults/draw-chains.ts'
 import { drawInspections } from './inspections.ts'
@@ -60,5 +61,6 @@ export function generateWorkloadPlan(
     topics,
     operations: [...operations, ...drawInspections(choose.within('inspections'), draft)],
     faults: numberChains(drawChains(choose.within('faults'), draft)),
+    ...drawEnding(choose.within('ending'), draft),
   }
 }

@@ -39,7 +39,7 @@ export function planChangingTopics(
   schedule.addChanges(Math.max(2, size >> 2))
   schedule.addReads(Math.max(2, size >> 3))
   if (choose('has-application', 0, 2) === 0) schedule.addApplication()
-  schedule.addSends(Math.max(Math.ceil(size / 3), size - schedule.drafts.length))
+  schedule.addSends(Math.max(size >> 1, size - schedule.drafts.length))
   return { topics, operations: numbered(schedule.drafts) }
 }
 

@@ -4,7 +4,7 @@
  * 1. Boot: the nodes start, and the topics are created.
  * 2. Safety: faults are injected while the programs work.
  * 3. Liveness: the core is healed (`core.ts`). It must recover, and the programs must finish.
- * 4. The programs run their final checks and close. The idle cluster is observed, and two of its nodes restart cleanly.
+ * 4. The programs run their final checks and close. The idle cluster is observed, and some of its nodes restart cleanly.
  * 5. The histories are checked.
  *
  * Idle time costs events, so every wait ends as soon as its condition holds, and waits overlap where they can.
@@ -12,7 +12,7 @@
 
 import { WorkloadStuck } from '../../../workloads/workload-errors.ts'
 import { allOperations } from '../../plan/all-operations.ts'
-import type { NodeRole, Plan } from '../../plan/plan.ts'
+import type { Plan } from '../../plan/plan.ts'
 import { CheckFailed } from '../../programs/check-failed.ts'
 import type { Run } from '../run.ts'
 import type { Server } from '../server.ts'
@@ -78,13 +78,27 @@ async function runPhases(run: Run): Promise<void> {
 }
 
 /** Lasts until the programs have finished. If they have nothing to finish, it lasts beyond the last timed fault. */
-function safetyPhase({ plan, programs, machines: { loop } }: Run, working: Promise<unknown>): Promise<unknown> {
-  const after = (timesMs: readonly number[], marginUs: number) =>
-    sleepUntil(loop, loop.nowUs + Math.max(0, ...timesMs) * 1000 + marginUs)
-  const faultTimesMs = plan.faults.map(({ trigger }) => (trigger.on === 'time' ? trigger.atMs : 0))
-  const busy = programs.unfinished.length > 0 ? working : after(faultTimesMs, REST_US)
-  const operationTimesMs = allOperations(plan).map(({ atMs }) => atMs)
-  return Promise.race([busy, after(operationTimesMs, SAFETY_US)])
+function safetyPhase(run: Run, working: Promise<unknown>): Promise<unknown> {
+  const { plan, programs, machines } = run
+  const { loop } = machines
+  const lastUs = (timesMs: readonly number[]) => loop.nowUs + Math.max(0, ...timesMs) * 1000
+  const faultsDueUs = lastUs(plan.faults.map(({ trigger }) => (trigger.on === 'time' ? trigger.atMs : 0)))
+  const operationsDueUs = lastUs(allOperations(plan).map(({ atMs }) => atMs))
+  const ends = [
+    programs.unfinished.length > 0 ? working : sleepUntil(loop, faultsDueUs + REST_US),
+    sleepUntil(loop, operationsDueUs + SAFETY_US),
+  ]
+  if (plan.overtimeMs !== undefined) {
+    ends.push(overtime(run, Math.max(faultsDueUs, operationsDueUs), plan.overtimeMs * 1000))
+  }
+  return Promise.race(ends)
+}
+
+/** Resolves `forUs` after `dueUs` and after the latest injected fault. */
+async function overtime(run: Run, dueUs: number, forUs: number): Promise<void> {
+  const { loop } = run.machines
+  const endUs = (): number => Math.max(dueUs, run.lastFaultUs) + forUs
+  while (loop.nowUs < endUs()) await sleepUntil(loop, endUs())
 }
 
 /** Waits for the operations and runs the final checks. Returns the time at which the rest ends. */
@@ -116,16 +130,15 @@ function extraStepsUs({ operations }: Plan): number {
   return (Math.max(STEPS_COVERED, ...steps.values()) - STEPS_COVERED) * SECOND_US
 }
 
-/** A start after a clean stop trusts the disk without recovery. The seed selects one broker and one controller. */
+/** A start after a clean stop trusts the disk without recovery. The seed selects a different node for each role. */
 async function restartCleanly(run: Run, core: readonly Server[]): Promise<void> {
-  const select = (role: NodeRole, from: readonly Server[]): Server | undefined => {
-    const candidates = from.filter(({ planned }) => planned.roles.includes(role))
-    return candidates[run.plan.seed % candidates.length]
-  }
-  const broker = select('broker', core)
-  const others = core.filter((server) => server !== broker)
-  for (const server of [broker, select('controller', others)]) {
+  const { seed, finalRestarts = ['broker', 'controller'] } = run.plan
+  let others = core
+  for (const role of finalRestarts) {
+    const candidates = others.filter(({ planned }) => planned.roles.includes(role))
+    const server = candidates[seed % candidates.length]
     if (server === undefined) continue
+    others = others.filter((other) => other !== server)
     server.process.restart()
     await allReady(run, [server], 'after a clean stop')
   }

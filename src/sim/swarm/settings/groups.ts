@@ -8,7 +8,7 @@ import type { MemberProfile } from '../../../workloads/history/operation.ts'
 import type { Chooser } from '../../draws/chooser.ts'
 import { nodesIn } from '../../plan/topology.ts'
 import { type Draft, membersOf, replicationFactorOf, type Settings } from '../draft.ts'
-import { always, sometimes } from './values.ts'
+import { always, byCost, sometimes } from './values.ts'
 
 export function drawGroupSettings(choose: Chooser, draft: Draft): Settings {
   const profiles = membersOf(draft).map(({ profile }) => profile)
@@ -23,9 +23,9 @@ export function drawGroupSettings(choose: Chooser, draft: Draft): Settings {
       'offsets.topic.num.partitions': [1, 2, 3],
       'offsets.topic.segment.bytes': [1000, 4096, 1_048_576],
       'offsets.commit.timeout.ms': [500, 5000],
-      'log.cleaner.backoff.ms': [20, 100, 15_000],
       'internal.group.regex.interval.ms': [0, 500, 2000],
     }),
+    ...byCost(choose, 2, { 'log.cleaner.backoff.ms': [30, 150, 500] }),
     ...sometimes(choose, 2, {
       'internal.coordinator.load.bytes': [1, 300, 2000],
       'internal.coordinator.slice.records': [1, 5, 50],
@@ -49,7 +49,7 @@ function drawLimits(choose: Chooser): Settings {
       'group.consumer.min.session.timeout.ms': [100],
       'group.consumer.min.heartbeat.interval.ms': [10],
       'group.max.session.timeout.ms': [3200],
-      'offsets.retention.check.interval.ms': [200, 1000, 4000],
+      'offsets.retention.check.interval.ms': [200, 1000, 1000, 4000],
       'internal.offsets.retention.ms': [500, 2000, 5000, -1],
       'offsets.retention.minutes': [1],
     }),

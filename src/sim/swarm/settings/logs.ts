@@ -3,29 +3,32 @@
 import { RACK_AWARE_SELECTOR } from '../../../broker/config/replication-settings.ts'
 import type { Chooser } from '../../draws/chooser.ts'
 import { type Draft, hasCompactedTopics, type Settings } from '../draft.ts'
-import { always, sometimes } from './values.ts'
+import { byCost, sometimes } from './values.ts'
 
 export function drawLogSettings(choose: Chooser, draft: Draft): Settings {
   return {
     ...sometimes(choose, 2, {
-      'log.segment.bytes': [600, 1500, 4096, 16_384],
       'log.index.interval.bytes': [0, 100, 700],
-      'log.index.size.max.bytes': [16, 96],
-      'log.flush.offset.checkpoint.interval.ms': [200, 1000, 5000],
-      'replica.high.watermark.checkpoint.interval.ms': [100, 1000],
       'num.partitions': [1, 2, 3],
       'max.incremental.fetch.session.cache.slots': [0, 1, 3],
-      'internal.fetch.piece.bytes': [100, 1000, 4096],
-      'internal.log.read.bytes': [256, 700, 3000],
       'internal.log.slice.logs': [1, 2],
       'log.segment.delete.delay.ms': [0, 200, 3000],
       'internal.disk.reserve.bytes': [4096, 65_536],
     }),
+    ...byCost(choose, 2, {
+      'log.segment.bytes': [600, 1500, 4096],
+      // The smallest index is full after one entry, so that nearly every batch starts a segment.
+      'log.index.size.max.bytes': [16, 96, 160],
+      'log.flush.offset.checkpoint.interval.ms': [200, 1000, 2500],
+      'replica.high.watermark.checkpoint.interval.ms': [100, 400, 1500],
+      'internal.fetch.piece.bytes': [200, 1000, 2500],
+      'internal.log.read.bytes': [256, 700, 3000],
+    }),
+    ...byCost(choose, 5, { 'connections.max.idle.ms': [1000, 4000] }),
     ...sometimes(choose, 4, {
       // These are rare, because a power loss has little to destroy if everything is flushed at once.
       'log.flush.interval.messages': [1, 3, 20],
       'log.flush.interval.ms': [5, 100, 1000],
-      'connections.max.idle.ms': [1000, 3000],
       'fetch.max.bytes': [1024, 8192],
       'log.roll.ms': [300, 2000],
     }),
@@ -42,19 +45,19 @@ export function drawLogSettings(choose: Chooser, draft: Draft): Settings {
 /** The oracles of the other workloads count records, so they cannot accept the duplicate of an expired producer. */
 function drawExpirySettings(choose: Chooser): Settings {
   return {
-    ...always(choose, { 'log.retention.check.interval.ms': [50, 200, 1000] }),
+    ...byCost(choose, 1, { 'log.retention.check.interval.ms': [50, 200, 500] }),
     ...sometimes(choose, 3, { 'producer.id.expiration.ms': [1000, 3000] }),
   }
 }
 
 function drawCleanerSettings(choose: Chooser): Settings {
   return {
-    ...always(choose, { 'log.cleaner.backoff.ms': [20, 100, 500] }),
-    ...sometimes(choose, 2, {
-      'log.cleaner.dedupe.buffer.size': [96, 240],
-      'log.cleaner.io.buffer.size': [200, 3000],
-      'log.cleaner.threads': [2, 4],
+    ...byCost(choose, 1, { 'log.cleaner.backoff.ms': [30, 150, 500] }),
+    ...byCost(choose, 2, {
+      'log.cleaner.dedupe.buffer.size': [96, 240, 480],
+      'log.cleaner.io.buffer.size': [400, 3000],
     }),
+    ...sometimes(choose, 2, { 'log.cleaner.threads': [2, 4] }),
     ...sometimes(choose, 3, {
       'log.cleaner.io.buffer.load.factor': [0.5, 1],
       // A throttled round lasts long enough to meet a truncation, a deletion or a change of the settings.

@@ -2,21 +2,22 @@
 
 import type { Chooser } from '../../draws/chooser.ts'
 import type { Draft, Settings } from '../draft.ts'
-import { always, sometimes } from './values.ts'
+import { always, byCost, sometimes } from './values.ts'
 
 export function drawQuorumSettings(choose: Chooser, { nodes }: Draft): Settings {
   if (nodes.length === 1) return {}
   return {
     // The default of 500 ms is rare, because its records cost many events.
-    ...always(choose, { 'metadata.max.idle.interval.ms': [0, 0, 0, 0, 2000, 5000, 5000, 500] }),
+    ...always(choose, {
+      'metadata.max.idle.interval.ms': [0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 2000, 2000, 5000, 5000, 5000, 500],
+    }),
     ...sometimes(choose, 2, {
       'controller.quorum.election.timeout.ms': [500, 2000],
       // An idle leader holds a fetch for 500 ms.
-      'controller.quorum.fetch.timeout.ms': [1200, 1200, 4000],
+      'controller.quorum.fetch.timeout.ms': [1200, 1200, 1200, 4000],
       'controller.quorum.election.backoff.max.ms': [100, 300],
       'controller.quorum.request.timeout.ms': [1000, 1500, 5000, 5000],
       'metadata.log.max.record.bytes.between.snapshots': [300, 2000, 2000],
-      'metadata.log.max.snapshot.interval.ms': [500, 5000, 5000, 5000],
       'metadata.max.retention.bytes': [1000, 10_000],
       // With small batches, creating a topic of a few partitions takes a transaction.
       'internal.metadata.batch.records': [1, 1, 3],
@@ -24,14 +25,20 @@ export function drawQuorumSettings(choose: Chooser, { nodes }: Draft): Settings 
       'internal.metadata.slice.records': [1, 5],
       'internal.snapshot.piece.bytes': [300, 1000],
       'metadata.max.retention.ms': [2000],
-      'controller.quorum.retry.backoff.ms': [5, 100],
       'unclean.leader.election.interval.ms': [700, 3000],
     }),
-    ...(choose.oneIn('short-sessions', 2)
-      ? always(choose, {
-          'broker.session.timeout.ms': [2000, 4000],
-          'broker.heartbeat.interval.ms': [200, 500, 500, 500],
-        })
-      : {}),
+    ...byCost(choose, 1, { 'controller.quorum.retry.backoff.ms': [5, 20, 100] }),
+    ...byCost(choose, 2, { 'metadata.log.max.snapshot.interval.ms': [500, 5000] }),
+    ...(choose.oneIn('short-sessions', 2) ? drawBrokerSession(choose, [2000, 4000]) : {}),
+  }
+}
+
+/** A session lasts for at least three heartbeats, or leaders would change forever. */
+export function drawBrokerSession(choose: Chooser, sessionsMs: readonly number[]): Settings {
+  const sessionMs = choose.pick('broker.session.timeout.ms', sessionsMs)
+  const intervalsMs = [15, 5, 3].map((heartbeats) => Math.floor(sessionMs / heartbeats))
+  return {
+    'broker.session.timeout.ms': String(sessionMs),
+    ...byCost(choose, 1, { 'broker.heartbeat.interval.ms': intervalsMs }),
   }
 }

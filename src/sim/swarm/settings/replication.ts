@@ -6,7 +6,8 @@
 import type { Chooser } from '../../draws/chooser.ts'
 import { nodesIn } from '../../plan/topology.ts'
 import type { Draft, Settings } from '../draft.ts'
-import { always, sometimes } from './values.ts'
+import { drawBrokerSession } from './quorum.ts'
+import { always, byCost, sometimes } from './values.ts'
 
 const FACTOR_MAX = 3
 
@@ -20,17 +21,17 @@ export function drawReplicationSettings(choose: Chooser, draft: Pick<Draft, 'nod
       'default.replication.factor': [factor],
       'min.insync.replicas': factor === 3 ? [2, 2, 2, 2, 2, 1, 1, 3] : [1, 1, 2],
       'replica.lag.time.max.ms': [200, 600, 2000, 10_000],
-      // An append completes a waiting fetch, so a short wait only costs events.
-      'replica.fetch.wait.max.ms': [100, 500, 500, 500, 500, 500, 500, 500],
-      'replica.fetch.backoff.ms': [20, 200, 1000],
+      'replica.fetch.backoff.ms': [20, 200, 200, 200, 1000, 1000],
       'replica.socket.timeout.ms': [500, 3000],
       'replica.fetch.max.bytes': [1, 700, 1_048_576],
       // With small slices a broker skips states of its partitions, as it does if it has thousands of them.
       'internal.metadata.slice.partitions': [1, 1, 3, 40],
-      // A session must outlast several heartbeats, or leaders would change forever.
-      'broker.heartbeat.interval.ms': [100, 300, 500, 500, 500, 500, 500, 500],
-      'broker.session.timeout.ms': [1500, 2000, 4000],
     }),
+    ...byCost(choose, 1, {
+      'replica.fetch.wait.max.ms': [100, 500, 1200],
+      'internal.replica.side.fetch.wait.ms': [20, 100, 250],
+    }),
+    ...drawBrokerSession(choose, [1500, 2000, 4000]),
     ...sometimes(choose, 2, { 'leader.imbalance.check.interval.seconds': [1, 3] }),
     ...sometimes(choose, 6, {
       'auto.leader.rebalance.enable': ['false'],

@@ -55,6 +55,8 @@ describe('reading a plan', () => {
       'nodes[0].disk.syncMeanUs must be a whole number of microseconds, from 0',
     ],
     [{ leftBroken: [{ node: 2, how: 'down' }] }, 'leftBroken[0].node must be a node of the plan (1), not 2'],
+    [{ finalRestarts: ['voter'] }, 'finalRestarts[0] must be one of controller, broker'],
+    [{ overtimeMs: -1 }, 'overtimeMs must be a whole number of milliseconds'],
     [{ leftBroken: [{ node: 1, how: 'sad' }] }, 'leftBroken[0].how must be one of down, deaf, mute, cut-off'],
     [{ settings: [] }, 'settings must be an object, not []'],
     [{ settings: { 'log.segment.byte': '7' } }, 'unknown setting log.segment.byte'],

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { nodeHost } from '../../../../src/campaign/node-host.ts'
-import type { Fault, Plan } from '../../../../src/sim/plan/plan.ts'
+import type { Fault, NodeRole, Plan } from '../../../../src/sim/plan/plan.ts'
 import { simulate } from '../../../../src/sim/run/simulate.ts'
 import type { PlannedOperation } from '../../../../src/workloads/workload.ts'
 
@@ -128,6 +128,24 @@ describe('a cluster of three controllers', () => {
     expect(result.violations).toEqual([])
     expect(Object.fromEntries(result.struck)).toEqual({ 'declined lost-disk': 2, 'lost-disk': 1 })
     expect(result.coverage.get('BrokerStopped')).toBe(2)
+  })
+
+  test('restarts only nodes of the roles in finalRestarts', async () => {
+    const stops = async (finalRestarts: readonly NodeRole[]) =>
+      (await run({ operations: [], finalRestarts })).coverage.get('BrokerStopped') ?? 0
+    expect([await stops([]), await stops(['controller'])]).toEqual([0, 1])
+  })
+
+  test('is healed overtimeMs after the last injected fault, although a client still waits', async () => {
+    const faults: Fault[] = [
+      { id: 1, trigger: atMs(1), strike: { kind: 'pause', forMs: 60_000 }, node: 3 },
+      { id: 2, after: 1, waitMs: 1000, trigger: atMs(500), strike: { kind: 'reset-connections' }, node: 1 },
+    ]
+    const { violations, timeline } = await run({ operations: [create(1, 10)], faults, overtimeMs: 2000 }, true)
+    expect(violations).toEqual([])
+    const [, lastFault, healing] = timeline.filter(({ who }) => who === 'fault')
+    expect(healing!.what).toContain('is healed')
+    expect(healing!.atUs - lastFault!.atUs).toBe(2_000_000)
   })
 
   test('finishes without a node that stays broken, which never is one too many', async () => {
