@@ -24,11 +24,11 @@ export function runFlush(steps: readonly FlushStep[], work: FlushWork, done: Ste
   next(0)
 }
 
-/** Syncs files one by one, skipping those that retention has closed and removed in the meantime. */
-export function syncFiles(files: readonly DiskFile[], done: StepDone): void {
+/** Syncs files one by one until `isAbandoned`, skipping those that retention has closed and removed in the meantime. */
+export function syncFiles(files: readonly DiskFile[], isAbandoned: () => boolean, done: StepDone): void {
   const next = (index: number): void => {
     const file = files[index]
-    if (file === undefined) return done(undefined)
+    if (file === undefined || isAbandoned()) return done(undefined)
     file.sync((error) => (error === undefined || error.code === 'CLOSED' ? next(index + 1) : done(error)))
   }
   next(0)

@@ -89,6 +89,7 @@ export class LogAccess {
     assert(this.isOpen, 'a log is removed once, and not while it is truncated')
     this.#state = 'removed'
     this.#parts.observer.enter('removing-log', { partition: this.#parts.directory })
+    this.#flusher.abandon()
     this.interruptCleaner(() => this.#flusher.hold(done))
   }
 

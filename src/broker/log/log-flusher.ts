@@ -4,7 +4,7 @@
  * One flush runs at a time, and all requests that arrive during it share the next one (group commit). A flush covers
  * the `.log` files with unflushed records, the indexes of finished segments, producer snapshots, the leader epoch
  * checkpoint, and their directory entries. A failed flush is not retried, and fails the log directory. Flushes are held
- * during a truncation.
+ * during a truncation, and abandoned when the log is removed.
  */
 
 import { assert } from '../../world/assert.ts'
@@ -35,6 +35,7 @@ export class LogFlusher {
   /** True while the callers of a finished flush are notified, before the next flush starts. */
   #isCompleting = false
   #held = false
+  #isAbandoned = false
   #recoveryPointMax = Number.MAX_SAFE_INTEGER
   /** The flush that `flush.ms` requires, and its monotonic time. */
   #scheduled: { readonly timer: Timer; readonly dueUs: number } | undefined
@@ -95,6 +96,14 @@ export class LogFlusher {
       this.#held = true
       done()
     })
+  }
+
+  /**
+   * Stops making the log durable, because it is being removed. A flush in progress syncs no further file. Those who wait
+   * for a flush are still called, but the flushed end and the recovery point stay where they are.
+   */
+  abandon(): void {
+    this.#isAbandoned = true
   }
 
   /** Caps the recovery point at `offset` until `release`. Flushes must be held. */
@@ -165,9 +174,8 @@ export class LogFlusher {
         for (const file of smallFiles) file.close()
         this.#underWay = false
         if (error !== undefined) return this.#parts.onFailed(error)
-        this.#finished = this.#finished.filter((segment) => !finished.includes(segment))
         this.#isCompleting = true
-        this.#flushed(target)
+        if (!this.#isAbandoned) this.#flushed(target, finished)
         for (const request of requests) request.done()
         this.#listener()
         this.#isCompleting = false
@@ -177,7 +185,8 @@ export class LogFlusher {
     )
   }
 
-  #flushed(target: number): void {
+  #flushed(target: number, finished: readonly Segment[]): void {
+    this.#finished = this.#finished.filter((segment) => !finished.includes(segment))
     assert(target >= this.#flushedEnd && target <= this.#endOffset, 'the flushed end moves up, within the log')
     if (target === this.#flushedEnd) return
     this.#flushedEnd = target
@@ -186,11 +195,12 @@ export class LogFlusher {
   }
 
   #work(target: number, smallFiles: readonly DiskFile[]): FlushWork {
+    if (this.#isAbandoned) return {}
     const { disk } = this.#parts.world
     const { directory } = this.#parts
     const files = [...this.#unflushedFiles(target), ...smallFiles]
     const work: { -readonly [step in keyof FlushWork]: FlushWork[step] } = {}
-    if (files.length > 0) work['sync-segments'] = (done) => syncFiles(files, done)
+    if (files.length > 0) work['sync-segments'] = (done) => syncFiles(files, () => this.#isAbandoned, done)
     if (this.#epochsDirty) {
       work['checkpoint-epochs'] = (done) => this.#checkpointEpochs(done)
     }

@@ -190,7 +190,10 @@ export class PartitionLog {
     findMaxTimestamp(this.segments, this.#startOffset, this.#parts.world.codecs, done)
   }
 
-  /** Makes everything below the current end durable, and then calls `done`. Concurrent flushes are combined. */
+  /**
+   * Makes everything below the current end durable, and then calls `done`. Concurrent flushes are combined. If the log is
+   * discarded in the meantime, `done` is called without that guarantee.
+   */
   flush(done: () => void = () => undefined): void {
     this.#flusher.flushTo(this.endOffset, done)
   }

@@ -1,10 +1,11 @@
 /**
  * Removes the logs of deleted partitions from the disk.
  *
- * The log is flushed, so that no I/O is in progress, and closed. Its directory is renamed to `<partition>.<id>-delete`,
- * as in Kafka. Then the rename is synced and the checkpoints are written without the log; one write covers all logs
- * that were renamed during the previous write. Only then can the name be reused, because the old checkpoint entries
- * must never apply to a new log. The files are deleted after a delay, or at the next start after a crash.
+ * The log is closed as soon as no I/O is in progress, without a flush. Its directory is renamed to
+ * `<partition>.<id>-delete`, as in Kafka. Then the rename is synced and the checkpoints are written without the log; one
+ * write covers all logs that were renamed during the previous write. Only then can the name be reused, because the old
+ * checkpoint entries must never apply to a new log. The files are deleted after a delay, or at the next start after a
+ * crash.
  */
 
 import { uuidToBytes } from '../../../protocol/uuid.ts'

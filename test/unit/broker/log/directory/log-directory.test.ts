@@ -68,9 +68,10 @@ describe('a clean stop', () => {
     expect(machine.names('')).toContain('.kafka_cleanshutdown')
   })
 
-  it('waits until a removed log has been flushed and renamed', async () => {
+  it('waits until a removed log has ended its I/O and is renamed', async () => {
     machine.node.disk.injector = ({ kind, path }) =>
       kind === 'sync' && path.startsWith('orders-0/') ? { kind: 'delay', us: 5_000_000 } : undefined
+    log.flush()
     directory.remove(log, 60_000, () => undefined)
     await machine.run(directory.stop())
     machine.crash('powerLoss')
@@ -279,6 +280,21 @@ describe('directories of partitions', () => {
       { directory: 'a-b-12', topicId: undefined },
       { directory: 'orders-0', topicId },
     ])
+  })
+
+  it('are removed without syncing their remaining files, so that the name is soon free again', async () => {
+    const directory = await machine.run(start())
+    const log = directory.create('orders-0', topicId, config)
+    appendAll(log, Array(30).fill({}))
+    const synced: string[] = []
+    machine.node.disk.injector = ({ kind, path }) => void (kind === 'sync' && synced.push(path))
+    const ended: string[] = []
+    log.flush(() => ended.push('flush'))
+    directory.remove(log, 0, () => ended.push('removal'))
+    await machine.runAll()
+    expect(ended).toEqual(['flush', 'removal'])
+    expect(synced.filter((path) => /\.log$|index$/.test(path))).toEqual([])
+    expect([log.flushedEnd, log.isClosed]).toEqual([0, true])
   })
 
   it('that belong to nobody are put aside, and nothing is deleted', async () => {
