@@ -125,14 +125,20 @@ describe('producers after a restart', () => {
     expect(loaded.producers.size).toBe(0)
   })
 
-  it('are known as their leader knows them, if it had forgotten one and stored its batches again', () => {
+  // A leader that has restarted its log does not know the producer, and stores its deleted batches again.
+  it.each([
+    ['without a restart', async () => log],
+    ['after a kill', () => killAndLoad(machine, { settings })],
+  ])('do not answer a retry with a copy from before their leader stored the batches again, %s', async (_when, next) => {
     const sent = (baseSequence: number) => ({ ...from(7, baseSequence), values: ['x'] })
     replicate(
       log,
       [0, 1, 2, 0, 1].map((sequence, index) => ({ ...sent(sequence), baseOffset: 10 + index })),
     )
-    expect(log.append(batchOf(sent(1)), 0)).toMatchObject({ kind: 'duplicate', batch: { lastOffset: 14 } })
-    expect(log.append(batchOf(sent(2)), 0)).toMatchObject({ kind: 'appended', baseOffset: 15 })
+    const leader = await next()
+    expect(leader.append(batchOf(sent(1)), 0)).toMatchObject({ kind: 'duplicate', batch: { lastOffset: 14 } })
+    // The first copy, at offset 12, would put this batch before the previous one.
+    expect(leader.append(batchOf(sent(2)), 0)).toMatchObject({ kind: 'appended', baseOffset: 15 })
   })
 
   function powerLoss(): void {
