@@ -222,6 +222,26 @@ describe('a snapshot that a follower fetches', () => {
   })
 })
 
+it('a node that stops during retention waits until no snapshot is open', async () => {
+  const follower = new Follower([whole])
+  const { machine } = follower
+  await follower.start()
+  await follower.runUntil(() => follower.loaded.length === 1)
+  const older = { endOffset: 30, epoch: 1 }
+  await machine.place(`${METADATA_DIRECTORY}/${snapshotFileName(older)}`, whole)
+  follower.quorum.snapshotTaken(older)
+  const openSnapshots = () => [...machine.node.disk.openFiles].filter(({ path }) => path.endsWith('.checkpoint')).length
+  machine.node.disk.injector = ({ kind }) => (kind === 'read' ? { kind: 'delay', us: 1_000_000 } : undefined)
+  follower.quorum.retain({ bytesMax: -1, ageMaxMs: -1 })
+  expect(openSnapshots()).toBe(1)
+  let openAtStop: number | undefined
+  follower.quorum.stop(() => {
+    openAtStop = openSnapshots()
+  })
+  await follower.runUntil(() => openAtStop !== undefined)
+  expect(openAtStop).toBe(0)
+})
+
 describe('a downloaded snapshot that waits for a delivery', () => {
   /** Downloads the snapshot in turn 1, and then ends the delivery with the node in the given state. */
   async function outcome(after: { readonly turn: number; readonly startOffset: number; readonly end: number }) {
