@@ -1,3 +1,4 @@
+import { expect, test } from 'vitest'
 import { apis } from '../../../../../src/protocol/apis.ts'
 import { errorCode } from '../../../../../src/protocol/errors.ts'
 import { brokerChanges } from '../../../../../src/sim/invariants/controller/broker-changes.ts'
@@ -224,6 +225,18 @@ function stop(cluster: ClusterScript, node: number): void {
   cluster.trace(node, { type: 'BrokerStopping' })
   cluster.trace(node, { type: 'LogsClosing' })
 }
+
+test.each([
+  ['has refused its epoch', { errorCode: errorCode.STALE_BROKER_EPOCH }],
+  ['has told it to stop', { shouldShutDown: true }],
+])('S21: a broker that the metadata shows as unfenced may stop if the controller %s', (_what, response) => {
+  const cluster = create(membership)
+  cluster.trace(3, { type: 'BrokerRegistered', brokerId: 3, brokerEpoch: 2 })
+  cluster.trace(3, { type: 'BrokerStopping' })
+  cluster.heartbeat(3, { wantShutDown: true })(response)
+  cluster.trace(3, { type: 'LogsClosing' })
+  expect(cluster.messages).toEqual([])
+})
 
 describeCases(membership, create, [
   [

@@ -92,6 +92,21 @@ test('L2: a produce with acks=1 does not wait for a later flush than the one tha
   expect(broker.violations).toEqual([expect.stringContaining('could have completed 200 ms earlier')])
 })
 
+test('L2: a flush of a deleted topic does not cover a produce to a new topic of the same name', () => {
+  const broker = new TimedBroker({}, { 'flush.messages': '1' })
+  broker.append({ at: 0 })
+  broker.event({ type: 'LogFlushed', partition: orders, endOffset: 1 })
+  broker.recreateTopic()
+  const respond = broker.asked(apis.produce, { acks: 1, topicData: [] })
+  broker.appendBatch(1, orders, batch({ at: 0 }))
+  broker.pass(200)
+  broker.event({ type: 'LogFlushed', partition: orders, endOffset: 1 })
+  const partitionResponses = [{ index: 0, errorCode: 0, baseOffset: 0 }]
+  respond({ responses: [{ name: 'orders', topicId: ZERO_UUID, partitionResponses }] })
+  expect(broker.violations).toEqual([])
+  expect(broker.checked).toContain('L2 answers come when they can')
+})
+
 describe('L7: on a full disk', () => {
   test('a broker takes records again once there is room', () => {
     const broker = new TimedBroker()

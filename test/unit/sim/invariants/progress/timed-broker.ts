@@ -16,6 +16,9 @@ import { type BatchOfTest, batch, orders } from '../judge.ts'
 
 type Settings = Readonly<Record<string, string>>
 
+const FIRST_TOPIC_ID = 'qbuXg9PTauJKI-DL-Nsqww' as Uuid
+const SECOND_TOPIC_ID = 'oNQbK3Q1TxiKpGVDqZ3CQA' as Uuid
+
 const usual = [
   answersComeWhenTheyCan,
   recordsAreFlushed,
@@ -28,23 +31,32 @@ const usual = [
 
 export class TimedBroker extends ObservedCluster {
   readonly files = this.filesOf(1)
+  readonly #topicSettings: Settings
   #correlationId = 0
 
   constructor(settings: Settings = {}, topicSettings: Settings = {}, invariants: readonly AnyInvariant[] = usual) {
     super({ invariants, settings })
-    const topicId = 'qbuXg9PTauJKI-DL-Nsqww' as Uuid
-    const configs = Object.entries(topicSettings).map(([name, value]) => configRecord(name, value, 'orders'))
+    this.#topicSettings = topicSettings
+    this.#createTopic(FIRST_TOPIC_ID)
+    this.model.apply({ type: 'ProcessReady', node: 1 })
+  }
+
+  /** Deletes the topic, and creates it again with another id. */
+  recreateTopic(): void {
+    this.commitMetadata({ type: 'RemoveTopicRecord', version: 0, topicId: FIRST_TOPIC_ID })
+    this.#takeRole('none', FIRST_TOPIC_ID)
+    this.#createTopic(SECOND_TOPIC_ID)
+  }
+
+  #createTopic(topicId: Uuid): void {
+    const configs = Object.entries(this.#topicSettings).map(([name, value]) => configRecord(name, value, 'orders'))
     if (configs.length > 0)
       this.commitMetadata({ type: 'TopicRecord', version: 0, name: 'orders', topicId }, ...configs)
-    this.event({
-      type: 'ReplicaRoleChanged',
-      role: 'leader',
-      partition: orders,
-      topicId,
-      leaderEpoch: 0,
-      highWatermark: 0,
-    })
-    this.model.apply({ type: 'ProcessReady', node: 1 })
+    this.#takeRole('leader', topicId)
+  }
+
+  #takeRole(role: 'leader' | 'none', topicId: Uuid): void {
+    this.event({ type: 'ReplicaRoleChanged', role, partition: orders, topicId, leaderEpoch: 0, highWatermark: 0 })
   }
 
   /** The broker is paused until this time. */

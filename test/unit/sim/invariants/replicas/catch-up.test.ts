@@ -2,6 +2,16 @@ import { expect, test } from 'vitest'
 import { catchUpOutcome } from '../../../../../src/sim/invariants/progress/replicas-catch-up.ts'
 import { replicated } from './replicas-judge.ts'
 
+test('L1: records need not be committed while the ISR is below its minimum', () => {
+  const judge = replicated()
+  judge.change({ isr: [1, 2] })
+  expect(catchUpOutcome(judge.model, [1, 2])).toMatchObject({
+    message: expect.stringContaining('committed only up to 2'),
+  })
+  judge.change({ isr: [1] })
+  expect(catchUpOutcome(judge.model, [1])).toBe(true)
+})
+
 test('L1: a partition is at rest once its replicas are led, alike, in sync and committed', () => {
   const judge = replicated()
   const problem = (...brokers: readonly number[]) => {

@@ -228,7 +228,17 @@ function fetchTwice(cluster: Replicas, sessionEpoch: number, fetchOffset: number
   fetchOnWire(cluster, sessionEpoch, fetchOffset)
 }
 
+/** The follower's role changes, and then its next fetches have these session epochs. */
+function fetchAfterNewRole(cluster: Replicas, ...sessionEpochs: readonly number[]): void {
+  fetchOnWire(cluster, 0, 0)
+  cluster.takeRole(3, 1)
+  for (const [index, sessionEpoch] of sessionEpochs.entries()) fetchOnWire(cluster, sessionEpoch, 1 + index)
+}
+
 describeCases(followersUseSessions, create, [
+  ['a new fetcher starts a new session', (it) => fetchAfterNewRole(it, 0, 1, 2), null],
+  ['the old fetcher may send one more request before that', (it) => fetchAfterNewRole(it, 1, 0, 1), null],
+  ['it sends no more than one', (it) => fetchAfterNewRole(it, 1, 2, 0), 'after session 7, epoch 2'],
   ['the next fetch has the next epoch and what has changed', (it) => fetchTwice(it, 1, 2), null],
   ['it does not start a new session', (it) => fetchTwice(it, 0, 2), 'after session 7, epoch 0'],
   ['it does not repeat a partition', (it) => fetchTwice(it, 1, 0), 'repeats a partition'],

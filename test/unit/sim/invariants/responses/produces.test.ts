@@ -1,0 +1,25 @@
+import { apis } from '../../../../../src/protocol/apis.ts'
+import { errorCode } from '../../../../../src/protocol/errors.ts'
+import { produces } from '../../../../../src/sim/invariants/responses/replicas/produces.ts'
+import { batchOf } from '../../../../support/broker/log-fixture.ts'
+import { ClusterScript, describeCases, topicId } from '../cluster-script.ts'
+
+/** The leader responds with this code to the first batch of a producer. */
+function produce(cluster: ClusterScript, producerEpoch: number, code: number): void {
+  const role = { role: 'leader', leaderEpoch: 0, highWatermark: 0 } as const
+  cluster.trace(1, { type: 'ReplicaRoleChanged', partition: 'orders-0', topicId, ...role })
+  cluster.pass(2000)
+  const records = batchOf({ producerId: 7, producerEpoch, baseSequence: 0 })
+  const topic = { name: 'orders', topicId }
+  const respond = cluster.request(1, apis.produce, {
+    acks: 1,
+    topicData: [{ ...topic, partitionData: [{ index: 0, records }] }],
+  })
+  respond({ responses: [{ ...topic, partitionResponses: [{ index: 0, errorCode: code, baseOffset: -1 }] }] })
+}
+
+describeCases(produces, (invariant) => new ClusterScript(invariant), [
+  ['a batch with a producer id but no epoch is invalid', (it) => produce(it, -1, errorCode.INVALID_RECORD), null],
+  ['it is not accepted', (it) => produce(it, -1, errorCode.NONE), 'INVALID_RECORD'],
+  ['a batch with an epoch is valid', (it) => produce(it, 0, errorCode.INVALID_RECORD), 'INVALID_RECORD'],
+])
