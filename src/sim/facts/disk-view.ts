@@ -1,15 +1,17 @@
 /**
- * Read-only access to a node's files. Nothing is copied, so the bytes that it returns are valid only during the current event.
+ * Read-only access to a node's files. Nothing is copied, so the bytes and lists that it returns are valid only until the disk changes.
  *
  * The disk returns the same listing, and the same content, until a directory or a file changes. What is derived from one of them is
  * cached under that object, so it is never stale.
  */
 
+import { type FileName, firstFileFrom, Listing, parseFileName } from './listing.ts'
+
 export interface ViewedDisk {
   /** The sorted names of the directories. */
   directories(): readonly string[]
-  /** The names of the files in a directory, in the disk's own order. The array is replaced when they change. */
-  filesIn(directory: string): readonly string[]
+  /** The files in a directory, sorted by name. The array is replaced when they change. */
+  filesIn(directory: string): readonly { readonly name: string }[]
   /** The content of a file, or undefined if there is no such file. The array is replaced when the file changes. */
   look(directory: string, name: string): Uint8Array | undefined
   /** The files that the running process has open. */
@@ -30,27 +32,8 @@ export interface DurableFile {
   readonly currentBytes: number
 }
 
-export interface FileName {
-  readonly name: string
-  /** What follows the last dot. */
-  readonly extension: string
-  /** The offset in a name of the form `<offset>.<extension>`. Otherwise it is -1. */
-  readonly offset: number
-}
-
-interface Listing {
-  readonly names: readonly string[]
-  /** Ascending by offset. */
-  readonly byExtension: ReadonlyMap<string, readonly FileName[]>
-}
-
-/** The number of digits of the offset in a file name. */
-const DIGITS = 20
-const NO_FILES: readonly FileName[] = []
-
 export class DiskView {
   readonly #disk: ViewedDisk
-  readonly #parsedNames = new Map<string, FileName>()
   readonly #listings = new Map<string, Listing>()
   readonly #decoded = new WeakMap<Uint8Array, unknown>()
 
@@ -74,13 +57,13 @@ export class DiskView {
 
   /** The files of a directory that have this extension, ascending by offset. */
   withExtension(directory: string, extension: string): readonly FileName[] {
-    const names = this.#disk.filesIn(directory)
     let listing = this.#listings.get(directory)
-    if (listing?.names !== names) {
-      listing = { names, byExtension: this.#byExtension(names) }
+    if (listing === undefined) {
+      listing = new Listing()
       this.#listings.set(directory, listing)
     }
-    return listing.byExtension.get(extension) ?? NO_FILES
+    listing.update(this.#disk.filesIn(directory))
+    return listing.withExtension(extension)
   }
 
   /** The files `<offset>.<extension>` of a directory from an offset on, ascending. */
@@ -112,7 +95,7 @@ export class DiskView {
 
   /** The files that survive any power loss. */
   durableFilesIn(directory: string): readonly FileName[] {
-    return this.#disk.durableNamesIn(directory).map((name) => this.#parse(name))
+    return this.#disk.durableNamesIn(directory).map(parseFileName)
   }
 
   /** What any power loss leaves under this name. Returns undefined if the name itself may be lost. */
@@ -122,57 +105,6 @@ export class DiskView {
 
   /** The files with content that a power loss may take. */
   unsyncedIn(directory: string): readonly FileName[] {
-    return this.#disk.unsyncedIn(directory).map((name) => this.#parse(name))
+    return this.#disk.unsyncedIn(directory).map(parseFileName)
   }
-
-  #byExtension(names: readonly string[]): Listing['byExtension'] {
-    const byExtension = new Map<string, FileName[]>()
-    for (const name of names) {
-      const file = this.#parse(name)
-      const files = byExtension.get(file.extension)
-      if (files === undefined) byExtension.set(file.extension, [file])
-      else insertByOffset(files, file)
-    }
-    return byExtension
-  }
-
-  #parse(name: string): FileName {
-    let file = this.#parsedNames.get(name)
-    if (file === undefined) {
-      const dot = name.lastIndexOf('.')
-      file = { name, extension: name.slice(dot + 1), offset: dot === DIGITS ? offsetOf(name) : -1 }
-      this.#parsedNames.set(name, file)
-    }
-    return file
-  }
-}
-
-/** Files are mostly created in the order of their offsets, so the place is searched from the end. */
-function insertByOffset(files: FileName[], file: FileName): void {
-  let at = files.length
-  for (; at > 0 && files[at - 1]!.offset > file.offset; at--) files[at] = files[at - 1]!
-  files[at] = file
-}
-
-/** The index of the first file at or above the offset, or the number of files if there is none. */
-export function firstFileFrom(files: readonly FileName[], offset: number): number {
-  let low = 0
-  let high = files.length
-  while (low < high) {
-    const middle = (low + high) >>> 1
-    if (files[middle]!.offset < offset) low = middle + 1
-    else high = middle
-  }
-  return low
-}
-
-/** Returns -1 if the name does not begin with digits. */
-function offsetOf(name: string): number {
-  let offset = 0
-  for (let index = 0; index < DIGITS; index++) {
-    const digit = name.charCodeAt(index) - 0x30
-    if (digit < 0 || digit > 9) return -1
-    offset = offset * 10 + digit
-  }
-  return offset
 }

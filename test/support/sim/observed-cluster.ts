@@ -129,7 +129,7 @@ export class ObservedCluster {
         return locks.has(node)
       },
       directories: () => [...new Set(paths().map((path) => path.slice(0, path.indexOf('/'))))],
-      filesIn,
+      filesIn: (directory) => filesIn(directory).map((name) => ({ name })),
       durableNamesIn: (directory) => [...(this.durableFiles.get(directory)?.keys() ?? [])],
       durableFile,
       unsyncedIn: (directory) =>

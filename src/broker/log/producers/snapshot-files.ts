@@ -44,9 +44,9 @@ function writeSnapshot(world: World, directory: string, offset: number, bytes: U
 export function listSnapshots(disk: Disk, directory: string): number[] {
   return disk
     .list(directory)
-    .map(({ name }) => parseOffsetFileName(name))
-    .filter((parsed) => parsed?.kind === 'snapshot')
-    .map((parsed) => parsed!.offset)
+    .filter(({ name }) => name.endsWith('.snapshot'))
+    .map(({ name }) => parseOffsetFileName(name)?.offset)
+    .filter((offset) => offset !== undefined)
 }
 
 export function removeSnapshot(disk: Disk, directory: string, offset: number): void {

@@ -1,11 +1,12 @@
 /**
- * Directories: the entries that processes see, the entries that are durable, and the journal of changes between them. A
- * change is a creation, a removal or a rename. A rename touches two names atomically. A change survives a power loss
- * only together with all earlier changes to the same names, so a name never skips a state.
+ * The directories of a disk, and the journal of the changes to them that are not durable yet. A change is a creation, a
+ * removal or a rename. A rename touches two names atomically. A change survives a power loss only together with all
+ * earlier changes to the same names, so a name never skips a state.
  */
 
 import { assert } from '../../../world/assert.ts'
 import { DiskError } from '../../../world/disk.ts'
+import { DirectoryInode, type Inode } from './directory-inode.ts'
 import { FileInode } from './file-inode.ts'
 
 /** When the journal exceeds this length, its older half becomes durable, as if the kernel had written it back. */
@@ -13,55 +14,6 @@ const JOURNAL_MAX = 4096
 
 /** Holds for every path except the root, which is the empty string. */
 const VALID_COMPONENTS = 'a path has named parts only'
-
-export type Inode = FileInode | DirectoryInode
-
-export class DirectoryInode {
-  readonly kind = 'directory'
-  readonly id: number
-  /** The entries that survive a power loss. */
-  readonly durableEntries = new Map<string, Inode>()
-  #entries = new Map<string, Inode>()
-  /** Derived from the entries on demand, and dropped when they change. */
-  #names: readonly string[] | undefined
-  #subdirectories: readonly string[] | undefined
-
-  constructor(id: number) {
-    this.id = id
-  }
-
-  /** The entries that processes see. */
-  get entries(): ReadonlyMap<string, Inode> {
-    return this.#entries
-  }
-
-  /** The names of the entries, in order of creation. It is the same array until they change. */
-  get names(): readonly string[] {
-    this.#names ??= [...this.#entries.keys()]
-    return this.#names
-  }
-
-  /** The sorted names of the entries that are directories. */
-  get subdirectories(): readonly string[] {
-    this.#subdirectories ??= this.names.filter((name) => this.#entries.get(name)!.kind === 'directory').sort()
-    return this.#subdirectories
-  }
-
-  /** Links a name to an inode, or unlinks it. */
-  link(name: string, inode: Inode | undefined): void {
-    if ((inode ?? this.#entries.get(name))?.kind === 'directory') this.#subdirectories = undefined
-    this.#names = undefined
-    if (inode === undefined) this.#entries.delete(name)
-    else this.#entries.set(name, inode)
-  }
-
-  /** Goes back to the durable entries, here and in all directories below. */
-  revert(): void {
-    this.#entries = new Map(this.durableEntries)
-    this.#names = this.#subdirectories = undefined
-    for (const inode of this.#entries.values()) if (inode.kind === 'directory') inode.revert()
-  }
-}
 
 /** Links a name to an inode, or unlinks it. */
 interface EntryChange {
@@ -123,7 +75,7 @@ export class DirectoryTree {
     const name = partOf(path, slash + 1, path.length)
     assert(slash !== 0, VALID_COMPONENTS)
     const directory = this.directoryAt(slash < 0 ? '' : path.slice(0, slash))
-    return { directory, name, inode: directory.entries.get(name) }
+    return { directory, name, inode: directory.get(name) }
   }
 
   createFile(place: Place): FileInode {
@@ -138,7 +90,7 @@ export class DirectoryTree {
     for (let from = 0, end = 0; path !== '' && from <= path.length; from = end + 1) {
       end = endOfPart(path, from)
       const name = partOf(path, from, end)
-      let next = directory.entries.get(name)
+      let next = directory.get(name)
       if (next?.kind === 'file') throw new DiskError('EXISTS', path, `${path}: ${name} is a file`)
       if (next === undefined) {
         next = new DirectoryInode(++this.#inodes)
@@ -159,23 +111,21 @@ export class DirectoryTree {
 
   /** Makes the directory's changes among the first `operations` operations durable. */
   makeDurable(directory: DirectoryInode, operations: number): void {
-    const needed = new Map<DirectoryInode, Set<string>>()
-    const isNeeded = ({ directory, name }: EntryChange) => needed.get(directory)?.has(name) === true
+    const journal = this.#journal
     const kept: EntryOperation[] = []
-    const rest: EntryOperation[] = []
-    for (let index = this.#journal.length - 1; index >= 0; index--) {
-      const operation = this.#journal[index]!
-      const { ordinal, changes } = operation
-      const isRequested = ordinal < operations && changes.some((change) => change.directory === directory)
-      if (isRequested || changes.some(isNeeded)) {
-        for (const change of changes) addName(needed, change)
-        kept.push(operation)
-      } else {
-        rest.push(operation)
-      }
+    /** The changes in other directories that a rename has brought along. Earlier changes to their names come with them. */
+    const elsewhere: EntryChange[] = []
+    const isNeeded = (change: EntryChange): boolean =>
+      change.directory === directory ||
+      elsewhere.some((other) => other.directory === change.directory && other.name === change.name)
+    for (let index = journal.length - 1; index >= 0; index--) {
+      const operation = journal[index]!
+      if (operation.ordinal >= operations || !operation.changes.some(isNeeded)) continue
+      for (const change of operation.changes) if (change.directory !== directory) elsewhere.push(change)
+      kept.push(operation)
+      journal.splice(index, 1)
     }
     for (const operation of kept.reverse()) apply(operation)
-    this.#journal = rest.reverse()
   }
 
   /**
@@ -202,7 +152,7 @@ export class DirectoryTree {
     for (let from = 0, end = 0; path !== '' && from <= path.length; from = end + 1) {
       end = endOfPart(path, from)
       if (inode.kind === 'file') return 'NOT_A_DIRECTORY'
-      const next = inode.entries.get(partOf(path, from, end))
+      const next = inode.get(partOf(path, from, end))
       if (next === undefined) return 'NOT_FOUND'
       inode = next
     }
@@ -222,9 +172,7 @@ export function eachFileBelow(inode: Inode, path: string, act: (file: FileInode,
     act(inode, path)
     return
   }
-  for (const name of [...inode.entries.keys()].sort()) {
-    eachFileBelow(inode.entries.get(name)!, path === '' ? name : `${path}/${name}`, act)
-  }
+  for (const entry of inode.listing) eachFileBelow(entry.inode, path === '' ? entry.name : `${path}/${entry.name}`, act)
 }
 
 /** The exclusive end of the path component that starts at `from`. */
@@ -244,16 +192,7 @@ function changeOf({ directory, name }: Place, inode: Inode | undefined): EntryCh
 }
 
 function apply(operation: EntryOperation): void {
-  for (const { directory, name, inode } of operation.changes) {
-    if (inode === undefined) directory.durableEntries.delete(name)
-    else directory.durableEntries.set(name, inode)
-  }
-}
-
-function addName(names: Map<DirectoryInode, Set<string>>, { directory, name }: EntryChange): void {
-  const known = names.get(directory)
-  if (known === undefined) names.set(directory, new Set([name]))
-  else known.add(name)
+  for (const { directory, name, inode } of operation.changes) directory.linkDurably(name, inode)
 }
 
 function keyOf(change: EntryChange): string {

@@ -15,7 +15,8 @@ import {
 import { hashText } from '../../draws/mixing.ts'
 import { EventKind } from '../../loop/event-kinds.ts'
 import type { Incarnation } from '../incarnation.ts'
-import { type DirectoryInode, eachFileBelow, type Inode } from './directory-tree.ts'
+import type { DirectoryInode, Inode } from './directory-inode.ts'
+import { eachFileBelow } from './directory-tree.ts'
 import { DiskGate } from './disk-gate.ts'
 import type { SimDisk } from './sim-disk.ts'
 import { SimFile } from './sim-file.ts'
@@ -39,8 +40,7 @@ export class ProcessDisk implements Disk {
 
   list(path: string): readonly DirectoryEntry[] {
     if (!this.#incarnation.alive) return []
-    const { names, entries } = this.#disk.tree.directoryAt(path)
-    return names.toSorted().map((name) => ({ name, kind: entries.get(name)!.kind }))
+    return this.#disk.tree.directoryAt(path).listing.map(({ name, inode }) => ({ name, kind: inode.kind }))
   }
 
   open(path: string, options: { readonly create: boolean }): DiskFile {
@@ -126,7 +126,7 @@ export class ProcessDisk implements Disk {
     const { tree, lockedBy } = this.#disk
     const directory = tree.directoryAt(path)
     if (lockedBy.get(directory)?.alive) throw new DiskError('LOCKED', path, `${path} is locked by another process`)
-    const place = { directory, name: LOCK_FILE, inode: directory.entries.get(LOCK_FILE) }
+    const place = { directory, name: LOCK_FILE, inode: directory.get(LOCK_FILE) }
     if (place.inode === undefined) tree.createFile(place)
     lockedBy.set(directory, this.#incarnation)
     let held = true

@@ -9,7 +9,8 @@ import { DiskError, type DiskVolume } from '../../../world/disk.ts'
 import type { DrawKey, KeyedDraws } from '../../draws/keyed-draws.ts'
 import { type EventLoop, NEVER } from '../../loop/event-loop.ts'
 import type { Incarnation } from '../incarnation.ts'
-import { type DirectoryInode, DirectoryTree, type Inode } from './directory-tree.ts'
+import type { DirectoryInode, Entry, Inode } from './directory-inode.ts'
+import { DirectoryTree } from './directory-tree.ts'
 import {
   type DiskCounters,
   type DiskInjector,
@@ -38,7 +39,7 @@ interface OpenFile {
   processEnded(): void
 }
 
-const NO_NAMES: readonly string[] = []
+const NO_ENTRIES: readonly Entry[] = []
 
 export class SimDisk {
   readonly loop: EventLoop
@@ -222,7 +223,7 @@ export class SimDisk {
 
   /** A view of a file in a top-level directory, valid until the file changes. Undefined if the file does not exist. */
   look(directory: string, name: string): Uint8Array | undefined {
-    const inode = this.#directory(directory)?.entries.get(name)
+    const inode = this.#directory(directory)?.get(name)
     return inode?.kind === 'file' ? inode.view() : undefined
   }
 
@@ -236,17 +237,17 @@ export class SimDisk {
     const within = this.#durableDirectory(directory)
     const inode = within?.durableEntries.get(name)
     if (inode?.kind !== 'file') return undefined
-    return { bytes: inode.durableSize, currentBytes: within!.entries.get(name) === inode ? inode.durablePrefix : 0 }
+    return { bytes: inode.durableSize, currentBytes: within!.get(name) === inode ? inode.durablePrefix : 0 }
   }
 
   /** The names of the files in a top-level directory that have content which a power loss may take. */
   unsyncedIn(directory: string): readonly string[] {
-    const durable = this.#durableDirectory(directory)?.durableEntries
+    const isDirectoryDurable = this.#durableDirectory(directory) !== undefined
     const names: string[] = []
-    this.#directory(directory)?.entries.forEach((inode, name) => {
-      if (inode.kind !== 'file' || inode.size === 0) return
-      if (inode.durablePrefix < inode.size || durable?.get(name) !== inode) names.push(name)
-    })
+    for (const { name, inode, isDurable } of this.filesIn(directory)) {
+      if (inode.kind !== 'file') continue
+      if (inode.size > (isDirectoryDurable && isDurable ? inode.durablePrefix : 0)) names.push(name)
+    }
     return names
   }
 
@@ -270,9 +271,9 @@ export class SimDisk {
     return this.tree.root.subdirectories
   }
 
-  /** The names in a top-level directory, in order of creation. Empty if the directory does not exist. */
-  filesIn(directory: string): readonly string[] {
-    return this.#directory(directory)?.names ?? NO_NAMES
+  /** The entries of a top-level directory, sorted by name. Empty if the directory does not exist. */
+  filesIn(directory: string): readonly Readonly<Entry>[] {
+    return this.#directory(directory)?.listing ?? NO_ENTRIES
   }
 
   /** The paths of all files, sorted by path components. */
@@ -284,7 +285,7 @@ export class SimDisk {
 
   /** The root has the empty name. */
   #directory(name: string): DirectoryInode | undefined {
-    const inode = name === '' ? this.tree.root : this.tree.root.entries.get(name)
+    const inode = name === '' ? this.tree.root : this.tree.root.get(name)
     return inode?.kind === 'directory' ? inode : undefined
   }
 

@@ -1,4 +1,5 @@
-import { type DiskView, firstFileFrom } from '../../facts/disk-view.ts'
+import type { DiskView } from '../../facts/disk-view.ts'
+import { firstFileFrom } from '../../facts/listing.ts'
 import { offsetCheckpointOn } from '../../facts/log-files.ts'
 import type { Replica } from '../../model/nodes/replica.ts'
 import { checkEach, type Invariant, type Outcome } from '../invariant.ts'

@@ -41,14 +41,17 @@ export function timeIndexProblem(disk: DiskView, partition: string, segment: Dis
   const view = indexFile(disk, partition, segment.baseOffset, 'timeindex')
   if (view === undefined) return undefined
   if (view.byteLength % 12 !== 0) return `the time index of segment ${segment.baseOffset} has ${view.byteLength} bytes`
+  const { batches } = segment
   let last = -1
+  /** The first batch that reaches the timestamp of the entry. Timestamps ascend, so it only moves forward. */
+  let reaching = 0
   for (let at = 0; at < view.byteLength; at += 12) {
     const timestamp = int64At(view, at)
     const offset = segment.baseOffset + view.getInt32(at + 8)
-    const index = segment.batches.findIndex(({ header }) => header.lastOffset === offset)
-    const isFirst = segment.batches.slice(0, Math.max(index, 0)).every(({ header }) => header.maxTimestamp < timestamp)
-    if (index < 0 || segment.batches[index]!.header.maxTimestamp !== timestamp || !isFirst || timestamp <= last) {
-      const first = segment.batches.find(({ header }) => header.maxTimestamp >= timestamp)?.header
+    while (reaching < batches.length && batches[reaching]!.header.maxTimestamp < timestamp) reaching++
+    const header = batches[reaching]?.header
+    if (header?.lastOffset !== offset || header.maxTimestamp !== timestamp || timestamp <= last) {
+      const first = batches.find(({ header }) => header.maxTimestamp >= timestamp)?.header
       const truth =
         first === undefined ? 'no record has such a high timestamp' : `the first such batch ends at ${first.lastOffset}`
       const wrong = first?.lastOffset === offset ? 'its entries are not in order' : truth

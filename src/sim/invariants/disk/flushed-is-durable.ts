@@ -1,5 +1,5 @@
 import { BATCH_HEADER_BYTES, batchBaseOffset } from '../../../protocol/record-batch.ts'
-import { firstFileFrom } from '../../facts/disk-view.ts'
+import { firstFileFrom } from '../../facts/listing.ts'
 import type { Replica } from '../../model/nodes/replica.ts'
 import { checkEach, type Invariant, type Outcome } from '../invariant.ts'
 

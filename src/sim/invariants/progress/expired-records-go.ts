@@ -1,5 +1,5 @@
 import { bytesOf, firstBatchFrom } from '../../facts/batch.ts'
-import { type FileName, firstFileFrom } from '../../facts/disk-view.ts'
+import { type FileName, firstFileFrom } from '../../facts/listing.ts'
 import { hasPolicy } from '../../model/metadata/settings.ts'
 import type { Replica } from '../../model/nodes/replica.ts'
 import { checkEach, type Invariant } from '../invariant.ts'

@@ -3,6 +3,8 @@ import type { FetchRequest } from '../../../protocol/messages/01-fetch.ts'
 import type { SeenRequest } from '../../facts/wire-tap.ts'
 import type { Invariant } from '../invariant.ts'
 
+type FetchedPartition = FetchRequest['topics'][number]['partitions'][number]
+
 /** The last fetch of a follower that belongs to a session, and the session id of its response if that has been sent. */
 interface LastFetch {
   readonly request: SeenRequest
@@ -31,14 +33,12 @@ export const followersUseSessions: Invariant<Map<string, LastFetch>> = {
       // A connection is closed when its request times out, so the follower has received the last response on this one.
       if (!last?.sessionId || last.restarts > 0 || last.request.connection !== request.connection) return undefined
       const before = last.request.body as FetchRequest
-      const fetch = `node ${request.client} fetches from node ${node} in session ${body.sessionId}, epoch ${body.sessionEpoch},`
+      const fetch = () =>
+        `node ${request.client} fetches from node ${node} in session ${body.sessionId}, epoch ${body.sessionEpoch},`
       if (body.sessionId !== last.sessionId || body.sessionEpoch !== before.sessionEpoch + 1) {
-        return `${fetch} after session ${last.sessionId}, epoch ${before.sessionEpoch}`
+        return `${fetch()} after session ${last.sessionId}, epoch ${before.sessionEpoch}`
       }
-      const known = new Set(entriesOf(before))
-      return (
-        !entriesOf(body).some((entry) => known.has(entry)) || `${fetch} and repeats a partition that has not changed`
-      )
+      return !repeatsPartition(before, body) || `${fetch()} and repeats a partition that has not changed`
     },
     FetchResponse: (fetches, { node, request, body }) => {
       const last = fetches.get(`${request.client}/${node}`)
@@ -47,8 +47,16 @@ export const followersUseSessions: Invariant<Map<string, LastFetch>> = {
   },
 }
 
-function entriesOf({ topics }: FetchRequest): readonly string[] {
-  return topics.flatMap(({ topicId, partitions }) =>
-    partitions.map((partition) => topicId + Object.values(partition).join()),
+function repeatsPartition(before: FetchRequest, { topics }: FetchRequest): boolean {
+  return topics.some(({ topicId, partitions }) =>
+    before.topics.some(
+      (earlier) =>
+        earlier.topicId === topicId && partitions.some((one) => earlier.partitions.some((other) => isSame(one, other))),
+    ),
   )
+}
+
+function isSame(one: FetchedPartition, other: FetchedPartition): boolean {
+  if (one.partition !== other.partition || one.fetchOffset !== other.fetchOffset) return false
+  return Object.values(one).join() === Object.values(other).join()
 }

@@ -1,4 +1,4 @@
-import type { PastState } from '../../model/metadata/metadata-history.ts'
+import type { LogConfig } from '../../../broker/config/topic-settings.ts'
 import { listed, without } from '../../model/metadata/node-lists.ts'
 import type { Model } from '../../model/model.ts'
 import type { Replica } from '../../model/nodes/replica.ts'
@@ -41,20 +41,17 @@ export const highWatermark: Invariant = {
       const { name, highWatermark: offset, node, endOffset, flushedEnd } = replica
       if (offset >= endOffset) return true
       const configs = replica.recentConfigs
-      if (
-        configs.some(
-          ({ minInsyncReplicas }) =>
-            leadership.isr.length < Math.min(minInsyncReplicas, replicaCounts(model, replica, leadership).most),
-        )
-      )
+      const isTooSmall = ({ minInsyncReplicas }: LogConfig) => leadership.isr.length < minInsyncReplicas
+      if (configs.some(isTooSmall) && leadership.isr.length < (replicaCount(model, replica, leadership) ?? Infinity))
         return true
       const isRecent = (id: number): boolean =>
         sinceUs - (leadership.caughtUpUs.get(id) ?? -Infinity) <= lagUsOf(replica) * 1.01 + node.momentUs
       const counted = [...maximalIsr(leadership), ...[...leadership.caughtUpUs.keys()].filter(isRecent)]
       const ends = without(counted, [node.id]).map((id) => leadership.fetches.get(id)?.offset ?? -1)
       const due = Math.min(configs.some(({ flushMessages }) => flushMessages === 1) ? flushedEnd : endOffset, ...ends)
+      if (offset >= due) return true
       const what = `keeps the high watermark of ${name} at ${offset}, although the ISR ${listed(leadership.isr)} has confirmed ${due}`
-      return offset >= due || byReplica(replica, what, offset)
+      return byReplica(replica, what, offset)
     },
   },
 }
@@ -62,7 +59,7 @@ export const highWatermark: Invariant = {
 function tooHighProblem(model: Model, replica: Replica, leadership: Leadership, offset: number): string | undefined {
   const { isr, fetches, caughtUpUs } = leadership
   const minInSync = Math.min(
-    replicaCounts(model, replica, leadership).least,
+    replicaCount(model, replica, leadership) ?? 1,
     ...replica.recentConfigs.map((each) => each.minInsyncReplicas),
   )
   if (isr.length < minInSync) return `its ISR ${listed(isr)} is smaller than min.insync.replicas, ${minInSync}`
@@ -78,10 +75,10 @@ function tooHighProblem(model: Model, replica: Replica, leadership: Leadership, 
 }
 
 /** The number of replicas that the leader knows of. Its image may be ahead of its partition or behind it. */
-function replicaCounts({ metadataHistory }: Model, { log }: Replica, { partitionEpoch }: Leadership) {
-  const countIn = (state: PastState | undefined) => state?.partitions.get(log?.key ?? '')?.replicas.length
-  const count = countIn(
-    metadataHistory.findLast((state) => state.partitions.get(log?.key ?? '')?.partitionEpoch === partitionEpoch),
-  )
-  return { least: count ?? 1, most: count ?? Infinity }
+function replicaCount(
+  { metadataHistory }: Model,
+  { log }: Replica,
+  { partitionEpoch }: Leadership,
+): number | undefined {
+  return metadataHistory.partitionAt(log?.key ?? '', partitionEpoch)?.replicas.length
 }

@@ -17,9 +17,7 @@ export const leadersProposeTheRightIsr: Invariant<
   initial: () => new WeakMap(),
   on: {
     IsrAdopted: (_, { replica, isr, partitionEpoch }, { metadataHistory }) => {
-      const key = replica.log?.key ?? ''
-      const state = metadataHistory.findLast(({ partitions }) => partitions.get(key)?.partitionEpoch === partitionEpoch)
-      const committed = state?.partitions.get(key)
+      const committed = metadataHistory.partitionAt(replica.log?.key ?? '', partitionEpoch)
       if (committed === undefined) return undefined
       if (sameMembers(isr, committed.isr) && committed.leaderEpoch === replica.leaderEpoch) return true
       const adopted = `the ISR ${listed(isr)} in leader epoch ${replica.leaderEpoch}`

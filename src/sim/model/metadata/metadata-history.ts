@@ -3,7 +3,7 @@
 import type { MetadataRecord } from '../../../protocol/metadata-records/table.ts'
 import type { Batch } from '../../facts/batch.ts'
 import type { View } from '../view.ts'
-import { ClusterState } from './cluster-state.ts'
+import { ClusterState, type CommittedPartition } from './cluster-state.ts'
 
 /** A state that no longer changes. Its `endOffset` is that of the batch which produced it. */
 export type PastState = View<ClusterState>
@@ -37,6 +37,13 @@ export class MetadataHistory {
   /** The latest state that satisfies the predicate. */
   findLast(predicate: (state: PastState) => boolean): PastState | undefined {
     return this.#states.findLast(predicate)
+  }
+
+  /** The last version of a partition that had this partition epoch. */
+  partitionAt(key: string, partitionEpoch: number): CommittedPartition | undefined {
+    return this.findLast(({ partitions }) => partitions.get(key)?.partitionEpoch === partitionEpoch)?.partitions.get(
+      key,
+    )
   }
 
   /** Applies the next batch, and returns the records that take effect with it. */
