@@ -14,6 +14,8 @@
  *   - Only a batch that is certainly not in the log gives up its numbers. They are reused if it was the newest.
  *     Otherwise, or if a failed batch has an unknown outcome, there is a gap. Nothing new is sent until all numbered
  *     batches have completed, and then numbering restarts at 0 under a new epoch.
+ *   - A batch that has given up its numbers fails if a later one was acknowledged, because it would be stored out of order.
+ *     This happens if the leader forgets the producer after it has refused the earlier batch.
  */
 
 import { nextSequence, REMEMBERED_BATCHES } from '../protocol/record-batch.ts'
@@ -100,6 +102,12 @@ export class PartitionQueue {
    */
   get head(): ProducerBatch | undefined {
     return this.#gap ? (this.#firstSequencedWaiting() ?? this.waiting[0]) : this.waiting[0]
+  }
+
+  /** A waiting batch that needs new sequence numbers, although a later batch is in the log already. */
+  get overtaken(): ProducerBatch | undefined {
+    const first = this.waiting[0]
+    return first !== undefined && first.overtakenBy > 0 && !first.isSequenced ? first : undefined
   }
 
   /** Whether no older batch holds sequence numbers. */

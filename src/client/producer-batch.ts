@@ -144,6 +144,7 @@ export class ProducerBatch {
     part.isClosed = true
     part.attempts = this.attempts
     part.ordinal = this.ordinal + start
+    part.overtakenBy = this.overtakenBy
     if (!this.isSequenced) return part
     part.producerId = this.producerId
     part.producerEpoch = this.producerEpoch

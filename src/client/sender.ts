@@ -7,6 +7,7 @@
  * bounded by `deliveryTimeoutMs`, and no request outlasts the deadlines of its batches.
  */
 
+import { errorCode } from '../protocol/errors.ts'
 import { ZERO_UUID } from '../protocol/uuid.ts'
 import type { Timer } from '../world/clock.ts'
 import type { Accumulator } from './accumulator.ts'
@@ -119,6 +120,7 @@ export class Sender {
   /** Adds the queue's head to a request if it is ready. If it waits for a timer, returns when that is due. */
   #consider(queue: PartitionQueue, nowUs: number): number {
     this.#expire(queue, nowUs)
+    this.#failOvertaken(queue)
     if (this.#failing.has(queue)) this.#failRest(queue)
     const batch = queue.head
     if (batch === undefined) return never
@@ -179,6 +181,13 @@ export class Sender {
     for (let batch = queue.waiting[0]; batch !== undefined; batch = queue.waiting[0]) {
       if (this.#expiryUs(batch) > nowUs) return
       this.#fail(queue, batch, this.#expired(batch, 'no attempt was acknowledged'))
+    }
+  }
+
+  #failOvertaken(queue: PartitionQueue): void {
+    for (let batch = queue.overtaken; batch !== undefined; batch = queue.overtaken) {
+      const detail = 'a later record was stored first'
+      this.#fail(queue, batch, failureOfCode(errorCode.OUT_OF_ORDER_SEQUENCE_NUMBER, this.#about(queue), detail))
     }
   }
 

@@ -207,6 +207,17 @@ test.each(['OUT_OF_ORDER_SEQUENCE_NUMBER', 'UNKNOWN_PRODUCER_ID'] as const)(
   },
 )
 
+test('refused batches fail instead of being stored behind a later one that a forgetful broker has accepted', async () => {
+  const { cluster, log, producer } = await warm()
+  cluster.script(log, ...Array.from({ length: 2 }, () => refused(errorCode.OUT_OF_ORDER_SEQUENCE_NUMBER)))
+  log.forgetProducers()
+  const outcomes = await cluster.until(Promise.all(sendBatches(producer, ['a', 'b', 'c', 'd'])))
+  const failed = { kind: 'failed', certainty: 'definite', error: 'OUT_OF_ORDER_SEQUENCE_NUMBER' }
+  expect(outcomes).toMatchObject([failed, failed, { offset: 1 }, { offset: 2 }])
+  await cluster.until(Promise.all(sendBatches(producer, ['e'])))
+  expect(log.values).toEqual(['warm', 'c', 'd', 'e'])
+})
+
 test('as with the Java client, a broker that does not recognise a retry gets the record a second time', async () => {
   const { cluster, log, producer } = await warm()
   cluster.script(log, { append: true, answer: 'lose' }, refused(errorCode.OUT_OF_ORDER_SEQUENCE_NUMBER))
