@@ -20,9 +20,6 @@ import { RequestDesk } from './request-desk.ts'
 import type { SnapshotId } from './snapshots/snapshot-id.ts'
 import { StepRunner } from './step-runner.ts'
 
-/** How long a stopping leader waits for the voters to acknowledge its resignation. */
-const RESIGN_WAIT_US = 1_000_000
-
 export class QuorumNode implements Quorum {
   readonly #options: QuorumNodeOptions
   readonly #listeners: QuorumListener[] = []
@@ -147,13 +144,10 @@ export class QuorumNode implements Quorum {
       this.#options.world.clock.setTimer(0, done)
       return
     }
-    const { state } = this.#runner
-    const mustResign = state?.role.kind === 'leader' && this.voters.length > 1
-    this.#runner.stop(mustResign ? RESIGN_WAIT_US : 0, () => {
+    this.#runner.stop(() => {
       this.#desk.answerAll(this.#refusal)
       done()
     })
-    if (mustResign) this.resign(state.election.epoch)
   }
 
   /** The response of a stopped node. */

@@ -31,6 +31,9 @@ import { loadSnapshotInto } from './snapshots/snapshot-loading.ts'
 
 type DurableEffect = Extract<Effect, { type: 'persist' | 'truncate' }>
 
+/** How long a stopping leader waits for the voters to acknowledge its resignation. */
+const RESIGN_WAIT_US = 1_000_000
+
 export interface StepRunnerOptions {
   readonly node: QuorumNodeOptions
   readonly log: MetadataLog
@@ -51,6 +54,8 @@ export class StepRunner {
   readonly #deadline: RoleDeadline
   readonly #replacement: SnapshotReplacement
   #state: RaftState | undefined
+  /** Continues a stop that waits for the resignation. */
+  #whenNotLeader: (() => void) | undefined
 
   constructor(options: StepRunnerOptions) {
     this.#options = options
@@ -105,19 +110,17 @@ export class StepRunner {
   }
 
   /**
-   * Stops the node, and calls `done` when the voters have acknowledged a resignation or `limitUs` has passed. Until
-   * then the node may still vote, but it starts no election, because it would have to resign again at once.
+   * Stops the node. A leader first resigns, and waits a limited time for the voters to acknowledge that. Until then the node
+   * may still vote, but it starts no election, because it would have to resign again at once.
    */
-  stop(limitUs: number, done: () => void): void {
-    const { queue, leadership } = this.#options
+  stop(done: () => void): void {
+    const { node, queue } = this.#options
     this.#deadline.end()
-    this.#outbox.whenAcknowledged(limitUs, () => {
-      if (queue.isClosed) return
-      queue.close(() => {
-        leadership.end()
-        this.#replacement.stop(() => this.#effects.whenRetained(done))
-      })
-    })
+    const state = this.#state
+    if (state?.role.kind !== 'leader' || node.voters.length === 1) return this.#close(done)
+    // The time counts from the resignation, which may be queued behind a slow write of the election state.
+    this.#whenNotLeader = () => this.#outbox.whenAcknowledged(RESIGN_WAIT_US, () => this.#close(done))
+    queue.post({ type: 'resign', epoch: state.election.epoch })
   }
 
   checkCaughtUp(): void {
@@ -127,6 +130,15 @@ export class StepRunner {
   /** See `QuorumNode.retain`. */
   retain(limits: MetadataLimits): void {
     this.#effects.retain(limits, this.deliveredEnd)
+  }
+
+  #close(done: () => void): void {
+    const { queue, leadership } = this.#options
+    if (queue.isClosed) return
+    queue.close(() => {
+      leadership.end()
+      this.#replacement.stop(() => this.#effects.whenRetained(done))
+    })
   }
 
   #take({ state, effects }: Step): void {
@@ -146,6 +158,10 @@ export class StepRunner {
     this.#deadline.arm(this.#state!.role.deadlineUs)
     this.checkCaughtUp()
     if (this.#options.node.world.checksState) this.#check(this.#state!)
+    if (this.#state!.role.kind !== 'leader') {
+      this.#whenNotLeader?.()
+      this.#whenNotLeader = undefined
+    }
     this.#options.queue.release()
   }
 

@@ -215,6 +215,17 @@ describe('three nodes', () => {
     expect(nodes.node(leader).events).toEqual(['elected 1', 'resigned 1'])
   })
 
+  it('resign before they stop, however long it takes to persist the election that they have just won', async () => {
+    const nodes = new ThreeNodes()
+    for (const id of nodes.ids) await nodes.start(id)
+    const winner = () => nodes.ids.find((id) => nodes.node(id).quorum.state?.role.kind === 'leader')
+    await nodes.runUntil(() => winner() !== undefined)
+    const { quorum } = nodes.node(winner()!)
+    nodes.machines.node(winner()!).disk.injector = () => ({ kind: 'delay', us: 2_000_000 })
+    await nodes.until(new Promise<void>((resolve) => quorum.stop(resolve)))
+    expect(quorum.state?.role.kind).not.toBe('leader')
+  })
+
   it('a node that cannot put its vote on record stops', async () => {
     const { nodes, leader, one, other } = await atWork()
     nodes.machines.node(one).disk.injector = ({ path, kind }) =>
