@@ -356,7 +356,9 @@ export class Partitions {
   #configure(name: string): void {
     const topic = this.#options.image.topic(name)
     if (topic === undefined) return
-    for (const { log } of this.#made.of(name)) {
+    for (const { log, topicId } of this.#made.of(name)) {
+      // The removal of a deleted topic with the same name may still be queued.
+      if (topicId !== topic.id) continue
       log.configure(this.#configOf(topic))
       this.#traceConfig(log)
     }
