@@ -11,12 +11,15 @@ import type { Invariant, Problem } from '../invariant.ts'
 interface Cleanings {
   /** The highest offset that any of them may have reached. */
   endOffset: number
-  /** The wall time at which the last one began. */
+  /** The latest wall time at which one began. */
   latestMs: number
   /** The lowest `delete.retention.ms` that any of them may have used. */
   deleteRetentionMs: number
-  /** Each cleaning that went further than all earlier ones, with the wall time at which it began. */
-  readonly reached: { readonly endOffset: number; readonly atMs: number }[]
+  /**
+   * How far each cleaning may have gone, and the wall time at which it began. One that went no further than another and began
+   * no earlier is left out. A later cleaning can have an earlier time, because the clock may jump back.
+   */
+  readonly reached: { endOffset: number; readonly atMs: number }[]
   /** After a truncation, a producer's last batch may be one that was removed. */
   wasTruncated: boolean
   hasChanged: boolean
@@ -57,7 +60,7 @@ export const compaction: Invariant<Map<Replica, Cleanings>> = {
       if (known === undefined) return
       known.wasTruncated = true
       known.endOffset = Math.min(known.endOffset, endOffset)
-      while ((known.reached.at(-1)?.endOffset ?? 0) > endOffset) known.reached.pop()
+      for (const cleaning of known.reached) cleaning.endOffset = Math.min(cleaning.endOffset, endOffset)
     },
     LogInspected(cleanings, { replica }) {
       const known = cleanings.get(replica)
@@ -84,9 +87,11 @@ function withCleaning(before: Cleanings | undefined, { node, recentConfigs }: Re
     wasTruncated: false,
     hasChanged: false,
   }
-  if (endOffset > known.endOffset) known.reached.push({ endOffset, atMs: node.wallMs })
+  const atMs = node.wallMs
+  if (!known.reached.some((one) => one.endOffset >= endOffset && one.atMs <= atMs))
+    known.reached.push({ endOffset, atMs })
   known.endOffset = Math.max(known.endOffset, endOffset)
-  known.latestMs = Math.max(known.latestMs, node.wallMs)
+  known.latestMs = Math.max(known.latestMs, atMs)
   known.deleteRetentionMs = Math.min(known.deleteRetentionMs, ...recentConfigs.map((one) => one.deleteRetentionMs))
   return known
 }
@@ -122,8 +127,8 @@ function tableProblem(look: Look): Problem | undefined {
 
 /** The earliest time at which the batch's tombstones or marker may be removed. A follower may have copied it with a horizon. */
 function horizonOf({ known }: Look, { header, bytes }: Batch): number {
-  const met = known.reached.find(({ endOffset }) => endOffset > header.lastOffset)
-  return Math.min((met?.atMs ?? Infinity) + known.deleteRetentionMs, batchDeleteHorizon(bytes, 0) ?? Infinity)
+  const timesMs = known.reached.filter(({ endOffset }) => endOffset > header.lastOffset).map(({ atMs }) => atMs)
+  return Math.min(Math.min(...timesMs) + known.deleteRetentionMs, batchDeleteHorizon(bytes, 0) ?? Infinity)
 }
 
 function markerProblem(look: Look): Problem | undefined {

@@ -35,9 +35,9 @@ export class ReplicaTracker {
   /** Emits the event as a fact about its replica. */
   trace(node: NodeState, event: ReplicaEvent): void {
     const { type, partition: name } = event
-    // A removed log still finishes the work that it had begun.
-    const endsWork = type === 'LogFlushed' || type === 'SegmentsCleaned' || type === 'LogCleaned'
-    if (endsWork && node.removed.has(name) && !node.replicas.has(name)) return
+    // A removed log still finishes the flush, cleaning or truncation that it had begun. Its name is not reused until then.
+    const beginsReplica = type === 'LogLoaded' || type === 'ReplicaRoleChanged' || type === 'BatchAppended'
+    if (!beginsReplica && node.removed.has(name) && !node.replicas.has(name)) return
     let replica = node.replicas.get(name)
     if (replica === undefined || this.#isOfAnotherLog(replica, event)) replica = this.#create(node, name)
     const isRemoval = event.type === 'ReplicaRoleChanged' && event.role === 'none'

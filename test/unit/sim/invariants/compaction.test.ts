@@ -58,6 +58,15 @@ describe('S19: a compacted log', () => {
     expect(clean(judge, of(table, [2, 3]), 5)).toEqual([])
   })
 
+  test('may get its delete horizon from a later cleaning, after the clock has jumped back', () => {
+    const judge = written(table)
+    judge.event({ type: 'CleaningBegun', partition: orders, endOffset: 5 })
+    judge.nowMs -= 300
+    clean(judge, of(table, [2, 3, 4]), 5)
+    judge.nowMs += RETENTION_MS
+    expect(clean(judge, of(table, [2, 3]), 5)).toEqual([])
+  })
+
   test('lacks nothing above the point up to which it was cleaned', () => {
     expect(clean(written(table), of(table, [0, 1, 3, 4]), 2)).toEqual([
       `${S19}: offset 2 was removed, but the log is compacted only up to 2`,

@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest'
+import type { Uuid } from '../../../../src/protocol/uuid.ts'
 import { batch, Judge, logName, orders, safe } from '../invariants/judge.ts'
 
 /** Three batches at [0, 2), [2, 3), [3, 6), flushed to 2, the second answered. */
@@ -35,6 +36,16 @@ describe('the model of a replica', () => {
     judge.loaded(6)
     expect(judge.replica().batches).toHaveLength(3)
     expect(judge.replica(orders)).toMatchObject({ endOffset: 6, flushedEnd: 6, exposedEnd: 3 })
+  })
+
+  test('of a recreated topic is not changed by a truncation that the removed log finishes', () => {
+    const judge = written()
+    const role = { type: 'ReplicaRoleChanged', partition: orders, leaderEpoch: 0, highWatermark: 0 } as const
+    judge.event({ ...role, topicId: 'old' as Uuid, role: 'none' })
+    judge.event({ type: 'LogTruncated', partition: orders, endOffset: 3 })
+    judge.event({ type: 'LogBegunAnew', partition: orders, offset: 3 })
+    judge.event({ ...role, topicId: 'new' as Uuid, role: 'follower' })
+    expect(judge.replica()).toMatchObject({ topicId: 'new', startOffset: 0, endOffset: 0 })
   })
 
   test('that begins anew behind a snapshot has nothing, and goes on there', () => {
