@@ -24,7 +24,8 @@ export function drawLogSettings(choose: Chooser, draft: Draft): Settings {
       'internal.fetch.piece.bytes': [200, 1000, 2500],
       'internal.log.read.bytes': [256, 700, 3000],
     }),
-    ...byCost(choose, 5, { 'connections.max.idle.ms': [1000, 4000] }),
+    // A connection is idle while its fetch waits, so this must exceed every value of `replica.fetch.wait.max.ms`.
+    ...byCost(choose, 4, { 'connections.max.idle.ms': [1800, 4000] }),
     ...sometimes(choose, 4, {
       // These are rare, because a power loss has little to destroy if everything is flushed at once.
       'log.flush.interval.messages': [1, 3, 20],
