@@ -97,10 +97,10 @@ export class ServerConnection implements ConnectionOwner {
       pipelinedBytesMax: 16_777_216,
       queuedRequestsMax: 100,
       queuedBytesMax: 1_048_576,
-      buffers: new BufferPool({ idleBytesMax: 0 }),
       pieceBytes: PIECE_BYTES,
       reads: unbounded,
       ...options,
+      buffers: options.buffers ?? new BufferPool({ idleBytesMax: 0 }),
     }
     assert(this.#bounds.pipelinedRequestsMax >= 1, 'one request at least may be unanswered')
     const { frameBytesMax, buffers, pieceBytes, reads } = this.#bounds

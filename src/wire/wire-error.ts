@@ -5,6 +5,8 @@
  * client cannot know whether the broker acted on it.
  */
 
+import { StacklessError } from '../world/stackless-error.ts'
+
 /**
  * - `REFUSED`: connecting or negotiating versions failed.
  * - `TIMED_OUT`: connecting or a request took too long.
@@ -26,7 +28,7 @@ export type WireErrorCode =
   | 'TOO_MANY_IN_FLIGHT'
 
 /** A connection or request failure. Programs should check `code` and `sent`, not the message. */
-export class WireError extends Error {
+export class WireError extends StacklessError {
   override readonly name = 'WireError'
   readonly code: WireErrorCode
   /** False if no byte of the request reached the network. Always false for the failure of a whole connection. */

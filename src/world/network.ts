@@ -1,3 +1,5 @@
+import { StacklessError } from './stackless-error.ts'
+
 /**
  * Connections that behave like TCP: ordered bytes without message boundaries, back-pressure, half-close, reset.
  *
@@ -81,7 +83,7 @@ export type NetworkErrorCode =
   | 'OTHER'
 
 /** An operating failure of the network. Programs should check `code`, not the message. */
-export class NetworkError extends Error {
+export class NetworkError extends StacklessError {
   override readonly name = 'NetworkError'
   readonly code: NetworkErrorCode
 

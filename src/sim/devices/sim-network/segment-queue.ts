@@ -11,7 +11,8 @@ export type SegmentKind = (typeof SegmentKind)[keyof typeof SegmentKind]
 
 /** The fields of a segment: kind, count, departure time and arrival time. */
 const FIELDS = 4
-const INITIAL_SEGMENTS = 4
+/** A typed array of up to 64 bytes is several times cheaper to allocate than a larger one. */
+const INITIAL_SEGMENTS = 2
 
 export class SegmentQueue {
   #numbers = new Float64Array(INITIAL_SEGMENTS * FIELDS)
