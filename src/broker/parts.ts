@@ -78,7 +78,7 @@ export function makeParts(options: PartsOptions): Parts {
   const replicaPeers = { peers: new Peers({ ...about, buffers }), peersBeside: new Peers({ ...about, buffers }) }
   const logForeignVoter = oncePerNode((id) => observer.error(foreignText(id, voters.get(id)!, clusterId)))
   const quorum = new QuorumNode({
-    ...{ world, observer, rules: rules.quorum, directory, voters: [...voters.keys()] },
+    ...{ world, observer, settings, rules: rules.quorum, directory, voters: [...voters.keys()] },
     timeouts: quorumTimeouts(settings),
     sliceRecords: settings.value('internal.metadata.slice.records'),
     snapshotRules: rules.snapshots,

@@ -5,7 +5,7 @@
 
 import type { Setting } from './setting.ts'
 
-/** Kafka does not have these. */
+/** Of these, Kafka has only `internal.metadata.log.segment.bytes`. */
 export const internalSettings = {
   'internal.metadata.batch.records': {
     type: 'int',
@@ -13,6 +13,20 @@ export const internalSettings = {
     min: 1,
     isHiddenUnlessSet: true,
     doc: 'The maximum number of metadata records in a batch. A larger change is a transaction of several batches (KIP-868), and other work runs between them.',
+  },
+  'internal.metadata.cache.bytes': {
+    type: 'int',
+    default: 33_554_432,
+    min: 0,
+    isHiddenUnlessSet: true,
+    doc: 'How many bytes of uncommitted metadata a node keeps in memory. Beyond that, it reads them from the log when they are committed.',
+  },
+  'internal.metadata.log.segment.bytes': {
+    type: 'int',
+    default: 1_073_741_824,
+    min: 14,
+    isHiddenUnlessSet: true,
+    doc: 'The size at which the metadata log starts a new segment.',
   },
   'internal.metadata.slice.partitions': {
     type: 'int',

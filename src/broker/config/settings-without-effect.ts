@@ -193,7 +193,6 @@ export const settingsWithoutEffect: readonly UnservedSettings[] = [
       'metadata.log.segment.bytes': { type: 'int', default: 1_073_741_824, min: 8388608 },
       'metadata.log.segment.ms': { type: 'long', default: 604_800_000 },
       'internal.metadata.delete.delay.millis': { type: 'long', default: 60_000 },
-      'internal.metadata.log.segment.bytes': { type: 'int', default: null },
       'internal.metadata.max.batch.size.in.bytes': { type: 'int', default: 8_388_608 },
       'internal.metadata.max.fetch.size.in.bytes': { type: 'int', default: 8_388_608 },
     },

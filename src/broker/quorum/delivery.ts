@@ -22,6 +22,8 @@ export interface DeliveryOptions {
   readonly sliceRecords: number
   readonly observer: Observer
   readonly listeners: readonly QuorumListener[]
+  /** Runs a delivery that continues after a wait. No Raft step may run meanwhile, although listeners can cause events. */
+  readonly exclusively: (deliver: () => void) => void
   /** Called after each batch or snapshot has reached all listeners. */
   readonly onDelivered: () => void
   readonly onFailed: (error: DirectoryError | DiskError) => void
@@ -120,7 +122,7 @@ export class Delivery {
 
   #resume(): void {
     this.#isWaiting = false
-    this.deliverTo(this.#wanted)
+    this.#options.exclusively(() => this.deliverTo(this.#wanted))
   }
 
   #deliver(committed: CommittedBatch): void {

@@ -48,6 +48,14 @@ export class EventQueue {
     this.#isHeld = true
   }
 
+  /** Runs `act`, and handles the events that it posts only afterwards. */
+  whileHeld(act: () => void): void {
+    if (this.#isHeld || this.#isClosed) return act()
+    this.hold()
+    act()
+    this.release()
+  }
+
   /** Marks the current event as finished. */
   release(): void {
     this.#isHeld = false

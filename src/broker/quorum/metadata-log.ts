@@ -32,8 +32,6 @@ import { compareSnapshots, type SnapshotId } from './snapshots/snapshot-id.ts'
 
 /** The maximum size of one read or one append; Kafka's `MAX_BATCH_SIZE_BYTES` and `MAX_FETCH_SIZE_BYTES`. */
 export const METADATA_READ_BYTES = 8 * 1024 * 1024
-/** The maximum size of the cache of undelivered batches. */
-const CACHE_BYTES_MAX = 32 * 1024 * 1024
 
 type AppendOutcome = AppendedRecords | { readonly kind: 'failed'; readonly error: DiskError }
 
@@ -45,10 +43,19 @@ export interface MetadataLimits {
   readonly ageMaxMs: number
 }
 
+export interface MetadataLogOptions {
+  readonly world: World
+  readonly observer: Observer
+  readonly settings: BrokerSettings
+  readonly rules: QuorumRules
+  readonly directory: LogDirectory
+}
+
 export class MetadataLog implements LogView {
   readonly #world: World
   readonly #rules: QuorumRules
   readonly #log: PartitionLog
+  readonly #cacheBytesMax: number
   /** Undelivered batches, in order and without gaps. It is cleared when it grows too large. */
   #cache: { readonly endOffset: number; readonly batch: Uint8Array }[] = []
   #cacheBytes = 0
@@ -59,10 +66,11 @@ export class MetadataLog implements LogView {
   readonly #snapshots: SnapshotId[]
   readonly #facts = new Map<SnapshotId, SnapshotFacts>()
 
-  private constructor(world: World, rules: QuorumRules, log: PartitionLog, snapshots: SnapshotId[]) {
+  private constructor({ world, rules, settings }: MetadataLogOptions, log: PartitionLog, snapshots: SnapshotId[]) {
     this.#world = world
     this.#rules = rules
     this.#log = log
+    this.#cacheBytesMax = settings.value('internal.metadata.cache.bytes')
     this.#snapshots = snapshots
   }
 
@@ -70,28 +78,25 @@ export class MetadataLog implements LogView {
    * Loads or creates the log. If it ends before the newest snapshot, a crash interrupted the installation of that
    * snapshot, and the log is reset to the snapshot's end. @throws {DiskError | DirectoryError}
    */
-  static async open(
-    world: World,
-    observer: Observer,
-    rules: QuorumRules,
-    directory: LogDirectory,
-  ): Promise<MetadataLog> {
+  static async open(options: MetadataLogOptions): Promise<MetadataLog> {
+    const { world, observer, directory } = options
+    const config = metadataLogConfig(options.settings)
     const exists = world.disk.list('').some(({ name }) => name === METADATA_DIRECTORY)
     if (!exists) {
-      const log = directory.create(METADATA_DIRECTORY, METADATA_TOPIC_ID, metadataLogConfig())
+      const log = directory.create(METADATA_DIRECTORY, METADATA_TOPIC_ID, config)
       // The directory's entry must be durable, or a power loss could remove it along with a persisted vote.
       await syncDirectory(world, '')
-      return new MetadataLog(world, rules, log, [])
+      return new MetadataLog(options, log, [])
     }
     await syncDirectory(world, '')
     removeSnapshotLeftovers(world.disk, METADATA_DIRECTORY)
     // The bootstrap snapshot covers no records of the log.
     const snapshots = listSnapshots(world.disk, METADATA_DIRECTORY).filter(({ endOffset }) => endOffset > 0)
     const start = await metadataLogStart(world, observer, snapshots)
-    const log = await directory.load(METADATA_DIRECTORY, metadataLogConfig(), start)
+    const log = await directory.load(METADATA_DIRECTORY, config, start)
     const latest = snapshots.at(-1)
     if (latest !== undefined && !reachesSnapshot(log, latest)) await log.beginAt(latest.endOffset)
-    return new MetadataLog(world, rules, log, snapshots)
+    return new MetadataLog(options, log, snapshots)
   }
 
   get latestSnapshot(): SnapshotId | undefined {
@@ -277,7 +282,7 @@ export class MetadataLog implements LogView {
   #addToCache(batch: Uint8Array, endOffset: number): void {
     this.#cache.push({ endOffset, batch })
     this.#cacheBytes += batch.length
-    if (this.#cacheBytes > CACHE_BYTES_MAX) {
+    if (this.#cacheBytes > this.#cacheBytesMax) {
       this.#cache = []
       this.#cacheBytes = 0
     }
@@ -303,11 +308,12 @@ export function* batchesIn(bytes: Uint8Array): IterableIterator<CommittedBatch> 
 }
 
 /** The metadata log has no topic-style retention and requests a flush after each append. */
-function metadataLogConfig(): LogConfig {
+function metadataLogConfig(settings: BrokerSettings): LogConfig {
   const overrides = new Map([
     ['retention.ms', '-1'],
     ['retention.bytes', '-1'],
     ['flush.messages', '1'],
+    ['internal.segment.bytes', String(settings.value('internal.metadata.log.segment.bytes'))],
     ['max.message.bytes', String(METADATA_READ_BYTES)],
   ])
   return logConfigOf(new BrokerSettings(), overrides)

@@ -1,6 +1,7 @@
 /** What a member of the quorum needs from the rest of its node. */
 
 import type { World } from '../../world/world.ts'
+import type { BrokerSettings } from '../config/broker-settings.ts'
 import type { LogDirectory } from '../log/directory/log-directory.ts'
 import type { Observer } from '../observe/observer.ts'
 import type { SendToPeer } from './outbox.ts'
@@ -12,6 +13,7 @@ import type { SnapshotRules } from './snapshots/rules.ts'
 export interface QuorumNodeOptions {
   readonly world: World
   readonly observer: Observer
+  readonly settings: BrokerSettings
   readonly rules: QuorumRules
   readonly directory: LogDirectory
   readonly snapshotRules: SnapshotRules

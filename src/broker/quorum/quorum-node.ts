@@ -69,8 +69,8 @@ export class QuorumNode implements Quorum {
 
   /** Loads the log and takes the first role. @throws {DirectoryError | DiskError | SnapshotError} */
   async start(): Promise<void> {
-    const { world, observer, rules, directory } = this.#options
-    const log = await MetadataLog.open(world, observer, rules, directory)
+    const { world, observer } = this.#options
+    const log = await MetadataLog.open(this.#options)
     this.#log = log
     log.onFlushed(() => this.#queue.post({ type: 'log-moved' }))
     this.#runner = new StepRunner({

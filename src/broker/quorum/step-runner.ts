@@ -69,6 +69,7 @@ export class StepRunner {
       sliceRecords: node.sliceRecords ?? Infinity,
       observer,
       listeners: options.listeners,
+      exclusively: (deliver) => queue.whileHeld(deliver),
       onDelivered: () => this.#onDelivered(),
       onFailed: (error) => this.#fail(error),
     })

@@ -1,6 +1,8 @@
 /** What a fault can act on. The run implements these interfaces. */
 
 import type { SimulatedMachines } from '../devices/simulated-machines.ts'
+import type { SpareMachine } from './backup/spare-machine.ts'
+import type { Stranger } from './stranger/stranger.ts'
 
 /** The surroundings of all faults of a run. */
 export interface FaultEnvironment {
@@ -9,6 +11,8 @@ export interface FaultEnvironment {
   readonly victims: ReadonlyMap<number, Victim>
   readonly services?: ServiceVictims
   readonly operator?: OperatorActions
+  readonly spare?: SpareMachine
+  readonly stranger?: Stranger
 }
 
 /** The machine on which one fault is injected. */
@@ -27,6 +31,8 @@ export interface Target extends FaultEnvironment {
 /** The broker process of a node. */
 export interface Victim {
   readonly node: number
+  /** The end of the metadata that it has applied, or 0 if it has not started. */
+  readonly appliedEnd: number
   /** Crashes it, and starts it again after `downMs`. `item` keys the draws of what is lost. */
   crash(how: 'process-kill' | 'power-loss', downMs: number, item: number): void
   /** Announces that a disk verdict is about to crash it. It starts again after `downMs`. */

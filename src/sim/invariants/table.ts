@@ -12,6 +12,7 @@ import { placement } from './controller/placement.ts'
 import { producerIdBlocks } from './controller/producer-id-blocks.ts'
 import { reassignments } from './controller/reassignments.ts'
 import { timelyDecisions } from './controller/timely-decisions.ts'
+import { backups } from './disk/backups.ts'
 import { brokerStarts } from './disk/broker-starts.ts'
 import { checkpointsAreTrue } from './disk/checkpoints-are-true.ts'
 import { cleanStop } from './disk/clean-stop.ts'
@@ -123,6 +124,7 @@ import { describedQuorum } from './responses/cluster/described-quorum.ts'
 import { describedSettings } from './responses/cluster/described-settings.ts'
 import { fixedResponses } from './responses/cluster/fixed-responses.ts'
 import { listedReassignments } from './responses/cluster/listed-reassignments.ts'
+import { invalidRequestsAreRefused } from './responses/invalid-requests-are-refused.ts'
 import { peersAreUnderstood } from './responses/peers-are-understood.ts'
 import { describedProducers } from './responses/replicas/described-producers.ts'
 import { epochEnds } from './responses/replicas/epoch-ends.ts'
@@ -151,6 +153,7 @@ const disk: readonly AnyInvariant[] = [
   compaction,
   lossIsNoticed,
   brokerStarts,
+  backups,
   survivesFullDisk,
   cleanStop,
   directoryIsLocked,
@@ -258,6 +261,7 @@ const groups: readonly AnyInvariant[] = [
 
 const responses: readonly AnyInvariant[] = [
   peersAreUnderstood,
+  invalidRequestsAreRefused,
   produces,
   fetches,
   listedOffsets,

@@ -11,6 +11,8 @@ import type { DiskView } from '../facts/disk-view.ts'
 import type { AtNode, MachineFact, OnWire, TraceFact, WireFact } from '../facts/facts.ts'
 import type { DiskSegment } from '../facts/log-files.ts'
 import type { PartitionResponse } from '../facts/partition-responses.ts'
+import type { Restoration } from '../faults/backup/spare-machine.ts'
+import type { Rejection } from '../faults/stranger/stranger.ts'
 import type { ControllerFact } from './controller/controllers.ts'
 import type { GroupFact } from './groups/facts.ts'
 import type { CommittedPartition } from './metadata/cluster-state.ts'
@@ -98,7 +100,13 @@ type DerivedFact =
       readonly forUs: number
     }
 
+/** What machines outside the cluster observe. */
+export type OutsideFact =
+  | (Restoration & { readonly type: 'BackupRestored' })
+  | (Rejection & { readonly type: 'InvalidRequestAnswered' })
+
 export type Fact =
+  | OutsideFact
   | Exclude<TraceFact, ReplicaEvent>
   | ReplicaFact
   | WireFact

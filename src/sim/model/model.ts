@@ -22,7 +22,7 @@ import type { UndisturbedClock } from './clock.ts'
 import { Controllers } from './controller/controllers.ts'
 import { CopiesOnWire } from './copies-on-wire.ts'
 import { FactBus } from './fact-bus.ts'
-import { type Fact, type FactOf, type Listeners, type ReplicaEvent, replicaEvents } from './facts.ts'
+import { type Fact, type FactOf, type Listeners, type OutsideFact, type ReplicaEvent, replicaEvents } from './facts.ts'
 import { Coordinators } from './groups/coordinators.ts'
 import type { ClusterState } from './metadata/cluster-state.ts'
 import { CommittedLog } from './metadata/committed-log.ts'
@@ -175,6 +175,7 @@ export class ModelState {
   apply(
     fact:
       | MachineFact
+      | OutsideFact
       | FactOf<'ProtocolViolated' | 'CatchUpDue' | 'QuorumLeaderDue' | 'ConvergenceDue' | 'QuorumObserved'>,
   ): void {
     this.#bus.emit(fact)

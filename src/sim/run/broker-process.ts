@@ -72,6 +72,10 @@ export class BrokerProcess implements Victim {
     return this.state === 'ready'
   }
 
+  get appliedEnd(): number {
+    return this.partitions === undefined ? 0 : this.#broker!.image.endOffset
+  }
+
   get load(): BrokerLoad | undefined {
     return this.#broker?.load
   }

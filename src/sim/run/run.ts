@@ -10,7 +10,9 @@ import type { TraceEvent } from '../../world/trace.ts'
 import type { SegmentVerdict } from '../devices/sim-network/network-faults.ts'
 import { createSimulatedMachines, type SimulatedMachines } from '../devices/simulated-machines.ts'
 import { type SeenRequest, type SeenResponse, WireTap } from '../facts/wire-tap.ts'
+import { SPARE } from '../faults/backup/spare-machine.ts'
 import { FaultEngine } from '../faults/fault-engine.ts'
+import { STRANGER } from '../faults/stranger/stranger.ts'
 import { UndisturbedClock } from '../model/clock.ts'
 import type { Rules } from '../mutants/rules.ts'
 import type { Fault, LeftBroken, Plan } from '../plan/plan.ts'
@@ -26,6 +28,7 @@ import { Arrivals } from './arrivals.ts'
 import { Counters, requestCounter } from './counters.ts'
 import type { Moment, Onlooker } from './onlooker.ts'
 import { OPERATOR, Operator } from './operator.ts'
+import { outsidersOf } from './outsiders.ts'
 import type { Server } from './server.ts'
 import { type RunContext, Site, type Where } from './site.ts'
 import { Transactions } from './transactions.ts'
@@ -104,6 +107,7 @@ export class Run implements RunContext {
       services: this.programs,
       reliesOnRecords: this.reliesOnRecords,
       operator: this.operator,
+      ...outsidersOf(this.machines, (node) => this.#byNode.get(node)!.site),
       victims: new Map(this.servers.map((server) => [server.id, server.process])),
       leader: () => site.model.quorum.lastLeader ?? plan.nodes[0]!.id,
       mayLose: (nodes, cause) => this.sites.every(({ model }) => model.lossWindows.allows(nodes, cause)),
@@ -116,6 +120,8 @@ export class Run implements RunContext {
       onSend: (flow, parts) => {
         // Traffic between programs does not use Kafka's protocol.
         if (!this.#byNode.has(flow.byOpener ? flow.to : flow.from)) return undefined
+        // The stranger reports its own responses.
+        if (flow.from === STRANGER.id || flow.to === STRANGER.id) return undefined
         this.#verdict = undefined
         tap.onSend(flow, parts)
         this.#arrivals?.onSend(flow, parts)
@@ -276,7 +282,7 @@ export class Run implements RunContext {
   #nodeFailed(node: number, error: unknown): void {
     const message = error instanceof Error ? `${error.name}: ${error.message}` : String(error)
     const who = isCluster(this.plan) ? `node ${node}: ` : ''
-    if (!this.#byNode.has(node)) this.violated('simulator', 'clients do not throw', message)
+    if (!this.#byNode.has(node) && node !== SPARE.id) this.violated('simulator', 'clients do not throw', message)
     else if (error instanceof AssertionFailed) this.violated('safety', 'assertions of the broker hold', who + message)
     else this.violated('safety', 'the broker does not throw', who + message)
     // A stack differs between platforms, so it is not part of the violation.

@@ -1,6 +1,7 @@
 /** One node of a cluster in a run: its machine and its broker process. It turns what happens to them into facts. */
 
 import { DirectoryError } from '../../broker/log/directory/meta-properties.ts'
+import { SnapshotError } from '../../broker/quorum/snapshots/snapshot-error.ts'
 import type { Rules } from '../../broker/rules.ts'
 import { DiskError } from '../../world/disk.ts'
 import type { SimNode } from '../devices/sim-node.ts'
@@ -83,7 +84,8 @@ export class Server {
   onHalted(reason: Error): void {
     this.process.halted()
     if (isDiskFull(reason)) this.#failed(`the broker halts: ${reason.message}`, reason)
-    else if (reason instanceof DirectoryError) this.#failed(`the broker halts: ${reason}`, reason)
+    else if (reason instanceof DirectoryError || reason instanceof SnapshotError)
+      this.#failed(`the broker halts: ${reason}`, reason)
   }
 
   #failed(message: string, error: unknown): void {

@@ -15,6 +15,7 @@ export interface Draft extends Pick<Plan, 'profile' | 'nodes' | 'topics' | 'oper
   readonly workload: Workload
   /** When the last operation begins, in milliseconds. */
   readonly lastMs: number
+  readonly disk?: Plan['disk']
 }
 
 /** The source of all choices for the plan of a seed. */

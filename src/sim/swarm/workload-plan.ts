@@ -37,6 +37,7 @@ export function generateWorkloadPlan(
   const { operations } = drawn
   const topics = producers.batchBytes === undefined ? drawn.topics : drawn.topics.map(withSmallBatches)
   const lastMs = hasBrokers ? Math.max(0, ...operations.map(({ atMs }) => atMs)) : IDLE_MS
+  const { network, disk, clock } = drawDevices(choose.within('devices'))
   const draft = withSettings(choose.within('settings'), {
     ...head,
     nodes,
@@ -44,9 +45,9 @@ export function generateWorkloadPlan(
     topics,
     operations,
     lastMs,
+    disk,
     settings: {},
   })
-  const { network, disk, clock } = drawDevices(choose.within('devices'))
   return {
     version: PLAN_VERSION,
     ...head,

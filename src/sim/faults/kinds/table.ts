@@ -1,9 +1,11 @@
 /** All fault kinds. The types of a plan's faults are derived from this table. */
 
 import type { FaultKind } from '../fault-kind.ts'
+import { damagedDownload } from './disk/damaged-download.ts'
 import { diskError } from './disk/disk-error.ts'
 import { fullDisk } from './disk/full-disk.ts'
 import { lostDisk } from './disk/lost-disk.ts'
+import { noSpace } from './disk/no-space.ts'
 import { replacedDisk } from './disk/replaced-disk.ts'
 import { rot } from './disk/rot.ts'
 import { slowDisk } from './disk/slow-disk.ts'
@@ -15,6 +17,7 @@ import { clusterCut } from './network/cluster-cut.ts'
 import { cutOff } from './network/cut-off.ts'
 import { deaf } from './network/deaf.ts'
 import { heldMessages } from './network/held-messages.ts'
+import { invalidRequests } from './network/invalid-requests.ts'
 import { lateMessage } from './network/late-message.ts'
 import { lostMessage } from './network/lost-message.ts'
 import { mute } from './network/mute.ts'
@@ -27,6 +30,7 @@ import { elrSwitch } from './operator/elr-switch.ts'
 import { emptyTopic } from './operator/empty-topic.ts'
 import { preferredElection } from './operator/preferred-election.ts'
 import { reassignment } from './operator/reassignment.ts'
+import { restoredBackup } from './operator/restored-backup.ts'
 import { throttle } from './operator/throttle.ts'
 import { uncleanElection } from './operator/unclean-election.ts'
 import { unregistration } from './operator/unregistration.ts'
@@ -75,6 +79,10 @@ const table = [
   unregistration,
   elrSwitch,
   clusterCut,
+  noSpace,
+  damagedDownload,
+  invalidRequests,
+  restoredBackup,
 ] as const
 
 /** What a fault does. Durations are in milliseconds of virtual time. */

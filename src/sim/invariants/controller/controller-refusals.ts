@@ -3,7 +3,7 @@ import { errorCode, errorName } from '../../../protocol/errors.ts'
 import type { BrokerHeartbeatRequest } from '../../../protocol/messages/63-broker-heartbeat.ts'
 import type { Invariant } from '../invariant.ts'
 
-/** The requests that only brokers send. They are always well-formed. */
+/** The requests that only brokers send. The brokers of the cluster always register with valid fields. */
 const ofBrokers: readonly number[] = [
   ...[apis.brokerRegistration.key, apis.brokerHeartbeat.key, apis.alterPartition.key],
   ...[apis.allocateProducerIds.key, apis.assignReplicasToDirs.key],
@@ -15,7 +15,7 @@ export const controllerRefusals: Invariant = {
     "An active controller refuses a broker's request only for an outdated epoch, a duplicate id or a failed append.",
   source: 'KIP-631',
   on: {
-    ControllerResponded: (_, { node, term, request, response, states }, { quorum }) => {
+    ControllerResponded: (_, { node, term, request, response, states }, { quorum, nodes }) => {
       const { errorCode: code = errorCode.NONE } = response as { readonly errorCode?: number }
       const refuses = `controller ${node} responds to ${apiByKey(request.api)?.name} with ${errorName(code)}`
       if (code === errorCode.NOT_CONTROLLER) {
@@ -27,6 +27,7 @@ export const controllerRefusals: Invariant = {
       if (code === errorCode.KAFKA_STORAGE_ERROR)
         return term.node.quietSinceUs(['disk', 'space']) > 0 || `${refuses}, although its disk works`
       const { brokerId, brokerEpoch } = request.body as BrokerHeartbeatRequest
+      if (!nodes.some(({ id }) => id === brokerId)) return undefined
       const isStale =
         code === errorCode.STALE_BROKER_EPOCH &&
         states.some(({ brokers }) => brokers.get(brokerId)?.brokerEpoch !== brokerEpoch)

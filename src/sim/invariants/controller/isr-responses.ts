@@ -89,6 +89,8 @@ function expectedCode(state: PastState, asked: Asked): number {
   if (asked.partitionEpoch < partition.partitionEpoch) return errorCode.INVALID_UPDATE_VERSION
   const isr = proposedIsr(asked)
   if (without(isr, partition.replicas).length > 0 || !isr.includes(asked.brokerId)) return errorCode.INVALID_REQUEST
+  if (new Set(isr).size < isr.length) return errorCode.INVALID_REQUEST
+  if (asked.leaderRecoveryState !== 0 && (!partition.isRecovering || isr.length > 1)) return errorCode.INVALID_REQUEST
   const isCurrent = asked.newIsrWithEpochs.every(
     ({ brokerId, brokerEpoch }) => brokerEpoch === -1 || brokerEpoch === state.brokers.get(brokerId)?.brokerEpoch,
   )

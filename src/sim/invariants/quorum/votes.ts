@@ -21,6 +21,7 @@ export const votes: Invariant = {
       const isBound = isPreVote
         ? part.role === 'leader' || part.role === 'resigned' || part.role === 'follower'
         : part.leaderId >= 0 || (votedFor >= 0 && votedFor !== candidateId)
+      if (!model.voters.includes(candidateId)) return true
       if (!isRecent || epoch < part.epoch || (isBound && epoch === part.epoch)) return true
       return `node ${node}, which is ${part.role} in epoch ${part.epoch}, denies ${vote} without a reason: ${logs}`
     },

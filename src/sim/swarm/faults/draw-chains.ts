@@ -13,6 +13,7 @@ import type { Draft } from '../draft.ts'
 import { faultsInStates } from '../scenarios/named-states.ts'
 import { operatorRoutine } from '../scenarios/operator-routine.ts'
 import { randomFaults } from '../scenarios/random-faults.ts'
+import { rarePaths } from '../scenarios/rare-paths.ts'
 import { scenarios } from '../scenarios/table.ts'
 import { type Chain, delayedBy } from './chain.ts'
 import type { Scenario } from './scenario.ts'
@@ -33,7 +34,8 @@ export function drawChains(choose: Chooser, draft: Draft, serviceApis?: readonly
   const scope = faultScopeOf(choose, draft, serviceApis)
   const chains = choose.weighted('style', styles, ({ weight }) => weight).draw(choose, scope)
   const hasOperator = chains.length > 1 && serviceApis === undefined
-  return hasOperator ? [...chains, ...operatorRoutine(choose.within('operator'), scope)] : chains
+  if (!hasOperator) return chains
+  return [...chains, ...operatorRoutine(choose.within('operator'), scope), ...rarePaths(choose.within('rare'), scope)]
 }
 
 function focused(choose: Chooser, scope: FaultScope): readonly Chain[] {

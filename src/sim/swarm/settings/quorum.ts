@@ -4,9 +4,12 @@ import type { Chooser } from '../../draws/chooser.ts'
 import type { Draft, Settings } from '../draft.ts'
 import { always, byCost, sometimes } from './values.ts'
 
-export function drawQuorumSettings(choose: Chooser, { nodes }: Draft): Settings {
+export function drawQuorumSettings(choose: Chooser, { nodes, disk }: Draft): Settings {
   if (nodes.length === 1) return {}
+  // Each new segment takes several syncs. On a slow disk they would delay commits until sessions expire.
+  const hasFastDisks = (disk?.syncMeanUs ?? Infinity) < 2000 && nodes.every((node) => node.disk === undefined)
   return {
+    ...(hasFastDisks ? sometimes(choose, 2, { 'internal.metadata.log.segment.bytes': [700, 2000] }) : {}),
     // The default of 500 ms is rare, because its records cost many events.
     ...always(choose, {
       'metadata.max.idle.interval.ms': [0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 2000, 2000, 5000, 5000, 5000, 500],
@@ -23,6 +26,7 @@ export function drawQuorumSettings(choose: Chooser, { nodes }: Draft): Settings 
       'internal.metadata.batch.records': [1, 1, 3],
       'internal.controller.slice.partitions': [1, 3],
       'internal.metadata.slice.records': [1, 5],
+      'internal.metadata.cache.bytes': [0, 400],
       'internal.snapshot.piece.bytes': [300, 1000],
       'metadata.max.retention.ms': [2000],
       'unclean.leader.election.interval.ms': [700, 3000],

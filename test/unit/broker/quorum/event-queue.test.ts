@@ -19,6 +19,18 @@ describe('The events of a quorum node', () => {
     expect(taken).toEqual([resign(1)])
   })
 
+  it('wait for work that holds the queue', () => {
+    const { queue, taken } = queued()
+    queue.release()
+    queue.whileHeld(() => {
+      queue.post(resign(1))
+      expect(taken).toEqual([])
+    })
+    expect(taken).toEqual([resign(1)])
+    queue.whileHeld(() => undefined)
+    expect(queue.isHeld).toBe(true)
+  })
+
   it('are taken one at a time, in the order in which they came', () => {
     const { queue, taken } = queued()
     queue.release()

@@ -1,4 +1,5 @@
 import { beforeEach, describe, expect, it } from 'vitest'
+import { BrokerSettings } from '../../../../src/broker/config/broker-settings.ts'
 import { LogDirectory, METADATA_DIRECTORY } from '../../../../src/broker/log/directory/log-directory.ts'
 import { logRules } from '../../../../src/broker/log/rules.ts'
 import { Observer } from '../../../../src/broker/observe/observer.ts'
@@ -29,7 +30,9 @@ beforeEach(async () => {
   const directory = await machine.run(
     LogDirectory.open({ world, observer, rules: logRules, nodeId: 1, mayFound: true }),
   )
-  log = await machine.run(MetadataLog.open(world, observer, quorumRules, directory))
+  log = await machine.run(
+    MetadataLog.open({ world, observer, settings: new BrokerSettings(), rules: quorumRules, directory }),
+  )
   effects = new LogEffects({ world, observer, directory, log, voters: [1, 2, 3] })
 })
 

@@ -1,4 +1,5 @@
 import { beforeEach, describe, expect, it } from 'vitest'
+import { BrokerSettings } from '../../../../src/broker/config/broker-settings.ts'
 import { LogDirectory, METADATA_DIRECTORY } from '../../../../src/broker/log/directory/log-directory.ts'
 import { offsetFileName } from '../../../../src/broker/log/files.ts'
 import { logRules } from '../../../../src/broker/log/rules.ts'
@@ -29,7 +30,9 @@ async function open(): Promise<MetadataLog> {
   const observer = new Observer(world.trace, (_level, message) => lines.push(message))
   const options = { world, observer, rules: logRules, nodeId: 1, mayFound: true }
   directory = await machine.run(LogDirectory.open(options))
-  return machine.run(MetadataLog.open(world, observer, quorumRules, directory))
+  return machine.run(
+    MetadataLog.open({ world, observer, settings: new BrokerSettings(), rules: quorumRules, directory }),
+  )
 }
 
 /** The life ends by a kill, and another begins. */

@@ -51,7 +51,7 @@ class ThreeNodes {
     const options = { world, observer, rules: logRules, nodeId: id, clusterId: CLUSTER }
     const directory = await this.until(LogDirectory.open(options))
     const quorum = new QuorumNode({
-      ...{ world, observer, rules: quorumRules, directory, voters: this.ids },
+      ...{ world, observer, settings: this.settings, rules: quorumRules, directory, voters: this.ids },
       timeouts: quorumTimeouts(this.settings),
       snapshotRules,
       askForPiece: (_to, _asked, done) => world.clock.setTimer(0, () => done(undefined)),

@@ -63,7 +63,7 @@ class Follower {
       LogDirectory.open({ world, observer, rules: logRules, nodeId: 1, mayFound: true }),
     )
     this.quorum = new QuorumNode({
-      ...{ world, observer, rules: quorumRules, directory, voters: [LEADER] },
+      ...{ world, observer, settings: new BrokerSettings(), rules: quorumRules, directory, voters: [LEADER] },
       timeouts: quorumTimeouts(new BrokerSettings()),
       snapshotRules,
       askForPiece: (_to, { position }, done) => world.clock.setTimer(1000, () => done(this.#piece(position))),

@@ -29,6 +29,7 @@ function newEngine(faults: readonly Fault[], profile: PlanProfile = 'default', u
   const struck: string[] = []
   const victim: Victim = {
     node: 1,
+    appliedEnd: 0,
     crash: (how, downMs, item) => asked.push(['crash', how, downMs, item]),
     crashing: (downMs) => asked.push(['crashing', downMs]),
     restartCleanly: (downMs) => asked.push(['restart', downMs]),

@@ -1,0 +1,57 @@
+/** A request that a controller must refuse in any state, with the error that it must give. */
+
+import type { Api } from '../../../protocol/apis.ts'
+import type { ErrorCode } from '../../../protocol/errors.ts'
+import type { Decoded, Encodable, Message } from '../../../protocol/schema.ts'
+import { type Uuid, uuidFromBytes } from '../../../protocol/uuid.ts'
+
+/** No plan has a node with this id. */
+export const UNKNOWN_NODE = 77
+export const UNKNOWN_ID: Uuid = uuidFromBytes(new Uint8Array(16).fill(7))
+export const OTHER_CLUSTER = 'b3RoZXItY2x1c3Rlci0wMQ'
+
+/** What the sender knows when it builds a request. It may be outdated when the request arrives. */
+export interface ClusterView {
+  readonly clusterId: string
+  /** The controller that receives the request, its quorum epoch, and its newest snapshot. */
+  readonly node: number
+  readonly epoch: number
+  readonly snapshot: { readonly endOffset: number; readonly epoch: number } | undefined
+  /** A partition with a leader that is not recovering, and the leader's broker epoch. */
+  readonly partition: LedPartition | undefined
+}
+
+export interface LedPartition {
+  readonly topicId: Uuid
+  readonly index: number
+  readonly leader: number
+  readonly brokerEpoch: number
+  readonly leaderEpoch: number
+  readonly partitionEpoch: number
+}
+
+export interface InvalidRequest {
+  readonly api: Api
+  /** Returns undefined if the cluster has nothing that the request could refer to. */
+  readonly body: (view: ClusterView) => object | undefined
+  readonly expected: ErrorCode
+  /** Returns undefined if the response says that the controller did not get as far as the flaw. */
+  readonly errorOf: (response: unknown) => number | undefined
+}
+
+/** Returns a function that defines requests of one API. */
+export function requestsOf<Request extends Message, Response extends Message>(
+  api: Api<Request, Response>,
+  errorOf: (response: Decoded<Response>) => number | undefined,
+  inconclusive: readonly number[],
+): (expected: ErrorCode, body: (view: ClusterView) => Encodable<Request> | undefined) => InvalidRequest {
+  return (expected, body) => ({
+    api,
+    body,
+    expected,
+    errorOf: (response) => {
+      const error = errorOf(response as Decoded<Response>)
+      return error !== expected && error !== undefined && inconclusive.includes(error) ? undefined : error
+    },
+  })
+}

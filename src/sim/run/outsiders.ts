@@ -1,0 +1,35 @@
+/** The machines outside a run's clusters that faults use. What they observe becomes facts of the cluster concerned. */
+
+import type { SimulatedMachines } from '../devices/simulated-machines.ts'
+import { SpareMachine } from '../faults/backup/spare-machine.ts'
+import type { LedPartition } from '../faults/stranger/invalid-request.ts'
+import { Stranger } from '../faults/stranger/stranger.ts'
+import type { FaultEnvironment } from '../faults/target.ts'
+import { CONTROLLER_PORT, hostNameOf, isCluster, nodesIn } from '../plan/topology.ts'
+import type { Site } from './site.ts'
+
+export function outsidersOf(
+  machines: SimulatedMachines,
+  siteOf: (node: number) => Site,
+): Pick<FaultEnvironment, 'spare' | 'stranger'> {
+  return {
+    spare: new SpareMachine(machines, (fact) => siteOf(fact.node).model.apply({ type: 'BackupRestored', ...fact })),
+    stranger: new Stranger({
+      machines,
+      addressOf: (node) => {
+        const { plan } = siteOf(node)
+        const isListening = isCluster(plan) && nodesIn(plan, 'controller').includes(node)
+        return isListening ? { host: hostNameOf(plan, node), port: CONTROLLER_PORT } : undefined
+      },
+      partitionsAt: (node) => ledPartitions(siteOf(node)),
+      onResponse: (fact) => siteOf(fact.node).model.apply({ type: 'InvalidRequestAnswered', ...fact }),
+    }),
+  }
+}
+
+function ledPartitions({ model: { metadata } }: Site): readonly LedPartition[] {
+  return [...metadata.partitions.values()].flatMap((partition) => {
+    const broker = metadata.brokers.get(partition.leader)
+    return broker === undefined || partition.isRecovering ? [] : [{ ...partition, brokerEpoch: broker.brokerEpoch }]
+  })
+}

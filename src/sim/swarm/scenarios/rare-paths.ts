@@ -1,0 +1,95 @@
+/**
+ * Faults for code that a cluster of correct nodes on working disks never runs. They are added to the other faults of a plan,
+ * because they cost few events: most disturb no node, and the others wait for a disk operation that may never come.
+ */
+
+import type { Chooser } from '../../draws/chooser.ts'
+import type { Trigger } from '../../faults/fault.ts'
+import { DOWNLOAD } from '../../faults/kinds/disk/damaged-download.ts'
+import type { StrikeKind } from '../../faults/kinds/table.ts'
+import { afterMs, type Chain, delayedBy } from '../faults/chain.ts'
+import { drawStrike, type FaultScope } from '../faults/scope.ts'
+
+type Place = Pick<Extract<Trigger, { on: 'disk' }>, 'operation' | 'path' | 'afterState'>
+
+interface Failure {
+  readonly places: readonly Place[]
+  readonly kinds: readonly StrikeKind[]
+  /** How many operations in a row it hits. Default: one. */
+  readonly repeats?: readonly number[]
+  /** In one of how many plans it is drawn, or 0 for none. */
+  oneIn(scope: FaultScope): number
+}
+
+const on = (path: string, ...operations: readonly string[]): Place[] =>
+  operations.map((operation) => ({ operation, path }))
+const inCluster = (oneIn: number) => (scope: FaultScope) => (scope.nodes.length > 1 ? oneIn : 0)
+const withBrokers = (oneIn: number) => (scope: FaultScope) => (scope.brokers.length > 0 ? oneIn : 0)
+const withCleaner = (oneIn: number) => (scope: FaultScope) => (scope.compacts ? oneIn : 0)
+
+const failures: readonly Failure[] = [
+  { places: on(DOWNLOAD, 'read'), kinds: ['damaged-download'], oneIn: inCluster(2) },
+  { places: on(DOWNLOAD, 'create', 'append', 'rename'), kinds: ['disk-error', 'no-space'], oneIn: inCluster(3) },
+  {
+    places: on('.checkpoint.part', 'append', 'sync', 'rename'),
+    kinds: ['disk-error', 'no-space'],
+    oneIn: inCluster(8),
+  },
+  // The first failure releases the reserve, and the second takes that space too.
+  {
+    places: [...on('quorum-state', 'append'), ...on('__cluster_metadata-0/0', 'append')],
+    kinds: ['no-space'],
+    repeats: [1, 2, 2],
+    oneIn: inCluster(8),
+  },
+  {
+    places: [...on('.snapshot', 'append'), ...on('leader-epoch', 'append'), ...on('offset-checkpoint', 'append')],
+    kinds: ['no-space'],
+    repeats: [1, 2, 2],
+    oneIn: withBrokers(6),
+  },
+  { places: on('.cleaned', 'append', 'append', 'rename'), kinds: ['no-space'], repeats: [1, 2], oneIn: withCleaner(4) },
+  {
+    places: [{ operation: 'read', path: '.log', afterState: 'cleaning' }],
+    kinds: ['disk-error'],
+    oneIn: withCleaner(4),
+  },
+  {
+    places: [
+      { operation: 'rename', afterState: 'removing-log' },
+      { operation: 'remove', afterState: 'deleting-segments' },
+      { operation: 'truncate', afterState: 'truncating-log' },
+      ...on('index', 'read'),
+    ],
+    kinds: ['disk-error'],
+    oneIn: withBrokers(6),
+  },
+]
+
+export function rarePaths(choose: Chooser, scope: FaultScope): readonly Chain[] {
+  const { nodes, controllers, draft } = scope
+  const backups = choose.several('backups', 1, 4, (each): Chain => {
+    const trigger = afterMs(each.between('when', draft.lastMs >> 2, draft.lastMs))
+    return [{ trigger, node: each.pick('node', nodes), strike: drawStrike(each, scope, ['restored-backup']) }]
+  })
+  const strangers = choose.several('strangers', 0, nodes.length > 1 ? 2 : 0, (each): Chain => {
+    const node = each.oneIn('any-controller', 5) ? each.pick('node', controllers) : 'leader'
+    const trigger = afterMs(each.between('when', 0, draft.lastMs))
+    return [{ trigger, node, strike: drawStrike(each, scope, ['invalid-requests']) }]
+  })
+  const diskFailures = failures.flatMap((failure, index) => {
+    const [each, oneIn] = [choose.within('failures').within(index), failure.oneIn(scope)]
+    return oneIn > 0 && each.oneIn('is-drawn', oneIn) ? [drawFailure(each, scope, failure)] : []
+  })
+  return [...backups, ...strangers, ...diskFailures]
+}
+
+function drawFailure(choose: Chooser, scope: FaultScope, { places, kinds, repeats = [1] }: Failure): Chain {
+  const trigger = { on: 'disk', ...choose.pick('place', places), nth: 1 } as const
+  const strike = drawStrike(choose, scope, kinds, choose.pick('for', [50, 300, 1500]))
+  const again = Array.from({ length: choose.pick('repeats', repeats) - 1 }, () => ({
+    trigger: { ...trigger, node: 'same' } as const,
+    strike,
+  }))
+  return delayedBy(choose.between('start', 0, scope.draft.lastMs >> 1), [{ trigger, strike }, ...again])
+}

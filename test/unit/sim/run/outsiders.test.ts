@@ -1,0 +1,47 @@
+import { expect, test } from 'vitest'
+import { nodeHost } from '../../../../src/campaign/node-host.ts'
+import { type DefectName, defects } from '../../../../src/sim/faults/backup/spare-machine.ts'
+import { type InvalidRequestName, invalidRequests } from '../../../../src/sim/faults/stranger/stranger.ts'
+import { backups } from '../../../../src/sim/invariants/disk/backups.ts'
+import { invalidRequestsAreRefused } from '../../../../src/sim/invariants/responses/invalid-requests-are-refused.ts'
+import type { Fault, Plan } from '../../../../src/sim/plan/plan.ts'
+import { checkedCounter } from '../../../../src/sim/run/counters.ts'
+import { simulate } from '../../../../src/sim/run/simulate.ts'
+
+const plan: Plan = {
+  ...{ version: 2, profile: 'default', seed: 1, mutant: null, network: {}, disk: {}, clock: {} },
+  settings: { 'metadata.log.max.record.bytes.between.snapshots': '300', 'internal.metadata.log.segment.bytes': '200' },
+  nodes: [
+    { id: 1, roles: ['controller'] },
+    { id: 2, roles: ['broker'] },
+  ],
+  workload: 'topic-administration',
+  topics: [],
+  operations: [10, 100, 200, 5000].map((atMs, id) => ({
+    ...{ id, atMs, actor: 'admin', kind: 'create-topic', topic: `topic-${id}`, partition: 0, count: 1 },
+  })),
+  faults: [],
+}
+
+const at = (id: number, atMs: number, strike: Fault['strike']): Fault => ({
+  ...{ id, trigger: { on: 'time', atMs }, node: 1, strike },
+})
+
+test.each([
+  ['with snapshots', plan.settings],
+  ['without snapshots', {}],
+])('every defect of a backup %s has its expected outcome', async (_, settings) => {
+  const names = Object.keys(defects) as DefectName[]
+  const faults = names.map((defect, id) => at(id, 500 + 120 * id, { kind: 'restored-backup', defect, at: id }))
+  const { violations, coverage } = await simulate({ ...plan, settings, faults }, nodeHost())
+  expect(violations).toEqual([])
+  expect(coverage.get(checkedCounter(backups))).toBe(names.length)
+})
+
+test('every invalid request gets its error', async () => {
+  const requests = Object.keys(invalidRequests) as InvalidRequestName[]
+  const faults = [at(1, 2000, { kind: 'invalid-requests', requests })]
+  const { violations, coverage } = await simulate({ ...plan, faults }, nodeHost())
+  expect(violations).toEqual([])
+  expect(coverage.get(checkedCounter(invalidRequestsAreRefused))).toBe(requests.length)
+})
