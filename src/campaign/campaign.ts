@@ -4,10 +4,12 @@
  *
  * Seeds are handed out in ascending batches, and a started batch is always finished. A campaign that ends early (by its
  * time limit or Ctrl-C) therefore has the result of a shorter campaign. If a batch crashes its worker, its seeds are
- * run again one by one. A seed that crashes again is reported as a simulator bug, and the campaign continues.
+ * run again one by one. A seed that crashes again is reported as a simulator bug, and the campaign continues. An
+ * endless loop ends the campaign early, because each seed that reaches it would wait for the timeout.
  */
 
 import { CampaignFold, type CampaignTotals } from './campaign-fold.ts'
+import { EndlessLoop } from './endless-loop.ts'
 import { crashedOutcome, type SeedOutcome } from './outcome.ts'
 import type { SeedBatch } from './run-seeds.ts'
 import type { PlanChoice } from './simulator.ts'
@@ -66,6 +68,7 @@ class Campaign {
   /** Outcomes that wait for those of lower seeds. */
   readonly #waiting = new Map<number, SeedOutcome>()
   #seedMs = BATCH_MS
+  #hasLooped = false
 
   constructor(options: CampaignOptions) {
     this.fold = new CampaignFold(options.from, options.onRunHash)
@@ -77,7 +80,7 @@ class Campaign {
   /** Runs batches until none are left. */
   async work(): Promise<void> {
     const { mutant, topology, twice, nowMs, shouldStop } = this.#options
-    while (this.#next < this.#end && shouldStop?.() !== true) {
+    while (this.#next < this.#end && !this.#hasLooped && shouldStop?.() !== true) {
       const batch = { from: this.#next, count: this.#batchSize(), mutant, topology, twice }
       this.#next += batch.count
       const startedMs = nowMs()
@@ -114,6 +117,7 @@ class Campaign {
     try {
       return await this.#options.pool.runSeeds(batch)
     } catch (error) {
+      this.#hasLooped ||= error instanceof EndlessLoop
       if (batch.count === 1) return [crashedOutcome(batch.from, error)]
       const outcomes: SeedOutcome[] = []
       for (let seed = batch.from; seed < batch.from + batch.count; seed++) {

@@ -4,6 +4,7 @@
  */
 
 import type { RunTallies, SeedDifference, Violation } from '../sim/run/verdict.ts'
+import { EndlessLoop } from './endless-loop.ts'
 
 export interface SeedOutcome extends RunTallies {
   readonly seed: number
@@ -23,11 +24,14 @@ export interface SeedFailure {
 }
 
 /** The invariant name that is reported for a run that crashed. */
-export const CRASHED = 'the simulator completes every run'
+const CRASHED = 'the simulator completes every run'
 
-/** The outcome of a run that threw or crashed its worker, which is a simulator bug. */
+/** The outcome of a run that threw or crashed its worker, which is a simulator bug, or that was ended in an endless loop. */
 export function crashedOutcome(seed: number, error: unknown): SeedOutcome {
-  const violation: Violation = { kind: 'simulator', invariant: CRASHED, message: describe(error), atUs: 0, event: 0 }
+  const violation: Violation =
+    error instanceof EndlessLoop
+      ? error.violation
+      : { kind: 'simulator', invariant: CRASHED, message: describe(error), atUs: 0, event: 0 }
   return {
     seed,
     hash: 'crashed',

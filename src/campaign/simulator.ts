@@ -16,6 +16,11 @@ interface RunOptions {
   readonly untilUs?: number
 }
 
+export interface RunTask {
+  readonly plan: Plan
+  readonly options: RunOptions | undefined
+}
+
 /**
  * Which plans seeds generate: clusters of a topology, or with `default` the plans of the correct broker, whatever the
  * mutant is. Without a choice, the correct broker gets its default plans, and a mutant gets a single broker.

@@ -1,15 +1,18 @@
 /**
  * Runs the tasks of a campaign in worker threads or in the current thread.
  *
- * If a worker dies, its task's promise rejects and a new worker replaces it.
+ * If a worker dies, its task's promise rejects and a new worker replaces it. A worker whose run loops forever
+ * within one event is ended, and its task rejects with an `EndlessLoop`.
  */
 
 import { Piscina } from 'piscina'
+import type { RunResult } from '../sim/run/verdict.ts'
+import { EndlessLoop, framesOf } from './endless-loop.ts'
 import { type HuntOutcome, type HuntTask, hunt } from './hunt.ts'
 import type { SeedOutcome } from './outcome.ts'
 import { watchPulse } from './pulse.ts'
 import { runSeeds, type SeedBatch } from './run-seeds.ts'
-import type { Simulator } from './simulator.ts'
+import type { RunTask, Simulator } from './simulator.ts'
 
 export interface WorkPool {
   /** How many tasks run in parallel. */
@@ -18,6 +21,8 @@ export interface WorkPool {
   runSeeds(batch: SeedBatch): Promise<SeedOutcome[]>
   /** Searches for a mutant; rejects if the worker dies. */
   hunt(task: HuntTask): Promise<HuntOutcome>
+  /** Runs one plan; rejects if the worker dies. */
+  run(task: RunTask): Promise<RunResult>
   /** Stops the workers. */
   close(): Promise<void>
 }
@@ -43,14 +48,13 @@ export function workerPool(jobs: number, worker: URL, limits = taskLimits): Work
   const watched = async <T>(name: string, task: object, msMax: number): Promise<T> => {
     const abort = new AbortController()
     const timer = setTimeout(() => abort.abort(), msMax)
-    const { pulse, stop } = watchPulse(limits.stuckMs, () => abort.abort('stuck'))
+    const { pulse, stop } = watchPulse(limits.stuckMs, async ({ threadId, seed }) =>
+      abort.abort(new EndlessLoop(seed, limits.stuckMs, await framesOf(threadId))),
+    )
     try {
       return await pool.run({ ...task, pulse }, { name, signal: abort.signal })
     } catch (error) {
-      if (abort.signal.reason !== 'stuck') throw error
-      throw new Error(
-        `one event ran for ${limits.stuckMs / 1000} s, so the simulated code is probably in an endless loop`,
-      )
+      throw abort.signal.reason instanceof EndlessLoop ? abort.signal.reason : error
     } finally {
       clearTimeout(timer)
       stop()
@@ -62,6 +66,7 @@ export function workerPool(jobs: number, worker: URL, limits = taskLimits): Work
     jobs,
     runSeeds: (batch) => run('runSeeds', batch, limits.batchMs),
     hunt: (task) => run('hunt', task, limits.huntMs),
+    run: (task) => run('run', task, limits.huntMs),
     close: () => pool.destroy(),
   }
 }
@@ -100,6 +105,7 @@ export function poolInThisThread(simulator: Simulator): WorkPool {
     jobs: 1,
     runSeeds: (batch) => inTurn(() => runSeeds(batch, simulator)),
     hunt: (task) => inTurn(() => hunt(task, simulator)),
+    run: ({ plan, options }) => inTurn(() => simulator.run(plan, options)),
     close: async () => undefined,
   }
 }

@@ -3,7 +3,7 @@
  * always gives the same output. With `--search`, a plan that no longer fails is run again with nearby timings.
  */
 
-import { realSimulator } from '../campaign/real-simulator.ts'
+import { withWatchedSimulator } from '../campaign/open-work-pool.ts'
 import type { Simulator } from '../campaign/simulator.ts'
 import { instant } from '../reporters/figures.ts'
 import { isSavedViolation, replayLines, unfiredFaults } from '../reporters/replayed.ts'
@@ -32,8 +32,11 @@ export interface ReplayOptions extends PlanOptions {
 }
 
 /** Runs the command on a seed (digits) or the path of a plan, and returns its exit code. */
-export async function replay(what: string, options: ReplayOptions): Promise<ExitCode> {
-  const simulator = guarded(realSimulator())
+export function replay(what: string, options: ReplayOptions): Promise<ExitCode> {
+  return withWatchedSimulator((simulator) => replayWith(guarded(simulator), what, options))
+}
+
+async function replayWith(simulator: Simulator, what: string, options: ReplayOptions): Promise<ExitCode> {
   const isSeed = /^\d+$/.test(what)
   const plan = isSeed ? planOfSeed(what, options, simulator) : planOfFile(what, options)
   const { html, json = false } = options

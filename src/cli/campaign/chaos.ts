@@ -8,8 +8,7 @@ import { join } from 'node:path'
 import { runCampaign } from '../../campaign/campaign.ts'
 import type { CampaignTotals } from '../../campaign/campaign-fold.ts'
 import { investigate } from '../../campaign/investigate.ts'
-import { openWorkPool } from '../../campaign/open-work-pool.ts'
-import { CRASHED } from '../../campaign/outcome.ts'
+import { openWorkPool, withWatchedSimulator } from '../../campaign/open-work-pool.ts'
 import { realSimulator } from '../../campaign/real-simulator.ts'
 import { type SeedRange, type Shard, seedsOfShard } from '../../campaign/shards.ts'
 import type { PlanChoice } from '../../campaign/simulator.ts'
@@ -173,24 +172,20 @@ async function runSeeds(bounds: Bounds, mutant: string | null, interruption: Int
   }
 }
 
-/** Shrinks the first failure that is not a crash of the simulator. */
+/** Shrinks the first failure whose run came to an end. */
 async function shrinkFirstFailure(
   totals: CampaignTotals,
   { mutant, topology }: { readonly mutant: string | null; readonly topology: PlanChoice | undefined },
   folder: string,
   interruption: Interruption,
 ): Promise<ShrunkFailure | undefined> {
-  const first = totals.failures.find(({ violations }) => violations[0]!.invariant !== CRASHED)
+  const first = totals.failures.find(({ hash }) => hash !== undefined)
   if (first === undefined) return undefined
-  const simulator = realSimulator()
   process.stderr.write(`Seed ${first.seed} failed; shrinking its plan.\n`)
-  const investigation = await investigate(
-    simulator.plan(first.seed, mutant, topology),
-    first.violations[0]!,
-    simulator,
-    {
+  const investigation = await withWatchedSimulator((simulator) =>
+    investigate(simulator.plan(first.seed, mutant, topology), first.violations[0]!, simulator, {
       shouldStop: () => interruption.wasAsked,
-    },
+    }),
   )
   return shrunkFailure(first.seed, investigation, folder)
 }

@@ -1,5 +1,6 @@
 import { afterEach, expect, test } from 'vitest'
 import { runCampaign } from '../../../src/campaign/campaign.ts'
+import { simulatorIn } from '../../../src/campaign/open-work-pool.ts'
 import { type WorkPool, workerPool } from '../../../src/campaign/work-pool.ts'
 
 let pool: WorkPool | undefined
@@ -43,6 +44,27 @@ test('a worker that never yields is replaced long before its task times out', as
   })
   await expect(pool.hunt({ mutant: 'endless', from: 1, seeds: 1 })).rejects.toThrow('probably in an endless loop')
   await pool.hunt({ mutant: 'none', from: 1, seeds: 1 })
+})
+
+const impatient = { batchMs: 60_000, huntMs: 60_000, stuckMs: 250 }
+const endless = {
+  kind: 'liveness',
+  invariant: 'time goes on',
+  message: expect.stringMatching(/^one event of seed 7 ran for .* endless loop: at spin /),
+}
+
+test('an endless loop is a failure that names its seed and its function, and ends the campaign', async () => {
+  pool = workerPool(1, new URL('./dying-worker.mjs', import.meta.url), impatient)
+  const options = { from: 7, seeds: 100, mutant: 'endless', twice: false, nowMs: () => performance.now(), pool }
+  const { seeds, failures } = await runCampaign(options)
+  expect(failures[0]).toMatchObject({ seed: 7, violations: [endless] })
+  expect(seeds).toBe(2)
+})
+
+test('a single run in an endless loop ends with that violation', async () => {
+  pool = workerPool(1, new URL('./dying-worker.mjs', import.meta.url), impatient)
+  const simulator = simulatorIn(pool)
+  expect((await simulator.run(simulator.plan(7, null))).violations).toMatchObject([endless])
 })
 
 test('a worker module that cannot be loaded is an error, not an endless wait', async () => {
