@@ -58,7 +58,14 @@ class Watcher {
     if (outcome === undefined) return
     if (outcome === true) return this.#outcomes.checked()
     const problem = problemOf(outcome, fact, node !== undefined && model.isCluster ? `node ${node}: ` : '')
-    if (isExcused(model, this.#invariant, problem, node)) this.#outcomes.excused()
+    const { survivesDamage = false, kind } = this.#invariant
+    const subject = {
+      partition: problem.partition,
+      node: factNode,
+      isLocal: node !== undefined,
+      isLiveness: kind === 'liveness',
+    }
+    if (!survivesDamage && model.excuses(subject)) this.#outcomes.excused()
     else this.#outcomes.violated(problem)
   }
 
@@ -81,14 +88,4 @@ function problemOf(outcome: string | Problem, fact: Fact, prefix: string): Probl
   const problem = typeof outcome === 'string' ? { message: outcome } : outcome
   const partition = 'replica' in fact ? fact.replica.name : 'log' in fact ? fact.log.name : undefined
   return { ...(partition !== undefined && { partition }), ...problem, message: prefix + problem.message }
-}
-
-/** Everything depends on the quorum, so little can be checked once a node may have forgotten its part in it. */
-function isExcused(model: Model, invariant: AnyInvariant, { partition }: Problem, node: number | undefined): boolean {
-  if (invariant.survivesDamage === true) return false
-  if (invariant.kind === 'liveness') return model.isDamaged
-  const isLocal = node !== undefined && !model.isCluster
-  return model.nodes.some(
-    ({ id, damage }) => (damage.harmsQuorum && !isLocal) || (id === (node ?? id) && damage.affects(partition)),
-  )
 }

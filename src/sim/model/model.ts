@@ -28,6 +28,7 @@ import type { ClusterState } from './metadata/cluster-state.ts'
 import { CommittedLog } from './metadata/committed-log.ts'
 import { MetadataHistory } from './metadata/metadata-history.ts'
 import { Settings } from './metadata/settings.ts'
+import { isExcused, type Subject } from './nodes/damage.ts'
 import { Inspections } from './nodes/inspections.ts'
 import { type Node, type NodeOptions, NodeState } from './nodes/node.ts'
 import { ReplicaTracker } from './nodes/replica-tracker.ts'
@@ -151,6 +152,11 @@ export class ModelState {
   /** Whether anything was damaged beyond the durability contract. */
   get isDamaged(): boolean {
     return this.nodes.some(({ damage }) => damage.hasOccurred)
+  }
+
+  /** Whether damage beyond the durability contract may have caused a violation. */
+  excuses(subject: Subject): boolean {
+    return isExcused(this, subject)
   }
 
   node(id: number): Node {

@@ -1,39 +1,109 @@
 /**
- * Damage that the durability contract does not cover: corrupted files, wiped disks, and crashes beyond the loss budget.
+ * Damage that the durability contract does not cover, and which violations it excuses.
  *
- * Corruption releases the partition in whose directory it happened. Corruption of the metadata log releases all partitions,
- * because they depend on it. A wiped disk releases nothing that is checked on its own node, because a new broker starts there.
+ * | damage                                                  | excuses                                                     |
+ * | ------------------------------------------------------- | ----------------------------------------------------------- |
+ * | a corrupt file of a partition, or a loss beyond budget  | that partition, until its topic and its replicas are gone   |
+ * | corrupt metadata on a node                              | that node, and the metadata log                             |
+ * | a voter's corrupt or wiped metadata, once it has any    | the cluster, because everything depends on the quorum       |
+ *
+ * A lack of progress that names no partition is excused at the nodes that have a damaged one.
  */
 
 import { METADATA_DIRECTORY } from '../../../broker/log/directory/log-directory.ts'
+import type { Model } from '../model.ts'
+import type { PartitionLog } from '../partitions/partition-log.ts'
+import type { Node } from './node.ts'
+
+/** What a violation is about. */
+export interface Subject {
+  /** The name of the partition's directory. */
+  readonly partition: string | undefined
+  /** The node at which it was observed. */
+  readonly node: number | undefined
+  /** Whether the invariant depends on that node alone. */
+  readonly isLocal: boolean
+  readonly isLiveness: boolean
+}
+
+/** Whether damage on any node may have caused a violation. */
+export function isExcused({ nodes, isCluster }: Model, { partition, node, isLocal, isLiveness }: Subject): boolean {
+  return nodes.some(({ id, damage }) => {
+    if (id === node && damage.affects(partition)) return true
+    // A single broker on a new disk is a new cluster, which must be correct in itself.
+    if (isLocal && !isCluster && !isLiveness) return false
+    if (damage.harmsQuorum) return true
+    return partition === undefined ? isLiveness && damage.mayHoldUp(node) : damage.affectsReplicasOf(partition)
+  })
+}
 
 export class Damage {
   /** Something was damaged in this run. */
   hasOccurred = false
   /** The node may have forgotten its vote, or metadata that it acknowledged. A static voter keeps its id on an empty disk. */
   harmsQuorum = false
-  readonly #directories = new Set<string>()
+  readonly #model: Model
+  readonly #node: Node
+  /** The damaged directories of the current disk, each with its partition if that is known. */
+  readonly #directories = new Map<string, PartitionLog | undefined>()
+  /** The partitions whose committed records may have changed because of this node. */
+  readonly #logs = new Set<PartitionLog>()
 
-  /** Whether corruption may have affected a partition. Without a partition, whether it may have affected everything. */
+  constructor(model: Model, node: Node) {
+    this.#model = model
+    this.#node = node
+  }
+
+  /** Whether this node's replica of a partition may be damaged. Without a partition, whether everything here may be. */
   affects(partition: string | undefined): boolean {
-    return this.#directories.has(METADATA_DIRECTORY) || (partition !== undefined && this.#directories.has(partition))
+    if (this.#directories.has(METADATA_DIRECTORY)) return true
+    if (partition === undefined || !this.#directories.has(partition)) return false
+    const log = this.#directories.get(partition)
+    return log === undefined || isInUse(log)
+  }
+
+  /** Whether the damage may have reached the other replicas of a partition, which copy from this one if it leads. */
+  affectsReplicasOf(partition: string): boolean {
+    if (partition === METADATA_DIRECTORY) return this.#directories.has(partition)
+    return [...this.#logs].some((log) => log.name === partition && isInUse(log))
+  }
+
+  /** Whether the damage may delay the work of a node, or without one, the convergence of the metadata. */
+  mayHoldUp(node: number | undefined): boolean {
+    if (node === undefined) return this.#directories.has(METADATA_DIRECTORY)
+    return [...this.#logs].some((log) => log.replicaAt(node) !== undefined)
   }
 
   applyCorruption(path: string): void {
     const directory = path.slice(0, Math.max(0, path.indexOf('/')))
-    this.#directories.add(directory)
+    const log = this.#node.replicas.get(directory)?.log
+    this.#directories.set(directory, log)
+    if (log !== undefined) this.#logs.add(log)
     this.hasOccurred = true
-    this.harmsQuorum ||= directory === METADATA_DIRECTORY
+    this.harmsQuorum ||= directory === METADATA_DIRECTORY && this.#isVoter
   }
 
-  applyExcessLoss(partition: string): void {
-    this.#directories.add(partition)
+  applyExcessLoss(log: PartitionLog): void {
+    this.#directories.set(log.name, log)
+    this.#logs.add(log)
     this.hasOccurred = true
   }
 
+  /** The loss windows decide for replicated partitions whether the wipe has exceeded their budget. */
   applyWipe(): void {
+    const { metadataLog, replicas, id } = this.#node
+    const hadPromised = metadataLog.endOffset > 0 || this.#model.quorum.voteOf(id) !== undefined
     this.#directories.clear()
-    this.hasOccurred = true
-    this.harmsQuorum = true
+    this.harmsQuorum ||= this.#isVoter && (hadPromised || !this.#model.isCluster)
+    for (const { log } of replicas.values()) if (log?.replicationFactor === 1) this.#logs.add(log)
+    this.hasOccurred ||= this.harmsQuorum || this.#logs.size > 0
   }
+
+  get #isVoter(): boolean {
+    return this.#model.voters.includes(this.#node.id)
+  }
+}
+
+function isInUse(log: PartitionLog): boolean {
+  return log.partition !== undefined || log.replicas.length > 0
 }

@@ -32,7 +32,7 @@ export type Node = View<NodeState>
 export class NodeState {
   readonly id: number
   readonly options: NodeOptions
-  readonly damage = new Damage()
+  readonly damage: Damage
   /** By the name of their directory. */
   readonly replicas = new Map<string, ReplicaState>()
   /** The last replica of each name that the node has removed. Its files may still be there. */
@@ -64,6 +64,7 @@ export class NodeState {
     this.#disk = new DiskView(options.disk)
     this.id = options.id
     this.options = options
+    this.damage = new Damage(model, this)
     this.momentUs = 15_000 + 5 * options.timersLateUs
     this.slackUs = 1_000_000 + 60 * options.syncUs + 5 * options.timersLateUs
   }
@@ -80,6 +81,11 @@ export class NodeState {
   /** Index entries and producer snapshots that did not fit are never written later. */
   get hadFullDisk(): boolean {
     return this.quietSinceUs(['space']) > 0
+  }
+
+  /** Whether its disk has ever been full, or has failed or delayed an operation. */
+  get hadDiskTrouble(): boolean {
+    return this.quietSinceUs(['disk', 'space']) > 0
   }
 
   get wallMs(): number {

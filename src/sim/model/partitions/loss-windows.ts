@@ -92,7 +92,7 @@ export class LossWindows {
       this.#windows.set(log, window.set(node, { brokerEpoch, incarnationIds, isVictim, endOffset }))
       const victims = this.victims(log).length
       if (!this.#isBeyondContract || victims === 0 || this.#survives(log, new Set(window.keys()), victims)) continue
-      this.#model.node(node).damage.applyExcessLoss(log.name)
+      this.#model.node(node).damage.applyExcessLoss(log)
     }
   }
 

@@ -1,0 +1,55 @@
+import { expect, test } from 'vitest'
+import { protocol } from '../../../../src/sim/invariants/records/protocol.ts'
+import type { Subject } from '../../../../src/sim/model/nodes/damage.ts'
+import { METADATA, ObservedCluster } from '../../../support/sim/observed-cluster.ts'
+import { ClusterScript, topicId } from '../invariants/cluster-script.ts'
+
+const orders = 'orders-0'
+
+function setRole(cluster: ObservedCluster, node: number, role: 'follower' | 'none'): void {
+  cluster.trace(node, {
+    type: 'ReplicaRoleChanged',
+    partition: orders,
+    topicId,
+    role,
+    leaderEpoch: 0,
+    highWatermark: 0,
+  })
+}
+
+/** Nodes 1 and 2 have a replica of orders-0, and that of node 2 is corrupt. */
+function corrupted(): ClusterScript {
+  const cluster = new ClusterScript(protocol)
+  for (const node of [1, 2]) setRole(cluster, node, 'follower')
+  cluster.model.apply({ type: 'FileCorrupted', node: 2, path: `${orders}/0.log` })
+  return cluster
+}
+
+function excuses({ model }: ObservedCluster, subject: Partial<Subject>): boolean {
+  return model.excuses({ partition: undefined, node: undefined, isLocal: false, isLiveness: false, ...subject })
+}
+
+test.each<[string, Partial<Subject>, boolean]>([
+  ['that partition', { partition: orders }, true],
+  ['a delay at a node that has it', { node: 1, isLiveness: true }, true],
+  ['no delay at another node', { node: 3, isLiveness: true }, false],
+  ['no delay of another partition', { partition: 'clicks-0', node: 2, isLiveness: true }, false],
+  ['no delay of the quorum', { isLiveness: true }, false],
+  ['nothing in the metadata log', { partition: METADATA, node: 2 }, false],
+])('a corrupt replica excuses %s', (_, subject, isExcused) => {
+  expect(excuses(corrupted(), subject)).toBe(isExcused)
+})
+
+test('the excuse ends when the topic and its replicas are gone', () => {
+  const cluster = corrupted()
+  cluster.commitMetadata({ type: 'RemoveTopicRecord', version: 0, topicId })
+  expect(excuses(cluster, { partition: orders, node: 2 })).toBe(true)
+  for (const node of [1, 2]) setRole(cluster, node, 'none')
+  expect(excuses(cluster, { partition: orders, node: 2 })).toBe(false)
+})
+
+test('a wiped voter harms the quorum only if it had voted or stored metadata', () => {
+  const clusters = [new ObservedCluster({ invariants: [], nodes: [1, 2, 3] }), new ClusterScript(protocol)]
+  for (const { model } of clusters) model.apply({ type: 'DiskReplaced', node: 2, isCovered: false })
+  expect(clusters.map((cluster) => excuses(cluster, {}))).toEqual([false, true])
+})
