@@ -82,6 +82,7 @@ export const eventWords: Readonly<Record<BrokerEvent['type'], string>> = {
   RequestStarted: 'a request was started',
   RequestAnswered: 'a response was sent',
   DiskFilled: 'the disk is full',
+  ProblemLogged: 'the broker logs a problem',
   DiskHasRoom: 'the disk has free space again',
   DiskFailed: 'a disk error stopped a broker',
 }

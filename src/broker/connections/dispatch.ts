@@ -146,7 +146,9 @@ function endingOf(
   const { apiVersion, correlationId } = request.header
   const frame = frameOf(api, apiVersion, correlationId, response)
   if (!(frame instanceof ProtocolError)) return frame
-  observer.error(`bug: cannot encode the ${api.name} response of version ${apiVersion}: ${frame.message}`)
+  observer.error(`bug: cannot encode the ${api.name} response of version ${apiVersion}: ${frame.message}`, {
+    cause: 'bug',
+  })
   return { closeBecause: `the ${api.name} response cannot be encoded` }
 }
 

@@ -198,7 +198,7 @@ export class Controller implements Decider {
       if (!fenced) sessions.touch(brokerId, brokerEpoch, nowUs)
     }
     const fencing = new Fencing(this, sessions)
-    const idleRecords = new IdleRecords(world.clock, idleIntervalMs, () => this.#appendNoOp())
+    const idleRecords = new IdleRecords(world.clock, idleIntervalMs, () => this.#appendNoOp(epoch))
     const upkeep = new LeaderUpkeep(this)
     this.#term = { epoch, sessions, fencing, idleRecords, upkeep, departures: new Set() }
     fencing.arm()
@@ -291,8 +291,8 @@ export class Controller implements Decider {
   }
 
   /** Failures are ignored. If the disk is full, the next NoOp may fit. */
-  #appendNoOp(): void {
-    const { epoch } = this
+  #appendNoOp(epoch: number): void {
+    assert(this.epoch === epoch, 'the timer for NoOp records ends with its term')
     if (this.options.isDiskFull?.() === true) return
     this.perform(() => {
       if (this.epoch === epoch) this.#append([{ type: 'NoOpRecord', version: 0 }], undefined)

@@ -46,6 +46,7 @@ export class Fencing {
   #wait(delayUs: number): void {
     this.#state = 'waiting'
     this.#timer = this.#controller.options.world.clock.setTimer(delayUs, () => {
+      assert(this.#state === 'waiting', 'one fencing timer runs at a time, and it ends with its term')
       this.#state = 'fencing'
       this.#controller.perform(() => this.#fence())
     })

@@ -151,6 +151,7 @@ export class ClassicGroups implements GroupKind {
       this.#perform(groupId, step(group, { type: 'stopped' }, this.#around()).effects)
       this.#forget(groupId)
     }
+    assert(this.#waiting.size === 0 && this.#groups.size === 0, 'a shard that stops responds to all waiting members')
     this.#respond()
   }
 
@@ -240,7 +241,14 @@ export class ClassicGroups implements GroupKind {
 
   #checkGroup(groupId: string): void {
     const served = this.#groups.get(groupId)
-    if (served !== undefined && !this.#isOver) checkGroup(served.group, (timer) => served.timers.has(keyOf(timer)))
+    if (served === undefined || this.#isOver) return
+    checkGroup(served.group, (timer) => served.timers.has(keyOf(timer)), served.timers.size)
+    let held = 0
+    for (const { group } of this.#groups.values()) {
+      for (const { joining, syncing } of group.members.values())
+        held += Number(joining !== undefined) + Number(syncing !== undefined)
+    }
+    assert(this.#waiting.size === held, 'each request without a response is a JoinGroup or SyncGroup of a member')
   }
 
   #around(): Surroundings {
@@ -298,6 +306,7 @@ export class ClassicGroups implements GroupKind {
     const key = keyOf(timer)
     timers.get(key)?.cancel()
     const fire = (): void => {
+      assert(this.#groups.get(groupId)?.timers === timers, 'the timers of a group end with it')
       timers.delete(key)
       this.#take(groupId, { type: 'timeout', timer })
     }

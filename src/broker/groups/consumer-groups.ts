@@ -6,6 +6,7 @@
 
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
 import { decodeGroupRecord, encodeGroupRecord, type GroupRecordInput } from '../../protocol/group-records/table.ts'
+import { assert } from '../../world/assert.ts'
 import type { Timer } from '../../world/clock.ts'
 import type { World } from '../../world/world.ts'
 import type { BrokerSettings } from '../config/broker-settings.ts'
@@ -313,6 +314,7 @@ export class ConsumerGroups implements GroupKind {
     timers.delete(key)
     if (delayMs === undefined) return
     const fire = (): void => {
+      assert(this.#groups.get(groupId)?.timers === timers, 'the timers of a group end with it')
       timers.delete(key)
       this.#timedOut(groupId, timer)
     }

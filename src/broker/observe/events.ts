@@ -178,6 +178,18 @@ export type BrokerEvent =
   /** The disk has space again, and records are accepted. */
   | { readonly type: 'DiskHasRoom' }
   | { readonly type: 'DiskFailed'; readonly path: string; readonly code: string }
+  /** The broker has logged a warning or an error that only this cause can explain. */
+  | ({ readonly type: 'ProblemLogged'; readonly message: string } & Diagnosis)
+
+export interface Diagnosis {
+  /**
+   * `disk`: the disk is full or has failed. `crash`: the previous process did not close its logs. `corruption`: stored
+   * or received bytes were changed. `bug`: nothing outside the broker can explain it.
+   */
+  readonly cause: 'disk' | 'crash' | 'corruption' | 'bug'
+  /** The directory of the log that it concerns. */
+  readonly partition?: string
+}
 
 interface ToldRequest {
   readonly api: number

@@ -1,7 +1,7 @@
 /** The one outlet for a broker's log lines and trace events. There are no metrics. */
 
 import type { Trace } from '../../world/trace.ts'
-import type { BrokerEvent } from './events.ts'
+import type { BrokerEvent, Diagnosis } from './events.ts'
 import type { StateName, StateSubject } from './states.ts'
 
 export type LogLevel = 'info' | 'warn' | 'error'
@@ -36,11 +36,17 @@ export class Observer {
     this.#line('info', message)
   }
 
-  warn(message: string): void {
-    this.#line('warn', message)
+  warn(message: string, diagnosis?: Diagnosis): void {
+    this.#problem('warn', message, diagnosis)
   }
 
-  error(message: string): void {
-    this.#line('error', message)
+  error(message: string, diagnosis?: Diagnosis): void {
+    this.#problem('error', message, diagnosis)
+  }
+
+  /** A diagnosis is traced, so that the simulator can confirm it. */
+  #problem(level: LogLevel, message: string, diagnosis: Diagnosis | undefined): void {
+    this.#line(level, message)
+    if (diagnosis !== undefined && this.watching) this.tell({ type: 'ProblemLogged', message, ...diagnosis })
   }
 }

@@ -8,7 +8,7 @@
  */
 
 import type { World } from '../../world/world.ts'
-import type { LogDirectory } from '../log/directory/log-directory.ts'
+import { type LogDirectory, METADATA_DIRECTORY } from '../log/directory/log-directory.ts'
 import { asDiskError } from '../log/files.ts'
 import type { Observer } from '../observe/observer.ts'
 import type { MetadataLimits, MetadataLog } from './metadata-log.ts'
@@ -74,7 +74,7 @@ export class LogEffects {
     const { log, directory, observer } = this.#options
     const problem = log.appendFetched(records, epoch)
     if (problem === undefined) return { type: 'log-moved' }
-    if (typeof problem === 'string') observer.warn(problem)
+    if (typeof problem === 'string') observer.warn(problem, { cause: 'corruption', partition: METADATA_DIRECTORY })
     else directory.haltUnlessFull(problem)
     return { type: 'append-refused' }
   }

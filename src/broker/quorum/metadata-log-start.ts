@@ -27,6 +27,7 @@ export async function metadataLogStart(
   if (firstBase !== bases[0]) {
     observer.warn(
       `${METADATA_DIRECTORY}: some deleted segments below offset ${firstBase} reappeared after a crash; deleting them again`,
+      { cause: 'crash', partition: METADATA_DIRECTORY },
     )
   }
   if (firstBase === 0) return 0

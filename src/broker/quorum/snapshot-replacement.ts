@@ -101,6 +101,7 @@ export class SnapshotReplacement {
     if (error.code === 'UNKNOWN_RECORD' || error.code === 'UNSUPPORTED') return onFailed(error)
     observer.warn(
       `the snapshot that node ${from} sent cannot be used: ${error.problem}; nothing was replaced, it is fetched again`,
+      { cause: 'disk', partition: METADATA_DIRECTORY },
     )
   }
 

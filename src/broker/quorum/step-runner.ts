@@ -20,6 +20,7 @@ import type { QuorumNodeOptions } from './quorum-node-options.ts'
 import type { Effect, RaftEvent } from './raft/raft-events.ts'
 import type { ElectionState, RaftState, ReplicaKey } from './raft/raft-state.ts'
 import type { Surroundings } from './raft/raft-surroundings.ts'
+import { checkFirstState } from './raft/state-check.ts'
 import { begin, step } from './raft/step.ts'
 import { checkStep } from './raft/step-check.ts'
 import type { Step } from './raft/transitions.ts'
@@ -99,7 +100,10 @@ export class StepRunner {
   async begin(saved: ElectionState | undefined): Promise<void> {
     const { latestSnapshot } = this.#options.log
     if (latestSnapshot !== undefined) await this.#deliverSnapshot(latestSnapshot)
-    this.#take(begin(saved, this.#surroundings()))
+    const around = this.#surroundings()
+    const first = begin(saved, around)
+    if (this.#options.node.world.checksState) checkFirstState(saved, first.state, around)
+    this.#take(first)
   }
 
   /** Runs the step for an event. The queue must be held. */

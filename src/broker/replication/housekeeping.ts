@@ -3,6 +3,7 @@
  * creations.
  */
 
+import { assert } from '../../world/assert.ts'
 import type { Timer } from '../../world/clock.ts'
 import type { World } from '../../world/world.ts'
 import type { BrokerSettings } from '../config/broker-settings.ts'
@@ -169,6 +170,7 @@ export class Housekeeping {
     const { clock } = this.#options.world
     const arm = (delayMs: number): void => {
       const timer = clock.setTimer(delayMs * 1000, () => {
+        assert(!this.#isStopped, 'the periodic tasks end when the broker stops')
         this.#timers.delete(timer)
         arm(intervalMs)
         act()

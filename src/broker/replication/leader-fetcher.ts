@@ -121,7 +121,7 @@ export class LeaderFetcher {
   }
 
   #fetch(): void {
-    if (this.#isStopped) return
+    assert(!this.#isStopped, 'the timer of a fetcher ends with it')
     const ready = this.#ready()
     if (this.#underWay === undefined) {
       if (ready.size > 0) return this.#fetchAll(ready)
@@ -276,6 +276,7 @@ export class LeaderFetcher {
     if (problem === undefined) return
     observer.error(
       `${followed.partition.log.directory} cannot replicate from broker ${this.#leaderId}: ${problem}; retrying in ${pauseMs} ms`,
+      { cause: 'disk', partition: followed.partition.log.directory },
     )
   }
 

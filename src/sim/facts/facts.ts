@@ -60,8 +60,10 @@ export type MachineFact = AtNode &
   (
     | { readonly type: 'ProcessReady' }
     | { readonly type: 'ProcessEnded'; readonly how: ProcessEnd }
-    /** The broker could not start or stop, or halted by itself. */
+    /** The broker could not start or stop, or halted because of its directory. */
     | { readonly type: 'ProcessFailed'; readonly message: string; readonly cause: 'full-disk' | 'other' }
+    /** The broker has halted for another reason, and not because of an injected failure. */
+    | { readonly type: 'ProcessHalted'; readonly message: string }
     /** The disk is empty now. `isCovered`: the durability contract allows this loss. */
     | { readonly type: 'DiskReplaced'; readonly isCovered: boolean }
     | { readonly type: 'FileCorrupted'; readonly path: string }

@@ -2,6 +2,7 @@
 
 import { brokerChanges } from './controller/broker-changes.ts'
 import { controllerRefusals } from './controller/controller-refusals.ts'
+import { controllerResponds } from './controller/controller-responds.ts'
 import { elrChanges } from './controller/elr-changes.ts'
 import { heartbeatResponses } from './controller/heartbeat-responses.ts'
 import { isrChanges } from './controller/isr-changes.ts'
@@ -22,6 +23,7 @@ import { directoryIsLocked } from './disk/directory-is-locked.ts'
 import { flushedIsDurable } from './disk/flushed-is-durable.ts'
 import { indexesAreComplete } from './disk/indexes-are-complete.ts'
 import { lossIsNoticed } from './disk/loss-is-noticed.ts'
+import { problemsHaveACause } from './disk/problems-have-a-cause.ts'
 import { segmentsRollWhenFull } from './disk/segments-roll-when-full.ts'
 import { storageRefinement } from './disk/storage-refinement.ts'
 import { survivesFullDisk } from './disk/survives-full-disk.ts'
@@ -154,6 +156,7 @@ const disk: readonly AnyInvariant[] = [
   lossIsNoticed,
   brokerStarts,
   backups,
+  problemsHaveACause,
   survivesFullDisk,
   cleanStop,
   directoryIsLocked,
@@ -230,6 +233,7 @@ const controller: readonly AnyInvariant[] = [
   isrResponses,
   operatorResponses,
   controllerRefusals,
+  controllerResponds,
   producerIdBlocks,
   timelyDecisions,
 ]

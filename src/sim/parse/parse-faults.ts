@@ -92,6 +92,7 @@ const events: Readonly<Record<BrokerEvent['type'], true>> = {
   RequestAnswered: true,
   DiskFilled: true,
   DiskHasRoom: true,
+  ProblemLogged: true,
   DiskFailed: true,
 }
 

@@ -1,7 +1,7 @@
 /**
  * The broker as a supervised process, with the faults that only a broker can have.
  *
- * A start that fails because of a disk error is retried. Any other failure to start or to stop is a violation.
+ * A start that fails because of a full or failing disk is retried. Any other failure to start or to stop is a violation.
  */
 
 import { Broker, type BrokerLoad } from '../../broker/broker.ts'
@@ -32,7 +32,7 @@ export interface BrokerProcessOptions {
   readonly mayEnd: () => boolean
   readonly onReady: () => void
   readonly onEnded: (how: ProcessEnd) => void
-  /** The broker could not start or stop, for a reason other than a disk error. */
+  /** The broker could not start or stop, for a reason other than a full or failing disk. */
   readonly onBroken: (message: string, error: unknown) => void
   readonly onWiped: (isCovered: boolean) => void
   readonly onRotted: (path: string) => void
@@ -47,6 +47,7 @@ export class BrokerProcess implements Victim {
   readonly #supervisor: Supervisor
   #broker: Broker | undefined
   #hasSyncFailed = false
+  #hasFailedToApply = false
   /** The metadata record that will fail to apply: where, and of which type. */
   #failsToApply: { readonly to: 'controller' | 'image'; readonly of: string | undefined } | undefined
 
@@ -83,6 +84,11 @@ export class BrokerProcess implements Victim {
   /** The broker's partitions, while it is serving. */
   get partitions(): Partitions | undefined {
     return this.isReady && this.#options.node.incarnation !== undefined ? this.#broker?.partitions : undefined
+  }
+
+  /** Whether a failure to apply a metadata record was injected into the current process. */
+  get hasFailedToApply(): boolean {
+    return this.#hasFailedToApply
   }
 
   /** Whether it will never start again. */
@@ -164,7 +170,7 @@ export class BrokerProcess implements Victim {
 
   async #main({ world, serve }: Process): Promise<void> {
     const { rules = correctRules, onReady, onLogLine } = this.#options
-    this.#hasSyncFailed = false
+    this.#hasSyncFailed = this.#hasFailedToApply = false
     const broker = await Broker.start(world, {
       ...this.#placement(),
       rules,
@@ -192,7 +198,7 @@ export class BrokerProcess implements Victim {
   #failed(error: unknown): void {
     const { onBroken, onStopFailed } = this.#options
     const isStopping = this.state === 'stopping'
-    if (!(error instanceof DiskError))
+    if (!(error instanceof DiskError && (error.code === 'IO' || error.code === 'FULL')))
       return onBroken(`the broker cannot ${isStopping ? 'stop' : 'start'}: ${error}`, error)
     if (isStopping) onStopFailed(error)
     this.#supervisor.crash('process-kill')
@@ -204,7 +210,9 @@ export class BrokerProcess implements Victim {
     if (recordType !== (this.#failsToApply.of ?? recordType)) return
     this.#failsToApply = undefined
     // Other faults may have used up the loss budget since this one was injected.
-    if (this.#options.mayEnd()) throw new MetadataError('an injected failure')
+    if (!this.#options.mayEnd()) return
+    this.#hasFailedToApply = true
+    throw new MetadataError('an injected failure')
   }
 
   #exited(how: Crash | 'clean'): void {

@@ -82,10 +82,12 @@ export class Server {
 
   /** A broker that halts because of its directory would do so after every restart. */
   onHalted(reason: Error): void {
+    const isInjected = this.process.hasFailedToApply || (reason instanceof DiskError && reason.code === 'IO')
     this.process.halted()
     if (isDiskFull(reason)) this.#failed(`the broker halts: ${reason.message}`, reason)
     else if (reason instanceof DirectoryError || reason instanceof SnapshotError)
       this.#failed(`the broker halts: ${reason}`, reason)
+    else if (!isInjected) this.#options.model.apply({ type: 'ProcessHalted', node: this.id, message: String(reason) })
   }
 
   #failed(message: string, error: unknown): void {

@@ -7,6 +7,7 @@
  * `electPreferred` and `electUnclean` tasks of Kafka's `QuorumController`.
  */
 
+import { assert } from '../../../world/assert.ts'
 import type { Timer } from '../../../world/clock.ts'
 import { NO_LEADER, type PartitionImage } from '../../metadata/partition-image.ts'
 import type { Decider } from '../decider.ts'
@@ -41,11 +42,7 @@ export class LeaderUpkeep {
 
   /** Checks the leaderless partitions soon, instead of at the next interval. */
   retry(): void {
-    this.#timers.get('retry')?.cancel()
-    this.#timers.set(
-      'retry',
-      this.#controller.options.world.clock.setTimer(RETRY_US, () => this.#electMissing()),
-    )
+    this.#setTimer('retry', RETRY_US, () => this.#electMissing())
   }
 
   /** Called when the term ends. */
@@ -64,6 +61,16 @@ export class LeaderUpkeep {
       // If the disk is full, the next run tries again.
       pursue(this.#controller, goalOf, () => undefined)
     }
-    this.#timers.set(goalOf, this.#controller.options.world.clock.setTimer(intervalUs, act))
+    this.#setTimer(goalOf, intervalUs, act)
+  }
+
+  #setTimer(key: GoalOf | 'retry', delayUs: number, act: () => void): void {
+    const { epoch, options } = this.#controller
+    this.#timers.get(key)?.cancel()
+    const timer = options.world.clock.setTimer(delayUs, () => {
+      assert(this.#controller.epoch === epoch, 'the timers for elections end with their term')
+      act()
+    })
+    this.#timers.set(key, timer)
   }
 }

@@ -5,8 +5,8 @@ import type { ClassicGroup } from './classic-group.ts'
 import type { ClassicMember } from './classic-member.ts'
 import type { GroupTimer } from './group-events.ts'
 
-/** `isRunning` says whether a timer of the group is set. */
-export function checkGroup(group: ClassicGroup, isRunning: (timer: GroupTimer) => boolean): void {
+/** `isRunning` says whether a timer of the group is set, and `timers` is the number of those that are. */
+export function checkGroup(group: ClassicGroup, isRunning: (timer: GroupTimer) => boolean, timers: number): void {
   const { phase, members, expected } = group
   members.check()
   if (phase.kind === 'empty') assert(members.size === 0, 'an empty group has no members')
@@ -17,6 +17,12 @@ export function checkGroup(group: ClassicGroup, isRunning: (timer: GroupTimer) =
     assert(isRunning({ memberId }), 'a pending id expires')
   }
   for (const member of members.values()) checkMember(group, member, isRunning({ memberId: member.id }))
+  const known: readonly GroupTimer[] = [
+    'rebalance',
+    'sync',
+    ...[...members.keys(), ...expected].map((memberId) => ({ memberId })),
+  ]
+  assert(known.filter(isRunning).length === timers, 'the session timer of a member ends with it')
 }
 
 function checkMember({ phase }: ClassicGroup, member: ClassicMember, hasSession: boolean): void {

@@ -6,6 +6,7 @@
  * Source: Kafka's `GroupCoordinatorShard.cleanupGroupMetadata`, KIP-211.
  */
 
+import { assert } from '../../../world/assert.ts'
 import type { Timer } from '../../../world/clock.ts'
 import type { World } from '../../../world/world.ts'
 import type { BrokerSettings } from '../../config/broker-settings.ts'
@@ -94,6 +95,7 @@ export class OffsetUpkeep {
 
   /** Runs work that yields after each slice. */
   #run(work: Generator<void, void>, done: () => void = () => undefined): void {
+    assert(!this.#isOver, 'no offsets are deleted after the shard has stopped')
     inSlices({ clock: this.#options.world.clock, stepsMax: 1, goesOn: () => !this.#isOver }, work, done)
   }
 

@@ -206,7 +206,10 @@ export class Cleaner {
       return
     }
     this.#uncleanable.add(log)
-    observer.warn(`${log.directory} is no longer compacted, because a part of it cannot be read: ${error.message}`)
+    observer.warn(`${log.directory} is no longer compacted, because a part of it cannot be read: ${error.message}`, {
+      cause: error.cause instanceof DiskError ? 'disk' : 'corruption',
+      partition: log.directory,
+    })
   }
 
   /**

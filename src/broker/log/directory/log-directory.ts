@@ -328,7 +328,9 @@ export class LogDirectory {
     isFlushed &&= await this.#unlessFull((done) => this.#removal.whenIdle(done), waitsUntilUs)
     // Without the marker, the next start trusts only the checkpoints.
     if (!isFlushed || !(await this.#leaveInOrder(brokerEpoch))) {
-      observer.warn('the disk is too full to write the clean shutdown marker; the next start will run log recovery')
+      observer.warn('the disk is too full to write the clean shutdown marker; the next start will run log recovery', {
+        cause: 'disk',
+      })
     }
     room?.close()
   }
@@ -371,7 +373,7 @@ export class LogDirectory {
     const { room, observer } = this.#options
     if (error.code !== 'FULL') this.fail(error)
     // `Room` has already logged a shortage that it knows about.
-    else if (room?.isShort !== true) observer.warn(`${error.path}: ${error.message}`)
+    else if (room?.isShort !== true) observer.warn(`${error.path}: ${error.message}`, { cause: 'disk' })
   }
 
   /** Stops the broker, because the contents of the disk are unknown. */

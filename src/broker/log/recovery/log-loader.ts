@@ -117,7 +117,10 @@ class LogLoader {
       observer.tell({ type: 'LogLoaded', partition: directory, startOffset, endOffset, recovered, truncatedBytes })
     }
     if (this.#truncatedBytes > 0) {
-      observer.warn(`${directory}: truncated ${this.#truncatedBytes} bytes of incomplete data at offset ${endOffset}`)
+      observer.warn(`${directory}: truncated ${this.#truncatedBytes} bytes of incomplete data at offset ${endOffset}`, {
+        cause: 'crash',
+        partition: directory,
+      })
     }
     const segments = this.#segments
     const cleanedTo = Math.min(this.#options.cleanedTo, endOffset)
@@ -179,7 +182,10 @@ class LogLoader {
     const { world, observer, directory } = this.#options
     const path = joinPath(directory, name)
     world.disk.rename(path, `${path}.stray`)
-    observer.warn(`${path} is not loaded, because the records before it are missing; renamed to ${name}.stray`)
+    observer.warn(`${path} is not loaded, because the records before it are missing; renamed to ${name}.stray`, {
+      cause: 'crash',
+      partition: directory,
+    })
   }
 
   /**
@@ -245,10 +251,16 @@ class LogLoader {
 
   /** `next` is the base offset of the next segment, if there is one. */
   async #trust(segment: Segment, next: number | undefined): Promise<void> {
-    const { world, rules, recoveryPoint } = this.#options
+    const { world, rules, observer, directory, recoveryPoint } = this.#options
     // The last segment is trusted only after a clean shutdown, which checkpoints the log end as the recovery point.
     const knownEnd = next === undefined && !this.#isCompacted ? recoveryPoint : undefined
-    const { surplus, isReindexed } = await trustSegment({ world, rules, segment, knownEnd, onBatch: () => undefined })
+    const { surplus, isReindexed, isRebuilt } = await trustSegment({
+      world,
+      rules,
+      segment,
+      knownEnd,
+      onBatch: () => undefined,
+    })
     this.#truncatedBytes += surplus
     if (surplus > 0 || isReindexed) this.#changed.add(segment)
     // A missing transaction index is normal. But if the offset index was deleted to force a rebuild, assume that this
@@ -256,6 +268,10 @@ class LogLoader {
     const isIndexed = this.#files.has(offsetFileName(segment.baseOffset, 'index'))
     const isSensible = await segment.transactions.load(world, segment.baseOffset, next ?? segment.endOffset)
     if (!isIndexed || !isSensible) this.#unindexed.add(segment)
+    if (isRebuilt || this.#unindexed.has(segment)) {
+      const message = `${directory}: rebuilding a missing or invalid index of segment ${segment.baseOffset}`
+      observer.warn(message, { cause: 'crash', partition: directory })
+    }
   }
 
   async #recover(segment: Segment): Promise<void> {
@@ -323,7 +339,7 @@ class LogLoader {
     const written = tryWriteSnapshot(this.#options, endOffset, producers.entries())
     written?.close()
     if (written === undefined)
-      observer.warn(`${directory}: no producer snapshot at ${endOffset}, because the disk is full`)
+      observer.warn(`${directory}: no producer snapshot at ${endOffset}, because the disk is full`, { cause: 'disk' })
     return written !== undefined
   }
 

@@ -79,6 +79,8 @@ export interface TrustedSegment {
   readonly surplus: number
   /** Whether its indexes were extended or rebuilt, so that they need a sync. */
   readonly isReindexed: boolean
+  /** Whether an index was invalid, and was rebuilt from the start of the segment. */
+  readonly isRebuilt: boolean
 }
 
 /** Loads a segment that a clean shutdown or a flush has made durable. */
@@ -93,7 +95,11 @@ export async function trustSegment(load: TrustedLoad): Promise<TrustedSegment> {
     segment.beginRebuild(undefined, undefined)
     surplus += await walkTail(load, 0)
   }
-  return { surplus, isReindexed: !isValid || segment.offsets.bytes + segment.times.bytes !== indexBytes }
+  return {
+    surplus,
+    isRebuilt: !isValid,
+    isReindexed: !isValid || segment.offsets.bytes + segment.times.bytes !== indexBytes,
+  }
 }
 
 /** Accounts for the batches from `from` on, the batch of the last index entry. */

@@ -138,6 +138,7 @@ export class Room {
     const needed = `${Math.ceil((2 * this.#reserveBytes) / 1024)} KiB`
     observer.error(
       `${what}: records are refused until ${needed} are free. Retention continues; deleting topics or records also frees space`,
+      { cause: 'disk' },
     )
     this.#saidUs = nowUs
     this.#isSaid = true

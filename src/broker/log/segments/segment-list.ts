@@ -127,7 +127,7 @@ export class SegmentList {
     try {
       segment.remove(this.#parts.world.disk)
     } catch (error) {
-      this.#parts.observer.warn(`${segment.file.path}: ${asDiskError(error).message}`)
+      this.#parts.observer.warn(`${segment.file.path}: ${asDiskError(error).message}`, { cause: 'disk' })
     }
   }
 
@@ -135,6 +135,6 @@ export class SegmentList {
     const { directory, observer, producers } = this.#parts
     const file = tryWriteSnapshot(this.#parts, offset, producers.entries())
     if (file !== undefined) this.#flusher.snapshotWritten(file)
-    else observer.warn(`${directory}: no producer snapshot at ${offset}, because the disk is full`)
+    else observer.warn(`${directory}: no producer snapshot at ${offset}, because the disk is full`, { cause: 'disk' })
   }
 }

@@ -2,7 +2,7 @@
 
 import { assert } from '../../../world/assert.ts'
 import { NOBODY } from './raft-events.ts'
-import { type Electing, type Leader, OBSERVERS_MAX, type RaftState } from './raft-state.ts'
+import { type Electing, type ElectionState, type Leader, OBSERVERS_MAX, type RaftState } from './raft-state.ts'
 import { isMajority, isVoter, otherVoters, type Surroundings } from './raft-surroundings.ts'
 
 /** @throws {AssertionFailed} if the state is inconsistent. */
@@ -65,4 +65,21 @@ function checkLeader({ election }: RaftState, role: Leader, around: Surroundings
 /** Whether `ids` has no duplicates and only members of `all`. */
 function isSubset(ids: readonly number[], all: readonly number[]): boolean {
   return ids.every((id, index) => all.includes(id) && ids.indexOf(id) === index)
+}
+
+/** Checks the state in which a node starts. `saved` is the content of `quorum-state`. */
+export function checkFirstState(saved: ElectionState | undefined, state: RaftState, around: Surroundings): void {
+  const { election, role } = state
+  const { nowUs, timeouts, log, self } = around
+  checkState(state, around)
+  assert(election.epoch === Math.max(saved?.epoch ?? 0, log.lastEpoch), 'a node starts in the last epoch that it knew')
+  assert(state.highWatermark === (log.latestSnapshot?.endOffset ?? 0), 'only a snapshot is known to be committed')
+  if (election.epoch === saved?.epoch) {
+    assert(election.votedFor?.id === saved.votedFor?.id, 'a vote survives a restart')
+    const knowsLeader = saved.leaderId !== self.id && otherVoters(around).includes(saved.leaderId)
+    assert((role.kind === 'follower') === knowsLeader, 'a node follows the leader that it had before the restart')
+  }
+  if (!isVoter(around) || (role.kind !== 'unattached' && role.kind !== 'resigned')) return
+  if (isMajority(around, 1)) assert(role.deadlineUs <= nowUs, 'a sole voter elects itself at once')
+  else assert(role.deadlineUs >= nowUs + timeouts.electionUs, 'a voter that starts waits to hear from a leader')
 }

@@ -2,6 +2,8 @@ import { apiByKey, apis } from '../../../protocol/apis.ts'
 import { errorCode, errorName } from '../../../protocol/errors.ts'
 import type { BrokerHeartbeatRequest } from '../../../protocol/messages/63-broker-heartbeat.ts'
 import type { Invariant } from '../invariant.ts'
+import { interruptions } from '../responses/changes/decisions.ts'
+import { hasCode } from '../responses/codes.ts'
 
 /** The requests that only brokers send. The brokers of the cluster always register with valid fields. */
 const ofBrokers: readonly number[] = [
@@ -12,20 +14,27 @@ const ofBrokers: readonly number[] = [
 export const controllerRefusals: Invariant = {
   name: 'S21 the controller refuses only for a reason',
   statement:
-    "An active controller refuses a broker's request only for an outdated epoch, a duplicate id or a failed append.",
+    "An active controller refuses a broker's request only for an outdated epoch, a duplicate id or a failed append. No request times out before its timeout.",
   source: 'KIP-631',
   on: {
     ControllerResponded: (_, { node, term, request, response, states }, { quorum, nodes }) => {
-      const { errorCode: code = errorCode.NONE } = response as { readonly errorCode?: number }
+      const isOfBroker = ofBrokers.includes(request.api)
+      const { errorCode: overall = errorCode.NONE } = response as { readonly errorCode?: number }
+      const code = isOfBroker ? overall : (interruptions.find((each) => hasCode(response, each)) ?? overall)
       const refuses = `controller ${node} responds to ${apiByKey(request.api)?.name} with ${errorName(code)}`
       if (code === errorCode.NOT_CONTROLLER) {
         const isSteppingDown = quorum.isChangingRole(node) || !quorum.leads(node, term.epoch)
         return isSteppingDown || `${refuses}, although it is active in epoch ${term.epoch}`
       }
-      if (!ofBrokers.includes(request.api)) return undefined
-      if (code === errorCode.NONE || code === errorCode.DUPLICATE_BROKER_REGISTRATION) return true
       if (code === errorCode.KAFKA_STORAGE_ERROR)
-        return term.node.quietSinceUs(['disk', 'space']) > 0 || `${refuses}, although its disk works`
+        return term.node.hadDiskTrouble || `${refuses}, although its disk works`
+      if (code === errorCode.REQUEST_TIMED_OUT) {
+        const { timeoutMs = Infinity } = request.body as { readonly timeoutMs?: number }
+        const isDue = term.node.mayHaveWaited(request.arrivedUs, timeoutMs * 1000)
+        return isDue || `${refuses} before its timeout of ${timeoutMs} ms`
+      }
+      if (!isOfBroker) return undefined
+      if (code === errorCode.NONE || code === errorCode.DUPLICATE_BROKER_REGISTRATION) return true
       const { brokerId, brokerEpoch } = request.body as BrokerHeartbeatRequest
       if (!nodes.some(({ id }) => id === brokerId)) return undefined
       const isStale =

@@ -1,3 +1,4 @@
+import { SUPPORTED_FEATURES } from '../../../broker/metadata/features.ts'
 import { apis } from '../../../protocol/apis.ts'
 import { errorCode, errorName } from '../../../protocol/errors.ts'
 import { exchangeOf } from '../../model/controller/controllers.ts'
@@ -7,19 +8,36 @@ import type { CommittedPartition } from '../../model/metadata/cluster-state.ts'
 import type { PastState } from '../../model/metadata/metadata-history.ts'
 import { listed, sameOrder, without } from '../../model/metadata/node-lists.ts'
 import type { Invariant } from '../invariant.ts'
+import { allowsNoTime } from '../responses/changes/decisions.ts'
 import { candidatesOf, described, PREFERRED } from './partition-changes.ts'
 
 type Responded = FactOf<'ControllerResponded'>
+type FeatureUpdate = FactOf<'UpdateFeaturesRequest'>['body']['featureUpdates'][number]
 
-export const operatorResponses: Invariant = {
+const [UPGRADE, UNSAFE_DOWNGRADE] = [1, 3]
+
+export const operatorResponses: Invariant<Map<number, number>> = {
   name: 'S21 maintenance has its effect',
   statement:
     'An election, a reassignment, a feature change or an unregistration is acknowledged after its commit, or refused for a reason.',
   source: 'KIP-455; KIP-460; KIP-584; KIP-631',
+  // The end offset of each controller's first registration.
+  initial: () => new Map(),
   on: {
-    ControllerResponded: (_, fact) => {
+    MetadataBatchCommitted(registered, { batch, records }) {
+      for (const record of records) {
+        if (record.type !== 'RegisterControllerRecord' || registered.has(record.controllerId)) continue
+        registered.set(record.controllerId, batch.header.lastOffset + 1)
+      }
+    },
+    ControllerResponded: (registered, fact, { voters }) => {
+      const areVotersKnown = () =>
+        voters.every((id) => id === fact.node || (registered.get(id) ?? Infinity) <= fact.request.endOffset)
       const problems =
-        electionProblems(fact) ?? reassignmentProblems(fact) ?? featureProblems(fact) ?? unregistrationProblems(fact)
+        electionProblems(fact) ??
+        reassignmentProblems(fact) ??
+        featureProblems(fact, areVotersKnown) ??
+        unregistrationProblems(fact)
       return problems && (problems.length === 0 || `controller ${fact.node} ${problems[0]}`)
     },
   },
@@ -29,6 +47,7 @@ function electionProblems(fact: Responded): readonly string[] | undefined {
   const exchange = exchangeOf(fact, apis.electLeaders)
   if (exchange?.answer.errorCode !== errorCode.NONE || fact.request.version < 1) return undefined
   const { asked, answer } = exchange
+  if (allowsNoTime(asked) && asked.topicPartitions?.length !== 0) return ['holds an election after its timeout']
   const [first] = fact.states
   return [...first!.partitions.values()].flatMap(({ topicId, index }) => {
     const topic = first!.topics.get(topicId)
@@ -66,6 +85,7 @@ function reassignmentProblems(fact: Responded): readonly string[] | undefined {
   const exchange = exchangeOf(fact, apis.alterPartitionReassignments)
   if (exchange?.answer.errorCode !== errorCode.NONE) return undefined
   const { topics, allowReplicationFactorChange } = exchange.asked
+  if (allowsNoTime(exchange.asked) && topics.length > 0) return ['handles a reassignment after its timeout']
   const entries = topics.flatMap(({ name, partitions }, topicAt) =>
     partitions.map((each, at) => ({
       name,
@@ -118,9 +138,18 @@ function reassignmentCode(
     : errorCode.INVALID_REPLICATION_FACTOR
 }
 
-function featureProblems(fact: Responded): readonly string[] | undefined {
+function featureProblems(fact: Responded, areVotersKnown: () => boolean): readonly string[] | undefined {
   const exchange = exchangeOf(fact, apis.updateFeatures)
-  if (exchange?.answer.errorCode !== errorCode.NONE || exchange.asked.validateOnly) return undefined
+  if (exchange === undefined) return undefined
+  const { errorCode: code } = exchange.answer
+  const updates = new Map(exchange.asked.featureUpdates.map((update) => [update.feature, update]))
+  const verdicts = fact.states.map((state) => [...updates.values()].map((update) => isValidUpdate(state, update)))
+  const what = `the update of ${[...updates.values()].map((one) => `${one.feature} to ${one.maxVersionLevel}`).join(', ')}`
+  if (code === errorCode.INVALID_UPDATE_VERSION)
+    return areVotersKnown() && verdicts.flat().every(Boolean) ? [`refuses ${what}, which is valid`] : []
+  if (code !== errorCode.NONE) return undefined
+  if (verdicts.every((ofState) => ofState.includes(false))) return [`accepts ${what}, which is invalid`]
+  if (exchange.asked.validateOnly) return []
   const levels = new Map(
     exchange.asked.featureUpdates.map(({ feature, maxVersionLevel }) => [feature, maxVersionLevel]),
   )
@@ -128,6 +157,17 @@ function featureProblems(fact: Responded): readonly string[] | undefined {
     ([name, level]) => !fact.committed.some(({ features }) => (features.get(name) ?? 0) === level),
   )
   return missing.map(([name, level]) => `acknowledges level ${level} of ${name}, but that is not committed`)
+}
+
+/** Returns undefined for the features that a broker knows but does not serve. */
+function isValidUpdate({ features }: PastState, update: FeatureUpdate): boolean | undefined {
+  const { feature, maxVersionLevel: level, upgradeType, allowDowngrade } = update
+  const supported = SUPPORTED_FEATURES.find(({ name }) => name === feature)
+  if (feature === 'kraft.version' || supported?.isServed === false) return undefined
+  if (supported === undefined || level < supported.min || level > supported.max) return false
+  if (upgradeType < UPGRADE || upgradeType > UNSAFE_DOWNGRADE) return false
+  const current = features.get(feature) ?? 0
+  return upgradeType === UPGRADE && !allowDowngrade ? level >= current : level <= current
 }
 
 function unregistrationProblems(fact: Responded): readonly string[] | undefined {

@@ -35,12 +35,13 @@ interface Look {
 export const compaction: Invariant<Map<Replica, Cleanings>> = {
   name: 'S19 compaction',
   statement:
-    "Compaction touches only stable records of compacted topics. It keeps the last value of each key and each producer's last batch, and keeps tombstones and markers for delete.retention.ms.",
+    "Compaction touches only stable records of compacted topics, after min.compaction.lag.ms. It keeps the last value of each key and each producer's last batch, and keeps tombstones and markers for delete.retention.ms.",
   source: 'KIP-534; KIP-98; KAFKA-14055; KAFKA-8522; KAFKA-6264',
   scope: 'node',
   initial: () => new Map(),
   on: {
     CleaningBegun(cleanings, { replica, endOffset }) {
+      const dirtyFrom = Math.max(cleanings.get(replica)?.endOffset ?? 0, replica.startOffset)
       cleanings.set(replica, withCleaning(cleanings.get(replica), replica, endOffset))
       const { name, batches, highWatermark, recentConfigs } = replica
       if (!recentConfigs.some((config) => hasPolicy(config, 'compact'))) {
@@ -48,7 +49,7 @@ export const compaction: Invariant<Map<Replica, Cleanings>> = {
       }
       // As in Kafka, a restart forgets that the marker of a transaction is not committed yet.
       const offset = Math.min(highWatermark, firstOpenOffset(batches) ?? highWatermark)
-      if (endOffset <= offset) return
+      if (endOffset <= offset) return checkLag(replica, dirtyFrom, endOffset)
       const what = endOffset > highWatermark ? 'the high watermark is' : 'a transaction is open from'
       return { message: `${name} is compacted up to ${endOffset}, but ${what} ${offset}`, offset }
     },
@@ -71,6 +72,20 @@ export const compaction: Invariant<Map<Replica, Cleanings>> = {
       return problem === undefined || { ...problem, message: `${replica.name}: ${problem.message}` }
     },
   },
+}
+
+/** Checks the batches that no earlier cleaning has reached. */
+function checkLag(replica: Replica, fromOffset: number, endOffset: number): Problem | undefined {
+  const lagMs = Math.min(...replica.recentConfigs.map(({ minCompactionLagMs }) => minCompactionLagMs))
+  if (lagMs === 0) return undefined
+  const { wallMs } = replica.node
+  const isYoung = ({ header: { baseOffset, maxTimestamp } }: Batch): boolean =>
+    baseOffset >= fromOffset && baseOffset < endOffset && maxTimestamp > wallMs - lagMs
+  const young = replica.batchesFrom(fromOffset).find(isYoung)?.header
+  if (young === undefined) return undefined
+  const age = `offset ${young.baseOffset} is only ${wallMs - young.maxTimestamp} ms old`
+  const message = `${replica.name} is compacted up to ${endOffset}, but ${age}; min.compaction.lag.ms is ${lagMs}`
+  return { message, offset: young.baseOffset }
 }
 
 function markChanged(cleanings: Map<Replica, Cleanings>, { replica }: AtReplica): void {

@@ -6,10 +6,15 @@ import { indexFile, lastIndexedTimestamp } from './derived-files.ts'
 export const indexesAreComplete: Invariant = {
   name: 'S20 indexes are complete',
   statement:
-    "A segment's offset index has an entry exactly every index.interval.bytes, and the time index of a finished segment ends with its highest timestamp. No index or snapshot outlives its segment.",
+    "A segment's offset index has an entry exactly every index.interval.bytes, and the time index of a finished segment ends with its highest timestamp. Each roll takes a producer snapshot, and no index or snapshot outlives its segment.",
   source: 'Kafka’s LogSegment.append and onBecomeInactiveSegment; KAFKA-10471',
   scope: 'node',
   on: {
+    SegmentRolled(_, { replica: { name, node }, baseOffset: offset }) {
+      if (node.hadDiskTrouble) return undefined
+      const hasSnapshot = node.disk().readNumbered(name, offset, 'snapshot') !== undefined
+      return hasSnapshot || { message: `${name} has no producer snapshot for its new segment ${offset}`, offset }
+    },
     LogInspected(_, { replica, disk, segments }) {
       const { name, node } = replica
       if (replica.log === undefined || replica.isTruncated || node.hadFullDisk) return

@@ -32,6 +32,9 @@ function leftoversOf(node: Node): readonly { readonly path: string; readonly par
   const leftovers = []
   for (const path of disk.directories()) {
     if (path.endsWith('-delete')) leftovers.push({ path, partition: path.slice(0, path.lastIndexOf('.')) })
+    // A log that could not be created on a full disk leaves a directory too.
+    else if (!node.replicas.has(path) && node.removed.has(path) && !node.hadDiskTrouble)
+      leftovers.push({ path, partition: path })
   }
   for (const { name: partition, log } of node.replicas.values()) {
     if (!log?.wasCompacted) continue

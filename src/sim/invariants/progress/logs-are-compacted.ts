@@ -1,3 +1,4 @@
+import { batchMaxTimestamp } from '../../../protocol/record-batch.ts'
 import { bytesOf, firstBatchFrom } from '../../facts/batch.ts'
 import type { DiskView } from '../../facts/disk-view.ts'
 import { firstOpenOffset } from '../../facts/transactions-in.ts'
@@ -12,7 +13,8 @@ const BACKOFFS = 4
 
 export const logsAreCompacted: Invariant<{ readonly waits: Waits; readonly cleanedTo: Map<Replica, number> }> = {
   name: 'L7 logs are compacted',
-  statement: 'The cleaner makes progress while a log is dirtier than min.cleanable.dirty.ratio.',
+  statement:
+    'The cleaner makes progress while a log is dirtier than min.cleanable.dirty.ratio, or has a dirty segment that is older than max.compaction.lag.ms.',
   source: 'Kafka documentation, min.cleanable.dirty.ratio',
   kind: 'liveness',
   scope: 'node',
@@ -56,7 +58,7 @@ function roundUsMax(node: Node): number {
 
 /** The offset up to which the log must be cleaned now, or undefined if it need not be. */
 function cleanableEnd(replica: Replica, disk: DiskView, cleanedTo: number): number | undefined {
-  const { minCleanableDirtyRatio, minCompactionLagMs } = replica.config
+  const { minCleanableDirtyRatio, minCompactionLagMs, maxCompactionLagMs } = replica.config
   const { name, batches, highWatermark } = replica
   // A marker that is not committed may still be truncated.
   const open = replica.hasTransactions
@@ -69,6 +71,7 @@ function cleanableEnd(replica: Replica, disk: DiskView, cleanedTo: number): numb
   if (stableEnd <= cleanEnd) return undefined
   const youngMs = replica.node.wallMs - minCompactionLagMs
   let [dirtyBytes, bytes, end] = [0, 0, 0]
+  let isOverdue = false
   for (let index = 0; segments[index]!.offset < stableEnd; index++) {
     const { offset, name: file } = segments[index]!
     const next = segments[index + 1]!.offset
@@ -78,10 +81,13 @@ function cleanableEnd(replica: Replica, disk: DiskView, cleanedTo: number): numb
       const held = replica.batchesBetween(offset, next)
       if (held.length === 0 || held.some(({ header }) => header.maxTimestamp > youngMs)) break
     }
-    const size = disk.read(name, file)?.length ?? 0
+    const content = disk.read(name, file)
+    const size = content?.length ?? 0
+    const firstMs = isDirty && size > 0 ? batchMaxTimestamp(content!, 0) : -1
+    isOverdue ||= firstMs > 0 && firstMs < replica.node.wallMs - maxCompactionLagMs
     bytes += size
     if (isDirty) dirtyBytes += size
     end = next
   }
-  return dirtyBytes > 0 && dirtyBytes / bytes > minCleanableDirtyRatio ? end : undefined
+  return isOverdue || (dirtyBytes > 0 && dirtyBytes / bytes > minCleanableDirtyRatio) ? end : undefined
 }

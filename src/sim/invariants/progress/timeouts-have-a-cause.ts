@@ -2,6 +2,7 @@ import { apis } from '../../../protocol/apis.ts'
 import { errorCode } from '../../../protocol/errors.ts'
 import { EVERYTHING } from '../../model/clock.ts'
 import type { Invariant } from '../invariant.ts'
+import { hasCode } from '../responses/codes.ts'
 
 /** After a disturbance, a node may wait for a dead connection until its request times out, which takes 30 s by default. */
 const RECOVERY_US = 35_000_000
@@ -24,7 +25,7 @@ export const timeoutsHaveACause: Invariant<Map<number, number>> = {
       const enoughUs = model.node(node).slackUs + HOPS * model.latencyUs
       const isWrite = api === apis.produce || api === apis.deleteRecords
       if (api === apis.fetch || !(isWrite || waitedUs > enoughUs)) return
-      if (!hasTimedOut(body)) return true
+      if (!hasCode(body, errorCode.REQUEST_TIMED_OUT)) return true
       const timedOut = `the ${api.name} request of ${clientId} timed out at ${model.node(node).name} after ${Math.round(waitedUs / 1000)} ms`
       const { timeoutMs = 0 } = request.body as { readonly timeoutMs?: number }
       // Clocks drift, and a broker that stops completes what still waits.
@@ -37,12 +38,4 @@ export const timeoutsHaveACause: Invariant<Map<number, number>> = {
       return waitedUs > enoughUs && isCalm ? `${timedOut}, although nothing disturbed the cluster` : true
     },
   },
-}
-
-/** Looks for the error at any depth, because each API has its error codes in other places. */
-function hasTimedOut(value: unknown): boolean {
-  if (typeof value !== 'object' || value === null || value instanceof Uint8Array) return false
-  return (
-    ('errorCode' in value && value.errorCode === errorCode.REQUEST_TIMED_OUT) || Object.values(value).some(hasTimedOut)
-  )
 }

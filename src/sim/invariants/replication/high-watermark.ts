@@ -75,7 +75,7 @@ function tooHighProblem(model: Model, replica: Replica, leadership: Leadership, 
 }
 
 /** The number of replicas that the leader knows of. Its image may be ahead of its partition or behind it. */
-function replicaCount(
+export function replicaCount(
   { metadataHistory }: Model,
   { log }: Replica,
   { partitionEpoch }: Leadership,

@@ -73,6 +73,17 @@ describe('S19: a compacted log', () => {
     ])
   })
 
+  test('is not cleaned before min.compaction.lag.ms', () => {
+    const violationsAt = (ageMs: number) => {
+      const judge = written(table)
+      judge.configure({ 'log.cleaner.min.compaction.lag.ms': 500 })
+      judge.nowMs = Math.max(...judge.replica().batches.map(({ header }) => header.maxTimestamp)) + ageMs
+      return clean(judge, table, 5)
+    }
+    expect(violationsAt(501)).toEqual([])
+    expect(violationsAt(499)).toEqual([expect.stringContaining('min.compaction.lag.ms is 500')])
+  })
+
   test('is cleaned no further than it is committed', () => {
     const judge = new Judge()
     judge.configure({ 'log.cleanup.policy': 'compact' })

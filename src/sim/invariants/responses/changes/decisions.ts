@@ -21,7 +21,7 @@ export interface Change {
 }
 
 /** These do not depend on the entry. The invariants of the controller check their causes. */
-const interruptions: readonly unknown[] = [
+export const interruptions: readonly number[] = [
   errorCode.NOT_CONTROLLER,
   errorCode.REQUEST_TIMED_OUT,
   errorCode.KAFKA_STORAGE_ERROR,
@@ -29,11 +29,13 @@ const interruptions: readonly unknown[] = [
 
 /** The result must follow from a committed state that the controller had during the request, and a success must be committed. */
 export function checkChange(
-  { committed, states }: Responded,
+  { request, committed, states }: Responded,
   { what, code, validateOnly, refusals, isDone }: Change,
 ): Outcome {
   if (code === undefined) return `${what} has no result`
   if (interruptions.includes(code)) return undefined
+  if (code === errorCode.NONE && allowsNoTime(request.body))
+    return `${what} was accepted, although its timeout had passed`
   // A request that is invalid in any state may be refused before anything is committed.
   const known = committed.length > 0 && code === errorCode.NONE ? committed : states
   const first = known.findIndex((state) => isExpected(code, refusals(state)))
@@ -52,4 +54,9 @@ export function haveSameEntries(one: Iterable<unknown>, other: Iterable<unknown>
       .sort()
       .join()
   return textOf(one) === textOf(other)
+}
+
+/** Whether the timeout of a request has passed when it arrives. */
+export function allowsNoTime(body: unknown): boolean {
+  return ((body as { readonly timeoutMs?: number }).timeoutMs ?? Infinity) <= 0
 }

@@ -31,6 +31,7 @@ export const requestedChanges: Invariant<WeakMap<object, Set<string>>> = {
     ControllerResponded: (changed, fact) =>
       checkEach(changed.get(fact.request) ?? [], (name) => {
         const codes = resultsOf(fact).flatMap((result) => (result.name === name ? [result.errorCode] : []))
+        if (codes.length === 0) return undefined
         const isRefused = (code: number) =>
           code !== errorCode.NONE && code !== errorCode.NOT_CONTROLLER && code !== errorCode.KAFKA_STORAGE_ERROR
         return !codes.every(isRefused) || `controller ${fact.node} refuses a change of "${name}", but has made it`
@@ -72,6 +73,12 @@ function causeOf(
       const isFor = (resource: { resourceType: number; resourceName: string }) =>
         resource.resourceType === type && resource.resourceName === name
       return { name, requests: requests.filter(({ body }) => !body.validateOnly && body.resources.some(isFor)) }
+    }
+    case 'FeatureLevelRecord': {
+      // The first controller writes the levels with which the cluster was formatted.
+      if (before.features.size === 0) return undefined
+      const requests = term.pending(apis.updateFeatures).filter(({ body }) => !body.validateOnly)
+      return { name: record.name, requests }
     }
     default:
       return undefined

@@ -1,5 +1,5 @@
 import type { LogConfig } from '../../../../broker/config/topic-settings.ts'
-import { errorCode } from '../../../../protocol/errors.ts'
+import { errorCode, errorName } from '../../../../protocol/errors.ts'
 import {
   BATCH_HEADER_BYTES,
   batchBaseOffset,
@@ -18,8 +18,11 @@ import { hasPolicy } from '../../../model/metadata/settings.ts'
 import type { Model } from '../../../model/model.ts'
 import { lastSequenceOf } from '../../../model/nodes/producers.ts'
 import { checkEach, type Invariant, type Outcome } from '../../invariant.ts'
-import { checkCode, codesIf, isExpected, isInternalName } from '../codes.ts'
-import { Intervals } from '../intervals.ts'
+
+import { replicaCount } from '../../replication/high-watermark.ts'
+import { checkCode, codesIf, firstViolation, isExpected, isInternalName } from '../codes.ts'
+import { Intervals, type PartitionInterval } from '../intervals.ts'
+
 import { checkRouted, type Served } from './routing.ts'
 
 type Response = FactOf<'ProduceResponse'>
@@ -32,7 +35,7 @@ const replicationErrors: readonly number[] = [errorCode.NOT_ENOUGH_REPLICAS, err
 export const produces: Invariant<Intervals> = {
   name: 'S30 produces',
   statement:
-    "A leader accepts a batch exactly if it is well-formed, obeys the topic's settings, and continues its producer's sequence.",
+    "A leader accepts a batch exactly if it is well-formed, obeys the topic's settings, and continues its producer's sequence. With acks=all, its ISR must also have min.insync.replicas members.",
   source: 'Kafka protocol guide; KIP-32; KIP-98; KIP-110',
   scope: 'node',
   initial: () => new Intervals(),
@@ -45,9 +48,13 @@ export const produces: Invariant<Intervals> = {
         const topic = model.topicNames.get(entry.topicId) ?? entry.topic
         const invalid = formErrors(fact, topic, entry.records)
         const isOfReplication = fact.request.body.acks === -1 && replicationErrors.includes(code)
-        if (isOfReplication || code === errorCode.REQUEST_TIMED_OUT) return undefined
+        if (code === errorCode.REQUEST_TIMED_OUT) return undefined
+        if (isOfReplication) return checkIsrSize(intervals.partition(model, fact, entry), model, fact, code)
         return checkRouted(intervals, model, fact, { ...entry, code, invalid }, (served) =>
-          checkContent(served, model, fact, { batch: entry.records!, code }),
+          firstViolation(
+            checkContent(served, model, fact, { batch: entry.records!, code }),
+            code === errorCode.NONE ? checkIsrSize(served, model, fact, code) : undefined,
+          ),
         )
       })
     },
@@ -146,4 +153,27 @@ function sequenceErrors({ before: { replica, endOffset } }: Served, batch: Uint8
     (header) => header.producerEpoch === producerEpoch && header.baseSequence === baseSequence,
   )
   return mayBeRetry ? undefined : [errorCode.OUT_OF_ORDER_SEQUENCE_NUMBER]
+}
+
+/** Checks a request with acks=all during which neither the ISR nor the metadata has changed. */
+function checkIsrSize(
+  interval: PartitionInterval | undefined,
+  model: Model,
+  { request }: Response,
+  code: number,
+): Outcome {
+  if (request.body.acks !== -1 || interval?.before === undefined) return undefined
+  const { replica, configs } = interval.before
+  const leadership = model.leaderships.of(replica)
+  if (leadership === undefined || leadership.adoptedUs >= request.atUs || interval.states.length > 1) return undefined
+  const { length } = leadership.isr
+  const minimums = configs.map(({ minInsyncReplicas }) => minInsyncReplicas)
+  const isAccepted = code === errorCode.NONE
+  if (isAccepted && minimums.some((minimum) => length >= minimum)) return true
+  const replicas = replicaCount(model, replica, leadership)
+  if (replicas === undefined) return undefined
+  if (isAccepted ? length >= replicas : length < Math.min(replicas, Math.max(...minimums))) return true
+  const returned = `Produce for ${replica.name} returned ${errorName(code)}`
+  const message = `${returned} with ${length} of ${replicas} replicas in sync; min.insync.replicas is ${minimums.at(-1)}`
+  return { message, partition: replica.name }
 }

@@ -3,6 +3,7 @@
 import { errorCode } from '../../../../protocol/errors.ts'
 import type { OnWire } from '../../../facts/facts.ts'
 import type { Model } from '../../../model/model.ts'
+import type { Node } from '../../../model/nodes/node.ts'
 import type { Outcome } from '../../invariant.ts'
 import { checkCode, codesIf } from '../codes.ts'
 import { type Address, type Intervals, isById, type PartitionInterval, type ReplicaBefore } from '../intervals.ts'
@@ -34,7 +35,9 @@ export function checkRouted(
   check: (served: Served) => Outcome,
 ): Outcome {
   const interval = intervals.partition(model, fact, routed)
-  if (interval === undefined || routed.code === errorCode.KAFKA_STORAGE_ERROR) return undefined
+  if (interval === undefined) return undefined
+  if (routed.code === errorCode.KAFKA_STORAGE_ERROR && mayFailToAccess(model.node(fact.node), interval))
+    return undefined
   const { name, before } = interval
   const what = `${fact.request.api.name} v${fact.request.version} for ${name}`
   const refusals = [...(routed.invalid ?? []), ...misdirections(interval, routed)]
@@ -53,4 +56,11 @@ function misdirections({ topicId, exists, before }: PartitionInterval, routed: R
     FENCED_LEADER_EPOCH: currentEpoch >= 0 && currentEpoch < before.leaderEpoch,
     UNKNOWN_LEADER_EPOCH: currentEpoch > before.leaderEpoch,
   })
+}
+
+/** A read also fails if retention, compaction or a truncation closes its segment. */
+function mayFailToAccess(node: Node, { before }: PartitionInterval): boolean {
+  if (node.hadDiskTrouble || before === undefined) return true
+  const { startOffset, wasCleaned, isTruncated } = before.replica
+  return startOffset > 0 || wasCleaned || isTruncated
 }

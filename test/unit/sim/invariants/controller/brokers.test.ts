@@ -152,7 +152,9 @@ describeCases(operatorResponses, create, [
   [
     'a feature has its new level',
     (it) => {
-      it.ask(apis.updateFeatures, { featureUpdates: [{ feature: 'group.version', maxVersionLevel: 1 }] })({})
+      it.ask(apis.updateFeatures, {
+        featureUpdates: [{ feature: 'group.version', maxVersionLevel: 1, upgradeType: 1 }],
+      })({})
     },
     'level 1 of group.version',
   ],

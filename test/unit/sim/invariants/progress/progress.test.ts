@@ -249,6 +249,15 @@ describe('L7: a compacted log', () => {
     expect(broker.violations[0]).toBe(expected)
   })
 
+  test('is cleaned after max.compaction.lag.ms, however little of it is dirty', () => {
+    const broker = written({ 'min.cleanable.dirty.ratio': '1', 'max.compaction.lag.ms': '5000' })
+    broker.files.set(logName(orders, 0), batch({ at: 0, timestamp: 1 }))
+    broker.pass(6000)
+    expect(broker.violations).toEqual([])
+    broker.pass(2000)
+    expect(broker.violations[0]).toBe(expected)
+  })
+
   test('need not be cleaned again before enough of it is new', () => {
     const broker = written()
     broker.event({ type: 'LogCleaned', partition: orders, endOffset: 1 })
@@ -266,6 +275,16 @@ describe('L7: a compacted log', () => {
 })
 
 describe('L7: a directory that waits to be deleted', () => {
+  test('is renamed and deleted when its replica is removed', () => {
+    const broker = new TimedBroker({ 'log.segment.delete.delay.ms': '0' })
+    const { topicId } = broker.model.node(1).replicas.get(orders)!
+    broker.files.set(logName(orders, 0), new Uint8Array(0))
+    const role = { role: 'none', leaderEpoch: 0, highWatermark: 0 } as const
+    broker.event({ type: 'ReplicaRoleChanged', partition: orders, topicId: topicId!, ...role })
+    broker.pass(2000)
+    expect(broker.violations[0]).toContain('orders-0 is still on disk')
+  })
+
   test('goes after its delay', () => {
     const broker = new TimedBroker({ 'log.segment.delete.delay.ms': '2000' })
     broker.files.set('clicks-0.abc-delete/00000000000000000000.log', new Uint8Array(0))

@@ -1,0 +1,83 @@
+import { describe, expect, test } from 'vitest'
+import type { Diagnosis } from '../../../../../src/broker/observe/events.ts'
+import { cleanStop } from '../../../../../src/sim/invariants/disk/clean-stop.ts'
+import { indexesAreComplete } from '../../../../../src/sim/invariants/disk/indexes-are-complete.ts'
+import { problemsHaveACause } from '../../../../../src/sim/invariants/disk/problems-have-a-cause.ts'
+import { survivesFullDisk } from '../../../../../src/sim/invariants/disk/survives-full-disk.ts'
+import { ObservedCluster } from '../../../../support/sim/observed-cluster.ts'
+import { batch, logName, orders } from '../judge.ts'
+
+type Script = (cluster: ObservedCluster) => unknown
+
+const fillDisk: Script = (cluster) => cluster.clock.apply({ node: 1, resource: 'space', untilUs: 1 })
+
+describe('a broker', () => {
+  test.each<[Diagnosis['cause'], Script]>([
+    ['disk', fillDisk],
+    ['crash', (cluster) => cluster.model.apply({ type: 'ProcessEnded', node: 1, how: 'process-kill' })],
+    ['corruption', (cluster) => cluster.model.apply({ type: 'FileCorrupted', node: 1, path: logName(orders, 0) })],
+  ])('may blame a problem on the cause "%s" only after it has occurred', (cause, occur) => {
+    const cluster = new ObservedCluster({ invariants: [problemsHaveACause] })
+    const log = (message: string) => cluster.trace(1, { type: 'ProblemLogged', cause, partition: orders, message })
+    log('before')
+    occur(cluster)
+    log('after')
+    expect(cluster.violations).toEqual([expect.stringContaining('a problem that nothing has caused: before')])
+  })
+
+  test('may halt by itself only when its registration has timed out', () => {
+    const settings = { 'initial.broker.registration.timeout.ms': '1000' }
+    const cluster = new ObservedCluster({ invariants: [problemsHaveACause], settings })
+    const halt = (message: string) => cluster.model.apply({ type: 'ProcessHalted', node: 1, message })
+    cluster.trace(1, { type: 'BrokerStarting', clean: false })
+    halt('early')
+    cluster.pass(1000)
+    halt('due')
+    cluster.model.apply({ type: 'ProcessReady', node: 1 })
+    halt('ready')
+    expect(cluster.violations).toEqual(['early', 'ready'].map((when) => expect.stringContaining(`a cause: ${when}`)))
+  })
+
+  test('refuses records only on a full disk, and accepts them only with a reserve', () => {
+    const cluster = new ObservedCluster({ invariants: [survivesFullDisk] })
+    cluster.trace(1, { type: 'DiskFilled' })
+    fillDisk(cluster)
+    cluster.trace(1, { type: 'DiskFilled' })
+    cluster.trace(1, { type: 'DiskHasRoom' })
+    cluster.filesOf(1).set('.samsa-reserve', new Uint8Array(8))
+    cluster.trace(1, { type: 'DiskHasRoom' })
+    expect(cluster.violations).toEqual(
+      ['is not full', 'without a reserve'].map((part) => expect.stringContaining(part)),
+    )
+  })
+
+  test('takes a producer snapshot when it rolls a segment', () => {
+    const cluster = new ObservedCluster({ invariants: [indexesAreComplete] })
+    cluster.filesOf(1).set(logName(orders, 1, 'snapshot'), new Uint8Array(10))
+    for (const baseOffset of [1, 2]) cluster.trace(1, { type: 'SegmentRolled', partition: orders, baseOffset })
+    expect(cluster.violations).toEqual([expect.stringContaining('no producer snapshot for its new segment 2')])
+  })
+})
+
+test.each<[string, (files: Map<string, Uint8Array>) => unknown, string | undefined]>([
+  ['may delete a segment below the log start', (files) => files.delete(logName(orders, 0)), undefined],
+  ['must not keep such a segment', () => undefined, 'is loaded with 0 ('],
+  ['must not replace the last segment', (files) => files.clear(), 'was closed with the segments 1 ('],
+  ['must not keep a temporary file', (files) => files.set(`${orders}/a.tmp`, batch({ at: 0 })), 'still has a.tmp'],
+  [
+    'must not keep an index without its segment',
+    (files) => files.set(logName(orders, 7, 'index'), new Uint8Array(0)),
+    '7.index',
+  ],
+])('a start after a clean stop %s', (_, load, violation) => {
+  const cluster = new ObservedCluster({ invariants: [cleanStop] })
+  for (const at of [0, 1]) {
+    cluster.appendBatch(1, orders, batch({ at }))
+    cluster.filesOf(1).set(logName(orders, at), batch({ at }))
+  }
+  cluster.trace(1, { type: 'BrokerStarting', clean: true })
+  load(cluster.filesOf(1))
+  const range = { startOffset: 1, endOffset: 2 }
+  cluster.trace(1, { type: 'LogLoaded', partition: orders, ...range, recovered: false, truncatedBytes: 0 })
+  expect(cluster.violations).toEqual(violation === undefined ? [] : [expect.stringContaining(violation)])
+})
