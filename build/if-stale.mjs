@@ -8,7 +8,14 @@ import { existsSync, readdirSync, rmSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 
 const FOLDERS = ['src', 'build']
-const FILES = ['package.json', 'package-lock.json', 'tsconfig.json', 'tsconfig.build.json', 'docs/images/benchmark.svg']
+const FILES = [
+  'package.json',
+  'package-lock.json',
+  'tsconfig.json',
+  'tsconfig.build.json',
+  'tsconfig.declarations.json',
+  'docs/images/benchmark.svg',
+]
 /** Every build rewrites these after the compiler has succeeded. */
 const LAST_OUTPUTS = ['dist/index.d.cts', 'dist/lab/lab.html']
 
