@@ -130,6 +130,7 @@ describe('the tidy rules', () => {
     expect(problemsOf('let count = 0')).toHaveLength(1)
     expect(problemsOf('const seen = new Map<string, number>()')).toHaveLength(1)
     expect(problemsOf('const queue: number[] = []')).toHaveLength(1)
+    expect(problemsOf('const NONE: readonly number[] = []')).toEqual([])
     expect(problemsOf('const names = new Set(["a"])\nfunction f() { let count = 0; return count }')).toEqual([])
   })
 

@@ -50,6 +50,9 @@ const foreignGlobals: Readonly<Record<string, string>> = {
   require: 'use import',
 }
 
+/** Most files mention none of them, and need not be parsed. */
+const SUSPECT_WORD = new RegExp(`\\b(${Object.keys(foreignGlobals).join('|')}|Math\\s*\\.\\s*random)\\b`)
+
 /** The first thing in a source file is a comment that says what it is. An invariant says that in its `statement`. */
 export const hasHeader: TidyRule = ({ path, text }) => {
   if (path.startsWith('src/sim/invariants/') && /^ {2}statement:/m.test(text)) return []
@@ -82,7 +85,7 @@ export const isShortEnough: TidyRule = ({ path, text }) => {
 
 /** Core modules reach their surroundings through the world alone. */
 export const usesNoForeignGlobals: TidyRule = (source) => {
-  if (!CORE.test(source.path) || !source.path.endsWith('.ts')) return []
+  if (!CORE.test(source.path) || !source.path.endsWith('.ts') || !SUSPECT_WORD.test(source.text)) return []
   const problems: string[] = []
   const tree = parse(source)
   const own = declaredNames(tree)
@@ -95,7 +98,7 @@ export const usesNoForeignGlobals: TidyRule = (source) => {
     ) {
       problems.push(`${lineOf(tree, node)}: uses ${node.text}; ${foreignGlobals[node.text]}`)
     }
-    if (ts.isPropertyAccessExpression(node) && node.getText(tree) === 'Math.random') {
+    if (ts.isPropertyAccessExpression(node) && node.name.text === 'random' && node.getText(tree) === 'Math.random') {
       problems.push(`${lineOf(tree, node)}: uses Math.random; draw from the world's random`)
     }
     ts.forEachChild(node, visit)
@@ -107,11 +110,11 @@ export const usesNoForeignGlobals: TidyRule = (source) => {
 /** A variable of a core module would be shared by all simulated brokers and survive their crashes. */
 export const keepsNoModuleState: TidyRule = (source) => {
   if (!CORE.test(source.path) || !source.path.endsWith('.ts')) return []
-  const tree = parse(source)
+  const tree = parse(source, 'without parents')
   return tree.statements.filter(ts.isVariableStatement).flatMap((statement) => {
     const isConst = (statement.declarationList.flags & ts.NodeFlags.Const) !== 0
     return statement.declarationList.declarations
-      .filter(({ initializer }) => !isConst || isEmptyCollection(initializer))
+      .filter(({ initializer, type }) => !isConst || (isEmptyCollection(initializer) && !isReadonly(type, tree)))
       .map((declaration) => {
         const name = declaration.name.getText(tree)
         return `${lineOf(tree, declaration)}: ${name} is mutable state of the module; give it to an object that is made once per broker`
@@ -177,8 +180,10 @@ export const tidyRules: readonly TidyRule[] = [
   locksOptionalPackages,
 ]
 
-function parse({ path, text }: SourceText): ts.SourceFile {
-  return ts.createSourceFile(path, text, ts.ScriptTarget.ES2023, true)
+/** Linking each node to its parent takes a second pass over the tree. */
+function parse({ path, text }: SourceText, links?: 'without parents'): ts.SourceFile {
+  const options = { languageVersion: ts.ScriptTarget.ES2023, jsDocParsingMode: ts.JSDocParsingMode.ParseNone }
+  return ts.createSourceFile(path, text, options, links === undefined)
 }
 
 function lineOf(tree: ts.SourceFile, node: ts.Node): string {
@@ -217,4 +222,9 @@ function isEmptyCollection(initializer: ts.Expression | undefined): boolean {
   if (!ts.isNewExpression(initializer) || !ts.isIdentifier(initializer.expression)) return false
   const hasArguments = (initializer.arguments?.length ?? 0) > 0
   return !hasArguments && ['Map', 'Set', 'WeakMap', 'WeakSet', 'Array'].includes(initializer.expression.text)
+}
+
+/** A collection of such a type stays empty. */
+function isReadonly(type: ts.TypeNode | undefined, tree: ts.SourceFile): boolean {
+  return type !== undefined && /^(readonly |Readonly(Array|Map|Set)<)/.test(type.getText(tree))
 }

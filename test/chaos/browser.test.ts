@@ -12,8 +12,11 @@ import type { AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join, normalize } from 'node:path'
 import { afterEach, expect, test } from 'vitest'
+import { nodeHost } from '../../src/campaign/node-host.ts'
+import { simulate } from '../../src/sim/run/simulate.ts'
+import { generatePlan } from '../../src/sim/swarm/single-broker-plan.ts'
 import { amount } from '../support/amount.ts'
-import { dist, hashesByNode } from './built.ts'
+import { dist } from './built.ts'
 
 const chromium = process.env['SAMSA_CHROMIUM'] ?? '/usr/bin/chromium'
 const from = 1000
@@ -118,5 +121,7 @@ test('the same plan runs the same way in Chromium as in Node', async ({ skip }) 
     begin().catch(reject)
   })
   expect(answer.error).toBeUndefined()
-  expect(answer.hashes).toEqual(await hashesByNode(process.execPath, from, count))
+  const hashes: string[] = []
+  for (let seed = from; seed < from + count; seed++) hashes.push((await simulate(generatePlan(seed), nodeHost())).hash)
+  expect(answer.hashes).toEqual(hashes)
 })

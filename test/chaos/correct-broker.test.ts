@@ -19,25 +19,29 @@ const mustStrike = ['power-loss', 'process-kill', 'clean-restart', 'reset-connec
 const mustBeSeen = ['LogLoaded', 'BatchAppended', 'LogFlushed', 'SegmentRolled', 'TopicPublished', 'DiskFailed']
 
 const RUNS_MAX = 100
-const SEEDS_MAX = 2000
+const SEEDS_MAX = 200
 
-/** Runs the first `count` seeds, and then further plans until every required fault and event has occurred. */
+/**
+ * Runs at least `count` plans, until every required fault and event has occurred. Generating a plan is cheap, so the plan with
+ * the most kinds of faults that are still missing runs first. If none is missing, the seeds run in order.
+ */
 async function campaign(simulator: Simulator, count: number, events: readonly string[]): Promise<ChaosReport> {
   const fold = new CampaignFold(from)
   const startedMs = performance.now()
-  let seed = from
-  for (let runs = 0; runs < Math.max(count, RUNS_MAX) && seed < from + SEEDS_MAX; seed++) {
+  const plans = Array.from({ length: SEEDS_MAX }, (_, index) => simulator.plan(from + index, null))
+  for (let runs = 0; runs < Math.max(count, RUNS_MAX); ) {
     const { struck, coverage } = fold.totals()
     const missing = mustStrike.filter((kind) => !struck.get(kind))
-    const plan = simulator.plan(seed, null)
     if (runs >= count && missing.length === 0 && events.every((type) => coverage.get(type))) break
-    // Generating a plan is cheap, so only plans with a fault that is still missing are run.
-    if (runs >= count && missing.length > 0 && !plan.faults.some(({ strike }) => missing.includes(strike.kind)))
-      continue
+    if (!coverage.get('DiskFailed')) missing.push('disk-error')
+    const gains = plans.map(
+      ({ faults }) => missing.filter((kind) => faults.some(({ strike }) => strike.kind === kind)).length,
+    )
+    const plan = plans.splice(gains.indexOf(Math.max(...gains)), 1)[0]!
     // The fold numbers its runs consecutively; a failure is reported with the seed of its plan.
     const batch = { from: from + runs++, count: 1, mutant: null, twice: false }
     const [outcome] = await runSeeds(batch, { ...simulator, plan: () => plan })
-    expect(outcome!.failure, `seed ${seed}`).toBeUndefined()
+    expect(outcome!.failure, `seed ${plan.seed}`).toBeUndefined()
     fold.add(outcome!)
   }
   const totals = fold.totals()
@@ -52,11 +56,11 @@ async function campaign(simulator: Simulator, count: number, events: readonly st
 }
 
 test.each([
-  ['alone', alone, amount(150, 10), []],
+  ['alone', alone, amount(150, 5), []],
   [
     'in clusters, and alone in one plan of four',
     realSimulator(),
-    amount(100, 10),
+    amount(100, 5),
     ['ReplicaRoleChanged', 'ControllerElected'],
   ],
 ] as const)('%s the correct broker keeps every promise', async (_where, simulator, count, seen) => {

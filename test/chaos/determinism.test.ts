@@ -2,8 +2,9 @@
 
 import { describe, expect, test } from 'vitest'
 import { nodeHost } from '../../src/campaign/node-host.ts'
-import type { Plan } from '../../src/sim/plan/plan.ts'
+import type { Fault, Plan } from '../../src/sim/plan/plan.ts'
 import { simulate } from '../../src/sim/run/simulate.ts'
+import type { RunResult } from '../../src/sim/run/verdict.ts'
 import { generatePlan } from '../../src/sim/swarm/single-broker-plan.ts'
 import { amount } from '../support/amount.ts'
 import { immediateHost } from '../support/worlds/immediate-host.ts'
@@ -13,24 +14,19 @@ const from = 1000
 const count = amount(25, 2)
 const plans: readonly Plan[] = Array.from({ length: count }, (_, index) => generatePlan(from + index))
 
-/** The hashes of the plans, run here one after the other. */
-async function hashesHere(): Promise<string[]> {
-  const host = nodeHost()
-  const hashes: string[] = []
-  for (const plan of plans) hashes.push((await simulate(plan, host)).hash)
-  return hashes
-}
-
-const here = await hashesHere()
+/** The plans, run here one after the other. */
+const results: RunResult[] = []
+for (const plan of plans) results.push(await simulate(plan, nodeHost()))
+const here = results.map(({ hash }) => hash)
 
 describe('the same plan', () => {
   test('runs the same way twice, to the last checkpoint of its chain, whether or not it is recorded', async () => {
     const host = nodeHost()
     for (const [index, plan] of plans.entries()) {
-      const once = await simulate(plan, host)
+      const once = results[index]!
       const again = await simulate(plan, host, { record: true, recordEvents: { from: 0, to: 100 } })
       expect(again.chain).toEqual(once.chain)
-      expect([again.hash, once.hash]).toEqual([here[index], here[index]])
+      expect(again.hash).toBe(once.hash)
       expect(again.history).toEqual(once.history)
     }
   })
@@ -67,16 +63,15 @@ describe('the same plan', () => {
 describe('another plan', () => {
   test('has another hash: another seed, one fault less, one record less', async () => {
     const candidates = Array.from({ length: 25 }, (_, index) => generatePlan(from + index))
-    const plan = candidates.find(
-      ({ faults, operations }) =>
-        operations[0]?.kind.startsWith('send') && faults.some(({ trigger }) => trigger.on === 'time'),
-    )!
-    const [first, ...others] = plan.operations
+    const generated = candidates.find(({ operations }) => operations[0]?.kind.startsWith('send'))!
+    const first = generated.operations[0]!
+    const pause: Fault = { id: 1, trigger: { on: 'time', atMs: first.atMs }, strike: { kind: 'pause', forMs: 50 } }
+    const plan: Plan = { ...generated, operations: [first], faults: [pause] }
     const changed: readonly Plan[] = [
       plan,
       { ...plan, seed: plan.seed + 1 },
-      { ...plan, faults: plan.faults.filter(({ trigger }) => trigger.on !== 'time') },
-      { ...plan, operations: [{ ...first!, count: first!.count + 1 }, ...others] },
+      { ...plan, faults: [] },
+      { ...plan, operations: [{ ...first, count: first.count + 1 }] },
     ]
     const host = nodeHost()
     const hashes: string[] = []

@@ -1,43 +1,80 @@
-import { describe, expect, test } from 'vitest'
-import { samsaInTests } from '../support/processes/samsa.ts'
+import { execFile } from 'node:child_process'
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { fileURLToPath } from 'node:url'
+import { promisify } from 'node:util'
+import { beforeAll, describe, expect, test } from 'vitest'
+import { type Ended, samsaInTests } from '../support/processes/samsa.ts'
 
 const { run } = samsaInTests()
 
+const mistakes: readonly (readonly [args: readonly string[], message: RegExp])[] = [
+  [[], /Usage: samsa/],
+  [['bogus'], /unknown command/],
+  [['chaos', '--bogus'], /unknown option/],
+  [['chaos', '--seeds', 'many'], /integer from 1/],
+  [['chaos', '--seeds', '0'], /integer from 1/],
+  [['chaos', '--minutes', '0'], /greater than 0/],
+  [['chaos', 'extra'], /too many arguments/],
+  [['chaos', '--mutant', '3919'], /^[^,]*did you mean kafka-3919-directory-not-synced\? /],
+  [['chaos', '--mutant', 'list'], /one of: kafka-1112-torn-tail-trusted, /],
+  [['chaos', '--json', 'no/such/folder/out.json'], /cannot write/],
+  [['chaos', '--shard', '0/4'], /counted from 1/],
+  [['chaos', '--shard', '5/4'], /I from 1 to N/],
+  [['chaos', '--shard', '1/4', '--minutes', '5'], /give --seeds instead/],
+  [['chaos', '--shard', '1/4', '--seeds', '3'], /3 seeds cannot be split into 4 shards/],
+  [['mutants', '--only', 'torn-tial'], /did you mean kafka-1112-torn-tail-trusted\?/],
+  [['replay'], /missing required argument/],
+  [['replay', '99999999999999999999'], /too large for a seed/],
+  [['replay', 'no-such-plan.json'], /cannot read/],
+  [['replay', '1', '--mutant', 'xyz'], /no mutant xyz. "samsa mutants --list" shows all/],
+  [['up', '--port', '65536'], /0 to 65535/],
+  [['up', '--set', 'num.partitions'], /KEY=VALUE/],
+  [['up', '--set', 'no.such.setting=1'], /unknown setting no\.such\.setting/],
+  [['up', '--set', 'num.partitions=none'], /num\.partitions: it takes an integer/],
+  [['format'], /required option.*--cluster-id/],
+  [['format', '-t', 'a b'], /random-uuid/],
+  [['format', '-t', 'c', '-r', '4.3'], /unknown release 4\.3; supported are: 4\.0/],
+  [['format', '-t', 'c', '-f', 'metadata.version'], /FEATURE=LEVEL/],
+  [['format', '-t', 'c', '-f', 'metadata.version=30'], /levels 25 to 29 are supported/],
+]
+
+/** Runs the commands one after the other in one process, in an empty folder. */
+async function runAll(commands: readonly (readonly string[])[]): Promise<readonly Ended[]> {
+  const program = fileURLToPath(new URL('programs/run-commands.mjs', import.meta.url))
+  const cwd = mkdtempSync(join(tmpdir(), 'samsa-cli-'))
+  try {
+    const output = await promisify(execFile)(process.execPath, [program, JSON.stringify(commands)], { cwd })
+    const [stdouts, stderrs] = [output.stdout.split('\f'), output.stderr.split('\f')]
+    return commands.map((_, index) => {
+      const [stdout, code] = stdouts[index]!.split('\v')
+      return { code: Number(code), stdout: stdout!, stderr: stderrs[index]! }
+    })
+  } finally {
+    rmSync(cwd, { recursive: true, force: true })
+  }
+}
+
 describe('wrong usage ends with exit code 64 and says what would be right', () => {
+  let results: readonly Ended[]
+
+  beforeAll(async () => {
+    results = await runAll(mistakes.map(([args]) => args))
+  })
+
+  test.each(mistakes.map(([args, message], index) => [args, message, index] as const))(
+    'samsa %j',
+    (_args, message, index) => {
+      expect(results[index]).toEqual({ code: 64, stdout: '', stderr: expect.stringMatching(message) })
+    },
+  )
+
   test.each([
-    [[], /Usage: samsa/],
-    [['bogus'], /unknown command/],
-    [['chaos', '--bogus'], /unknown option/],
-    [['chaos', '--seeds', 'many'], /integer from 1/],
     [['chaos', '--seeds', '0'], /integer from 1/],
-    [['chaos', '--minutes', '0'], /greater than 0/],
-    [['chaos', 'extra'], /too many arguments/],
-    [['chaos', '--mutant', '3919'], /^[^,]*did you mean kafka-3919-directory-not-synced\? /],
-    [['chaos', '--mutant', 'list'], /one of: kafka-1112-torn-tail-trusted, /],
-    [['chaos', '--json', 'no/such/folder/out.json'], /cannot write/],
-    [['chaos', '--shard', '0/4'], /counted from 1/],
-    [['chaos', '--shard', '5/4'], /I from 1 to N/],
-    [['chaos', '--shard', '1/4', '--minutes', '5'], /give --seeds instead/],
-    [['chaos', '--shard', '1/4', '--seeds', '3'], /3 seeds cannot be split into 4 shards/],
-    [['mutants', '--only', 'torn-tial'], /did you mean kafka-1112-torn-tail-trusted\?/],
-    [['replay'], /missing required argument/],
-    [['replay', '99999999999999999999'], /too large for a seed/],
-    [['replay', 'no-such-plan.json'], /cannot read/],
-    [['replay', '1', '--mutant', 'xyz'], /no mutant xyz. "samsa mutants --list" shows all/],
-    [['up', '--port', '65536'], /0 to 65535/],
-    [['up', '--set', 'num.partitions'], /KEY=VALUE/],
-    [['up', '--set', 'no.such.setting=1'], /unknown setting no\.such\.setting/],
-    [['up', '--set', 'num.partitions=none'], /num\.partitions: it takes an integer/],
-    [['format'], /required option.*--cluster-id/],
-    [['format', '-t', 'a b'], /random-uuid/],
-    [['format', '-t', 'c', '-r', '4.3'], /unknown release 4\.3; supported are: 4\.0/],
-    [['format', '-t', 'c', '-f', 'metadata.version'], /FEATURE=LEVEL/],
-    [['format', '-t', 'c', '-f', 'metadata.version=30'], /levels 25 to 29 are supported/],
-  ])('samsa %j', async (args, message) => {
-    const { code, stdout, stderr } = await run(...args)
-    expect(stderr).toMatch(message)
-    expect(stdout).toBe('')
-    expect(code).toBe(64)
+    [['up', '--set', 'no.such.setting=1'], /unknown setting/],
+  ])('also in a process of its own: samsa %j', async (args, message) => {
+    expect(await run(...args)).toEqual({ code: 64, stdout: '', stderr: expect.stringMatching(message) })
   })
 })
 

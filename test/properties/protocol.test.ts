@@ -81,9 +81,11 @@ function joined(parts: readonly Uint8Array[]): Uint8Array {
 for (const schema of messages) {
   describe(schema.name, () => {
     for (const version of versionsOf(schema)) {
+      const values = arbitraryMessage(schema, version)
+
       it(`version ${version} comes back from its bytes as it was, whole and in parts`, () => {
         fc.assert(
-          fc.property(arbitraryMessage(schema, version), fc.nat(9), (value, offset) => {
+          fc.property(values, fc.nat(9), (value, offset) => {
             const encoded = encodeMessage(schema, version, value)
             expect(decodeMessage(schema, version, encoded)).toStrictEqual(value)
             const prefix = new Uint8Array(offset).fill(0xff)
@@ -97,7 +99,7 @@ for (const schema of messages) {
 
       it(`version ${version}, cut short, is refused`, () => {
         fc.assert(
-          fc.property(arbitraryMessage(schema, version), fc.nat(), (value, seed) => {
+          fc.property(values, fc.nat(), (value, seed) => {
             const encoded = encodeMessage(schema, version, value)
             if (encoded.length === 0) return
             const length = seed % encoded.length
@@ -113,7 +115,7 @@ for (const schema of messages) {
           maxLength: 4,
         })
         fc.assert(
-          fc.property(arbitraryMessage(schema, version), damage, (value, changes) => {
+          fc.property(values, damage, (value, changes) => {
             const encoded = encodeMessage(schema, version, value)
             if (encoded.length === 0) return
             for (const [index, byte] of changes) encoded[index % encoded.length] = byte
@@ -141,7 +143,7 @@ for (const schema of messages) {
             decodedOrRefused(schema, version, input)
           },
         ),
-        { numRuns: 500 },
+        { numRuns: amount(500, 150) },
       )
     })
   })
@@ -173,7 +175,7 @@ describe('frames', () => {
             const decoded = decodeResponse<Message, Message>(api, version, answer, 4)
             expect(decoded).toStrictEqual({ correlationId, body: response })
           }),
-          { numRuns: 10 },
+          { numRuns: amount(10, 4) },
         )
       }
     })
