@@ -85,6 +85,8 @@ function drawSecondCluster(choose: Chooser): NonNullable<Plan['secondCluster']> 
     'default.replication.factor': String(count),
     'min.insync.replicas': String(Math.min(count, 2)),
     'replica.lag.time.max.ms': '2000',
+    'replica.fetch.wait.max.ms': '1200',
+    'internal.replica.side.fetch.wait.ms': '250',
     'broker.heartbeat.interval.ms': '650',
     'broker.session.timeout.ms': '2000',
     'metadata.max.idle.interval.ms': '0',
