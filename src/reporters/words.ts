@@ -48,6 +48,7 @@ export const eventWords: Readonly<Record<BrokerEvent['type'], string>> = {
   ControllerRequestStarted: 'a controller received a request',
   ControllerRequestAnswered: 'a controller responded',
   IsrChangeAsked: 'a leader requested an ISR change',
+  QuorumHighWatermarkMoved: 'the high watermark of the metadata log advanced',
   MetadataCommitted: 'metadata was committed',
   ImageApplied: 'committed metadata was applied to an image',
   QuorumRoleChanged: 'a node changed its quorum role',

@@ -125,6 +125,8 @@ export type BrokerEvent =
       readonly request: object
       readonly response: unknown
     }
+  /** This node's high watermark of the metadata log has advanced. The records below it are delivered later. */
+  | { readonly type: 'QuorumHighWatermarkMoved'; readonly highWatermark: number }
   /** Committed records below `endOffset` are being delivered to this node. */
   | { readonly type: 'MetadataCommitted'; readonly endOffset: number }
   /** The image holds exactly the committed records below `endOffset`, and `hash` is its incremental hash. */

@@ -203,8 +203,7 @@ export class StepRunner {
       case 'append-fetched':
         return queue.follow(this.#effects.appendFetched(effect.records, effect.epoch))
       case 'commit':
-        desk.releaseHeld()
-        return this.#delivery.deliverTo(effect.highWatermark)
+        return this.#commit(effect.highWatermark)
       case 'role-changed':
         desk.releaseHeld()
         return leadership.roleChanged(this.#state!, this.#self.id)
@@ -213,6 +212,13 @@ export class StepRunner {
       case 'fail':
         return this.#fail(new DirectoryError(effect.message))
     }
+  }
+
+  #commit(highWatermark: number): void {
+    const { node, desk } = this.#options
+    if (node.observer.watching) node.observer.tell({ type: 'QuorumHighWatermarkMoved', highWatermark })
+    desk.releaseHeld()
+    this.#delivery.deliverTo(highWatermark)
   }
 
   #answer({ token, request, answer }: Extract<Effect, { type: 'answer' }>): void {

@@ -1,9 +1,9 @@
 /** Runs the unchanged broker or controller in a scene, with the scene's historical bugs enabled. */
 
 import { Broker } from '../../broker/broker.ts'
+import { BROKER_PORT, CONTROLLER_PORT } from '../../sim/devices/ports.ts'
 import { allRules } from '../../sim/mutants/rules.ts'
 import { mutantNamed } from '../../sim/mutants/table.ts'
-import { BROKER_PORT, CONTROLLER_PORT } from '../../sim/plan/topology.ts'
 import { CLUSTER, nodesIn, type SceneNode } from '../scenes/scene.ts'
 import type { Program } from './process.ts'
 import { hostNameOf, type Surroundings } from './surroundings.ts'

@@ -4,7 +4,7 @@
  */
 
 import type { ClientOptions } from '../../client/options.ts'
-import { BROKER_PORT } from '../../sim/plan/topology.ts'
+import { BROKER_PORT } from '../../sim/devices/ports.ts'
 import { promised } from '../../world/promises.ts'
 import type { World } from '../../world/world.ts'
 import type { Change } from '../recording/change.ts'

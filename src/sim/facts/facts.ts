@@ -64,6 +64,8 @@ export type MachineFact = AtNode &
     | { readonly type: 'ProcessFailed'; readonly message: string; readonly cause: 'full-disk' | 'other' }
     /** The broker has halted for another reason, and not because of an injected failure. */
     | { readonly type: 'ProcessHalted'; readonly message: string }
+    /** The node could not apply a metadata record to its controller's state or to its image. */
+    | { readonly type: 'ApplyFailed'; readonly to: 'controller' | 'image'; readonly recordType: string }
     /** The disk is empty now. `isCovered`: the durability contract allows this loss. */
     | { readonly type: 'DiskReplaced'; readonly isCovered: boolean }
     | { readonly type: 'FileCorrupted'; readonly path: string }

@@ -52,7 +52,12 @@ type CountingTrigger =
       readonly afterState?: StateName
     })
   /** A request or response is sent. It occurs at the node that sends it, or at the receiver if a client sends it. */
-  | (Counting & { readonly on: 'request' | 'response'; readonly api: number })
+  | (Counting & {
+      readonly on: 'request' | 'response'
+      readonly api: number
+      /** Counts only the requests with this client id, or their responses. */
+      readonly client?: string
+    })
 
 interface Counting {
   /** Counted from 1. */

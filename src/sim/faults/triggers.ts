@@ -10,6 +10,8 @@ export interface SentMessage {
   readonly api: number
   /** The sender, or the receiver if a client sends it. */
   readonly node: number
+  /** The client id of the request. */
+  readonly clientId?: string | null
 }
 
 interface Armed {
@@ -77,11 +79,12 @@ export class Triggers {
     })
   }
 
-  onMessage({ kind, api, node }: SentMessage): readonly Fault[] {
+  onMessage({ kind, api, node, clientId }: SentMessage): readonly Fault[] {
     if (this.#armed.length === 0) return []
     return this.#count((fault) => {
       const { trigger } = fault
       if (trigger.on !== kind || trigger.api !== api) return false
+      if (trigger.client !== undefined && trigger.client !== clientId) return false
       return trigger.node === undefined || this.#isTarget(trigger.node, node, fault)
     })
   }

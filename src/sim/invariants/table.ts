@@ -54,6 +54,7 @@ import { answeredIsCommitted } from './metadata/answered-is-committed.ts'
 import { metadataConverges } from './metadata/convergence.ts'
 import { earlierIncarnationsAreRefused } from './metadata/earlier-incarnations.ts'
 import { eligibleLeaders } from './metadata/eligible-leaders.ts'
+import { failedAppliesAreFatal } from './metadata/failed-applies-are-fatal.ts'
 import { isrsGrowAsAsked } from './metadata/isrs-grow-as-asked.ts'
 import { membership } from './metadata/membership.ts'
 import { metadataMatching } from './metadata/metadata-matching.ts'
@@ -76,6 +77,7 @@ import { timeoutsHaveACause } from './progress/timeouts-have-a-cause.ts'
 import { committedByMajority } from './quorum/committed-by-majority.ts'
 import { electionSafety } from './quorum/election-safety.ts'
 import { followersCopyTheirLeader } from './quorum/followers-copy-their-leader.ts'
+import { isolatedLeadersResign } from './quorum/isolated-leaders-resign.ts'
 import { leaderCompleteness } from './quorum/leader-completeness.ts'
 import { logMatching } from './quorum/log-matching.ts'
 import { metadataFetches } from './quorum/metadata-fetches.ts'
@@ -83,6 +85,7 @@ import { metadataRetention } from './quorum/metadata-retention.ts'
 import { monotoneQuorumEpochs } from './quorum/monotone-quorum-epochs.ts'
 import { noNeedlessFailover } from './quorum/no-needless-failover.ts'
 import { onlyTheLeaderAppends } from './quorum/only-the-leader-appends.ts'
+import { preVotes } from './quorum/pre-votes.ts'
 import { quorumHasLeader } from './quorum/quorum-has-leader.ts'
 import { snapshots } from './quorum/snapshots.ts'
 import { snapshotsAreDue } from './quorum/snapshots-are-due.ts'
@@ -107,6 +110,7 @@ import { leadersHaveWhatIsCommitted } from './replicas/leaders-have-what-is-comm
 import { onlyTheLeaderAppendsRecords } from './replicas/only-the-leader-appends.ts'
 import { otherEpochsAreRefused } from './replicas/other-epochs-are-refused.ts'
 import { shownIsCommitted } from './replicas/shown-is-committed.ts'
+import { tombstonesWaitForReplicas } from './replicas/tombstones-wait-for-replicas.ts'
 import { deletionsWaitForFollowers } from './replication/deletions-wait.ts'
 import { followersUseSessions } from './replication/fetch-sessions.ts'
 import { followersKeepUp } from './replication/followers-keep-up.ts'
@@ -177,6 +181,7 @@ const replicas: readonly AnyInvariant[] = [
   shownIsCommitted,
   otherEpochsAreRefused,
   deletionsReachEveryReplica,
+  tombstonesWaitForReplicas,
 ]
 
 const replication: readonly AnyInvariant[] = [
@@ -203,11 +208,14 @@ const metadata: readonly AnyInvariant[] = [
   snapshots,
   quorumHasLeader,
   votes,
+  preVotes,
+  isolatedLeadersResign,
   metadataFetches,
   snapshotsAreDue,
   metadataRetention,
   noNeedlessFailover,
   metadataMatching,
+  failedAppliesAreFatal,
   answeredIsCommitted,
   shownAsCommitted,
   openTransactions,

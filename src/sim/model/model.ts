@@ -31,6 +31,7 @@ import { Settings } from './metadata/settings.ts'
 import { isExcused, type Subject } from './nodes/damage.ts'
 import { Inspections } from './nodes/inspections.ts'
 import { type Node, type NodeOptions, NodeState } from './nodes/node.ts'
+import type { Replica } from './nodes/replica.ts'
 import { ReplicaTracker } from './nodes/replica-tracker.ts'
 import { DeletionReasons } from './partitions/deletion-reason.ts'
 import { IsrProposals } from './partitions/isr-proposals.ts'
@@ -172,6 +173,11 @@ export class ModelState {
   /** Everything that the cluster was allowed to give up so far. */
   releases(): readonly Release[] {
     return this.#releases.all()
+  }
+
+  /** See `Releases.mayRemoveDeletions`. */
+  mayRemoveDeletions(replica: Replica): boolean {
+    return this.#releases.mayRemoveDeletions(replica)
   }
 
   listen(listeners: Listeners): void {

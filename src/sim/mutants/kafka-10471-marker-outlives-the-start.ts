@@ -8,6 +8,11 @@ export const markerOutlivesTheStart: Mutant = {
     'The clean-shutdown marker is deleted only after the logs are loaded, and the deletion is not synced. After a crash, the next start sees the marker and trusts torn files.',
   source: 'KAFKA-10471',
   fault: 'a clean stop, then a power loss',
-  invariants: ['S20 storage refinement', 'S1 acknowledged records survive', 'S5 consistent read'],
+  invariants: [
+    'S20 checkpoints are true',
+    'S20 storage refinement',
+    'S1 acknowledged records survive',
+    'S5 consistent read',
+  ],
   replace: (rules) => ({ ...rules, log: { ...rules.log, startSteps: ['load-logs', 'remove-marker'] } }),
 }

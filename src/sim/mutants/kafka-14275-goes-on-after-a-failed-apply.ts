@@ -10,6 +10,7 @@ export const goesOnAfterAFailedApply: Mutant = {
   fault: 'a record that cannot be applied at one node, which is elected later',
   topology: { controllers: 3 },
   invariants: [
+    'S7 failed applies are fatal',
     'S7 metadata matching',
     'S21 registrations',
     'L4 brokers are unfenced and metadata converges',

@@ -9,6 +9,7 @@ export const followsADeposedLeader: Mutant = {
   fault: 'messages of a leader are delayed until another leader is elected',
   topology: { controllers: 3 },
   invariants: [
+    'S24 peers are understood',
     'S8 monotone epochs of the quorum',
     'S6 election safety',
     'S2 log matching',

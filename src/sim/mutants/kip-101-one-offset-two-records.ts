@@ -10,6 +10,8 @@ export const oneOffsetTwoRecords: Mutant = {
   fault: 'a leader with unreplicated records is cut off or killed',
   topology: { controllers: 1, brokers: 3 },
   invariants: [
+    'S4 acknowledged by enough replicas',
+    'S30 fetches',
     'S2 committed records stay',
     'S2 only the leader appends records',
     'S3 in-sync replicas have what is committed',

@@ -8,7 +8,7 @@ export const deletionAcknowledgedBeforeItIsPersisted: Mutant = {
     'DeleteRecords is acknowledged when the log start offset has moved in memory, and the checkpoint follows up to a minute later. If the broker crashes in between, the deleted records reappear.',
   source: 'KIP-107; a comment in Kafka, where it raises the log start offset',
   fault: 'a kill or power loss after DeleteRecords was acknowledged',
-  invariants: ['S1 deletions last'],
+  invariants: ['S20 checkpoints are true', 'S1 deletions last'],
   replace: (rules) => ({
     ...rules,
     replication: { ...rules.replication, deletionSteps: ['flush', 'move-start'] },

@@ -10,6 +10,7 @@ export const anEndWithoutItsEpoch: Mutant = {
   fault: 'two leader changes while a replica cannot fetch',
   topology: { controllers: 1, brokers: 3 },
   invariants: [
+    'S30 fetches',
     'S2 committed records stay',
     'S8 monotone epochs',
     'S20 storage refinement',

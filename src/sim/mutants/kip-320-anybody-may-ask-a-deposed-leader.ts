@@ -10,6 +10,7 @@ export const anybodyMayAskADeposedLeader: Mutant = {
   fault: 'a leader does not learn that it was replaced',
   topology: { controllers: 1, brokers: 3 },
   invariants: [
+    'S5 offsets for times',
     'S8 other leader epochs are refused',
     'S1 leaders have what is committed',
     'S2 committed records stay',

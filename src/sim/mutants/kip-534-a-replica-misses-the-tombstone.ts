@@ -9,6 +9,6 @@ export const aReplicaMissesTheTombstone: Mutant = {
   source: 'Kafka documentation, delete.retention.ms; the cleaner of Apache Kafka 4.2',
   fault: 'a follower that is out of sync during two cleanings',
   topology: { controllers: 1, brokers: 3, workloads: ['changing-tables'] },
-  invariants: ['S19 deletions reach every replica'],
+  invariants: ['S19 tombstones wait for replicas', 'S19 deletions reach every replica'],
   replace: (rules) => ({ ...rules, log: { ...rules.log, removesTombstones: () => true } }),
 }

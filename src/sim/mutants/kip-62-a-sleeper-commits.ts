@@ -8,6 +8,11 @@ export const aSleeperCommits: Mutant = {
     'A member that was paused during a rebalance commits its old position. Other members have advanced since then, so the next owner processes their records again.',
   source: 'KIP-62; KIP-848',
   fault: 'a member that is silent for longer than its session',
-  invariants: ['S17 dead generations commit nothing', 'commit-lost', 'order-processed-twice'],
+  invariants: [
+    'S16 errors have a cause',
+    'S17 dead generations commit nothing',
+    'commit-lost',
+    'order-processed-twice',
+  ],
   replace: (rules) => ({ ...rules, groups: { ...rules.groups, commitProblem: () => undefined } }),
 }

@@ -57,6 +57,7 @@ const events: Readonly<Record<BrokerEvent['type'], true>> = {
   ReplicaConfigured: true,
   ControllerRequestStarted: true,
   ControllerRequestAnswered: true,
+  QuorumHighWatermarkMoved: true,
   MetadataCommitted: true,
   ImageApplied: true,
   QuorumRoleChanged: true,
@@ -108,7 +109,7 @@ const target = must("a node's number, leader or same", (value) => {
   return value === 'leader' || value === 'same' || Number.isSafeInteger(value)
 })
 
-const message = { api, nth, node: optional(target) }
+const message = { api, nth, client: optional(text), node: optional(target) }
 
 const triggers: { readonly [On in Trigger['on']]: ChecksOf<Trigger & { on: On }> } = {
   time: { atMs: milliseconds },

@@ -1,6 +1,7 @@
 /** What follows from the nodes of a plan: their names, the voters, and each node's settings. */
 
 import type { Address } from '../../world/network.ts'
+import { BROKER_PORT, CONTROLLER_PORT } from '../devices/ports.ts'
 import type { NodeRole, Plan, PlannedNode } from './plan.ts'
 
 /** What is fixed in generated plans of a cluster. The rest is drawn. */
@@ -14,11 +15,6 @@ export interface Topology {
   /** Names of services that run beside the cluster, instead of a workload. Default: none. */
   readonly services?: readonly string[]
 }
-
-/** Where brokers listen for clients and other brokers. */
-export const BROKER_PORT = 9092
-/** Where controllers listen for the quorum and for brokers. */
-export const CONTROLLER_PORT = 9093
 
 /** Nodes are numbered from 1 to this. The machines of clients follow. */
 export const NODE_ID_MAX = 9

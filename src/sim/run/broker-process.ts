@@ -9,6 +9,7 @@ import { MetadataError } from '../../broker/metadata/metadata-error.ts'
 import type { Partitions } from '../../broker/replication/partitions.ts'
 import { correctRules, type Rules } from '../../broker/rules.ts'
 import { DiskError } from '../../world/disk.ts'
+import { BROKER_PORT, CONTROLLER_PORT } from '../devices/ports.ts'
 import type { SimNode } from '../devices/sim-node.ts'
 import type { SimulatedMachines } from '../devices/simulated-machines.ts'
 import type { ProcessEnd } from '../facts/facts.ts'
@@ -16,7 +17,7 @@ import type { Victim } from '../faults/target.ts'
 import { EventKind } from '../loop/event-kinds.ts'
 import { nobody } from '../loop/event-queue.ts'
 import type { Plan, PlannedNode } from '../plan/plan.ts'
-import { BROKER_PORT, CONTROLLER_PORT, isCluster, SECOND_CLUSTER_BASE, settingsOf } from '../plan/topology.ts'
+import { isCluster, SECOND_CLUSTER_BASE, settingsOf } from '../plan/topology.ts'
 import { type Crash, type Process, Supervisor } from '../programs/supervisor.ts'
 
 const CLUSTER_ID = 'c2ltdWxhdGVkLWNsdXN0ZQ'
@@ -34,6 +35,7 @@ export interface BrokerProcessOptions {
   readonly onEnded: (how: ProcessEnd) => void
   /** The broker could not start or stop, for a reason other than a full or failing disk. */
   readonly onBroken: (message: string, error: unknown) => void
+  readonly onApplyFailed: (to: 'controller' | 'image', recordType: string) => void
   readonly onWiped: (isCovered: boolean) => void
   readonly onRotted: (path: string) => void
   /** A clean stop failed because of a disk error. */
@@ -212,6 +214,7 @@ export class BrokerProcess implements Victim {
     // Other faults may have used up the loss budget since this one was injected.
     if (!this.#options.mayEnd()) return
     this.#hasFailedToApply = true
+    this.#options.onApplyFailed(to, recordType)
     throw new MetadataError('an injected failure')
   }
 

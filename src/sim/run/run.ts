@@ -239,14 +239,17 @@ export class Run implements RunContext {
     this.#arrivals?.announce(request)
     this.#byNode.get(request.server)!.site.onRequest(request)
     const node = this.#byNode.has(request.client) ? request.client : request.server
-    this.#verdict = this.faults.onMessage({ kind: 'request', api: request.api.key, node }, this.#verdict)
+    this.#verdict = this.faults.onMessage(
+      { kind: 'request', api: request.api.key, node, clientId: request.clientId },
+      this.#verdict,
+    )
   }
 
   #onResponse(response: SeenResponse): void {
     this.#arrivals?.announce(response)
-    const { api, server } = response.request
+    const { api, server, clientId } = response.request
     this.#byNode.get(server)!.site.onResponse(response)
-    this.#verdict = this.faults.onMessage({ kind: 'response', api: api.key, node: server }, this.#verdict)
+    this.#verdict = this.faults.onMessage({ kind: 'response', api: api.key, node: server, clientId }, this.#verdict)
   }
 
   #onTrace(node: number, event: TraceEvent): void {

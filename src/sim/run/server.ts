@@ -67,6 +67,7 @@ export class Server {
       mayEnd: () => model.lossWindows.allows([node], 'process'),
       onReady: () => model.apply({ type: 'ProcessReady', node }),
       onEnded: (how) => model.apply({ type: 'ProcessEnded', node, how }),
+      onApplyFailed: (to, recordType) => model.apply({ type: 'ApplyFailed', node, to, recordType }),
       onWiped: (isCovered) => model.apply({ type: 'DiskReplaced', node, isCovered }),
       onRotted: (path) => model.apply({ type: 'FileCorrupted', node, path }),
       onBroken: (message, error) => this.#failed(message, error),

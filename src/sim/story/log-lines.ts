@@ -20,6 +20,7 @@ export const logLines: Narration = {
   DiskHasRoom: () => ({ what: 'has free disk space and accepts records again' }),
   DiskFailed: ({ path, code }) => ({ what: `stops: ${path} failed with ${code}` }),
   ProcessFailed: ({ message }) => ({ what: message }),
+  ApplyFailed: ({ to, recordType }) => ({ what: `fails to apply a ${recordType} to its ${to}` }),
 
   LogLoaded: ({ replica, startOffset, endOffset, recovered, truncatedBytes }) => {
     const cut = truncatedBytes > 0 ? `, ${truncatedBytes} bytes truncated` : ''

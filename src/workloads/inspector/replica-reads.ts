@@ -15,15 +15,7 @@ const fetchesMax = 3
 export const replicaReads: Readonly<Record<string, Inspect>> = {
   ListOffsets: listOffsets,
   Fetch: fetch,
-  OffsetForLeaderEpoch: (at) => {
-    const target = at.target()
-    const partitions = at.dice.several(3, () => ({
-      partition: target.index,
-      currentLeaderEpoch: at.currentEpoch(target),
-      leaderEpoch: at.dice.below(target.leaderEpoch + 2),
-    }))
-    return at.send(apis.offsetForLeaderEpoch, () => ({ topics: [{ topic: target.topic, partitions }] }), target.node)
-  },
+  OffsetForLeaderEpoch: epochEnds,
   DescribeProducers: (at) => {
     const { topic, index, node } = at.target()
     const topics = [{ name: at.dice.mostly(topic, ['no spaces'], 16), partitionIndexes: [index] }]
@@ -69,6 +61,34 @@ async function lookUp(at: Inspection, target: Target, timestamp: number) {
     timeoutMs: 1000,
   })
   return (await at.send(apis.listOffsets, request, target.node))?.topics[0]?.partitions[0]
+}
+
+/** Asks where some epochs end, and then fetches near those ends, as a reader does whose last record had such an epoch. */
+async function epochEnds(at: Inspection): Promise<void> {
+  const { dice } = at
+  const target = at.target()
+  const { topic, topicId, index: partition, node } = target
+  const partitions = dice.several(3, () => ({
+    partition,
+    currentLeaderEpoch: at.currentEpoch(target),
+    leaderEpoch: dice.below(target.leaderEpoch + 2),
+  }))
+  const response = await at.send(apis.offsetForLeaderEpoch, () => ({ topics: [{ topic, partitions }] }), node)
+  for (const [index, { endOffset }] of response?.topics[0]?.partitions.entries() ?? []) {
+    if (endOffset < 0) continue
+    const position = {
+      partition,
+      fetchOffset: endOffset + dice.pick([-1, 0, 0, 1]),
+      lastFetchedEpoch: partitions[index]?.leaderEpoch ?? -1,
+      partitionMaxBytes: 1,
+    }
+    const request = (version: number) => ({
+      maxWaitMs: 0,
+      minBytes: 0,
+      topics: [{ topic, topicId, partitions: [{ ...position, ...(version < 12 && { lastFetchedEpoch: -1 }) }] }],
+    })
+    await at.send(apis.fetch, request, node)
+  }
 }
 
 async function fetch(at: Inspection): Promise<void> {

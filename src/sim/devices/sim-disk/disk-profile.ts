@@ -18,6 +18,8 @@ export interface DiskProfile {
   readonly tornInOrderPerMillion: number
   /** The probability that a file keeps the larger of its two sizes, whatever happens to its pages. Default 0. */
   readonly sizeKeptPerMillion: number
+  /** The probability that a file which has grown keeps its size and all its new sectors except one. Default 0. */
+  readonly oneSectorLostPerMillion: number
   /** The probability that an unsynced directory change survives such a power loss. Default 500 000. */
   readonly entryKeptPerMillion: number
   /** The probability that a page dropped by a failed sync is evicted when the process dies. Default 500 000. */
@@ -34,6 +36,7 @@ export const defaultDiskProfile: DiskProfile = {
   pageTornPerMillion: 200_000,
   tornInOrderPerMillion: 0,
   sizeKeptPerMillion: 0,
+  oneSectorLostPerMillion: 0,
   entryKeptPerMillion: 500_000,
   droppedRevertsPerMillion: 500_000,
 }

@@ -10,8 +10,8 @@
 import { assert } from '../../../world/assert.ts'
 
 /** The kernel writes pages, but only sectors are atomic. */
-const PAGE_BYTES = 4096
-const SECTOR_BYTES = 512
+export const PAGE_BYTES = 4096
+export const SECTOR_BYTES = 512
 /** A bit mask with all sectors of a page. */
 export const ALL_SECTORS = 0xff
 

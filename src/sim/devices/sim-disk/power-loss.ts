@@ -9,7 +9,7 @@
 import type { DrawKey, KeyedDraws } from '../../draws/keyed-draws.ts'
 import type { DirectoryTree } from './directory-tree.ts'
 import type { DiskProfile } from './disk-profile.ts'
-import { ALL_SECTORS, type FileInode } from './file-inode.ts'
+import { ALL_SECTORS, type FileInode, PAGE_BYTES, SECTOR_BYTES } from './file-inode.ts'
 
 /**
  * The outcome for a whole file or journal. The two extremes are drawn explicitly, in three of eight cases, because
@@ -25,6 +25,10 @@ const IN_ORDER = 0x8000_0000
 
 /** The ordinal that decides whether a file's size was written before its pages. */
 const SIZE_KEPT = 2
+
+/** The ordinals that decide whether a file loses a single sector, and which. */
+const LOSES_ONE = 3
+const LOST_BYTE = 4
 
 /** The key of a power loss's draws. */
 export interface PowerLossDraws {
@@ -49,6 +53,9 @@ function loseFile(file: FileInode, profile: DiskProfile, loss: PowerLossDraws): 
   const item = loss.item * INODES_MAX + file.id
   const pages = loss.draws.of('disk.losePages', loss.node, item)
   const sizes = loss.draws.of('disk.loseSize', loss.node, item)
+  if (file.size > file.durableSize && sizes.chance(profile.oneSectorLostPerMillion, LOSES_ONE)) {
+    return loseSector(file, sizes.between(file.durableSize, file.size - 1, LOST_BYTE))
+  }
   const survival = drawSurvival(pages, 0xffff_ffff)
   file.afterPowerLoss(drawSize(file, profile, sizes), (page) => {
     if (survival !== 'mixed') return survival === 'kept' ? ALL_SECTORS : 0
@@ -60,6 +67,13 @@ function loseFile(file: FileInode, profile: DiskProfile, loss: PowerLossDraws): 
     // An interrupted sequential write keeps a prefix of the sectors.
     return isInOrder ? (1 << (sectors & 7)) - 1 : sectors
   })
+}
+
+/** Only a checksum reveals this damage. Independent draws seldom produce it in files that are smaller than a page. */
+function loseSector(file: FileInode, position: number): void {
+  const sector = Math.floor((position % PAGE_BYTES) / SECTOR_BYTES)
+  const tornPage = Math.floor(position / PAGE_BYTES)
+  file.afterPowerLoss(file.size, (page) => (page === tornPage ? ALL_SECTORS & ~(1 << sector) : ALL_SECTORS))
 }
 
 /** Draws a size between the durable and the current one, with a bias towards both ends. */

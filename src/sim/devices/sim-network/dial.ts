@@ -91,14 +91,14 @@ export class Dial {
   #arrive(target: Host): void {
     if (this.endpoint.gone) return
     const { loop } = this.#wire
-    if (!target.up || this.#wire.blockedUntilUs(this.#identity.from, this.#identity.to) > loop.nowUs) {
-      const { from: node, to: peer } = this.#identity
+    const { from: node, to: peer, port } = this.#identity
+    if (!target.up || this.#wire.blockedUntilUs(node, peer, port) > loop.nowUs) {
       loop.onDisturbance?.({ node, peer, resource: 'network', untilUs: loop.nowUs + this.#intervalUs })
       this.#sendSyn(target, loop.nowUs + this.#intervalUs)
       this.#intervalUs *= 2
       return
     }
-    const listener = target.listeners.get(this.#identity.port)
+    const listener = target.listeners.get(port)
     loop.hash.note(listener?.open ? this.#identity.connection : 0)
     if (listener?.open && listener.incarnation.alive) this.#accept(target, listener)
     else loop.schedule(this.#draws.latencyUs(), EventKind.network, nobody, () => this.#fail('REFUSED'))

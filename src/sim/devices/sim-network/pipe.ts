@@ -89,7 +89,7 @@ export class Pipe implements Flow {
   /** Called when both endpoints exist. A reset can be sent from now on. */
   attach(): void {
     this.#attached = true
-    this.hold(this.#wire.blockedUntilUs(this.from, this.to))
+    this.hold(this.#wire.blockedUntilUs(this.from, this.to, this.port))
   }
 
   /** Sends the SYN-ACK that establishes the connection. */

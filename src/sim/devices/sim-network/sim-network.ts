@@ -24,6 +24,9 @@ import type { Wire } from './wire.ts'
 /** Which way a partition blocks. */
 export type PartitionDirection = 'both' | 'aToB' | 'bToA'
 
+const ALL_PORTS = 0
+const PORTS = 65_536
+
 export class SimNetwork implements Wire {
   readonly loop: EventLoop
   readonly draws: KeyedDraws
@@ -48,7 +51,7 @@ export class SimNetwork implements Wire {
   readonly #hostsByName = new Map<string, Host>()
   /** The opener's direction of each connection that is still open on at least one side, oldest first. */
   readonly #connections = new Set<Pipe>()
-  /** The time until which each directed pair of nodes is partitioned. */
+  /** The time until which each directed pair of nodes is partitioned, by `routeOf`. */
   readonly #blocked = new Map<number, number>()
   /** How many connections one node has opened to another. */
   readonly #pairs = new Map<number, number>()
@@ -101,7 +104,7 @@ export class SimNetwork implements Wire {
     for (const pipe of this.#pipes()) {
       if (pipe.to !== node || !pipe.receiver?.gone) continue
       pipe.release()
-      pipe.hold(this.blockedUntilUs(pipe.from, node))
+      pipe.hold(this.blockedUntilUs(pipe.from, node, pipe.port))
     }
   }
 
@@ -122,8 +125,15 @@ export class SimNetwork implements Wire {
 
   /** Blocks existing and new connections between two nodes until `untilUs`. `NEVER` lasts until `heal`. */
   partition(a: number, b: number, direction: PartitionDirection, untilUs: number): void {
-    if (direction !== 'bToA') this.#block(a, b, untilUs)
-    if (direction !== 'aToB') this.#block(b, a, untilUs)
+    if (direction !== 'bToA') this.#block(a, b, ALL_PORTS, untilUs)
+    if (direction !== 'aToB') this.#block(b, a, ALL_PORTS, untilUs)
+    this.counters.partitions++
+  }
+
+  /** Like a partition in both directions, but only for the connections to listeners on this port. */
+  blockPort(a: number, b: number, port: number, untilUs: number): void {
+    this.#block(a, b, port, untilUs)
+    this.#block(b, a, port, untilUs)
     this.counters.partitions++
   }
 
@@ -133,14 +143,15 @@ export class SimNetwork implements Wire {
    */
   heal(filter: FlowFilter): void {
     if (filter.from === undefined && filter.to === undefined) this.isHealed = true
-    for (const pair of [...this.#blocked.keys()]) {
+    for (const route of [...this.#blocked.keys()]) {
+      const pair = Math.floor(route / PORTS)
       const direction = { from: Math.floor(pair / NODES_MAX), to: pair % NODES_MAX }
       if (!matches(filter, direction)) continue
       const { from: node, to: peer } = direction
       const { loop } = this
-      if (this.#blocked.get(pair)! > loop.nowUs)
+      if (this.#blocked.get(route)! > loop.nowUs)
         loop.onDisturbance?.({ node, peer, resource: 'network', untilUs: loop.nowUs, isLifted: true })
-      this.#blocked.delete(pair)
+      this.#blocked.delete(route)
     }
     for (const pipe of this.#pipes()) if (matches(filter, pipe) && this.isUp(pipe.to)) pipe.release()
   }
@@ -149,8 +160,10 @@ export class SimNetwork implements Wire {
     return this.#hosts.get(node)?.up ?? false
   }
 
-  blockedUntilUs(from: number, to: number): number {
-    return this.#blocked.size === 0 ? 0 : (this.#blocked.get(pairOf(from, to)) ?? 0)
+  blockedUntilUs(from: number, to: number, port: number): number {
+    const blocked = this.#blocked
+    if (blocked.size === 0) return 0
+    return Math.max(blocked.get(routeOf(from, to, ALL_PORTS)) ?? 0, blocked.get(routeOf(from, to, port)) ?? 0)
   }
 
   cut(pipe: Pipe): void {
@@ -166,10 +179,12 @@ export class SimNetwork implements Wire {
     this.#connections.delete(endpoint.out.byOpener ? endpoint.out : endpoint.in)
   }
 
-  #block(from: number, to: number, untilUs: number): void {
+  #block(from: number, to: number, port: number, untilUs: number): void {
     this.loop.onDisturbance?.({ node: from, peer: to, resource: 'network', untilUs })
-    this.#blocked.set(pairOf(from, to), Math.max(untilUs, this.blockedUntilUs(from, to)))
-    for (const pipe of this.#pipes()) if (pipe.from === from && pipe.to === to) pipe.hold(untilUs)
+    this.#blocked.set(routeOf(from, to, port), Math.max(untilUs, this.blockedUntilUs(from, to, port)))
+    for (const pipe of this.#pipes()) {
+      if (pipe.from === from && pipe.to === to && (port === ALL_PORTS || pipe.port === port)) pipe.hold(untilUs)
+    }
   }
 
   #host(node: number): Host {
@@ -188,6 +203,10 @@ export class SimNetwork implements Wire {
 
 function pairOf(from: number, to: number): number {
   return from * NODES_MAX + to
+}
+
+function routeOf(from: number, to: number, port: number): number {
+  return pairOf(from, to) * PORTS + port
 }
 
 function matches(filter: FlowFilter, flow: { readonly from: number; readonly to: number }): boolean {

@@ -17,8 +17,8 @@ export interface Wire {
   readonly isHealed: boolean
   /** True if the node's host has power. */
   isUp(node: number): boolean
-  /** The time until which one node cannot reach the other. It is in the past if there is no partition. */
-  blockedUntilUs(from: number, to: number): number
+  /** The time until which one node cannot reach the other on this port. It is in the past if there is no partition. */
+  blockedUntilUs(from: number, to: number, port: number): number
   /** Resets both directions of the pipe's connection. */
   cut(pipe: Pipe): void
   /** Removes an endpoint that is gone. */

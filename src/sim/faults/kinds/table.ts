@@ -13,6 +13,7 @@ import { slowOperation } from './disk/slow-operation.ts'
 import { stalledAppend } from './disk/stalled-append.ts'
 import { tornAppend } from './disk/torn-append.ts'
 import { wipedDisk } from './disk/wiped-disk.ts'
+import { blockedPort } from './network/blocked-port.ts'
 import { clusterCut } from './network/cluster-cut.ts'
 import { cutOff } from './network/cut-off.ts'
 import { deaf } from './network/deaf.ts'
@@ -68,6 +69,7 @@ const table = [
   mute,
   cutOff,
   heldMessages,
+  blockedPort,
   powerOutage,
   lostDisk,
   replacedDisk,

@@ -1,3 +1,4 @@
+import { errorCode } from '../../../protocol/errors.ts'
 import type { DiskView } from '../../facts/disk-view.ts'
 import { firstFileFrom } from '../../facts/listing.ts'
 import { offsetCheckpointOn } from '../../facts/log-files.ts'
@@ -12,7 +13,7 @@ const MARKER = '.kafka_cleanshutdown'
 export const checkpointsAreTrue: Invariant = {
   name: 'S20 checkpoints are true',
   statement:
-    'Everything that a restart would trust is durable: the segments and indexes below a recovery point, and all files after a clean shutdown. No segment is deleted before the log start offset above it is durable.',
+    'Everything that a restart would trust is durable: the segments and indexes below a recovery point, and all files after a clean shutdown. No segment is deleted, and no deletion is acknowledged, before the new log start offset is checkpointed.',
   source: 'KAFKA-10471; KAFKA-1112; durability contract',
   scope: 'node',
   on: {
@@ -27,6 +28,16 @@ export const checkpointsAreTrue: Invariant = {
       const checkpointed = offsetCheckpointOn(replica.node.disk(), START_OFFSETS).get(replica.name) ?? 0
       const message = `segment ${offset} of ${replica.name} was deleted, but the checkpoint has the log start offset ${checkpointed}`
       return checkpointed > offset || { message, offset }
+    },
+    RecordsDeleted(_, { replica, errorCode: code, lowWatermark: offset }) {
+      const { name, node, role } = replica
+      if (code !== errorCode.NONE || role !== 'leader' || node.replicas.get(name) !== replica) return
+      const disk = node.disk()
+      const checkpointed = offsetCheckpointOn(disk, START_OFFSETS).get(name) ?? 0
+      // A log that was restarted at an offset has no segment below it.
+      const restored = Math.max(checkpointed, disk.numbered(name, 'log')[0]?.offset ?? offset)
+      const message = `the deletion of ${name} below ${offset} was acknowledged, but a restart would load the log from ${restored}`
+      return restored >= offset || { message, offset }
     },
     BatchAppended(_, { replica }) {
       const isFirst = replica.endOffset === replica.flushedEnd && !replica.isMetadata

@@ -26,6 +26,14 @@ export const leaderCompleteness: Invariant<Map<number, Batch>> = {
       const what = `metadata offset ${baseOffset} of epoch ${leaderEpoch}, which was reported as committed`
       return atOffset(baseOffset, `node ${node} leads in epoch ${epoch} without ${what}`)
     },
+    // An earlier leader has usually committed the same records, so the check of new batches below would not see this.
+    QuorumHighWatermarkMoved: (_, { node, highWatermark }, model) => {
+      const part = model.quorum.partOf(node)
+      if (part?.role !== 'leader' || model.quorum.isChangingRole(node)) return undefined
+      const problem = ownEpochProblem(model, part.epoch)
+      const what = `node ${node} raises the high watermark of the metadata log to ${highWatermark}`
+      return problem === undefined || atOffset(highWatermark - 1, `${what}, but ${problem}`)
+    },
     MetadataBatchCommitted: (committed, { node, batch }, model) => {
       const part = model.quorum.partOf(node)
       committed.set(part?.epoch ?? 0, batch)

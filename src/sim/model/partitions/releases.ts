@@ -88,6 +88,16 @@ export class Releases {
     return releases.sort((one, other) => one.atTimeUs - other.atTimeUs)
   }
 
+  /**
+   * Whether a cleaning that begins now may remove tombstones and markers. It may not if the node's image shows a replica out
+   * of sync. Source: `docs/decisions/0022-tombstones-wait-for-replicas.md`.
+   */
+  mayRemoveDeletions({ log, node }: Replica): boolean {
+    if (log?.partition === undefined) return true
+    const { replicas, isr } = log.partition
+    return replicas.every((id) => isr.includes(id)) || node.imageEnd < (this.#outOfSyncSince.get(log) ?? Infinity)
+  }
+
   #range({ name: key, topicId }: PartitionLog, fromOffset: number, endOffset: number, atTimeUs = this.#model.nowUs) {
     return { key, topicId, fromOffset, endOffset, atTimeUs }
   }
@@ -125,12 +135,11 @@ export class Releases {
     ;(log as PartitionLogState).applyCut(endOffset)
   }
 
-  /** Source: `docs/decisions/0022-tombstones-wait-for-replicas.md`. */
   #compact({ replica, endOffset }: FactOf<'CleaningBegun'>): void {
     const log = replica.log as PartitionLogState | undefined
     if (log === undefined) return
     log.wasCompacted = true
-    const includesDeletions = replica.node.imageEnd < (this.#outOfSyncSince.get(log) ?? Infinity)
+    const includesDeletions = this.mayRemoveDeletions(replica)
     log.releases.push({ reason: 'compaction', ...this.#range(log, 0, endOffset), includesDeletions, missed: [] })
   }
 

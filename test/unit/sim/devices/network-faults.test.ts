@@ -100,6 +100,19 @@ describe('what is in the way', () => {
     expect(machines.loop.nowUs).toBeGreaterThanOrEqual(10 * SECOND)
   })
 
+  test('of one port holds only the connections to that port', () => {
+    const { machines, client, server } = connectedPair()
+    machines.network.blockPort(1, 2, 9093, NEVER)
+    client.say('first')
+    run(machines, SECOND)
+    machines.network.blockPort(1, 2, 9092, 10 * SECOND)
+    client.say(' second')
+    run(machines, 9 * SECOND)
+    expect(server.text).toBe('first')
+    run(machines)
+    expect(server.text).toBe('first second')
+  })
+
   test('meets new connections too: they time out, or stand once it is healed', () => {
     const { machines, clientWorld } = connectedPair()
     machines.network.partition(1, 2, 'both', NEVER)

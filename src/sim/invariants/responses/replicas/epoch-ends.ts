@@ -48,9 +48,9 @@ export function checkEpochEnd(
 ): Outcome {
   const subject = `${what} and epoch ${asked}`
   if (asked < 0 || asked > before.leaderEpoch) return checkEquals(subject, [epoch, endOffset], [[-1, -1]])
-  const { leastEpoch, leastOffset, mostOffset } = endOfEpoch(before.replica, asked, before)
+  const { leastEpoch, mostEpoch, leastOffset, mostOffset } = endOfEpoch(before.replica, asked, before)
   return firstViolation(
-    checkBetween(`${subject} returned the epoch`, epoch, leastEpoch, asked),
+    checkBetween(`${subject} returned the epoch`, epoch, leastEpoch, mostEpoch),
     checkBetween(
       `${subject} returned the end offset`,
       endOffset,

@@ -87,9 +87,11 @@ function checkPosition(served: Served, { fetchOffset, lastFetchedEpoch }: Wanted
     // A follower's latest epoch need not be that of its leader.
     if (before.role !== 'leader') return code === errorCode.NONE || undefined
     if (lastFetchedEpoch > before.leaderEpoch) return checkCode(what, code, [errorCode.OFFSET_OUT_OF_RANGE])
-    const hasDiverged = fetchOffset > endOfEpoch(replica, lastFetchedEpoch, before).mostOffset
-    if (hasDiverged && divergingEpoch.epoch < 0)
+    const { mostEpoch, mostOffset } = endOfEpoch(replica, lastFetchedEpoch, before)
+    if (fetchOffset > mostOffset && divergingEpoch.epoch < 0)
       return `${what} did not report that epoch ${lastFetchedEpoch} ends earlier`
+    if (mostEpoch < lastFetchedEpoch && divergingEpoch.epoch < 0)
+      return `${what} did not report that the log has no epoch ${lastFetchedEpoch}`
   }
   if (divergingEpoch.epoch >= 0) {
     const agrees = divergingEpoch.epoch === lastFetchedEpoch && divergingEpoch.endOffset >= fetchOffset

@@ -44,6 +44,8 @@ export function lastStableOffset(
 /** What a leader may return as the end of an epoch. Compaction and epochs without records leave some freedom. */
 export interface EpochEnd {
   readonly leastEpoch: number
+  /** Below the requested epoch if the leader has never had that one. */
+  readonly mostEpoch: number
   readonly leastOffset: number
   readonly mostOffset: number
 }
@@ -57,10 +59,14 @@ export function endOfEpoch(
   const { batches, startOffset, endOffset } = replica
   const last = batches.findLast(({ header }) => header.leaderEpoch <= epoch)?.header
   const next = batches.find(({ header }) => header.leaderEpoch > epoch)?.header
-  const leastEpoch = last !== undefined && last.lastOffset >= startOffset ? last.leaderEpoch : 0
-  if (epoch === before.leaderEpoch) return { leastEpoch: epoch, leastOffset: before.endOffset, mostOffset: endOffset }
+  if (epoch === before.leaderEpoch)
+    return { leastEpoch: epoch, mostEpoch: epoch, leastOffset: before.endOffset, mostOffset: endOffset }
+  const isInLog = last !== undefined && last.lastOffset >= startOffset
+  const withoutBatches = [...replica.epochsLed, ...replica.epochsLost].filter((each) => each <= epoch)
   return {
-    leastEpoch,
+    leastEpoch: isInLog ? last.leaderEpoch : 0,
+    // An epoch that is older than all of the log is returned as it was asked for.
+    mostEpoch: isInLog ? Math.max(last.leaderEpoch, ...withoutBatches) : epoch,
     leastOffset: (last?.lastOffset ?? -1) + 1,
     mostOffset: Math.max(next?.baseOffset ?? endOffset, startOffset),
   }
