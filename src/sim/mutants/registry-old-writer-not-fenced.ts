@@ -9,6 +9,11 @@ export const oldWriterNotFenced: Mutant = {
   source: 'KIP-98, zombie fencing',
   fault: 'two instances that both believe they are the writer',
   topology: { services: ['registry'] },
-  invariants: ['no id means two schemas', 'acknowledged registrations stay', 'no incompatible schema is accepted'],
+  invariants: [
+    'replaced writers are fenced',
+    'no id means two schemas',
+    'acknowledged registrations stay',
+    'no incompatible schema is accepted',
+  ],
   replace: (rules) => ({ ...rules, registry: { ...rules.registry, fencesEarlierWriters: false } }),
 }

@@ -1,11 +1,12 @@
 /** The machines outside a run's clusters that faults use. What they observe becomes facts of the cluster concerned. */
 
+import { CONTROLLER_PORT } from '../devices/ports.ts'
 import type { SimulatedMachines } from '../devices/simulated-machines.ts'
 import { SpareMachine } from '../faults/backup/spare-machine.ts'
 import type { LedPartition } from '../faults/stranger/invalid-request.ts'
 import { Stranger } from '../faults/stranger/stranger.ts'
 import type { FaultEnvironment } from '../faults/target.ts'
-import { CONTROLLER_PORT, hostNameOf, isCluster, nodesIn } from '../plan/topology.ts'
+import { hostNameOf, isCluster, nodesIn } from '../plan/topology.ts'
 import type { Site } from './site.ts'
 
 export function outsidersOf(

@@ -7,6 +7,7 @@ import { chooserOf, replicationFactorOf } from './draft.ts'
 import { drawNodes } from './nodes.ts'
 import { generateServicePlan } from './service-plan.ts'
 import type { GenerateOptions } from './single-broker-plan.ts'
+import { themeOf } from './themes.ts'
 import { drawWorkload } from './workload-mix.ts'
 import { generateWorkloadPlan } from './workload-plan.ts'
 
@@ -16,15 +17,22 @@ export function generateClusterPlan(seed: number, topology: Topology, options: G
   const head = { profile, seed, mutant }
   const choose = chooserOf(seed)
   if (topology.services !== undefined) return generateServicePlan(choose, head, topology)
-  const nodes = drawNodes(choose.within('nodes'), topology)
+  const theme = themeOf(seed)
+  const themed = theme?.topology(choose.within('theme')) ?? {}
+  const nodes = drawNodes(choose.within('nodes'), { ...themed, ...definedIn(topology) }, theme?.separatesRoles)
   const brokers = nodesIn({ nodes }, 'broker').length
-  const plan = generateWorkloadPlan(choose, head, nodes, drawWorkload(seed, brokers, topology.workloads))
+  const workload = drawWorkload(seed, brokers, topology.workloads ?? themed.workloads)
+  const plan = generateWorkloadPlan(choose, head, { nodes, workload, theme })
   const lacksEligibleLeaders = replicationFactorOf(plan) > 1 && choose.oneIn('eligible-leaders', 8)
   return {
     ...plan,
     ...(lacksEligibleLeaders ? { eligibleLeaders: false } : {}),
     leftBroken: drawLeftBroken(choose.within('left-broken'), nodes),
   }
+}
+
+function definedIn(topology: Topology): Topology {
+  return Object.fromEntries(Object.entries(topology).filter(([, value]) => value !== undefined))
 }
 
 /** In half of the plans with at least three nodes, up to a minority stays broken when everything else is healed. */

@@ -6,7 +6,10 @@ import { generateClusterPlan } from './cluster-plan.ts'
 import { type GenerateOptions, generatePlan } from './single-broker-plan.ts'
 
 /** Consecutive seeds take these in turn. A single broker costs less than half of a cluster, and has the same logs and groups. */
-const rotation = ['single', 'cluster', 'cluster', 'cluster', 'single', 'cluster', 'single', 'services'] as const
+const rotation = [
+  ...(['single', 'cluster', 'cluster', 'cluster', 'single', 'cluster', 'single', 'services'] as const),
+  ...(['single', 'cluster', 'cluster', 'services', 'single', 'cluster', 'cluster', 'services'] as const),
+]
 
 /** `seed` is a safe integer ≥ 0. A mutant that names no topology is one of a single broker. */
 export function defaultPlan(seed: number, options: GenerateOptions = {}): Plan {

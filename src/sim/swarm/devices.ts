@@ -31,6 +31,7 @@ export function drawDevices(choose: Chooser): Pick<Plan, 'network' | 'disk' | 'c
       ...choose.pick('pages', pageOutcomes),
       tornInOrderPerMillion: choose.pick('torn-in-order', [0, 500_000, 1_000_000]),
       sizeKeptPerMillion: choose.pick('size-kept', [0, 500_000, 1_000_000]),
+      oneSectorLostPerMillion: choose.pick('one-sector', [0, 500_000, 500_000, 900_000]),
       // No recovery can cope with a kernel that still shows pages that it failed to write (docs/decisions/0004-failed-sync.md).
       droppedRevertsPerMillion: 1_000_000,
       // Only a probability strictly between 0 and 1 reorders the changes of a directory.

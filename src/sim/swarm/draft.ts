@@ -11,7 +11,7 @@ export type PlanHead = Pick<Plan, 'profile' | 'seed' | 'mutant'>
 /** Broker settings by Kafka's names. */
 export type Settings = Plan['settings']
 
-export interface Draft extends Pick<Plan, 'profile' | 'nodes' | 'topics' | 'operations' | 'settings'> {
+export interface Draft extends Pick<Plan, 'profile' | 'seed' | 'nodes' | 'topics' | 'operations' | 'settings'> {
   readonly workload: Workload
   /** When the last operation begins, in milliseconds. */
   readonly lastMs: number
@@ -24,12 +24,15 @@ export function chooserOf(seed: number): Chooser {
   return new Chooser((purpose, ordinal, below) => draws.of(`plan.${purpose}`, 0, 0).below(below, ordinal))
 }
 
+/** For each rotating choice, the fraction of 2^32 by which it advances with every seed. They differ, so that all pairs occur. */
+const steps = { workload: 0x93c6ef37, tour: 0x6a09e667 } as const
+
 /**
  * A chooser for one choice whose outcomes are spread evenly over consecutive seeds, so that even a short campaign has each
  * in about its share. Every seed advances by the same fraction of the range, which also spreads every eighth seed evenly.
  */
-export function rotatingChooserOf(seed: number): Chooser {
-  const position = Math.imul(seed % 2 ** 32, 0x93c6ef37) >>> 0
+export function rotatingChooserOf(seed: number, choice: keyof typeof steps): Chooser {
+  const position = Math.imul(seed % 2 ** 32, steps[choice]) >>> 0
   return new Chooser((_purpose, _ordinal, below) => Math.floor((position * below) / 2 ** 32))
 }
 

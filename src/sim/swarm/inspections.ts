@@ -17,7 +17,7 @@ const weights: Readonly<Record<string, number>> = {
   DeleteTopics: 2,
   DescribeConfigs: 2,
   DescribeProducers: 2,
-  OffsetForLeaderEpoch: 2,
+  OffsetForLeaderEpoch: 5,
 }
 
 /** The operations, numbered after those of the draft. One plan in four has none, so that clusters are also seen idle. */

@@ -14,11 +14,11 @@ const controllerWeights = [0, 8, 1, 18, 1, 2]
 const brokerWeights = [1, 3, 5, 27, 3, 1]
 
 /** Controllers come first. Brokers are either separate nodes, or the controllers themselves as far as there are enough. */
-export function drawNodes(choose: Chooser, topology: Topology): readonly PlannedNode[] {
+export function drawNodes(choose: Chooser, topology: Topology, separatesRoles = false): readonly PlannedNode[] {
   const controllers = topology.controllers ?? drawCount(choose, 'controllers', controllerWeights)
   const weights = topology.workloads === undefined ? brokerWeights : brokerWeights.with(0, 0)
   const brokers = topology.brokers ?? drawCount(choose, 'brokers', weights)
-  const isCombined = !choose.oneIn('separate', 3) || controllers + brokers > NODE_ID_MAX
+  const isCombined = !(separatesRoles || choose.oneIn('separate', 3)) || controllers + brokers > NODE_ID_MAX
   const combined = isCombined ? Math.min(controllers, brokers) : 0
   const racks = choose.pick('racks', [0, 0, 2, 3])
   const clocksDiffer = choose.oneIn('clocks-differ', 2)

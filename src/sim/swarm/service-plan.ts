@@ -36,7 +36,12 @@ export function generateServicePlan(choose: Chooser, head: PlanHead, topology: T
   })
   const secondCluster = kinds.some((kind) => kind.needs?.secondCluster) ? drawSecondCluster(choose) : undefined
   const settings = {
-    ...always(choose, { 'metadata.max.idle.interval.ms': [0], 'log.cleaner.backoff.ms': [500, 500, 15_000] }),
+    ...always(choose, {
+      'metadata.max.idle.interval.ms': [0],
+      // With the default, the services would begin their work when most operations are over.
+      'group.initial.rebalance.delay.ms': [0, 100, 300],
+      'log.cleaner.backoff.ms': [500, 500, 500, 500, 500, 15_000],
+    }),
     ...drawReplicationSettings(choose.within('replication'), { nodes }),
   }
   const lastMs = Math.max(1000, ...services.flatMap(({ operations }) => operations.map(({ atMs }) => atMs)))
@@ -47,11 +52,7 @@ export function generateServicePlan(choose: Chooser, head: PlanHead, topology: T
   const draft = { ...head, nodes, settings, workload: messaging, topics, operations: [], lastMs }
   // Services can do nothing while the cluster is down, so a plan keeps all, a few or none of the cluster's faults.
   const keptOneIn = choose.pick('cluster-faults', [1, 4, 4, 1000])
-  const ofCluster = drawChains(
-    choose.within('faults'),
-    draft,
-    kinds.flatMap((kind) => kind.apis),
-  )
+  const ofCluster = drawChains(choose.within('faults'), draft, { serviceApis: kinds.flatMap((kind) => kind.apis) })
   const scope = faultScopeOf(choose, draft)
   return {
     version: SERVICES_PLAN_VERSION,

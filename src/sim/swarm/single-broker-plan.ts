@@ -22,6 +22,6 @@ export function generatePlan(seed: number, given: GenerateOptions = {}): Plan {
   const { profile = 'default', mutant = null } = checkedOptions(given, 'the options object of generatePlan', fields)
   const choose = chooserOf(seed)
   const nodes: readonly PlannedNode[] = [{ id: 1, roles: ['controller', 'broker'] }]
-  const plan = generateWorkloadPlan(choose, { profile, seed, mutant }, nodes, drawWorkload(seed, 1))
+  const plan = generateWorkloadPlan(choose, { profile, seed, mutant }, { nodes, workload: drawWorkload(seed, 1) })
   return { ...plan, clock: { ...drawWallClock(choose), ...plan.clock } }
 }

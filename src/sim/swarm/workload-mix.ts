@@ -21,20 +21,20 @@ interface Share {
 }
 
 export const workloadMix: readonly Share[] = [
-  { workload: activityTracking, oneBroker: 2, severalBrokers: 2 },
-  { workload: messaging, oneBroker: 2, severalBrokers: 3 },
+  { workload: activityTracking, oneBroker: 2, severalBrokers: 1 },
+  { workload: messaging, oneBroker: 2, severalBrokers: 2 },
   { workload: expiringEvents, oneBroker: 3, severalBrokers: 2 },
-  { workload: changingTables, oneBroker: 4, severalBrokers: 4 },
-  { workload: changingTopics, oneBroker: 3, severalBrokers: 4 },
-  { workload: orderProcessing, oneBroker: 3, severalBrokers: 3 },
-  { workload: groupMembership, oneBroker: 6, severalBrokers: 4 },
-  { workload: topicAdministration, oneBroker: 1, severalBrokers: 3 },
+  { workload: changingTables, oneBroker: 4, severalBrokers: 3 },
+  { workload: changingTopics, oneBroker: 3, severalBrokers: 3 },
+  { workload: orderProcessing, oneBroker: 3, severalBrokers: 6 },
+  { workload: groupMembership, oneBroker: 6, severalBrokers: 10 },
+  { workload: topicAdministration, oneBroker: 1, severalBrokers: 1 },
 ]
 
 /** Draws one of the `named` workloads, or one of the mix if no names are given. */
 export function drawWorkload(seed: number, brokers: number, named?: readonly string[]): Workload {
   if (brokers === 0) return topicAdministration
-  const choose = rotatingChooserOf(seed)
+  const choose = rotatingChooserOf(seed, 'workload')
   if (named !== undefined) return workloadNamed(choose.pick('workload', named))!
   return choose.weighted('workload', workloadMix, (share) => (brokers > 1 ? share.severalBrokers : share.oneBroker))
     .workload

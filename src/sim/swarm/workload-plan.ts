@@ -3,19 +3,20 @@
  * step sees what the earlier ones have drawn.
  */
 
-import type { Workload } from '../../workloads/workload.ts'
+import type { PlannedOperation, Workload } from '../../workloads/workload.ts'
 import type { Chooser } from '../draws/chooser.ts'
 import { PLAN_VERSION, type Plan, type PlannedNode } from '../plan/plan.ts'
 import { nodesIn } from '../plan/topology.ts'
 import { drawClients } from './clients.ts'
 import { drawDevices, drawPacketLoss } from './devices.ts'
-import type { PlanHead } from './draft.ts'
+import { membersOf, type PlanHead } from './draft.ts'
 import { drawEnding } from './ending.ts'
 import { numberChains } from './faults/chain.ts'
 import { drawChains } from './faults/draw-chains.ts'
 import { drawInspections } from './inspections.ts'
 import { drawProducers, withSmallBatches } from './producers.ts'
 import { withSettings } from './settings/table.ts'
+import type { Theme } from './themes.ts'
 
 /** The bounds of the number of operations. Starting and checking a cluster costs the same however busy it is. */
 const OPERATIONS_MIN = 30
@@ -24,21 +25,26 @@ const OPERATIONS_MAX = 90
 /** How long faults are injected if there are no operations, in milliseconds. */
 const IDLE_MS = 15_000
 
-export function generateWorkloadPlan(
-  choose: Chooser,
-  head: PlanHead,
-  nodes: readonly PlannedNode[],
-  workload: Workload,
-): Plan {
+/** A theme spreads the operations over at most this multiple of their time, so that bursts remain bursts. */
+const STRETCH_MAX = 5
+
+export interface Outline {
+  readonly nodes: readonly PlannedNode[]
+  readonly workload: Workload
+  /** Default: none. */
+  readonly theme?: Theme | undefined
+}
+
+export function generateWorkloadPlan(choose: Chooser, head: PlanHead, { nodes, workload, theme }: Outline): Plan {
   const producers = drawProducers(choose.within('producers'))
-  const size = choose.between('size', OPERATIONS_MIN, OPERATIONS_MAX)
+  const size = theme === undefined ? choose.between('size', OPERATIONS_MIN, OPERATIONS_MAX) : OPERATIONS_MAX
   const hasBrokers = nodesIn({ nodes }, 'broker').length > 0
   const drawn = hasBrokers ? workload.generate(choose.within('workload').draw, size) : { topics: [], operations: [] }
-  const { operations } = drawn
+  const operations = theme === undefined ? drawn.operations : stretched(drawn.operations, theme.spanMs)
   const topics = producers.batchBytes === undefined ? drawn.topics : drawn.topics.map(withSmallBatches)
   const lastMs = hasBrokers ? Math.max(0, ...operations.map(({ atMs }) => atMs)) : IDLE_MS
   const { network, disk, clock } = drawDevices(choose.within('devices'))
-  const draft = withSettings(choose.within('settings'), {
+  const free = withSettings(choose.within('settings'), {
     ...head,
     nodes,
     workload,
@@ -48,6 +54,7 @@ export function generateWorkloadPlan(
     disk,
     settings: {},
   })
+  const draft = { ...free, settings: { ...free.settings, ...theme?.settings(choose.within('theme'), free) } }
   return {
     version: PLAN_VERSION,
     ...head,
@@ -61,7 +68,15 @@ export function generateWorkloadPlan(
     ...drawClients(choose.within('clients'), draft),
     topics,
     operations: [...operations, ...drawInspections(choose.within('inspections'), draft)],
-    faults: numberChains(drawChains(choose.within('faults'), draft)),
+    faults: numberChains(drawChains(choose.within('faults'), draft, { tour: theme?.tour })),
     ...drawEnding(choose.within('ending'), draft),
   }
+}
+
+/** Members of groups keep their times, which are matched to their timeouts. */
+function stretched(operations: readonly PlannedOperation[], spanMs: number): readonly PlannedOperation[] {
+  const lastMs = Math.max(1, ...operations.map(({ atMs }) => atMs))
+  if (lastMs >= spanMs || membersOf({ operations }).length > 0) return operations
+  const endMs = Math.min(spanMs, lastMs * STRETCH_MAX)
+  return operations.map((operation) => ({ ...operation, atMs: Math.floor((operation.atMs * endMs) / lastMs) }))
 }

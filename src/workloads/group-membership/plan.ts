@@ -14,6 +14,9 @@ import { clientStyles } from './client-styles.ts'
 
 const topicNames = ['events-a', 'events-b', 'events-c', 'events-late'] as const
 
+/** How long the members stay after their last misbehaviour, in milliseconds. */
+const CALM_MS = 2000
+
 /** Kinds of operation, each with its weight and the values of its `count`. */
 type Mix = readonly (readonly [kind: string, weight: number, counts?: readonly number[]])[]
 
@@ -104,13 +107,28 @@ export function planMembership(
   const ends = members.flatMap((member, ordinal) =>
     [
       { kind: 'start', atMs: choose('first-when', ordinal, pick('first-span', 0, [300, 1500])) },
-      { kind: pick('last-kind', ordinal, ['stop', 'leave']), atMs: spanMs + choose('last-when', ordinal, 1500) },
+      {
+        kind: pick('last-kind', ordinal, ['stop', 'leave']),
+        atMs: spanMs + CALM_MS + choose('last-when', ordinal, 1500),
+      },
     ].map((end) =>
       asMember({ ...end, topic: pick('first-topic', ordinal, names), partition: 0, count: 1 }, 1000 + ordinal, member),
     ),
   )
+  // In a busy group, the next rebalance soon repairs a timeout that the coordinator has missed. So each group ends with one
+  // misbehaving member, one change of a subscription, and then calm.
+  const finale = groupIds.slice(0, 2).flatMap((group, ordinal) => {
+    const [one, other] = members.filter(({ actor }) => actor.startsWith(`${group}-`))
+    const kind = pick('last-misbehaviour', ordinal, ['delay-sync', 'delay-sync', 'stall', 'freeze'])
+    const usual = { topic: names[0]!, partition: 0, count: 16 }
+    return [
+      asMember({ ...usual, kind, atMs: spanMs }, 2000 + ordinal, one),
+      asMember({ ...usual, kind: 'subscribe', atMs: spanMs + 100 }, 3000 + ordinal, other),
+    ]
+  })
   const drafts = [
     ...ends,
+    ...finale,
     ...draw('member', ofMembers, 2 * size, spanMs).map((draft, ordinal) => asMember(draft, ordinal)),
     // The owner of the groups stays until the sessions and some offsets have expired.
     ...draw('group-owner', ofGroupOwner, size, spanMs + 5000).map((draft) => ({
@@ -137,6 +155,8 @@ function chooseMembers(choose: Choose, ordinal: number, group: string) {
     : pick('protocols', 0, [['consumer'], ['classic', 'consumer'], ['classic', 'classic', 'classic', 'consumer']])
   const [staticOneIn, readsAll] = [pick('static', 0, [1, 2, 100]), pick('reads-all', 0, [true, false])]
   const assignor = pick('assignor', 0, [0, 1])
+  // A group waits as long as its most patient member, so in a busy group only short rebalance timeouts ever expire.
+  const pollsMs = pick('polls', 0, [[200], [300, 400], [400, 900, 2000]])
   const pattern = pick('pattern', 0, [{}, {}, { pattern: 'events-.*' }])
   return Array.from({ length: pick('members', 0, ordinal === 0 ? [2, 3, 4, 5, 6, 12] : [2, 3]) }, (_, index) => {
     // Now and then two members have the same instance id.
@@ -146,7 +166,7 @@ function chooseMembers(choose: Choose, ordinal: number, group: string) {
         : {}
     const timeouts = {
       sessionMs: pick('session', index, [600, 1000, 1600]),
-      pollMs: pick('poll', index, [400, 900, 2000]),
+      pollMs: pick('poll', index, pollsMs),
     }
     const usual = { group, commits: 'after', ...instance, ...timeouts } as const
     const profiles = protocols.map(

@@ -7,14 +7,14 @@ import { checkEach, type Invariant } from '../invariant.ts'
 export const tombstonesWaitForReplicas: Invariant<Map<Replica, readonly number[]>> = {
   name: 'S19 tombstones wait for replicas',
   statement:
-    'A cleaning that begins while a replica is out of sync keeps every marker, and every tombstone that is the last record of its key.',
+    'A cleaning that begins while a replica is out of sync keeps every marker, and every tombstone that no cleaned record of its key follows.',
   source: 'docs/decisions/0022-tombstones-wait-for-replicas.md',
   scope: 'node',
   initial: () => new Map(),
   on: {
-    CleaningBegun(kept, { replica }, model) {
+    CleaningBegun(kept, { replica, endOffset }, model) {
       if (model.mayRemoveDeletions(replica)) kept.delete(replica)
-      else kept.set(replica, expiringDeletions(replica))
+      else kept.set(replica, expiringDeletions(replica, endOffset))
     },
     LogTruncated: (kept, { replica }) => void kept.delete(replica),
     LogBegunAnew: (kept, { replica }) => void kept.delete(replica),
@@ -31,11 +31,11 @@ export const tombstonesWaitForReplicas: Invariant<Map<Replica, readonly number[]
 }
 
 /** Only a batch that has a delete horizon can lose its tombstones or its marker. */
-function expiringDeletions(replica: Replica): readonly number[] {
+function expiringDeletions(replica: Replica, endOffset: number): readonly number[] {
   const batches = replica.batchesOnDisk()
   const expiring = batches.filter(({ bytes }) => batchDeleteHorizon(bytes, 0) !== undefined)
   if (expiring.length === 0) return []
-  const tombstones = [...lastRecords(batches, abortedBatches(replica.batches), Infinity).below.values()].filter(
+  const tombstones = [...lastRecords(batches, abortedBatches(replica.batches), endOffset).below.values()].filter(
     ({ isTombstone, batch }) => isTombstone && expiring.includes(batch),
   )
   const markers = expiring.flatMap(({ header, records }) => (header.isControl ? records : []))

@@ -36,10 +36,10 @@ export const processors: Service = {
   },
   generate(draw) {
     const partitions = 1 + draw('partitions', 0, 3)
-    const spanMs = oneOf(draw, 'span', [1500, 3000, 5000])
+    const spanMs = oneOf(draw, 'span', [3000, 5000, 5000])
     const kinds = oneOf(draw, 'kinds', [['send'], ['send'], ['send', 'send', 'send', 'transact']])
     const compression = oneOf(draw, 'codec', COMPRESSIONS)
-    const sends = Array.from({ length: 8 + draw('sends', 0, 20) }, (_, ordinal) => ({
+    const sends = Array.from({ length: 16 + draw('sends', 0, 20) }, (_, ordinal) => ({
       atMs: draw('when', ordinal, spanMs),
       actor: `stream-user-${draw('who', ordinal, 2)}`,
       kind: oneOf(draw, 'kind', kinds, ordinal),
@@ -57,7 +57,7 @@ export const processors: Service = {
       redeployMs: oneOf(draw, 'redeploys', [0, draw('redeploy', 0, spanMs)]),
     } satisfies ProcessorsSettings
     return {
-      nodes: Array.from({ length: oneOf(draw, 'nodes', [1, 2, 2, 3]) }, (_, index) => `processor-${index + 1}`),
+      nodes: Array.from({ length: oneOf(draw, 'nodes', [1, 2, 2, 2, 3]) }, (_, index) => `processor-${index + 1}`),
       settings,
       topics: [INPUT, OUTPUT].map((name) => ({ name, partitions, settings: { 'retention.ms': '-1' } })),
       operations: numbered(sends),

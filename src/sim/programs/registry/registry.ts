@@ -10,11 +10,12 @@ import { REGISTRY_ANSWERS, RegistryModel } from './invariants.ts'
 import { generateRegistry, operationKinds } from './plan.ts'
 import { schemaNumbered, subjects } from './schemas.ts'
 import { RegistryUser, type Retries } from './user.ts'
+import { writersAreFenced } from './writers-are-fenced.ts'
 
 const USER_ATTEMPTS = 3
 const FINAL_RETRIES: Retries = { attempts: 200, timeoutMs: 15_000 }
 /** Time for a segment to roll, or for a fast cleaner to run. */
-const CLEANER_MS = 500
+const CLEANER_MS = 800
 /** Above the number of every schema of a plan. */
 const LAST_SCHEMA = 1_000_000
 
@@ -57,6 +58,7 @@ export const registryService: Service = {
     const main = (machine: Machine) => runInstance(machine, context)
     return {
       processes: [...nodes.map((name) => ({ name, restart: 'always', main }) as const), ...users],
+      invariants: [writersAreFenced],
       finalCheck: { name: 'registry-judge', main: (machine) => checkInstances(machine, context, model) },
     }
   },
@@ -82,6 +84,8 @@ async function checkInstances(machine: Machine, context: ProgramContext, model: 
       model.onCompleteListing(node, listing)
     }
   }
+  // The highest id must stay reserved when compaction has removed its schema.
+  await userOf(nodes[0]!).registerAndDelete('scratch-last', schemaNumbered(LAST_SCHEMA + 1))
   await machine.sleep(CLEANER_MS)
   await checkAll((user) => user.configure('NONE'))
   await machine.sleep(CLEANER_MS)

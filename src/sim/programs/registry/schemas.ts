@@ -19,6 +19,12 @@ const fields: readonly (Field | undefined)[] = [
   { type: 'long' },
 ]
 
+/** Schemas repeat their field with this period. Those whose number is a multiple of it have none. */
+export const fieldKinds = fields.length
+
+/** The schemas whose field has a default, so that every level allows adding and removing it. */
+export const removableFields = [...fields.keys()].filter((number) => fields[number]?.default !== undefined)
+
 /** Each of these subjects is named after its level. */
 export const subjects = ['BACKWARD', 'FORWARD', 'FULL']
   .flatMap((level) => [level, `${level}_TRANSITIVE`])

@@ -39,7 +39,7 @@ export class RegistryUser {
   async perform({ kind, id, topic: subject, partition, count }: PlannedOperation): Promise<void> {
     this.nodes = this.#context.planned.nodes.map((_, index, all) => all[(partition + index) % all.length]!)
     if (kind === 'register' && (await this.configure(subject))) await this.register(subject, schemaNumbered(count))
-    else if (kind === 'register-and-delete') await this.#registerAndDelete(`scratch-${id}`, schemaNumbered(id))
+    else if (kind === 'register-and-delete') await this.registerAndDelete(`scratch-${id}`, schemaNumbered(id))
     else if (kind === 'register-again') await this.#registerAgain(`scratch-${id}`, schemaNumbered(id))
     else if (kind === 'delete-referenced') await this.#deleteReferenced(id)
     else if (kind === 'look-up') await this.#lookUp()
@@ -81,7 +81,7 @@ export class RegistryUser {
     await send(this.#machine.world, addressOf(node), request, this.#retries.timeoutMs)
   }
 
-  async #registerAndDelete(subject: string, schema: string): Promise<void> {
+  async registerAndDelete(subject: string, schema: string): Promise<void> {
     if (!(await this.register(subject, schema))) return
     await this.#ask('DELETE', `subjects/${subject}`)
     const answer = await this.#ask('DELETE', `subjects/${subject}?permanent`)

@@ -1,6 +1,7 @@
 /** What scenarios need to know about a plan, and how they draw the effect of a fault. */
 
 import type { GroupProtocol } from '../../../client/group/group-options.ts'
+import type { TopicPartition } from '../../../client/topic-partition.ts'
 import { type Api, apis } from '../../../protocol/apis.ts'
 import type { PlannedTopic } from '../../../workloads/workload.ts'
 import type { Chooser } from '../../draws/chooser.ts'
@@ -11,6 +12,8 @@ import { type Draft, type Member, membersOf, replicationFactorOf } from '../draf
 
 export interface FaultScope extends DrawScope {
   readonly draft: Draft
+  /** About when the round that is being drawn starts, in milliseconds. */
+  readonly startMs: number
   readonly controllers: readonly number[]
   /** The plan's topics, and `__consumer_offsets` if it has groups. */
   readonly topics: readonly PlannedTopic[]
@@ -52,6 +55,7 @@ export function faultScopeOf(choose: Chooser, draft: Draft, serviceApis: readonl
   const protocols = new Set(members.map(({ profile }) => profile.protocol ?? 'classic'))
   const scope = {
     draft,
+    startMs: 0,
     nodes: draft.nodes.map(({ id }) => id),
     brokers: nodesIn(draft, 'broker'),
     controllers: nodesIn(draft, 'controller'),
@@ -101,6 +105,23 @@ export function drawQuickRestart(choose: Chooser, scope: FaultScope, kinds = res
 export function drawPartition(choose: Chooser, { topics }: FaultScope): string {
   const { name, partitions } = choose.pick('topic', topics)
   return `${name}-${choose.between('partition', 0, partitions - 1)}`
+}
+
+/**
+ * The partition that is written next, from `afterMs` into the round, or any partition if there is none. A round that waits
+ * for an append to a random partition might wait for the whole run.
+ */
+export function drawBusyPartition(choose: Chooser, scope: FaultScope, afterMs: number): TopicPartition {
+  const { topics, draft, startMs } = scope
+  const next = draft.operations.find(
+    ({ atMs, kind, topic, partition }) =>
+      atMs >= startMs + afterMs &&
+      kind.startsWith('send') &&
+      topics.some(({ name, partitions }) => name === topic && partition >= 0 && partition < partitions),
+  )
+  if (next !== undefined) return { topic: next.topic, partition: next.partition }
+  const { name: topic, partitions } = choose.pick('topic', topics)
+  return { topic, partition: choose.between('partition', 0, partitions - 1) }
 }
 
 /** Half of the kinds, and a favourite. Leaving kinds out finds bugs that they would mask (Groce et al., "Swarm Testing"). */

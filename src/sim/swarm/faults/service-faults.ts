@@ -6,10 +6,10 @@
 import { apis } from '../../../protocol/apis.ts'
 import type { Chooser } from '../../draws/chooser.ts'
 import type { Trigger } from '../../faults/fault.ts'
-import type { Strike, StrikeKind } from '../../faults/kinds/table.ts'
+import type { StrikeKind } from '../../faults/kinds/table.ts'
 import type { PlannedNode, PlannedService } from '../../plan/plan.ts'
 import { serviceNamed } from '../../programs/table.ts'
-import { afterMs, aroundRequest, atRequest, type Chain } from './chain.ts'
+import { afterMs, aroundRequest, atRequest, type Chain, delayedBy } from './chain.ts'
 import { drawStrike, type FaultScope } from './scope.ts'
 
 const durationsMs = [1, 50, 300, 1000, 2000, 4000]
@@ -25,26 +25,56 @@ const machineKinds: readonly StrikeKind[] = [
 
 export function drawServiceFaults(choose: Chooser, scope: FaultScope, service: PlannedService): readonly Chain[] {
   const kind = serviceNamed(service.kind)!
-  const faults = choose.several('faults', 2, 9, (each): Chain => {
+  const { lastMs } = scope.draft
+  const random = choose.several('faults', 0, 4, (each): Chain => {
     const client = each.pick('node', service.nodes)
     const trigger = each.oneIn('by-time', 4)
-      ? afterMs(each.between('time', 0, scope.draft.lastMs))
+      ? afterMs(each.between('time', 0, lastMs))
       : { ...aroundRequest(each, each.pick('api', kind.apis), each.upTo('nth', 16)), client }
     return [{ trigger, client, strike: drawStrike(each, scope, machineKinds, each.pick('for', durationsMs)) }]
   })
   const sessionMs = service.nodes.length > 1 ? kind.sessionMsOf?.(service) : undefined
-  if (sessionMs === undefined) return faults
-  return [...faults, ...choose.several('zombies', 1, 4, (each) => drawZombie(each, service, sessionMs))]
+  // Which machine does the work is not known in advance, so each gets its own faults.
+  const aimed = service.nodes.flatMap((client) => {
+    const own = choose.within(client)
+    const delay = sessionMs === undefined ? drawLag(own, client) : drawZombie(own, client, sessionMs)
+    const [early, late] = own.shuffled('order', [drawCrashes(own, client), delay]) as readonly [Chain, Chain]
+    const startMs = own.between('start', 0, lastMs >> 2)
+    return [delayedBy(startMs, early), delayedBy(startMs + own.between('next', lastMs >> 2, lastMs >> 1), late)]
+  })
+  return [...random, ...aimed]
 }
 
-/** Holds a machine between two writes for longer than its session, so that it resumes after another has taken over. */
-function drawZombie(choose: Chooser, { nodes }: PlannedService, sessionMs: number): Chain {
-  const client = choose.pick('node', nodes)
-  const forMs = choose.between('for', sessionMs, 3 * sessionMs)
-  const strike: Strike = choose.oneIn('pause', 2)
-    ? { kind: 'pause', forMs }
-    : { kind: 'stall', direction: 'requests', forMs }
-  return [{ trigger: { ...atRequest(apis.produce, choose.upTo('nth', 16)), client }, client, strike }]
+/** Kills a machine once or twice, when a broker has received one of its writes and before it can make the next. */
+function drawCrashes(choose: Chooser, client: string): Chain {
+  return choose.several('crashes', 1, 2, (each) => ({
+    trigger: { ...atRequest(apis.produce, each.between('nth', 1, 4)), client },
+    client,
+    strike: { kind: 'process-kill', downMs: each.pick('down', [1, 50, 300]) },
+  }))
+}
+
+/** Delays what a machine reads, so that it falls behind while its other requests succeed. */
+function drawLag(choose: Chooser, client: string): Chain {
+  return choose.several('delays', 1, 2, (each) => ({
+    trigger: { on: 'response', api: apis.fetch.key, nth: each.upTo('nth', 4), client },
+    strike: { kind: 'late-message', byMs: each.pick('by', [1000, 2000]) },
+  }))
+}
+
+/**
+ * Pauses a machine for longer than its session, so that it resumes after another has taken over. Its last write is either
+ * stored already, or still in the network until then.
+ */
+function drawZombie(choose: Chooser, client: string, sessionMs: number): Chain {
+  const forMs = sessionMs + choose.between('for', 600, 1800)
+  const pause = { client, strike: { kind: 'pause', forMs } } as const
+  const nth = choose.between('nth', 1, 4)
+  if (choose.oneIn('is-stored', 4)) return [{ trigger: { ...atRequest(apis.produce, nth), client }, ...pause }]
+  return [
+    { trigger: { on: 'request', api: apis.produce.key, nth, client }, strike: { kind: 'late-message', byMs: forMs } },
+    { trigger: afterMs(0), ...pause },
+  ]
 }
 
 /** Cuts between the two clusters, and faults on the nodes of the second one. */

@@ -5,7 +5,7 @@
 
 import { apis } from '../../../protocol/apis.ts'
 import type { Chooser } from '../../draws/chooser.ts'
-import { afterMs, aroundRequest } from '../faults/chain.ts'
+import { afterMs, aroundRequest, type Link } from '../faults/chain.ts'
 import type { Scenario } from '../faults/scenario.ts'
 import { drawQuickRestart, drawStrike, restarts } from '../faults/scope.ts'
 import { withReplicas } from './replicas.ts'
@@ -52,17 +52,47 @@ const brokerApis = [
 export const requestOutlivesSender: Scenario = {
   weight: ({ nodes, brokers }) => (nodes.length > 1 && brokers.length > 0 ? 5 : 0),
   roundMs: 4000,
+  draw: (choose, scope) => {
+    // After a crash, a broker can register only when its old session has expired.
+    const crashes = choose.oneIn('crashes', 4)
+    const byMs = (crashes ? scope.sessionMs : 1000) + choose.pick('by', [500, 1000, 2000])
+    return [
+      {
+        trigger: { on: 'request', api: choose.pick('api', brokerApis).key, nth: choose.upTo('nth', 2) },
+        // The reset keeps the request in the network, and lets the later ones of its sender pass.
+        strike: { kind: 'late-message', byMs, resetsSender: true },
+      },
+      {
+        node: 'same',
+        trigger: afterMs(0),
+        strike: drawQuickRestart(choose, scope, [crashes ? 'process-kill' : 'clean-restart']),
+      },
+    ]
+  },
+}
+
+/** The requests that a node sends to the controller when it starts, and those that follow from its return. */
+const startApis = [apis.brokerRegistration, apis.controllerRegistration, apis.allocateProducerIds, apis.alterPartition]
+
+/** A broker restarts, and the controller executes some of the following requests twice, because their responses are lost. */
+export const lostResponses: Scenario = {
+  weight: ({ nodes, brokers }) => (nodes.length > 1 && brokers.length > 0 ? 4 : 0),
+  roundMs: 3000,
   draw: (choose, scope) => [
     {
-      trigger: { on: 'request', api: choose.pick('api', brokerApis).key, nth: choose.upTo('nth', 4) },
-      // After a crash, a broker can register only when its old session has expired.
-      strike: { kind: 'late-message', byMs: scope.sessionMs + choose.pick('by', [500, 1000, 2000]) },
-    },
-    {
-      node: 'same',
       trigger: afterMs(0),
-      strike: drawQuickRestart(choose, scope, ['process-kill']),
+      node: choose.pick('node', scope.brokers),
+      strike: drawQuickRestart(choose, scope, ['clean-restart']),
     },
+    ...[...startApis, apis.envelope, apis.brokerHeartbeat]
+      .filter(({ name }) => !choose.oneIn(`spares-${name}`, 5))
+      .map(
+        ({ key }): Link => ({
+          follows: 0,
+          trigger: { on: 'response', api: key, nth: 1 },
+          strike: { kind: 'lost-message' },
+        }),
+      ),
   ],
 }
 
@@ -83,23 +113,29 @@ export const responsesOutliveLeader: Scenario = {
   ],
 }
 
-/** A broker restarts, and stops again when its leader asks to add it to an ISR. The leader's retry overtakes that request. */
+/**
+ * A broker restarts, and stops again when its leader asks to add it to an ISR. That request arrives after the broker's return.
+ * The leader either waits for it, or sends a retry that overtakes it.
+ */
 export const flappingFollower: Scenario = {
   weight: withReplicas(5),
   roundMs: 5000,
   draw: (choose, scope) => {
     const node = choose.pick('node', scope.brokers)
-    const awayMs = choose.pick('away', [1, 500, 3000])
+    const resetsSender = choose.oneIn('retries', 3)
+    const awayMs = resetsSender ? choose.pick('away', [1, 500, 3000]) : 1
+    const kinds = resetsSender ? (['clean-restart', 'power-loss', 'replaced-disk'] as const) : []
+    const late = { kind: 'late-message', byMs: awayMs + choose.pick('late', [900, 1400, 2000]), resetsSender } as const
+    const request = { on: 'request', api: apis.alterPartition.key, nth: 1 } as const
+    const others = scope.brokers.filter((id) => id !== node)
     return [
       { node, trigger: afterMs(0), strike: { kind: 'clean-restart', downMs: choose.pick('down', [1, 50]) } },
+      ...others.map((leader) => ({ follows: 0, trigger: { ...request, node: leader }, strike: late })),
       {
-        trigger: { on: 'request', api: apis.alterPartition.key, nth: 1 },
-        strike: { kind: 'late-message', byMs: awayMs + choose.pick('late', [500, 2000]), resetsSender: true },
-      },
-      {
+        follows: 0,
         node,
-        trigger: afterMs(0),
-        strike: drawStrike(choose, scope, ['clean-restart', 'clean-restart', 'power-loss', 'replaced-disk'], awayMs),
+        trigger: request,
+        strike: drawStrike(choose, scope, ['clean-restart', ...kinds], awayMs),
       },
     ]
   },

@@ -13,10 +13,19 @@ import { crashes, drawQuickRestart, drawStrike, type FaultScope, restarts, separ
 
 const withVoters = (weight: number) => (scope: FaultScope) => (scope.controllers.length > 1 ? weight : 0)
 
+/** The leader has appended a record that no follower has yet. */
+const leaderAppends: Trigger = {
+  on: 'event',
+  type: 'BatchAppended',
+  nth: 1,
+  partition: '__cluster_metadata-0',
+  node: 'leader',
+}
+
 /** The first steps of a new leader: it takes the role, opens its epoch in the log, syncs, and commits. */
 const firstSteps: readonly Trigger[] = [
   { on: 'event', type: 'QuorumRoleChanged', nth: 1, node: 'leader' },
-  { on: 'event', type: 'BatchAppended', nth: 1, partition: '__cluster_metadata-0', node: 'leader' },
+  leaderAppends,
   { on: 'disk', operation: 'sync', nth: 1, path: '__cluster_metadata', node: 'leader' },
   { on: 'event', type: 'MetadataCommitted', nth: 1, node: 'leader' },
 ]
@@ -36,27 +45,49 @@ export const failingLeaders: Scenario = {
     })),
 }
 
-/** The leader is separated until another is elected, while clients still reach it. Then its disk is slow once. */
+/**
+ * The leader is separated until another is elected, while clients still reach it. It may return before it has resigned. Then
+ * its disk is slow once, usually while it persists the new epoch.
+ */
 export const deposedLeader: Scenario = {
   weight: withVoters(5),
   roundMs: 5000,
   draw: (choose, scope) => {
-    const forMs = scope.electionMs + choose.pick('for', [200, 500, 1000, 1500, 3000, 8000])
-    const operation = choose.pick('operation', ['sync', 'sync', 'sync', 'read'])
-    const path = choose.pick('path', ['quorum-state', '__cluster_metadata', ''])
+    // A leader resigns after 1.5 fetch timeouts without a majority.
+    const forMs = Math.floor((scope.electionMs * choose.pick('tenths', [13, 14, 14, 14, 20, 40])) / 10)
+    const operation: Trigger = choose.oneIn('any-operation', 4)
+      ? { on: 'disk', operation: choose.pick('operation', ['sync', 'read']), nth: choose.upTo('nth', 3), node: 'same' }
+      : { on: 'disk', operation: 'sync', nth: 1, node: 'same', afterState: 'persisting-vote' }
     return [
       {
         trigger: whileLeading(choose),
         node: 'leader',
-        strike: drawStrike(choose, scope, [...separations, 'pause'], forMs),
+        strike: drawStrike(choose, scope, [...separations, 'pause', 'cut-off'], forMs),
       },
       {
-        trigger: { on: 'disk', operation, nth: choose.upTo('nth', 3), node: 'same', ...(path === '' ? {} : { path }) },
-        strike: drawStrike(choose.within('slow'), scope, ['slow-operation']),
+        trigger: operation,
+        strike: { kind: 'slow-operation', byMs: choose.pick('slow', [300, 1500, 2500, 4000]) },
       },
     ]
   },
 }
+
+/** The active controller fails in the middle of a change that takes several steps, and its successor may too. */
+export const interruptedDecisions: Scenario = {
+  weight: ({ draft }) => ('internal.metadata.batch.records' in draft.settings ? 5 : 0),
+  roundMs: 4000,
+  draw: (choose, scope) =>
+    choose.several('links', 2, 3, (each, index) => ({
+      trigger: {
+        on: 'state',
+        state: index === 0 ? 'metadata-transaction' : each.pick('state', unfinishedChanges),
+        nth: 1,
+      },
+      strike: drawQuickRestart(each, scope, ['process-kill', 'process-kill', 'process-kill', 'power-loss']),
+    })),
+}
+
+const unfinishedChanges = ['metadata-transaction', 'metadata-transaction', 'change-in-slices', 'fencing'] as const
 
 /** What nodes send to the active controller, for themselves or for clients, and what voters send to each other. */
 const controllerApis = [
@@ -117,20 +148,17 @@ export const responsesOfOldLeaders: Scenario = {
   weight: withVoters(4),
   roundMs: 7000,
   draw: (choose, scope) =>
-    choose.several('links', 2, 4, (each, index) => ({
-      ...(index === 0 ? {} : { waitMs: scope.electionMs }),
-      trigger: whileLeading(each),
+    choose.several('links', 2, 3, (each, index) => ({
+      trigger: index === 0 ? leaderAppends : { on: 'state', state: 'epoch-uncommitted', nth: 1 },
       node: 'leader',
       strike: {
         kind: 'stall',
         direction: 'responses',
-        forMs: scope.electionMs + each.pick('by', [100, 300, 600, 1500]),
+        forMs: scope.electionMs + each.pick('by', [300, 600, 900, 1200]),
       },
     })),
 }
 
-/** At once, or when the leader has appended a record that no follower has yet. */
 function whileLeading(choose: Chooser): Trigger {
-  if (choose.oneIn('at-once', 2)) return afterMs(0)
-  return { on: 'event', type: 'BatchAppended', nth: 1, partition: '__cluster_metadata-0', node: 'leader' }
+  return choose.oneIn('at-once', 2) ? afterMs(0) : leaderAppends
 }

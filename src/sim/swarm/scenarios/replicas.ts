@@ -9,9 +9,17 @@ import type { Trigger } from '../../faults/fault.ts'
 import { drawSides } from '../../faults/kinds/node-sets.ts'
 import type { Strike } from '../../faults/kinds/table.ts'
 import { hasCompactedTopics } from '../draft.ts'
-import { afterMs, aroundRequest, atRequest, type Link } from '../faults/chain.ts'
+import { afterMs, aroundRequest, atRequest, type Chain, type Link } from '../faults/chain.ts'
 import type { Scenario } from '../faults/scenario.ts'
-import { drawPartition, drawQuickRestart, drawStrike, type FaultScope, restarts, separations } from '../faults/scope.ts'
+import {
+  drawBusyPartition,
+  drawPartition,
+  drawQuickRestart,
+  drawStrike,
+  type FaultScope,
+  restarts,
+  separations,
+} from '../faults/scope.ts'
 
 /** The weight of a scenario in plans with replicated topics. */
 export function withReplicas(weight: number): Scenario['weight'] {
@@ -36,7 +44,10 @@ export const failingReplicas: Scenario = {
   weight: withReplicas(7),
   roundMs: 7000,
   draw: (choose, scope) => {
-    const partition = drawPartition(choose, scope)
+    const busy = drawBusyPartition(choose, scope, 0)
+    const partition = choose.oneIn('any-partition', 3)
+      ? drawPartition(choose, scope)
+      : `${busy.topic}-${busy.partition}`
     const next = (each: Chooser): Link => {
       const nth = each.upTo('nth', 8)
       const event = { on: 'event', type: each.pick('event', replicaEvents), nth, partition } as const
@@ -78,6 +89,51 @@ export const handoversDuringSplit: Scenario = {
   },
 }
 
+/** How long the controller gets for a reassignment that only reorders the replicas. */
+const REORDER_MS = 60
+/** About how long it takes to give a partition its first leader. */
+const PLACEMENT_MS = 300
+
+/**
+ * Replication stops, while everything else works. An operator then passes the leadership of a partition back and forth, each
+ * time after an append. The replicas end up with records of alternating epochs at the same offsets.
+ */
+export const handoversWithoutReplication: Scenario = {
+  weight: withReplicas(10),
+  roundMs: 5000,
+  draw: (choose, scope) => {
+    const { brokers, replicationFactor } = scope
+    const { topic, partition } = drawBusyPartition(choose, scope, PLACEMENT_MS)
+    const replicas = choose.shuffled('replicas', brokers).slice(0, replicationFactor)
+    const appends = { on: 'event', type: 'BatchAppended', nth: 1, partition: `${topic}-${partition}` } as const
+    const handOver = (trigger: Trigger, leader: number): Chain => [
+      {
+        trigger,
+        strike: { kind: 'reassignment', topic, partition, nodes: [leader, ...replicas.filter((id) => id !== leader)] },
+      },
+      { trigger: afterMs(REORDER_MS), strike: { kind: 'preferred-election' } },
+    ]
+    const [first, second] = [replicas[0]!, replicas[1]!]
+    const forMs = choose.pick('for', [800, 1500, 3000])
+    return [
+      ...handOver(afterMs(0), first),
+      {
+        trigger: { ...appends, node: first },
+        strike: {
+          kind: 'blocked-port',
+          a: choose.pick('blocked', [brokers, [first]]),
+          b: brokers,
+          listener: 'broker',
+          forMs,
+        },
+      },
+      ...handOver(afterMs(0), second),
+      ...(choose.oneIn('stays', 4) ? [] : handOver({ ...appends, node: second }, first)),
+      ...(choose.oneIn('again', 4) ? handOver(afterMs(choose.upTo('soon', 1024)), replicas.at(-1)!) : []),
+    ]
+  },
+}
+
 /** A broker is away for so long that the others compact or delete what it has missed. Afterwards it may have to lead. */
 export const longAbsence: Scenario = {
   weight: (scope) => {
@@ -98,7 +154,7 @@ export const longAbsence: Scenario = {
 }
 
 function whileProducing(choose: Chooser): Trigger {
-  return atRequest(apis.produce, choose.upTo('produce', 8))
+  return atRequest(apis.produce, choose.upTo('produce', 4))
 }
 
 /** A restart, or a separation from the other nodes that lasts until they notice it. */

@@ -13,6 +13,7 @@ import { absentMember, failedCoordinatorLoad, slowCoordinatorFailover } from './
 import { diskReplacement, leadershipRoundTrip, partitionMove, rollingRestart, throttledReplica } from './maintenance.ts'
 import {
   flappingFollower,
+  lostResponses,
   messageOutlivesRestart,
   partlyCutOff,
   requestOutlivesSender,
@@ -24,11 +25,18 @@ import {
   deposedLeader,
   failingLeaders,
   failoverAfterFailedApply,
+  interruptedDecisions,
   responsesOfOldLeaders,
   unansweredRequest,
 } from './quorum.ts'
 import { randomFaults } from './random-faults.ts'
-import { failingPartitionLeaders, failingReplicas, handoversDuringSplit, longAbsence } from './replicas.ts'
+import {
+  failingPartitionLeaders,
+  failingReplicas,
+  handoversDuringSplit,
+  handoversWithoutReplication,
+  longAbsence,
+} from './replicas.ts'
 
 export const scenarios: readonly Scenario[] = [
   randomFaults,
@@ -41,13 +49,16 @@ export const scenarios: readonly Scenario[] = [
   failedRead,
   failingLeaders,
   deposedLeader,
+  interruptedDecisions,
   unansweredRequest,
   failoverAfterFailedApply,
   responsesOfOldLeaders,
   failingPartitionLeaders,
   failingReplicas,
   handoversDuringSplit,
+  handoversWithoutReplication,
   longAbsence,
+  lostResponses,
   messageOutlivesRestart,
   requestOutlivesSender,
   responsesOutliveLeader,

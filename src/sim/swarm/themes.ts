@@ -1,0 +1,124 @@
+/**
+ * Clusters have so many scenarios that independent draws leave many of them out of a short campaign. Two of three cluster plans
+ * therefore have a theme: nodes and settings that suit one part of the broker, and a tour through the scenarios of that part.
+ */
+
+import { activityTracking } from '../../workloads/activity-tracking/activity-tracking.ts'
+import { changingTables } from '../../workloads/changing-tables/changing-tables.ts'
+import { changingTopics } from '../../workloads/changing-topics/changing-topics.ts'
+import { expiringEvents } from '../../workloads/expiring-events/expiring-events.ts'
+import { messaging } from '../../workloads/messaging/messaging.ts'
+import { topicAdministration } from '../../workloads/topic-administration/topic-administration.ts'
+import type { Chooser } from '../draws/chooser.ts'
+import type { Topology } from '../plan/topology.ts'
+import type { Draft, Settings } from './draft.ts'
+import type { Scenario } from './faults/scenario.ts'
+import { leadershipRoundTrip, partitionMove, throttledReplica } from './scenarios/maintenance.ts'
+import { flappingFollower, lostResponses, requestOutlivesSender, responsesOutliveLeader } from './scenarios/messages.ts'
+import { faultsInStates } from './scenarios/named-states.ts'
+import {
+  deposedLeader,
+  failingLeaders,
+  failoverAfterFailedApply,
+  interruptedDecisions,
+  responsesOfOldLeaders,
+} from './scenarios/quorum.ts'
+import {
+  failingPartitionLeaders,
+  failingReplicas,
+  handoversDuringSplit,
+  handoversWithoutReplication,
+  longAbsence,
+} from './scenarios/replicas.ts'
+import { drawBrokerSession } from './settings/quorum.ts'
+import { always } from './settings/values.ts'
+
+export interface Theme {
+  /** The defaults for what the caller's topology leaves open. */
+  topology(choose: Chooser): Topology
+  /** Whether brokers never share a process with a controller. */
+  readonly separatesRoles: boolean
+  /** They override the drawn settings. Short timeouts make rounds short. */
+  settings(choose: Chooser, draft: Draft): Settings
+  /** The scenarios of the tour. A plan runs as many consecutive ones as fit into it. */
+  readonly tour: readonly Scenario[]
+  /** The operations are spread over up to this time, in milliseconds, so that every round meets traffic. */
+  readonly spanMs: number
+}
+
+const quorum: Theme = {
+  topology: (choose) => ({
+    controllers: choose.pick('controllers', [3, 3, 3, 3, 3, 3, 3, 5]),
+    brokers: choose.pick('brokers', [1, 2, 2, 3]),
+    // This workload keeps the controller busy.
+    ...(choose.oneIn('any-workload', 4) ? {} : { workloads: [topicAdministration.name] }),
+  }),
+  separatesRoles: false,
+  settings: (choose, { nodes }) =>
+    nodes.length === 1
+      ? {}
+      : {
+          ...always(choose, {
+            'controller.quorum.fetch.timeout.ms': [1200],
+            'controller.quorum.election.timeout.ms': [500],
+            'controller.quorum.request.timeout.ms': [1500, 5000, 5000, 5000],
+            'internal.metadata.batch.records': [1, 1, 3],
+          }),
+          ...drawBrokerSession(choose, [2000, 2000, 4000]),
+        },
+  tour: [
+    deposedLeader,
+    interruptedDecisions,
+    lostResponses,
+    responsesOfOldLeaders,
+    failoverAfterFailedApply,
+    requestOutlivesSender,
+    failingLeaders,
+    flappingFollower,
+    deposedLeader,
+    responsesOutliveLeader,
+    responsesOfOldLeaders,
+    faultsInStates,
+  ],
+  spanMs: 27_000,
+}
+
+const writers = [messaging, changingTables, changingTopics, expiringEvents, changingTables, messaging, activityTracking]
+
+const replication: Theme = {
+  topology: (choose) => ({
+    controllers: 1,
+    brokers: choose.pick('brokers', [3, 3, 3, 3, 3, 3, 3, 4]),
+    workloads: writers.map(({ name }) => name),
+  }),
+  // Every ISR change crosses the network, and the controller survives the faults of the brokers.
+  separatesRoles: true,
+  settings: (choose, { settings }) =>
+    'default.replication.factor' in settings
+      ? {
+          ...drawBrokerSession(choose, [1500, 2000]),
+          ...always(choose, { 'replica.lag.time.max.ms': [600, 600, 2000, 10_000] }),
+        }
+      : {},
+  tour: [
+    handoversWithoutReplication,
+    flappingFollower,
+    failingPartitionLeaders,
+    longAbsence,
+    leadershipRoundTrip,
+    requestOutlivesSender,
+    handoversDuringSplit,
+    flappingFollower,
+    partitionMove,
+    handoversWithoutReplication,
+    failingReplicas,
+    throttledReplica,
+    faultsInStates,
+  ],
+  spanMs: 20_000,
+}
+
+/** Consecutive seeds take the themes in turn. Returns undefined for a plan in which everything is drawn freely. */
+export function themeOf(seed: number): Theme | undefined {
+  return [undefined, quorum, replication][seed % 3]
+}
