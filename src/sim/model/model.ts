@@ -73,7 +73,6 @@ export class ModelState {
   readonly nodes: readonly Node[]
   /** The ids of the controllers. */
   readonly voters: readonly number[]
-  readonly settings: Settings
   /** The names of all topics that ever existed, by id. */
   readonly topicNames = new Map<Uuid, string>()
   readonly quorum: QuorumRoles
@@ -88,8 +87,9 @@ export class ModelState {
   readonly #options: ModelOptions
   readonly #bus = new FactBus()
   readonly #leaderships: Leaderships
-  readonly #metadataLog = new CommittedLog()
-  readonly #metadataHistory = new MetadataHistory()
+  #settings: Settings
+  #metadataLog = new CommittedLog()
+  #metadataHistory = new MetadataHistory()
   readonly #nodes: ReadonlyMap<number, NodeState>
   readonly #replicas: ReplicaTracker
   readonly #partitions: Partitions
@@ -104,7 +104,7 @@ export class ModelState {
     this.isCluster = options.isCluster
     this.latencyUs = options.latencyUs
     this.clock = options.clock
-    this.settings = new Settings(options.nodes)
+    this.#settings = new Settings(options.nodes)
     this.#nodes = new Map(options.nodes.map((node) => [node.id, new NodeState(this, node)]))
     this.nodes = [...this.#nodes.values()]
     this.voters = options.nodes.filter(({ roles }) => roles.includes('controller')).map(({ id }) => id)
@@ -130,6 +130,10 @@ export class ModelState {
 
   get nowUs(): number {
     return this.#options.nowUs()
+  }
+
+  get settings(): Settings {
+    return this.#settings
   }
 
   get metadataLog(): View<CommittedLog> {
@@ -250,6 +254,7 @@ export class ModelState {
       DiskReplaced: (fact) => {
         at(fact).lastEnd = 'none'
         if (!fact.isCovered) at(fact).damage.applyWipe()
+        if (this.nodes.length === 1) this.#forgetMetadata()
       },
       FileCorrupted: (fact) => at(fact).damage.applyCorruption(fact.path),
       MetadataCommitted: (fact) => Object.assign(at(fact), { deliveredEnd: fact.endOffset }),
@@ -279,6 +284,13 @@ export class ModelState {
           this.#responses.push({ type: 'ResponseSettled', node, request, isFromClient, body })
       },
     }
+  }
+
+  /** The only node founds a new cluster on an empty disk, whose metadata starts at offset 0 again. */
+  #forgetMetadata(): void {
+    this.#metadataLog = new CommittedLog()
+    this.#metadataHistory = new MetadataHistory()
+    this.#settings = new Settings(this.#options.nodes)
   }
 
   #commitMetadata({ node, endOffset }: FactOf<'MetadataCommitted'>): void {

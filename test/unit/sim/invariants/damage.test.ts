@@ -96,11 +96,24 @@ describe('rot', () => {
   })
 })
 
+test('a corrupt meta.properties may change the identity of its node, so it harms the quorum', () => {
+  const judge = written()
+  judge.corrupted('meta.properties')
+  expect(judge.node.damage.harmsQuorum).toBe(true)
+})
+
 describe('a disk that was replaced by an empty one', () => {
   test('harms the quorum: who votes on it has forgotten how it voted', () => {
     const judge = written()
     judge.diskWiped()
     expect(judge.node.damage.harmsQuorum).toBe(true)
+  })
+
+  test('of the only node starts a new cluster, without the dynamic settings of the old one', () => {
+    const judge = written()
+    judge.configure({ 'log.retention.ms': 5 })
+    judge.diskWiped()
+    expect(judge.node.setting('log.retention.ms')).toBe(-1)
   })
 
   test('holds a new broker, of which nothing of the old one is expected', () => {
