@@ -268,7 +268,8 @@ class LogLoader {
     const isIndexed = this.#files.has(offsetFileName(segment.baseOffset, 'index'))
     const isSensible = await segment.transactions.load(world, segment.baseOffset, next ?? segment.endOffset)
     if (!isIndexed || !isSensible) this.#unindexed.add(segment)
-    if (isRebuilt || this.#unindexed.has(segment)) {
+    // A truncation has a warning of its own.
+    if (surplus === 0 && (isRebuilt || this.#unindexed.has(segment))) {
       const message = `${directory}: rebuilding a missing or invalid index of segment ${segment.baseOffset}`
       observer.warn(message, { cause: 'crash', partition: directory })
     }
