@@ -1,6 +1,7 @@
 /** Holds a producer's pending records in batches, by partition, within `bufferBytes`. */
 
 import type { RecordInput } from '../protocol/record-batch-encode.ts'
+import { assert } from '../world/assert.ts'
 import { FlushEras } from './flush-eras.ts'
 import type { ProducerSettings } from './options.ts'
 import { PartitionQueue } from './partition-queue.ts'
@@ -92,6 +93,23 @@ export class Accumulator {
   rotate(queue: PartitionQueue): void {
     this.#active.delete(queue)
     this.#active.add(queue)
+  }
+
+  /** `arrivals` are the records that wait for metadata. */
+  check(arrivals: readonly Incoming[]): void {
+    let bytes = arrivals.reduce((sum, { size }) => sum + size, 0)
+    let unsettled = arrivals.length
+    for (const queues of this.#queues.values()) {
+      for (const queue of queues.values()) {
+        assert(this.#active.has(queue) !== queue.isEmpty, 'exactly the partitions that have batches are active')
+        if (queue.isEmpty) continue
+        queue.check(this.#settings.maxInFlight)
+        for (const { sizeBytes } of [...queue.inFlight, ...queue.waiting]) bytes += sizeBytes
+        unsettled += queue.inFlight.length + queue.waiting.length
+      }
+    }
+    assert(bytes === this.#reservedBytes, 'the buffer holds exactly the unsettled records')
+    this.eras.check(unsettled)
   }
 
   #queue(topic: string, partition: number): PartitionQueue {

@@ -3,6 +3,8 @@
  * era, so a flush does not wait for later records.
  */
 
+import { assert } from '../world/assert.ts'
+
 export class FlushEras {
   #current = 0
   /** The number of pending items per era, in era order. */
@@ -33,6 +35,13 @@ export class FlushEras {
     this.#current++
     this.#flushes.push({ before: this.#current, done })
     this.#complete()
+  }
+
+  /** `unsettled` is the number of batches and of records that wait for metadata. */
+  check(unsettled: number): void {
+    const counted = [...this.#unsettled.values()].reduce((sum, count) => sum + count, 0)
+    assert(counted === unsettled, 'flushes wait for exactly what is unsettled')
+    assert(unsettled > 0 || this.#flushes.length === 0, 'a flush ends when everything is settled')
   }
 
   #complete(): void {

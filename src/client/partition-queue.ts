@@ -192,6 +192,20 @@ export class PartitionQueue {
     this.#giveUpNumbers(batch)
   }
 
+  check(maxInFlight: number): void {
+    const { inFlight, waiting } = this
+    const sequenced = [...inFlight, ...waiting].filter(({ isSequenced }) => isSequenced)
+    assert(inFlight.length <= maxInFlight, 'a partition has at most maxInFlight batches in flight')
+    assert(
+      inFlight.every(({ isClosed }) => isClosed),
+      'no record is added to a batch that was sent',
+    )
+    assert(isInOrder(inFlight) && isInOrder(waiting), 'batches are retried in the order of their first attempts')
+    assert(sequenced.length === this.#sequenced, 'the batches that have sequence numbers are counted')
+    for (const { producerId, producerEpoch: epoch } of sequenced)
+      assert(isSame(this.#identity, { producerId, epoch }), 'the batches of a partition belong to one producer epoch')
+  }
+
   /** Batches that were already sent are at the front, ordered by ordinal. */
   #firstSequencedWaiting(): ProducerBatch | undefined {
     for (const batch of this.waiting) {
@@ -255,4 +269,12 @@ function countOvertaking(batches: readonly ProducerBatch[], acknowledged: Produc
     if (batch.ordinal < 0) return
     if (batch.ordinal < acknowledged.ordinal) batch.overtakenBy++
   }
+}
+
+/** A batch that was never sent has no ordinal, and comes last. */
+function isInOrder(batches: readonly ProducerBatch[]): boolean {
+  return batches.every(({ ordinal }, at) => {
+    const before = batches[at - 1]?.ordinal
+    return before === undefined || ordinal < 0 || (before >= 0 && before < ordinal)
+  })
 }

@@ -5,6 +5,7 @@
  * sends and retries the batches.
  */
 
+import { assert } from '../world/assert.ts'
 import { promised } from '../world/promises.ts'
 import { Accumulator, type Incoming } from './accumulator.ts'
 import { type ProducerOptions, type ProducerSettings, producerSettings } from './options.ts'
@@ -56,6 +57,7 @@ export class Producer {
     return promised(this.#services.world.promises, (done) => {
       this.#accumulator.flush(() => done(undefined, undefined))
       this.#sender.drain()
+      this.#check()
     })
   }
 
@@ -74,6 +76,7 @@ export class Producer {
     this.#sender.close()
     this.#arrivals.close()
     this.#services.connections.close()
+    this.#check()
   }
 
   #accept(record: ProducerRecord<object>, settle: Settle): void {
@@ -84,6 +87,8 @@ export class Producer {
       return
     }
     const size = recordSizeBound(input)
+    // Checking only the first record of a burst keeps the cost linear.
+    if (this.#accumulator.active.size === 0 && this.#arrivals.isEmpty) this.#check()
     if (this.#isClosed) settle(clientFailure('definite', 'CLOSED', 'the producer is closed'))
     else if (size > this.#settings.maxRequestBytes) {
       const detail = `${size} bytes are more than maxRequestBytes=${this.#settings.maxRequestBytes}`
@@ -115,5 +120,11 @@ export class Producer {
     const { partitions } = metadata.topic(topic)!
     if (key !== null) return partitionOfKey(key, partitions.length)
     return this.#sticky.choose(topic, partitions)
+  }
+
+  #check(): void {
+    if (!this.#services.world.checksState) return
+    this.#accumulator.check(this.#arrivals.waiting)
+    assert(!this.#isClosed || this.#accumulator.active.size === 0, 'a producer that closes settles all its records')
   }
 }

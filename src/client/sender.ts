@@ -7,8 +7,9 @@
  * bounded by `deliveryTimeoutMs`, and no request outlasts the deadlines of its batches.
  */
 
-import { errorCode } from '../protocol/errors.ts'
+import { errorCode, isRetriable } from '../protocol/errors.ts'
 import { ZERO_UUID } from '../protocol/uuid.ts'
+import { assert } from '../world/assert.ts'
 import type { Timer } from '../world/clock.ts'
 import type { Accumulator } from './accumulator.ts'
 import { backoffMs } from './backoff.ts'
@@ -90,6 +91,7 @@ export class Sender {
     }
     this.#isDraining = false
     if (dueUs < never) this.wakeAt(dueUs)
+    if (this.#services.world.checksState) this.#check()
   }
 
   /** Stops sending and fails all pending batches. The failure is indefinite for batches that may have been appended. */
@@ -102,6 +104,20 @@ export class Sender {
         const certainty = isUnknown ? 'indefinite' : 'definite'
         this.#fail(queue, batch, clientFailure(certainty, 'CLOSED', 'the producer was closed before an answer came'))
       }
+    }
+  }
+
+  #check(): void {
+    const { lingerMs, deliveryTimeoutMs, maxInFlight } = this.#settings
+    const nowUs = this.#services.world.clock.monotonicUs()
+    for (const queue of this.#accumulator.active) {
+      queue.check(maxInFlight)
+      const { head } = queue
+      if (head === undefined) continue
+      assert(this.#timerUs <= head.createdUs + deliveryTimeoutMs * 1000, 'a timer runs for the delivery timeout')
+      const readyUs = head.isClosed ? head.retryAtUs : head.createdUs + lingerMs * 1000
+      const isFlushed = head.ordinal < 0 && head.era < this.#accumulator.eras.current
+      assert(isFlushed || readyUs <= nowUs || this.#timerUs <= readyUs, 'a timer ends each linger and each backoff')
     }
   }
 
@@ -229,6 +245,7 @@ export class Sender {
         this.#accumulator.split(queue, batch)
         return
       case 'fail':
+        assert(!isRetriable(code), 'a retriable error is retried until the delivery timeout')
         this.#fail(queue, batch, failureOfCode(code, this.#about(queue), answer.message))
         return
       case 'retry':
@@ -290,6 +307,8 @@ export class Sender {
   }
 
   #expired(batch: ProducerBatch, last: string): Failure {
+    const ageUs = this.#services.world.clock.monotonicUs() - batch.createdUs
+    assert(ageUs >= this.#settings.deliveryTimeoutMs * 1000, 'no batch expires before its delivery timeout')
     const timeout = `not acknowledged within deliveryTimeoutMs=${this.#settings.deliveryTimeoutMs}`
     return clientFailure(batch.isUnknown ? 'indefinite' : 'definite', 'DELIVERY_TIMED_OUT', `${timeout}: ${last}`)
   }

@@ -77,6 +77,15 @@ export class TopicArrivals {
     this.#place = place
   }
 
+  get isEmpty(): boolean {
+    return this.#waiting.size === 0
+  }
+
+  /** The records that wait for metadata. */
+  get waiting(): readonly Incoming[] {
+    return [...this.#waiting.values()].flat().map(({ incoming }) => incoming)
+  }
+
   /** Accepts a record. Its buffer space is already reserved. */
   arrive(target: Target, incoming: Incoming): void {
     const { metadata, refresher, world } = this.#services

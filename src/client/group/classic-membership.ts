@@ -11,6 +11,7 @@
 import { apis } from '../../protocol/apis.ts'
 import { errorCode } from '../../protocol/errors.ts'
 import type { JoinGroupResponse } from '../../protocol/messages/11-join-group.ts'
+import { assert } from '../../world/assert.ts'
 import type { Timer } from '../../world/clock.ts'
 import { backoffMs } from '../backoff.ts'
 import { type Failure, failureOfCode } from '../outcomes.ts'
@@ -57,6 +58,7 @@ export class ClassicMembership implements Membership {
   #mustJoin = false
   #owned: readonly TopicPartition[] = []
   #heartbeat: Timer | undefined
+  #heartbeatsInFlight = 0
   #lastPollUs: number
   readonly #changed: () => void
   readonly #topics: TopicSelection
@@ -98,6 +100,8 @@ export class ClassicMembership implements Membership {
   }
 
   polled(): void {
+    const isBeating = this.#heartbeat !== undefined || this.#heartbeatsInFlight > 0
+    assert(this.#state !== 'inside' || isBeating, 'a member keeps sending heartbeats')
     this.#lastPollUs = this.#services.world.clock.monotonicUs()
   }
 
@@ -288,7 +292,9 @@ export class ClassicMembership implements Membership {
       }
       const body = { groupId, groupInstanceId, generationId: generation, memberId: this.#memberId }
       const call = { api: apis.heartbeat, body, timeoutMs: sessionTimeoutMs, attemptMs: heartbeatIntervalMs }
+      this.#heartbeatsInFlight++
       this.#calls.call({ ...call, codesOf: ({ errorCode: code }) => [code] }, (_failure, response) => {
+        this.#heartbeatsInFlight--
         // The member has rejoined or left since it sent the heartbeat.
         if (this.#state !== 'inside' || this.#generation !== generation || this.#heartbeat !== undefined) return
         if (response !== undefined) this.#noteCode(response.errorCode, generation)

@@ -18,6 +18,7 @@ import type {
   ConsumerGroupHeartbeatResponse,
 } from '../../protocol/messages/68-consumer-group-heartbeat.ts'
 import { type Uuid, uuidFromBytes } from '../../protocol/uuid.ts'
+import { assert } from '../../world/assert.ts'
 import type { Timer } from '../../world/clock.ts'
 import { drawBytes } from '../../world/random.ts'
 import { type Failure, failureOfCode } from '../outcomes.ts'
@@ -123,6 +124,7 @@ export class ConsumerMembership implements Membership {
   }
 
   polled(): void {
+    assert(this.#state !== 'inside' || this.#timer !== undefined || this.#isAsking, 'a member keeps sending heartbeats')
     this.#lastPollUs = this.#services.world.clock.monotonicUs()
   }
 

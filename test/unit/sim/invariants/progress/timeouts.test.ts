@@ -37,3 +37,12 @@ test.each([
   }
   expect(cluster.violations).toHaveLength(count)
 })
+
+test.each([
+  { api: apis.metadata, count: 1 },
+  { api: apis.apiVersions, count: 0 },
+])('a client that repeats $api.name without a pause has $count violations', ({ api, count }) => {
+  const cluster = new ObservedCluster({ invariants: [nodesDoNotSpin] })
+  for (let sent = 0; sent <= 100; sent++) cluster.request(1, api, {})
+  expect(cluster.violations).toHaveLength(count)
+})
