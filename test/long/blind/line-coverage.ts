@@ -16,14 +16,13 @@ export interface LineCoverage {
   readonly partial: readonly number[]
 }
 
-/** `functions` is V8's coverage of `compile(source).code`. It is empty if the module was never loaded. */
-export function lineCoverage(source: Source, functions: readonly Profiler.FunctionCoverage[]): LineCoverage {
+/** Each of `processes` is V8's coverage of `compile(source).code` in one process that loaded the module. */
+export function lineCoverage(
+  source: Source,
+  ...processes: readonly (readonly Profiler.FunctionCoverage[])[]
+): LineCoverage {
   const { code, map } = compile(source)
-  const isExecuted = new Uint8Array(code.length)
-  // Ranges nest, and the innermost one decides.
-  const ranges = functions.flatMap((each) => each.ranges)
-  ranges.sort((a, b) => a.startOffset - b.startOffset || b.endOffset - a.endOffset)
-  for (const { startOffset, endOffset, count } of ranges) isExecuted.fill(Math.min(count, 1), startOffset, endOffset)
+  const executed = processes.map((functions) => executedCharacters(code, functions))
 
   const sourceMap = new SourceMap(JSON.parse(map))
   const wordsByLine = new Map<number, boolean[]>()
@@ -33,7 +32,7 @@ export function lineCoverage(source: Source, functions: readonly Profiler.Functi
       const entry = sourceMap.findEntry(row, index)
       if (!('originalLine' in entry) || entry.generatedLine !== row) continue
       const line = entry.originalLine + 1
-      wordsByLine.set(line, [...(wordsByLine.get(line) ?? []), isExecuted[offset + index] === 1])
+      wordsByLine.set(line, [...(wordsByLine.get(line) ?? []), executed.some((each) => each[offset + index] === 1)])
     }
     offset += text.length + 1
   }
@@ -43,6 +42,15 @@ export function lineCoverage(source: Source, functions: readonly Profiler.Functi
     unexecuted: lines.filter((line) => !wordsByLine.get(line)![0]),
     partial: lines.filter((line) => wordsByLine.get(line)![0] && wordsByLine.get(line)!.includes(false)),
   }
+}
+
+function executedCharacters(code: string, functions: readonly Profiler.FunctionCoverage[]): Uint8Array {
+  const isExecuted = new Uint8Array(code.length)
+  // Ranges nest, and the innermost one decides.
+  const ranges = functions.flatMap((each) => each.ranges)
+  ranges.sort((a, b) => a.startOffset - b.startOffset || b.endOffset - a.endOffset)
+  for (const { startOffset, endOffset, count } of ranges) isExecuted.fill(Math.min(count, 1), startOffset, endOffset)
+  return isExecuted
 }
 
 /** The unexecuted lines as ranges, such as `12-15, 40`. Lines without code do not end a range. */

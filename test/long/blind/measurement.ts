@@ -7,6 +7,9 @@
  *
  * Changes that rarely alter a run are tried together. If that run has the normal hash and no violation, it counts for
  * all of them; otherwise the group is halved. So a change is only ever caught in a run of its own.
+ *
+ * Most of the cost is survivors that alter every run. With `attempts`, a change that has altered that many runs without a
+ * violation is given up and counts as missed, so the result is a lower bound.
  */
 
 import type { Change } from './changes.ts'
@@ -33,6 +36,8 @@ export interface Measurement {
   readonly sampleSeed: number
   /** How many changes were possible. */
   readonly sites: number
+  /** How many runs a change may alter before it is given up. Default: no limit. */
+  readonly attempts?: number
   /** Seeds 1 to `seeds` are done, and cost `seconds` on the normal build. */
   seeds: number
   seconds: number
@@ -44,32 +49,37 @@ export interface Builds {
   readonly planted: RunSeed
 }
 
+/** Whether later seeds still run this change. */
+export function isOpen({ attempts = Infinity }: Measurement, { end, altered }: Trial): boolean {
+  return end === undefined && altered < attempts
+}
+
 /** Runs the next seed and updates the measurement. Throws if the seed fails without a change. */
 export async function measureNextSeed(measurement: Measurement, builds: Builds): Promise<void> {
   const seed = measurement.seeds + 1
   const unchanged = { seed, on: [], secondsMax: 600 }
-  const normal = await builds.normal(unchanged)
+  const [normal, probe] = await Promise.all([builds.normal(unchanged), builds.planted(unchanged)])
   if (normal?.violation !== null)
     throw new Error(`Seed ${seed} fails without a change: ${normal?.violation ?? 'it does not end'}`)
-  const probe = await builds.planted(unchanged)
   if (probe?.hash !== normal.hash)
     throw new Error(`Seed ${seed} has another hash on the planted build with all switches off.`)
 
   const { trials } = measurement
-  const open = probe.reached.filter((index) => trials[index]!.end === undefined).sort((a, b) => a - b)
+  const open = probe.reached.filter((index) => isOpen(measurement, trials[index]!)).sort((a, b) => a - b)
   const isQuiet = (index: number) => trials[index]!.reached >= RUNS_PER_ALTERED * (trials[index]!.altered + 1)
   const groups = [open.filter(isQuiet), ...open.filter((index) => !isQuiet(index)).map((index) => [index])]
   const secondsMax = Math.max(RUN_SECONDS_MAX, 10 * normal.seconds)
-  for (let on = groups.pop(); on !== undefined; on = groups.pop()) {
-    if (on.length === 0) continue
+  const tryGroup = async (on: readonly number[]): Promise<void> => {
+    if (on.length === 0) return
     const run = await builds.planted({ seed, on, secondsMax })
     // One change can keep the run from reaching another one.
     const isNormal =
       run?.hash === normal.hash && run.violation === null && on.every((index) => run.reached.includes(index))
     if (isNormal) for (const index of on) trials[index]!.reached++
-    else if (on.length > 1) groups.push(on.slice(0, on.length >> 1), on.slice(on.length >> 1))
+    else if (on.length > 1) await Promise.all([on.slice(0, on.length >> 1), on.slice(on.length >> 1)].map(tryGroup))
     else noteRun(measurement, trials[on[0]!]!, normal, run)
   }
+  await Promise.all(groups.map(tryGroup))
   measurement.seeds = seed
   measurement.seconds += normal.seconds
 }

@@ -1,7 +1,7 @@
 /** The report of a blind measurement: the survivors with their labels, and the share of changes that were caught. */
 
 import { FOLDERS, folderOf } from './build.ts'
-import type { Measurement, Trial } from './measurement.ts'
+import { isOpen, type Measurement, type Trial } from './measurement.ts'
 
 /**
  * Why a change survives.
@@ -34,6 +34,7 @@ export function reportOf(measurement: Measurement, labels: Labels, budgetSeconds
 
   const survivors = trials.filter((trial) => !isCaught(trial))
   const unlabelled = survivors.filter(({ id }) => labels[id] === undefined).length
+  const givenUp = survivors.filter((trial) => trial.end === undefined && !isOpen(measurement, trial)).length
   const counted = without('equivalent')
   const kinds = [...new Set(trials.map(({ kind }) => kind))].sort()
   const lines = [
@@ -56,6 +57,11 @@ export function reportOf(measurement: Measurement, labels: Labels, budgetSeconds
     ),
     row('without harmless ones as well', without('equivalent', 'harmless')),
     `The classes are model-labelled. ${unlabelled} of ${survivors.length} survivors have no label and count as missed bugs.`,
+    ...(givenUp === 0
+      ? []
+      : [
+          `${givenUp} survivors were given up after ${measurement.attempts} altered runs, so the figures are lower bounds.`,
+        ]),
   ]
   return { lines, caughtPercent: percent(counted) }
 }

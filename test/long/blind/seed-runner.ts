@@ -1,4 +1,4 @@
-/** Runs default seeds in a child process on a copy of the build, and replaces the process if a run kills it. */
+/** Runs default seeds in child processes on a copy of the build, and replaces a process if a run kills it. */
 
 import { type ChildProcess, fork } from 'node:child_process'
 import { once } from 'node:events'
@@ -28,15 +28,41 @@ export interface SeedRun {
   readonly violation: string | null
 }
 
-/** Resolves with undefined if the run exceeded its CPU time or its memory. */
+/** Resolves with undefined if the run exceeded its CPU time or its memory. Calls may overlap. */
 export type RunSeed = (request: SeedRequest) => Promise<SeedRun | undefined>
 
+/** Spreads runs over several processes. A process starts only when all others are busy, because each must warm up. */
 export class SeedRunner {
+  readonly #processes: readonly SeedProcess[]
+  readonly #idle: SeedProcess[]
+  readonly #waiting: ((process: SeedProcess) => void)[] = []
+
+  constructor(build: string, jobs = 1, env: NodeJS.ProcessEnv = {}) {
+    this.#processes = Array.from({ length: jobs }, () => new SeedProcess(build, env))
+    this.#idle = [...this.#processes]
+  }
+
+  readonly run: RunSeed = async (request) => {
+    const taken = this.#idle.pop() ?? (await new Promise<SeedProcess>((resolve) => this.#waiting.push(resolve)))
+    const run = await taken.run(request)
+    const next = this.#waiting.shift()
+    if (next === undefined) this.#idle.push(taken)
+    else next(taken)
+    return run
+  }
+
+  /** Lets the processes exit by themselves, so that they write their coverage. */
+  async close(): Promise<void> {
+    await Promise.all(this.#processes.map((each) => each.close()))
+  }
+}
+
+class SeedProcess {
   readonly #build: string
   readonly #env: NodeJS.ProcessEnv
   #child: ChildProcess | undefined
 
-  constructor(build: string, env: NodeJS.ProcessEnv = {}) {
+  constructor(build: string, env: NodeJS.ProcessEnv) {
     this.#build = build
     this.#env = { ...process.env, ...env }
     process.once('exit', () => this.#child?.kill('SIGKILL'))
@@ -51,7 +77,6 @@ export class SeedRunner {
     return run
   }
 
-  /** Lets the process exit by itself, so that it writes its coverage. */
   async close(): Promise<void> {
     const child = this.#child
     if (child === undefined) return

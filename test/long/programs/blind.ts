@@ -10,7 +10,7 @@ import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { copyBuild, measuredSources, ROOT } from '../blind/build.ts'
 import { planted, sampleOf, sitesIn } from '../blind/changes.ts'
-import { type Measurement, measureNextSeed } from '../blind/measurement.ts'
+import { isOpen, type Measurement, measureNextSeed } from '../blind/measurement.ts'
 import { type Labels, reportOf } from '../blind/report.ts'
 import { SeedRunner } from '../blind/seed-runner.ts'
 import { count, endWhenInterrupted, print, program, seed } from './program.ts'
@@ -21,10 +21,20 @@ const command = program('blind', 'Plants random small bugs, and measures how man
   .option('--sample <seed>', 'the seed that draws the changes', seed, 1)
   .option('--changes <count>', 'how many changes to draw', count, 240)
   .option('--seconds <count>', 'the CPU time within which a change must be caught', count, 60)
+  .option('--attempts <count>', 'give up a change that has altered this many runs (default: never)', count)
+  .option('--jobs <count>', 'how many processes run the changes', count, 1)
   .option('--out <folder>', 'where to keep the builds and results.json', 'reports/blind')
   .option('--resume', 'continue the measurement in that folder, on its builds, or report it again')
   .parse()
-const options = command.opts<{ sample: number; changes: number; seconds: number; out: string; resume?: true }>()
+const options = command.opts<{
+  sample: number
+  changes: number
+  seconds: number
+  attempts?: number
+  jobs: number
+  out: string
+  resume?: true
+}>()
 endWhenInterrupted()
 
 const results = join(options.out, 'results.json')
@@ -46,6 +56,7 @@ function prepare(): Measurement {
     commit: execFileSync('git', describe, { cwd: ROOT, encoding: 'utf8' }).trim(),
     sampleSeed: options.sample,
     sites: sites.length,
+    ...(options.attempts === undefined ? {} : { attempts: options.attempts }),
     seeds: 0,
     seconds: 0,
     trials: sample.map(({ plant: _, ...change }) => ({ ...change, reached: 0, altered: 0, extraSeconds: 0 })),
@@ -63,8 +74,8 @@ const measurement: Measurement = options.resume ? JSON.parse(readFileSync(result
 save(measurement)
 print(`Sample ${measurement.sampleSeed} has ${measurement.trials.length} changes. Another --sample draws other ones.`)
 
-const runners = { normal: new SeedRunner(normalBuild), planted: new SeedRunner(plantedBuild) }
-const openCount = () => measurement.trials.filter(({ end }) => end === undefined).length
+const runners = { normal: new SeedRunner(normalBuild), planted: new SeedRunner(plantedBuild, options.jobs) }
+const openCount = () => measurement.trials.filter((trial) => isOpen(measurement, trial)).length
 while (measurement.seconds < options.seconds && openCount() > 0) {
   await measureNextSeed(measurement, { normal: runners.normal.run, planted: runners.planted.run })
   save(measurement)

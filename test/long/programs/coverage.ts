@@ -20,9 +20,10 @@ const RUN_SECONDS_MAX = 600
 
 const options = program('coverage', 'Measures which APIs and lines the default seeds reach.')
   .option('--seeds <count>', 'how many seeds to run', count, 1000)
+  .option('--jobs <count>', 'how many processes run them', count, 1)
   .option('--out <folder>', 'where to write coverage.json', 'reports/coverage')
   .parse()
-  .opts<{ seeds: number; out: string }>()
+  .opts<{ seeds: number; jobs: number; out: string }>()
 endWhenInterrupted()
 
 const build = resolve(options.out, 'build')
@@ -33,14 +34,15 @@ mkdirSync(profiles)
 
 const counters = new Set<string>()
 const failures: string[] = []
-const runner = new SeedRunner(build, { NODE_V8_COVERAGE: profiles })
-for (let seed = 1; seed <= options.seeds; seed++) {
+const runner = new SeedRunner(build, options.jobs, { NODE_V8_COVERAGE: profiles })
+async function runSeed(seed: number): Promise<void> {
   const run = await runner.run({ seed, on: [], secondsMax: RUN_SECONDS_MAX })
   if (run === undefined) throw new Error(`Seed ${seed} ran out of time or memory.`)
   if (run.violation !== null) failures.push(`Seed ${seed} fails: ${run.violation}`)
   for (const counter of run.counters) counters.add(counter)
   if (seed % 100 === 0) print(`${seed} of ${options.seeds} seeds`)
 }
+await Promise.all(Array.from({ length: options.seeds }, (_, index) => runSeed(index + 1)))
 await runner.close()
 
 const scripts = readdirSync(profiles).flatMap(
@@ -48,7 +50,8 @@ const scripts = readdirSync(profiles).flatMap(
 )
 const files = sources.map((source) => {
   const { href } = pathToFileURL(moduleOf(build, source.path))
-  return { path: source.path, ...lineCoverage(source, scripts.find(({ url }) => url === href)?.functions ?? []) }
+  const loaded = scripts.filter(({ url }) => url === href).map(({ functions }) => functions)
+  return { path: source.path, ...lineCoverage(source, ...loaded) }
 })
 rmSync(build, { recursive: true })
 

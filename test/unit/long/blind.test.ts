@@ -110,6 +110,17 @@ describe('a measurement', () => {
     expect(reportOf(measurement, labelled('equivalent'), 8).caughtPercent).toBeCloseTo(66.7, 1)
   })
 
+  test('gives up a change that has altered its number of runs, and says that the result is a lower bound', async () => {
+    const altering: RunSeed = async (request) => {
+      const result = await run(request)
+      return result && request.on.includes(1) ? { ...result, hash: 'b' } : result
+    }
+    const measurement = { ...started(), attempts: 3 }
+    while (measurement.seeds < 8) await measureNextSeed(measurement, { normal: run, planted: altering })
+    expect(measurement.trials.map(({ end }) => end?.seed)).toEqual([undefined, undefined, 8, 1])
+    expect(reportOf(measurement, {}, 8).lines.at(-1)).toMatch(/^1 survivors were given up after 3 altered runs/)
+  })
+
   test('charges a run that spins for its measured time, not for its events', async () => {
     const spinning: RunSeed = async (request) => {
       const normal = (await run({ ...request, on: [] }))!
