@@ -121,6 +121,7 @@ import { laggingFollowers } from './replication/lagging-followers.ts'
 import { noNeedlessTruncation } from './replication/needless-truncation.ts'
 import { replicasFollowTheImage } from './replication/replicas-follow-the-image.ts'
 import { leadersThrottle } from './replication/throttles.ts'
+import { automaticTopics } from './responses/changes/automatic-topics.ts'
 import { requestedChanges } from './responses/changes/requested-changes.ts'
 import { settingChanges } from './responses/changes/setting-changes.ts'
 import { topicChanges } from './responses/changes/topic-changes.ts'
@@ -290,6 +291,7 @@ const responses: readonly AnyInvariant[] = [
   topicChanges,
   settingChanges,
   requestedChanges,
+  automaticTopics,
 ]
 
 const progress: readonly AnyInvariant[] = [

@@ -143,8 +143,8 @@ function configure(
 }
 
 /**
- * Puts records into `__consumer_offsets` as Apache Kafka leaves them there: an offset in a transaction, and a record that this
- * version cannot decode. The next coordinator loads them. They belong to the group without members.
+ * Puts records into `__consumer_offsets` as Apache Kafka leaves them there: an offset of any version in a transaction, and
+ * records that this version does not know or cannot decode. The next coordinator loads them. They belong to the group without members.
  */
 async function importOffsets({ session: { transactions, world }, channel, topic, count }: Order): Promise<void> {
   const known = channel.topics.find(({ name }) => name === topic)
@@ -152,7 +152,7 @@ async function importOffsets({ session: { transactions, world }, channel, topic,
   if (transactions === undefined || known === undefined || partitions === undefined) return
   const [group, timestamp] = [groupIds[2], world.clock.wallMs()]
   const value = {
-    version: 4,
+    version: channel.pick(0, 1, 2, 3, 4, 4),
     offset: channel.below(100_000),
     leaderEpoch: -1,
     metadata: '',
@@ -163,7 +163,9 @@ async function importOffsets({ session: { transactions, world }, channel, topic,
     timestamp,
     ...encodeGroupRecord({ type: 'OffsetCommit', key: { group, topic, partition }, value }),
   })
-  const records = [record(0), { ...record(1000), value: Uint8Array.of(0, 4, 1) }]
+  const [shortValue, unknownKey, shortKey] = [Uint8Array.of(0, 4, 1), Uint8Array.of(0, 99), Uint8Array.of(0, 1, 0)]
+  const unreadable = [{ value: shortValue }, { key: unknownKey }, { key: shortKey }]
+  const records = [...unreadable.map((flaw) => ({ ...record(1000), ...flaw })), record(0)]
   const hash = [...group].reduce((sum, letter) => (sum * 31 + letter.charCodeAt(0)) | 0, 0)
   await transactions({
     ...{

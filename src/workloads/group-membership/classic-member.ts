@@ -13,11 +13,15 @@ import { errorCode } from '../../protocol/errors.ts'
 import type { JoinGroupResponse } from '../../protocol/messages/11-join-group.ts'
 import { Member } from './member.ts'
 
-/** `custom` puts user data into its assignments, which keeps its group from being upgraded. */
 const configurations: readonly {
   readonly names: readonly string[]
   readonly type?: string
-  readonly isMalformed?: true
+  /** Its subscriptions cannot be decoded, from the protocol with this index on. */
+  readonly malformedFrom?: number
+  /** Its first protocol lists only the first of its topics, as if an assignor filtered them. */
+  readonly narrowsFirst?: true
+  /** As the leader, it puts user data into the assignments, which keeps its group from being upgraded. So does `custom`. */
+  readonly hasUserData?: true
 }[] = [
   { names: ['range', 'cooperative-sticky'] },
   { names: ['cooperative-sticky', 'range'] },
@@ -25,7 +29,11 @@ const configurations: readonly {
   { names: ['range'] },
   { names: ['custom', 'range'] },
   { names: ['range'], type: 'connect' },
-  { names: ['range'], isMalformed: true },
+  { names: ['range'], malformedFrom: 0 },
+  { names: ['range', 'cooperative-sticky'], malformedFrom: 1 },
+  { names: ['range', 'cooperative-sticky'], narrowsFirst: true },
+  { names: ['cooperative-sticky', 'range'], narrowsFirst: true },
+  { names: ['range', 'cooperative-sticky'], hasUserData: true },
 ]
 
 export class ClassicMember extends Member {
@@ -44,15 +52,14 @@ export class ClassicMember extends Member {
   }
 
   get protocols(): readonly { readonly name: string; readonly metadata: Uint8Array }[] {
-    const fields = {
-      topics: this.topics,
-      ownedPartitions: byTopic(this.#owned),
-      generationId: this.generation,
-      rackId: 'east',
-    }
-    const whole = encodeConsumerProtocol(consumerProtocolSubscription, this.style.versions.subscription, fields)
-    const metadata = this.#configuration.isMalformed ? whole.subarray(0, 3) : whole
-    return this.#configuration.names.map((name) => ({ name, metadata }))
+    const { names, malformedFrom = Infinity, narrowsFirst } = this.#configuration
+    const fields = { ownedPartitions: byTopic(this.#owned), generationId: this.generation, rackId: 'east' }
+    return names.map((name, index) => {
+      const topics = narrowsFirst && index === 0 ? this.topics.slice(0, 1) : this.topics
+      const { subscription: version } = this.style.versions
+      const whole = encodeConsumerProtocol(consumerProtocolSubscription, version, { ...fields, topics })
+      return { name, metadata: index < malformedFrom ? whole : whole.subarray(0, 3) }
+    })
   }
 
   protected step(): Promise<'now' | 'later' | 'fenced'> {
@@ -137,7 +144,7 @@ export class ClassicMember extends Member {
   #assign(members: JoinGroupResponse['members']) {
     const assignor = assignors[this.#protocol === 'cooperative-sticky' ? 'cooperative-sticky' : 'range']
     const countOf = (topic: string): number => this.channel.topics.find(({ name }) => name === topic)?.partitions ?? 0
-    const userData = this.#protocol === 'custom' ? Uint8Array.of(1) : null
+    const userData = this.#protocol === 'custom' || this.#configuration.hasUserData ? Uint8Array.of(1) : null
     return [...assignor.assign(members.map(subscriberOf), countOf)].map(([memberId, partitions]) => ({
       memberId,
       assignment: encodeConsumerProtocol(consumerProtocolAssignment, 0, {

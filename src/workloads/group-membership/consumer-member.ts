@@ -15,6 +15,11 @@ const configurations: readonly { readonly pattern?: string; readonly assignor?: 
   { pattern: 'nothing' },
   { assignor: 'range' },
   { assignor: 'uniform' },
+  { pattern: '(?i)EVENTS-[a-b]{1,2}' },
+  { pattern: '(ev(e|n){2}ts)-c' },
+  // The coordinator refuses these two.
+  { pattern: 'events-(' },
+  { pattern: 'events-a|'.repeat(112) },
 ]
 
 export class ConsumerMember extends Member {
@@ -99,6 +104,7 @@ export class ConsumerMember extends Member {
 
   #failed(error: number | undefined): 'now' | 'later' | 'fenced' {
     if (error === errorCode.UNSUPPORTED_ASSIGNOR) this.#assignor = null
+    if (error === errorCode.INVALID_REGULAR_EXPRESSION) this.#pattern = ''
     const isTaken = error === errorCode.UNRELEASED_INSTANCE_ID || error === errorCode.FENCED_INSTANCE_ID
     const isOut = error === errorCode.UNKNOWN_MEMBER_ID || error === errorCode.FENCED_MEMBER_EPOCH
     if (isTaken || isOut || error === errorCode.GROUP_ID_NOT_FOUND) this.rejoin()

@@ -125,7 +125,12 @@ function replicasOf(at: Inspection): readonly number[] {
 
 function newTopic(at: Inspection, validateOnly: boolean) {
   const { dice } = at
-  const others = [...invalidNames, '__cluster_metadata', ...(validateOnly ? [at.topicName(), at.topicName()] : [])]
+  const others = [
+    ...invalidNames,
+    'x'.repeat(250),
+    '__cluster_metadata',
+    ...(validateOnly ? [at.topicName(), at.topicName()] : []),
+  ]
   const topic = {
     name: dice.mostly(dice.pick(scratchNames), others, 6),
     configs: dice.oneIn(3) ? [] : topicConfigs(at),

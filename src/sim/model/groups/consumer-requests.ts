@@ -17,7 +17,8 @@ import { type GroupState, groupSettingOf, type Term } from './term.ts'
 /** A large group gets a new target after this time, or after one change for this number of members (KIP-1263). */
 const ASSIGNMENT_INTERVAL_MS = 1000
 const MEMBERS_PER_CHANGE = 10
-const PATTERN_LENGTH_SAFE = 500
+/** The limit of a pattern's length, with its repetitions expanded. */
+const PATTERN_SIZE_MAX = 1000
 
 export function consumerHeartbeat(term: Term, state: GroupState, call: Call<'ConsumerGroupHeartbeat'>): void {
   const { memberId, memberEpoch, instanceId, subscribedTopicRegex: pattern } = call.body
@@ -37,14 +38,12 @@ export function consumerHeartbeat(term: Term, state: GroupState, call: Call<'Con
   const errors = applicable(
     [isFull(term, members, memberId), errorCode.GROUP_MAX_SIZE_REACHED],
     [
-      typeof (pattern && re2Patterns.compile(pattern)) === 'string' && pattern !== '',
+      !!pattern && (pattern.length > PATTERN_SIZE_MAX || typeof re2Patterns.compile(pattern) === 'string'),
       errorCode.INVALID_REGULAR_EXPRESSION,
     ],
   )
   if (refuse(call, ofSender, memberEpoch < 0 ? [] : errors)) return
-  // The broker limits the size of a pattern with its repetitions expanded, which the model does not compute.
-  if (pattern !== null && (pattern.length > PATTERN_LENGTH_SAFE || /\{|\(\?/.test(pattern)))
-    call.possibleErrors = [errorCode.INVALID_REGULAR_EXPRESSION]
+  if (pattern !== null && mayBeTooLarge(pattern)) call.possibleErrors = [errorCode.INVALID_REGULAR_EXPRESSION]
   call.waitsFor = 'commit'
   if (memberEpoch >= 0)
     start(
@@ -54,6 +53,13 @@ export function consumerHeartbeat(term: Term, state: GroupState, call: Call<'Con
       'session',
       groupSettingOf(term.node, call.catalog, state.id, 'consumer.session.timeout.ms'),
     )
+}
+
+/** An upper bound, in which every repetition repeats the whole pattern. Ranges beyond ASCII count more if case is ignored. */
+function mayBeTooLarge(pattern: string): boolean {
+  const repetitions = [...pattern.matchAll(/(\d+),?\}/g)].map(([, count]) => Math.max(1, Number(count)))
+  const size = repetitions.reduce((product, count) => product * count, pattern.length)
+  return size > PATTERN_SIZE_MAX || /\\x|[^ -~]/.test(pattern)
 }
 
 /** The response with a new epoch may have been lost, so a member that holds only its own partitions may use the previous one. */

@@ -9,6 +9,7 @@ import { DOWNLOAD } from '../../faults/kinds/disk/damaged-download.ts'
 import type { StrikeKind } from '../../faults/kinds/table.ts'
 import { afterMs, type Chain, delayedBy } from '../faults/chain.ts'
 import { drawStrike, type FaultScope } from '../faults/scope.ts'
+import { failedCoordinatorLoad } from './groups.ts'
 
 type Place = Pick<Extract<Trigger, { on: 'disk' }>, 'operation' | 'path' | 'afterState'>
 
@@ -81,7 +82,11 @@ export function rarePaths(choose: Chooser, scope: FaultScope): readonly Chain[] 
     const [each, oneIn] = [choose.within('failures').within(index), failure.oneIn(scope)]
     return oneIn > 0 && each.oneIn('is-drawn', oneIn) ? [drawFailure(each, scope, failure)] : []
   })
-  return [...backups, ...strangers, ...diskFailures]
+  const isLoadDrawn = scope.members.length > 0 && choose.oneIn('fails-load', 3)
+  const load = isLoadDrawn
+    ? [delayedBy(draft.lastMs >> 1, failedCoordinatorLoad.draw(choose.within('load'), scope))]
+    : []
+  return [...backups, ...strangers, ...diskFailures, ...load]
 }
 
 function drawFailure(choose: Chooser, scope: FaultScope, { places, kinds, repeats = [1] }: Failure): Chain {

@@ -36,10 +36,11 @@ export function drawGroupSettings(choose: Chooser, draft: Draft): Settings {
   }
 }
 
-/** With one broker and one controller, the default factor is lowered to what is possible. */
+/** With one controller, the default factor of 3 is lowered to the number of brokers. */
 function drawOffsetsReplicas(choose: Chooser, draft: Draft): Settings {
-  const isAlone = nodesIn(draft, 'broker').length === 1 && nodesIn(draft, 'controller').length === 1
-  return sometimes(choose, isAlone ? 2 : 1, { 'offsets.topic.replication.factor': [replicationFactorOf(draft)] })
+  const factor = replicationFactorOf(draft)
+  const isDefault = nodesIn(draft, 'controller').length === 1 && factor === Math.min(3, nodesIn(draft, 'broker').length)
+  return sometimes(choose, isDefault ? 3 : 1, { 'offsets.topic.replication.factor': [factor] })
 }
 
 /** Settings that refuse members or delete offsets. Members that must process every record could not work with them. */

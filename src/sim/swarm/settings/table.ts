@@ -6,6 +6,7 @@ import { drawGroupSettings } from './groups.ts'
 import { drawLogSettings } from './logs.ts'
 import { drawQuorumSettings } from './quorum.ts'
 import { drawReplicationSettings } from './replication.ts'
+import { drawTopicSettings } from './topics.ts'
 
 /** In order. Each group sees the settings of those before it in the draft, and may override them. */
 const table: Readonly<Record<string, (choose: Chooser, draft: Draft) => Settings>> = {
@@ -13,6 +14,7 @@ const table: Readonly<Record<string, (choose: Chooser, draft: Draft) => Settings
   quorum: drawQuorumSettings,
   replication: drawReplicationSettings,
   groups: drawGroupSettings,
+  topics: drawTopicSettings,
 }
 
 export function withSettings(choose: Chooser, start: Draft): Draft {

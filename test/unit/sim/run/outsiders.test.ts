@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest'
 import { nodeHost } from '../../../../src/campaign/node-host.ts'
 import { type DefectName, defects } from '../../../../src/sim/faults/backup/spare-machine.ts'
+import { DOWNLOAD } from '../../../../src/sim/faults/kinds/disk/damaged-download.ts'
 import { type InvalidRequestName, invalidRequests } from '../../../../src/sim/faults/stranger/stranger.ts'
 import { backups } from '../../../../src/sim/invariants/disk/backups.ts'
 import { invalidRequestsAreRefused } from '../../../../src/sim/invariants/responses/invalid-requests-are-refused.ts'
@@ -36,6 +37,24 @@ test.each([
   const { violations, coverage } = await simulate({ ...plan, settings, faults }, nodeHost())
   expect(violations).toEqual([])
   expect(coverage.get(checkedCounter(backups))).toBe(names.length)
+})
+
+test('a node refuses a damaged download, and fetches the snapshot again', async () => {
+  const faults: Fault[] = [
+    { id: 1, trigger: { on: 'time', atMs: 1000 }, node: 2, strike: { kind: 'replaced-disk', downMs: 100 } },
+    ...[0, 1, 2, 3, 4].map((at): Fault => {
+      const trigger = { on: 'disk', operation: 'read', path: DOWNLOAD, nth: 1 } as const
+      return { id: at + 2, after: at + 1, trigger, strike: { kind: 'damaged-download', at } }
+    }),
+  ]
+  const settings = { ...plan.settings, 'metadata.max.retention.bytes': '100' }
+  const { violations, struck, coverage } = await simulate(
+    { ...plan, settings, faults, operations: plan.operations.slice(3) },
+    nodeHost(),
+  )
+  expect(violations).toEqual([])
+  expect(struck.get('damaged-download')).toBe(5)
+  expect(coverage.get('SnapshotLoaded')).toBeGreaterThan(0)
 })
 
 test('every invalid request gets its error', async () => {

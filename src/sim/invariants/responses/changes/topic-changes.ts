@@ -23,7 +23,7 @@ export const topicChanges: Invariant = {
   source: 'KIP-4; KIP-195; KIP-516',
   on: {
     ControllerResponded: (_, fact, model) =>
-      checkEach([...creations(fact, model), ...additions(fact), ...deletions(fact)], (change) =>
+      checkEach([...creations(fact, model), ...additions(fact), ...deletions(fact, model)], (change) =>
         checkChange(fact, change),
       ),
   },
@@ -146,10 +146,20 @@ export function deletionsIn({ topics, topicNames }: FactOf<'DeleteTopicsRequest'
   return [...topics, ...topicNames.map((name) => ({ name, topicId: ZERO_UUID }))]
 }
 
-function deletions(fact: Responded): readonly Change[] {
+function deletions(fact: Responded, { settings }: Model): readonly Change[] {
   const exchange = exchangeOf(fact, apis.deleteTopics)
   if (exchange === undefined) return []
   const entries = deletionsIn(exchange.asked)
+  if (settings.brokerValue(fact.node, 'delete.topic.enable', 0).trim().toLowerCase() === 'false') {
+    const refusal = fact.request.version < 3 ? errorCode.INVALID_REQUEST : errorCode.TOPIC_DELETION_DISABLED
+    return entries.map(({ name, topicId }, at) => ({
+      what: `the deletion of topic ${name ?? topicId}`,
+      code: exchange.answer.responses[at]?.errorCode,
+      validateOnly: false,
+      refusals: () => [refusal],
+      isDone: () => false,
+    }))
+  }
   const isMalformed = ({ name, topicId }: Deletion) => (name === null) === (topicId === ZERO_UUID)
   // The results of a malformed entry and of its well-formed twin cannot be distinguished.
   const checked = entries.some(isMalformed) ? entries.filter(() => entries.every(isMalformed)) : entries
