@@ -8,21 +8,21 @@
  *
  * `append` raises the end offset, `moveStart` the start offset, a flush the flushed end, and the cleaner `cleanedTo`.
  * `truncate` lowers all of these except the start. This class owns the start offset and the settings; the rest of the
- * state belongs to `SegmentList`, `LogFlusher`, `LogAccess`, `LogAppender` and `LogCompaction`. Loading and recovery are
- * in `recovery/`. Source: Kafka's `UnifiedLog`.
+ * state belongs to `SegmentList`, `LogFlusher`, `LogAccess`, `LogAppender`, `LogTruncator` and `LogCompaction`. Loading
+ * and recovery are in `recovery/`. Source: Kafka's `UnifiedLog`.
  */
 
 import { batchProducerId } from '../../protocol/record-batch.ts'
 import { assert } from '../../world/assert.ts'
 import { promised } from '../../world/promises.ts'
 import type { LogConfig } from '../config/topic-settings.ts'
-import type { BrokerEvent } from '../observe/events.ts'
 import type { LeaderEpochs } from './leader-epochs.ts'
 import { LogAccess } from './log-access.ts'
 import { type AppendResult, LogAppender, type WriteResult } from './log-appender.ts'
 import { LogCompaction } from './log-compaction.ts'
 import { LogFlusher } from './log-flusher.ts'
-import { type LogParts, persistCheckpoints } from './log-parts.ts'
+import type { LogParts } from './log-parts.ts'
+import { LogTruncator } from './log-truncator.ts'
 import { type AbortedDone, findAborted } from './producers/aborted-transactions.ts'
 import type { ProducerState } from './producers/producer-state.ts'
 import {
@@ -37,7 +37,6 @@ import { retainedStart, whyDeleted } from './segments/retention.ts'
 import type { Segment } from './segments/segment.ts'
 import { SegmentList } from './segments/segment-list.ts'
 import { type BatchSearch, findBatches, type StoredBatches } from './segments/stored-batches.ts'
-import { type Cut, cutSegments, findCut, settleCut, type Truncated } from './truncation.ts'
 
 export class PartitionLog {
   readonly directory: string
@@ -49,10 +48,9 @@ export class PartitionLog {
   readonly #access: LogAccess
   readonly #appender: LogAppender
   readonly #compaction: LogCompaction
+  readonly #truncator: LogTruncator
   #startOffset: number
   #config: LogConfig
-  /** The latest truncation or restart, which may still be in progress. */
-  #truncation: Promise<void> | undefined
 
   constructor(parts: LogParts) {
     this.#parts = parts
@@ -67,6 +65,16 @@ export class PartitionLog {
     this.#access = new LogAccess(parts, this.#flusher)
     this.#appender = new LogAppender(parts, this.#segments, this.#flusher, this.#access)
     this.#compaction = new LogCompaction(parts, this.#segments, this.#access)
+    this.#truncator = new LogTruncator(parts, {
+      access: this.#access,
+      flusher: this.#flusher,
+      compaction: this.#compaction,
+      startOffset: () => this.#startOffset,
+      restartedAt: (offset) => {
+        this.#startOffset = offset
+      },
+      changed: () => this.#checkIfEnabled(),
+    })
     this.#checkIfEnabled()
   }
 
@@ -211,24 +219,7 @@ export class PartitionLog {
    * directory.
    */
   truncate(endOffset: number): Promise<void> {
-    this.#truncation = this.#truncate(endOffset)
-    return this.#truncation
-  }
-
-  async #truncate(endOffset: number): Promise<void> {
-    assert(endOffset >= this.#startOffset, 'a truncation ends at or above the start')
-    assert(this.#access.isOpen, 'only one truncation runs at a time')
-    if (endOffset >= this.endOffset) {
-      if (this.epochs.truncateFromEnd(this.endOffset)) this.#flusher.epochsChanged()
-      return
-    }
-    await this.#access.whileTruncating(async () => {
-      const parts = { ...this.#parts, startOffset: this.#startOffset }
-      const cut = await findCut(parts, endOffset)
-      await this.#lowerRecoveryPoint(cut.endOffset)
-      await this.#cutAt(parts, cut, { type: 'LogTruncated', partition: this.directory, endOffset: cut.endOffset })
-    })
-    this.#checkIfEnabled()
+    return this.#truncator.truncate(endOffset)
   }
 
   /**
@@ -237,26 +228,7 @@ export class PartitionLog {
    * `truncate` does.
    */
   beginAt(offset: number): Promise<void> {
-    this.#truncation = this.#beginAt(offset)
-    return this.#truncation
-  }
-
-  async #beginAt(offset: number): Promise<void> {
-    const cutAt = Math.max(offset, this.#startOffset)
-    if (cutAt < this.endOffset) await this.#truncate(cutAt)
-    assert(this.#access.isOpen, 'a log restarts only when it is idle')
-    await this.#access.whileTruncating(async () => {
-      if (offset < this.endOffset) await this.#lowerRecoveryPoint(offset)
-      // The old epochs do not apply to the new records, which may skip some epochs.
-      this.epochs.truncateFromEnd(0)
-      const cut = { endOffset: offset, kept: undefined, isRestart: true }
-      const event = { type: 'LogBegunAnew', partition: this.directory, offset } as const
-      await this.#cutAt({ ...this.#parts, startOffset: offset }, cut, event)
-      this.#startOffset = offset
-    })
-    this.#checkIfEnabled()
-    // Otherwise the next start would conclude that the log has lost its first segments.
-    if (offset > 0) await persistCheckpoints(this.#parts)
+    return this.#truncator.beginAt(offset)
   }
 
   /**
@@ -345,7 +317,7 @@ export class PartitionLog {
    * truncation or restart in progress. The caller of that resumes first, and may still append to the log or discard it.
    */
   async prepareClose(): Promise<void> {
-    await Promise.allSettled([this.#truncation])
+    await Promise.allSettled([this.#truncator.latest])
     await promised<void>(this.#parts.world.promises, (done) =>
       this.#access.interruptCleaner(() => done(undefined, undefined)),
     )
@@ -391,24 +363,5 @@ export class PartitionLog {
 
   #checkIfEnabled(appended?: Uint8Array): void {
     if (this.#parts.world.checksState) this.check(appended)
-  }
-
-  /** Must precede a truncation, because the next start trusts everything below the persisted recovery point. */
-  async #lowerRecoveryPoint(offset: number): Promise<void> {
-    this.#compaction.truncatedTo(offset)
-    this.#flusher.limitRecoveryPoint(offset)
-    await persistCheckpoints(this.#parts)
-  }
-
-  async #cutAt(parts: Truncated, cut: Cut, event: BrokerEvent): Promise<void> {
-    const { observer } = this.#parts
-    try {
-      // Trace first: from here on, a crash may either remove or keep the truncated records.
-      if (observer.watching) observer.tell(event)
-      cutSegments(parts, cut)
-      await settleCut(parts, cut)
-    } catch (error) {
-      throw this.#access.failedWith(error, 'permanently')
-    }
   }
 }

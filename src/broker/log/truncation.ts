@@ -8,7 +8,7 @@
  * 2. Remove the later segments, highest first, truncate the one with the new end, and remove later producer snapshots.
  * 3. Sync the truncated file and the directory, then persist the leader epochs. Only now is the truncation durable.
  *
- * `partition-log.ts` suspends appends, flushes and retention in the meantime; reads continue. Unlike in Kafka, the new
+ * `log-truncator.ts` suspends appends, flushes and retention in the meantime; reads continue. Unlike in Kafka, the new
  * end is never inside a batch. Source: KIP-101, Kafka's `UnifiedLog.truncateTo`.
  */
 

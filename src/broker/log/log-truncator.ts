@@ -1,0 +1,111 @@
+/**
+ * Runs a log's truncations and restarts, one at a time. It suspends the log's other work and lowers the recovery point,
+ * before `truncation.ts` changes the files. `PartitionLog.truncate` and `PartitionLog.beginAt` state the contracts.
+ */
+
+import { assert } from '../../world/assert.ts'
+import type { BrokerEvent } from '../observe/events.ts'
+import type { LogAccess } from './log-access.ts'
+import type { LogCompaction } from './log-compaction.ts'
+import type { LogFlusher } from './log-flusher.ts'
+import { type LogParts, persistCheckpoints } from './log-parts.ts'
+import { type Cut, cutSegments, findCut, settleCut, type Truncated } from './truncation.ts'
+
+/** The other owners of the log's state. */
+export interface TruncatedLog {
+  readonly access: LogAccess
+  readonly flusher: LogFlusher
+  readonly compaction: LogCompaction
+  readonly startOffset: () => number
+  /** Sets the start offset, before the log is open again. */
+  readonly restartedAt: (offset: number) => void
+  /** Called when the log is open again. */
+  readonly changed: () => void
+}
+
+export class LogTruncator {
+  readonly #parts: LogParts
+  readonly #log: TruncatedLog
+  #latest: Promise<void> | undefined
+
+  constructor(parts: LogParts, log: TruncatedLog) {
+    this.#parts = parts
+    this.#log = log
+  }
+
+  /** The latest truncation or restart, which may still be in progress. */
+  get latest(): Promise<void> | undefined {
+    return this.#latest
+  }
+
+  truncate(endOffset: number): Promise<void> {
+    this.#latest = this.#truncate(endOffset)
+    return this.#latest
+  }
+
+  beginAt(offset: number): Promise<void> {
+    this.#latest = this.#beginAt(offset)
+    return this.#latest
+  }
+
+  get #endOffset(): number {
+    return this.#parts.segments.at(-1)!.endOffset
+  }
+
+  async #truncate(endOffset: number): Promise<void> {
+    assert(endOffset >= this.#log.startOffset(), 'a truncation ends at or above the start')
+    assert(this.#log.access.isOpen, 'only one truncation runs at a time')
+    if (endOffset >= this.#endOffset) {
+      if (this.#parts.epochs.truncateFromEnd(this.#endOffset)) this.#log.flusher.epochsChanged()
+      return
+    }
+    await this.#log.access.whileTruncating(async () => {
+      const parts = { ...this.#parts, startOffset: this.#log.startOffset() }
+      const cut = await findCut(parts, endOffset)
+      await this.#lowerRecoveryPoint(cut.endOffset)
+      await this.#cutAt(parts, cut, {
+        type: 'LogTruncated',
+        partition: this.#parts.directory,
+        endOffset: cut.endOffset,
+      })
+    })
+    this.#log.changed()
+  }
+
+  async #beginAt(offset: number): Promise<void> {
+    const cutAt = Math.max(offset, this.#log.startOffset())
+    if (cutAt < this.#endOffset) await this.#truncate(cutAt)
+    assert(this.#log.access.isOpen, 'a log restarts only when it is idle')
+    await this.#log.access.whileTruncating(async () => {
+      if (offset < this.#endOffset) await this.#lowerRecoveryPoint(offset)
+      // The old epochs do not apply to the new records, which may skip some epochs.
+      this.#parts.epochs.truncateFromEnd(0)
+      const cut = { endOffset: offset, kept: undefined, isRestart: true }
+      const event = { type: 'LogBegunAnew', partition: this.#parts.directory, offset } as const
+      await this.#cutAt({ ...this.#parts, startOffset: offset }, cut, event)
+      this.#log.restartedAt(offset)
+    })
+    this.#log.changed()
+    // Otherwise the next start would conclude that the log has lost its first segments.
+    if (offset > 0) await persistCheckpoints(this.#parts)
+  }
+
+  /** Must precede a truncation, because the next start trusts everything below the persisted recovery point. */
+  async #lowerRecoveryPoint(offset: number): Promise<void> {
+    this.#log.compaction.truncatedTo(offset)
+    this.#log.flusher.limitRecoveryPoint(offset)
+    await persistCheckpoints(this.#parts)
+  }
+
+  async #cutAt(parts: Truncated, cut: Cut, event: BrokerEvent): Promise<void> {
+    const { observer } = this.#parts
+    try {
+      // Trace first: from here on, a crash may either remove or keep the truncated records.
+      if (observer.watching) observer.tell(event)
+      cutSegments(parts, cut)
+      await settleCut(parts, cut)
+    } catch (error) {
+      throw this.#log.access.failedWith(error, 'permanently')
+    }
+  }
+}
