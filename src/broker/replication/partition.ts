@@ -3,7 +3,7 @@
  *
  * It is a leader (`leader-role.ts`) or a follower, possibly without a leader. It handles events in order: new metadata
  * (`follow`), `remove`, appends, flushes, follower fetches and leader responses. Truncation is asynchronous, and
- * everything except reads waits for it.
+ * everything except reads waits for it (`follower-truncation.ts`).
  *
  * A leader's high watermark is the offset that all counted replicas have reached. A follower takes the leader's, capped
  * at its own log end. It decreases only at a truncation below it, which requires an unclean election.
@@ -14,11 +14,12 @@
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
 import type { Uuid } from '../../protocol/uuid.ts'
 import { assert } from '../../world/assert.ts'
-import { DiskError } from '../../world/disk.ts'
+import type { DiskError } from '../../world/disk.ts'
 import type { AppendResult } from '../log/log-appender.ts'
 import type { PartitionLog } from '../log/partition-log.ts'
 import type { FollowerFetch, FollowerProgress } from './follower-progress.ts'
 import type { FollowerRole } from './follower-role.ts'
+import { FollowerTruncation, type Postponed, type Truncation } from './follower-truncation.ts'
 import { maximal } from './isr.ts'
 import { IsrProposals } from './isr-proposals.ts'
 import { type Assignment, LeaderRole } from './leader-role.ts'
@@ -27,9 +28,6 @@ import type { EpochEnd, FetchPosition } from './rules.ts'
 
 /** Sent by a replica that has no records or knows no leader. */
 const NO_EPOCH = -1
-
-/** The retry delay after a failed truncation, in microseconds. */
-const CUT_AGAIN_US = 1_000_000
 
 /** `acks=all`. */
 export const ACKS_ALL = -1
@@ -75,14 +73,11 @@ export class Partition {
   readonly log: PartitionLog
   readonly #around: PartitionHost
   readonly #proposals: IsrProposals
+  readonly #truncation: FollowerTruncation
   #role: LeaderRole | FollowerRole = { kind: 'follower', leaderId: -1, epoch: -1 }
   #partitionEpoch = -1
   #highWatermark: number
   #isRemoved = false
-  #isCutting = false
-  /** Metadata that arrived during a truncation. */
-  #postponed: Assignment | undefined
-  #whenAtRest: (() => void) | undefined
 
   constructor(options: PartitionOptions) {
     const { topic, topicId, index, log, highWatermark, assignment } = options
@@ -91,6 +86,7 @@ export class Partition {
     this.index = index
     this.log = log
     this.#around = options
+    this.#truncation = new FollowerTruncation(options, log)
     this.#proposals = new IsrProposals(options, {
       partition: this,
       partitionEpoch: () => this.#partitionEpoch,
@@ -131,7 +127,7 @@ export class Partition {
 
   /** Whether the log is being truncated. It accepts no appends meanwhile. */
   get isCutting(): boolean {
-    return this.#isCutting
+    return this.#truncation.isInProgress
   }
 
   /** Records below this offset are visible to consumers and may be acknowledged. */
@@ -143,10 +139,7 @@ export class Partition {
   follow(assignment: Assignment): void {
     // A controller response may have delivered this state already, and another change may be pending.
     if (this.#isRemoved || assignment.partitionEpoch <= this.#partitionEpoch) return
-    if (this.#isCutting) {
-      this.#postponed = assignment
-      return
-    }
+    if (this.isCutting) return this.#truncation.postpone({ assignment })
     assert(assignment.leaderEpoch >= this.#role.epoch, 'leader epochs rise with partition epochs')
     this.#partitionEpoch = assignment.partitionEpoch
     if (assignment.leader === this.#around.nodeId) this.#lead(assignment)
@@ -154,14 +147,14 @@ export class Partition {
     this.#around.changed(this)
   }
 
-  /** Deactivates the partition after its topic or replica is deleted. Calls `atRest` when the log may be removed. */
-  remove(atRest: () => void): void {
+  /** Deactivates the partition after its topic or replica is deleted. Calls `removal` when the log may be removed. */
+  remove(removal: () => void): void {
     this.#isRemoved = true
     this.#tellRole()
     this.#around.changed(this)
     this.#around.followingChanged(this)
-    if (this.#isCutting) this.#whenAtRest = atRest
-    else atRest()
+    if (this.isCutting) this.#truncation.postpone({ removal })
+    else removal()
   }
 
   /** The error for an append with these acks, or undefined if it is allowed. */
@@ -184,7 +177,7 @@ export class Partition {
     this.#logMoved()
     if (this.#role.kind !== 'follower') return
     const { reported } = this.#role
-    if (reported && !this.#isCutting) this.learnFromLeader(reported.highWatermark, reported.logStartOffset)
+    if (reported && !this.isCutting) this.learnFromLeader(reported.highWatermark, reported.logStartOffset)
     this.#around.followingChanged(this)
   }
 
@@ -315,7 +308,7 @@ export class Partition {
   /** The position of the next fetch. Undefined if there is no leader or the log is not ready. */
   get fetchPosition(): FetchPosition | undefined {
     const { log } = this
-    if (this.leaderToFollow === undefined || this.#isCutting) return undefined
+    if (this.leaderToFollow === undefined || this.isCutting) return undefined
     // Fetching at an offset confirms all earlier records, so any required flush must come first.
     if (this.#around.rules.vouchedEnd(log) < log.endOffset) return undefined
     return { leaderEpoch: this.#role.epoch, offset: log.endOffset, lastFetchedEpoch: log.epochs.latest ?? NO_EPOCH }
@@ -328,7 +321,7 @@ export class Partition {
 
   /** As a follower: appends one of the leader's batches unchanged at the log end. */
   appendAsFollower(batch: Uint8Array): DiskError | undefined {
-    assert(this.#role.kind === 'follower' && !this.#isCutting, 'only a follower appends replicated batches')
+    assert(this.#role.kind === 'follower' && !this.isCutting, 'only a follower appends replicated batches')
     const result = this.log.appendReplicated(batch)
     if (result.kind === 'failed') return result.error
     this.#around.changed(this)
@@ -337,7 +330,7 @@ export class Partition {
 
   /** As a follower: adopts the leader's high watermark and log start offset. */
   learnFromLeader(highWatermark: number, logStartOffset: number): void {
-    assert(this.#role.kind === 'follower' && !this.#isCutting, 'only a follower learns from its leader')
+    assert(this.#role.kind === 'follower' && !this.isCutting, 'only a follower learns from its leader')
     this.#role = { ...this.#role, reported: { highWatermark, logStartOffset } }
     this.#raise(Math.min(highWatermark, this.#around.rules.vouchedEnd(this.log)))
     if (logStartOffset > this.log.startOffset && logStartOffset <= this.#highWatermark) {
@@ -354,48 +347,25 @@ export class Partition {
    * As a follower: truncates the log, or restarts it at an offset with an optional first batch. It accepts no appends
    * until that is done.
    */
-  cut(how: { readonly endOffset: number } | { readonly beginAt: number; readonly first?: Uint8Array }): void {
-    assert(
-      this.#role.kind === 'follower' && !this.#isCutting,
-      'only a follower truncates, and only one truncation runs at a time',
-    )
-    this.#isCutting = true
-    const { log } = this
-    this.#around.observer.enter('truncating', { partition: log.directory })
-    const isOver = (): void => {
-      this.#isCutting = false
-      this.#highWatermark = Math.min(Math.max(this.#highWatermark, log.startOffset), log.endOffset)
-      this.#goOn()
-    }
-    const cutting = 'beginAt' in how ? log.beginAt(how.beginAt) : log.truncate(how.endOffset)
-    const hasCut = (): void => {
-      // The leader's log starts inside this batch, so it could not be fetched again from its base offset.
-      if ('first' in how && !this.#isRemoved && this.#postponed === undefined) log.appendReplicated(how.first)
-      isOver()
-    }
-    // If the disk is full, nothing has changed and the truncation is retried. Any other failure halts the broker.
-    this.#around.promises.whenSettled(cutting, hasCut, (error) => {
-      if (!(error instanceof DiskError)) throw error
-      this.#around.clock.setTimer(CUT_AGAIN_US, isOver)
-    })
+  cut(truncation: Truncation): void {
+    assert(this.#role.kind === 'follower', 'only a follower truncates')
+    this.#truncation.start(truncation, (postponed) => this.#truncationEnded(postponed))
   }
 
   /** Asserts what must hold between the fields at the end of a step. */
   check(): void {
     const [role, { startOffset, endOffset }] = [this.#role, this.log]
-    if (this.#isCutting) return assert(role.kind === 'follower', 'a leader does not truncate its log')
-    assert(this.#postponed === undefined, 'metadata is postponed only during a truncation')
+    if (this.isCutting) return assert(role.kind === 'follower', 'a leader does not truncate its log')
     assert(startOffset <= this.#highWatermark && this.#highWatermark <= endOffset, 'the high watermark is in the log')
     if (role.kind === 'leader') role.check(endOffset)
     else assert(role.leaderId !== this.#around.nodeId, 'a replica does not follow itself')
   }
 
   /** Handles the events that arrived during the truncation. */
-  #goOn(): void {
-    const [atRest, postponed] = [this.#whenAtRest, this.#postponed]
-    this.#postponed = undefined
-    if (this.#isRemoved) return atRest?.()
-    if (postponed !== undefined) this.follow(postponed)
+  #truncationEnded({ assignment, removal }: Readonly<Postponed>): void {
+    this.#highWatermark = Math.min(Math.max(this.#highWatermark, this.log.startOffset), this.log.endOffset)
+    if (removal !== undefined) return removal()
+    if (assignment !== undefined) this.follow(assignment)
     // Needed even if only the ISR changed, because fetching paused during the truncation.
     this.#around.followingChanged(this)
   }
