@@ -1,0 +1,263 @@
+/**
+ * Keeps this broker's replicas in line with its metadata image.
+ *
+ * `load` opens the logs of the image's partitions at startup. After `start`, each metadata delta creates, reconfigures or
+ * removes replicas, over several events if it is large. A log that cannot be created yet is retried when its name is
+ * free or the disk has room. Source: Kafka's `ReplicaManager.applyDelta`.
+ */
+
+import type { Uuid } from '../../protocol/uuid.ts'
+import type { World } from '../../world/world.ts'
+import type { BrokerSettings } from '../config/broker-settings.ts'
+import { type LogConfig, logConfigOf } from '../config/topic-settings.ts'
+import { nextEvent } from '../delayed/slices.ts'
+import type { LogDirectory } from '../log/directory/log-directory.ts'
+import { asDiskError } from '../log/files.ts'
+import type { PartitionLog } from '../log/partition-log.ts'
+import { BROKER_RESOURCE, TOPIC_RESOURCE } from '../metadata/config-table.ts'
+import type { MetadataDelta, PartitionDelta } from '../metadata/delta.ts'
+import type { MetadataImage } from '../metadata/image.ts'
+import type { TopicImage } from '../metadata/topic-table.ts'
+import type { Observer } from '../observe/observer.ts'
+import { ImageFollower } from './image-follower.ts'
+import { Partition, type PartitionHost } from './partition.ts'
+import type { PartitionTable } from './partition-table.ts'
+import { loadManyAtOnce, presentLogs } from './present-logs.ts'
+
+export interface ReplicaLifecycleOptions {
+  readonly world: World
+  readonly observer: Observer
+  readonly settings: BrokerSettings
+  readonly directory: LogDirectory
+  readonly image: MetadataImage
+  /** Only this class adds and removes its partitions. */
+  readonly table: PartitionTable
+  readonly host: PartitionHost
+  /** Called after each step that may have changed a partition. */
+  readonly stepEnded: () => void
+  /** Called before a delta that creates, changes or removes partitions is applied. */
+  readonly assignmentsChanged: () => void
+}
+
+/** Logs created per event at startup. */
+const EVENT_LOGS = 40
+
+export class ReplicaLifecycle {
+  readonly #options: ReplicaLifecycleOptions
+  readonly #table: PartitionTable
+  readonly #follower: ImageFollower
+  /**
+   * Partitions whose log could not be created, by directory name. Either the disk was full or an older directory of
+   * that name is still being deleted.
+   */
+  readonly #uncreated = new Map<string, { readonly topicId: Uuid; readonly index: number }>()
+  /** From `start` until `stop`. */
+  #isRunning = false
+  #hasMissedConfigs = false
+
+  constructor(options: ReplicaLifecycleOptions) {
+    this.#options = options
+    this.#table = options.table
+    this.#follower = new ImageFollower({
+      clock: options.world.clock,
+      slicePartitions: options.settings.value('internal.metadata.slice.partitions'),
+      follow: (delta) => this.#follow(delta),
+    })
+  }
+
+  /** Loads the logs of the image's partitions, and renames stray directories. Changes of the image wait for `start`. */
+  async load(readHighWatermarks: () => Promise<ReadonlyMap<string, number>>): Promise<void> {
+    this.#options.image.onPublished((delta) => {
+      this.#applyConfigs(delta)
+      this.#follower.add(delta)
+    })
+    this.#adoptSettings()
+    const { directory, image, world } = this.#options
+    const wanted = [...image.topics()].flatMap((topic) => {
+      return this.#indexesHere(topic).map((index) => ({ name: `${topic.name}-${index}`, topic, index }))
+    })
+    const present = await presentLogs(directory, new Map(wanted.map(({ name, topic }) => [name, topic.id])))
+    const absent = wanted.filter(({ name }) => !present.has(name))
+    for (const [created, { topic, index }] of absent.entries()) {
+      this.#createReplica(topic, index)
+      if ((created + 1) % EVENT_LOGS === 0) await nextEvent(world)
+    }
+    const there = wanted.filter(({ name }) => present.has(name))
+    const load = ({ name, topic }: (typeof there)[number]) => directory.load(name, this.#configOf(topic))
+    const highWatermarks = await readHighWatermarks()
+    await loadManyAtOnce(there, load, ({ name, topic, index }, log) =>
+      this.#add(topic, index, log, highWatermarks.get(name) ?? 0),
+    )
+  }
+
+  /** Applies the changes that arrived during `load`, and all later ones. */
+  start(): void {
+    this.#isRunning = true
+    if (this.#hasMissedConfigs) this.#configureAll()
+    this.#follower.start()
+  }
+
+  /** No replica is created, reconfigured or removed afterwards. */
+  stop(): void {
+    this.#isRunning = false
+    this.#uncreated.clear()
+    this.#follower.stop()
+  }
+
+  /** Retries creating the logs that could not be created. */
+  retryFailedLogs(): void {
+    for (const directory of [...this.#uncreated.keys()]) this.#retryCreation(directory)
+  }
+
+  /** Applies a metadata delta, yielding after each partition. The image may already be newer. */
+  *#follow(delta: MetadataDelta): Generator<void, void> {
+    if (delta.removedTopics.length + delta.createdTopics.length + delta.changedPartitions.length > 0) {
+      this.#options.assignmentsChanged()
+    }
+    for (const topic of delta.removedTopics) {
+      for (const partition of this.#table.of(topic.name)) {
+        if (partition.topicId === topic.id) this.#remove(partition)
+        yield
+      }
+    }
+    for (const topic of delta.createdTopics) yield* this.#createTopic(topic)
+    for (const changed of delta.changedPartitions) {
+      this.#change(changed)
+      this.#options.stepEnded()
+      yield
+    }
+  }
+
+  /**
+   * Configs do not wait behind queued partition changes. These use the newest state of each partition, and a leader must not
+   * combine a new ISR with an old `min.insync.replicas`: it would commit records that an eligible replica lacks.
+   */
+  #applyConfigs({ changedConfigs }: MetadataDelta): void {
+    if (changedConfigs.length === 0) return
+    this.#hasMissedConfigs ||= !this.#isRunning
+    if (!this.#isRunning) return
+    for (const { type, name } of changedConfigs) {
+      if (type === TOPIC_RESOURCE) this.#configure(name)
+      else if (type === BROKER_RESOURCE && (name === '' || name === String(this.#nodeId))) this.#configureAll()
+    }
+  }
+
+  /** Reconfigures every log after a dynamic broker config has changed, because it may be a topic default. */
+  #configureAll(): void {
+    this.#adoptSettings()
+    for (const name of this.#table.topics()) this.#configure(name)
+  }
+
+  #adoptSettings(): void {
+    const { settings, image } = this.#options
+    settings.changeDynamic(image.settings(BROKER_RESOURCE, ''), image.settings(BROKER_RESOURCE, String(this.#nodeId)))
+  }
+
+  *#createTopic(topic: TopicImage): Generator<void, void> {
+    for (const index of this.#indexesHere(topic)) {
+      if (this.#options.image.topicById(topic.id) === undefined) return
+      if (this.#table.get(topic.name, index) === undefined) this.#createReplica(topic, index)
+      this.#options.stepEnded()
+      yield
+    }
+    if (this.#options.image.topicById(topic.id) === undefined) return
+    const { observer } = this.#options
+    if (observer.watching) {
+      observer.tell({ type: 'TopicPublished', topic: topic.name, partitions: topic.partitions.length })
+    }
+  }
+
+  #change({ topic, partition: { index } }: PartitionDelta): void {
+    if (this.#options.image.topicById(topic.id) === undefined) return
+    const here = this.#table.get(topic.name, index)
+    const isHere = this.#isHere(topic, index)
+    if (here === undefined) {
+      if (isHere) this.#createReplica(topic, index)
+    } else if (isHere) {
+      here.follow(topic.partitions[index]!)
+    } else {
+      this.#remove(here)
+    }
+  }
+
+  #configure(name: string): void {
+    const topic = this.#options.image.topic(name)
+    if (topic === undefined) return
+    for (const { log, topicId } of this.#table.of(name)) {
+      // The removal of a deleted topic with the same name may still be queued.
+      if (topicId !== topic.id) continue
+      log.configure(this.#configOf(topic))
+      this.#traceConfig(log)
+    }
+  }
+
+  #traceConfig({ directory: partition, config }: PartitionLog): void {
+    const { observer } = this.#options
+    if (observer.watching) observer.tell({ type: 'ReplicaConfigured', partition, config })
+  }
+
+  /** Removes a partition and its log, and completes its delayed operations. */
+  #remove(partition: Partition): void {
+    const { log } = partition
+    this.#table.remove(partition)
+    this.#options.observer.enter('removing-replica', { partition: log.directory })
+    partition.remove(() => {
+      log.onFlushed(() => undefined)
+      this.#options.directory.remove(log, log.config.fileDeleteDelayMs, () => this.#retryCreation(log.directory))
+    })
+    this.#options.stepEnded()
+  }
+
+  #createReplica(topic: TopicImage, index: number): void {
+    const { directory } = this.#options
+    const name = `${topic.name}-${index}`
+    this.#uncreated.set(name, { topicId: topic.id, index })
+    if (directory.isTaken(name)) return
+    try {
+      this.#add(topic, index, directory.create(name, topic.id, this.#configOf(topic)))
+      this.#uncreated.delete(name)
+    } catch (error) {
+      directory.haltUnlessFull(asDiskError(error))
+    }
+  }
+
+  /** Retries creating the log in this directory, if it is still needed. */
+  #retryCreation(directory: string): void {
+    const uncreated = this.#uncreated.get(directory)
+    if (uncreated === undefined) return
+    this.#uncreated.delete(directory)
+    const topic = this.#options.image.topicById(uncreated.topicId)
+    // A later change of the partition may have created the log meanwhile.
+    if (topic === undefined || !this.#isHere(topic, uncreated.index)) return
+    if (this.#table.get(topic.name, uncreated.index) === undefined) this.#createReplica(topic, uncreated.index)
+    this.#options.stepEnded()
+  }
+
+  #add(topic: TopicImage, index: number, log: PartitionLog, highWatermark = 0): void {
+    const about = { topic: topic.name, topicId: topic.id, index, assignment: topic.partitions[index]! }
+    const partition = new Partition({ ...this.#options.host, ...about, log, highWatermark })
+    this.#table.add(partition)
+    this.#traceConfig(log)
+    log.onFlushed(() => {
+      partition.flushed()
+      this.#options.stepEnded()
+    })
+  }
+
+  /** The indexes of the topic's partitions that have a replica on this broker. */
+  #indexesHere(topic: TopicImage): number[] {
+    return topic.partitions.map(({ index }) => index).filter((index) => this.#isHere(topic, index))
+  }
+
+  #isHere(topic: TopicImage, index: number): boolean {
+    return topic.partitions[index]?.replicas.includes(this.#nodeId) === true
+  }
+
+  get #nodeId(): number {
+    return this.#options.directory.meta.nodeId
+  }
+
+  #configOf({ name }: TopicImage): LogConfig {
+    return logConfigOf(this.#options.settings, this.#options.image.topicSettings(name))
+  }
+}
