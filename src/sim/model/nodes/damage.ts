@@ -7,8 +7,7 @@
  * | corrupt metadata on a node                              | that node, and the metadata log                             |
  * | a voter's corrupt or wiped metadata, once it has any    | the cluster, because everything depends on the quorum       |
  *
- * The node's identity in `meta.properties` counts as metadata. A lack of progress that names no partition is excused at the
- * nodes that have a damaged one.
+ * A lack of progress that names no partition is excused at the nodes that have a damaged one.
  */
 
 import { METADATA_DIRECTORY } from '../../../broker/log/directory/log-directory.ts'
@@ -76,7 +75,7 @@ export class Damage {
   }
 
   applyCorruption(path: string): void {
-    const directory = path === 'meta.properties' ? METADATA_DIRECTORY : path.slice(0, Math.max(0, path.indexOf('/')))
+    const directory = path.slice(0, Math.max(0, path.indexOf('/')))
     const log = this.#node.replicas.get(directory)?.log
     this.#directories.set(directory, log)
     if (log !== undefined) this.#logs.add(log)

@@ -96,12 +96,6 @@ describe('rot', () => {
   })
 })
 
-test('a corrupt meta.properties may change the identity of its node, so it harms the quorum', () => {
-  const judge = written()
-  judge.corrupted('meta.properties')
-  expect(judge.node.damage.harmsQuorum).toBe(true)
-})
-
 describe('a disk that was replaced by an empty one', () => {
   test('harms the quorum: who votes on it has forgotten how it voted', () => {
     const judge = written()
