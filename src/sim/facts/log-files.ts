@@ -7,6 +7,10 @@ import { decodeUtf8 } from '../../protocol/utf8.ts'
 import { simCodecs } from '../devices/sim-codecs.ts'
 import { Batch } from './batch.ts'
 import type { DiskView } from './disk-view.ts'
+import { firstFileFrom } from './listing.ts'
+
+/** The file in the log directory that a clean shutdown leaves. */
+export const CLEAN_SHUTDOWN_MARKER = '.kafka_cleanshutdown'
 
 export class DiskBatch extends Batch {
   /** The position of its first byte in the segment. */
@@ -37,11 +41,15 @@ export function segmentsOn(disk: DiskView, partition: string, from = 0): DiskSeg
     .map(({ offset, name }) => disk.decoded(partition, name, (bytes) => readSegment(offset, bytes))!)
 }
 
-/** The batches in all segments of a partition. */
-export function batchesOn(disk: DiskView, partition: string): DiskBatch[] {
-  const all: DiskBatch[] = []
-  for (const { batches } of segmentsOn(disk, partition)) for (const batch of batches) all.push(batch)
-  return all
+/** The batches of a partition that end at or above an offset. */
+export function batchesOn(disk: DiskView, partition: string, offset = 0): DiskBatch[] {
+  const files = disk.numbered(partition, 'log')
+  const from = files[Math.max(0, firstFileFrom(files, offset + 1) - 1)]?.offset
+  const found: DiskBatch[] = []
+  for (const { batches } of segmentsOn(disk, partition, from)) {
+    for (const batch of batches) if (batch.header.lastOffset >= offset) found.push(batch)
+  }
+  return found
 }
 
 function readSegment(baseOffset: number, bytes: Uint8Array): DiskSegment {

@@ -17,6 +17,7 @@ import type { EnvelopeRequest } from '../../protocol/messages/58-envelope.ts'
 import { type ChangeSubject, commitSubject, type RequestCopy } from '../../workloads/history/request-copies.ts'
 import type { SeenRequest } from '../facts/wire-tap.ts'
 import type { FactBus } from './fact-bus.ts'
+import { RESOURCE_TOPIC } from './metadata/cluster-state.ts'
 import type { Model } from './model.ts'
 
 interface Noted extends ChangeSubject {
@@ -25,8 +26,6 @@ interface Noted extends ChangeSubject {
   doneUs: number
 }
 
-/** Kafka's `ConfigResource.Type` of topics. */
-const TOPIC = 2
 const NEVER = Number.MAX_SAFE_INTEGER
 
 export class CopiesOnWire {
@@ -63,7 +62,9 @@ export class CopiesOnWire {
   }
 
   #end(request: SeenRequest): void {
-    for (const copy of this.#open.get(request) ?? []) copy.doneUs = this.#model.nowUs
+    const copies = this.#open.get(request)
+    if (copies === undefined) return
+    for (const copy of copies) copy.doneUs = this.#model.nowUs
     this.#open.delete(request)
   }
 }
@@ -95,7 +96,7 @@ function subjectsOf(apiKey: number, body: unknown): readonly ChangeSubject[] {
   if (apiKey !== apis.incrementalAlterConfigs.key) return []
   const { resources } = body as IncrementalAlterConfigsRequest
   return resources.flatMap(({ resourceType, resourceName: topic, configs }) =>
-    resourceType === TOPIC
+    resourceType === RESOURCE_TOPIC
       ? configs.map(({ name: setting, value }) => ({
           change: 'set-config' as const,
           topic,

@@ -78,8 +78,6 @@ type DerivedFact =
    * so only now must the replicas and the metadata agree.
    */
   | { readonly type: 'PartitionSettled'; readonly log: PartitionLog; readonly partition: CommittedPartition }
-  /** The event of this response has ended. Bytes in its body are no longer valid. Produce and Fetch of records are left out. */
-  | (OnWire & { readonly type: 'ResponseSettled'; readonly body: unknown })
   /** All logs of the node have been inspected, after a start or at the end of the run. */
   | (AtNode & { readonly type: 'DiskInspected'; readonly disk: DiskView })
   /** Four times a second of virtual time: one `Tick`, then a `NodeTick` for each node that is serving. */

@@ -5,8 +5,7 @@
 
 import type { BrokerEvent } from '../../broker/observe/events.ts'
 import { type Api, apis } from '../../protocol/apis.ts'
-import type { FetchRequest } from '../../protocol/messages/01-fetch.ts'
-import { METADATA_TOPIC_ID, type Uuid } from '../../protocol/uuid.ts'
+import type { Uuid } from '../../protocol/uuid.ts'
 import type { Release } from '../../workloads/checker/releases.ts'
 import type { MachineFact, OnWire, TraceFact } from '../facts/facts.ts'
 import {
@@ -95,7 +94,6 @@ export class ModelState {
   readonly #partitions: Partitions
   readonly #releases: Releases
   readonly #inspections: Inspections
-  readonly #responses: FactOf<'ResponseSettled'>[] = []
   #nextTickUs = 0
 
   constructor(options: ModelOptions) {
@@ -219,7 +217,6 @@ export class ModelState {
   /** Must be called after each event of the simulation. */
   applyEventEnd(): void {
     this.#inspections.afterEvent()
-    if (this.#responses.length > 0) for (const response of this.#responses.splice(0)) this.#bus.emit(response)
     this.#partitions.afterEvent()
     this.#leaderships.applyEventEnd()
     this.#groups.applyEventEnd()
@@ -276,13 +273,6 @@ export class ModelState {
       FetchResponse: split(fetched),
       ListOffsetsResponse: split(offsetsListed),
       DeleteRecordsResponse: split(recordsDeleted),
-      Response: ({ node, request, isFromClient, body }) => {
-        const { api } = request
-        const isOfRecords =
-          api === apis.fetch && (request.body as FetchRequest).topics[0]?.topicId !== METADATA_TOPIC_ID
-        if (api !== apis.produce && !isOfRecords)
-          this.#responses.push({ type: 'ResponseSettled', node, request, isFromClient, body })
-      },
     }
   }
 

@@ -1,14 +1,13 @@
 import { errorCode } from '../../../protocol/errors.ts'
 import type { DiskView } from '../../facts/disk-view.ts'
 import { firstFileFrom } from '../../facts/listing.ts'
-import { offsetCheckpointOn } from '../../facts/log-files.ts'
+import { CLEAN_SHUTDOWN_MARKER, offsetCheckpointOn } from '../../facts/log-files.ts'
 import type { Replica } from '../../model/nodes/replica.ts'
 import { checkEach, type Invariant, type Outcome } from '../invariant.ts'
 
 const RECOVERY_POINTS = 'recovery-point-offset-checkpoint'
 const START_OFFSETS = 'log-start-offset-checkpoint'
 const SEGMENT_FILES = ['log', 'index', 'timeindex', 'txnindex']
-const MARKER = '.kafka_cleanshutdown'
 
 export const checkpointsAreTrue: Invariant = {
   name: 'S20 checkpoints are true',
@@ -41,13 +40,13 @@ export const checkpointsAreTrue: Invariant = {
     },
     BatchAppended(_, { replica }) {
       const isFirst = replica.endOffset === replica.flushedEnd && !replica.isMetadata
-      if (!isFirst || replica.node.disk().durableFile('', MARKER) === undefined) return
+      if (!isFirst || replica.node.disk().durableFile('', CLEAN_SHUTDOWN_MARKER) === undefined) return
       return `${replica.name} appends, but a power loss would restore the marker of the last clean shutdown`
     },
     BrokerStopped(_, fact, model) {
       const node = model.node(fact.node)
       const disk = node.disk()
-      if (disk.read('', MARKER) === undefined) return
+      if (disk.read('', CLEAN_SHUTDOWN_MARKER) === undefined) return
       const [recoveryPoints, startOffsets] = [
         offsetCheckpointOn(disk, RECOVERY_POINTS),
         offsetCheckpointOn(disk, START_OFFSETS),

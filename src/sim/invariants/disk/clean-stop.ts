@@ -1,10 +1,9 @@
 import type { DiskView } from '../../facts/disk-view.ts'
-import { partitionsOn, segmentsOn } from '../../facts/log-files.ts'
+import { CLEAN_SHUTDOWN_MARKER, partitionsOn, segmentsOn } from '../../facts/log-files.ts'
 import type { FactOf } from '../../model/facts.ts'
 import { checkEach, type Invariant, type Outcome } from '../invariant.ts'
-import { lastIndexedTimestamp } from './derived-files.ts'
+import { timeIndexEndProblem } from './derived-files.ts'
 
-const MARKER = '.kafka_cleanshutdown'
 const TEMPORARY = ['tmp', 'deleted', 'cleaned', 'swap', 'part']
 const INDEXES = ['index', 'timeindex', 'txnindex']
 
@@ -30,7 +29,7 @@ export const cleanStop: Invariant<State> = {
     BrokerStarting(state, { node, clean }, model) {
       const disk = model.node(node).disk()
       state.found = new Map((clean ? partitionsOn(disk) : []).map((name) => [name, segmentFiles(disk, name)]))
-      if (clean || disk.read('', MARKER) === undefined) return undefined
+      if (clean || disk.read('', CLEAN_SHUTDOWN_MARKER) === undefined) return undefined
       return 'the broker recovers its logs, although it has found a clean shutdown marker'
     },
     LogLoaded({ found }, fact) {
@@ -48,7 +47,8 @@ export const cleanStop: Invariant<State> = {
       const node = model.node(fact.node)
       if (node.quietSinceUs(['space']) >= closingUs) return undefined
       const disk = node.disk()
-      if (disk.read('', MARKER) === undefined) return 'the broker has stopped without a clean shutdown marker'
+      if (disk.read('', CLEAN_SHUTDOWN_MARKER) === undefined)
+        return 'the broker has stopped without a clean shutdown marker'
       const [open] = disk.openFiles()
       if (open !== undefined) return `the broker has stopped, but ${open} is still open`
       return node.hadFullDisk || checkEach(partitionsOn(disk), (partition) => checkTimeIndexes(disk, partition))
@@ -56,19 +56,15 @@ export const cleanStop: Invariant<State> = {
   },
 }
 
-/** Kafka takes a segment's largest timestamp, and so its age, from the last entry. */
 function checkTimeIndexes(disk: DiskView, partition: string): Outcome {
-  return checkEach(segmentsOn(disk, partition), ({ baseOffset: offset, batches }) => {
-    const largest = batches.reduce((max, { header }) => Math.max(max, header.maxTimestamp), -1)
-    const indexed = lastIndexedTimestamp(disk, partition, offset)
-    if (indexed === largest) return true
-    const message = `${partition}: the time index of segment ${offset} ends with ${indexed}, but its largest timestamp is ${largest}`
-    return { message, partition, offset }
+  return checkEach(segmentsOn(disk, partition), (segment) => {
+    const problem = timeIndexEndProblem(disk, partition, segment)
+    return problem === undefined || { message: `${partition}: ${problem}`, partition, offset: segment.baseOffset }
   })
 }
 
 function segmentFiles(disk: DiskView, partition: string): readonly SegmentFile[] {
-  return disk.numbered(partition, 'log', 0).map((file) => ({ ...file, bytes: disk.read(partition, file.name)?.length }))
+  return disk.numbered(partition, 'log').map((file) => ({ ...file, bytes: disk.read(partition, file.name)?.length }))
 }
 
 /** Only the segments below the log start offset may go. */

@@ -62,10 +62,17 @@ export function timeIndexProblem(disk: DiskView, partition: string, segment: Dis
   return undefined
 }
 
-/** The timestamp of the last entry of a segment's time index, or -1 if it has none. */
-export function lastIndexedTimestamp(disk: DiskView, partition: string, baseOffset: number): number {
+/** The time index of a finished segment must end with its highest timestamp, because Kafka takes the segment's age from there. */
+export function timeIndexEndProblem(
+  disk: DiskView,
+  partition: string,
+  { baseOffset, batches }: DiskSegment,
+): string | undefined {
   const view = indexFile(disk, partition, baseOffset, 'timeindex')
-  return view === undefined || view.byteLength < 12 ? -1 : int64At(view, view.byteLength - 12)
+  const indexedMs = view === undefined || view.byteLength < 12 ? -1 : int64At(view, view.byteLength - 12)
+  const highestMs = batches.reduce((highest, { header }) => Math.max(highest, header.maxTimestamp), -1)
+  if (indexedMs === highestMs) return undefined
+  return `the time index of segment ${baseOffset} ends with ${indexedMs}, but its highest timestamp is ${highestMs}`
 }
 
 /**

@@ -1,7 +1,7 @@
 import type { DiskView } from '../../facts/disk-view.ts'
 import type { DiskSegment } from '../../facts/log-files.ts'
 import { checkEach, type Invariant } from '../invariant.ts'
-import { indexFile, lastIndexedTimestamp } from './derived-files.ts'
+import { indexFile, timeIndexEndProblem } from './derived-files.ts'
 
 export const indexesAreComplete: Invariant = {
   name: 'S20 indexes are complete',
@@ -28,7 +28,7 @@ export const indexesAreComplete: Invariant = {
       return checkEach(segments, (segment) => {
         const problem =
           spacingProblem(disk, name, segment, intervals) ??
-          (segment === segments.at(-1) ? undefined : endProblem(disk, name, segment))
+          (segment === segments.at(-1) ? undefined : timeIndexEndProblem(disk, name, segment))
         return problem === undefined || { message: `${name}: ${problem}`, offset: segment.baseOffset }
       })
     },
@@ -53,12 +53,4 @@ function spacingProblem(
     if (isIndexed) [at, indexedPosition] = [at + 8, position]
   }
   return undefined
-}
-
-function endProblem(disk: DiskView, name: string, { baseOffset, batches }: DiskSegment): string | undefined {
-  const indexedMs = lastIndexedTimestamp(disk, name, baseOffset)
-  const highestMs = batches.reduce((highest, { header }) => Math.max(highest, header.maxTimestamp), -1)
-  return indexedMs === highestMs
-    ? undefined
-    : `the time index of segment ${baseOffset} ends with ${indexedMs}, but its highest timestamp is ${highestMs}`
 }

@@ -1,8 +1,7 @@
 /** A late response of an earlier leader usually has the same records, so comparing logs would rarely find it. */
 
-import { METADATA_TOPIC_ID } from '../../../protocol/uuid.ts'
 import type { Invariant } from '../invariant.ts'
-import { atOffset } from './metadata-batches.ts'
+import { atOffset, metadataFetchOf } from './metadata-batches.ts'
 
 /** A response with records, and the epoch and offset of its fetch. */
 interface Sent {
@@ -21,8 +20,7 @@ export const followersCopyTheirLeader: Invariant<Map<number, readonly Sent[]>> =
   initial: () => new Map(),
   on: {
     FetchResponse: (sentTo, { node: leader, request, body }) => {
-      const [topic] = request.body.topics
-      const fetch = topic?.topicId === METADATA_TOPIC_ID ? topic.partitions[0] : undefined
+      const fetch = metadataFetchOf(request.body)
       if (fetch === undefined || !body.responses[0]?.partitions[0]?.records?.length) return undefined
       const earlier = sentTo.get(request.client)?.slice(1 - SENT_MAX) ?? []
       sentTo.set(request.client, [...earlier, { leader, epoch: fetch.currentLeaderEpoch, offset: fetch.fetchOffset }])

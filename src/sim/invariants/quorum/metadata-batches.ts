@@ -1,6 +1,8 @@
 /** What the invariants of the quorum say about batches of the metadata log. */
 
 import { METADATA_DIRECTORY } from '../../../broker/log/directory/log-directory.ts'
+import type { FetchRequest } from '../../../protocol/messages/01-fetch.ts'
+import { METADATA_TOPIC_ID } from '../../../protocol/uuid.ts'
 import { type Batch, sameBytes } from '../../facts/batch.ts'
 import type { Model } from '../../model/model.ts'
 import type { Replica } from '../../model/nodes/replica.ts'
@@ -22,6 +24,11 @@ export function placeOf({ header }: Batch): string {
 export function hasBatch(log: Replica, { header, bytes }: Batch): boolean {
   const held = log.batchAt(header.baseOffset)
   return held !== undefined && sameBytes(held.bytes, bytes)
+}
+
+/** The entry of a fetch for the metadata log, if that is what it fetches. */
+export function metadataFetchOf({ topics }: FetchRequest) {
+  return topics[0]?.topicId === METADATA_TOPIC_ID ? topics[0].partitions[0] : undefined
 }
 
 export interface LogEnd {

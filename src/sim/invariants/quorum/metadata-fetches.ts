@@ -1,7 +1,6 @@
 import { errorCode } from '../../../protocol/errors.ts'
-import { METADATA_TOPIC_ID } from '../../../protocol/uuid.ts'
 import type { Invariant } from '../invariant.ts'
-import { atOffset } from './metadata-batches.ts'
+import { atOffset, metadataFetchOf } from './metadata-batches.ts'
 
 export const metadataFetches: Invariant = {
   name: 'S2 the quorum leader compares logs correctly',
@@ -10,8 +9,7 @@ export const metadataFetches: Invariant = {
   source: 'KIP-595; KIP-630',
   on: {
     FetchResponse: (_, { node, request, body }, model) => {
-      const [topic] = request.body.topics
-      const fetch = topic?.topicId === METADATA_TOPIC_ID ? topic.partitions[0] : undefined
+      const fetch = metadataFetchOf(request.body)
       const result = body.responses[0]?.partitions[0]
       if (fetch === undefined || result?.errorCode !== errorCode.NONE) return undefined
       const { fetchOffset: offset, lastFetchedEpoch, currentLeaderEpoch } = fetch

@@ -14,13 +14,13 @@ import { MetadataTransaction } from '../../model/metadata/metadata-transaction.t
 import type { Replica } from '../../model/nodes/replica.ts'
 import type { Invariant, Outcome } from '../invariant.ts'
 
-/** What the clients of a single node were promised about metadata. In a cluster, the invariants of the quorum cover this. */
-interface Promised {
+/** The metadata changes that a single node has acknowledged. In a cluster, the invariants of the quorum cover this. */
+interface Acknowledged {
   readonly topics: Set<string>
   readonly producerIds: Set<number>
 }
 
-export const acknowledgedRecordsSurvive: Invariant<Promised> = {
+export const acknowledgedRecordsSurvive: Invariant<Acknowledged> = {
   name: 'S1 acknowledged records survive',
   statement: 'Acknowledged records, topics and producer ids survive crashes, and flushed ones survive power losses.',
   source: 'KIP-101; KIP-631; KIP-730',
@@ -54,7 +54,7 @@ export const acknowledgedRecordsSurvive: Invariant<Promised> = {
       producerIds.add(producerId)
       return true
     },
-    DiskInspected: (promised, { disk }, model) => (model.isCluster ? undefined : checkMetadata(promised, disk)),
+    DiskInspected: (acknowledged, { disk }, model) => (model.isCluster ? undefined : checkMetadata(acknowledged, disk)),
   },
 }
 
@@ -89,7 +89,7 @@ function holdsRecords({ header, bytes }: Batch, sent: Uint8Array): boolean {
   return sameBatch(bytes, placed)
 }
 
-function checkMetadata({ topics, producerIds }: Promised, disk: DiskView): Outcome {
+function checkMetadata({ topics, producerIds }: Acknowledged, disk: DiskView): Outcome {
   if (topics.size === 0 && producerIds.size === 0) return undefined
   const segments = segmentsOn(disk, METADATA_DIRECTORY)
   // A snapshot replaces the trimmed records, but lacks the topics that were deleted by then.

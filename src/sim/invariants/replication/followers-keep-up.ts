@@ -2,7 +2,7 @@ import { LOCAL } from '../../model/clock.ts'
 import type { Model } from '../../model/model.ts'
 import type { Replica } from '../../model/nodes/replica.ts'
 import type { Invariant } from '../invariant.ts'
-import { byReplica } from './followers.ts'
+import { byReplica, leaderOfEpoch } from './followers.ts'
 
 const NEEDS = [...LOCAL, 'network'] as const
 
@@ -54,9 +54,7 @@ export const followersKeepUp: Invariant<WeakMap<Replica, Standstill>> = {
 
 /** The replica that leads in the follower's epoch, if it serves that follower at full speed. */
 function leaderOf(model: Model, follower: Replica): Replica | undefined {
-  const leader = follower.log?.replicas.find(
-    ({ role, leaderEpoch }) => role === 'leader' && leaderEpoch === follower.leaderEpoch,
-  )
+  const leader = leaderOfEpoch(follower)
   if (leader === undefined || !leader.node.isServing) return undefined
   const known = model.metadataHistory.at(leader.node.imageEnd).partitions.get(leader.log!.key)
   const isInSync = model.leaderships.of(leader)?.isr.includes(follower.node.id) === true

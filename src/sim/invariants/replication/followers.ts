@@ -23,9 +23,16 @@ export function isEligible(
   )
 }
 
+/** The other replica that leads in this one's epoch. */
+export function leaderOfEpoch(replica: Replica): Replica | undefined {
+  return replica.log?.replicas.find(
+    (other) => other !== replica && other.role === 'leader' && other.leaderEpoch === replica.leaderEpoch,
+  )
+}
+
 /** Every replica that the controller may have in the ISR. */
-export function maximalIsr({ isr, proposed = [] }: Leadership): readonly number[] {
-  return [...isr, ...without(proposed, isr)]
+export function maximalIsr({ isr, proposed }: Leadership): readonly number[] {
+  return proposed === undefined ? isr : [...isr, ...without(proposed, isr)]
 }
 
 /** A violation by the broker of a replica. */

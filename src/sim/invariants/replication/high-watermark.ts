@@ -40,17 +40,19 @@ export const highWatermark: Invariant = {
     LeaderSettled: (_, { replica, leadership, sinceUs }, model) => {
       const { name, highWatermark: offset, node, endOffset, flushedEnd } = replica
       if (offset >= endOffset) return true
+      const { isr, fetches, caughtUpUs } = leadership
+      const confirmedBy = (id: number): number => (id === node.id ? Infinity : (fetches.get(id)?.offset ?? -1))
+      if (isr.some((id) => confirmedBy(id) <= offset)) return true
       const configs = replica.recentConfigs
-      const isTooSmall = ({ minInsyncReplicas }: LogConfig) => leadership.isr.length < minInsyncReplicas
-      if (configs.some(isTooSmall) && leadership.isr.length < (replicaCount(model, replica, leadership) ?? Infinity))
-        return true
+      const isTooSmall = ({ minInsyncReplicas }: LogConfig) => isr.length < minInsyncReplicas
+      if (configs.some(isTooSmall) && isr.length < (replicaCount(model, replica, leadership) ?? Infinity)) return true
       const isRecent = (id: number): boolean =>
-        sinceUs - (leadership.caughtUpUs.get(id) ?? -Infinity) <= lagUsOf(replica) * 1.01 + node.momentUs
-      const counted = [...maximalIsr(leadership), ...[...leadership.caughtUpUs.keys()].filter(isRecent)]
-      const ends = without(counted, [node.id]).map((id) => leadership.fetches.get(id)?.offset ?? -1)
+        sinceUs - (caughtUpUs.get(id) ?? -Infinity) <= lagUsOf(replica) * 1.01 + node.momentUs
+      const counted = [...maximalIsr(leadership), ...[...caughtUpUs.keys()].filter(isRecent)]
+      const ends = counted.map(confirmedBy)
       const due = Math.min(configs.some(({ flushMessages }) => flushMessages === 1) ? flushedEnd : endOffset, ...ends)
       if (offset >= due) return true
-      const what = `keeps the high watermark of ${name} at ${offset}, although the ISR ${listed(leadership.isr)} has confirmed ${due}`
+      const what = `keeps the high watermark of ${name} at ${offset}, although the ISR ${listed(isr)} has confirmed ${due}`
       return byReplica(replica, what, offset)
     },
   },
@@ -58,15 +60,14 @@ export const highWatermark: Invariant = {
 
 function tooHighProblem(model: Model, replica: Replica, leadership: Leadership, offset: number): string | undefined {
   const { isr, fetches, caughtUpUs } = leadership
-  const minInSync = Math.min(
-    replicaCount(model, replica, leadership) ?? 1,
-    ...replica.recentConfigs.map((each) => each.minInsyncReplicas),
-  )
+  let minInSync = Math.min(...replica.recentConfigs.map((each) => each.minInsyncReplicas))
+  if (isr.length < minInSync) minInSync = Math.min(minInSync, replicaCount(model, replica, leadership) ?? 1)
   if (isr.length < minInSync) return `its ISR ${listed(isr)} is smaller than min.insync.replicas, ${minInSync}`
-  const isJoining = ([id, fetch]: [number, FollowerFetch]): boolean =>
+  const isJoiningBehind = ([id, fetch]: [number, FollowerFetch]): boolean =>
+    fetch.offset < offset &&
     !replica.node.mayHaveWaited(caughtUpUs.get(id) ?? -Infinity, lagUsOf(replica)) &&
     isEligible(model, replica, id, fetch)
-  const counted = [...maximalIsr(leadership), ...[...fetches].filter(isJoining).map(([id]) => id)]
+  const counted = [...maximalIsr(leadership), ...[...fetches].filter(isJoiningBehind).map(([id]) => id)]
   const behind = without(counted, [replica.node.id]).find((id) => (fetches.get(id)?.offset ?? -1) < offset)
   if (behind === undefined) return undefined
   const fetch = fetches.get(behind)

@@ -1,7 +1,7 @@
 import type { Model } from '../../model/model.ts'
 import type { Replica } from '../../model/nodes/replica.ts'
 import type { Invariant } from '../invariant.ts'
-import { byReplica } from './followers.ts'
+import { byReplica, leaderOfEpoch } from './followers.ts'
 
 export const noNeedlessTruncation: Invariant = {
   name: 'S2 followers truncate only what diverges',
@@ -46,11 +46,7 @@ function checkRemoval(model: Model, replica: Replica, fromOffset: number, what: 
 
 /** The copy of the leader that the replica follows, if that still leads in the same epoch. */
 function leaderOf(model: Model, replica: Replica): Replica | undefined {
-  if (!replica.isMetadata) {
-    return replica.log?.replicas.find(
-      (each) => each !== replica && each.role === 'leader' && each.leaderEpoch === replica.leaderEpoch,
-    )
-  }
+  if (!replica.isMetadata) return leaderOfEpoch(replica)
   const part = model.quorum.partOf(replica.node.id)
   return part?.role === 'follower' && model.quorum.leads(part.leaderId, part.epoch)
     ? model.node(part.leaderId).metadataLog

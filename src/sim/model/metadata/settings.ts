@@ -10,10 +10,7 @@ import { BrokerSettings } from '../../../broker/config/broker-settings.ts'
 import { type LogConfig, topicSettings } from '../../../broker/config/topic-settings.ts'
 import type { MetadataRecord } from '../../../protocol/metadata-records/table.ts'
 import type { Uuid } from '../../../protocol/uuid.ts'
-
-/** Kafka's `ConfigResource.Type`. */
-const TOPIC = 2
-const BROKER = 4
+import { RESOURCE_BROKER, RESOURCE_TOPIC } from './cluster-state.ts'
 
 /** The dynamic settings of one resource for images that end at `endOffset` or later. */
 interface Version {
@@ -89,10 +86,15 @@ export class Settings {
         this.#topicIds.set(record.name, record.topicId)
         this.#versions.set(record.topicId, [{ endOffset, values: new Map() }])
       }
-      if (record.type !== 'ConfigRecord' || (record.resourceType !== TOPIC && record.resourceType !== BROKER)) continue
+      if (
+        record.type !== 'ConfigRecord' ||
+        (record.resourceType !== RESOURCE_TOPIC && record.resourceType !== RESOURCE_BROKER)
+      )
+        continue
       const { resourceType, resourceName, name, value } = record
-      const resource = resourceType === TOPIC ? (this.#topicIds.get(resourceName) ?? '?') : `broker/${resourceName}`
-      if (resourceType === TOPIC) this.#forgetTopic(resource as Uuid)
+      const resource =
+        resourceType === RESOURCE_TOPIC ? (this.#topicIds.get(resourceName) ?? '?') : `broker/${resourceName}`
+      if (resourceType === RESOURCE_TOPIC) this.#forgetTopic(resource as Uuid)
       else this.#resolved.clear()
       const versions = this.#versions.get(resource) ?? []
       this.#versions.set(resource, versions)

@@ -126,9 +126,9 @@ export class ReplicaState {
     return this.#batches.slice(indexOf(from), indexOf(to))
   }
 
-  /** The batches in its files. One that is still as it was appended is given as that batch, which may be decoded already. */
-  batchesOnDisk(): readonly Batch[] {
-    return batchesOn(this.node.disk(), this.name).map((stored) => {
+  /** The batches in its files that end at or above the offset. An unchanged one is the appended object, which may be decoded already. */
+  batchesOnDisk(offset = 0): readonly Batch[] {
+    return batchesOn(this.node.disk(), this.name, offset).map((stored) => {
       const appended = this.batchAt(stored.header.baseOffset)
       return appended !== undefined && sameBytes(appended.bytes, stored.bytes) ? appended : stored
     })

@@ -106,9 +106,6 @@ function leftoverIn({
   after: { consumer: after },
   records,
 }: FactOf<'GroupWritten'>): string | undefined {
-  const deleted = records
-    .filter(({ record }) => record.value === null)
-    .map(({ record }) => [record.type, ...Object.values(record.key).slice(1)].join(' '))
   const gone = membersOf(before).filter(({ id }) => !after?.members.has(id))
   const used = membersOf(after).map(patternOf)
   const needed = [
@@ -120,6 +117,10 @@ function leftoverIn({
       .map((pattern) => `RegularExpression ${pattern}`),
     ...(after === undefined ? ['TargetAssignmentMetadata'] : []),
   ]
+  if (needed.length === 0) return undefined
+  const deleted = records
+    .filter(({ record }) => record.value === null)
+    .map(({ record }) => [record.type, ...Object.values(record.key).slice(1)].join(' '))
   const missing = needed.find((key) => !deleted.includes(`ConsumerGroup${key}`))
   return missing && `the record ConsumerGroup${missing} is no longer needed but has no tombstone`
 }

@@ -1,6 +1,6 @@
 import { errorCode } from '../../../../protocol/errors.ts'
 import { batchBytes } from '../../../../protocol/record-batch.ts'
-import { Batch } from '../../../facts/batch.ts'
+import { Batch, firstBatchFrom } from '../../../facts/batch.ts'
 import type { FactOf } from '../../../model/facts.ts'
 import type { Model } from '../../../model/model.ts'
 import { checkEach, type Invariant, type Outcome } from '../../invariant.ts'
@@ -56,11 +56,13 @@ export const fetches: Invariant<Intervals> = {
 function entriesOf({ topics }: Response['request']['body']) {
   return topics.flatMap(({ topic, topicId, partitions }) =>
     partitions.map((wanted) => ({
-      ...wanted,
       topic,
       topicId,
       index: wanted.partition,
       currentEpoch: wanted.currentLeaderEpoch,
+      fetchOffset: wanted.fetchOffset,
+      lastFetchedEpoch: wanted.lastFetchedEpoch,
+      partitionMaxBytes: wanted.partitionMaxBytes,
     })),
   )
 }
@@ -143,12 +145,12 @@ function checkBatches(served: Served, { request }: Response, { wanted, result, i
   // A consumer may be spared the batches that compaction has emptied.
   const offsetsOf = (batches: readonly Batch[]) =>
     batches.filter(({ header }) => header.recordCount > 0).map(({ header }) => header.baseOffset)
-  const [actual, due] = [offsetsOf(received), offsetsOf(stored)]
-  if (isEmpty && due.length > 0 && due[0]! < leastEnd)
-    return `${what} returned nothing, although offset ${due[0]} was readable`
+  const first = stored.find(({ header }) => header.recordCount > 0)?.header.baseOffset ?? Infinity
+  if (isEmpty && first < leastEnd) return `${what} returned nothing, although offset ${first} was readable`
   const end = (received.at(-1)?.header.lastOffset ?? -1) + 1
+  const due = offsetsOf(stored.slice(0, firstBatchFrom(stored, end) + 1)).filter((offset) => offset < end)
   return firstViolation(
-    checkEquals(`${what}, as base offsets,`, actual, [due.filter((offset) => offset < end)]),
+    checkEquals(`${what}, as base offsets,`, offsetsOf(received), [due]),
     checkBetween(
       `${what} returned records up to offset`,
       end,

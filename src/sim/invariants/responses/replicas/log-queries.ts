@@ -7,9 +7,7 @@ import type { Replica } from '../../../model/nodes/replica.ts'
 /** The batches that end at or above the offset, as compaction has left them. Undefined while segments are being swapped. */
 export function storedBatches(replica: Replica, offset: number): readonly Batch[] | undefined {
   if (!replica.wasCleaned) return replica.batchesFrom(offset)
-  if (replica.isSwapping) return undefined
-  const batches = replica.batchesOnDisk()
-  return batches.filter(({ header }) => header.lastOffset >= offset)
+  return replica.isSwapping ? undefined : replica.batchesOnDisk(offset)
 }
 
 /** The marker that ends the transaction of a batch, if the replica has it. */
@@ -57,10 +55,10 @@ export function endOfEpoch(
   before: Pick<Replica, 'endOffset' | 'leaderEpoch'>,
 ): EpochEnd {
   const { batches, startOffset, endOffset } = replica
-  const last = batches.findLast(({ header }) => header.leaderEpoch <= epoch)?.header
-  const next = batches.find(({ header }) => header.leaderEpoch > epoch)?.header
   if (epoch === before.leaderEpoch)
     return { leastEpoch: epoch, mostEpoch: epoch, leastOffset: before.endOffset, mostOffset: endOffset }
+  const last = batches.findLast(({ header }) => header.leaderEpoch <= epoch)?.header
+  const next = batches.find(({ header }) => header.leaderEpoch > epoch)?.header
   const isInLog = last !== undefined && last.lastOffset >= startOffset
   const withoutBatches = [...replica.epochsLed, ...replica.epochsLost].filter((each) => each <= epoch)
   return {
