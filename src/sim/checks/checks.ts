@@ -142,7 +142,7 @@ export function similar(given: unknown, names: readonly string[]): readonly stri
   if (typeof given !== 'string') return []
   const folded = (name: string) => name.toLowerCase().replace(/[-_ ]/g, '')
   const byFolded = new Map(names.map((name) => [folded(name), name]))
-  // A missing unit is more than a typo: `at` for `atMs`.
+  // A missing unit is too far off to count as a typo: `at` for `atMs`.
   const withUnit = ['ms', 'us'].map((unit) => folded(given) + unit).find((name) => byFolded.has(name))
   const nearest = withUnit ?? nearestName(folded(given), byFolded.keys())
   return nearest === undefined ? [] : [byFolded.get(nearest)!]

@@ -1,5 +1,5 @@
 /**
- * The clock of undisturbed time. The devices report what hinders each machine, and every time bound of an invariant counts
+ * The clock of undisturbed time. The devices report what delays each machine, and every time bound of an invariant counts
  * from the end of the last disturbance that could have delayed the work in question.
  */
 
@@ -41,7 +41,7 @@ export class UndisturbedClock {
     return Math.max(ends[0] ?? 0, ends[1] ?? 0)
   }
 
-  /** For how long a machine's disk has been working so far. Operations that overlap count once. */
+  /** The total time for which a machine's disk has been busy. Operations that overlap count once. */
   diskBusyUs(node: number): number {
     const { busyUs, busyUntilUs } = this.#machine(node)
     return busyUs - Math.max(0, busyUntilUs - this.#nowUs())

@@ -2,7 +2,7 @@
  * The actions that all workloads share, each recorded in the history: send, assign, poll, look up earliest offsets,
  * delete records, and create, delete, configure and list topics.
  *
- * An actor does one thing at a time. After an unknown outcome it continues as a new process of the history. The
+ * An actor performs one action at a time. After an unknown outcome it continues as a new process of the history. The
  * workloads decide when and why it acts.
  */
 

@@ -65,7 +65,7 @@ class Schedule {
     )
     let previousMs = -1
     for (const [ordinal, drawnMs] of times.sort((a, b) => a - b).entries()) {
-      // A change that follows at once meets the previous one while the brokers apply it.
+      // A change that follows at once arrives while the brokers are applying the previous one.
       const followsAtOnce = ordinal > 0 && this.#choose('change-at-once', ordinal, 3) === 0
       previousMs = followsAtOnce ? previousMs : Math.max(previousMs, drawnMs)
       this.drafts.push(...this.#change(ordinal, previousMs))

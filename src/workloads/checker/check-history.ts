@@ -1,5 +1,5 @@
 /**
- * The checker. It judges what clients saw from the history alone, so it works the same for simulated and real clusters.
+ * The checker. It checks what clients saw from the history alone, so it works the same for simulated and real clusters.
  *
  * `anomalies.ts` lists what it can find. It never looks inside a broker. From outside it learns only what power losses
  * removed (`lost-suffix.ts`), how far retention may have deleted (`deleted-prefix.ts`), what compaction may have

@@ -17,7 +17,7 @@
  * left before the loss and arrived after it. `answeredUntilUs` removes that doubt for acknowledgements that arrived
  * later. Equal times count as either order, because a run may do several things in one microsecond.
  *
- * Producer state needs no excuse of its own, because a broker restores it from the log. The retry of a lost batch is
+ * Producer state needs no separate exception, because a broker restores it from the log. The retry of a lost batch is
  * written again and leaves one copy. The retry of a batch that survived is still recognised.
  */
 

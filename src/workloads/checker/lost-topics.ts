@@ -5,7 +5,7 @@
  *   process 0: create topic orders with 3 partitions → ok
  *   process 1: list topics → ok, none
  *
- * A topic that somebody may have deleted is not lost. A deletion that ended before the creation was invoked counts only
+ * A topic that a client may have deleted is not lost. A deletion that ended before the creation was invoked counts only
  * if a copy of its request was still in flight (`request-copies.ts`). A deletion that found no topic counts only if
  * more than one copy could be applied. If the wire was not observed, both count as possible. Only the last listing that
  * ended `ok` is checked, because earlier ones may lag, and only against creations that were acknowledged before its
@@ -38,7 +38,7 @@ export function lostTopics(
   return findings
 }
 
-/** Whether somebody may have deleted it after it was created. */
+/** Whether a client may have deleted it after it was created. */
 function mayBeDeleted(
   operations: readonly Operation[],
   creation: OperationOf<'create-topic'>,

@@ -77,7 +77,7 @@ function furthestPasses(evidence: KeyEvidence, readToTheEnd: boolean): readonly 
 
 /**
  * The offset from which the consumer must have passed every record. If it continues from a position found elsewhere (a
- * group's commit, an earlier process), the checker assumes, as Jepsen does, that somebody has passed the earlier
+ * group's commit, an earlier process), the checker assumes, as Jepsen does, that a consumer has passed the earlier
  * records. It does so only if the history ends with a final read.
  */
 function floorOf(

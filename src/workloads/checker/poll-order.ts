@@ -1,7 +1,7 @@
 /**
  * Consumers whose position jumps without a seek.
  *
- * `poll-skip`: an offset that is known to hold a record lies between the last record of one poll and the first of the
+ * `poll-skip`: an offset that is known to hold a record is between the last record of one poll and the first of the
  * next.
  *
  *   process 0: send 17, 18, 19 → ok at offsets 5, 6, 7

@@ -31,7 +31,7 @@ export function sendOrder(evidence: KeyEvidence): readonly Finding[] {
   const findings: Finding[] = []
   const lastOf = new Map<number, Sent>()
   for (const attempt of evidence.attempts.values()) {
-    const copies = whereItLies(evidence, attempt)
+    const copies = storedCopies(evidence, attempt)
     if (copies.length === 0) continue
     const { invocation } = attempt
     const sent = { operation: invocation, copies }
@@ -45,7 +45,7 @@ export function sendOrder(evidence: KeyEvidence): readonly Finding[] {
   return findings
 }
 
-function whereItLies(evidence: KeyEvidence, { value, outcome, offset }: Attempt): readonly Copy[] {
+function storedCopies(evidence: KeyEvidence, { value, outcome, offset }: Attempt): readonly Copy[] {
   if (outcome === 'fail') return []
   const copies = evidence.copiesOf.get(value) ?? []
   return outcome === 'ok' ? copies.filter((copy) => copy.offset === offset) : copies

@@ -23,11 +23,12 @@ export function wrongTimes(evidence: KeyEvidence): readonly Finding[] {
     if (first === undefined) firstOf.set(copy, reading)
     if (found.has(copy)) continue
     const { attempt } = copy
-    const isTold = attempt?.outcome === 'ok' && attempt.offset === copy.offset && attempt.appendTimeMs !== undefined
-    if (isTold && attempt.appendTimeMs !== appendTimeMs) {
+    const hasReportedTime =
+      attempt?.outcome === 'ok' && attempt.offset === copy.offset && attempt.appendTimeMs !== undefined
+    if (hasReportedTime && attempt.appendTimeMs !== appendTimeMs) {
       found.add(copy)
-      const told = `the Produce response had ${timeOf(attempt.appendTimeMs)}`
-      findings.push(wrongTime(evidence, reading, told, attempt.completion?.index ?? attempt.invocation.index))
+      const produced = `the Produce response had ${timeOf(attempt.appendTimeMs)}`
+      findings.push(wrongTime(evidence, reading, produced, attempt.completion?.index ?? attempt.invocation.index))
     } else if (first !== undefined && first.appendTimeMs !== appendTimeMs) {
       found.add(copy)
       findings.push(

@@ -100,7 +100,7 @@ class LookUps {
       if (operation.type === 'invoke') invoked.set(operation.process, operation)
       if (operation.type !== 'ok') continue
       const invocation = invoked.get(operation.process) ?? operation
-      for (const { key, offset } of startsTold(operation)) {
+      for (const { key, offset } of reportedStarts(operation)) {
         const lookUps = this.#byKey.get(key)
         const lookUp = { offset, invocation, completion: operation }
         if (lookUps === undefined) this.#byKey.set(key, [lookUp])
@@ -141,7 +141,7 @@ class LookUps {
   }
 }
 
-function startsTold(operation: OperationOf<'earliest-offsets' | 'delete-records'>): readonly EarliestOffset[] {
+function reportedStarts(operation: OperationOf<'earliest-offsets' | 'delete-records'>): readonly EarliestOffset[] {
   if (operation.f === 'earliest-offsets') return operation.value
   const { key, lowWatermark } = operation.value
   return lowWatermark === undefined ? [] : [{ key, offset: lowWatermark }]
@@ -151,18 +151,18 @@ function readBelowStarts(operations: readonly Operation[], lookUps: LookUps): Or
   const findings: OracleFinding[] = []
   followConsumers<true>(operations, ({ record, operation, sinceUs }) => {
     const { key, offset, value } = record
-    const told = lookUps.contradicting(
+    const lookUp = lookUps.contradicting(
       key,
       offset,
       [sinceUs, operation.timeUs],
       ({ completion }) => completion.timeUs <= sinceUs,
     )
-    if (told !== undefined) {
+    if (lookUp !== undefined) {
       findings.push({
         anomaly: 'read-below-start',
         key,
-        message: `Process ${operation.process} received ${value} at offset ${offset} of ${key}, although the earliest offset was already ${told.offset} before its seek.`,
-        operations: ascending([told.completion.index, operation.index]),
+        message: `Process ${operation.process} received ${value} at offset ${offset} of ${key}, although the earliest offset was already ${lookUp.offset} before its seek.`,
+        operations: ascending([lookUp.completion.index, operation.index]),
         values: [value],
         offsets: [offset],
       })

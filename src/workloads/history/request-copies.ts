@@ -42,7 +42,7 @@ export interface RequestCopy extends ChangeSubject {
 }
 
 /** The time from an operation's invocation to its completion, both inclusive, on the history's clock. */
-export interface AskedDuring {
+export interface RequestPeriod {
   readonly fromUs: number
   readonly toUs: number
 }
@@ -64,18 +64,18 @@ export class RequestCopies {
    * Whether a copy that was sent during the operation was in flight or being applied at `atUs` or later. If a broker
    * forwards a copy after that time, the client's own copy has had no response yet.
    */
-  mayActAfter(subject: ChangeSubject, asked: AskedDuring, atUs: number): boolean {
+  mayActAfter(subject: ChangeSubject, asked: RequestPeriod, atUs: number): boolean {
     return this.#sentDuring(subject, asked)?.some(({ doneUs }) => doneUs > atUs) ?? true
   }
 
   /** Whether the change may have been applied more than once during the operation. */
-  mayActTwice(subject: ChangeSubject, asked: AskedDuring): boolean {
+  mayActTwice(subject: ChangeSubject, asked: RequestPeriod): boolean {
     const within = this.#sentDuring(subject, asked)?.filter(({ decides }) => decides !== 'never')
     if (within === undefined) return true
     return within.length > 1 || within.some(({ decides }) => decides === 'often')
   }
 
-  #sentDuring(subject: ChangeSubject, { fromUs, toUs }: AskedDuring): readonly RequestCopy[] | undefined {
+  #sentDuring(subject: ChangeSubject, { fromUs, toUs }: RequestPeriod): readonly RequestCopy[] | undefined {
     return this.#copies?.filter((copy) => isOf(copy, subject) && copy.sentUs >= fromUs && copy.sentUs <= toUs)
   }
 }

@@ -85,11 +85,11 @@ class Auditor {
     const isExcused = this.#losses.some(
       ({ key, atTimeUs }) => key === reference.key && reference.beganUs <= atTimeUs && atTimeUs <= poll.timeUs,
     )
-    return isExcused ? undefined : judge(reference, poll)
+    return isExcused ? undefined : checkPoll(reference, poll)
   }
 }
 
-function judge(reference: Reference, poll: OperationOf<'poll'>): OracleFinding | undefined {
+function checkPoll(reference: Reference, poll: OperationOf<'poll'>): OracleFinding | undefined {
   const { key, records } = reference
   const found = poll.value[0]
   const soughtMs = timeOf(records.at(-1))

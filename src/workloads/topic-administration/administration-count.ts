@@ -15,7 +15,7 @@
 
 import { assert } from '../../world/assert.ts'
 import type { Operation, OperationOf, TopicSetting } from '../history/operation.ts'
-import { type AskedDuring, type Change, type ChangeSubject, RequestCopies } from '../history/request-copies.ts'
+import { type Change, type ChangeSubject, RequestCopies, type RequestPeriod } from '../history/request-copies.ts'
 import type { OracleFinding } from '../oracles/oracle-anomalies.ts'
 
 /** An attempt that may have had an effect, from its invocation to its response, if it got one. */
@@ -78,7 +78,7 @@ function attempts<F extends Change>(
 
 const withoutEnd = { endIndex: Number.MAX_SAFE_INTEGER, tookUs: Number.MAX_SAFE_INTEGER } as const
 
-function duringOf({ began, tookUs }: Attempt<Change>): AskedDuring {
+function periodOf({ began, tookUs }: Attempt<Change>): RequestPeriod {
   return { fromUs: began.timeUs, toUs: began.timeUs + tookUs }
 }
 
@@ -86,7 +86,7 @@ function duringOf({ began, tookUs }: Attempt<Change>): AskedDuring {
 function mayFollow(attempt: Attempt<Change>, other: Operation, copies: RequestCopies): boolean {
   if (attempt.endIndex > other.index) return true
   return copies.areKnown
-    ? copies.mayActAfter(subjectOf(attempt.began), duringOf(attempt), other.timeUs)
+    ? copies.mayActAfter(subjectOf(attempt.began), periodOf(attempt), other.timeUs)
     : attempt.tookUs >= ONE_TRY_US
 }
 
@@ -106,7 +106,7 @@ function* listedTwice(operations: readonly Operation[]): Generator<OracleFinding
   }
 }
 
-/** Finds two successive acknowledged creations of one name with no deletion that could lie between them. */
+/** Finds two successive acknowledged creations of one name with no deletion that could have come between them. */
 function* madeTwice(
   creations: readonly Attempt<'create-topic'>[],
   deletions: readonly Attempt<'delete-topic'>[],
@@ -119,7 +119,7 @@ function* madeTwice(
     if (second === undefined) continue
     const latest = Math.max(first.endIndex, second.endIndex)
     const earliest = first.began.index < second.began.index ? first.began : second.began
-    // Responses may arrive late and out of order. A deletion may lie between if it was invoked before the later
+    // Responses may arrive late and out of order. A deletion may have come between if it was invoked before the later
     // response, and had not ended when the first creation was invoked.
     const liesBetween = (deletion: Attempt<'delete-topic'>): boolean =>
       deletion.began.index < latest && mayFollow(deletion, earliest, copies)
@@ -151,7 +151,7 @@ function* undoneDeletions(
   }
 }
 
-/** Skips topics that somebody tried to delete, because a recreated topic has default settings. */
+/** Skips topics that a client tried to delete, because a recreated topic has default settings. */
 function* lostSettings(
   operations: readonly Operation[],
   settings: readonly Attempt<'set-config'>[],

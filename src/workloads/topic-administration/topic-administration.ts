@@ -72,7 +72,7 @@ async function readTopics(session: ActorSession): Promise<void> {
   await insist('The topics could not be listed', () => actor.listTopics())
 }
 
-/** Topics that somebody tried to configure. */
+/** Topics that a client tried to configure. */
 function configuredTopics({ history }: ActorSession): ReadonlySet<string> {
   return new Set(history.operations.flatMap((each) => (each.f === 'set-config' ? [each.value.topic] : [])))
 }

@@ -417,11 +417,11 @@ export class LogDirectory {
   #offsets(
     of: (log: PartitionLog) => number,
     known: ReadonlyMap<string, number>,
-    isTold: (offset: number) => boolean = () => true,
+    isListed: (offset: number) => boolean = () => true,
   ): Map<string, number> {
     const offsets = new Map(known)
     for (const [directory, log] of this.#logs) {
-      if (directory !== METADATA_DIRECTORY && isTold(of(log))) offsets.set(directory, of(log))
+      if (directory !== METADATA_DIRECTORY && isListed(of(log))) offsets.set(directory, of(log))
     }
     return offsets
   }

@@ -113,7 +113,7 @@ function shutdownProblem(
     : `it may stop, although broker ${behind[0]} has not applied offset ${dueOffset}`
 }
 
-/** By the response to the heartbeat that unfenced a broker, the broker leads what waited for it. */
+/** When the heartbeat that unfenced a broker gets its response, the broker must lead the partitions that waited for it. */
 function vacancyProblem({ term, states }: Responded, { brokerId: id }: BrokerHeartbeatRequest): string | undefined {
   const state = states.at(-1)!
   if (states[0]!.isActive(id) || term.heartbeats(state, id).length > 0) return undefined

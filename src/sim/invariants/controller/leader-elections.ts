@@ -38,7 +38,7 @@ export const leaderElections: Invariant = {
   },
 }
 
-/** A removed replica must notice that its fetches no longer count. Any other new epoch would interrupt clients for nothing. */
+/** A removed replica must notice that its fetches no longer count. Any other new epoch would interrupt clients needlessly. */
 function leaderEpochProblem({ from, to }: PartitionChange): string | undefined {
   const isDue = to.leader !== from.leader || without(from.replicas, to.replicas).length > 0
   if (isDue === to.leaderEpoch > from.leaderEpoch) return undefined

@@ -70,7 +70,7 @@ function spreadProblem(
     without(replicas, active).some((fenced) => rackOf(fenced) === rackOf(id)),
   )
   if (passedOver !== undefined) return `broker ${passedOver} is unfenced and in the same rack as a fenced replica`
-  // Leaders go round the brokers if there is one rack, and otherwise the first ones go round the racks.
+  // Leaders rotate over the brokers if there is one rack. Otherwise the first ones rotate over the racks.
   const round = earlier.slice(earlier.length - (earlier.length % active.length)).map((each) => each.leader)
   if (racks === 1)
     return round.includes(leader)

@@ -26,12 +26,12 @@ export const producerIdBlocks: Invariant<Set<number>> = {
       const answer = exchangeOf(fact, apis.allocateProducerIds)?.answer
       if (answer?.errorCode !== errorCode.NONE) return undefined
       const { producerIdStart: first, producerIdLen: count } = answer
-      const hands = `controller ${fact.node} hands out ${count} producer ids from ${first} on`
-      if (handedOut.has(first)) return `${hands} for the second time`
+      const allocation = `controller ${fact.node} hands out ${count} producer ids from ${first} on`
+      if (handedOut.has(first)) return `${allocation} for the second time`
       handedOut.add(first)
       const isCommitted =
         count === BLOCK_IDS && fact.committed.slice(1).some(({ nextProducerId }) => nextProducerId === first + count)
-      return isCommitted || `${hands}, but no such block was committed for this request`
+      return isCommitted || `${allocation}, but no such block was committed for this request`
     },
   },
 }

@@ -1,4 +1,4 @@
-/** The opposite of the preconditions: what the controller must do by itself, it does in time. */
+/** The preconditions say when a decision is allowed. This checks that the decisions that are due are made in time. */
 
 import type { Term } from '../../model/controller/term.ts'
 import type { Invariant } from '../invariant.ts'

@@ -31,6 +31,6 @@ export const problemsHaveACause: Invariant<Map<number, number>> = {
 /** Corruption is damage, which the model excuses for the partition that it affects. */
 function isConfirmed(node: Node, cause: Diagnosis['cause']): boolean {
   if (cause === 'disk') return node.hadDiskTrouble
-  // A stop on a full disk leaves what a crash does.
+  // A stop on a full disk leaves the same files as a crash.
   return cause === 'crash' && (node.hadFullDisk || (node.lastEnd !== 'clean' && node.lastEnd !== 'none'))
 }

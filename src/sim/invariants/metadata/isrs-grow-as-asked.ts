@@ -1,6 +1,6 @@
 /**
  * A leader's high watermark waits for a follower only while its request is pending, and only the incarnation that fetched has
- * shown its log. An election may also put the new leader into the ISR, alone.
+ * proved that it has the records. An election may also put the new leader into the ISR, alone.
  */
 
 import type { FactOf } from '../../model/facts.ts'

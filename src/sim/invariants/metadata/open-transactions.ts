@@ -1,4 +1,4 @@
-/** A transaction that stayed open would swallow every later decision, and one that was ended would take effect by half. */
+/** A transaction that stayed open would include every later decision, and ending it would apply only a part of it. */
 
 import { decodeMetadataRecord } from '../../../protocol/metadata-records/table.ts'
 import { decodeRecords } from '../../../protocol/records.ts'

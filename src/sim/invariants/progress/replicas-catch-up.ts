@@ -44,7 +44,7 @@ export function catchUpOutcome(model: Model, brokers: readonly number[]): Outcom
     if (adding.length > 0 && replicas.every(isHere)) {
       return { partition, message: `all replicas of ${partition} are in sync, but its reassignment does not complete` }
     }
-    // The high watermark must not move while the ISR is too small (KIP-966), and coordinators append all the same.
+    // The high watermark must not move while the ISR is too small (KIP-966), and coordinators still append.
     if (isr.length < (log?.minInSync ?? 0)) return true
     const offset = log?.endOffset ?? 0
     return (

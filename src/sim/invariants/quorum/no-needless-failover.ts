@@ -47,7 +47,7 @@ export const noNeedlessFailover: Invariant = {
   },
 }
 
-/** What a few exchanges and syncs can take without any fault. */
+/** How long a few exchanges and syncs can take without any fault. */
 function roundTripsUs({ nodes, latencyUs }: Model): number {
   return 40 * latencyUs + Math.max(...nodes.map(({ momentUs, options }) => momentUs + 20 * options.syncUs))
 }

@@ -1,4 +1,4 @@
-/** A batch that another node made might never meet the leader's at the same offset, so comparing logs would not find it. */
+/** A batch that another node made might never conflict with the leader's at the same offset, so comparing logs would not find it. */
 
 import type { Invariant } from '../invariant.ts'
 import { atOffset, placeOf } from './metadata-batches.ts'

@@ -17,7 +17,7 @@ export const onlyTheLeaderAppendsRecords: Invariant<Map<string, Batch>> = {
       const { leaderEpoch: epoch, baseOffset: offset } = batch.header
       const isOwn = role === 'leader' && leaderEpoch === epoch
       const first = known.get(placeOf(log, batch))
-      // A single replica uses the offsets that a power loss took again, in the same epoch.
+      // A single replica reuses the offsets of records that a power loss removed, in the same epoch.
       if (isOwn && (first === undefined || log.replicationFactor === 1))
         return void known.set(placeOf(log, batch), batch)
       if (first !== undefined && sameBatch(first.bytes, batch.bytes)) return true

@@ -45,7 +45,7 @@ export class TermState {
   readonly epoch: number
   readonly startedUs: number
   readonly history: MetadataHistory
-  /** The last offset of the snapshot that the node has loaded, or −1. The controller dates all its records there. */
+  /** The last offset of the snapshot that the node has loaded, or −1. The controller assigns this offset to all its records. */
   readonly snapshotOffset: number
   readonly sessions = new Map<number, Session>()
   readonly #model: Model

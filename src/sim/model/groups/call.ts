@@ -1,7 +1,7 @@
 /**
  * A request about one group, from when a broker starts it until it responds. A request about several groups is several calls.
  *
- * A broker handles these requests one at a time, so the model knows the state that each one meets, and what its response must be.
+ * A broker handles these requests one at a time, so the model knows the state in which each one is handled, and what its response must be.
  */
 
 import { type Api, apis } from '../../../protocol/apis.ts'

@@ -1,4 +1,4 @@
-/** Questions about a stored consumer group (KIP-848). */
+/** Queries on a stored consumer group (KIP-848). */
 
 import type { Call } from './call.ts'
 import { type Catalog, type CatalogTopic, topicNamed } from './catalog.ts'

@@ -150,7 +150,7 @@ export class Coordinators {
     term.hasRefusedBatch ||= error === errorCode.UNKNOWN_SERVER_ERROR
     if (endOffset > baseOffset) this.#applyBatch(term, term.replica.batches.at(-1)!, calls)
     term.appliedEnd = endOffset
-    // Only the deletion of groups takes several writes, and only JoinGroup goes on after its write.
+    // Only the deletion of groups takes several writes, and only JoinGroup continues after its write.
     if (current.length === 1 && calls[0] !== undefined && !['DeleteGroups', 'JoinGroup'].includes(calls[0].api))
       this.#at(node).current = []
   }

@@ -1,4 +1,4 @@
-/** A timeout that a coordinator must neither cut short nor overlook. */
+/** A timeout that a coordinator must enforce neither too early nor too late. */
 
 import type { Node } from '../nodes/node.ts'
 

@@ -116,7 +116,7 @@ function commit(term: Term, state: GroupState, call: Call<'OffsetCommit'>): void
   } else state.mayLinger = true
 }
 
-/** Which committed version a fetch returns is for the invariants to check. */
+/** The invariants check which committed version a fetch returns. */
 function fetch({ stored }: GroupState, call: Call<'OffsetFetch'>): void {
   const { memberId = null, memberEpoch = -1 } = call.body.groups.find(({ groupId }) => groupId === call.groupId) ?? {}
   Object.assign(call, { waitsFor: 'commit', needsEnd: 0 })

@@ -35,7 +35,7 @@ export function expiryMsOf({ node }: Term, group: GroupState, offset: StoredOffs
   return (isSinceEmpty ? classic.emptySinceMs : Number(offset.value.commitTimestamp)) + retentionMs
 }
 
-/** Old records have no topic id, so for them it is only `maybe` known that a topic of their name was another one. */
+/** Old records have no topic id, so the result is `maybe` if the topic with their name could have been replaced. */
 export function isOfDeletedTopic(catalog: Catalog, { topic, value }: StoredOffset): 'no' | 'maybe' | 'yes' {
   const { topicId = ZERO_UUID } = value
   if (topicId !== ZERO_UUID) return catalog.deleted.some(({ id }) => id === topicId) ? 'yes' : 'no'

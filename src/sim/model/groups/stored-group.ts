@@ -1,6 +1,6 @@
 /**
  * What the records of `__consumer_offsets` say about one group. The values are immutable, so a request can keep the version that it
- * met. Source: Kafka's definitions of the record types.
+ * saw. Source: Kafka's definitions of the record types.
  */
 
 import { readEndTxnMarker } from '../../../protocol/control-records.ts'

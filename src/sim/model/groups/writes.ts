@@ -33,7 +33,7 @@ export function applyLoad(term: Term, group: GroupState): void {
   startDeadlines(term, group, undefined, undefined)
 }
 
-/** What follows from the records that a coordinator has just written. `before` is the group without them. */
+/** Applies the consequences of the records that a coordinator has just written. `before` is the group without them. */
 export function applyWrite(
   term: Term,
   group: GroupState,

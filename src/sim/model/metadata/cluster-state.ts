@@ -69,7 +69,7 @@ export class ClusterState {
   nextProducerId = 0
   /** All records below this offset are applied. */
   endOffset = 0
-  /** The offset of the last change of `min.insync.replicas` on any resource lies in this range, both ends included. */
+  /** The offset of the last change of `min.insync.replicas` on any resource is in this range, both ends included. */
   minInSyncChanged: readonly [first: number, last: number] = [-1, -1]
   readonly #configs: Map<string, ReadonlyMap<string, string>>
   readonly #transaction: MetadataTransaction

@@ -1,4 +1,4 @@
-/** The cluster's metadata log: the batches that any node has reported as committed. Invariants check that it was right to. */
+/** The cluster's metadata log: the batches that any node has reported as committed. Invariants check that they really are. */
 
 import { type Batch, batchAt, firstBatchFrom } from '../../facts/batch.ts'
 

@@ -153,7 +153,7 @@ export class NodeState {
     for (const replica of this.replicas.values()) replica.role = 'none'
   }
 
-  /** A power loss also takes what an earlier kill had left in the page cache. */
+  /** A power loss also loses what an earlier kill had left in the page cache. */
   applyEnd(how: ProcessEnd): void {
     const isWorse = how === 'power-loss' || (how === 'failed-sync' && this.lastEnd !== 'power-loss')
     if (isWorse || this.lastEnd === 'none' || this.lastEnd === 'clean') this.lastEnd = how

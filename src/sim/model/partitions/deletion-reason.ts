@@ -9,7 +9,7 @@ import { hasPolicy } from '../metadata/settings.ts'
 import type { Replica } from '../nodes/replica.ts'
 
 export class DeletionReasons {
-  /** What DeleteRecords requests without a successful response ask for, by node and directory. They may still arrive. */
+  /** The offsets in DeleteRecords requests without a successful response, by node and directory. They may still arrive. */
   readonly #requested = new Map<string, Map<SeenRequest, number>>()
 
   constructor(bus: FactBus) {
@@ -40,7 +40,7 @@ export class DeletionReasons {
   }
 }
 
-/** Each batch that goes is older than `retention.ms`, or has at least `retention.bytes` after it. */
+/** Each deleted batch is older than `retention.ms`, or has at least `retention.bytes` after it. */
 function isExpired(replica: Replica, startOffset: number, config: LogConfig): boolean {
   const { retentionMs, retentionBytes } = hasPolicy(config, 'delete') ? config : { retentionMs: -1, retentionBytes: -1 }
   const expiredBelowMs = retentionMs < 0 ? -Infinity : replica.node.wallMs - retentionMs

@@ -2,7 +2,7 @@
  * The reference log of one partition, which all its replicas must match.
  *
  * A record is committed once a leader's high watermark covers it. From then on it never changes, and it disappears only by a
- * release (`releases.ts`). Whether a leader was right to commit it is for the invariants to say. Source: KIP-101.
+ * release (`releases.ts`). The invariants check whether the leader was allowed to commit it. Source: KIP-101.
  */
 
 import type { Uuid } from '../../../protocol/uuid.ts'
@@ -26,7 +26,7 @@ export class PartitionLogState {
   startOffset = 0
   /** The highest high watermark of any leader. */
   endOffset = 0
-  /** How often a power loss has taken committed records from the only replica. */
+  /** How often a power loss has removed committed records from the only replica. */
   cuts = 0
   /** Whether a cleaner has begun to compact any replica. */
   wasCompacted = false

@@ -1,6 +1,6 @@
 /**
- * An operator creates the topic `empty`, or changes its settings if it exists. Nobody writes to it, so it can undergo what would
- * cost other topics their records: unclean elections, and any replication factor.
+ * An operator creates the topic `empty`, or changes its settings if it exists. Nobody writes to it, so it allows changes that
+ * could lose the records of other topics: unclean elections, and any replication factor.
  */
 
 import { integer, trueOrFalse } from '../../../checks/checks.ts'

@@ -44,7 +44,7 @@ function sharedBy({ catalog }: Term, group: ConsumerGroup, member: ConsumerMembe
   )
 }
 
-/** The classic protocol cannot release an instance id, so there it changes hands at once. */
+/** The classic protocol cannot release an instance id, so the new member takes it over at once. */
 function takenFrom(
   { term, call }: FactOf<'GroupWritten'>,
   member: ConsumerMember,

@@ -10,7 +10,7 @@ import { differenceOf, findProblem, inGroup } from '../messages.ts'
 /** A matching takes a slice for each pattern, and waits for those of other groups. */
 const SLICES_MAX = 20
 
-/** When a heartbeat first found that the matches of a group lack `what`, and when one came that had to start the matching. */
+/** When a heartbeat first found that the matches of a group lack `what`, and when the heartbeat arrived that had to start the matching. */
 interface Lack {
   readonly what: string
   readonly sinceUs: number

@@ -22,7 +22,10 @@ export const groupsGetStable: Invariant<Repetitions> = {
     GroupSettled: (_, fact) => {
       const { classic } = fact.group
       if (classic?.joinDeadline?.isInitial !== false) return undefined
-      return inGroup(fact, classic.hasAllJoined ? 'the rebalance goes on, although all members have joined' : undefined)
+      return inGroup(
+        fact,
+        classic.hasAllJoined ? 'the rebalance continues, although all members have joined' : undefined,
+      )
     },
     GroupTick: (_, fact) => fact.group.classic && inGroup(fact, overdueIn(fact.term, fact.group.classic)),
     ClassicGroupChanged: (repetitions, fact) => {
@@ -50,7 +53,7 @@ function overdueIn(
   const names = (members: readonly ClassicMember[]): string =>
     members.map(({ clientId }) => clientId).join(', ') || 'nobody'
   const absent = all.filter(({ join }) => join === undefined)
-  // Static members stay, so a group that has only absent ones cannot go on.
+  // Static members stay, so a group that has only absent ones cannot make progress.
   const isStuck = all.length > 0 && all.every(({ join, instanceId }) => join === undefined && instanceId !== null)
   const owing = all.filter(({ owesSync }) => owesSync)
   const isWriting = phase === 'CompletingRebalance' && proposal !== undefined

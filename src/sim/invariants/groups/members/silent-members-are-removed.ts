@@ -15,7 +15,7 @@ export const silentMembersAreRemoved: Invariant = {
   kind: 'liveness',
   on: {
     GroupTick: (_, fact) => checkDeadlines(fact),
-    // A removal that comes late may come between two ticks.
+    // A late removal may happen between two ticks.
     ClassicGroupChanged: (_, fact) => (fact.change.type === 'MemberRemoved' ? checkDeadlines(fact) : undefined),
     GroupWritten: (_, fact) => (fact.call === undefined ? checkDeadlines(fact) : undefined),
     GroupSettled: (_, fact) => {

@@ -161,7 +161,7 @@ function deletions(fact: Responded, { settings }: Model): readonly Change[] {
     }))
   }
   const isMalformed = ({ name, topicId }: Deletion) => (name === null) === (topicId === ZERO_UUID)
-  // The results of a malformed entry and of its well-formed twin cannot be distinguished.
+  // The results of a malformed entry and of a well-formed one for the same topic cannot be distinguished.
   const checked = entries.some(isMalformed) ? entries.filter(() => entries.every(isMalformed)) : entries
   return checked.map((entry) => {
     const idIn = (state: PastState, { name, topicId }: Deletion) =>

@@ -165,10 +165,10 @@ describe('L6 groups get stable', () => {
   test('a rebalance ends as soon as all members have joined', () => {
     const scene = rebalancing(name)
     scene.join('b')
-    expect(scene.violation).toBe('the rebalance goes on, although all members have joined')
+    expect(scene.violation).toBe('the rebalance continues, although all members have joined')
   })
 
-  test('a rebalance goes on without members that do not rejoin', () => {
+  test('a rebalance continues without members that do not rejoin', () => {
     const scene = rebalancing(name)
     expect([scene.pass(REBALANCE_MS).violation, scene.pass(400).violation]).toEqual([
       undefined,
