@@ -1,6 +1,6 @@
 /**
  * Plans on which the broker once broke a promise, each with its story: `regressions/*.json`. A plan is kept, never a seed
- * alone, which means something else once the generator has changed. Any of them can be told again:
+ * alone, which means something else once the generator has changed. Any of them can be replayed:
  * `npx samsa replay test/chaos/regressions/NAME.json`.
  */
 
@@ -20,7 +20,7 @@ describe('a plan that once broke a promise', () => {
     if ('problem' in parsed) throw new Error(`${name}: ${parsed.problem}`)
     const { violations, struck } = await realSimulator().run(parsed.plan)
     expect(violations).toEqual([])
-    // A fault that does not strike any more tests nothing: then the plan is to be made anew from its story.
+    // A fault that no longer fires tests nothing. The plan must then be rebuilt from its story.
     const strikes = [...struck.values()].reduce((sum, count) => sum + count, 0)
     expect(strikes).toBe(parsed.plan.faults.length + (parsed.plan.leftBroken?.length ?? 0))
   })

@@ -43,7 +43,7 @@ export function dirtiness(machine: SimulatedMachine, log: PartitionLog, cleaning
   return dirtinessOf({ log, highWatermark, areAllInSync }, machine.world.clock.wallMs(), rules)
 }
 
-/** Begins to clean whatever is dirty, which lets no time pass; undefined where nothing is. */
+/** Starts cleaning the dirty segments, without letting time pass. Returns undefined if there are none. */
 export function beginCleaning(
   machine: SimulatedMachine,
   log: PartitionLog,
@@ -60,7 +60,7 @@ export function beginCleaning(
   return round.clean()
 }
 
-/** One cleaning, after everything was flushed; undefined where nothing is dirty. */
+/** Flushes the log and cleans it once. Returns undefined if nothing is dirty. */
 export async function clean(
   machine: SimulatedMachine,
   log: PartitionLog,

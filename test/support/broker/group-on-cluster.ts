@@ -1,4 +1,4 @@
-/** A group that reads a topic of four partitions on whole brokers, and members that remember what they were told. */
+/** A group that reads a topic of four partitions on real brokers, with members that record their assignments. */
 
 import type { GroupConsumer, GroupPollOutcome } from '../../../src/client/group/group-consumer.ts'
 import type { GroupConsumerOptions } from '../../../src/client/group/group-options.ts'
@@ -45,7 +45,7 @@ export class GroupOnCluster {
   /** All of them poll, side by side, until that holds. */
   async pollUntil(holds: () => boolean, ...members: readonly Member[]): Promise<void> {
     for (let rounds = 0; !holds(); rounds++) {
-      if (rounds > 200) throw new Error(`polled in vain: ${JSON.stringify(members)}`)
+      if (rounds > 200) throw new Error(`the polls did not succeed: ${JSON.stringify(members)}`)
       await this.cluster.run(Promise.all(members.map((member) => member.poll())))
     }
   }

@@ -69,7 +69,7 @@ function partsOf(machine: SimulatedMachine, settings: Readonly<Record<string, st
   }
 }
 
-/** A new, empty log; `checkpoint` is asked to put its recovery point on record. */
+/** A new, empty log. It calls `checkpoint` to persist its recovery point. */
 export function createLog(
   machine: SimulatedMachine,
   settings: Readonly<Record<string, string>> = {},
@@ -118,7 +118,7 @@ export interface Reload {
   readonly onLine?: OnLine
 }
 
-/** The log as the next life loads it, after a kill unless told otherwise. */
+/** Loads the log as a new process would. Default: after a kill. */
 export function load(machine: SimulatedMachine, reload: Reload = {}): Promise<PartitionLog> {
   const { settings = {}, startOffset = 0, cleanedTo = 0, isClean = false } = reload
   const recoveryPoint = 'recoveryPoint' in reload ? reload.recoveryPoint : 0
@@ -127,7 +127,7 @@ export function load(machine: SimulatedMachine, reload: Reload = {}): Promise<Pa
   )
 }
 
-/** A kill of the present life, and the log in the next. */
+/** Kills the process, and loads the log in a new one. */
 export function killAndLoad(machine: SimulatedMachine, reload: Reload = {}): Promise<PartitionLog> {
   machine.crash('kill')
   machine.startProcess()

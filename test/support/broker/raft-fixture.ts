@@ -53,7 +53,7 @@ export function electionState(epoch: number, leaderId = NOBODY, votedFor?: numbe
   }
 }
 
-/** A life that begins with this election state. */
+/** A node that starts with this election state. */
 export function born(election: ElectionState, around: Surroundings): RaftState {
   return begin(election, around).state
 }

@@ -1,5 +1,5 @@
 /**
- * What a conformance suite needs of an implementation: machines on which lives begin and end, and time that passes.
+ * What a conformance suite needs of an implementation: machines on which processes start and end, and time that passes.
  *
  * A suite is written against `World` alone. It never sleeps: it waits for conditions, and for the moment when nothing
  * more would happen by itself.
@@ -7,13 +7,13 @@
 
 import type { World } from '../../../src/world/world.ts'
 
-/** Two machines of one network; each has a disk that outlives its lives. */
+/** Two machines of one network. Each has a disk that survives its processes. */
 export type Machine = 'a' | 'b'
 
 export interface Arm {
-  /** Begins a life; the machine's last one must be over. Its disk is as that one left it. */
+  /** Starts a process on the disk that the previous one left. That one must have ended. */
   world(machine?: Machine): World
-  /** Ends a life as the death of its process does. */
+  /** Kills a process. */
   kill(world: World): void
   /** Lets events happen until the condition holds; fails, naming `what`, if it never does. */
   until(what: string, condition: () => boolean): Promise<void>
@@ -21,7 +21,7 @@ export interface Arm {
   settle(): Promise<void>
   /** The name under which both machines reach this one. */
   host(machine: Machine): string
-  /** Ends all lives and removes what they left behind. */
+  /** Ends all processes and removes their files. */
   end(): Promise<void>
 }
 
@@ -33,7 +33,7 @@ export interface ArmOptions {
 /** One implementation under test. */
 export interface ArmKind {
   readonly name: string
-  /** False where a disk cannot be made small, with the reason. */
+  /** False if the size of a disk cannot be limited, with the reason. */
   readonly smallDisks: true | { readonly reason: string }
   begin(options?: ArmOptions): Arm
 }

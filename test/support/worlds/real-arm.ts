@@ -65,7 +65,7 @@ function until(what: string, condition: () => boolean): Promise<void> {
   return new Promise((resolve, reject) => {
     const look = () => {
       if (condition()) resolve()
-      else if (performance.now() - from > patienceMs) reject(new Error(`waited in vain for ${what}`))
+      else if (performance.now() - from > patienceMs) reject(new Error(`timed out waiting for ${what}`))
       else setImmediate(look)
     }
     const tryLook = () => {

@@ -50,7 +50,7 @@ export function beginSimulatedArm(kind: SimulatedArmOptions, options: ArmOptions
     },
     until: async (what, condition) => {
       if ((await loop.runUntil(condition, host)) === 'idle' && !condition()) {
-        throw new Error(`waited in vain for ${what}: nothing more happens`)
+        throw new Error(`timed out waiting for ${what}: nothing more happens`)
       }
     },
     settle: async () => {

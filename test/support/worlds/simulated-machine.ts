@@ -1,5 +1,5 @@
 /**
- * One simulated machine for tests of rooms of the broker: a disk and a clock that outlive the lives on it, and a way to
+ * One simulated machine for tests of the broker's components: a disk and a clock that survive its processes, and a way to
  * let virtual time run until a promise settles.
  */
 
@@ -11,9 +11,9 @@ import type { TraceEvent } from '../../../src/world/trace.ts'
 export class SimulatedMachine {
   readonly machines: SimulatedMachines
   readonly node: SimNode
-  /** What the lives told, oldest first. */
+  /** The trace events of all processes, oldest first. */
   readonly events: TraceEvent[] = []
-  /** Why lives ended themselves. */
+  /** The errors with which processes halted. */
   readonly halts: Error[] = []
   world: SimWorld
   readonly #host = nodeHost()

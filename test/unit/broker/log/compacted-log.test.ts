@@ -40,8 +40,8 @@ describe('recovery of a compacted log', () => {
 
   it.each([
     ['the topic is compacted', {}, 3],
-    ['a cleaner put on record that it was', { settings: {}, cleanedTo: 1 }, 3],
-    ['a flush put on record that it had them', { settings: {}, recoveryPoint: 11 }, 2],
+    ['a cleaner checkpoint shows that it was', { settings: {}, cleanedTo: 1 }, 3],
+    ['the recovery point covers them', { settings: {}, recoveryPoint: 11 }, 2],
     ['nothing says so', { settings: {} }, 0],
   ])('takes a gap between two batches for compacted where %s', async (_why, reload, count) => {
     const loaded = await reloadAfter(machine, () => undefined, { settings, ...reload })
@@ -75,7 +75,7 @@ describe('recovery of a compacted log', () => {
   it.each([
     ['first records are gone, or all of them', [0, 9], ['0 0', '2 1', '3 5'], ['0 0', '2 1', '3 5']],
     ['records are gone, and the log begins with a gap', [9], ['3 5'], ['3 5']],
-    ['beginning nobody put on record', [0, 9], ['2 1', '3 5'], ['0 0', '2 1', '3 5']],
+    ['beginning was never checkpointed', [0, 9], ['2 1', '3 5'], ['0 0', '2 1', '3 5']],
     // That is of another log.
     ['checkpoint the records contradict', [0, 9], ['0 0', '4 5'], ['0 0', '3 9']],
   ])('knows where epochs began whose %s', async (_what, offsets, persisted, expected) => {
@@ -136,7 +136,7 @@ describe('a cleaner whose broker ended while it replaced segments', () => {
     expect(names().filter((each) => /\.(cleaned|swap|deleted)$/.test(each))).toEqual([])
     machine.crash('powerLoss')
     machine.startProcess()
-    // The recovery point goes on record with the start.
+    // The recovery point is persisted together with the start offset.
     const { recoveryPoint } = loaded
     expect(await valuesOf(machine, await load(machine, { settings, recoveryPoint }))).toEqual(values.map(String))
   }
@@ -148,7 +148,7 @@ describe('a cleaner whose broker ended while it replaced segments', () => {
     machine.startProcess()
   })
 
-  it('is passed over where it was writing still', async () => {
+  it('is skipped if it was still being written', async () => {
     await place('.cleaned')
     await machine.place(file(name(4, '.swap')), bytesOf('half'))
     await expectLoaded(kept)

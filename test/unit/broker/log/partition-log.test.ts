@@ -71,7 +71,7 @@ describe('an append', () => {
     expect(machine.halts).toEqual([])
   })
 
-  it('that breaks off part-way ends this life, and the next cuts the half of it off', async () => {
+  it('that fails part-way halts the broker, and the next start truncates the partial batch', async () => {
     const log = logOf(2)
     machine.node.disk.injector = ({ kind }) => (kind === 'append' ? { kind: 'torn' } : undefined)
     expect(log.append(batchOf({ values: [value(2)] }), 0).kind).toBe('failed')
@@ -124,7 +124,7 @@ describe('an append of what a leader has', () => {
 })
 
 describe('an epoch that begins', () => {
-  it('is known before it has records, and on record with the next flush', async () => {
+  it('is known before it has records, and persisted by the next flush', async () => {
     const log = logOf(2)
     log.beginEpoch(5)
     expect(log.epochs.entries.at(-1)).toEqual({ epoch: 5, startOffset: 2 })
@@ -143,7 +143,7 @@ describe('an epoch that begins', () => {
     ])
   })
 
-  it('without records is forgotten by the next life', async () => {
+  it('without records is forgotten at a restart', async () => {
     const log = logOf(2)
     log.beginEpoch(5)
     await flush(machine, log)
@@ -195,7 +195,7 @@ describe('a roll', () => {
     expect(bases(log)).toEqual([0, 4])
   })
 
-  it('puts the largest timestamp of the segment on record, and a snapshot of its producers', () => {
+  it('writes the largest timestamp of the segment, and a snapshot of its producers', () => {
     const log = createLog(machine, { 'segment.bytes': '150' })
     appendAll(log, [{ timestamp: 3000 }, { timestamp: 2000 }, { timestamp: 1000 }])
     expect(bases(log)).toEqual([0, 2])
@@ -312,7 +312,7 @@ describe('a look-up by time', () => {
     expect(await find(machine, log, -1)).toEqual({ offset: 4, timestamp: 4000 })
   })
 
-  it('passes over segments that are deleted and not removed yet', async () => {
+  it('skips segments that are deleted and not removed yet', async () => {
     const log = createLog(machine, { 'segment.bytes': '80' })
     appendAll(log, [{ timestamp: 5000 }, { timestamp: 2000 }, { timestamp: 3000 }])
     log.moveStart(1)
@@ -394,7 +394,7 @@ describe('a flush', () => {
     },
   )
 
-  it('that fails is not tried again: the life ends', async () => {
+  it('that fails is not retried, and halts the broker', async () => {
     const log = logOf(3)
     machine.node.disk.injector = ({ kind }) => (kind === 'sync' ? { kind: 'error' } : undefined)
     let isDone = false

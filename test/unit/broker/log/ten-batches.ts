@@ -19,7 +19,7 @@ export function tenBatches(machine: SimulatedMachine): PartitionLog {
   return log
 }
 
-/** The present life ends with a kill; the files are changed while nothing runs; the next life loads. */
+/** Kills the process, changes the files, and loads the log in a new process. */
 export async function reloadAfter(
   machine: SimulatedMachine,
   change: () => void | Promise<void>,

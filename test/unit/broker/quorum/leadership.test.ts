@@ -34,7 +34,7 @@ function listened() {
 }
 
 describe('a leader', () => {
-  it('is told that it leads once it was delivered the record that opens its epoch, and only once', () => {
+  it('is notified once that it leads, after the record that opens its epoch is delivered', () => {
     const { leadership, told } = listened()
     const leads = state(leader(4), 7)
     leadership.roleChanged(leads, SELF)
@@ -72,7 +72,7 @@ describe('a leader', () => {
     expect(leadership.leader).toEqual({ leaderId: -1, epoch: 7 })
   })
 
-  it('of a later epoch is told of both ends when it is elected again', () => {
+  it('of a later epoch is notified of its resignation and its election if it is elected again', () => {
     const { leadership, told } = listened()
     for (const [epoch, epochStart] of [
       [7, 0],
@@ -92,7 +92,7 @@ describe('a leader', () => {
   })
 })
 
-describe('what is told of roles', () => {
+describe('the trace of roles', () => {
   it('is each of them, with the vote that a candidate gives itself', () => {
     const { leadership, events } = listened()
     leadership.roleChanged(state({ kind: 'candidate', deadlineUs, granted: [SELF], refused: [] }, 5), SELF)
@@ -117,7 +117,7 @@ describe('a node has caught up', () => {
     return { leadership, isCaughtUp: () => count === 1 }
   }
 
-  it('as the leader once it was told that it leads', () => {
+  it('as the leader once it was notified that it leads', () => {
     const { leadership, isCaughtUp } = whenCaughtUp()
     const leads = state(leader(2), 3)
     leadership.roleChanged(leads, SELF)

@@ -37,7 +37,7 @@ beforeEach(async () => {
 })
 
 /** From now on the disk answers such operations with this verdict. */
-function judge(matches: (operation: DiskOperation) => boolean, verdict: DiskVerdict): void {
+function inject(matches: (operation: DiskOperation) => boolean, verdict: DiskVerdict): void {
   machine.node.disk.injector = (operation) => (matches(operation) ? verdict : undefined)
 }
 
@@ -68,9 +68,9 @@ describe('a vote', () => {
   })
 
   it.each(['append', 'sync', 'rename', 'syncDirectory'] as const)(
-    'that cannot be put on record, for the %s fails, ends the life, and the step never goes on',
+    'that cannot be persisted because the %s fails halts the node, and the step never resumes',
     async (kind) => {
-      judge((operation) => operation.kind === kind, { kind: 'error' })
+      inject((operation) => operation.kind === kind, { kind: 'error' })
       expect(await isDone((then) => effects.persist(vote, then))).toBe(false)
       expect(machine.halts).toHaveLength(1)
       expect(machine.events).not.toContainEqual(expect.objectContaining({ type: 'VotePersisted' }))
@@ -84,8 +84,8 @@ describe('the first record of an epoch', () => {
     expect([log.endOffset, log.lastEpoch]).toEqual([1, 4])
   })
 
-  it('that does not fit on the disk has the leader resign, and the life goes on', () => {
-    judge(({ kind }) => kind === 'append', { kind: 'full' })
+  it('that does not fit on the disk makes the leader resign, without halting the node', () => {
+    inject(({ kind }) => kind === 'append', { kind: 'full' })
     expect(effects.openEpoch(4, [1, 2])).toEqual({ type: 'resign', epoch: 4 })
     expect([log.endOffset, machine.halts]).toEqual([0, []])
   })
@@ -106,8 +106,8 @@ describe('what the leader sent', () => {
     expect([log.endOffset, lines.length, machine.halts]).toEqual([0, 3, []])
   })
 
-  it('is given up where the disk is full, and the life goes on', () => {
-    judge(({ kind }) => kind === 'append', { kind: 'full' })
+  it('is dropped if the disk is full, without halting the node', () => {
+    inject(({ kind }) => kind === 'append', { kind: 'full' })
     expect(effects.appendFetched(batch(0, 3), 4)).toEqual({ type: 'append-refused' })
     expect(machine.halts).toEqual([])
   })
@@ -121,8 +121,8 @@ describe('a truncation', () => {
     expect([log.endOffset, log.lastEpoch, log.heldEnd]).toEqual([2, 3, 2])
   })
 
-  it('that the disk cannot do ends the life, and the step never goes on', async () => {
-    judge(({ kind, path }) => kind === 'truncate' && path.startsWith(METADATA_DIRECTORY), { kind: 'error' })
+  it('that fails on the disk halts the node, and the step never resumes', async () => {
+    inject(({ kind, path }) => kind === 'truncate' && path.startsWith(METADATA_DIRECTORY), { kind: 'error' })
     expect(await isDone((then) => effects.truncate(2, then))).toBe(false)
     expect(machine.halts).toHaveLength(1)
   })
@@ -165,8 +165,8 @@ describe('the answer to a fetch', () => {
     expect(whole).toBe(given)
   })
 
-  it('that cannot be read ends the life, and nobody is answered', async () => {
-    judge(({ kind }) => kind === 'read', { kind: 'error' })
+  it('that cannot be read halts the node, and no response is sent', async () => {
+    inject(({ kind }) => kind === 'read', { kind: 'error' })
     expect(await filled(request(0), answer())).toBeUndefined()
     expect(machine.halts).toHaveLength(1)
   })

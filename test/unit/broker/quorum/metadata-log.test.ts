@@ -35,7 +35,7 @@ async function open(): Promise<MetadataLog> {
   )
 }
 
-/** The life ends by a kill, and another begins. */
+/** Kills the process, and opens the log in a new one. */
 async function openAgain(): Promise<MetadataLog> {
   machine.crash('kill')
   machine.startProcess()
@@ -183,7 +183,7 @@ describe('the metadata log', () => {
     })
   })
 
-  it('is not trimmed while it begins anew behind a snapshot that was loaded', async () => {
+  it('is not trimmed while it restarts at the end of a loaded snapshot', async () => {
     await open()
     await placeSegment(0, 10)
     for (const endOffset of [3, 6]) await placeSnapshot({ endOffset, epoch: 1 })

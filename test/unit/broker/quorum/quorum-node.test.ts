@@ -21,7 +21,7 @@ const ANSWER_WITHIN_US = 2_000_000
 interface Running {
   readonly world: SimWorld
   readonly quorum: QuorumNode
-  /** What this life was delivered. */
+  /** The records that were delivered to this process. */
   readonly committed: CommittedRecords[]
   readonly events: string[]
 }
@@ -32,7 +32,7 @@ class ThreeNodes {
   readonly running = new Map<number, Running>()
   readonly halts: string[] = []
   readonly cutOff = new Set<number>()
-  /** Those who never hear what they are told. */
+  /** Nodes that receive no messages. */
   readonly deaf = new Set<number>()
   readonly settings: BrokerSettings
   readonly machines = createSimulatedMachines({
@@ -77,7 +77,7 @@ class ThreeNodes {
     this.running.delete(id)
   }
 
-  /** Who was told that it leads, by the latest epoch. */
+  /** The node with the latest epoch among those that were notified of their election. */
   get leader(): number | undefined {
     const leaders = [...this.running].filter(([, { events }]) => events.at(-1)?.startsWith('elected') === true)
     const epochOf = ([, { quorum }]: (typeof leaders)[number]) => quorum.leader.epoch
@@ -226,7 +226,7 @@ describe('three nodes', () => {
     expect(quorum.state?.role.kind).not.toBe('leader')
   })
 
-  it('a node that cannot put its vote on record stops', async () => {
+  it('a node that cannot persist its vote stops', async () => {
     const { nodes, leader, one, other } = await atWork()
     nodes.machines.node(one).disk.injector = ({ path, kind }) =>
       kind === 'sync' && path.startsWith(`${METADATA_DIRECTORY}/quorum-state`) ? { kind: 'error' } : undefined

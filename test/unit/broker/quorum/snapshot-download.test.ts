@@ -194,7 +194,7 @@ describe('a snapshot that a follower fetches', () => {
     answer(undefined)
     await machine.runAll()
     expect([ends, machine.peek(`${METADATA_DIRECTORY}/${name}`)]).toEqual([['written', 'given-up'], own])
-    // What is left of it is a leftover for the next life.
+    // The next start removes the partial download.
     removeSnapshotLeftovers(world.disk, METADATA_DIRECTORY)
     expect(machine.names(METADATA_DIRECTORY)).toEqual([name])
   })

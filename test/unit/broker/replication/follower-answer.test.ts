@@ -140,14 +140,14 @@ describe('a follower', () => {
     expect([partition.log.startOffset, partition.log.endOffset, partition.highWatermark]).toEqual([5, 7, 7])
   })
 
-  it('begins anew where the log of its leader begins, if the logs part below that', async () => {
+  it('restarts at the log start of its leader, if the logs diverge below that', async () => {
     take({ records: joined([{ baseOffset: 0 }, { baseOffset: 1 }, { baseOffset: 2 }]), highWatermark: 1 })
     take({ divergingEpoch: { epoch: 4, endOffset: 2 }, logStartOffset: 2 })
     await machine.runAll()
     expect([partition.log.startOffset, partition.log.endOffset]).toEqual([2, 2])
   })
 
-  it('begins anew where its log ends, if its leader has deleted what its last records could be compared with', async () => {
+  it('restarts at its own end, if its leader has deleted what its last records could be compared with', async () => {
     partition.appendAsFollower(joined([{ baseOffset: 0, leaderEpoch: 3 }]))
     take({ highWatermark: 1, logStartOffset: 1 })
     expect(partition).toMatchObject({ isCutting: true, highWatermark: 0 })
@@ -162,7 +162,7 @@ describe('a follower', () => {
     expect(partition).toMatchObject({ isCutting: false, highWatermark: 1, log: { startOffset: 1 } })
   })
 
-  it('whose log begins behind the end of its leader’s begins anew where that ends', async () => {
+  it('whose log starts after the end of its leader’s log restarts at that end', async () => {
     partition.cut({ beginAt: 50 })
     await machine.runAll()
     take({ records: joined([{ baseOffset: 50 }]), highWatermark: 51 })

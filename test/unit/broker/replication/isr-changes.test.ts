@@ -97,7 +97,7 @@ describe('changes of ISRs', () => {
     expect([answers, requests.length]).toEqual([['committed'], 4])
   })
 
-  it('of a partition that asks anew are asked for in its last form, and answered once', async () => {
+  it('of a partition that proposes again are sent in their last form, and answered once', async () => {
     const answers: string[] = []
     changes.ask(change(0), () => answers.push('first'))
     await machine.runAll()

@@ -22,7 +22,7 @@ let asked: { readonly change: IsrChange; readonly done: (answer: IsrAnswer) => v
 let fenced: number[]
 let brokerEpochs: Map<number, number>
 let racks: Map<number, string>
-/** How often whoever fetches was told that the partition can be fetched. */
+/** How often the fetcher was notified that the partition can be fetched. */
 let followed: number
 
 beforeEach(() => {
@@ -272,7 +272,7 @@ describe('a follower joins the ISR', () => {
     fetch(2, 2)
   })
 
-  it('once it has everything that is committed; the epochs of all brokers are told', () => {
+  it('once it has everything that is committed; the request has the epochs of all brokers', () => {
     fetch(3, 1)
     expect(asked).toEqual([])
     fetch(3, 2)
@@ -295,7 +295,7 @@ describe('a follower joins the ISR', () => {
     expect(partition.highWatermark).toBe(3)
   })
 
-  it('not while a change is under way, nor fenced, nor with the epoch of an earlier life', () => {
+  it('not during another change, nor if it is fenced or has the epoch of an earlier incarnation', () => {
     fenced = [3]
     fetch(3, 2)
     fenced = []
@@ -399,7 +399,7 @@ describe('the fetch of a follower is refused', () => {
 
   it.each([
     ['that is no replica, as far as is known here', 3, 30, errorCode.UNKNOWN_LEADER_EPOCH],
-    ['of an earlier life of its broker', 2, 19, errorCode.NOT_LEADER_OR_FOLLOWER],
+    ['of an earlier incarnation of its broker', 2, 19, errorCode.NOT_LEADER_OR_FOLLOWER],
     ['of its broker, which is known', 2, 20, undefined],
     ['that does not tell its epoch', 2, -1, undefined],
   ])('%s', (_who, follower, brokerEpoch, expected) => {

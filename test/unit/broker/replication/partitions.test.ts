@@ -174,7 +174,7 @@ describe('the log of a removed topic', () => {
     append()
   })
 
-  it('leaves the disk: under another name at once, for good after a delay', async () => {
+  it('is renamed at once, and deleted after a delay', async () => {
     commit(removal())
     expect(partitions.led('orders', 0)).toBe(errorCode.UNKNOWN_TOPIC_OR_PARTITION)
     await pass(500)
@@ -217,7 +217,7 @@ describe('the log of a removed topic', () => {
     expect(outcomes).toEqual(['removed'])
   })
 
-  it('goes in the next life where this one ended in between', async () => {
+  it('is deleted by the next start if the broker crashes in between', async () => {
     commit(removal())
     await pass(500)
     machine.crash('kill')
@@ -229,7 +229,7 @@ describe('the log of a removed topic', () => {
     expect(directories()).toEqual([])
   })
 
-  it('lends nothing of what is on record of it to a new log of its name, whenever the power fails', async () => {
+  it('passes none of its checkpoint entries to a new log of its name, whenever the power fails', async () => {
     for (let seed = 1; seed <= 25; seed++) {
       machine = new SimulatedMachine(seed)
       image = new MetadataImage()
@@ -299,7 +299,7 @@ describe('a topic of very many partitions', () => {
     expect(here(second)).toBe(many.length)
   })
 
-  it('is made whole by the next start where this life ends on the way', async () => {
+  it('is completed by the next start if the broker crashes on the way', async () => {
     commit(...created())
     machine.crash('kill')
     machine.startProcess()

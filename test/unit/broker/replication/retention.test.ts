@@ -65,7 +65,7 @@ function events<Type extends BrokerEvent['type']>(type: Type): readonly Extract<
   return machine.events.filter((event): event is Extract<BrokerEvent, { type: Type }> => event.type === type)
 }
 
-/** Lets time run until that has happened so many times; false where it does not. */
+/** Lets time run until that has happened so many times. Returns false if it does not. */
 async function until(type: BrokerEvent['type'], count: number): Promise<boolean> {
   for (let rounds = 0; rounds < 2000 && events(type).length < count; rounds++) await machine.runEvents(1)
   return events(type).length >= count

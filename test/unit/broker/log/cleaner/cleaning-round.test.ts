@@ -74,7 +74,7 @@ describe('a cleaned log', () => {
     expect(await valuesOf(machine, log)).toEqual(['1', '2', '2', '1'])
   })
 
-  it('is told apart by its checkpoint, so that the next cleaning begins there', async () => {
+  it('is recorded in the checkpoint, so that the next cleaning begins there', async () => {
     appendKeyed(log, ['a=1', 'b=1', 'c=1'])
     await clean(machine, log)
     expect(log.cleanedTo).toBe(2)
@@ -152,7 +152,7 @@ describe('transactions in a cleaned log', () => {
     expect(contentOf(machine, log).flat()).toEqual(['0 a=1', '1–1 empty', '2 marker', '3 b=1', '4 marker', '5 c=1'])
   })
 
-  it('are decided for good before anything goes for their sake', async () => {
+  it('are durably decided before any record is removed because of them', async () => {
     appendKeyed(log, ['a=1'])
     appendKeyed(log, ['a=2'], of(7))
     appendKeyed(log, ['b=1'])

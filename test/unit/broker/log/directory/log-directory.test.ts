@@ -89,7 +89,7 @@ describe('a clean stop', () => {
 })
 
 describe('the clean-shutdown marker', () => {
-  it('is left by a stop and gone, for good, before anything is loaded', async () => {
+  it('is written by a stop, and durably removed before anything is loaded', async () => {
     const first = await machine.run(start())
     expect(first.isClean).toBe(false)
     first.create('orders-0', topicId, config)
@@ -106,7 +106,7 @@ describe('the clean-shutdown marker', () => {
     expect(machine.node.disk.files()).not.toContain('.kafka_cleanshutdown')
   })
 
-  it('keeps the epoch of the broker that stopped for the next life, and for no other', async () => {
+  it('passes the broker epoch to the next start only', async () => {
     const first = await machine.run(start())
     expect(first.previousBrokerEpoch).toBe(-1)
     await machine.run(first.stop(42))
@@ -159,7 +159,7 @@ describe('checkpoints', () => {
     expect(machine.names('orders-0')).not.toContain('00000000000000000000.log')
   })
 
-  it('written during a start keep what is on record of logs that are not loaded yet', async () => {
+  it('written during a start keep the entries of logs that are not loaded yet', async () => {
     const directory = await machine.run(start())
     const log = directory.create('orders-0', topicId, config)
     appendAll(log, [{}, {}, {}])
@@ -178,7 +178,7 @@ describe('checkpoints', () => {
     expect(text(machine.peek('log-start-offset-checkpoint'))).toBe('0\n1\norders 0 2\n')
   })
 
-  it('tell the start of a log that the life before put on record', async () => {
+  it('have the start offset that the previous process persisted', async () => {
     const directory = await machine.run(start())
     const log = directory.create('orders-0', topicId, config)
     appendAll(log, [{}, {}, {}])

@@ -96,11 +96,11 @@ describe('aborted transactions', () => {
     [0, 12, [from7, from9]],
     [8, 9, [from9]],
     [10, 12, []],
-  ])('with records in [%i, %i) are told to who reads there', async (from, to, expected) => {
+  ])('with records in [%i, %i) are returned for that range', async (from, to, expected) => {
     expect(await aborted(log, from, to)).toEqual(expected)
   })
 
-  it('are told at once where there are none', () => {
+  it('are returned synchronously if there are none', () => {
     let found: readonly AbortedTransaction[] | undefined
     log.abortedTransactions(10, 12, (_error, aborted) => {
       found = aborted
@@ -143,7 +143,7 @@ async function expectSame(loaded: PartitionLog): Promise<void> {
   ])
 }
 
-describe('a later life knows the transactions', () => {
+describe('a restarted broker knows the transactions', () => {
   async function close(): Promise<void> {
     await machine.run(log.prepareClose())
     await flush(machine, log)

@@ -50,7 +50,7 @@ function indexesOf(of: PartitionLog) {
   return of.segments.map(({ offsets, times }) => [machine.peek(offsets.file.path), machine.peek(times.file.path)])
 }
 
-describe('a life that was killed', () => {
+describe('a broker that was killed', () => {
   it('loses nothing', async () => {
     const loaded = await killAndLoad(machine, { settings })
     expect(bases(loaded)).toEqual([0, 3, 6, 9])
@@ -65,7 +65,7 @@ describe('a life that was killed', () => {
     machine.crash('powerLoss')
     machine.startProcess()
     machine.world.disk.makeDirectory(DIRECTORY)
-    // The log directory's own entries are the business of whoever keeps that directory.
+    // The log directory is responsible for syncing its own entries.
     const left = machine.names(DIRECTORY)
     if (left.length > 0) expect(await valuesOf(machine, await load(machine, { settings }))).toEqual(values(10))
   })
@@ -132,7 +132,7 @@ describe('recovery', () => {
     expect(machine.names(DIRECTORY)).not.toContain('00000000000000000003.index')
   })
 
-  it('begins anew where the first segment was lost before it was ever durable', async () => {
+  it('restarts the log if the first segment was lost before it was durable', async () => {
     const loaded = await reloadAfter(machine, () => {
       machine.world.disk.remove(logFile(0))
     })
@@ -151,8 +151,8 @@ describe('recovery', () => {
   })
 
   it.each([
-    ['its start is on record', { startOffset: 3 }, ''],
-    ['a flush beyond it is on record', { recoveryPoint: 6 }, ''],
+    ['its start is checkpointed', { startOffset: 3 }, ''],
+    ['its recovery point is beyond it', { recoveryPoint: 6 }, ''],
     ['a leader epoch begins there', {}, '0\n1\n0 3\n'],
   ])('keeps a log whose beginning was deleted, where %s', async (_evidence, reload, epochs) => {
     const loaded = await reloadAfter(
@@ -195,7 +195,7 @@ describe('recovery', () => {
     expect(await find(machine, loaded, 1007)).toEqual({ offset: 7, timestamp: 1007 })
   })
 
-  it('puts the largest timestamp of a closed segment on record, as a roll does', async () => {
+  it('indexes the largest timestamp of a closed segment, as a roll does', async () => {
     machine = new SimulatedMachine()
     const sparse = { 'segment.bytes': '600' }
     const timestamps = [1000, 3000, 2000, 4000, 5000, 4500, 6000]
@@ -252,7 +252,7 @@ describe('the recovery point', () => {
     expect(loaded.endOffset).toBe(3)
   })
 
-  it('below which an index was missing trusts the one written anew only once that is durable', async () => {
+  it('below which an index was missing trusts the rebuilt one only once that is durable', async () => {
     await flush(machine, log)
     await reloadAfter(machine, () => machine.world.disk.remove(indexFile(0)), { recoveryPoint: 6 })
     expect(machine.peek(indexFile(0)).length).toBe(16)
@@ -299,7 +299,7 @@ describe('the recovery point', () => {
   })
 })
 
-describe('the start on record', () => {
+describe('the checkpointed start offset', () => {
   it('hides what lies below it, and removes segments that lie wholly below', async () => {
     const loaded = await reloadAfter(machine, () => undefined, { startOffset: 4 })
     expect(bases(loaded)).toEqual([3, 6, 9])
@@ -411,7 +411,7 @@ describe('a log that was cleanly closed', () => {
 })
 
 describe('leader epochs after a restart', () => {
-  it('are put on record anew only where the record says something else', async () => {
+  it('are written again only if the checkpoint differs', async () => {
     const replaced: string[] = []
     await flush(machine, log)
     for (const epoch of [0, 4]) {
@@ -449,7 +449,7 @@ describe('leader epochs after a restart', () => {
   it.each([
     ['missing', ''],
     ['torn', '0\n2\n0 0\n4'],
-    ['ahead of a start that fell back, for it was not on record', '0\n1\n4 10\n'],
+    ['ahead of a start offset that moved back because it was not checkpointed', '0\n1\n4 10\n'],
     ['contradicted by the batches', '0\n2\n0 0\n9 2\n'],
   ])('are derived from the batches where the checkpoint is %s', async (_how, content) => {
     appendAll(log, [{ values: [value(10)] }], 4)

@@ -78,8 +78,8 @@ describe('producers after a restart', () => {
   it('have every batch known that they may send again, however often the broker is killed', async () => {
     const snapshots = machine.names(DIRECTORY).filter((name) => name.endsWith('.snapshot'))
     let loaded = log
-    for (let life = 0; life < 4; life++) {
-      appendAll(loaded, [{ ...from(7, life), values: ['x'] }])
+    for (let restart = 0; restart < 4; restart++) {
+      appendAll(loaded, [{ ...from(7, restart), values: ['x'] }])
       loaded = await killAndLoad(machine, {})
     }
     for (const sequence of [0, 1, 2, 3]) {
@@ -180,7 +180,7 @@ describe('producers after a restart', () => {
     await flush(machine, log)
     await machine.syncDirectory('')
     expect(machine.names(DIRECTORY)).toContain('00000000000000000012.snapshot')
-    // The life after a loss: the log ends at 9, and grows past 12 with batches of others, in one segment.
+    // After a loss, the log ends at 9, and grows past 12 with batches of other producers, in one segment.
     machine.crash('kill')
     machine.startProcess()
     machine.world.disk.remove(logFile(9))

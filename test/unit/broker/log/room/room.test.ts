@@ -11,7 +11,7 @@ let machine: SimulatedMachine
 let room: Room
 let disk: Disk
 
-/** A life on the machine as it is. */
+/** Starts a process on the machine's current disk. */
 async function begin(): Promise<void> {
   const { world } = machine
   const observer = new Observer(world.trace, (level, message) => lines.push(`${level} ${message}`))
@@ -91,7 +91,7 @@ describe('on a full disk', () => {
     ])
   })
 
-  it('it is said again after ten minutes, and not when it fills up anew at once', async () => {
+  it('it is logged again after ten minutes, but not if the disk fills up again at once', async () => {
     leave(0)
     append('quorum-state', 10)
     leave(2 * RESERVE)

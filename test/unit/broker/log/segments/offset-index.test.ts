@@ -36,7 +36,7 @@ describe('the offset index', () => {
     expect(index.entries).toBe(1)
   })
 
-  describe('that is derived anew', () => {
+  describe('that is rebuilt', () => {
     const entries = [
       [4, 300],
       [9, 700],

@@ -62,11 +62,11 @@ describe('retention by time', () => {
     expect(log.retainedStart(nowMs + 501, 1)).toBe(1)
   })
 
-  it('counts so in later lives too, however often the broker is restarted', async () => {
+  it('still counts after any number of restarts', async () => {
     const { machine, log } = logOf(settings, [{ timestamp: -1 }])
     const writtenMs = machine.world.clock.wallMs()
     await flush(machine, log)
-    for (let life = 0; life < 3; life++) {
+    for (let restart = 0; restart < 3; restart++) {
       machine.node.clock.jump(200)
       const loaded = await killAndLoad(machine, { settings })
       expect(loaded.retainedStart(writtenMs + 500, 1)).toBe(0)
@@ -133,7 +133,7 @@ it('a log of which nothing is to be kept rolls, and begins at its end', () => {
   expect([log.startOffset, log.endOffset]).toEqual([4, 5])
 })
 
-it('a deleted segment goes with its files, once the new start is on record', () => {
+it('a deleted segment is removed with its files, once the new start offset is checkpointed', () => {
   const { machine, log } = logOf({ 'retention.ms': '500' }, aged)
   log.moveStart(2)
   expect(log.startOffset).toBe(2)

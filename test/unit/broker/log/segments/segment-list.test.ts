@@ -93,7 +93,7 @@ describe('the segments of a log', () => {
     ['the younger', [1]],
     ['both', [0, 1]],
   ] as const)(
-    'of which two were removed and %s came back go again, for the start is on record',
+    'of which two were removed and %s came back are removed again, because the start offset is checkpointed',
     async (_which, back) => {
       append(4)
       await flush(machine, log)

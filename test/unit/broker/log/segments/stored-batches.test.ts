@@ -89,7 +89,7 @@ describe('batches that are found', () => {
     expect(Buffer.from((await content(found, 777)) as Uint8Array).equals(whole.subarray(777))).toBe(true)
   })
 
-  it('are none where fewer are there than is worth it', async () => {
+  it('are not streamed if there are too few', async () => {
     expect(await find({ bytesMin: 10_000, bytesMax: 9000 })).toBeUndefined()
     expect(await find({ offset: log.endOffset - 1, bytesMin: 10_000 })).toBeUndefined()
   })

@@ -100,7 +100,7 @@ describe('the index of aborted transactions', () => {
     expect(await numbersWithin(4700, 5000)).toEqual(expected(481, 4700, 5000))
   })
 
-  it('is read by the next life, and told from what cannot be right', async () => {
+  it('is read after a restart, and rejected if it is invalid', async () => {
     appendAll(1000)
     const loaded = async (fromOffset = 0, endOffset = 10_000): Promise<boolean> => {
       index = new TransactionIndex(machine.world.disk, PATH)

@@ -24,7 +24,7 @@ function prospective(where = around): RaftState {
   return step(state, { type: 'deadline' }, { ...where, nowUs: state.role.deadlineUs }).state
 }
 
-describe('a life begins', () => {
+describe('a node starts', () => {
   it.each([
     ['without a quorum-state: unattached in epoch 0', undefined, 'unattached', 0, -1],
     ['after a vote: unattached, with the vote', electionState(5, -1, 2), 'unattached', 5, -1],
@@ -38,7 +38,7 @@ describe('a life begins', () => {
     expect(state.election).toMatchObject({ epoch, leaderId, votedFor: saved?.votedFor })
   })
 
-  it('in the epoch of the log where that is later than the one on record, without a vote', () => {
+  it('in the epoch of its log, without a vote, if that is later than the persisted epoch', () => {
     const { state, effects } = begin(electionState(3, 2, 2), surroundings({ log: logOf([1, 6]) }))
     expect(state.election).toEqual(electionState(6))
     expect(effects[0]).toEqual({ type: 'persist', election: electionState(6) })
@@ -65,7 +65,7 @@ describe('a life begins', () => {
       expect(led.state).toMatchObject({ role: { kind: 'leader' }, election: electionState(epoch, 1, 1) })
       expect(effectsOf(led, 'append-leader-change')).toEqual([{ type: 'append-leader-change', epoch, granted: [1] }])
       expect(effectsOf(led, 'send')).toEqual([])
-      expect(led.effects[0], 'nothing is told before it is on record').toMatchObject({
+      expect(led.effects[0], 'nothing is sent before the state is persisted').toMatchObject({
         ...{ type: 'persist', election: electionState(epoch, -1, 1) },
       })
       expect(led.state.role.deadlineUs).toBe(Number.MAX_SAFE_INTEGER)
@@ -100,7 +100,7 @@ describe('an election', () => {
     expect(effects[2]).toMatchObject({ request: { epoch: 5, isPreVote: false } })
   })
 
-  it('is won with a majority: on record, then opened by a record, then told to all voters', () => {
+  it('is won with a majority: the epoch is persisted, opened by a record, and then announced to all voters', () => {
     const candidate = answersVote(prospective(), around, 3, { granted: true }).state
     const { state, effects } = answersVote(candidate, around, 2, { granted: true })
     expect(state).toMatchObject({ role: { kind: 'leader', epochStart: 2 }, election: electionState(5, 1, 1) })

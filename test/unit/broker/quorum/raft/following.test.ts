@@ -26,7 +26,7 @@ const follower = born(electionState(5, 3), around)
 describe('a new epoch', () => {
   const begins: BeginEpochRequest = { kind: 'begin-epoch', epoch: 6, leaderId: 2, voter }
 
-  it('is on record before its leader is fetched from and answered', () => {
+  it('is persisted before its leader is fetched from and answered', () => {
     const { effects } = asks(follower, around, begins)
     expect(effects.map(({ type }) => type)).toEqual(['persist', 'role-changed', 'send', 'answer'])
     expect(effects[0]).toEqual({ type: 'persist', election: electionState(6, 2) })
@@ -47,7 +47,7 @@ describe('a new epoch', () => {
     ['told to another node', { voter: { ...voter, id: 3 } }, 'INVALID_VOTER_KEY'],
     ['told to another directory', { voter: { id: 1, directoryId: uuidOf(9) } }, 'INVALID_VOTER_KEY'],
     ['of a leader that is no voter', { leaderId: 9 }, 'INCONSISTENT_VOTER_SET'],
-    ['of which this node is said to be told by itself', { leaderId: 1 }, 'INCONSISTENT_VOTER_SET'],
+    ['that names this node as the leader', { leaderId: 1 }, 'INCONSISTENT_VOTER_SET'],
   ]
   it.each(cases)('is refused: one %s', (_, change, code) => {
     const taken = asks(follower, around, { ...begins, ...change })

@@ -73,7 +73,7 @@ describe('a fetch', () => {
     ['has an epoch that the leader does not have', 3, 2, { epoch: 1, endOffset: 2 }],
     ['has only later epochs than the leader began with', 3, 0, { epoch: -1, endOffset: 0 }],
     ['is longer than the leader’s', 9, 5, { epoch: 5, endOffset: 6 }],
-  ])('of a log that %s is told where they part', (_, offset, lastEpoch, diverging) => {
+  ])('of a log that %s gets the point of divergence', (_, offset, lastEpoch, diverging) => {
     const taken = asks(leader, around, fetchRequest({ offset, lastEpoch }))
     expect(answerIn(taken)).toMatchObject({ error: errorCode.NONE, fetched: { diverging } })
     expect(taken.state.role).toMatchObject({ replicas: new Map() })

@@ -151,7 +151,7 @@ describe('a pre-vote', () => {
     expect(granted(silent, preVote)).toBe(true)
   })
 
-  it('is given by who was told by the leader that it resigns', () => {
+  it('is granted by a voter whose leader has resigned', () => {
     const follower = answersFetch(born(electionState(5, 3), around), around, {
       highWatermark: 0,
       logStartOffset: 0,
