@@ -39,7 +39,11 @@ export async function openMetaProperties(world: World, belonging: Belonging): Pr
   const found = await readMetaProperties(world)
   if (found !== undefined) {
     checkBelonging(found, belonging)
-    return found
+    if (found.directoryId !== ZERO_UUID) return found
+    // A broker cannot register without a directory id. Kafka also adds one to a directory that has none (KIP-858).
+    const completed = { ...found, directoryId: newUuid(world.random) }
+    await writeMetaProperties(world, completed)
+    return completed
   }
   refuseForeignFiles(world)
   if (clusterId === undefined && !mayFound) {

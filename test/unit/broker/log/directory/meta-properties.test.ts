@@ -47,6 +47,14 @@ describe('meta.properties', () => {
     expect(await machine.run(openMetaProperties(machine.world, { nodeId: 7 }))).toEqual(first)
   })
 
+  it('gets a directory id if it has none, and keeps it', async () => {
+    const machine = new SimulatedMachine()
+    await machine.place('meta.properties', bytesOf('version=1\ncluster.id=abc\nnode.id=7\n'))
+    const first = await machine.run(openMetaProperties(machine.world, { nodeId: 7 }))
+    expect(first.directoryId).not.toBe(ZERO_UUID)
+    expect(await machine.run(openMetaProperties(machine.world, { nodeId: 7 }))).toEqual({ ...first, clusterId: 'abc' })
+  })
+
   it('keeps a node out of the directory of another', async () => {
     const machine = new SimulatedMachine()
     await machine.place('meta.properties', encodeMetaProperties(properties))
