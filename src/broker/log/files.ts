@@ -12,6 +12,8 @@ import type { World } from '../../world/world.ts'
 /** The largest checkpoint, properties file or producer snapshot that is read into memory. */
 const WHOLE_FILE_BYTES_MAX = 2 ** 30
 
+const FULL_RETRY_US = 1_000_000
+
 export type SegmentFileKind = 'log' | 'index' | 'timeindex' | 'snapshot' | 'txnindex'
 
 /** `00000000000000000042.log`: the offset in twenty digits. */
@@ -140,6 +142,20 @@ export function syncDirectory(world: World, directory: string): Promise<void> {
   return promised<void>(world.promises, (done) =>
     world.disk.syncDirectory(directory, (error) => done(error, undefined)),
   )
+}
+
+/** Runs a write that cannot be given up, and repeats it for as long as the disk is full. @throws {DiskError} for other failures. */
+export async function whenThereIsRoom(world: World, write: () => Promise<void>): Promise<void> {
+  for (;;) {
+    try {
+      return await write()
+    } catch (error) {
+      if (asDiskError(error).code !== 'FULL') throw error
+    }
+    await promised<void>(world.promises, (done) =>
+      world.clock.setTimer(FULL_RETRY_US, () => done(undefined, undefined)),
+    )
+  }
 }
 
 /** Joins parts of a path; an empty directory is the disk's root. */

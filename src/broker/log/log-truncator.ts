@@ -5,6 +5,7 @@
 
 import { assert } from '../../world/assert.ts'
 import type { BrokerEvent } from '../observe/events.ts'
+import { whenThereIsRoom } from './files.ts'
 import type { LogAccess } from './log-access.ts'
 import type { LogCompaction } from './log-compaction.ts'
 import type { LogFlusher } from './log-flusher.ts'
@@ -87,7 +88,7 @@ export class LogTruncator {
     })
     this.#log.changed()
     // Otherwise the next start would conclude that the log has lost its first segments.
-    if (offset > 0) await persistCheckpoints(this.#parts)
+    if (offset > 0) await whenThereIsRoom(this.#parts.world, () => persistCheckpoints(this.#parts))
   }
 
   /** Must precede a truncation, because the next start trusts everything below the persisted recovery point. */

@@ -7,6 +7,7 @@
  *    reappeared, or unflushed records written after the truncation.
  * 2. Remove the later segments, highest first, truncate the one with the new end, and remove later producer snapshots.
  * 3. Sync the truncated file and the directory, then persist the leader epochs. Only now is the truncation durable.
+ *    Step 2 cannot be undone, so on a full disk this step waits for space.
  *
  * `log-truncator.ts` suspends appends, flushes and retention in the meantime; reads continue. Unlike in Kafka, the new
  * end is never inside a batch. Source: KIP-101, Kafka's `UnifiedLog.truncateTo`.
@@ -16,7 +17,7 @@ import type { BatchHeader } from '../../protocol/record-batch.ts'
 import { assert } from '../../world/assert.ts'
 import type { World } from '../../world/world.ts'
 import { writeEpochs } from './epoch-checkpoint.ts'
-import { syncDirectory, syncFile } from './files.ts'
+import { syncDirectory, syncFile, whenThereIsRoom } from './files.ts'
 import type { LeaderEpochs } from './leader-epochs.ts'
 import type { ProducerState } from './producers/producer-state.ts'
 import { listSnapshots, removeSnapshot } from './producers/snapshot-files.ts'
@@ -108,5 +109,5 @@ export async function settleCut(truncated: Truncated, { endOffset }: Cut): Promi
   await last.transactions.truncate(world, endOffset)
   await syncFile(world, last.file)
   await syncDirectory(world, directory)
-  await writeEpochs(world, directory, epochs)
+  await whenThereIsRoom(world, () => writeEpochs(world, directory, epochs))
 }

@@ -256,6 +256,14 @@ describe('a truncation that the disk does not carry out', () => {
     expect(machine.halts).toEqual([])
   })
 
+  it('waits for space if the leader epochs do not fit', async () => {
+    let failures = 2
+    machine.node.disk.injector = ({ kind, path }) =>
+      kind === 'append' && path.includes('leader-epoch') && failures-- > 0 ? { kind: 'full' } : undefined
+    await machine.run(log.truncate(4))
+    expect([failures < 0, log.endOffset, machine.halts]).toEqual([true, 4, []])
+  })
+
   it('ends this life where the cut is not durable', async () => {
     await flush(machine, log)
     machine.node.disk.injector = ({ kind, path }) =>
