@@ -99,5 +99,9 @@ export class Purgatory<K> {
       if (there.size === 0) this.#watched.delete(key)
     }
     this.#size--
+    assert(
+      this.#size >= 0 && (this.#size === 0) === (this.#watched.size === 0),
+      'an operation is removed once, from all keys',
+    )
   }
 }

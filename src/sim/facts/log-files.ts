@@ -12,6 +12,8 @@ import { firstFileFrom } from './listing.ts'
 /** The file in the log directory that a clean shutdown leaves. */
 export const CLEAN_SHUTDOWN_MARKER = '.kafka_cleanshutdown'
 
+export const RECOVERY_POINTS = 'recovery-point-offset-checkpoint'
+
 export class DiskBatch extends Batch {
   /** The position of its first byte in the segment. */
   readonly position: number

@@ -1,11 +1,10 @@
 import { errorCode } from '../../../protocol/errors.ts'
 import type { DiskView } from '../../facts/disk-view.ts'
 import { firstFileFrom } from '../../facts/listing.ts'
-import { CLEAN_SHUTDOWN_MARKER, offsetCheckpointOn } from '../../facts/log-files.ts'
+import { CLEAN_SHUTDOWN_MARKER, offsetCheckpointOn, RECOVERY_POINTS } from '../../facts/log-files.ts'
 import type { Replica } from '../../model/nodes/replica.ts'
 import { checkEach, type Invariant, type Outcome } from '../invariant.ts'
 
-const RECOVERY_POINTS = 'recovery-point-offset-checkpoint'
 const START_OFFSETS = 'log-start-offset-checkpoint'
 const SEGMENT_FILES = ['log', 'index', 'timeindex', 'txnindex']
 

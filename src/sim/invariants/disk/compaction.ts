@@ -11,6 +11,8 @@ import type { Invariant, Problem } from '../invariant.ts'
 interface Cleanings {
   /** The highest offset that any of them may have reached. */
   endOffset: number
+  /** The offset that the last of them has reached, or 0 if the broker may have forgotten it. */
+  cleanedTo: number
   /** The latest wall time at which one began. */
   latestMs: number
   /** The lowest `delete.retention.ms` that any of them may have used. */
@@ -35,31 +37,37 @@ interface Look {
 export const compaction: Invariant<Map<Replica, Cleanings>> = {
   name: 'S19 compaction',
   statement:
-    "Compaction touches only stable records of compacted topics, after min.compaction.lag.ms. It keeps the last value of each key and each producer's last batch, and keeps tombstones and markers for delete.retention.ms.",
+    "Compaction touches only stable records of compacted topics, after min.compaction.lag.ms and above min.cleanable.dirty.ratio. It keeps the last value of each key and each producer's last batch, and keeps tombstones and markers for delete.retention.ms.",
   source: 'KIP-534; KIP-98; KAFKA-14055; KAFKA-8522; KAFKA-6264',
   scope: 'node',
   initial: () => new Map(),
   on: {
     CleaningBegun(cleanings, { replica, endOffset }) {
       const dirtyFrom = Math.max(cleanings.get(replica)?.endOffset ?? 0, replica.startOffset)
-      cleanings.set(replica, withCleaning(cleanings.get(replica), replica, endOffset))
+      const known = withCleaning(cleanings.get(replica), replica, endOffset)
+      cleanings.set(replica, known)
       const { name, batches, highWatermark, recentConfigs } = replica
       if (!recentConfigs.some((config) => hasPolicy(config, 'compact'))) {
         return `${name} is compacted, but its cleanup.policy is ${replica.config.cleanupPolicy}`
       }
       // As in Kafka, a restart forgets that the marker of a transaction is not committed yet.
       const offset = Math.min(highWatermark, firstOpenOffset(batches) ?? highWatermark)
-      if (endOffset <= offset) return checkLag(replica, dirtyFrom, endOffset)
+      if (endOffset <= offset) return checkLag(replica, dirtyFrom, endOffset) ?? checkRatio(replica, known, endOffset)
       const what = endOffset > highWatermark ? 'the high watermark is' : 'a transaction is open from'
       return { message: `${name} is compacted up to ${endOffset}, but ${what} ${offset}`, offset }
     },
     SegmentsCleaned: markChanged,
-    LogLoaded: markChanged,
+    LogCleaned: (cleanings, { replica, endOffset }) => setCleanedTo(cleanings.get(replica), endOffset),
+    LogLoaded(cleanings, fact) {
+      markChanged(cleanings, fact)
+      setCleanedTo(cleanings.get(fact.replica), 0)
+    },
     LogBegunAnew: (cleanings, { replica }) => void cleanings.delete(replica),
     LogTruncated(cleanings, { replica, endOffset }) {
       const known = cleanings.get(replica)
       if (known === undefined) return
       known.wasTruncated = true
+      known.cleanedTo = 0
       known.endOffset = Math.min(known.endOffset, endOffset)
       for (const cleaning of known.reached) cleaning.endOffset = Math.min(cleaning.endOffset, endOffset)
     },
@@ -88,6 +96,28 @@ function checkLag(replica: Replica, fromOffset: number, endOffset: number): Prob
   return { message, offset: young.baseOffset }
 }
 
+/** A log is cleaned only if enough of it is dirty, unless max.compaction.lag.ms may have forced the cleaning. */
+function checkRatio({ name, node, config, startOffset }: Replica, { cleanedTo }: Cleanings, endOffset: number) {
+  // A full disk may leave the files of an interrupted swap or truncation behind.
+  if (config.maxCompactionLagMs < node.wallMs || node.hadFullDisk) return undefined
+  const disk = node.disk()
+  const segments = disk.numbered(name, 'log')
+  let [dirtyBytes, bytes] = [0, 0]
+  for (const [index, { offset, name: file }] of segments.entries()) {
+    const next = segments[index + 1]?.offset ?? Infinity
+    const size = offset < endOffset && next > startOffset ? (disk.read(name, file)?.length ?? 0) : 0
+    bytes += size
+    if (next > cleanedTo) dirtyBytes += size
+  }
+  if (dirtyBytes === bytes || dirtyBytes / bytes > config.minCleanableDirtyRatio) return undefined
+  const share = `only ${dirtyBytes} of its ${bytes} cleanable bytes are dirty`
+  return `${name} is compacted, but ${share}; min.cleanable.dirty.ratio is ${config.minCleanableDirtyRatio}`
+}
+
+function setCleanedTo(known: Cleanings | undefined, offset: number): void {
+  if (known !== undefined) known.cleanedTo = offset
+}
+
 function markChanged(cleanings: Map<Replica, Cleanings>, { replica }: AtReplica): void {
   const known = cleanings.get(replica)
   if (known !== undefined) known.hasChanged = true
@@ -96,6 +126,7 @@ function markChanged(cleanings: Map<Replica, Cleanings>, { replica }: AtReplica)
 function withCleaning(before: Cleanings | undefined, { node, recentConfigs }: Replica, endOffset: number): Cleanings {
   const known = before ?? {
     endOffset: 0,
+    cleanedTo: 0,
     latestMs: 0,
     deleteRetentionMs: Infinity,
     reached: [],

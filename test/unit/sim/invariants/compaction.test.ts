@@ -84,6 +84,20 @@ describe('S19: a compacted log', () => {
     expect(violationsAt(499)).toEqual([expect.stringContaining('min.compaction.lag.ms is 500')])
   })
 
+  test('is not cleaned again until it is dirty enough', () => {
+    const violationsAt = (ratio: number) => {
+      const judge = written(table)
+      judge.configure({ 'log.cleanup.policy': 'compact', 'log.cleaner.min.cleanable.ratio': ratio })
+      clean(judge, table, 5)
+      judge.event({ type: 'LogCleaned', partition: orders, endOffset: 5 })
+      judge.files.set(logName(orders, 6), new Uint8Array(0))
+      judge.event({ type: 'CleaningBegun', partition: orders, endOffset: 6 })
+      return judge.broken.filter((line) => line.startsWith('S19'))
+    }
+    expect(violationsAt(0.1)).toEqual([])
+    expect(violationsAt(0.5)).toEqual([expect.stringContaining('min.cleanable.dirty.ratio is 0.5')])
+  })
+
   test('is cleaned no further than it is committed', () => {
     const judge = new Judge()
     judge.configure({ 'log.cleanup.policy': 'compact' })

@@ -76,6 +76,9 @@ function checkRedirection(
   const { rackId } = request.body
   const isOfRack = (id: number) => states.some(({ brokers }) => brokers.get(id)?.rack === rackId)
   const hasSelector = model.settings.brokerValue(node, 'replica.selector.class', Infinity) !== ''
+  const leadership = model.leaderships.of(before.replica)
+  if (leadership !== undefined && leadership.adoptedUs < request.atUs && !leadership.isr.includes(follower))
+    return `${what} redirected a consumer to broker ${follower}, which is not in the ISR`
   if (hasSelector && before.role === 'leader' && isOfRack(follower) && !isOfRack(node)) return true
   return `${what} redirected a consumer in rack "${rackId}" to broker ${follower}`
 }

@@ -1,6 +1,9 @@
 import { describe, expect, test } from 'vitest'
+import { encodeOffsetCheckpoint } from '../../../../../src/broker/log/checkpoint-text.ts'
 import { apis } from '../../../../../src/protocol/apis.ts'
 import { ZERO_UUID } from '../../../../../src/protocol/uuid.ts'
+import { RECOVERY_POINTS } from '../../../../../src/sim/facts/log-files.ts'
+import { recordsAreFlushed } from '../../../../../src/sim/invariants/progress/records-are-flushed.ts'
 import { batch, logName, orders } from '../judge.ts'
 import { TimedBroker } from './timed-broker.ts'
 
@@ -155,6 +158,23 @@ describe('L7: unflushed records', () => {
     broker.pass(2000)
     expect(broker.violations[0]).toContain(
       'L7 records are flushed: orders-0 is flushed only up to 0 and ends at 3, although flush.messages is 3',
+    )
+  })
+
+  test('need no recovery one checkpoint interval after their segment was flushed', () => {
+    const withCheckpoint = (offset: number) => {
+      const broker = new TimedBroker({ 'log.flush.offset.checkpoint.interval.ms': '200' }, {}, [recordsAreFlushed])
+      broker.append({ at: 0 })
+      broker.event({ type: 'SegmentRolled', partition: orders, baseOffset: 1 })
+      broker.append({ at: 1 })
+      broker.event({ type: 'LogFlushed', partition: orders, endOffset: 2 })
+      broker.files.set(RECOVERY_POINTS, encodeOffsetCheckpoint(new Map([[orders, offset]])))
+      broker.pass(2000)
+      return broker.violations
+    }
+    expect(withCheckpoint(1)).toEqual([])
+    expect(withCheckpoint(0)[0]).toContain(
+      'orders-0 is flushed up to 2, but its checkpointed recovery point is still 0',
     )
   })
 
