@@ -22,7 +22,7 @@ export interface Report {
   readonly caughtPercent: number
 }
 
-/** A run that never ends or exhausts the memory is not caught, because `samsa chaos --jobs 1` would print no failure. */
+/** A run that exhausts its CPU time or its memory without a violation counts as missed. */
 export function reportOf(measurement: Measurement, labels: Labels, budgetSeconds: number): Report {
   const { trials, seeds, seconds } = measurement
   const isCaught = ({ end }: Trial) => end !== undefined && end.violation !== null && end.seconds <= budgetSeconds

@@ -2,7 +2,8 @@
  * The child process that runs default seeds, one for each message, as `samsa chaos --jobs 1` does. `build.ts` compiles
  * it into a copy of the build.
  *
- * A changed broker may loop forever, so a second thread kills the process when a run has used up its CPU time.
+ * A changed broker may loop forever, so a second thread ends the process: with SIGTERM if one event does not end,
+ * and with SIGKILL when a run has used up its CPU time.
  */
 
 import { Worker } from 'node:worker_threads'
@@ -10,11 +11,17 @@ import { tuneEngineForRuns } from '../../../src/campaign/engine-flags.ts'
 import type { SeedRequest, SeedRun } from './seed-runner.ts'
 import { Switches } from './switches.ts'
 
+/** A normal event takes microseconds, so one that has used this much CPU time is taken to be an endless loop. */
+const EVENT_MS_MAX = 4000
 const WATCHDOG = `
-  const { workerData: deadlineMs } = require('node:worker_threads')
+  const { workerData: shared } = require('node:worker_threads')
+  let [beats, beatMs] = [0, 0]
   setInterval(() => {
     const { user, system } = process.cpuUsage()
-    if ((user + system) / 1000 > Atomics.load(deadlineMs, 0)) process.kill(process.pid, 'SIGKILL')
+    const [nowMs, deadlineMs] = [(user + system) / 1000, Atomics.load(shared, 0)]
+    if (Atomics.load(shared, 1) !== beats || beats === 0) [beats, beatMs] = [Atomics.load(shared, 1), nowMs]
+    if (nowMs - beatMs > ${EVENT_MS_MAX}) process.kill(process.pid, 'SIGTERM')
+    else if (nowMs > deadlineMs) process.kill(process.pid, 'SIGKILL')
   }, 250)`
 const NEVER_MS = 2 ** 31 - 1
 
@@ -23,8 +30,9 @@ function cpuSeconds(): number {
   return (user + system) / 1e6
 }
 
-const deadlineMs = new Int32Array(new SharedArrayBuffer(4)).fill(NEVER_MS)
-new Worker(WATCHDOG, { eval: true, workerData: deadlineMs }).unref()
+/** The CPU time at which the run is given up, in ms, and a count that stands still while one event runs. */
+const shared = new Int32Array(new SharedArrayBuffer(8)).fill(NEVER_MS, 0, 1)
+new Worker(WATCHDOG, { eval: true, workerData: shared }).unref()
 tuneEngineForRuns()
 
 // The switches must exist before a planted module is loaded.
@@ -40,9 +48,10 @@ let chargedSeconds = 0
 
 process.on('message', async ({ seed, on, secondsMax }: SeedRequest) => {
   switches.reset(on)
-  Atomics.store(deadlineMs, 0, Math.min((cpuSeconds() + secondsMax) * 1000, NEVER_MS))
+  Atomics.add(shared, 1, 1)
+  Atomics.store(shared, 0, Math.min((cpuSeconds() + secondsMax) * 1000, NEVER_MS))
   const [outcome] = await runSeeds({ from: seed, count: 1, mutant: null, twice: false }, simulator)
-  Atomics.store(deadlineMs, 0, NEVER_MS)
+  Atomics.store(shared, 0, NEVER_MS)
   const { hash, events, coverage, failure } = outcome!
   const violation = failure?.violations[0]
   const seconds = cpuSeconds() - chargedSeconds
@@ -57,4 +66,5 @@ process.on('message', async ({ seed, on, secondsMax }: SeedRequest) => {
   }
   process.send!(run)
 })
+setInterval(() => Atomics.add(shared, 1, 1), 250).unref()
 process.send!('ready')

@@ -28,6 +28,12 @@ export interface SeedRun {
   readonly violation: string | null
 }
 
+/** `samsa chaos` reports an event that does not end after 20 s. Its number of events is unknown, so it is charged in full. */
+const endlessLoop: SeedRun = {
+  ...{ hash: '', events: Infinity, seconds: 20, reached: [], counters: [] },
+  violation: 'time goes on: one event does not end',
+}
+
 /** Resolves with undefined if the run exceeded its CPU time or its memory. Calls may overlap. */
 export type RunSeed = (request: SeedRequest) => Promise<SeedRun | undefined>
 
@@ -73,8 +79,9 @@ class SeedProcess {
     const child = this.#child ?? (await this.#start())
     child.send(request)
     const run = await nextMessage<SeedRun>(child)
-    if (run === undefined) this.#child = undefined
-    return run
+    if (run !== undefined) return run
+    this.#child = undefined
+    return child.signalCode === 'SIGTERM' ? endlessLoop : undefined
   }
 
   async close(): Promise<void> {
