@@ -193,15 +193,10 @@ export class Controller implements Decider {
     assert(this.#term === undefined, 'a term begins after the last one has ended')
     const { settings, world, idleIntervalMs = 0 } = this.options
     const sessions = new BrokerSessions(settings.value('broker.session.timeout.ms') * 1000)
-    const nowUs = world.clock.monotonicUs()
-    for (const { brokerId, brokerEpoch, fenced } of this.state.brokers()) {
-      if (!fenced) sessions.touch(brokerId, brokerEpoch, nowUs)
-    }
     const fencing = new Fencing(this, sessions)
     const idleRecords = new IdleRecords(world.clock, idleIntervalMs, () => this.#appendNoOp(epoch))
     const upkeep = new LeaderUpkeep(this)
     this.#term = { epoch, sessions, fencing, idleRecords, upkeep, departures: new Set() }
-    fencing.arm()
     idleRecords.start()
     // The previous leader failed in the middle of a transaction, so its records must not take effect.
     if (this.state.isInTransaction && this.options.rules.openTransaction() === 'abort') {
@@ -209,6 +204,10 @@ export class Controller implements Decider {
         'The active controller changed during the transaction.',
       )
     }
+    // The abort may undo the fencing of a broker, so the sessions start after it.
+    this.perform(() => {
+      if (this.epoch === epoch) this.#startSessions()
+    })
     upkeep.start()
     this.#check()
   }
@@ -241,6 +240,15 @@ export class Controller implements Decider {
   /** Makes sure that the session timer runs. Called when a session starts or is extended. */
   watchSessions(): void {
     this.#term?.fencing.arm()
+  }
+
+  /** A new controller does not know when the last heartbeats were, so every unfenced broker gets a full session. */
+  #startSessions(): void {
+    const nowUs = this.options.world.clock.monotonicUs()
+    for (const { brokerId, brokerEpoch, fenced } of this.state.brokers()) {
+      if (!fenced) this.sessions.touch(brokerId, brokerEpoch, nowUs)
+    }
+    this.watchSessions()
   }
 
   /** Makes other operations wait until the transaction is ended or aborted. */

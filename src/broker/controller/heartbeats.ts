@@ -67,7 +67,9 @@ function heartbeatNow(
   sessions.noteMetadataOffset(brokerId, currentMetadataOffset)
   controller.watchSessions()
   const answer: Decided = (refusal) => {
-    if (refusal === undefined && next === 'shutdown-now') sessions.end(brokerId, brokerEpoch)
+    // A delayed heartbeat may have unfenced the broker since. Then its session must expire, so that it is fenced again.
+    const mayStop = refusal === undefined && next === 'shutdown-now'
+    if (mayStop && controller.state.broker(brokerId)?.fenced === true) sessions.end(brokerId, brokerEpoch)
     done(
       refusal !== undefined
         ? refused(refusal)

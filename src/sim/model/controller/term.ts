@@ -135,11 +135,20 @@ export class TermState {
     const { errorCode: code, shouldShutDown } = response as BrokerHeartbeatResponse
     const session = this.sessions.get(brokerId)
     if (code !== errorCode.NONE || session?.brokerEpoch !== brokerEpoch) return request
-    if (shouldShutDown) this.sessions.delete(brokerId)
-    else if (wantShutDown && session.shutdownOffset < 0) {
+    if (shouldShutDown) {
+      if (this.#isUnfencedAgain(brokerId)) this.sessions.set(brokerId, { ...session, shutdownOffset: -1 })
+      else this.sessions.delete(brokerId)
+    } else if (wantShutDown && session.shutdownOffset < 0) {
       this.sessions.set(brokerId, { ...session, shutdownOffset: this.history.current.endOffset - 1 })
     }
     return request
+  }
+
+  /** Whether a delayed heartbeat has unfenced a broker that may stop, or may be doing so in the open transaction. */
+  #isUnfencedAgain(id: number): boolean {
+    const { current, latest } = this.history
+    if (latest.brokers.get(id)?.isFenced === false) return true
+    return current.isInTransaction && this.heartbeats(latest, id).some(({ wantShutDown }) => !wantShutDown)
   }
 
   applyDecision({ records, after }: FactOf<'ControllerDecided'>): void {

@@ -2,8 +2,14 @@ import { beforeEach, describe, expect, it } from 'vitest'
 import { BrokerSettings } from '../../../../src/broker/config/broker-settings.ts'
 import { registerBroker } from '../../../../src/broker/controller/brokers.ts'
 import { Controller } from '../../../../src/broker/controller/controller.ts'
+import { heartbeat } from '../../../../src/broker/controller/heartbeats.ts'
 import { fenceBrokers, pursue, unfenceBroker } from '../../../../src/broker/controller/partitions/leaders.ts'
-import { partitionChange, partitionRecord } from '../../../../src/broker/controller/records.ts'
+import {
+  FENCE,
+  partitionChange,
+  partitionRecord,
+  registrationChange,
+} from '../../../../src/broker/controller/records.ts'
 import { controllerRules } from '../../../../src/broker/controller/rules.ts'
 import { createTopics } from '../../../../src/broker/controller/topic-creation.ts'
 import { REGISTERED_FEATURES } from '../../../../src/broker/metadata/features.ts'
@@ -145,6 +151,27 @@ describe('after an append has failed', () => {
     const types = quorum.committed.slice(-2).map(({ records }) => records[0]?.type)
     expect(types).toEqual(['AbortTransactionRecord', 'FeatureLevelRecord'])
   })
+})
+
+it('a silent broker is fenced after the transaction that would have fenced it is aborted', async () => {
+  quorum.depose(0)
+  const fencing = registrationChange(controller.state.broker(2)!, { fenced: FENCE })
+  quorum.replicate([{ type: 'BeginTransactionRecord', version: 0, name: null }, fencing])
+  quorum.elect()
+  expect(controller.state.broker(2)?.fenced).toBe(false)
+  await pass(10_000)
+  expect(controller.state.broker(2)?.fenced).toBe(true)
+})
+
+it('a broker that a delayed heartbeat unfences while it is allowed to stop is fenced again', async () => {
+  const { brokerEpoch } = controller.state.broker(2)!
+  const request = { brokerId: 2, brokerEpoch, currentMetadataOffset: 100, wantFence: false, offlineLogDirs: [] }
+  controller.decide([{ type: 'RemoveTopicRecord', version: 0, topicId }], ignore)
+  for (const wantShutDown of [true, false]) heartbeat(controller, { ...request, wantShutDown }, ignore)
+  await pass(10)
+  expect(controller.state.broker(2)?.fenced).toBe(false)
+  await pass(10_000)
+  expect(controller.state.broker(2)?.fenced).toBe(true)
 })
 
 it('an error that follows from a decision which is rolled back is not reported', () => {
