@@ -4,7 +4,7 @@
  *
  *     Current state        Wants      Next state
  *     fenced               shutdown   may stop immediately
- *     fenced               unfence    unfenced, once it has applied its registration
+ *     fenced               unfence    unfenced, once it has applied its registration, unless it has begun to shut down
  *     unfenced             fence      fenced
  *     unfenced             shutdown   controlled shutdown if it leads a partition, else fenced and may stop
  *     controlled shutdown  anything   fenced and may stop, once it leads nothing and all active brokers know that
@@ -118,7 +118,7 @@ function standingOf(controller: Controller, { brokerId, fenced }: BrokerImage): 
 
 function nextStanding(
   controller: Controller,
-  { brokerId }: BrokerImage,
+  { brokerId, inControlledShutdown }: BrokerImage,
   standing: BrokerStanding,
   { wantFence, wantShutDown, currentMetadataOffset }: BrokerHeartbeatRequest,
 ): BrokerStanding {
@@ -126,6 +126,8 @@ function nextStanding(
   switch (standing) {
     case 'fenced':
       if (wantShutDown) return 'shutdown-now'
+      // A shutdown cannot be cancelled, so this is a delayed heartbeat from before it.
+      if (inControlledShutdown) return 'fenced'
       return !wantFence && currentMetadataOffset >= controller.state.registrationOffset(brokerId)
         ? 'unfenced'
         : 'fenced'

@@ -227,10 +227,7 @@ export function findMaxTimestamp(
   if (first.baseOffset >= startOffset) return findLargest(live, startOffset, codecs, done)
   findMaxInSegment(first, startOffset, codecs, (error, inFirst) => {
     if (error !== undefined) return done(error, undefined)
-    findLargest(later, startOffset, codecs, (failed, inLater) => {
-      const isLater = inLater !== undefined && (inFirst === undefined || inLater.timestamp > inFirst.timestamp)
-      done(failed, isLater ? inLater : inFirst)
-    })
+    findLargest(later, startOffset, codecs, (failed, inLater) => done(failed, largerOf(inFirst, inLater)))
   })
 }
 
@@ -238,7 +235,23 @@ export function findMaxTimestamp(
 function findLargest(segments: readonly Segment[], fromOffset: number, codecs: Decompressor, done: FindDone): void {
   const timestamp = segments.reduce((max, { maxTimestamp }) => Math.max(max, maxTimestamp), -1)
   if (timestamp < 0) return done(undefined, undefined)
-  findByTime(segments, { fromOffset, timestamp, codecs }, done)
+  findByTime(segments, { fromOffset, timestamp, codecs }, (error, found) => {
+    if (error !== undefined || found !== undefined) return done(error, found)
+    // A batch that compaction has emptied keeps its timestamp, so the largest one may belong to no record.
+    const scanFrom = (index: number, largest: TimestampedOffset | undefined): void => {
+      const segment = segments[index]
+      if (segment === undefined) return done(undefined, largest)
+      findMaxInSegment(segment, Math.max(fromOffset, segment.baseOffset), codecs, (failed, inSegment) =>
+        failed === undefined ? scanFrom(index + 1, largerOf(largest, inSegment)) : done(failed, undefined),
+      )
+    }
+    scanFrom(0, undefined)
+  })
+}
+
+/** Of two records with the same timestamp, the earlier one counts. */
+function largerOf(earlier: TimestampedOffset | undefined, later: TimestampedOffset | undefined) {
+  return later !== undefined && (earlier === undefined || later.timestamp > earlier.timestamp) ? later : earlier
 }
 
 function findMaxInSegment(segment: Segment, fromOffset: number, codecs: Decompressor, done: FindDone): void {

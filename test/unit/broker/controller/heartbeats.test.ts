@@ -111,6 +111,15 @@ describe('a broker that wants to shut down', () => {
     expect(broker(2)!.fenced).toBe(true)
   })
 
+  it('is not unfenced or elected by a heartbeat that was delayed until after its shutdown', async () => {
+    await cluster.join(2)
+    await cluster.create(assigned('t', [2]))
+    await cluster.heartbeat(2, { wantShutDown: true })
+    expect(await cluster.heartbeat(2, { wantShutDown: true })).toMatchObject({ shouldShutDown: true })
+    expect(await cluster.heartbeat(2)).toMatchObject({ isFenced: true })
+    expect(cluster.partition('t')).toMatchObject({ leader: -1 })
+  })
+
   it('gets no new replicas meanwhile', async () => {
     await cluster.join(2, 3)
     await cluster.create(assigned('t', [2, 3]))
