@@ -42,7 +42,13 @@ export type BrokerEvent =
   /** The log has forgotten an idle producer, and will accept any sequence number from it. */
   | { readonly type: 'ProducerExpired'; readonly partition: string; readonly producerId: number }
   /** The cleaner starts on the segments below `endOffset`. */
-  | { readonly type: 'CleaningBegun'; readonly partition: string; readonly endOffset: number }
+  | {
+      readonly type: 'CleaningBegun'
+      readonly partition: string
+      readonly endOffset: number
+      /** Whether it will remove the tombstones and markers whose delete horizon has passed. Default: unknown. */
+      readonly removesTombstones?: boolean
+    }
   /** The cleaner has replaced the segments that held `[baseOffset, endOffset)` with one that starts at `baseOffset`. */
   | {
       readonly type: 'SegmentsCleaned'

@@ -10,6 +10,7 @@ export const takesAnswersToAnEarlierRole: Mutant = {
   fault: 'a fetch response is delayed while another leader is elected',
   topology: { controllers: 3 },
   invariants: [
+    'S20 problems have a cause',
     'S2 followers copy their leader',
     'S2 log matching',
     'S1 committed by a majority',

@@ -35,7 +35,7 @@ const ofMembers: Mix = [
   ] as const),
   ['freeze', 2, [2, 3, 5, 8]],
   ['stall', 3, [3, 8, 16]],
-  ['delay-sync', 3, [1, 6, 16]],
+  ['delay-sync', 6, [1, 6, 16, 16]],
   ['reconfigure', 5, [0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10]],
   ['forge', 8, [1, 2, 4]],
 ]

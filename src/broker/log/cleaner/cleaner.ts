@@ -168,8 +168,9 @@ export class Cleaner {
   async #clean({ log, dirtiness }: DirtyLog): Promise<void> {
     const { world, observer, rules, settings } = this.#options
     if (observer.watching) {
-      const { endOffset } = dirtiness.segments.at(-1)!
-      observer.tell({ type: 'CleaningBegun', partition: log.directory, endOffset })
+      const { removesTombstones, segments } = dirtiness
+      const { endOffset } = segments.at(-1)!
+      observer.tell({ type: 'CleaningBegun', partition: log.directory, endOffset, removesTombstones })
       observer.enter('cleaning', { partition: log.directory })
     }
     const threads = settings.value('log.cleaner.threads')

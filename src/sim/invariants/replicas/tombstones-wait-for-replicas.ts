@@ -12,9 +12,14 @@ export const tombstonesWaitForReplicas: Invariant<Map<Replica, readonly number[]
   scope: 'node',
   initial: () => new Map(),
   on: {
-    CleaningBegun(kept, { replica, endOffset }, model) {
-      if (model.mayRemoveDeletions(replica)) kept.delete(replica)
-      else kept.set(replica, expiringDeletions(replica, endOffset))
+    CleaningBegun(kept, { replica, endOffset, removesTombstones }, model) {
+      kept.delete(replica)
+      if (model.mayRemoveDeletions(replica)) return undefined
+      kept.set(replica, expiringDeletions(replica, endOffset))
+      return (
+        !removesTombstones ||
+        `the cleaner starts to remove tombstones from ${replica.name}, although a replica is out of sync`
+      )
     },
     LogTruncated: (kept, { replica }) => void kept.delete(replica),
     LogBegunAnew: (kept, { replica }) => void kept.delete(replica),

@@ -57,7 +57,7 @@ const TOPIC_SETTINGS: readonly Readonly<Record<string, string>>[] = [
 export function generateMirror(draw: PlanDraw): Omit<PlannedService, 'kind'> {
   const partitions = 1 + draw('partitions', 0, 2)
   const isTwoWay = draw('two-way', 0, 3) === 0
-  const failoverMs = draw('failover', 0, LAST_MS)
+  const failoverMs = Math.max(draw('failover', 0, LAST_MS), draw('failover', 1, LAST_MS))
   const failbackMs = failoverMs + draw('failback', 0, LAST_MS)
   const rare = ['intrude', 'grow', 'configure'].filter((_, ordinal) => draw('rare', ordinal, 3) === 0)
   const kinds = ['send', 'send', 'send', 'send', 'process', 'process', 'process', ...rare]

@@ -3,7 +3,7 @@
  * in topics goes wrong between a request, its effect and its response.
  */
 
-import { apis } from '../../../protocol/apis.ts'
+import { type Api, apis } from '../../../protocol/apis.ts'
 import type { Chooser } from '../../draws/chooser.ts'
 import type { Trigger } from '../../faults/fault.ts'
 import type { StrikeKind } from '../../faults/kinds/table.ts'
@@ -37,28 +37,37 @@ export function drawServiceFaults(choose: Chooser, scope: FaultScope, service: P
   // Which machine does the work is not known in advance, so each gets its own faults.
   const aimed = service.nodes.flatMap((client) => {
     const own = choose.within(client)
-    const delay = sessionMs === undefined ? drawLag(own, client) : drawZombie(own, client, sessionMs)
-    const [early, late] = own.shuffled('order', [drawCrashes(own, client), delay]) as readonly [Chain, Chain]
+    const crashes = drawCrashes(own, client, kind.apis)
+    const [early, late] =
+      sessionMs === undefined
+        ? [drawLag(own, client), crashes]
+        : (own.shuffled('order', [crashes, drawZombie(own, client, sessionMs)]) as readonly [Chain, Chain])
     const startMs = own.between('start', 0, lastMs >> 2)
     return [delayedBy(startMs, early), delayedBy(startMs + own.between('next', lastMs >> 2, lastMs >> 1), late)]
   })
   return [...random, ...aimed]
 }
 
-/** Kills a machine once or twice, when a broker has received one of its writes and before it can make the next. */
-function drawCrashes(choose: Chooser, client: string): Chain {
-  return choose.several('crashes', 1, 2, (each) => ({
-    trigger: { ...atRequest(apis.produce, each.between('nth', 1, 4)), client },
-    client,
-    strike: { kind: 'process-kill', downMs: each.pick('down', [1, 50, 300]) },
-  }))
+/** Kills a machine several times in the middle of its writes. Each time, its last write has either arrived or is lost. */
+function drawCrashes(choose: Chooser, client: string, calls: readonly Api[]): Chain {
+  const writes = [apis.produce, apis.offsetCommit].filter((api) => calls.includes(api))
+  const crashes = choose.several('crashes', 2, 3, (each): Chain => {
+    const kill = { client, strike: { kind: 'process-kill', downMs: each.pick('down', [1, 50, 300]) } } as const
+    const nth = each.between('nth', 1, 3)
+    if (each.oneIn('has-arrived', 2)) return [{ trigger: { ...atRequest(apis.produce, nth), client }, ...kill }]
+    return [
+      { trigger: { on: 'request', api: each.pick('api', writes).key, nth, client }, strike: { kind: 'lost-message' } },
+      { trigger: afterMs(0), ...kill },
+    ]
+  })
+  return crashes.flat()
 }
 
 /** Delays what a machine reads, so that it falls behind while its other requests succeed. */
 function drawLag(choose: Chooser, client: string): Chain {
-  return choose.several('delays', 1, 2, (each) => ({
+  return choose.several('delays', 1, 3, (each) => ({
     trigger: { on: 'response', api: apis.fetch.key, nth: each.upTo('nth', 4), client },
-    strike: { kind: 'late-message', byMs: each.pick('by', [1000, 2000]) },
+    strike: { kind: 'late-message', byMs: each.pick('by', [700, 1500]) },
   }))
 }
 

@@ -125,14 +125,20 @@ export const flappingFollower: Scenario = {
     const resetsSender = choose.oneIn('retries', 3)
     const awayMs = resetsSender ? choose.pick('away', [1, 500, 3000]) : 1
     const kinds = resetsSender ? (['clean-restart', 'power-loss', 'replaced-disk'] as const) : []
-    const late = { kind: 'late-message', byMs: awayMs + choose.pick('late', [900, 1400, 2000]), resetsSender } as const
+    // The heartbeats of a leader that waits are late too, so its session limits the delay.
+    const byMs = resetsSender ? awayMs + choose.pick('late', [500, 2000]) : (scope.sessionMs * 5) >> 3
+    const late = { kind: 'late-message', byMs, resetsSender } as const
     const request = { on: 'request', api: apis.alterPartition.key, nth: 1 } as const
     const others = scope.brokers.filter((id) => id !== node)
     return [
       { node, trigger: afterMs(0), strike: { kind: 'clean-restart', downMs: choose.pick('down', [1, 50]) } },
-      ...others.map((leader) => ({ follows: 0, trigger: { ...request, node: leader }, strike: late })),
       {
-        follows: 0,
+        trigger: { on: 'state', state: 'registered-but-fenced', nth: 1, node },
+        strike: { kind: 'preferred-election' },
+      },
+      ...others.map((leader) => ({ follows: 1, trigger: { ...request, node: leader }, strike: late })),
+      {
+        follows: 1,
         node,
         trigger: request,
         strike: drawStrike(choose, scope, ['clean-restart', ...kinds], awayMs),

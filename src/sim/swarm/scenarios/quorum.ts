@@ -54,19 +54,19 @@ export const deposedLeader: Scenario = {
   roundMs: 5000,
   draw: (choose, scope) => {
     // A leader resigns after 1.5 fetch timeouts without a majority.
-    const forMs = Math.floor((scope.electionMs * choose.pick('tenths', [13, 14, 14, 14, 20, 40])) / 10)
+    const forMs = Math.floor((scope.electionMs * choose.pick('tenths', [12, 13, 13, 13, 14, 40])) / 10)
     const operation: Trigger = choose.oneIn('any-operation', 4)
       ? { on: 'disk', operation: choose.pick('operation', ['sync', 'read']), nth: choose.upTo('nth', 3), node: 'same' }
       : { on: 'disk', operation: 'sync', nth: 1, node: 'same', afterState: 'persisting-vote' }
     return [
       {
-        trigger: whileLeading(choose),
+        trigger: choose.oneIn('at-once', 4) ? afterMs(0) : leaderAppends,
         node: 'leader',
-        strike: drawStrike(choose, scope, [...separations, 'pause', 'cut-off'], forMs),
+        strike: drawStrike(choose, scope, choose.oneIn('is-paused', 2) ? ['pause'] : separations, forMs),
       },
       {
         trigger: operation,
-        strike: { kind: 'slow-operation', byMs: choose.pick('slow', [300, 1500, 2500, 4000]) },
+        strike: { kind: 'slow-operation', byMs: choose.pick('slow', [300, 1500, 2500, 2500, 4000]) },
       },
     ]
   },

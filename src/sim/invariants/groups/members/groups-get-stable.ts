@@ -30,7 +30,9 @@ export const groupsGetStable: Invariant<Repetitions> = {
     GroupTick: (_, fact) => fact.group.classic && inGroup(fact, overdueIn(fact.term, fact.group.classic)),
     ClassicGroupChanged: (repetitions, fact) => {
       const { change, classic } = fact
-      if (change.type === 'GenerationBegun') return inGroup(fact, overdueIn(fact.term, classic))
+      // These changes end a wait, which may have been overdue since the last tick.
+      if (change.type === 'GenerationBegun' || change.type === 'RebalanceBegun' || change.type === 'MemberRemoved')
+        return inGroup(fact, overdueIn(fact.term, classic))
       if (change.type !== 'GenerationCompleted') return undefined
       const members = JSON.stringify(
         classic.all.map((member) => [member.id, subscriptionIn(classic.metadataOf(member))?.topics]),
