@@ -14,7 +14,7 @@ export const CLEAN_SHUTDOWN_MARKER = '.kafka_cleanshutdown'
 
 export const RECOVERY_POINTS = 'recovery-point-offset-checkpoint'
 
-export class DiskBatch extends Batch {
+class DiskBatch extends Batch {
   /** The position of its first byte in the segment. */
   readonly position: number
 
