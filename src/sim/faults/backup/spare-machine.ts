@@ -1,11 +1,11 @@
 /**
- * A machine on which an operator restores the backup of a node and starts it as a sole controller. It has no listeners, so the
- * cluster never notices it. This is how a run covers damage that the cluster itself could not survive.
+ * A machine on which an operator restores the backup of a node and starts it as a sole controller. It has no listeners, and its
+ * node id has no replicas, so it never contacts the cluster. This is how a run covers damage that the cluster could not survive.
  */
 
 import { Broker } from '../../../broker/broker.ts'
 import { METADATA_DIRECTORY } from '../../../broker/log/directory/log-directory.ts'
-import { parseMetaProperties } from '../../../broker/log/directory/meta-properties.ts'
+import { encodeMetaProperties, parseMetaProperties } from '../../../broker/log/directory/meta-properties.ts'
 import { silentTrace } from '../../../world/trace.ts'
 import type { World } from '../../../world/world.ts'
 import type { SimNode } from '../../devices/sim-node.ts'
@@ -51,6 +51,7 @@ export class SpareMachine {
     const backup = machine.incarnation === undefined ? takeBackup(this.#machines.node(node).disk) : undefined
     const properties = backup === undefined ? 'missing' : parseMetaProperties(backup.get(META_PROPERTIES)!)
     if (backup === undefined || typeof properties === 'string') return
+    backup.set(META_PROPERTIES, encodeMetaProperties({ ...properties, nodeId: SPARE.id }))
     defect.apply(backup, at)
     machine.disk.wipe()
     const process = machine.startProcess()
@@ -65,7 +66,7 @@ export class SpareMachine {
     world.clock.setTimer(START_US, () => fail('it neither starts nor fails'))
     // Faults are injected between events, where no promise may be settled.
     world.clock.setTimer(0, () => {
-      const started = start(world, properties.nodeId, properties.clusterId)
+      const started = start(world, properties.clusterId)
       world.promises.whenSettled(started, ({ image }) => end({ appliedEnd: image.endOffset }), fail)
     })
   }
@@ -80,7 +81,7 @@ function write({ disk }: World, backup: Backup): void {
   }
 }
 
-function start(world: World, nodeId: number, clusterId: string): Promise<Broker> {
-  const settings = { 'node.id': String(nodeId), 'process.roles': 'controller', 'internal.disk.reserve.bytes': '4096' }
+function start(world: World, clusterId: string): Promise<Broker> {
+  const settings = { 'node.id': String(SPARE.id), 'process.roles': 'controller', 'internal.disk.reserve.bytes': '4096' }
   return Broker.start(world, { listen: { host: SPARE.hostName, port: 0 }, clusterId, settings })
 }
