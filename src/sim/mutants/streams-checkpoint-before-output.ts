@@ -9,6 +9,6 @@ export const checkpointBeforeOutput: Mutant = {
   source: 'a known hazard of stream processing without transactions',
   fault: 'a crash right after a checkpoint',
   topology: { controllers: 1, brokers: 1, services: ['processors'] },
-  invariants: ['output is produced at least once'],
+  invariants: ['checkpoints follow their output', 'output is produced at least once'],
   replace: (rules) => ({ ...rules, streams: { ...rules.streams, awaitsOutput: false } }),
 }

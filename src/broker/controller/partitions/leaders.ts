@@ -36,14 +36,13 @@ export function beginControlledShutdown(controller: Decider, brokerId: number, d
   leave(controller, [brokerId], { finish }, done)
 }
 
-/** Unfences a broker, so that it may lead again. A delayed heartbeat can unfence one that has shut down, which may not. */
+/** Unfences a broker, so that it may lead again. */
 export function unfenceBroker(controller: Decider, brokerId: number, done: Decided): void {
   let records = changeOf(controller, brokerId, { fenced: UNFENCE })
-  const mayLead = controller.state.broker(brokerId)?.inControlledShutdown === false
   const next = (max: number) => {
     // After the first slice the state says whether the broker is active. It may have been fenced again.
     const serves = (id: number): boolean =>
-      (id === brokerId && records.length > 0 && mayLead) || isActive(controller.state.broker(id))
+      (id === brokerId && records.length > 0) || isActive(controller.state.broker(id))
     const changes = changesWhere(controller, max, serves, ({ leader }) => (leader === NO_LEADER ? {} : undefined))
     const slice = [...records, ...changes]
     records = []

@@ -33,7 +33,8 @@ export const snapshotsAreDue: Invariant<Map<number, Count>> = {
       const isDue =
         bytes >= node.setting('metadata.log.max.record.bytes.between.snapshots') ||
         node.mayHaveWaited(count.sinceUs, node.setting('metadata.log.max.snapshot.interval.ms') * 1000) ||
-        node.imageEnd - count.offset > REPLAYED_RECORDS_MAX
+        // The records of an open transaction were replayed too, although the image does not have them yet.
+        Math.max(node.imageEnd, node.deliveredEnd) - count.offset > REPLAYED_RECORDS_MAX
       const after = `${bytes} bytes and ${Math.round((model.nowUs - count.sinceUs) / 1000)} ms`
       return isDue || atOffset(node.imageEnd, `${node.name} takes a metadata snapshot after only ${after}`)
     },

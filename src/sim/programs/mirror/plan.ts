@@ -59,7 +59,7 @@ export function generateMirror(draw: PlanDraw): Omit<PlannedService, 'kind'> {
   const isTwoWay = draw('two-way', 0, 3) === 0
   const failoverMs = Math.max(draw('failover', 0, LAST_MS), draw('failover', 1, LAST_MS))
   const failbackMs = failoverMs + draw('failback', 0, LAST_MS)
-  const rare = ['intrude', 'grow', 'configure'].filter((_, ordinal) => draw('rare', ordinal, 3) === 0)
+  const rare = ['intrude', 'grow', 'configure'].filter((_, ordinal) => draw('rare', ordinal, 2) === 0)
   const kinds = ['send', 'send', 'send', 'send', 'process', 'process', 'process', ...rare]
   const sends = oneOf(draw, 'send-mix', SEND_MIXES)
   const compression = oneOf(draw, 'user-codec', COMPRESSIONS)

@@ -68,6 +68,6 @@ export function checkOutput(context: ProgramContext, { model }: Application, evi
 }
 
 /** The header `samsa.source`, the only one that these applications' output has. */
-export function sourceOf({ headers }: ConsumedRecord): string {
+export function sourceOf({ headers }: Pick<ConsumedRecord, 'headers'>): string {
   return textOf(headers[0]!.value!)
 }

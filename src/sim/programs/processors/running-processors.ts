@@ -15,6 +15,7 @@ import { CheckFailed } from '../check-failed.ts'
 import type { Machine, ProgramContext, ProgramProcess, RunningProgram } from '../program.ts'
 import { transact } from '../transact.ts'
 import { APPLICATION_ID, applications, eventOf, INPUT, type InputEvent, OUTPUT } from './applications.ts'
+import { checkpointsFollowOutput } from './checkpoints-follow-output.ts'
 import { checkOutput, checkTables, type SeenTable, sourceOf, TABLE_IS_FOLD } from './invariants.ts'
 
 export type ProcessorsSettings = {
@@ -35,6 +36,7 @@ const RETRY_MS = 200
 
 export class RunningProcessors implements RunningProgram {
   readonly processes: readonly ProgramProcess[]
+  readonly invariants = [checkpointsFollowOutput]
   readonly finalCheck = { name: 'processors-judge', main: (machine: Machine) => this.#checkResults(machine) }
   readonly #context: ProgramContext
   readonly #settings: ProcessorsSettings

@@ -13,6 +13,8 @@ import { afterMs, aroundRequest, atRequest, type Chain, delayedBy } from './chai
 import { drawStrike, type FaultScope } from './scope.ts'
 
 const durationsMs = [1, 50, 300, 1000, 2000, 4000]
+/** The first writes of a process only take over from its predecessor, so faults wait for up to this many. */
+const WRITES_MAX = 7
 const machineKinds: readonly StrikeKind[] = [
   'process-kill',
   'process-kill',
@@ -53,10 +55,14 @@ function drawCrashes(choose: Chooser, client: string, calls: readonly Api[]): Ch
   const writes = [apis.produce, apis.offsetCommit].filter((api) => calls.includes(api))
   const crashes = choose.several('crashes', 2, 3, (each): Chain => {
     const kill = { client, strike: { kind: 'process-kill', downMs: each.pick('down', [1, 50, 300]) } } as const
-    const nth = each.between('nth', 1, 3)
+    const nth = each.between('nth', 1, WRITES_MAX)
     if (each.oneIn('has-arrived', 2)) return [{ trigger: { ...atRequest(apis.produce, nth), client }, ...kill }]
+    const api = each.pick('api', writes)
     return [
-      { trigger: { on: 'request', api: each.pick('api', writes).key, nth, client }, strike: { kind: 'lost-message' } },
+      {
+        trigger: { on: 'request', api: api.key, nth: api === apis.produce ? nth : 1, client },
+        strike: { kind: 'lost-message' },
+      },
       { trigger: afterMs(0), ...kill },
     ]
   })
@@ -78,7 +84,7 @@ function drawLag(choose: Chooser, client: string): Chain {
 function drawZombie(choose: Chooser, client: string, sessionMs: number): Chain {
   const forMs = sessionMs + choose.between('for', 600, 1800)
   const pause = { client, strike: { kind: 'pause', forMs } } as const
-  const nth = choose.between('nth', 1, 4)
+  const nth = choose.between('nth', 1, WRITES_MAX)
   if (choose.oneIn('is-stored', 4)) return [{ trigger: { ...atRequest(apis.produce, nth), client }, ...pause }]
   return [
     { trigger: { on: 'request', api: apis.produce.key, nth, client }, strike: { kind: 'late-message', byMs: forMs } },

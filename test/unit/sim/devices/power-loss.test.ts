@@ -66,6 +66,20 @@ describe('a process kill', () => {
 })
 
 describe('a power loss', () => {
+  test('can take exactly one of the new sectors of a file, and leave its size', () => {
+    const lost = seeds.slice(0, 40).map((seed) => {
+      const { node, file, sync } = withFile(seed, { oneSectorLostPerMillion: 1_000_000 })
+      file.append([bytes(512, 1)])
+      sync()
+      file.append([bytes(3 * 512, 1)])
+      node.powerLoss()
+      const content = node.disk.peek('log')
+      expect([content.length, content.filter((byte) => byte === 0).length]).toEqual([4 * 512, 512])
+      return content.indexOf(0)
+    })
+    expect(new Set(lost)).toEqual(new Set([512, 1024, 1536]))
+  })
+
   test('never takes what a completed sync covered, whatever was done before and after', () => {
     for (const seed of seeds.slice(0, 60)) {
       const { node, file, settle, sync } = withFile(seed)

@@ -80,6 +80,16 @@ describe('when faults fire', () => {
     expect(struck).toEqual(['4 at 0'])
   })
 
+  test('a trigger with a client counts only the messages of that client', () => {
+    const trigger: Trigger = { on: 'request', api: 0, nth: 1, client: 'writer' }
+    const { engine } = newEngine([{ id: 1, trigger, strike: { kind: 'lost-message' } }])
+    engine.arm()
+    const verdicts = ['reader', null, 'writer'].map((clientId) =>
+      engine.onMessage({ kind: 'request', api: 0, node: 1, clientId }),
+    )
+    expect(verdicts).toEqual([undefined, undefined, { kind: 'reset' }])
+  })
+
   test('a lost message resets its connection, even if another fault delays it', () => {
     const trigger: Trigger = { on: 'response', api: 0, nth: 1 }
     const { engine, struck } = newEngine([

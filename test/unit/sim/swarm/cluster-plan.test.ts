@@ -11,7 +11,9 @@ import { workloadMix } from '../../../../src/sim/swarm/workload-mix.ts'
 
 const seeds = Array.from({ length: 200 }, (_, seed) => seed)
 const plans: readonly Plan[] = seeds.map((seed) => generateClusterPlan(seed, {}))
-const counts = (of: (plan: Plan) => number | string) => new Set(plans.map(of))
+/** Every third seed has no theme. */
+const free: readonly Plan[] = seeds.map((seed) => generateClusterPlan(3 * seed, {}))
+const counts = (of: (plan: Plan) => number | string) => new Set(free.map(of))
 
 describe('the plan of a cluster', () => {
   test('is a function of its seed, and can be kept as JSON and read again', () => {
@@ -66,7 +68,7 @@ describe('the plan of a cluster', () => {
     const statesOf = ({ faults }: Plan) =>
       faults.flatMap(({ trigger }) => (trigger.on === 'state' ? [trigger.state] : []))
     expect(new Set([...plans, ...more].flatMap(statesOf))).toEqual(new Set(Object.keys(namedStates)))
-    const quiet = plans.filter((plan) => statesOf(plan).length > 0 && statesOf(plan).length >= plan.faults.length - 1)
+    const quiet = free.filter((plan) => statesOf(plan).length > 0 && statesOf(plan).length >= plan.faults.length - 1)
     expect(quiet.length).toBeGreaterThan(4)
   })
 
@@ -79,11 +81,10 @@ describe('the plan of a cluster', () => {
     for (const { settings, nodes } of ofGroups) {
       expect(Number(settings['offsets.topic.num.partitions'])).toBeLessThan(4)
       const brokers = nodes.filter(({ roles }) => roles.includes('broker')).length
-      // The default adapts to a cluster with one broker and one controller.
-      const isAlone = brokers === 1 && nodes.filter(({ roles }) => roles.includes('controller')).length === 1
-      expect(Number(settings['offsets.topic.replication.factor'] ?? (isAlone ? 1 : undefined))).toBeLessThanOrEqual(
-        brokers,
-      )
+      // The default of three adapts to fewer brokers only if there is one controller.
+      const adapts = nodes.filter(({ roles }) => roles.includes('controller')).length === 1
+      const factor = settings['offsets.topic.replication.factor'] ?? (adapts ? Math.min(3, brokers) : undefined)
+      expect(Number(factor)).toBeLessThanOrEqual(brokers)
     }
     const triggers = ofGroups.flatMap(({ faults }) => faults.map(({ trigger }) => trigger))
     expect(triggers.some((trigger) => 'partition' in trigger && trigger.partition === '__consumer_offsets-0')).toBe(
@@ -125,6 +126,22 @@ describe('the plan of a cluster', () => {
     const names = seeds.map((seed) => defaultPlan(seed).workload)
     for (let from = 0; from + 48 <= names.length; from += 19) {
       expect(new Set(names.slice(from, from + 48)).size).toBe(workloadMix.length)
+    }
+  })
+
+  test('has the typical faults of both themes, and seven plans with services, within any 40 consecutive default plans', () => {
+    const marks: readonly ((fault: Plan['faults'][number]) => boolean)[] = [
+      ({ strike }) => strike.kind === 'blocked-port',
+      ({ strike }) => strike.kind === 'failed-apply',
+      ({ strike, trigger }) => strike.kind === 'lost-message' && trigger.on === 'response',
+      ({ trigger }) => trigger.on === 'state' && trigger.state === 'metadata-transaction',
+      ({ trigger }) => trigger.on === 'disk' && trigger.afterState === 'persisting-vote',
+    ]
+    const defaults = seeds.map((seed) => defaultPlan(seed))
+    for (let from = 0; from + 40 <= defaults.length; from++) {
+      const window = defaults.slice(from, from + 40)
+      expect(window.filter(({ services }) => services !== undefined).length).toBeGreaterThanOrEqual(7)
+      for (const mark of marks) expect(window.filter(({ faults }) => faults.some(mark)).length).toBeGreaterThan(1)
     }
   })
 

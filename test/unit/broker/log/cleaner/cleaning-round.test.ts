@@ -13,6 +13,7 @@ import {
   appendAll,
   createLog,
   DIRECTORY,
+  find,
   flush,
   hex,
   logFile,
@@ -50,6 +51,15 @@ describe('a cleaned log', () => {
     expect(await clean(machine, log)).toBe(true)
     expect(contentOf(machine, log)).toEqual([['0–1 empty'], ['2–2 empty'], ['3 c=1'], ['4 b=2, 5 a=3'], ['6 a=4']])
     expect([log.cleanedTo, log.endOffset]).toEqual([6, 7])
+  })
+
+  it('finds the largest timestamp among its records, although an emptied batch has a larger one', async () => {
+    const records = [{ timestamp: 9000, key: Uint8Array.of(97), value: Uint8Array.of(49) }]
+    appendKeyed(log, ['a=1'], { records })
+    appendKeyed(log, ['a=2', 'b=1'])
+    await clean(machine, log)
+    expect(contentOf(machine, log)[0]).toEqual(['0–0 empty'])
+    expect(await find(machine, log, -1)).toEqual({ offset: 1, timestamp: 1000 })
   })
 
   it('keeps the header of each batch that its producer may retry, for replicas that copy the log', async () => {

@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest'
+import { apis } from '../../../../../src/protocol/apis.ts'
 import { checkpointsAreTrue } from '../../../../../src/sim/invariants/disk/checkpoints-are-true.ts'
 import { flushedIsDurable } from '../../../../../src/sim/invariants/disk/flushed-is-durable.ts'
 import { batch, concatenated, logName, orders } from '../judge.ts'
@@ -65,6 +66,19 @@ describe('a checkpoint', () => {
     broker.files.set('log-start-offset-checkpoint', checkpoint(2))
     for (const baseOffset of [0, 2]) broker.event({ type: 'SegmentDeleted', partition: orders, baseOffset })
     expect(broker.violations).toEqual([expect.stringContaining('segment 2 of orders-0 was deleted')])
+  })
+
+  test.each([
+    [2, []],
+    [1, [expect.stringContaining('below 2 was acknowledged, but a restart would load the log from 1')]],
+  ])('has the log start offset before a deletion is acknowledged (%i)', (checkpointed, violations) => {
+    const broker = written({})
+    broker.files.set('log-start-offset-checkpoint', checkpoint(checkpointed))
+    const topics = (partition: object) => ({
+      topics: [{ name: 'orders', partitions: [{ partitionIndex: 0, ...partition }] }],
+    })
+    broker.request(1, apis.deleteRecords, topics({ offset: 2 }))(topics({ errorCode: 0, lowWatermark: 2 }))
+    expect(broker.violations).toEqual(violations)
   })
 
   test('has the ends of each log after a clean shutdown, whose marker is gone before the next append', () => {

@@ -3,8 +3,11 @@ import { encodeEndTxnMarker } from '../../../../../src/protocol/control-records.
 import { crc32c } from '../../../../../src/protocol/crc32c.ts'
 import { readBatchHeader } from '../../../../../src/protocol/record-batch.ts'
 import { assignOffsets } from '../../../../../src/protocol/record-batch-patch.ts'
+import { selectRecords } from '../../../../../src/protocol/record-batch-selection.ts'
+import { simCodecs } from '../../../../../src/sim/devices/sim-codecs.ts'
+import { tombstonesWaitForReplicas } from '../../../../../src/sim/invariants/replicas/tombstones-wait-for-replicas.ts'
 import { keyed } from '../../../../support/broker/cleaner-fixture.ts'
-import { orders } from '../judge.ts'
+import { logName, orders } from '../judge.ts'
 import { ReplicasJudge } from './replicas-judge.ts'
 
 const keeps = (what: string) =>
@@ -59,5 +62,36 @@ describe('S19: a follower that copies a cleaned log', () => {
   test('excuses the history if the cleaner could not know of its lag', () => {
     const judge = copiedLate(log('a=1', 'a', 'b=1'), false)
     expect([judge.found('S19'), missedOffsets(judge)]).toEqual([[], [1]])
+  })
+})
+
+describe('S19: a cleaning', () => {
+  /** Node 1 has a tombstone with a delete horizon, and begins to clean its log. */
+  function cleaning(isr: readonly number[], removesTombstones: boolean): ReplicasJudge {
+    const judge = new ReplicasJudge([1, 2], [tombstonesWaitForReplicas])
+    const selection = { keeps: () => true, isMarkerToGo: false, deleteHorizon: 5000 }
+    const tombstone = selectRecords(keyed('a'), 0, selection, simCodecs)!
+    judge.leads(1, 0)
+    judge.appendBatch(1, orders, tombstone)
+    judge.filesOf(1).set(logName(orders, 0), tombstone)
+    judge.change({ isr })
+    judge.event(1, { type: 'CleaningBegun', partition: orders, endOffset: 1, removesTombstones })
+    return judge
+  }
+
+  function finish(judge: ReplicasJudge, isKept: boolean): readonly string[] {
+    if (!isKept) judge.filesOf(1).set(logName(orders, 0), new Uint8Array(0))
+    judge.event(1, { type: 'LogCleaned', partition: orders, endOffset: 1 })
+    return judge.found('S19')
+  }
+
+  test('removes tombstones only if all replicas are in sync', () => {
+    expect(finish(cleaning([1, 2], true), false)).toEqual([])
+    expect(finish(cleaning([1], false), true)).toEqual([])
+    expect(finish(cleaning([1], false), false)).toEqual([expect.stringContaining('at 0 of orders-0 was removed while')])
+  })
+
+  test('does not begin to remove them while a replica is out of sync', () => {
+    expect(cleaning([1], true).found('S19')).toEqual([expect.stringContaining('although a replica is out of sync')])
   })
 })

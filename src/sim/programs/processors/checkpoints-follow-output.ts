@@ -1,0 +1,46 @@
+/** Checks the order of a processor's writes when brokers append them, so that no crash between the two is needed. */
+
+import { decodeRecords } from '../../../protocol/records.ts'
+import { changelogTopicOf } from '../../../streams/changelog-topic.ts'
+import { checkEach, type Invariant } from '../../invariants/invariant.ts'
+import { APPLICATION_ID, INPUT, OUTPUT } from './applications.ts'
+import { sourceOf } from './invariants.ts'
+
+interface Written {
+  /** The highest input offset in a checkpoint, by the name of the changelog's partition. */
+  readonly checkpoints: Map<string, number>
+  /** The source headers of all output that any replica has had. */
+  readonly sources: Set<string>
+}
+
+const CHANGELOG = changelogTopicOf({ applicationId: APPLICATION_ID, input: INPUT })
+
+export const checkpointsFollowOutput: Invariant<Written> = {
+  name: 'checkpoints follow their output',
+  statement: 'A processor writes a checkpoint only after all output of the input that it covers.',
+  source: 'Kafka Streams documentation, Processing Guarantees',
+  initial: () => ({ checkpoints: new Map(), sources: new Set() }),
+  on: {
+    BatchAppended({ checkpoints, sources }, { replica: { name, role }, batch }) {
+      if (role !== 'leader') return undefined
+      if (name.startsWith(CHANGELOG)) {
+        for (const { key } of batch.records) {
+          if (!key?.startsWith('["checkpoint"')) continue
+          const [, , inputOffset] = JSON.parse(key) as readonly [string, number, number]
+          checkpoints.set(name, Math.max(checkpoints.get(name) ?? 0, inputOffset))
+        }
+      }
+      if (!name.startsWith(OUTPUT)) return undefined
+      return checkEach(decodeRecords(batch.bytes, 0).map(sourceOf), (source) => {
+        const [, partition, offset] = source.split(':')
+        const checkpointed = checkpoints.get(`${CHANGELOG}-${partition}`) ?? 0
+        const isInTime = sources.has(source) || Number(offset) >= checkpointed
+        sources.add(source)
+        return (
+          isInTime ||
+          `the output of offset ${offset} of ${INPUT}-${partition} is first written after the checkpoint at ${checkpointed}`
+        )
+      })
+    },
+  },
+}
