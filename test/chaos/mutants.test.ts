@@ -1,7 +1,6 @@
 /**
- * What the simulator can see: every historical bug that is put back is found, and what is told of it is small. `npm test` hunts
- * a few that are found soon, one of each kind of judge; `npm run test:long mutants` hunts all of them, or those whose names match
- * the pattern in SAMSA_MUTANTS.
+ * Each mutant is caught, and its plan shrinks to a readable size. `npm test` hunts a few that most seeds catch, so it does not
+ * depend on the generators' details. `npm run test:long mutants` hunts those whose names match the pattern in SAMSA_MUTANTS.
  */
 
 import { availableParallelism } from 'node:os'
@@ -13,10 +12,10 @@ import { counted } from '../../src/reporters/figures.ts'
 import { mutants } from '../../src/sim/mutants/table.ts'
 import { parsePlan } from '../../src/sim/parse/parse.ts'
 
-/** Seeds that a mutant may survive before it counts as one that cannot be seen. */
+/** A mutant that survives this many seeds counts as missed. */
 const seedsMax = 500
 const sample: readonly string[] = [
-  'redpanda-3039-retry-not-recognised',
+  'kip-107-deletion-answered-before-it-is-on-record',
   'kafka-10533-answered-before-flushed',
   'kafka-14618-snapshot-named-after-its-last-record',
   'kip-32-append-time-told-and-not-given',
@@ -26,7 +25,7 @@ const hunted = mutants.filter(({ name }) =>
   pattern === undefined ? sample.includes(name) : new RegExp(pattern).test(name),
 )
 
-/** All mutants are hunted on all cores, which the built package can; a few in this thread. */
+/** Only the built package can use worker threads, so the sample runs in this thread. */
 const built = new URL('../../dist/campaign/open-work-pool.js', import.meta.url).href
 const pool: WorkPool =
   pattern !== undefined ? (await import(built)).openWorkPool(availableParallelism()) : openWorkPool(1)
@@ -41,7 +40,7 @@ const hunts = new Map(
 afterAll(() => pool.close())
 
 describe.each(hunted)('the mutant $name', (mutant) => {
-  test(`is caught within ${seedsMax} seeds by a promise it names, and its smallest plan shows it every time`, async () => {
+  test(`is caught within ${seedsMax} seeds by an invariant that it names, and its smallest plan shows it every time`, async () => {
     const { caught, totals } = await hunts.get(mutant.name)!
     expect(caught, `it survived ${totals.seeds} seeds`).toBeDefined()
     const { seed, investigation } = caught!
@@ -55,7 +54,7 @@ describe.each(hunted)('the mutant $name', (mutant) => {
     expect(after.operations).toBeLessThanOrEqual(10)
     expect(reproduced).toBe(2)
 
-    // What is kept in a file shows the same, and what shows is the mutant and nothing else.
+    // The saved plan gives the same violation, and passes without the mutant.
     const parsed = parsePlan(JSON.parse(JSON.stringify(plan)))
     if ('problem' in parsed) throw new Error(parsed.problem)
     const fromFile = await simulator.run(parsed.plan)
