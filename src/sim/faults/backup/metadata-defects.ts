@@ -3,6 +3,7 @@
  * what a later or differently configured version of Kafka writes. KIP-630, KIP-778, KIP-853.
  */
 
+import { batchBaseOffset } from '../../../protocol/record-batch.ts'
 import { METADATA_TOPIC_ID } from '../../../protocol/uuid.ts'
 import { type Backup, type Defect, inMetadataDirectory, offsetOf, pathsOf } from './backup.ts'
 import {
@@ -30,14 +31,7 @@ const shortRecord = () => recordBatch(Uint8Array.of(1, 2, 0))
 
 export const metadataDefects = {
   none: { summary: 'without a defect', apply: () => undefined },
-  'missing-segment': {
-    summary: 'that lacks a segment which a snapshot covers',
-    apply: (backup, at) => {
-      const snapshotEnd = Math.max(0, ...pathsOf(backup, '.checkpoint').map(offsetOf))
-      const covered = pathsOf(backup, '.log').filter((path) => offsetOf(path) <= snapshotEnd)
-      if (covered.length > 2) backup.delete(covered[1 + (at % (covered.length - 2))]!)
-    },
-  },
+  'missing-segment': { summary: 'that lacks a segment which a snapshot covers', apply: removeSecondBatch },
   'torn-snapshot': snapshot(
     'ends within a batch',
     (batches, at) => fileOf(batches).subarray(0, -1 - (at % (footer().length - 1))),
@@ -112,7 +106,7 @@ function inLog(what: string, batch: () => Uint8Array, refusal?: readonly string[
       const path = newestSnapshot(backup)
       const [offset, epoch] = [offsetOf(path), Number.parseInt(path.slice(path.lastIndexOf('-') + 1), 10)]
       for (const each of pathsOf(backup, '')) if (each !== path) backup.delete(each)
-      backup.set(inMetadataDirectory(`${String(offset).padStart(20, '0')}.log`), fileOf([batch()], epoch, offset))
+      backup.set(segmentPath(offset), fileOf([batch()], epoch, offset))
     },
     losesRecords: true,
     ...(refusal === undefined ? {} : { refusal }),
@@ -125,6 +119,23 @@ function bootstrap(summary: string, batches: () => Batches, problem?: string): D
     apply: (backup) => void backup.set('bootstrap.checkpoint', fileOf([header(), ...batches()])),
     ...(problem === undefined ? {} : { refusal: ['DirectoryError', 'bootstrap.checkpoint cannot be used', problem] }),
   }
+}
+
+/** Splits the first segment around its second batch. A power loss during retention can leave such a gap. */
+function removeSecondBatch(backup: Backup): void {
+  const [path] = pathsOf(backup, '.log')
+  const file = backup.get(path ?? '') ?? new Uint8Array(0)
+  const [first, second, third] = batchesOf(file)
+  if (path === undefined || first === undefined || second === undefined || third === undefined) return
+  const offset = batchBaseOffset(third, 0)
+  if (offset <= offsetOf(path) || pathsOf(backup, '.checkpoint').every((each) => offsetOf(each) < offset)) return
+  for (const index of pathsOf(backup, 'index')) backup.delete(index)
+  backup.set(path, first)
+  backup.set(segmentPath(offset), file.subarray(first.length + second.length))
+}
+
+function segmentPath(baseOffset: number): string {
+  return inMetadataDirectory(`${String(baseOffset).padStart(20, '0')}.log`)
 }
 
 /** A backup without a snapshot gets one beyond its log, as a download leaves it. */

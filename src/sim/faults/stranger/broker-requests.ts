@@ -101,8 +101,9 @@ export const brokerRequests = {
   'isr-without-leader': isrChange(INVALID_REQUEST, () => ({ isr: [] })),
   'isr-with-repeated-replica': isrChange(INVALID_REQUEST, ({ leader }) => ({ isr: [leader, leader] })),
   'isr-with-other-broker': isrChange(INVALID_REQUEST, ({ leader }) => ({ isr: [leader, UNKNOWN_NODE] })),
+  'isr-of-recovering-leader': isrChange(INVALID_REQUEST, () => ({ leaderRecoveryState: 1 })),
+  // Its refusal raises the partition epoch, so later requests about the partition are outdated.
   'isr-with-other-incarnation': isrChange(errorCode.INELIGIBLE_REPLICA, ({ leader }) => ({
     newIsrWithEpochs: [{ brokerId: leader, brokerEpoch: 1_000_000 }],
   })),
-  'isr-of-recovering-leader': isrChange(INVALID_REQUEST, () => ({ leaderRecoveryState: 1 })),
 }

@@ -82,11 +82,19 @@ export function rarePaths(choose: Chooser, scope: FaultScope): readonly Chain[] 
     const [each, oneIn] = [choose.within('failures').within(index), failure.oneIn(scope)]
     return oneIn > 0 && each.oneIn('is-drawn', oneIn) ? [drawFailure(each, scope, failure)] : []
   })
-  const isLoadDrawn = scope.members.length > 0 && choose.oneIn('fails-load', 3)
-  const load = isLoadDrawn
-    ? [delayedBy(draft.lastMs >> 1, failedCoordinatorLoad.draw(choose.within('load'), scope))]
-    : []
-  return [...backups, ...strangers, ...diskFailures, ...load]
+  return [...backups, ...strangers, ...diskFailures, ...coordinatorFailures(choose, scope)]
+}
+
+/** A broker shuts down just when `__consumer_offsets` is to be created, or a coordinator cannot load its partition. */
+function coordinatorFailures(choose: Chooser, scope: FaultScope): readonly Chain[] {
+  const { members, brokers, draft } = scope
+  if (members.length === 0) return []
+  if (brokers.length > 1 && choose.oneIn('blocks-creation', 4)) {
+    const strike = drawStrike(choose, scope, ['clean-restart'], 300)
+    return [[{ trigger: afterMs(0), node: choose.pick('broker', brokers), strike }]]
+  }
+  if (!choose.oneIn('fails-load', 3)) return []
+  return [delayedBy(draft.lastMs >> 1, failedCoordinatorLoad.draw(choose.within('load'), scope))]
 }
 
 function drawFailure(choose: Chooser, scope: FaultScope, { places, kinds, repeats = [1] }: Failure): Chain {
