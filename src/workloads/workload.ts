@@ -20,6 +20,8 @@ import type { OracleFinding } from './oracles/oracle-anomalies.ts'
 export interface PlannedTopic {
   readonly name: string
   readonly partitions: number
+  /** Default: the brokers' `default.replication.factor`. */
+  readonly replicas?: number
   /** Topic settings by Kafka's names. */
   readonly settings: Readonly<Record<string, string>>
 }

@@ -1,3 +1,5 @@
+/** The network of a world, and its errors. */
+
 import { StacklessError } from './stackless-error.ts'
 
 /**

@@ -21,6 +21,10 @@ function describeTrigger(trigger: Exclude<Trigger, { on: 'time' }>): string {
       const state = afterState === undefined ? '' : ` after the state ${afterState} began`
       return `at ${operation} ${nth}${path === undefined ? '' : ` of ${path}`}${state}`
     }
+    case 'step': {
+      const { when, step, name, nth } = trigger
+      return `just ${when} ${name ?? step} no. ${nth}`
+    }
     default:
       return `at ${apiByKey(trigger.api)?.name ?? trigger.api} ${trigger.on} ${trigger.nth}`
   }

@@ -15,6 +15,7 @@ import { NO_NODE, nobody } from '../loop/event-queue.ts'
 import type { Fault, NodeTarget } from './fault.ts'
 import { kindOf } from './kinds/table.ts'
 import { LossBudget, type LossBudgetOptions } from './loss-budget.ts'
+import type { CallVerdict, Step } from './step.ts'
 import type { FaultEnvironment, Target } from './target.ts'
 import { type SentMessage, Triggers } from './triggers.ts'
 
@@ -43,13 +44,21 @@ export class FaultEngine {
   readonly #targets = new Map<number, number>()
   /** Until when each node refuses new connections. */
   readonly #refusesUntilUs = new Map<number, number>()
+  /** Until when the requests of each API fail. */
+  readonly #failsUntilUs = new Map<number, number>()
   #due: Due[] = []
   #isArmed = false
+  #activeUntilUs = 0
 
   constructor(options: FaultEngineOptions) {
     this.#options = options
     this.#triggers = new Triggers((target, node, fault) => (this.#resolve(target, fault) ?? node) === node)
     this.#budget = new LossBudget(options)
+  }
+
+  /** When the last of the faults so far has ended, or will end. */
+  get activeUntilUs(): number {
+    return this.#activeUntilUs
   }
 
   /** Faults fire from now on, and their times count from now. */
@@ -66,6 +75,7 @@ export class FaultEngine {
     this.#triggers.disarm()
     this.#due = []
     this.#refusesUntilUs.clear()
+    this.#failsUntilUs.clear()
   }
 
   onEvent(node: number, event: BrokerEvent): void {
@@ -93,7 +103,9 @@ export class FaultEngine {
 
   /** Returns the verdict on the message's `send`. `earlier` is the verdict for the messages before it in the same `send`. */
   onMessage(message: SentMessage, earlier?: SegmentVerdict): SegmentVerdict | undefined {
-    let verdict = earlier
+    const failsUntilUs = message.kind === 'request' ? (this.#failsUntilUs.get(message.api) ?? 0) : 0
+    let verdict: SegmentVerdict | undefined =
+      this.#options.machines.loop.nowUs < failsUntilUs ? { kind: 'reset' } : earlier
     for (const fault of this.#triggers.onMessage(message)) {
       const { onMessage } = kindOf(fault.strike)
       if (onMessage === undefined) this.#due.push({ fault, origin: message.node })
@@ -103,6 +115,23 @@ export class FaultEngine {
       }
     }
     return verdict
+  }
+
+  /** Returns undefined if the step triggers no fault. Otherwise the step must not continue in this event. */
+  onStep(step: Step): CallVerdict | undefined {
+    const faults = this.#triggers.onStep(step)
+    if (faults.length === 0) return undefined
+    const origin = this.#options.plan.nodes[0]!.id
+    const verdicts = faults.flatMap((fault) => {
+      const verdict = kindOf(fault.strike).onCall?.(fault.strike)
+      if (verdict === undefined) this.#due.push({ fault, origin, asker: step.instance })
+      else this.#fired(fault, false, this.#clientNamed(step.instance)!)
+      return verdict ?? []
+    })
+    return {
+      delayMs: verdicts.reduce((sum, { delayMs }) => sum + delayMs, 0),
+      isLost: verdicts.some(({ isLost }) => isLost),
+    }
   }
 
   onConnect(node: number): ConnectVerdict | undefined {
@@ -140,13 +169,17 @@ export class FaultEngine {
   }
 
   #injectAtClient(fault: Fault, name: string | null | undefined): void {
-    const { machines, victims, services } = this.#options
-    const client = machines.nodes.find(({ id, hostName }) => hostName === name && !victims.has(id))
+    const client = this.#clientNamed(name)
     if (client === undefined) return this.#fired(fault, true, NO_NODE)
     const kind = kindOf(fault.strike)
-    const isAllowed = kind.clients !== 'services' || services?.processOn(client.id) !== undefined
-    this.#fired(fault, !isAllowed, client.id)
-    if (isAllowed) kind.inject?.(fault.strike, this.#target(fault, client.id))
+    const isAllowed = kind.clients !== 'services' || this.#options.services?.processOn(client) !== undefined
+    this.#fired(fault, !isAllowed, client)
+    if (isAllowed) kind.inject?.(fault.strike, this.#target(fault, client))
+  }
+
+  #clientNamed(name: string | null | undefined): number | undefined {
+    const { machines, victims } = this.#options
+    return machines.nodes.find(({ id, hostName }) => hostName === name && !victims.has(id))?.id
   }
 
   #isAllowed({ strike }: Fault, node: number, operation?: DiskOperationKind): boolean {
@@ -158,6 +191,8 @@ export class FaultEngine {
     const { machines, plan, onStruck } = this.#options
     machines.hash.note(fault.id * 2 + (isDeclined ? 1 : 0))
     if (fault.client === undefined) this.#targets.set(fault.id, node)
+    const forMs = isDeclined ? 0 : (kindOf(fault.strike).disturbs?.(fault.strike, node).forMs ?? 0)
+    this.#activeUntilUs = Math.max(this.#activeUntilUs, machines.loop.nowUs + forMs * 1000)
     onStruck(fault, isDeclined, node)
     this.#arm(plan.faults.filter(({ after }) => after === fault.id))
   }
@@ -174,6 +209,7 @@ export class FaultEngine {
         return victim
       },
       after: (ms) => machines.loop.nowUs + ms * 1000,
+      failRequests: (api, untilUs) => void this.#failsUntilUs.set(api, untilUs),
       refuseConnections: (untilUs) => void this.#refusesUntilUs.set(node, untilUs),
     }
   }

@@ -9,6 +9,7 @@ import type { DiskOperation, DiskOperationKind, DiskVerdict } from '../devices/s
 import type { SegmentVerdict } from '../devices/sim-network/network-faults.ts'
 import type { Chooser } from '../draws/chooser.ts'
 import type { LossBudget } from './loss-budget.ts'
+import type { CallVerdict } from './step.ts'
 import type { Target } from './target.ts'
 
 /** `S` is the kind's entry in a plan. `Milder` lists the other kinds that it can shrink to. */
@@ -18,7 +19,7 @@ export interface FaultKind<S extends { readonly kind: string }, Milder = never> 
   readonly summary: string
   readonly fields: { readonly [Field in Exclude<keyof S, 'kind'>]-?: Check }
   /** What a plan must have for this kind to be drawn. Default: nothing. */
-  readonly needs?: 'several-nodes' | 'replicas' | 'second-cluster' | 'beyond-the-promise'
+  readonly needs?: 'several-nodes' | 'replicas' | 'second-cluster' | 'beyond-the-promise' | 'application'
   /** The clients that it can target besides nodes: all of them, or only the machines of services. Default: none. */
   readonly clients?: 'all' | 'services'
   /** Whether the broker's process ends and starts again. Default: false. */
@@ -30,12 +31,14 @@ export interface FaultKind<S extends { readonly kind: string }, Milder = never> 
   draw(choose: Chooser, scope: DrawScope): Omit<S, 'kind'>
   /** Whether it stays within the durability contract. If not, it is declined. Default: it always does. */
   isAllowed?(strike: S, budget: LossBudget, node: number, operation?: DiskOperationKind): boolean
-  /** Injects it between two events. Without this method, a kind needs a trigger for `onDisk` or `onMessage`. */
+  /** Injects it between two events. Without this method, a kind needs a trigger for `onDisk`, `onMessage` or `onCall`. */
   inject?(strike: S, target: Target): void
   /** Injects it into the disk operation that triggered it. */
   onDisk?(strike: S, target: Target, operation: DiskOperation): DiskVerdict
   /** Injects it into the message that triggered it. `earlier` is what other faults do to the same `send`. */
   onMessage?(strike: S, earlier: SegmentVerdict | undefined): SegmentVerdict
+  /** Injects it into the effect of an application that triggered it. */
+  onCall?(strike: S): CallVerdict
   /** Whom it disturbs and for how long, if its target is `node`. Default: nobody beyond the moment. */
   disturbs?(strike: S, node: number): Disturbance
   /** Milder versions for the shrinker to try, the mildest first. Repeating this step must come to an end. */

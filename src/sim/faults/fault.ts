@@ -2,6 +2,7 @@
 
 import type { StateName } from '../../broker/observe/states.ts'
 import type { Strike } from './kinds/table.ts'
+import type { Step } from './step.ts'
 
 export interface Fault {
   readonly id: number
@@ -17,7 +18,7 @@ export interface Fault {
   readonly node?: NodeTarget
   /**
    * A client as the target instead of a node: an actor, the machine of a service, or `asker` for the client whose request
-   * triggered the fault. The fault is declined if there is no such client. Only some kinds can target clients.
+   * or step triggered the fault. The fault is declined if there is no such client. Only some kinds can target clients.
    */
   readonly client?: string
   readonly strike: Strike
@@ -58,6 +59,8 @@ type CountingTrigger =
       /** Counts only the requests with this client id, or their responses. */
       readonly client?: string
     })
+  /** A step of an application. The optional fields restrict which steps count. */
+  | (Pick<Counting, 'nth'> & Pick<Step, 'step' | 'when' | 'name'> & { readonly on: 'step'; readonly process?: string })
 
 interface Counting {
   /** Counted from 1. */

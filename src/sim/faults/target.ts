@@ -26,6 +26,8 @@ export interface Target extends FaultEnvironment {
   /** The virtual time that is `ms` from now, in microseconds. */
   after(ms: number): number
   refuseConnections(untilUs: number): void
+  /** Resets every connection on which a request of this API is sent. */
+  failRequests(api: number, untilUs: number): void
 }
 
 /** The broker process of a node. */
@@ -53,9 +55,18 @@ export interface Victim {
 /** The services of a plan. */
 export interface ServiceVictims {
   /** Returns the process of the service on that machine, or undefined if the machine runs no service. */
-  processOn(node: number): { kill(downMs: number): void } | undefined
+  processOn(node: number): ServiceProcess | undefined
   /** Whether a machine belongs to the second cluster or is located with it. */
   isAtSecondCluster(node: number): boolean
+}
+
+export interface ServiceProcess {
+  /** Kills it, and starts it again after `downMs`. */
+  kill(downMs: number): void
+  /** Asks it to stop, and starts it again `downMs` after it has. */
+  terminate(downMs: number): void
+  /** Runs one more instance of it for `forMs`, if its program has a spare one. */
+  double(forMs: number): void
 }
 
 /** The operator's own topic, which never has records. */

@@ -3,6 +3,7 @@
 import type { BrokerEvent } from '../../broker/observe/events.ts'
 import type { DiskOperation } from '../devices/sim-disk/disk-faults.ts'
 import type { Fault, NodeTarget } from './fault.ts'
+import type { Step } from './step.ts'
 
 /** A request or a response as it is sent. */
 export interface SentMessage {
@@ -86,6 +87,13 @@ export class Triggers {
       if (trigger.on !== kind || trigger.api !== api) return false
       if (trigger.client !== undefined && trigger.client !== clientId) return false
       return trigger.node === undefined || this.#isTarget(trigger.node, node, fault)
+    })
+  }
+
+  onStep({ step, when, name, process }: Step): readonly Fault[] {
+    return this.#count(({ trigger }) => {
+      if (trigger.on !== 'step' || trigger.step !== step || trigger.when !== when) return false
+      return (trigger.name ?? name) === name && (trigger.process ?? process) === process
     })
   }
 

@@ -26,6 +26,7 @@ import { diskOperations } from '../devices/sim-disk/disk-faults.ts'
 import type { Fault, Trigger } from '../faults/fault.ts'
 import { nodeSet, optionalNodeSet } from '../faults/kinds/node-sets.ts'
 import { faultKinds, kindOf } from '../faults/kinds/table.ts'
+import { stepKinds } from '../faults/step.ts'
 
 /** Every field of `Kind`, so that none is forgotten here. */
 type ChecksOf<Kind> = { readonly [Field in Exclude<keyof Kind, 'on'>]-?: Check }
@@ -125,6 +126,13 @@ const triggers: { readonly [On in Trigger['on']]: ChecksOf<Trigger & { on: On }>
   disk: { operation: diskOperation, nth, path: optional(text), afterState: optional(state), node: optional(target) },
   request: message,
   response: message,
+  step: {
+    step: oneOf(...stepKinds),
+    when: oneOf('before', 'after'),
+    nth,
+    name: optional(text),
+    process: optional(text),
+  },
 }
 
 const fault: Check = object({
@@ -165,10 +173,10 @@ function clientProblem({ client, node, strike }: Fault, at: JsonPath, hasService
   }
 }
 
-/** A kind that only acts on the disk operation or message that triggers it would do nothing with another trigger. */
+/** A kind that only acts on the disk operation, message or effect that triggers it would do nothing with another trigger. */
 function triggerProblem({ trigger, strike }: Fault, at: JsonPath): Problem | undefined {
-  const { inject, onDisk } = kindOf(strike)
-  const needed = onDisk === undefined ? ['request', 'response'] : ['disk']
+  const { inject, onDisk, onCall } = kindOf(strike)
+  const needed = onDisk !== undefined ? ['disk'] : onCall !== undefined ? ['step'] : ['request', 'response']
   if (inject !== undefined || needed.includes(trigger.on)) return undefined
   return wrong(trigger.on, [...at, 'trigger', 'on'], `${needed.join(' or ')} for ${strike.kind}`)
 }

@@ -24,9 +24,15 @@ import {
   wrong,
 } from '../checks/checks.ts'
 import { planLimits } from '../checks/limits.ts'
+import { NODE_ID_MAX } from '../plan/topology.ts'
 
 const name = must("a topic's name: 1 to 249 of a-z, A-Z, 0-9, '.', '_' and '-'", isTopicName)
-const topic = object({ name, partitions: integer(1, planLimits.partitions), settings: settingsShape })
+const topic = object({
+  name,
+  partitions: integer(1, planLimits.partitions),
+  replicas: optional(integer(1, NODE_ID_MAX)),
+  settings: settingsShape,
+})
 
 /** Returns the first problem in the topics of a plan, or undefined. */
 export function topicsProblem(topics: unknown, path: JsonPath = ['topics']): Problem | undefined {

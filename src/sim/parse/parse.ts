@@ -6,11 +6,13 @@
 import { settingsRefusal } from '../../broker/config/broker-settings.ts'
 import type { Check, Json, JsonPath, Problem } from '../checks/checks.ts'
 import {
+  anyText,
   checkedElsewhere,
   first,
   integer,
   isObject,
   listOf,
+  milliseconds,
   must,
   object,
   oneOf,
@@ -27,7 +29,7 @@ import { similarMutants } from '../mutants/similar-mutants.ts'
 import { mutantNamed } from '../mutants/table.ts'
 import { noteChecks } from '../plan/notes.ts'
 import { olderClients } from '../plan/older-clients.ts'
-import { PLAN_VERSION, type Plan, SERVICES_PLAN_VERSION } from '../plan/plan.ts'
+import { APPLICATION, PLAN_VERSION, type Plan, SERVICES_PLAN_VERSION } from '../plan/plan.ts'
 import { NODE_ID_MAX, nodesIn, SECOND_CLUSTER_BASE } from '../plan/topology.ts'
 import type { Program } from '../programs/program.ts'
 import { type Catalog, catalogWith, workloadOf } from '../programs/table.ts'
@@ -97,6 +99,7 @@ const shapeOf = ({ workloads }: Catalog): Check =>
     clock,
     eligibleLeaders: optional(trueOrFalse),
     secondCluster: optional(object({ nodes: listOf(secondNode, NODE_ID_MAX), settings: settingsShape })),
+    application: optional(object({ file: anyText, busyMs: milliseconds, quietMs: milliseconds })),
     leftBroken: optional(listOf(object({ node: nodeId, how: oneOf('down', 'deaf', 'mute', 'cut-off') }), NODE_ID_MAX)),
     overtimeMs: optional(integer(0, planLimits.timeMs, 'a whole number of milliseconds')),
     finalRestarts: optional(listOf(oneOf('controller', 'broker'), NODE_ID_MAX)),
@@ -107,9 +110,12 @@ const shapeOf = ({ workloads }: Catalog): Check =>
     ...noteChecks,
   })
 
-/** Returns the plan in a JSON value, or its first problem. The plan may name only built-in programs. */
+/** Stands in for an application, whose code is not needed to check its plan. */
+const anyApplication: Program = { name: APPLICATION, start: () => ({ processes: [] }) }
+
+/** Returns the plan in a JSON value, or its first problem. The plan may name an application, or built-in programs. */
 export function parsePlan(json: unknown): ParsedPlan {
-  return parsePlanWith(json, [])
+  return parsePlanWith(json, isObject(json) && json['application'] !== undefined ? [anyApplication] : [])
 }
 
 /** As `parsePlan`, for a plan that may also name these programs. */
@@ -149,6 +155,9 @@ function namesProblem(json: Json, catalog: Catalog): Problem | undefined {
 }
 
 function workloadProblem(parsed: Plan, catalog: Catalog): Problem | undefined {
+  if (parsed.application !== undefined && parsed.workload !== APPLICATION) {
+    return wrong(parsed.workload, ['workload'], `${APPLICATION}, because the plan has an application`)
+  }
   const { program, planned } = workloadOf(parsed, catalog)
   return (
     operationsOf(program.operationKinds ?? [])(planned.operations, ['operations']) ?? program.problem?.(planned, [])

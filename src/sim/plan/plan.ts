@@ -72,6 +72,21 @@ export interface Plan extends PlanNotes {
   readonly services?: readonly PlannedService[]
   /** Another cluster, for a mirror. It has the plan's network, disk and clock. Version 3. */
   readonly secondCluster?: Pick<Plan, 'nodes' | 'settings'>
+  /** A user's application, which takes the place of the workload. `workload` is then `application`. */
+  readonly application?: PlannedApplication
+}
+
+/** The `workload` of a plan that runs a user's application. */
+export const APPLICATION = 'application'
+
+/** A user's application, and what was observed when it ran without faults. */
+export interface PlannedApplication {
+  /** The file that defines the simulation, relative to the directory in which the campaign ran, with slashes. */
+  readonly file: string
+  /** How long it works, in milliseconds. Faults stay armed for at least this long. */
+  readonly busyMs: number
+  /** After this many milliseconds without a step or a rebalance, it counts as idle. With 0, it always does. */
+  readonly quietMs: number
 }
 
 /** A program beside the cluster, and what its users do. */

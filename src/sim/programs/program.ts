@@ -14,9 +14,13 @@ import type { Excuses } from '../../workloads/judge-history.ts'
 import type { TransactionWriter } from '../../workloads/workload.ts'
 import type { Check, JsonPath, Problem } from '../checks/checks.ts'
 import type { PlanDraw } from '../draws/plan-draw.ts'
+import type { CallVerdict, Step } from '../faults/step.ts'
 import type { AnyInvariant } from '../invariants/invariant.ts'
+import type { ModelState } from '../model/model.ts'
 import type { Rules } from '../mutants/rules.ts'
 import type { Plan, PlannedService } from '../plan/plan.ts'
+import type { Timeline } from '../story/timeline.ts'
+import type { CheckFailed } from './check-failed.ts'
 import type { Process, RestartPolicy } from './supervisor.ts'
 
 /** 0 for the plan's own cluster, 1 for its second cluster. */
@@ -76,6 +80,27 @@ export interface RunningProgram {
   close?(): void
   /** The last step of the run. It also runs after damage, so it must check only what holds despite `isDamaged`. */
   checkHistory?(): void
+  /** Called with the model of the first cluster before it starts. */
+  observe?(model: ObservedModel): void
+  /** Set by an application, whose processes do not say when they have finished. It decides when the run ends. */
+  readonly progress?: Progress
+}
+
+/** The model as a program may use it. */
+export type ObservedModel = Pick<ModelState, 'listen' | 'logs' | 'metadata' | 'topicNames' | 'logOf'>
+
+/** How far an application has come. */
+export interface Progress {
+  /** The virtual time at which it counts as idle if nothing more happens. It is infinite while work is pending. */
+  readonly idleAtUs: number
+  /** The longest session of its consumers so far, in milliseconds; 0 without a group. */
+  readonly sessionMs: number
+  /** How long it may take to meet its goals after healing, in milliseconds. */
+  readonly settleMs: number
+  /** Returns the first goal that it has not met, or undefined. */
+  unmetGoal(): CheckFailed | undefined
+  /** Adds to the timeline where it has stopped. */
+  recordState(): void
 }
 
 export interface ProgramProcess {
@@ -85,6 +110,8 @@ export interface ProgramProcess {
   readonly restart: RestartPolicy
   /** Its side of a cut between two clusters. Default 0. */
   readonly cluster?: ClusterIndex
+  /** The name of the process that runs only while a `second-instance` fault doubles this one. Default: none. */
+  readonly spare?: string
   main(machine: Machine): Promise<void>
 }
 
@@ -98,6 +125,10 @@ export interface Machine extends Process {
   sleepUntil(atMs: number): Promise<void>
   /** Adds a clause to the timeline, such as `commits offset 7 of orders-0`. */
   log(what: string): void
+  /** Ends this incarnation. If its policy restarts it, that happens after `downMs`. */
+  exit(code: number, downMs: number): void
+  /** Spends time within the current event, as a busy process does. */
+  block(ms: number): void
 }
 
 /** What a program can use of its run. */
@@ -108,6 +139,14 @@ export interface ProgramContext {
   /** The rules with the plan's mutant applied. */
   readonly rules: Rules
   readonly writeTransaction: TransactionWriter
+  /** Undefined unless the run is recorded. */
+  readonly timeline: Timeline | undefined
+  /** The name of the process on a machine, or undefined if it is a node of a cluster. */
+  nameOf(node: number): string | undefined
+  /** Reports a step of an application. Returns undefined if it triggers no fault; otherwise it must wait for a later event. */
+  onStep(step: Step): CallVerdict | undefined
+  /** Reports a violation, which ends the run after the current event. */
+  fail(failure: CheckFailed): void
   /** Virtual time. */
   nowUs(): number
   /** Counts an occurrence for the campaign's coverage. */

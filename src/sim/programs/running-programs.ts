@@ -4,13 +4,16 @@ import { Client } from '../../client/client.ts'
 import type { Operation } from '../../workloads/history/operation.ts'
 import { sleep } from '../../world/sleep.ts'
 import type { SimulatedMachines } from '../devices/simulated-machines.ts'
+import type { ServiceProcess } from '../faults/target.ts'
 import type { AnyInvariant } from '../invariants/invariant.ts'
+import { EventKind } from '../loop/event-kinds.ts'
+import { nobody } from '../loop/event-queue.ts'
 import type { Plan } from '../plan/plan.ts'
 import { NODE_ID_MAX } from '../plan/topology.ts'
 import type { Timeline } from '../story/timeline.ts'
 import { CheckFailed } from './check-failed.ts'
 import { clientOptionsOf } from './client-options.ts'
-import type { Machine, ProgramContext, ProgramProcess, RunningProgram } from './program.ts'
+import type { Machine, ObservedModel, ProgramContext, ProgramProcess, Progress, RunningProgram } from './program.ts'
 import { type Process, Supervisor } from './supervisor.ts'
 import type { PlannedProgram } from './table.ts'
 
@@ -22,6 +25,9 @@ const FIRST_WORKLOAD_ID = NODE_ID_MAX + 1
 const IDS_PER_SLOT = 1000
 /** Above the slots of the built-in services. */
 const FIRST_FREE_SLOT = 20
+
+/** How long a process may take to stop before it is killed, as in Kubernetes. */
+const GRACE_MS = 30_000
 
 export interface RunningProgramsOptions {
   readonly machines: SimulatedMachines
@@ -82,6 +88,20 @@ export class RunningPrograms {
     return Math.max(...this.#placed.map(({ running }) => running.idleMs ?? 0))
   }
 
+  /** Undefined unless the workload is an application. */
+  get progress(): Progress | undefined {
+    return this.#placed[0]!.running.progress
+  }
+
+  /** Whether every process has exited and none will start again. */
+  get haveEnded(): boolean {
+    return [...this.#launched.values()].every(({ owner, supervisor }) => owner === undefined || supervisor.hasEnded)
+  }
+
+  observe(model: ObservedModel): void {
+    for (const { running } of this.#placed) running.observe?.(model)
+  }
+
   /** The history of the workload. */
   get history(): readonly Operation[] {
     return this.#placed[0]!.running.history?.operations ?? []
@@ -108,13 +128,16 @@ export class RunningPrograms {
     return result!
   }
 
-  /** Starts all processes. Resolves when `main` has returned in each that does not restart `always`. */
+  /** Starts all processes except the spare ones. Resolves when `main` has returned in each that does not restart `always`. */
   start(): Promise<unknown> {
     this.#startUs = this.#options.machines.loop.nowUs
     return Promise.all(
-      this.#placed.flatMap(({ running, firstId }) =>
-        running.processes.map((process, index) => this.#launch(firstId + index, process, running)),
-      ),
+      this.#placed.flatMap(({ running, firstId }) => {
+        const spares = new Set(running.processes.map(({ spare }) => spare))
+        return running.processes.map((process, index) =>
+          spares.has(process.name) ? undefined : this.#launch(firstId + index, process, running),
+        )
+      }),
     )
   }
 
@@ -151,16 +174,52 @@ export class RunningPrograms {
   }
 
   /** Returns undefined if the machine runs no process that faults may kill. */
-  processOn(node: number): { kill(downMs: number): void } | undefined {
+  processOn(node: number): ServiceProcess | undefined {
     const launched = this.#launched.get(node)
     if (launched === undefined || launched.process.restart === 'never') return undefined
-    return { kill: (downMs) => launched.supervisor.crash('process-kill', downMs) }
+    return {
+      kill: (downMs) => launched.supervisor.crash('process-kill', downMs),
+      terminate: (downMs) => this.#later(0, () => this.#terminate(node, downMs)),
+      double: (forMs) => this.#later(0, () => this.#double(launched, forMs)),
+    }
   }
 
   /** Whether a machine is a node of the second cluster, or runs a process on its side. */
   isAtSecondCluster(node: number): boolean {
     const isNode = this.#options.clusters[1]?.nodes.some(({ id }) => id === node) ?? false
     return isNode || this.#launched.get(node)?.process.cluster === 1
+  }
+
+  #terminate(id: number, downMs: number): void {
+    const { supervisor, process } = this.#launched.get(id)!
+    const { incarnation } = this.#options.machines.node(id)
+    if (incarnation === undefined) return
+    supervisor.restartDelayMs = downMs
+    supervisor.stop()
+    this.#later(GRACE_MS, () => {
+      if (!incarnation.alive) return
+      this.#options.timeline?.add(
+        'fault',
+        `${process.name} is killed, because it has not stopped within ${GRACE_MS} ms`,
+      )
+      supervisor.crash('process-kill', downMs)
+    })
+  }
+
+  #double({ process, owner }: Launched, forMs: number): void {
+    const { running, firstId } = this.#placed.find((placed) => placed.running === owner)!
+    const index = running.processes.findIndex(({ name }) => name === process.spare)
+    if (index < 0) return
+    const id = firstId + index
+    const earlier = this.#launched.get(id)
+    if (earlier === undefined) void this.#launch(id, running.processes[index]!, running)
+    else earlier.supervisor.start()
+    this.#later(forMs, () => this.#terminate(id, 0))
+  }
+
+  #later(ms: number, act: () => void): void {
+    const { loop } = this.#options.machines
+    loop.scheduleAt(loop.nowUs + ms * 1000, EventKind.harness, nobody, act)
   }
 
   /** Resolves when `main` has returned, or at once if the process is always restarted. */
@@ -211,6 +270,11 @@ export class RunningPrograms {
       sleep: (ms) => sleep(world, ms),
       sleepUntil: (atMs) => sleep(world, Math.max(0, atMs - Math.floor((machines.loop.nowUs - this.#startUs) / 1000))),
       log: (what) => world.alive && timeline?.add(name, what),
+      exit: (code, downMs) => world.alive && this.#launched.get(id)!.supervisor.exit(code, downMs),
+      block: (ms) => {
+        const node = machines.node(id)
+        if (world.alive) node.pause(machines.loop.nowOf(node.incarnation!) + ms * 1000)
+      },
     }
   }
 }

@@ -67,6 +67,11 @@ export class Supervisor {
     return this.#isRetired
   }
 
+  /** Whether the process is down and no restart is due. */
+  get hasEnded(): boolean {
+    return this.#state === 'down' && !this.#isRestartScheduled
+  }
+
   /** Resolves when this or a later incarnation is ready. */
   whenReady(): Promise<void> {
     if (this.#state === 'ready') return Promise.resolve()
@@ -104,6 +109,15 @@ export class Supervisor {
     else node.powerLoss(drawKey)
     this.restartDelayMs = downMs
     this.#exited(how)
+  }
+
+  /** The process exits by itself. If it was asked to stop, it starts again whatever its code is. */
+  exit(code: number, downMs: number): void {
+    if (this.#state === 'down') return
+    const wasAsked = this.#state === 'stopping'
+    if (!wasAsked) this.restartDelayMs = downMs
+    this.#options.node.kill()
+    this.#exited(code === 0 && !wasAsked ? 'clean' : 'process-kill')
   }
 
   /** Kills the process and never starts it again. */

@@ -62,6 +62,16 @@ export function checkedCounter({ name }: { readonly name: string }): string {
   return CHECKED + name
 }
 
+/**
+ * What the run of an application counts: each check that it has, each `sometimes` check that has `held`, each `step` by its
+ * label, and each `crash` by its process.
+ */
+export type ApplicationCount = 'always' | 'eventually' | 'sometimes' | 'held' | 'step' | 'crash'
+
+export function applicationCounter(what: ApplicationCount, name: string): string {
+  return `application ${what}: ${name}`
+}
+
 /** The name under which `coverage` counts the requests of an API. */
 export function requestCounter({ name }: { readonly name: string }): string {
   return `${name} requests`

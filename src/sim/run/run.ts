@@ -100,6 +100,7 @@ export class Run implements RunContext {
       each.watch(this.programs.invariants)
       for (const server of each.servers) this.#byNode.set(server.id, { site: each, server })
     }
+    this.programs.observe(site.model)
     this.operator = new Operator(this.machines, plan)
     this.faults = new FaultEngine({
       plan,
@@ -209,6 +210,10 @@ export class Run implements RunContext {
         plan,
         rules,
         writeTransaction: new Transactions(machines.loop, serving).write,
+        timeline,
+        nameOf: (node) => this.programs.nameOf(node),
+        onStep: (step) => this.faults.onStep(step),
+        fail: (failure) => this.failed(failure),
         nowUs: () => machines.loop.nowUs,
         covered: (what) => this.covered(what),
         isDamaged: () => this.isDamaged,

@@ -73,7 +73,8 @@ export class Site {
     timeline?.follow(model)
     if (onlooker !== undefined) this.#notify(onlooker)
     countChangedSettings(plan, model, (counter) => run.covered(counter))
-    this.watch(invariants)
+    // The run of an application spends its time on the application's own checks.
+    if (plan.application === undefined) this.watch(invariants)
   }
 
   /** Every broker has found its disk damaged and refuses to start, which is a correct end for such a run. */

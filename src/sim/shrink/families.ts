@@ -24,6 +24,11 @@ export const faults: Family = {
   },
 }
 
+/** The families that shrinking tries. An application's topics and settings are its user's, so they stay. */
+export function familiesOf({ application }: Plan): readonly Family[] {
+  return application === undefined ? families : [faults]
+}
+
 /** Every family, in the order in which shrinking tries them. Those that matter most to a reader come first. */
 export const families: readonly Family[] = [
   faults,

@@ -13,7 +13,7 @@ import type { Violation } from '../facts/violation.ts'
 import { simplerStrikes } from '../faults/kinds/table.ts'
 import { allOperations, withHalfCount } from '../plan/all-operations.ts'
 import type { Plan } from '../plan/plan.ts'
-import { type Family, families, faults } from './families.ts'
+import { type Family, familiesOf, faults } from './families.ts'
 import { type PlanSize, planSize } from './plan-size.ts'
 
 export interface ShrinkOptions {
@@ -89,6 +89,7 @@ export class Search {
   }
 
   async run(): Promise<ShrinkResult> {
+    const families = familiesOf(this.#original)
     for (const family of families) {
       for (const shortcut of this.#shortcuts) await this.#accepts(shortcut(this.#plan))
       await this.#removeChunks(family)

@@ -54,6 +54,8 @@ export type SegmentVerdict =
   | { readonly kind: 'reset' }
   /** These bytes are delivered, and then both sides see a reset, so no response arrives. */
   | { readonly kind: 'resetAfter' }
+  /** For a `send`: only the first half of its bytes is delivered, and then both sides see a reset. */
+  | { readonly kind: 'torn' }
 
 export interface NetworkInjector {
   onConnect?(attempt: ConnectAttempt): ConnectVerdict | undefined

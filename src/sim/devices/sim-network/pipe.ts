@@ -57,6 +57,8 @@ export class Pipe implements Flow {
   #delayUs = 0
   #heldUntilUs = 0
   #resetAfterBytes = NEVER
+  /** A part of the stream is lost, so nothing may follow it. */
+  #isTorn = false
   #window: ScheduledEvent | undefined = undefined
 
   constructor(wire: Wire, identity: PipeIdentity) {
@@ -107,13 +109,15 @@ export class Pipe implements Flow {
 
   /** Queues a copy of the parts. */
   send(parts: readonly Uint8Array[]): void {
-    if (this.#broken) return
+    if (this.#broken || this.#isTorn) return
     let bytes = 0
     for (const part of parts) bytes += part.length
     if (bytes === 0) return
     const verdict = this.#wire.injector?.onSend?.(this, parts)
+    this.#isTorn = verdict?.kind === 'torn'
+    if (this.#isTorn) bytes = (bytes + 1) >> 1
     if (verdict !== undefined && !this.#apply(verdict, this.sentBytes + bytes)) return
-    this.#buffer.take(parts)
+    this.#buffer.take(this.#isTorn ? [Uint8Array.from(parts.flatMap((part) => [...part])).subarray(0, bytes)] : parts)
     this.sentBytes += bytes
     this.pump()
   }
@@ -303,7 +307,7 @@ export class Pipe implements Flow {
     } else if (verdict.kind === 'stall') {
       counters.stalls++
       this.hold(verdict.untilUs)
-    } else if (verdict.kind === 'resetAfter') {
+    } else if (verdict.kind === 'resetAfter' || verdict.kind === 'torn') {
       this.#resetAfterBytes = Math.min(this.#resetAfterBytes, endByte)
     } else {
       this.#resetPending = !this.#attached

@@ -1,6 +1,12 @@
 /** All fault kinds. The types of a plan's faults are derived from this table. */
 
 import type { FaultKind } from '../fault-kind.ts'
+import { brokerCut } from './application/broker-cut.ts'
+import { failingRequests } from './application/failing-requests.ts'
+import { lostCall } from './application/lost-call.ts'
+import { secondInstance } from './application/second-instance.ts'
+import { slowCall } from './application/slow-call.ts'
+import { tornMessage } from './application/torn-message.ts'
 import { damagedDownload } from './disk/damaged-download.ts'
 import { diskError } from './disk/disk-error.ts'
 import { fullDisk } from './disk/full-disk.ts'
@@ -85,6 +91,12 @@ const table = [
   damagedDownload,
   invalidRequests,
   restoredBackup,
+  secondInstance,
+  brokerCut,
+  slowCall,
+  lostCall,
+  failingRequests,
+  tornMessage,
 ] as const
 
 /** What a fault does. Durations are in milliseconds of virtual time. */

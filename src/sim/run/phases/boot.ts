@@ -49,7 +49,12 @@ async function createTopics(run: Run, client: Client): Promise<void> {
   const { topics } = run.sites[0].plan
   if (topics.length === 0) return
   const created = client.createTopics(
-    topics.map(({ name, partitions, settings }) => ({ name, numPartitions: partitions, configs: settings })),
+    topics.map(({ name, partitions, replicas = -1, settings }) => ({
+      name,
+      numPartitions: partitions,
+      replicationFactor: replicas,
+      configs: settings,
+    })),
   )
   for (const outcome of await within(
     run.machines.loop,

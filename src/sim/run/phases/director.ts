@@ -16,6 +16,7 @@ import type { Plan } from '../../plan/plan.ts'
 import { CheckFailed } from '../../programs/check-failed.ts'
 import type { Run } from '../run.ts'
 import type { Server } from '../server.ts'
+import { runApplication } from './application.ts'
 import { allReady, boot } from './boot.ts'
 import { healCore } from './core.ts'
 import { SECOND_US, sleepUntil, unanswered, within } from './deadlines.ts'
@@ -35,7 +36,8 @@ const REST_US = 5 * SECOND_US
 /** Goes through the phases and records their violations in the run. It rejects only on a bug in the simulator. */
 export async function direct(run: Run): Promise<void> {
   try {
-    await runPhases(run)
+    const { progress } = run.programs
+    await (progress === undefined ? runPhases(run) : runApplication(run, progress))
   } catch (error) {
     const failure = error instanceof WorkloadStuck ? unanswered(error.message) : error
     if (!(failure instanceof CheckFailed)) throw error

@@ -16,7 +16,7 @@ function shrinkDepth(strike: Strike, depth = 0): number {
   return depth > 10 ? depth : Math.max(depth, ...simplerStrikes(strike).map((each) => shrinkDepth(each, depth + 1)))
 }
 
-describe.each(faultKinds)('the fault kind $kind', ({ kind, draw, describe, inject, onDisk, onMessage }) => {
+describe.each(faultKinds)('the fault kind $kind', ({ kind, draw, describe, inject, onDisk, onMessage, onCall }) => {
   const drawn = choose.several('strikes', 6, 6, (each) => ({ kind, ...draw(each, scope) }) as Strike)
 
   test('draws valid faults, which shrink to valid faults in a few steps', () => {
@@ -24,7 +24,7 @@ describe.each(faultKinds)('the fault kind $kind', ({ kind, draw, describe, injec
   })
 
   test('has an effect and a description', () => {
-    expect(inject ?? onDisk ?? onMessage).toBeDefined()
+    expect(inject ?? onDisk ?? onMessage ?? onCall).toBeDefined()
     for (const strike of drawn) {
       expect(describe(strike, { name: 'node-2', of: ' of node-2' })).toMatch(/^(?!.*undefined)[a-z].* [a-z]/)
     }

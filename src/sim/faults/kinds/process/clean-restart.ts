@@ -1,4 +1,4 @@
-/** The broker shuts down cleanly and starts again. */
+/** The process is asked to stop, as by SIGTERM, and starts again. */
 
 import { milliseconds } from '../../../checks/checks.ts'
 import type { FaultKind } from '../../fault-kind.ts'
@@ -11,12 +11,17 @@ export interface CleanRestart {
 
 export const cleanRestart: FaultKind<CleanRestart> = {
   kind: 'clean-restart',
-  summary: 'the broker is restarted cleanly',
+  summary: 'the process is restarted cleanly',
   fields: { downMs: milliseconds },
+  clients: 'services',
   restarts: true,
   weight: 3,
   draw: (choose, scope) => ({ downMs: drawDownMs(choose, scope) }),
-  inject: ({ downMs }, target) => target.victim().restartCleanly(downMs),
+  inject: ({ downMs }, target) => {
+    const service = target.services?.processOn(target.node)
+    if (service === undefined) target.victim().restartCleanly(downMs)
+    else service.terminate(downMs)
+  },
   disturbs: ({ downMs }, node) => ({ nodes: [node], forMs: downMs, process: 'down' }),
   simpler: (strike) => shorter(strike, 'downMs'),
   describe: (_strike, victim) => `${victim.name} is restarted cleanly`,

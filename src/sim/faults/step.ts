@@ -1,0 +1,25 @@
+/** The steps of an application, around which faults can land. */
+
+/** `effect`: a call to something outside Kafka. `send`: a Produce request. `commit`: an OffsetCommit request. */
+export const stepKinds = ['effect', 'send', 'commit'] as const
+
+export type StepKind = (typeof stepKinds)[number]
+
+export interface Step {
+  readonly step: StepKind
+  /** `before`: it has not taken effect. `after`: it has taken effect, but the process does not know that yet. */
+  readonly when: 'before' | 'after'
+  /** The name of an effect. */
+  readonly name?: string
+  /** The name that all instances of the process share: `billing`. */
+  readonly process: string
+  /** The machine that takes the step: `billing-2`. */
+  readonly instance: string
+}
+
+/** What a fault does to an effect. */
+export interface CallVerdict {
+  readonly delayMs: number
+  /** The caller gets an error instead of a result. */
+  readonly isLost: boolean
+}

@@ -1,0 +1,51 @@
+/**
+ * The phases of a run with a user's application. Such an application never says that it has finished, so each phase lasts
+ * until it is idle. Its goals count only then, because they may hold by accident before the work has begun.
+ *
+ * 1. The cluster starts, and the topics are created.
+ * 2. The application runs under faults.
+ * 3. The faults are healed, and the application must meet its goals.
+ */
+
+import type { Progress } from '../../programs/program.ts'
+import type { Run } from '../run.ts'
+import { allReady, boot } from './boot.ts'
+import { healCore } from './core.ts'
+import { sleepUntil } from './deadlines.ts'
+
+/** The intervals between two looks at the application differ, so that they do not follow the rhythm of its own timers. */
+const POLLS_MS = [310, 470, 590, 730, 830]
+/** An application that stays busy is waited for this many times as long as an idle one. */
+const PATIENCE = 3
+
+/** @throws {CheckFailed} if a goal is not met */
+export async function runApplication(run: Run, progress: Progress): Promise<void> {
+  const { plan, programs, faults } = run
+  const { loop } = run.machines
+  const { busyMs = 0, quietMs = 0 } = plan.application ?? {}
+  const setupClient = await boot(run)
+  setupClient?.close()
+  run.begin()
+  void programs.start()
+
+  const startUs = loop.nowUs
+  const isIdle = () =>
+    programs.haveEnded || loop.nowUs >= Math.max(progress.idleAtUs, faults.activeUntilUs + quietMs * 1000)
+  const isOverdue = (sinceUs: number) => loop.nowUs >= sinceUs + (2 * progress.sessionMs + PATIENCE * quietMs) * 1000
+  const busyUntilUs = startUs + busyMs * 1000
+  await sleepUntil(loop, busyUntilUs)
+  await until(run, () => isIdle() || isOverdue(Math.max(busyUntilUs, faults.activeUntilUs)))
+
+  await allReady(run, healCore(run), 'although all faults are healed')
+  const healedUs = loop.nowUs
+  const isLate = () => programs.haveEnded || loop.nowUs >= healedUs + (busyMs + progress.settleMs) * 1000
+  await until(run, () => isLate() || ((isIdle() || isOverdue(healedUs)) && progress.unmetGoal() === undefined))
+  const unmet = progress.unmetGoal()
+  if (unmet === undefined) return
+  progress.recordState()
+  throw unmet
+}
+
+async function until({ machines: { loop } }: Run, holds: () => boolean): Promise<void> {
+  for (let turn = 0; !holds(); turn++) await sleepUntil(loop, loop.nowUs + POLLS_MS[turn % POLLS_MS.length]! * 1000)
+}

@@ -1,0 +1,76 @@
+/**
+ * Selects the entries of a timeline that explain the failure of an application to its developer: the faults, what the
+ * affected process did just before each, how work moved between processes, and the steps that led to the violation.
+ */
+
+import type { Violation } from '../facts/violation.ts'
+import type { TimelineEntry } from './entry.ts'
+import { isInjectedFault } from './select.ts'
+
+const types = ['Effect', 'Send', 'Receive', 'Commit', 'Rebalance', 'Exit', 'Log', 'State'] as const
+
+/** The `type` of an entry whose author is a process of an application. */
+export type ProcessLineType = (typeof types)[number]
+
+/** How many entries are shown around each point of interest. */
+const BEFORE_FAULT = 4
+const BEFORE_EXIT = 3
+const BEFORE_VIOLATION = 4
+const ENTRIES_MAX = 30
+
+/** The faults and the entries of processes up to the violation, in their order. */
+export function processEntries(timeline: readonly TimelineEntry[], violation?: Violation): readonly TimelineEntry[] {
+  const isOfProcess = ({ type }: TimelineEntry) => types.some((each) => each === type)
+  const processes = new Set(timeline.filter(isOfProcess).map(({ who }) => who))
+  return timeline.filter((entry) => {
+    const isShown = isInjectedFault(entry) || (processes.has(entry.who) && entry.kind !== 'wait')
+    return isShown && entry.event <= (violation ?? entry).event
+  })
+}
+
+/** Returns at most 30 of the `processEntries`. If there are more, those in the middle are left out. */
+export function selectProcessEntries(entries: readonly TimelineEntry[]): readonly TimelineEntry[] {
+  const taken = new Set<TimelineEntry>()
+  const takeBefore = (end: number, count: number, matches: (entry: TimelineEntry) => boolean): void => {
+    for (const entry of entries.slice(0, end).filter(matches).slice(-count)) taken.add(entry)
+  }
+  const firstFault = entries.findIndex(isInjectedFault)
+  for (const [index, entry] of entries.entries()) {
+    if (isInjectedFault(entry)) {
+      const victim = entries.find(({ who }) => who !== 'fault' && entry.what.split(' ').includes(who))?.who
+      takeBefore(index, BEFORE_FAULT, (each) => isStep(each) && (victim ?? each.who) === each.who)
+      taken.add(entry)
+    } else if (entry.type === 'Exit' && !isFinishedProducer(entry, entries)) {
+      takeBefore(index, BEFORE_EXIT, ({ who, type }) => who === entry.who && type === 'Log')
+      taken.add(entry)
+    } else if (index > firstFault && changesOwners(entry)) taken.add(entry)
+  }
+  const { who: last, atUs: lastStepUs = 0 } = entries.findLast(isStep) ?? {}
+  takeBefore(entries.length, BEFORE_VIOLATION, (entry) => isStep(entry) && entry.who === last)
+  takeBefore(
+    entries.length,
+    2,
+    (entry) => entry.type === 'Log' && entry.atUs >= lastStepUs && /error|warn|fail/i.test(entry.what),
+  )
+  takeBefore(entries.length, ENTRIES_MAX, ({ type }) => type === 'State')
+  // A mark for a gap would take as much room as the one entry in it.
+  const selected = entries.filter(
+    (entry, at) => taken.has(entry) || (taken.has(entries[at - 1]!) && taken.has(entries[at + 1]!)),
+  )
+  return selected.length <= ENTRIES_MAX ? selected : selected.toSpliced(ENTRIES_MAX / 2, selected.length - ENTRIES_MAX)
+}
+
+function isStep({ type }: TimelineEntry): boolean {
+  return type === 'Effect' || type === 'Send' || type === 'Receive' || type === 'Commit'
+}
+
+/** A restart, an assignment or a refused commit. A heartbeat that only announces a rebalance is left out. */
+function changesOwners({ type, what }: TimelineEntry): boolean {
+  if (type === 'Commit') return what.includes(' failed ')
+  return type === undefined || (type === 'Rebalance' && !what.includes('REBALANCE_IN_PROGRESS'))
+}
+
+function isFinishedProducer({ who, what }: TimelineEntry, entries: readonly TimelineEntry[]): boolean {
+  const own = entries.filter((entry) => entry.who === who && isStep(entry))
+  return what.startsWith('exited with code 0') && own.length > 0 && own.every(({ type }) => type === 'Send')
+}

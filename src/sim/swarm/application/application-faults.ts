@@ -1,0 +1,172 @@
+/**
+ * Draws the faults of an application's plan. An application goes wrong between two of its steps, so most faults land just
+ * before or after one. Each plan has one theme, which consecutive seeds take in turn, and may have faults of other themes.
+ */
+
+import { apis } from '../../../protocol/apis.ts'
+import type { Chooser } from '../../draws/chooser.ts'
+import type { Trigger } from '../../faults/fault.ts'
+import type { StrikeKind } from '../../faults/kinds/table.ts'
+import type { Draft } from '../draft.ts'
+import { afterMs, aroundRequest, type Chain } from '../faults/chain.ts'
+import { drawChains } from '../faults/draw-chains.ts'
+import { drawStrike, type FaultScope, faultScopeOf, memberApis } from '../faults/scope.ts'
+import type { ApplicationProfile, CountedStep, ProcessFault } from './profile.ts'
+
+interface Scope extends FaultScope {
+  readonly profile: ApplicationProfile
+}
+
+/** Draws one chain of faults. The rounds of one plan differ. Returns undefined if the application gives it nothing to act on. */
+type Theme = (choose: Chooser, scope: Scope, round: number) => Chain | undefined
+
+const themes: readonly Theme[] = [
+  onProcess('process-kill', 'after'),
+  onProcess('process-kill', 'before'),
+  lostResponse,
+  onProcess('slow-call'),
+  onProcess('second-instance'),
+  brokerFailure,
+  onProcess('lost-call'),
+  onProcess('clean-restart'),
+  onProcess('pause'),
+  failingRequests,
+  troubledStart,
+  onProcess('process-kill'),
+  onProcess('broker-cut'),
+  onProcess('reset-connections'),
+  longOutage,
+  clusterScenario,
+]
+
+const sides = ['before', 'after'] as const
+const brokerFaults: readonly StrikeKind[] = ['process-kill', 'power-loss', 'clean-restart', 'pause', 'partition']
+const clientApis = [apis.produce, apis.produce, apis.fetch, apis.metadata, ...memberApis.classic]
+
+export function drawApplicationFaults(
+  choose: Chooser,
+  seed: number,
+  profile: ApplicationProfile,
+  draft: Draft,
+): readonly Chain[] {
+  const scope = { ...faultScopeOf(choose, draft, clientApis), profile }
+  const possible = themes.filter((theme) => theme(choose.within('trial'), scope, 0) !== undefined)
+  if (possible.length === 0) return []
+  const own = possible[(seed + possible.length - 1) % possible.length]!
+  return [
+    ...choose.several('own', 2, 3, (each, round) => own(each, scope, round)),
+    ...choose.several('other', 0, 2, (each) => each.pick('theme', possible)(each, scope, each.between('round', 0, 7))),
+  ].filter((chain) => chain !== undefined)
+}
+
+/** A fault of one process, at one of its steps if it takes any. */
+function onProcess(kind: ProcessFault, when?: 'before' | 'after'): Theme {
+  const isOfCall = kind === 'slow-call' || kind === 'lost-call'
+  return (choose, scope, round) => {
+    const processes = scope.profile.processes.filter(({ faults }) => faults.includes(kind))
+    const steps = scope.profile.steps.filter(({ process, step, isHttp }) => {
+      const fits = kind === 'lost-call' ? isHttp : !isOfCall || step === 'effect'
+      return fits && processes.some(({ name }) => name === process)
+    })
+    if (processes.length === 0 || (isOfCall && steps.length === 0)) return undefined
+    const ms = drawDurationMs(choose, scope, kind)
+    const strike = kind === 'process-kill' ? { kind, downMs: ms } : drawStrike(choose, scope, [kind], ms)
+    if (isOfCall) return [{ trigger: drawStep(choose, steps, round), strike }]
+    if (steps.length > 0 && (when !== undefined || round < 2 || !choose.oneIn('by-time', 2))) {
+      return [{ trigger: drawStep(choose, steps, round, when), client: 'asker', strike }]
+    }
+    const client = choose.pick('instance', choose.pick('process', processes).instances)
+    return [{ trigger: drawTime(choose, scope), client, strike }]
+  }
+}
+
+/** Pauses and slow calls usually outlast a session, so that another member takes over meanwhile. */
+function drawDurationMs(choose: Chooser, { profile }: Scope, kind: ProcessFault): number {
+  if (kind === 'process-kill' || kind === 'clean-restart') return choose.pick('down', [100, 1000, 1000, 10_000])
+  if (kind === 'second-instance') return choose.pick('for', [8000, 20_000])
+  if (choose.oneIn('short', 4)) return choose.pick('for', [300, 3000])
+  return (profile.sessionMs || 30_000) + choose.between('beyond', 6000, 15_000)
+}
+
+/** The brokers handle a request, but the client does not learn that, and retries. */
+function lostResponse(choose: Chooser, { profile }: Scope): Chain | undefined {
+  const steps = profile.steps.filter(({ step }) => step !== 'effect')
+  if (!profile.hasClusterFaults || steps.length === 0) return undefined
+  const { step, count } = choose.weighted('step', steps, (each) => (each.step === 'send' ? 3 : 1))
+  const api = step === 'send' ? apis.produce : apis.offsetCommit
+  const on = choose.pick('side', ['response', 'response', 'response', 'request'])
+  return [{ trigger: { on, api: api.key, nth: choose.between('nth', 1, count) }, strike: { kind: 'lost-message' } }]
+}
+
+/** The broker that is handling one of the application's requests fails. */
+function brokerFailure(choose: Chooser, scope: Scope): Chain | undefined {
+  if (!scope.profile.hasClusterFaults) return undefined
+  const steps = scope.profile.steps.filter(({ step }) => step !== 'effect')
+  const { step, count } = steps.length === 0 ? { step: undefined, count: 4 } : choose.pick('step', steps)
+  const api = step === undefined ? apis.fetch : step === 'send' ? apis.produce : apis.offsetCommit
+  const strike = drawStrike(choose, scope, brokerFaults, choose.pick('for', [500, 3000, 12_000]))
+  return [{ trigger: aroundRequest(choose, api, choose.between('nth', 1, count)), strike }]
+}
+
+/** A broker fails while the clients are connecting and joining their groups. */
+function troubledStart(choose: Chooser, scope: Scope): Chain | undefined {
+  if (!scope.profile.hasClusterFaults) return undefined
+  const api = choose.pick('api', [
+    apis.findCoordinator,
+    apis.joinGroup,
+    apis.syncGroup,
+    apis.offsetFetch,
+    apis.listOffsets,
+  ])
+  const strike = drawStrike(choose, scope, brokerFaults, choose.pick('for', [500, 3000, 12_000, 25_000]))
+  return [{ trigger: aroundRequest(choose, api, choose.upTo('nth', 4)), strike }]
+}
+
+/** One broker or all of them are away for longer than clients retry by default. */
+function longOutage(choose: Chooser, scope: Scope, round: number): Chain | undefined {
+  const { profile, nodes } = scope
+  if (!profile.hasClusterFaults) return undefined
+  const trigger = profile.steps.length === 0 ? drawTime(choose, scope) : drawStep(choose, profile.steps, round)
+  const downMs = choose.pick('down', [15_000, 40_000])
+  if (nodes.length > 1 && choose.oneIn('all', 2)) return [{ trigger, strike: { kind: 'power-outage', nodes, downMs } }]
+  return [{ trigger, node: choose.pick('node', nodes), strike: { kind: 'process-kill', downMs } }]
+}
+
+/** Some requests fail for longer than a client retries them, from the start or from one of the steps. */
+function failingRequests(choose: Chooser, scope: Scope, round: number): Chain | undefined {
+  const { steps, hasClusterFaults } = scope.profile
+  if (!hasClusterFaults) return undefined
+  const trigger = round % 2 === 0 || steps.length === 0 ? afterMs(0) : drawStep(choose, steps, round)
+  return [
+    { trigger, strike: drawStrike(choose, scope, ['failing-requests'], choose.pick('for', [3000, 15_000, 40_000])) },
+  ]
+}
+
+/** One of the scenarios with which the brokers themselves are tested. */
+function clusterScenario(choose: Chooser, { profile, draft }: Scope): Chain | undefined {
+  if (!profile.hasClusterFaults) return undefined
+  const chains = drawChains(choose, draft, { serviceApis: clientApis })
+  return chains.length === 0 ? [] : choose.pick('chain', chains)
+}
+
+/**
+ * Effects matter most, because they cannot be taken back. The first two rounds therefore land on an effect if there is one,
+ * one round on each side of it.
+ */
+function drawStep(choose: Chooser, steps: readonly CountedStep[], round: number, when?: 'before' | 'after'): Trigger {
+  const effects = steps.filter(({ step }) => step === 'effect')
+  const isOnEffect = effects.length > 0 && round < (when === undefined ? 2 : 1)
+  const { step, name, process, count } = choose.pick('step', isOnEffect ? effects : steps)
+  return {
+    on: 'step',
+    step,
+    when: when ?? (round < 2 ? sides[round]! : choose.pick('when', sides)),
+    ...(name === undefined ? {} : { name }),
+    process,
+    nth: choose.between('nth', 1, count),
+  }
+}
+
+function drawTime(choose: Chooser, { draft }: Scope): Trigger {
+  return afterMs(choose.between('time', 0, draft.lastMs))
+}

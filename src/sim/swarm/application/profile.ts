@@ -1,0 +1,51 @@
+/** What the generator must know about a user's application. */
+
+import type { PlannedTopic } from '../../../workloads/workload.ts'
+import type { Step } from '../../faults/step.ts'
+import type { Plan, PlannedApplication } from '../../plan/plan.ts'
+
+/** The kinds of faults that can target a process of an application. */
+export const processFaults = [
+  'process-kill',
+  'clean-restart',
+  'pause',
+  'second-instance',
+  'broker-cut',
+  'reset-connections',
+  'slow-call',
+  'lost-call',
+] as const
+
+export type ProcessFault = (typeof processFaults)[number]
+
+/** The application as it is defined, and as it behaved in a run without faults. */
+export interface ApplicationProfile extends PlannedApplication {
+  /** Default: drawn. */
+  readonly brokers: number | undefined
+  readonly topics: readonly ProfiledTopic[]
+  readonly settings: Plan['settings']
+  readonly hasClusterFaults: boolean
+  readonly processes: readonly ProfiledProcess[]
+  readonly steps: readonly CountedStep[]
+  /** The longest session of its consumers, in milliseconds; 0 without a group. */
+  readonly sessionMs: number
+}
+
+export interface ProfiledTopic extends Omit<PlannedTopic, 'partitions'> {
+  /** Default: drawn. */
+  readonly partitions: number | undefined
+}
+
+export interface ProfiledProcess {
+  readonly name: string
+  /** The names of its machines. */
+  readonly instances: readonly string[]
+  readonly faults: readonly ProcessFault[]
+}
+
+/** How often the instances of a process took one kind of step. */
+export interface CountedStep extends Pick<Step, 'step' | 'name' | 'process'> {
+  readonly count: number
+  /** Whether it is an HTTP call, which can be lost. */
+  readonly isHttp: boolean
+}
