@@ -11,9 +11,10 @@ export const layers = [
   ['registry', 'mirror', 'streams'],
   ['workloads'],
   ['sim', 'bench', 'cluster'],
+  ['application'],
   ['campaign', 'reporters', 'matchers'],
   ['lab'],
-  ['cli', 'index', 'fast-check', 'vitest', 'jest'],
+  ['cli', 'index', 'fast-check', 'vitest', 'jest', 'simulation'],
 ]
 
 /** Rooms of `src/broker`, lowest layer first. */
@@ -48,6 +49,8 @@ const nodeAllowed = [
   'real',
   'bench',
   'cluster',
+  'application',
+  'simulation',
   'campaign',
   'cli',
   'index',

@@ -64,6 +64,7 @@ const bundle = (outfile, options) =>
   })
 
 await bundle('jest/index.cjs', { entryPoints: [join(dist, 'jest/index.js')], plugins: [ownPlaces] })
+await bundle('simulation/index.cjs', { entryPoints: [join(dist, 'simulation/index.js')], plugins: [ownPlaces] })
 // It starts clusters and makes plans: of the classes and the simulator there is one copy, that of the package.
 const taken = new Set(['index.js'])
 await bundle('fast-check/index.cjs', {
@@ -83,7 +84,9 @@ await writeFile(
   "module.exports = Object.defineProperty(require('./shared.cjs')['index.js'], '__esModule', { value: true })\n",
 )
 copyPublicDeclarations()
-await writeFile(join(dist, 'index.d.cts'), typesOf(join(dist, 'index.d.ts')))
+for (const entry of ['index', 'simulation/index']) {
+  await writeFile(join(dist, `${entry}.d.cts`), typesOf(join(dist, `${entry}.d.ts`)))
+}
 // Its types are made of those of fast-check, of which `require` gets others than `import`.
 for (const file of await readdir(join(dist, 'fast-check'), { recursive: true })) {
   if (!file.endsWith('.d.ts')) continue

@@ -1,10 +1,9 @@
 /** Chooses where a campaign runs, depending on whether the package is built or runs from source. */
 
-import { EventHash } from '../sim/loop/event-hash.ts'
 import type { RunResult } from '../sim/run/verdict.ts'
 import { EndlessLoop } from './endless-loop.ts'
 import { tuneEngineForRuns } from './engine-flags.ts'
-import { crashedOutcome } from './outcome.ts'
+import { resultWithoutRun } from './outcome.ts'
 import { realSimulator } from './real-simulator.ts'
 import type { Simulator } from './simulator.ts'
 import { poolInThisThread, type WorkPool, workerPool } from './work-pool.ts'
@@ -36,11 +35,7 @@ export function simulatorIn(pool: WorkPool): Simulator {
   const run: Simulator['run'] = (plan, options) =>
     pool.run({ plan, options }).catch((error: unknown): RunResult => {
       if (!(error instanceof EndlessLoop)) throw error
-      const { hash, events, virtualUs, struck, coverage } = crashedOutcome(plan.seed, error)
-      return {
-        ...{ hash, events, virtualUs, struck, coverage, violations: [error.violation], chain: new EventHash().chain() },
-        ...{ reached: { faults: [], atMs: 0 }, timeline: [], recordedEvents: [], history: [] },
-      }
+      return resultWithoutRun(error.violation)
     })
   return { ...realSimulator(), run }
 }

@@ -3,7 +3,8 @@
  * can be generated again from the seed.
  */
 
-import type { RunTallies, SeedDifference, Violation } from '../sim/run/verdict.ts'
+import { EventHash } from '../sim/loop/event-hash.ts'
+import type { RunResult, RunTallies, SeedDifference, Violation } from '../sim/run/verdict.ts'
 import { EndlessLoop } from './endless-loop.ts'
 
 export interface SeedOutcome extends RunTallies {
@@ -25,6 +26,23 @@ export interface SeedFailure {
 
 /** The invariant name that is reported for a run that crashed. */
 const CRASHED = 'the simulator completes every run'
+
+/** The result of a run that did not start, or that was ended from outside. */
+export function resultWithoutRun(violation: Violation): RunResult {
+  return {
+    violations: [violation],
+    hash: 'crashed',
+    chain: new EventHash().chain(),
+    reached: { faults: [], atMs: 0 },
+    events: 0,
+    virtualUs: 0,
+    struck: new Map(),
+    coverage: new Map(),
+    timeline: [],
+    recordedEvents: [],
+    history: [],
+  }
+}
 
 /** The outcome of a run that threw or crashed its worker, which is a simulator bug, or that was ended in an endless loop. */
 export function crashedOutcome(seed: number, error: unknown): SeedOutcome {

@@ -6,6 +6,7 @@
 import type { Plan } from '../sim/plan/plan.ts'
 import type { Topology } from '../sim/plan/topology.ts'
 import type { RunResult } from '../sim/run/verdict.ts'
+import type { ApplicationProfile } from '../sim/swarm/application/profile.ts'
 
 interface RunOptions {
   /** Keep the readable timeline. Default: no. */
@@ -25,7 +26,20 @@ export interface RunTask {
  * Which plans seeds generate: clusters of a topology, or with `default` the plans of the correct broker, whatever the
  * mutant is. Without a choice, the correct broker gets its default plans, and a mutant gets a single broker.
  */
-export type PlanChoice = Topology | 'default'
+export type PlanChoice = Topology | 'default' | ApplicationChoice
+
+/** The plans of a user's application. */
+export interface ApplicationChoice {
+  readonly application: ApplicationProfile
+}
+
+/** What a first run without faults has shown, or why the application cannot be simulated. */
+export type Rehearsal = ApplicationChoice | { readonly problem: string }
+
+/** Returns undefined if the plans test the broker. */
+export function applicationOf(choice: PlanChoice | undefined): ApplicationProfile | undefined {
+  return typeof choice === 'object' && 'application' in choice ? choice.application : undefined
+}
 
 export interface Simulator {
   /** Generates the plan of a seed, for the correct broker (null) or a mutant. */

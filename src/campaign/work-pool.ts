@@ -12,7 +12,7 @@ import { type HuntOutcome, type HuntTask, hunt } from './hunt.ts'
 import type { SeedOutcome } from './outcome.ts'
 import { watchPulse } from './pulse.ts'
 import { runSeeds, type SeedBatch } from './run-seeds.ts'
-import type { RunTask, Simulator } from './simulator.ts'
+import type { Rehearsal, RunTask, Simulator } from './simulator.ts'
 
 export interface WorkPool {
   /** How many tasks run in parallel. */
@@ -23,6 +23,8 @@ export interface WorkPool {
   hunt(task: HuntTask): Promise<HuntOutcome>
   /** Runs one plan; rejects if the worker dies. */
   run(task: RunTask): Promise<RunResult>
+  /** Runs the application in a file once without faults; rejects if the worker dies. */
+  rehearse(file: string): Promise<Rehearsal>
   /** Stops the workers. */
   close(): Promise<void>
 }
@@ -67,6 +69,7 @@ export function workerPool(jobs: number, worker: URL, limits = taskLimits): Work
     runSeeds: (batch) => run('runSeeds', batch, limits.batchMs),
     hunt: (task) => run('hunt', task, limits.huntMs),
     run: (task) => run('run', task, limits.huntMs),
+    rehearse: (file) => run('rehearse', { file }, limits.batchMs),
     close: () => pool.destroy(),
   }
 }
@@ -106,6 +109,7 @@ export function poolInThisThread(simulator: Simulator): WorkPool {
     runSeeds: (batch) => inTurn(() => runSeeds(batch, simulator)),
     hunt: (task) => inTurn(() => hunt(task, simulator)),
     run: ({ plan, options }) => inTurn(() => simulator.run(plan, options)),
+    rehearse: (file) => inTurn(async () => (await import('./applications.ts')).rehearseApplication(file)),
     close: async () => undefined,
   }
 }

@@ -7,7 +7,7 @@ import { noteSeed, type WithPulse, withPulse } from './pulse.ts'
 import { realSimulator } from './real-simulator.ts'
 import { runSeeds as runSeedsWith, type SeedBatch } from './run-seeds.ts'
 import { withShortStacks } from './short-stacks.ts'
-import type { RunTask, Simulator } from './simulator.ts'
+import type { Rehearsal, RunTask, Simulator } from './simulator.ts'
 
 const simulator = withShortStacks(realSimulator())
 
@@ -24,6 +24,12 @@ export function hunt({ pulse, ...task }: WithPulse<HuntTask>): Promise<HuntOutco
 /** Runs one plan in this thread. */
 export function run({ pulse, plan, options }: WithPulse<RunTask>): Promise<RunResult> {
   return withPulse(pulse, () => noting(pulse).run(plan, options))
+}
+
+/** Runs the application in a file once without faults, in this thread. */
+export async function rehearse({ pulse, file }: WithPulse<{ readonly file: string }>): Promise<Rehearsal> {
+  const { rehearseApplication } = await import('./applications.ts')
+  return await withPulse(pulse, () => rehearseApplication(file))
 }
 
 /** The simulator, which also shows the main thread the seed of each run. */

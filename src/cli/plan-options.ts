@@ -5,6 +5,7 @@ import type { Topology } from '../sim/plan/topology.ts'
 import { serviceKinds } from '../sim/programs/table.ts'
 import { workloads } from '../workloads/table.ts'
 import { wrongUsage } from './command-error.ts'
+import { asTyped } from './provenance.ts'
 
 /** If any option other than `defaultPlans` is given, all plans are clusters. */
 export interface PlanOptions {
@@ -16,6 +17,8 @@ export interface PlanOptions {
   readonly workload?: string
   /** Names of services, separated by commas. */
   readonly with?: string
+  /** The file of a user's simulation. It excludes the other options. */
+  readonly app?: string
 }
 
 /**
@@ -49,6 +52,7 @@ export function topologyOf(options: PlanOptions, base?: Topology): PlanChoice | 
 /** The command-line options that make a seed generate the same plan again, each with a leading space. */
 export function seedOptions(topology: PlanChoice = {}): string {
   if (topology === 'default') return ' --default-plans'
+  if ('application' in topology) return ` --app ${asTyped(topology.application.file)}`
   const { controllers, brokers } = topology
   return Object.entries({ controllers, brokers, workload: topology.workloads, with: topology.services })
     .map(([name, value]) => (value === undefined ? '' : ` --${name} ${value}`))

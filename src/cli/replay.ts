@@ -3,27 +3,34 @@
  * always gives the same output. With `--search`, a plan that no longer fails is run again with nearby timings.
  */
 
-import { withWatchedSimulator } from '../campaign/open-work-pool.ts'
-import type { Simulator } from '../campaign/simulator.ts'
+import { openWorkPool, withWatchedSimulator } from '../campaign/open-work-pool.ts'
+import type { PlanChoice, Simulator } from '../campaign/simulator.ts'
+import { entryLines } from '../reporters/application/application-story.ts'
 import { instant } from '../reporters/figures.ts'
+import { printable } from '../reporters/printable.ts'
 import { isSavedViolation, replayLines, unfiredFaults } from '../reporters/replayed.ts'
 import { timelineLines } from '../reporters/timeline.ts'
 import { writeRunPage } from '../reporters/write-report.ts'
+import { parsePlan } from '../sim/parse/parse.ts'
 import type { Plan } from '../sim/plan/plan.ts'
 import type { RunResult } from '../sim/run/verdict.ts'
+import { processEntries } from '../sim/story/process-story.ts'
+import { checkSimulated, rehearsed, withApplicationFound } from './application-option.ts'
 import { print } from './campaign/outputs.ts'
 import { CommandError, messageOf, operatingFailure, wrongUsage } from './command-error.ts'
 import { ExitCode, exitCodeFor } from './exit-codes.ts'
+import { parseJson } from './json-text.ts'
 import { knownMutant } from './known-mutant.ts'
 import { planInFile } from './plan-file.ts'
 import { type PlanOptions, seedOptions, topologyOf } from './plan-options.ts'
-import { printable } from './printable.ts'
 import { asTyped } from './provenance.ts'
 import { search, searchJson, searchLines } from './replay-search.ts'
 
 export interface ReplayOptions extends PlanOptions {
   /** Replaces the plan's own mutant. */
   readonly mutant?: string
+  /** Replaces the plan's faults, as JSON. */
+  readonly faults?: string
   readonly json?: boolean
   /** The file for a page that shows the run in a browser. With it, the timeline is not printed. */
   readonly html?: string
@@ -38,10 +45,14 @@ export function replay(what: string, options: ReplayOptions): Promise<ExitCode> 
 
 async function replayWith(simulator: Simulator, what: string, options: ReplayOptions): Promise<ExitCode> {
   const isSeed = /^\d+$/.test(what)
-  const plan = isSeed ? planOfSeed(what, options, simulator) : planOfFile(what, options)
+  const plan = withFaults(
+    isSeed ? await planOfSeed(what, options, simulator) : planOfFile(what, options),
+    options.faults,
+  )
   const { html, json = false } = options
-  if (html !== undefined) writePage(html, plan)
-  const result = await simulator.run(plan, { record: !json && html === undefined && options.search === undefined })
+  const printsTimeline = !json && html === undefined && options.search === undefined
+  const result = await simulator.run(plan, { record: printsTimeline })
+  for (const violation of result.violations) checkSimulated(violation)
   const stillFails = result.violations.some((violation) => isSavedViolation(plan, violation))
   if (!json) {
     const advises = !isSeed && options.search === undefined && result.violations.length === 0
@@ -50,7 +61,7 @@ async function replayWith(simulator: Simulator, what: string, options: ReplayOpt
   const searched =
     options.search === undefined || stillFails ? undefined : await search(plan, options.search, simulator)
   const found = searched?.found
-  if (html !== undefined && found !== undefined) writePage(html, found.plan)
+  if (html !== undefined) await writePage(html, found?.plan ?? plan, simulator)
   if (json)
     print(JSON.stringify({ ...resultJson(plan, result, stillFails), search: searched && searchJson(plan, searched) }))
   else if (searched !== undefined) for (const line of searchLines(plan, searched)) print(printable(line))
@@ -60,11 +71,32 @@ async function replayWith(simulator: Simulator, what: string, options: ReplayOpt
   return exitCodeFor(violation === undefined ? [] : [violation.kind])
 }
 
-function planOfSeed(digits: string, options: ReplayOptions, simulator: Simulator): Plan {
+async function planOfSeed(digits: string, options: ReplayOptions, simulator: Simulator): Promise<Plan> {
   const mutant = options.mutant === undefined ? null : knownMutant(options.mutant).name
   const seed = Number(digits)
-  if (Number.isSafeInteger(seed)) return simulator.plan(seed, mutant, topologyOf(options))
+  if (Number.isSafeInteger(seed)) return simulator.plan(seed, mutant, await choiceOf(options))
   throw wrongUsage(`${digits} is too large for a seed; seeds are integers from 0 to ${Number.MAX_SAFE_INTEGER}`)
+}
+
+async function choiceOf(options: ReplayOptions): Promise<PlanChoice | undefined> {
+  if (options.app === undefined) return topologyOf(options)
+  const pool = openWorkPool(1)
+  try {
+    return await rehearsed(options.app, options, pool)
+  } finally {
+    await pool.close()
+  }
+}
+
+function withFaults(plan: Plan, faults: string | undefined): Plan {
+  if (faults === undefined) return plan
+  const json = parseJson(faults)
+  if ('problem' in json) throw wrongUsage(`--faults is not JSON: ${json.problem}`)
+  // A saved failure was that of other faults.
+  const { failure: _, ...rest } = plan
+  const parsed = parsePlan({ ...rest, faults: json.value })
+  if ('problem' in parsed) throw wrongUsage(printable(`--faults does not fit the plan: ${parsed.problem}`))
+  return parsed.plan
 }
 
 function planOfFile(path: string, options: ReplayOptions): Plan {
@@ -72,12 +104,13 @@ function planOfFile(path: string, options: ReplayOptions): Plan {
   const plan = planInFile(path, 'give a seed, or the path of a plan', mutant)
   const unused = seedOptions(topologyOf(options))
   if (unused !== '') process.stderr.write(`Ignoring${unused}: a plan file has its own nodes and workload.\n`)
-  return plan
+  return withApplicationFound(plan, path, options.app)
 }
 
-function writePage(path: string, plan: Plan): void {
+async function writePage(path: string, plan: Plan, simulator: Simulator): Promise<void> {
+  const recorded = plan.application && (await simulator.run(plan, { record: true }))
   try {
-    writeRunPage(path, plan)
+    writeRunPage(path, plan, recorded && { timeline: recorded.timeline, violation: recorded.violations[0] })
   } catch (error) {
     throw operatingFailure(`cannot write ${path}: ${messageOf(error)}; choose another file with --html FILE`, error)
   }
@@ -102,9 +135,11 @@ function searchAdvice(path: string, { mutant }: ReplayOptions): readonly string[
 function printResult(plan: Plan, result: RunResult, advice: readonly string[]): void {
   const { events, virtualUs, hash, timeline } = result
   const lines = [
-    ...timelineLines(timeline),
+    ...(plan.application === undefined
+      ? timelineLines(timeline)
+      : entryLines(processEntries(timeline, result.violations[0]))),
     ...(timeline.length > 0 ? [''] : []),
-    `seed ${plan.seed}, ${plan.mutant ?? 'correct broker'}: ${events} events, ${instant(virtualUs)} of virtual time`,
+    `seed ${plan.seed}, ${plan.application?.file ?? plan.mutant ?? 'correct broker'}: ${events} events, ${instant(virtualUs)} of virtual time`,
     ...replayLines(plan, result),
     ...advice,
     `hash ${hash}`,

@@ -22,6 +22,7 @@ export function addChaos(program: Command, argv: readonly string[], done: Done):
   program
     .command('chaos')
     .description('simulate many seeds with random faults, and check invariants in each run')
+    .option('--app <file>', 'test your own application: the file that exports defineSimulation({ ... })')
     .option('--seeds <n>', 'number of seeds (default: 200, or as many as --minutes allow)', count)
     .option('--from <seed>', 'the first seed', seed, 1)
     .option('--jobs <n>', 'number of parallel runs', jobs, availableParallelism())
@@ -65,6 +66,8 @@ export function addReplay(program: Command, done: Done): void {
     .command('replay')
     .description('run one seed or plan and show what happened')
     .argument('<seed|plan.json>', 'a seed, or the path of a plan')
+    .option('--app <file>', 'the simulation of your own application (default for a plan: the file that it names)')
+    .option('--faults <json>', 'inject these faults instead of those of the seed or plan')
     .option('--mutant <name>', "put a historical bug back into the broker (replaces the plan's own)")
     .option('--controllers <n>', 'only clusters with this many controllers (1 to 5)', integerIn(1, CONTROLLERS_MAX))
     .option('--brokers <n>', 'only clusters with this many brokers (0 to 5)', integerIn(0, BROKERS_MAX))

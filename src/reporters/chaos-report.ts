@@ -23,6 +23,8 @@ export interface ChaosReport extends RunTallies {
   readonly mutant: string | null
   /** The options that must follow a seed to generate the same plan, with a leading space. Default: none. */
   readonly seedOptions?: string
+  /** The file of the user's application that the campaign has tested. Default: it has tested the broker. */
+  readonly application?: string | undefined
   /** The first seed. */
   readonly from: number
   /** The number of consecutive seeds that were run. */

@@ -9,6 +9,7 @@ import { checkpointsFollowRecords } from '../sim/programs/mirror/checkpoints-fol
 import { checkedCounter, runsCounter, serviceCounter } from '../sim/run/counters.ts'
 import { anomalies } from '../workloads/checker/anomalies.ts'
 import { oracleAnomalies } from '../workloads/oracles/oracle-anomalies.ts'
+import { countsOf, sometimesCounts } from './application/application-counts.ts'
 import type { ChaosReport } from './chaos-report.ts'
 
 interface Entry {
@@ -63,11 +64,23 @@ const catalog: readonly Entry[] = [
   }),
 ]
 
-/** Every invariant, with the number of a campaign's runs that checked it. */
+/** Every invariant, or every check of an application, with the number of a campaign's runs that checked it. */
 export function checkedInvariants({
   coverage,
   seeds,
-}: Pick<ChaosReport, 'coverage' | 'seeds'>): readonly CheckedInvariant[] {
+  application,
+}: Pick<ChaosReport, 'coverage' | 'seeds' | 'application'>): readonly CheckedInvariant[] {
+  if (application !== undefined) {
+    const counts = { coverage }
+    const areas = {
+      Always: countsOf(counts, 'always'),
+      Eventually: countsOf(counts, 'eventually'),
+      Sometimes: sometimesCounts(counts),
+    }
+    return Object.entries(areas).flatMap(([area, checks]) =>
+      [...checks].map(([name, runs]) => ({ area, name, statement: name, runs })),
+    )
+  }
   return catalog.map(({ counter, ...entry }) => {
     return { ...entry, runs: counter === undefined ? seeds : (coverage.get(counter) ?? 0) }
   })

@@ -27,7 +27,7 @@ export function replayLines(plan: Plan, result: RunResult): readonly string[] {
   const unfired = unfiredFaults(plan, result)
   const ofAll = `${unfired.length} of ${counted(plan.faults.length, 'fault')}`
   return [
-    'No invariant was violated.',
+    plan.application === undefined ? 'No invariant was violated.' : 'No check failed.',
     ...(unfired.length === 0 ? [] : [`${ofAll} never fired: ${[...new Set(unfired)].join(', ')}.`]),
     ...savedFailureLines(plan, result),
   ]

@@ -2,14 +2,17 @@
  * Explains a failure in at most twelve lines: the invariant, what was observed, the events that led to it, how far the
  * plan shrank, whether it was reproduced, and the command that replays it.
  *
- * The events are selected from the timeline of the shrunk run.
+ * The events are selected from the timeline of the shrunk run. The story of a user's application is longer.
  */
 
 import type { TimelineEntry, Violation } from '../sim/run/verdict.ts'
+import { processEntries, selectProcessEntries } from '../sim/story/process-story.ts'
 import { selectEntries } from '../sim/story/select.ts'
+import { applicationStoryLines, debugCommand, regressionLine } from './application/application-story.ts'
 import type { ShrunkFailure } from './chaos-report.ts'
 import { counted, instant, shrunkBy } from './figures.ts'
 import { noticedByClients, statementOf } from './invariant-catalog.ts'
+import { printable } from './printable.ts'
 
 /** The maximum length of a story. */
 export const STORY_LINES_MAX = 12
@@ -19,6 +22,14 @@ const SENTENCES_MAX = 7
 /** The story, line by line, without colour. */
 export function storyLines(shrunk: ShrunkFailure): readonly string[] {
   const { violation, plan, hash, command } = shrunk
+  const ending = [
+    `Shrunk ${shrinkingClause(shrunk)}; ${reproducedClause(shrunk)}${shrunk.reproduced === 2 ? ` with hash ${hash}` : ''}.`,
+    `Replay it: ${command}`,
+  ]
+  if (plan.application !== undefined) {
+    const next = [`Debug it: ${debugCommand(command)}`, `Keep it as a test: ${printable(regressionLine(plan))}`]
+    return [...applicationStoryLines(shrunk), ...ending, ...next]
+  }
   const who = plan.mutant === null ? 'the correct broker' : `the mutant ${plan.mutant}`
   const sentences = storyEntries(shrunk).map(({ atUs, who: actor, what }) => `  ${instant(atUs)}  ${actor}: ${what}`)
   return [
@@ -26,8 +37,7 @@ export function storyLines(shrunk: ShrunkFailure): readonly string[] {
     `  Observed: ${violation.message} (${violation.invariant})`,
     `Seed ${shrunk.seed} of ${who}, shrunk to the smallest plan that fails:`,
     ...sentences,
-    `Shrunk ${shrinkingClause(shrunk)}; ${reproducedClause(shrunk)}${shrunk.reproduced === 2 ? ` with hash ${hash}` : ''}.`,
-    `Replay it: ${command}`,
+    ...ending,
   ]
 }
 
@@ -71,10 +81,14 @@ function headline({ kind }: Violation): string {
   return kind === 'simulator' ? 'SIMULATOR BUG' : 'INVARIANT VIOLATED'
 }
 
-/** Returns at most seven entries of the timeline, in their order. */
+/** Returns the entries of the timeline that a story shows, in their order. */
 export function storyEntries({
   timeline,
   violation,
-}: Pick<ShrunkFailure, 'timeline' | 'violation'>): readonly TimelineEntry[] {
+  plan,
+}: Pick<ShrunkFailure, 'timeline' | 'violation'> & {
+  readonly plan?: ShrunkFailure['plan']
+}): readonly TimelineEntry[] {
+  if (plan?.application !== undefined) return selectProcessEntries(processEntries(timeline, violation))
   return selectEntries(timeline, violation, SENTENCES_MAX)
 }

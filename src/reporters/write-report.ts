@@ -17,6 +17,7 @@ import { imagePage } from './html/image-page.ts'
 import { loadD3, WITHOUT_CHARTS } from './html/load-d3.ts'
 import { chaosPage } from './html/page.ts'
 import { runPage } from './html/run-page.ts'
+import { type Trace, tracePage } from './html/trace-page.ts'
 import { loadValueCharts } from './html/value-chart.ts'
 import { openMessagingResults } from './open-messaging.ts'
 
@@ -40,9 +41,12 @@ export async function writeReport(
   makeDirectories(folder)
   writeJson(join(folder, 'result.json'), json.length === 1 ? json[0] : json)
   for (const name of ['plan.json', FAILURE_PAGE]) rmSync(join(folder, name), { force: true })
-  const failure = shrunk !== undefined && existsSync(lab) ? join(folder, FAILURE_PAGE) : undefined
+  const failure =
+    shrunk !== undefined && (shrunk.plan.application !== undefined || existsSync(lab))
+      ? join(folder, FAILURE_PAGE)
+      : undefined
   if (shrunk !== undefined) writePlan(join(folder, 'plan.json'), shrunk.plan)
-  if (shrunk !== undefined && failure !== undefined) writeRunPage(failure, shrunk.plan)
+  if (shrunk !== undefined && failure !== undefined) writeRunPage(failure, shrunk.plan, shrunk)
   const page = join(folder, 'index.html')
   writeFileSync(page, chaosPage(reports, charts, failure && FAILURE_PAGE))
   return { page, failure }
@@ -58,9 +62,13 @@ export function fileInTheWay(folder: string): string | undefined {
 /** The page of the lab, as `npm run build` makes it. */
 const lab = new URL('../../dist/lab/lab.html', import.meta.url)
 
-/** Writes the page that runs a plan in the browser, creating parent folders if necessary. */
-export function writeRunPage(path: string, plan: Plan): void {
-  const page = runPage(readFileSync(lab, 'utf8'), plan)
+/**
+ * Writes the page that runs a plan in the browser, creating parent folders if necessary. An application cannot run there,
+ * so its page shows the recorded trace.
+ */
+export function writeRunPage(path: string, plan: Plan, trace?: Trace): void {
+  const isTrace = plan.application !== undefined && trace !== undefined
+  const page = isTrace ? tracePage(plan, trace) : runPage(readFileSync(lab, 'utf8'), plan)
   makeDirectories(dirname(resolve(path)))
   writeFileSync(path, page)
 }

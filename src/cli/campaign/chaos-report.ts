@@ -3,7 +3,7 @@
 import { posix } from 'node:path'
 import type { CampaignTotals } from '../../campaign/campaign-fold.ts'
 import type { Investigation } from '../../campaign/investigate.ts'
-import type { PlanChoice, Simulator } from '../../campaign/simulator.ts'
+import { applicationOf, type PlanChoice, type Simulator } from '../../campaign/simulator.ts'
 import type { BrokenSeed, ChaosReport, Provenance, ShrunkFailure } from '../../reporters/chaos-report.ts'
 import { withFailure } from '../plan-file.ts'
 import { asTyped } from '../provenance.ts'
@@ -38,7 +38,7 @@ export function chaosReport(parts: ReportParts): ChaosReport {
     const plan = simulator.plan(seed, mutant, topology)
     return { seed, mutant, violation, plan: hash === undefined ? plan : withFailure(plan, { violation, hash }) }
   })
-  return { ...rest, ...counts, mutant, shrunk, broken }
+  return { ...rest, ...counts, mutant, application: applicationOf(topology)?.file, shrunk, broken }
 }
 
 /** Prepares a shrunk failure for the report. Its plan will be written to `folder`. */

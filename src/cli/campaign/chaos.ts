@@ -8,14 +8,16 @@ import { join } from 'node:path'
 import { runCampaign } from '../../campaign/campaign.ts'
 import type { CampaignTotals } from '../../campaign/campaign-fold.ts'
 import { investigate } from '../../campaign/investigate.ts'
-import { openWorkPool, withWatchedSimulator } from '../../campaign/open-work-pool.ts'
+import { openWorkPool, simulatorIn } from '../../campaign/open-work-pool.ts'
 import { realSimulator } from '../../campaign/real-simulator.ts'
 import { type SeedRange, type Shard, seedsOfShard } from '../../campaign/shards.ts'
-import type { PlanChoice } from '../../campaign/simulator.ts'
+import { applicationOf, type PlanChoice, type Simulator } from '../../campaign/simulator.ts'
+import type { WorkPool } from '../../campaign/work-pool.ts'
 import { chaosJson } from '../../reporters/campaign/chaos-json.ts'
 import { startProgress } from '../../reporters/campaign/progress.ts'
 import type { ChaosReport, Provenance, ShrunkFailure } from '../../reporters/chaos-report.ts'
 import { counted } from '../../reporters/figures.ts'
+import { checkSimulated, rehearsed } from '../application-option.ts'
 import { wrongUsage } from '../command-error.ts'
 import type { ExitCode } from '../exit-codes.ts'
 
@@ -103,21 +105,43 @@ export async function campaignReport(
   provenance: Provenance,
   onRunHash: (hash: string) => void = () => undefined,
 ): Promise<FinishedCampaign> {
-  const { from, jobs, twice = false, minutes } = options
-  // A mutant runs in the topology in which it shows, unless the options override that.
-  const topology = topologyOf(options, mutant === null ? undefined : knownMutant(mutant).topology)
+  const { app, jobs, seeds = jobs } = options
+  const pool = openWorkPool(Math.min(jobs, seeds))
+  try {
+    // A mutant runs in the topology in which it shows, unless the options override that.
+    const topology =
+      app === undefined
+        ? topologyOf(options, mutant === null ? undefined : knownMutant(mutant).topology)
+        : await rehearsed(app, options, pool)
+    return await campaignIn(pool, { ...options, topology, onRunHash }, mutant, provenance)
+  } finally {
+    await pool.close()
+  }
+}
+
+async function campaignIn(
+  pool: WorkPool,
+  options: ChaosOptions & Pick<Bounds, 'topology' | 'onRunHash'>,
+  mutant: string | null,
+  provenance: Provenance,
+): Promise<FinishedCampaign> {
+  const { from, jobs, twice = false, minutes, topology, onRunHash } = options
+  const application = applicationOf(topology)?.file
   const seeds = options.seeds ?? (minutes === undefined ? SEEDS_DEFAULT : undefined)
-  // A user who gives a number of seeds or minutes wants to know how often the mutant is caught.
-  const untilFailure = mutant !== null && options.seeds === undefined && minutes === undefined
+  // A user who gives a number of seeds or minutes wants to know how often the bug shows.
+  const untilFailure = (mutant ?? application) !== undefined && options.seeds === undefined && minutes === undefined
   const bounds = { from, jobs, minutes, twice, seeds, topology, untilFailure, onRunHash }
   const interruption = new Interruption()
   const startedMs = performance.now()
-  print(`Seeds from ${from}, ${described(bounds)}, ${mutant ?? 'the correct broker'}${seedOptions(topology)}.`)
+  print(
+    `Seeds from ${from}, ${described(bounds)}, ${application ?? `${mutant ?? 'the correct broker'}${seedOptions(topology)}`}.`,
+  )
   try {
-    const totals = await runSeeds(bounds, mutant, interruption)
+    const totals = await runSeeds(pool, bounds, mutant, interruption)
+    for (const { seed, violations } of totals.failures) checkSimulated(violations[0]!, `in seed ${seed}, `)
     const wallMs = performance.now() - startedMs
-    const folder = reportFolder(options, { mutant, from, seeds: totals.seeds })
-    const shrunk = await shrinkFirstFailure(totals, { mutant, topology }, folder, interruption)
+    const folder = reportFolder(options, { mutant, application, from, seeds: totals.seeds })
+    const shrunk = await shrinkFirstFailure(simulatorIn(pool), totals, { mutant, topology }, folder, interruption)
     const wasInterrupted = interruption.wasAsked
     const parts = {
       totals,
@@ -146,11 +170,15 @@ type Bounds = Pick<ChaosOptions, 'from' | 'jobs'> & {
   readonly onRunHash: (hash: string) => void
 }
 
-async function runSeeds(bounds: Bounds, mutant: string | null, interruption: Interruption): Promise<CampaignTotals> {
-  const { from, jobs, twice, seeds, minutes, topology, untilFailure, onRunHash } = bounds
+async function runSeeds(
+  pool: WorkPool,
+  bounds: Bounds,
+  mutant: string | null,
+  interruption: Interruption,
+): Promise<CampaignTotals> {
+  const { from, twice, seeds, minutes, topology, untilFailure, onRunHash } = bounds
   const nowMs = () => performance.now()
   const deadlineMs = minutes === undefined ? Number.POSITIVE_INFINITY : nowMs() + minutes * 60_000
-  const pool = openWorkPool(seeds === undefined ? jobs : Math.min(jobs, seeds))
   const progress = startProgress({ seeds, stream: process.stderr, nowMs })
   try {
     return await runCampaign({
@@ -168,12 +196,12 @@ async function runSeeds(bounds: Bounds, mutant: string | null, interruption: Int
     })
   } finally {
     progress.stop()
-    await pool.close()
   }
 }
 
 /** Shrinks the first failure whose run came to an end. */
 async function shrinkFirstFailure(
+  simulator: Simulator,
   totals: CampaignTotals,
   { mutant, topology }: { readonly mutant: string | null; readonly topology: PlanChoice | undefined },
   folder: string,
@@ -182,11 +210,10 @@ async function shrinkFirstFailure(
   const first = totals.failures.find(({ hash }) => hash !== undefined)
   if (first === undefined) return undefined
   process.stderr.write(`Seed ${first.seed} failed; shrinking its plan.\n`)
-  const investigation = await withWatchedSimulator((simulator) =>
-    investigate(simulator.plan(first.seed, mutant, topology), first.violations[0]!, simulator, {
-      shouldStop: () => interruption.wasAsked,
-    }),
-  )
+  const plan = simulator.plan(first.seed, mutant, topology)
+  const investigation = await investigate(plan, first.violations[0]!, simulator, {
+    shouldStop: () => interruption.wasAsked,
+  })
   return shrunkFailure(first.seed, investigation, folder)
 }
 

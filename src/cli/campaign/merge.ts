@@ -4,6 +4,7 @@ import { existsSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { realSimulator } from '../../campaign/real-simulator.ts'
 import { mergeShards } from '../../campaign/shards.ts'
+import { applicationOf } from '../../campaign/simulator.ts'
 import { chaosJson } from '../../reporters/campaign/chaos-json.ts'
 import type { ChaosReport, Provenance } from '../../reporters/chaos-report.ts'
 import { counted } from '../../reporters/figures.ts'
@@ -57,7 +58,10 @@ function mergedReport(shards: readonly ShardResult[], options: OutputOptions, pr
     wallMs: shards.reduce((sum, { wallMs }) => sum + wallMs, 0),
     wasInterrupted: false,
     provenance,
-    shrunk: shrunk && { ...shrunk, command: replayShrunkCommand(reportFolder(options, campaign)) },
+    shrunk: shrunk && {
+      ...shrunk,
+      command: replayShrunkCommand(reportFolder(options, { ...campaign, application: applicationOf(topology)?.file })),
+    },
     simulator: realSimulator(),
   })
 }

@@ -1,7 +1,7 @@
 /** The outputs that `samsa chaos` and `samsa merge` share: terminal text, files, annotations and the exit code. */
 
 import { writeFileSync } from 'node:fs'
-import { join, resolve } from 'node:path'
+import { basename, join, resolve } from 'node:path'
 import { makeDirectories } from '../../real/make-directories.ts'
 import { annotationLines } from '../../reporters/campaign/annotations.ts'
 import { junitXml } from '../../reporters/campaign/junit.ts'
@@ -53,9 +53,10 @@ function prepareFolder(folder: string): void {
 /** The folder of the report of a campaign that ran `seeds` seeds. */
 export function reportFolder(
   options: OutputOptions,
-  { mutant, from, seeds }: Pick<ChaosReport, 'mutant' | 'from' | 'seeds'>,
+  { mutant, application, from, seeds }: Pick<ChaosReport, 'mutant' | 'application' | 'from' | 'seeds'>,
 ): string {
-  return options.report ?? `reports/chaos/${mutant ?? 'correct'}-seeds-${from}-to-${from + Math.max(seeds, 1) - 1}`
+  const name = application === undefined ? (mutant ?? 'correct') : basename(application).replace(/(\.sim)?\.\w+$/, '')
+  return options.report ?? `reports/chaos/${name}-seeds-${from}-to-${from + Math.max(seeds, 1) - 1}`
 }
 
 /** Writes all files, and prints the result. `json` is the report as JSON. */
@@ -97,7 +98,8 @@ export function exitCodeOf(report: ChaosReport): ExitCode {
 }
 
 /** The title of a report. */
-export function titleOf({ mutant, seeds, from }: ChaosReport): string {
+export function titleOf({ mutant, application, seeds, from }: ChaosReport): string {
+  if (application !== undefined) return `${counted(seeds, 'seed')} from ${from} of ${application}`
   return `${counted(seeds, 'seed')} from ${from} of ${mutant === null ? 'the correct broker' : `the mutant ${mutant}`}`
 }
 

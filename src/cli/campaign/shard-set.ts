@@ -3,9 +3,9 @@
 import { seedsOfShard } from '../../campaign/shards.ts'
 import { planOptions } from '../../reporters/campaign/causes.ts'
 import { abridged, counted } from '../../reporters/figures.ts'
+import { printable } from '../../reporters/printable.ts'
 import { wrongUsage } from '../command-error.ts'
 import { seedOptions } from '../plan-options.ts'
-import { printable } from '../printable.ts'
 import type { ShardResult } from './shard-file.ts'
 
 export interface ShardFile {

@@ -1,6 +1,6 @@
 /** The result of one check of `samsa doctor`, and its text and JSON forms. */
 
-import { printable } from '../printable.ts'
+import { printable } from '../../reporters/printable.ts'
 
 /** A `note` is worth knowing, but clients can work. Only `wrong` makes the command fail. */
 export type Result = 'ok' | 'note' | 'wrong'

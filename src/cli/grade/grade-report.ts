@@ -3,8 +3,8 @@
 import type { Bilingual, Language } from '../../lab/bilingual.ts'
 import type { TaskGrade } from '../../lab/grading/student-grades.ts'
 import { lessonNamed } from '../../lab/lessons/table.ts'
+import { printable } from '../../reporters/printable.ts'
 import { printColumns } from '../kafka/columns.ts'
-import { printable } from '../printable.ts'
 import type { Submission } from './submitted-files.ts'
 
 export interface Graded extends Submission {

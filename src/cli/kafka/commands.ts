@@ -1,9 +1,9 @@
 /** The commands and options of the terminal client. It works with any broker that speaks Kafka's protocol. */
 
 import { Argument, type Command, InvalidArgumentError, Option } from 'commander'
+import { printable } from '../../reporters/printable.ts'
 import type { ExitCode } from '../exit-codes.ts'
 import { hostsAndPorts, integerIn, keyValue } from '../option-values.ts'
-import { printable } from '../printable.ts'
 import type { BootstrapOptions } from './connection.ts'
 import type { ConsumeOptions } from './consume.ts'
 import type { GroupsOptions, ResetGroupOptions } from './groups.ts'

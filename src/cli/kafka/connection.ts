@@ -4,9 +4,9 @@ import { Client } from '../../client/client.ts'
 import type { ClientOptions } from '../../client/options.ts'
 import type { Failure, Outcome } from '../../client/outcomes.ts'
 import { createRealWorld } from '../../real/world.ts'
+import { printable } from '../../reporters/printable.ts'
 import type { Address, Network } from '../../world/network.ts'
 import { operatingFailure } from '../command-error.ts'
-import { printable } from '../printable.ts'
 
 export interface BootstrapOptions {
   readonly bootstrap: readonly Address[]

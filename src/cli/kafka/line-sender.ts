@@ -4,8 +4,8 @@ import type { Failure } from '../../client/outcomes.ts'
 import type { Producer } from '../../client/producer.ts'
 import type { ProducerRecord } from '../../client/record-to-send.ts'
 import { counted } from '../../reporters/figures.ts'
+import { printable } from '../../reporters/printable.ts'
 import { operatingFailure } from '../command-error.ts'
-import { printable } from '../printable.ts'
 import type { InputLine } from './input-lines.ts'
 
 /** Reading pauses while this many lines, or this many of their bytes, are unacknowledged. */

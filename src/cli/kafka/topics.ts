@@ -1,8 +1,8 @@
 /** `samsa topics`: lists, describes, creates, alters and deletes topics. */
 
+import { printable } from '../../reporters/printable.ts'
 import { operatingFailure, wrongUsage } from '../command-error.ts'
 import { ExitCode } from '../exit-codes.ts'
-import { printable } from '../printable.ts'
 import { type BootstrapOptions, failed, resultOf, withClient } from './connection.ts'
 import { knownOffsets } from './partition-offsets.ts'
 import { keyOf } from './places.ts'

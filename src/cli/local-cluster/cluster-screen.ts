@@ -4,7 +4,7 @@
  */
 
 import { counted, grouped } from '../../reporters/figures.ts'
-import { printableAscii } from '../printable.ts'
+import { printableAscii } from '../../reporters/printable.ts'
 import { isWhole, nothing, type PartitionPicture, type ReplicaPicture, sumsByBroker } from './cluster-picture.ts'
 import { type ClusterView, isAbsent } from './cluster-view.ts'
 

@@ -3,6 +3,7 @@
  * sorted by name. `hash` combines the runs' hashes in seed order and does not depend on the number of jobs.
  */
 
+import { countsOf, missingFaults, sometimesCounts } from '../application/application-counts.ts'
 import type { BrokenSeed, ChaosReport } from '../chaos-report.ts'
 import { checkedInvariants } from '../invariant-catalog.ts'
 import { type Cause, causesOf } from './causes.ts'
@@ -12,7 +13,6 @@ import { neverHappened } from './tally.ts'
 /** Returns the report as a value for `JSON.stringify`. */
 export function chaosJson(report: ChaosReport): object {
   const { provenance, broken, shrunk, differences, eventsPerRun } = report
-  const gaps = gapsOf(report)
   return {
     seeds: report.seeds,
     from: report.from,
@@ -28,13 +28,29 @@ export function chaosJson(report: ChaosReport): object {
     hash: report.hash,
     struck: Object.fromEntries(report.struck),
     coverage: Object.fromEntries(report.coverage),
-    neverHappened: neverHappened(report),
-    neverCalled: namesIn(gaps.apis),
-    untested: Object.fromEntries(Object.entries(gaps).map(([key, gap]) => [key, namesIn(gap)])),
+    ...(report.application === undefined ? gapsJson(report) : { application: applicationJson(report) }),
     checked: Object.fromEntries(checkedInvariants(report).map(({ name, runs }) => [name, runs])),
     eventsPerRun,
     shrunk: shrunk === undefined ? null : shrunkJson(shrunk),
     ...provenance,
+  }
+}
+
+function gapsJson(report: ChaosReport): object {
+  const gaps = gapsOf(report)
+  return {
+    neverHappened: neverHappened(report),
+    neverCalled: namesIn(gaps.apis),
+    untested: Object.fromEntries(Object.entries(gaps).map(([key, gap]) => [key, namesIn(gap)])),
+  }
+}
+
+function applicationJson(report: ChaosReport): object {
+  return {
+    file: report.application,
+    steps: Object.fromEntries(countsOf(report, 'step')),
+    neverHeld: [...sometimesCounts(report)].flatMap(([name, runs]) => (runs === 0 ? name : [])),
+    neverInjected: missingFaults(report),
   }
 }
 

@@ -76,7 +76,9 @@ function states({ coverage }: Counts): readonly Subject[] {
 
 /** A fault that was declined does not count. */
 function faults({ struck }: Counts): readonly Subject[] {
-  return faultKinds.map(({ kind, summary }) => ({ name: kind, description: summary, isTested: struck.has(kind) }))
+  return faultKinds
+    .filter(({ needs }) => needs !== 'application')
+    .map(({ kind, summary }) => ({ name: kind, description: summary, isTested: struck.has(kind) }))
 }
 
 function events({ coverage }: Counts): readonly Subject[] {

@@ -3,8 +3,10 @@
  * that passes is evidence only for what it exercised.
  */
 
+import { applicationLines, countsOf } from '../application/application-counts.ts'
 import type { ChaosReport } from '../chaos-report.ts'
 import { abridged, counted, duration, grouped } from '../figures.ts'
+import { printable } from '../printable.ts'
 import { beyondThePromise, clusterEvents, clusterStrikes, strikeWords } from '../words.ts'
 import { causesOf, planOptions } from './causes.ts'
 import { type Gap, gapsOf, namesIn } from './gaps.ts'
@@ -18,7 +20,10 @@ export function verdictLines(report: ChaosReport): readonly string[] {
   const simulator = report.broken.length - broken - stuck
   const lines: string[] = []
   if (report.wasInterrupted) lines.push('The campaign was interrupted; these are the results so far.')
-  if (broken > 0) lines.push(`${counted(broken, 'seed')} violated an invariant.`)
+  if (broken > 0)
+    lines.push(
+      `${counted(broken, 'seed')} ${report.application === undefined ? 'violated an invariant' : 'failed a check'}.`,
+    )
   if (stuck > 0) lines.push(`${counted(stuck, 'seed')} made no progress.`)
   if (simulator > 0) lines.push(`${counted(simulator, 'seed')} hit a bug in the simulator itself.`)
   if (report.broken.length > 1) lines.push(`These failures have ${counted(causesOf(report).length, 'cause')}.`)
@@ -27,7 +32,7 @@ export function verdictLines(report: ChaosReport): readonly string[] {
   }
   if (report.broken.length + report.differences.length === 0) {
     const twice = report.twice ? ', and every seed ran the same way twice' : ''
-    lines.push(`No invariant was violated${twice}.`)
+    lines.push(`${report.application === undefined ? 'No invariant was violated' : 'No check failed'}${twice}.`)
   }
   return lines
 }
@@ -45,6 +50,8 @@ export function tallyLines(report: ChaosReport): readonly string[] {
   const strikes = [...report.struck].filter(([, count]) => count > 0).sort(([, a], [, b]) => b - a)
   const lines = strikes.map(([kind, count]) => `  ${grouped(count).padStart(9)}  ${kind}`)
   const injected = ['Faults injected:', ...(lines.length > 0 ? lines : ['          none'])]
+  if (report.application !== undefined)
+    return [...injected, ...applicationLines(report).map(printable), summaryLine(report)]
   // The gaps qualify a campaign that passes. After a failure they would only distract from it.
   return [...injected, ...(report.broken.length > 0 ? [] : gapLines(report)), summaryLine(report)]
 }
@@ -59,6 +66,10 @@ function gapLines(report: ChaosReport): readonly string[] {
 export function summaryLine(report: ChaosReport): string {
   const injected = Object.keys(strikeWords).flatMap((kind) => report.struck.get(kind) || [])
   const total = injected.reduce((sum, count) => sum + count, 0)
+  if (report.application !== undefined) {
+    const checks = countsOf(report, 'always').size + countsOf(report, 'eventually').size
+    return `Injected ${counted(total, 'fault')} of ${counted(injected.length, 'kind')}, and evaluated ${counted(checks, 'check')}.`
+  }
   const { apis, brokerSettings, topicSettings, groupSettings, states, invariants } = gapsOf(report)
   return [
     `Injected ${counted(total, 'fault')} of ${counted(injected.length, 'kind')}`,
@@ -87,7 +98,7 @@ export function neverHappened(report: Pick<ChaosReport, 'struck' | 'coverage' | 
 /** For each cause: the number of seeds, the first message, and the command that replays it. */
 export function brokenLines(report: Pick<ChaosReport, 'broken' | 'mutant' | 'seedOptions'>): readonly string[] {
   return causesOf(report).flatMap(({ seeds, violation, command }) => [
-    `  ${grouped(seeds.length).padStart(9)}  ${violation.message} (${violation.invariant})`,
+    `  ${grouped(seeds.length).padStart(9)}  ${printable(`${violation.message} (${violation.invariant})`)}`,
     `             ${command}`,
   ])
 }

@@ -4,6 +4,7 @@
  */
 
 import { mutantNamed } from '../../sim/mutants/table.ts'
+import { applicationLines } from '../application/application-counts.ts'
 import { causesOf } from '../campaign/causes.ts'
 import { gapsOf } from '../campaign/gaps.ts'
 import { differenceLines, sizeLine, summaryLine, verdictLines } from '../campaign/tally.ts'
@@ -29,14 +30,18 @@ export function chaosPage(
 ): string {
   const first = reports.find(({ report }) => report.shrunk !== undefined)?.report
   const sections = reports.map(({ title, report }) => {
-    const link = failurePage === undefined || report !== first ? '' : linkTo(failurePage)
+    const link = failurePage === undefined || report !== first ? '' : linkTo(failurePage, report)
     return section({ title, report, charts, link })
   })
   return pageFrame(`samsa: ${reports[0]?.title ?? 'chaos'}`, sections)
 }
 
-function linkTo(failurePage: string): string {
-  return `<p><a href="${escapeHtml(failurePage)}"><b>Watch it happen</b></a>: the brokers run it again in your browser, step by step.</p>`
+function linkTo(failurePage: string, { application }: ChaosReport): string {
+  const how =
+    application === undefined
+      ? 'the brokers run it again in your browser, step by step'
+      : 'the steps of each process, side by side'
+  return `<p><a href="${escapeHtml(failurePage)}"><b>Watch it happen</b></a>: ${how}.</p>`
 }
 
 interface Section {
@@ -87,9 +92,10 @@ function headline(report: ChaosReport): string {
       ? `The bug that was put back was not caught in ${runs}`
       : 'The bug that was put back was caught'
   }
-  if (first !== undefined) return violationHeadline(first)
+  if (first !== undefined)
+    return report.application === undefined ? violationHeadline(first) : `Check failed: ${first.invariant}`
   if (differences.length > 0) return `${counted(differences.length, 'plan')} did not run the same way twice`
-  return `No invariant was violated in ${runs} under faults`
+  return `${report.application === undefined ? 'No invariant was violated' : 'No check failed'} in ${runs} under faults`
 }
 
 function mutantSection(name: string | null): string {
@@ -147,6 +153,11 @@ function checkedSection(report: ChaosReport): string {
 }
 
 function untestedSection(report: ChaosReport): string {
+  if (report.application !== undefined) {
+    return `<h2>What the application did</h2>${applicationLines(report)
+      .map((line) => `<p>${prose(line)}</p>`)
+      .join('')}`
+  }
   const gaps = Object.values(gapsOf(report)).filter(({ untested }) => untested.length > 0)
   const lists = gaps.map(({ label, untested, total }) => {
     const items = untested.map(({ name, description }) => {

@@ -1,0 +1,127 @@
+/**
+ * Bundles a simulation's file and everything that it imports into one script. Each evaluation of that script has modules of
+ * its own, which is how a process loses its memory when it is killed.
+ *
+ * The script imports nothing. It gets Node's modules, native addons and `samsa/sim` from its parameter `LOAD`.
+ */
+
+import { readFile } from 'node:fs/promises'
+import { isBuiltin } from 'node:module'
+import { dirname, extname, relative } from 'node:path'
+import { pathToFileURL } from 'node:url'
+import { type BuildFailure, build, type Loader, type Message, type Plugin } from 'esbuild'
+import { ApplicationError } from '../application-error.ts'
+import { withDecoratorMetadata } from './decorator-metadata.ts'
+
+export interface Bundle {
+  /** The body of an async function. It passes the file's exports to `EXPORT`. */
+  readonly script: string
+  /** As JSON. Its sources are relative to the folder of the file. */
+  readonly sourceMap: string
+}
+
+/** The names of the script's parameters, besides `require`. */
+export const EXPORT = '__samsaExport'
+export const LOAD = '__samsaLoad'
+
+/** In stack traces, the script has the name of the simulation's file with this ending. */
+export const BUNDLE_SUFFIX = '.simulated.js'
+
+/** Packages whose work is done by native threads. `LOAD` refuses them. */
+export const nativeClients = /^(node-rdkafka|@confluentinc\/kafka-javascript|kafka-crab-js)(\/|$)/
+
+/**
+ * Packages that Node loads once for all processes. They keep their state in their objects, and loading them takes longer
+ * than a whole run.
+ */
+const sharedPackages = ['@platformatic/kafka']
+
+const MESSAGES_MAX = 5
+
+/** `path` is absolute. @throws {ApplicationError} if the code does not compile */
+export async function bundle(path: string): Promise<Bundle> {
+  try {
+    const { outputFiles } = await build({
+      stdin: { contents: `import * as all from ${JSON.stringify(path)}; ${EXPORT}(all)`, resolveDir: dirname(path) },
+      outfile: path + BUNDLE_SUFFIX,
+      write: false,
+      bundle: true,
+      platform: 'node',
+      format: 'esm',
+      // One target for all versions of Node, so that they all run the same code.
+      target: 'node20.19',
+      supported: { 'dynamic-import': false },
+      // By default, a bundler prefers other builds of a package than Node does.
+      mainFields: ['main'],
+      conditions: [],
+      keepNames: true,
+      sourcemap: 'external',
+      sourcesContent: false,
+      define: { 'import.meta': '{}' },
+      legalComments: 'none',
+      logLevel: 'silent',
+      plugins: [loadedAtRunTime, originalLocations],
+    })
+    const textOf = (extension: string) => outputFiles.find((file) => file.path.endsWith(extension))!.text
+    return { script: textOf('.js'), sourceMap: textOf('.map') }
+  } catch (error) {
+    const { errors } = error as Partial<BuildFailure>
+    if (errors === undefined) throw error
+    throw new ApplicationError(
+      ['the simulation does not compile:', ...errors.slice(0, MESSAGES_MAX).map(lineOf)].join('\n'),
+    )
+  }
+}
+
+function lineOf({ location, text }: Message): string {
+  return location === null ? `  ${text}` : `  ${relative('.', location.file)}:${location.line}: ${text}`
+}
+
+/** Leaves to `LOAD` what cannot be bundled. A package's optional dependency fails only if it is used, as in Node. */
+const loadedAtRunTime: Plugin = {
+  name: 'loaded at run time',
+  setup({ onResolve, onLoad, resolve }) {
+    const namespace = 'run-time'
+    const contentsOf = ({ path }: { path: string }) => ({
+      contents: `module.exports = ${LOAD}(${JSON.stringify(path)})`,
+    })
+    onResolve({ filter: /^[^./]/ }, async ({ path, kind, importer, resolveDir, pluginData }) => {
+      if (isBuiltin(path)) return { path: `node:${path.replace(/^node:/, '')}`, namespace }
+      if (path === 'samsa/sim' || nativeClients.test(path)) return { path, namespace }
+      const isShared = sharedPackages.includes(path)
+      const mayBeMissing = importer.includes('node_modules') || kind !== 'import-statement'
+      if (pluginData === namespace || !(isShared || mayBeMissing)) return undefined
+      const resolved = await resolve(path, { kind, importer, resolveDir, pluginData: namespace })
+      if (resolved.errors.length > 0) return mayBeMissing ? { path, namespace } : undefined
+      return isShared ? { path: resolved.path, namespace } : undefined
+    })
+    onLoad({ filter: /.*/, namespace }, contentsOf)
+    onLoad({ filter: /\.node$/ }, contentsOf)
+  },
+}
+
+/** A module that looks for files beside itself still finds them. Line numbers stay as they are. */
+const originalLocations: Plugin = {
+  name: 'original locations',
+  setup({ onLoad }) {
+    onLoad({ filter: /\.[cm]?[jt]s$/ }, async ({ path }) => {
+      const source = await readFile(path, 'utf8')
+      const compiled = extname(path).endsWith('ts') ? withDecoratorMetadata(path, source) : undefined
+      const contents = withLocation(compiled ?? source, path)
+      const loader: Loader = compiled === undefined ? 'default' : 'js'
+      return contents === source ? undefined : { contents, loader }
+    })
+  },
+}
+
+function withLocation(source: string, path: string): string {
+  const places = { url: pathToFileURL(path).href, dirname: dirname(path), filename: path }
+  const declarations = (['dirname', 'filename'] as const)
+    .filter((name) => source.includes(`__${name}`) && !new RegExp(`(const|let|var)\\s+__${name}\\b`).test(source))
+    .map((name) => `var __${name} = ${JSON.stringify(places[name])};`)
+  return source
+    .replace(/^(#!.*\n)?/, (first) => first + declarations.join(''))
+    .replace(/(?<!['"`])\bimport\.meta\.(url|dirname|filename)\b/g, (_, name: keyof typeof places) =>
+      JSON.stringify(places[name]),
+    )
+}

@@ -1,0 +1,98 @@
+/**
+ * Runs an application once without faults, before its campaign. That shows which steps it takes and for how long, so that
+ * faults can be placed on them. It also finds the mistakes that would make every run meaningless.
+ */
+
+import type { Host } from '../sim/loop/host.ts'
+import { parsePlan } from '../sim/parse/parse.ts'
+import { rehearsalPlan } from '../sim/swarm/application/application-plan.ts'
+import { type ApplicationProfile, type ProcessFault, processFaults } from '../sim/swarm/application/profile.ts'
+import type { Application, ApplicationRun } from './application.ts'
+import { ApplicationError, CAN_BE_SIMULATED } from './application-error.ts'
+import { topicsOf } from './check-definition.ts'
+import type { SimulatedProcess, Simulation } from './definition.ts'
+import { describeExit } from './run/process-journal.ts'
+import { instanceNames } from './run/running-application.ts'
+
+/** Nothing is known about the application's pauses yet, so the rehearsal waits long. */
+const REHEARSAL_QUIET_MS = 40_000
+/** In later runs it counts as idle this long after its longest pause. Consumers wait up to 5 s for a fetch by default. */
+const QUIET_MARGIN_MS = 6000
+/** For how long faults are drawn if it never stops working. */
+const ENDLESS_BUSY_MS = 20_000
+/** More different steps than this are a sign of names that contain data. */
+const STEPS_MAX = 100
+
+/** @throws {ApplicationError} */
+export async function rehearse(application: Application, host: Host): Promise<ApplicationProfile> {
+  const { file } = application
+  const defined = definedProfile(await application.definition(), file)
+  const plan = rehearsalPlan(defined)
+  const parsed = parsePlan(plan)
+  if ('problem' in parsed) throw new ApplicationError(`${file}: the cluster is invalid: ${parsed.problem}`)
+  const run = await application.run(plan, host)
+  const problem = problemOf(run, application)
+  if (problem !== undefined) throw new ApplicationError(problem)
+  const { result, running } = run
+  const { lastUs, longestGapUs, sessionMs } = running.activity
+  const busyMs = Math.max(0, result.reached.atMs - Math.floor((result.virtualUs - lastUs) / 1000))
+  const hasStopped = [...running.instances.values()].every(({ incarnation }) => incarnation?.isAlive !== true)
+  const isEndless =
+    result.violations.length === 0 && !hasStopped && result.virtualUs - lastUs < REHEARSAL_QUIET_MS * 1000
+  const share = isEndless ? ENDLESS_BUSY_MS / busyMs : 1
+  return {
+    ...defined,
+    busyMs: isEndless ? ENDLESS_BUSY_MS : busyMs,
+    quietMs: isEndless ? 0 : Math.ceil(longestGapUs / 1000) + QUIET_MARGIN_MS,
+    sessionMs,
+    steps: [...running.steps.values()].map((step) => ({ ...step, count: Math.ceil(step.count * share) })),
+  }
+}
+
+function definedProfile({ cluster = {}, processes }: Simulation<unknown>, file: string): ApplicationProfile {
+  return {
+    file,
+    busyMs: 0,
+    quietMs: REHEARSAL_QUIET_MS,
+    sessionMs: 0,
+    steps: [],
+    brokers: cluster.brokers,
+    settings: cluster.settings ?? {},
+    hasClusterFaults: cluster.faults ?? true,
+    topics: Object.entries(topicsOf(cluster)).map(
+      ([name, { partitions, replicationFactor: replicas, configs = {} }]) => {
+        return { name, partitions, ...(replicas === undefined ? {} : { replicas }), settings: configs }
+      },
+    ),
+    processes: Object.entries(processes).map(([name, process]) => {
+      return { name, instances: instanceNames(name, process.count ?? 1), faults: faultsOf(process) }
+    }),
+  }
+}
+
+function faultsOf({ faults = true, restart }: SimulatedProcess<unknown>): readonly ProcessFault[] {
+  const wanted = faults === true ? processFaults : faults || []
+  const needRestart: readonly ProcessFault[] = ['process-kill', 'clean-restart', 'second-instance']
+  return restart === 'never' ? wanted.filter((kind) => !needRestart.includes(kind)) : wanted
+}
+
+function problemOf({ result, running }: ApplicationRun, { code, file }: Application): string | undefined {
+  const [violation] = result.violations
+  if (violation?.invariant === CAN_BE_SIMULATED) return violation.message
+  const workers = new Set([...running.steps.values()].map(({ process }) => process))
+  for (const { name, process, exits } of running.instances.values()) {
+    const exit = exits.at(-1)
+    if (exit === undefined || exit.code === 0 || workers.has(process)) continue
+    return `${name} fails before it has done anything, although no fault was injected: it ${describeExit(exit, code)}`
+  }
+  const [topic] = running.records.unknownTopics
+  if (topic !== undefined && violation?.kind !== 'safety') {
+    return `${file}: a check reads the topic ${topic}, which does not exist; correct its name, or add it to cluster.topics`
+  }
+  if (running.steps.size > STEPS_MAX) {
+    return `${file}: effects have more than ${STEPS_MAX} names; name what an effect does, such as 'charge', and leave ids out`
+  }
+  return running.steps.size > 0 || violation !== undefined
+    ? undefined
+    : `${file}: no process has sent a record, committed an offset or called an effect, so the checks would pass without testing anything; add a process that sends the input`
+}

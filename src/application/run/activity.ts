@@ -1,0 +1,80 @@
+/** Tells from an application's steps and from the cluster's responses whether it is still working. */
+
+import { errorCode } from '../../protocol/errors.ts'
+import type { Listeners } from '../../sim/model/facts.ts'
+
+/** Kafka's default of `group.consumer.session.timeout.ms`. Members of the new protocol do not choose their session. */
+const CONSUMER_SESSION_MS = 45_000
+
+export class Activity {
+  /** The longest session and rebalance timeouts of its consumers, in milliseconds. */
+  sessionMs = 0
+  rebalanceMs = 0
+  /** When it last did something, and the longest time for which it did nothing before that, in microseconds. */
+  lastUs = 0
+  longestGapUs = 0
+  readonly #nowUs: () => number
+  #lastDeathUs: number | undefined
+  /** The JoinGroup requests without a response, and the time by which each has timed out. */
+  readonly #joins = new Map<object, number>()
+  /** By group, topic and partition. */
+  readonly #committed = new Map<string, number | bigint>()
+
+  constructor(nowUs: () => number) {
+    this.#nowUs = nowUs
+  }
+
+  /** A member that has died still owns its partitions until its session expires. Only then does another repeat its work. */
+  idleAtUs(quietMs: number): number {
+    const expiryUs = this.#lastDeathUs === undefined ? 0 : this.#lastDeathUs + this.sessionMs * 1000
+    return Math.max(Math.max(this.lastUs, expiryUs) + quietMs * 1000, ...this.#joins.values())
+  }
+
+  note(): void {
+    const nowUs = this.#nowUs()
+    if (this.lastUs > 0) this.longestGapUs = Math.max(this.longestGapUs, nowUs - this.lastUs)
+    this.lastUs = nowUs
+  }
+
+  noteRestart(): void {
+    this.#lastDeathUs = this.#nowUs()
+    this.note()
+  }
+
+  get listeners(): Listeners {
+    return {
+      JoinGroupRequest: ({ request, body: { sessionTimeoutMs, rebalanceTimeoutMs } }) => {
+        this.#noteMember(sessionTimeoutMs, rebalanceTimeoutMs)
+        for (const [join, untilUs] of this.#joins) if (untilUs < this.#nowUs()) this.#joins.delete(join)
+        this.#joins.set(request, this.#nowUs() + Math.max(sessionTimeoutMs, rebalanceTimeoutMs) * 1000)
+      },
+      JoinGroupResponse: ({ request }) => {
+        this.#joins.delete(request)
+        this.note()
+      },
+      ConsumerGroupHeartbeatResponse: ({ request, body }) => {
+        if (body.assignment !== null) this.#noteMember(CONSUMER_SESSION_MS, request.body.rebalanceTimeoutMs)
+      },
+      Fetched: ({ errorCode: code, records }) => {
+        if (code !== errorCode.NONE || records.length > 0) this.note()
+      },
+      ProduceRequest: () => this.note(),
+      // Some clients commit periodically, whether or not they have moved.
+      OffsetCommitRequest: ({ body: { groupId, topics } }) => {
+        for (const { name, partitions } of topics) {
+          for (const { partitionIndex, committedOffset } of partitions) {
+            const key = `${groupId} ${name}-${partitionIndex}`
+            if (this.#committed.get(key) !== committedOffset) this.note()
+            this.#committed.set(key, committedOffset)
+          }
+        }
+      },
+    }
+  }
+
+  #noteMember(sessionMs: number, rebalanceMs: number): void {
+    this.sessionMs = Math.max(this.sessionMs, sessionMs)
+    this.rebalanceMs = Math.max(this.rebalanceMs, rebalanceMs)
+    this.note()
+  }
+}

@@ -1,0 +1,45 @@
+/** Evaluates a simulation's file outside any process, for its checks and its `outside`. */
+
+import { setImmediate } from 'node:timers/promises'
+import { ApplicationError } from '../application-error.ts'
+import { checkedDefinition } from '../check-definition.ts'
+import type { ApplicationCode } from '../code/application-code.ts'
+import type { Simulation } from '../definition.ts'
+import { ownProcess } from '../sandbox/own-process.ts'
+import { type Sandbox, withSandbox } from '../sandbox/sandbox.ts'
+import { observerSandbox } from './observer-sandbox.ts'
+
+export interface LoadedDefinition {
+  readonly simulation: Simulation<unknown>
+  readonly outside: unknown
+  readonly sandbox: Sandbox
+}
+
+export interface LoadOptions {
+  readonly code: ApplicationCode
+  /** The file as messages name it. */
+  readonly file: string
+  readonly seed: number
+  nowUs(): number
+}
+
+/** @throws {ApplicationError} */
+export async function loadDefinition({ code, file, seed, nowUs }: LoadOptions): Promise<LoadedDefinition> {
+  const errors: unknown[] = []
+  const sandbox = observerSandbox({ seed, nowUs, onError: (error) => errors.length === 0 && errors.push(error) })
+  const process = ownProcess({ exit: () => sandbox.refuse('process.exit', ''), signal: () => undefined })
+  let loaded: LoadedDefinition | undefined
+  withSandbox(sandbox, async () => {
+    const simulation = checkedDefinition(await code.evaluate(process), file)
+    loaded = { simulation, outside: await simulation.outside?.(), sandbox }
+  }).catch((error: unknown) => sandbox.fail(error, 'unhandledRejection'))
+  // Nothing but microtasks can run in this sandbox.
+  await setImmediate()
+  const [error] = errors
+  if (error instanceof ApplicationError) throw error
+  if (errors.length > 0) throw new ApplicationError(`${file} cannot be loaded: ${code.describe(error)}`)
+  if (loaded !== undefined) return loaded
+  throw new ApplicationError(
+    `${file} waits for a timer or a file while it loads, but time passes only in a process; move that \`await\` into main`,
+  )
+}

@@ -1,0 +1,240 @@
+/** An application in one run: its processes, its steps and its checks, as a program for the simulator. */
+
+import type { OnWire } from '../../sim/facts/facts.ts'
+import type { CallVerdict, Step } from '../../sim/faults/step.ts'
+import { bootstrapOf } from '../../sim/plan/topology.ts'
+import { CheckFailed } from '../../sim/programs/check-failed.ts'
+import type {
+  Machine,
+  ObservedModel,
+  ProgramContext,
+  ProgramProcess,
+  Progress,
+  RunningProgram,
+} from '../../sim/programs/program.ts'
+import { applicationCounter } from '../../sim/run/counters.ts'
+import type { CountedStep } from '../../sim/swarm/application/profile.ts'
+import { ApplicationError, CAN_BE_SIMULATED } from '../application-error.ts'
+import type { ApplicationCode } from '../code/application-code.ts'
+import type { CheckContext, ProcessContext, Simulation } from '../definition.ts'
+import { later } from '../sandbox/sandbox.ts'
+import { Activity } from './activity.ts'
+import { Checks } from './checks.ts'
+import { CommittedRecords } from './committed-records.ts'
+import { type EffectListener, effect, serveFetch } from './effects.ts'
+import { GroupPositions } from './group-positions.ts'
+import { type Exit, Incarnation } from './incarnation.ts'
+import type { LoadedDefinition } from './load-definition.ts'
+import { describeExit, ProcessJournal } from './process-journal.ts'
+import { processLines } from './process-lines.ts'
+import { steppingNetwork } from './stepping-network.ts'
+
+const SETTLE_MS = 60_000
+/** The delay before a restart doubles with each exit that no step has preceded, as an init system's does. */
+const RESTART_MS = { first: 500, max: 8000 }
+
+/** What is known about one instance of a process, over all its incarnations. */
+export interface Instance {
+  readonly name: string
+  readonly process: string
+  /** Its exits since its last step. */
+  readonly exits: Exit[]
+  incarnation?: Incarnation
+}
+
+export class RunningApplication implements RunningProgram {
+  readonly processes: readonly ProgramProcess[]
+  readonly progress: Progress
+  readonly activity: Activity
+  readonly instances = new Map<string, Instance>()
+  /** By process, kind and name. */
+  readonly steps = new Map<string, CountedStep>()
+  /** Set once the model exists. */
+  records!: CommittedRecords
+  readonly #run: ProgramContext
+  readonly #code: ApplicationCode
+  readonly #definition: LoadedDefinition
+  readonly #checkContext: CheckContext<unknown>
+  readonly #checks: Checks
+  /** The instances that have looked for a group's coordinator. */
+  readonly #members = new Set<string | undefined>()
+  readonly #journal: ProcessJournal | undefined
+  #positions: GroupPositions | undefined
+
+  constructor(run: ProgramContext, code: ApplicationCode, definition: LoadedDefinition) {
+    const { simulation, outside } = definition
+    this.#run = run
+    this.#code = code
+    this.#definition = definition
+    this.#journal = run.timeline && new ProcessJournal(run.timeline, code, outside)
+    this.#checkContext = { outside, records: (topic) => this.records.of(topic) }
+    this.#checks = new Checks({
+      ...run,
+      definition,
+      code,
+      context: this.#checkContext,
+      refuse: (why) => this.#refuse(why),
+    })
+    const activity = new Activity(run.nowUs)
+    this.activity = activity
+    this.processes = Object.entries(simulation.processes).flatMap(
+      ([process, { count = 1, restart = 'on-failure' }]) => {
+        const names = instanceNames(process, count + 1)
+        const spare = names.at(-1)!
+        return names.map((name): ProgramProcess => {
+          const instance = { name, process, exits: [] }
+          this.instances.set(name, instance)
+          const main = (machine: Machine) => this.#start(instance, machine)
+          return name === spare ? { name, restart: 'never', main } : { name, restart, spare, main }
+        })
+      },
+    )
+    this.progress = {
+      get idleAtUs() {
+        return activity.idleAtUs(run.plan.application?.quietMs ?? 0)
+      },
+      get sessionMs() {
+        return activity.sessionMs
+      },
+      get settleMs() {
+        return simulation.settleMs ?? SETTLE_MS + activity.sessionMs + activity.rebalanceMs
+      },
+      recordState: () => this.#journal?.addState(this.#positions?.describe() ?? []),
+      unmetGoal: () => this.#checks.unmetGoal(() => `after the faults have ended${this.#stoppedClause()}`),
+    }
+  }
+
+  observe(model: ObservedModel): void {
+    this.records = new CommittedRecords(model)
+    const instanceOf = ({ request }: Pick<OnWire, 'request'>) =>
+      this.instances.get(this.#run.nameOf(request.client) ?? '')
+    const after = (step: 'send' | 'commit') => (fact: OnWire) => {
+      const instance = instanceOf(fact)
+      if (instance === undefined) return
+      this.#checks.afterStep(`after a ${step} of ${instance.name}`)
+      this.#step(instance, { step, when: 'after' })
+    }
+    model.listen(this.activity.listeners)
+    const journal = this.#journal
+    if (journal !== undefined) {
+      this.#positions = new GroupPositions(model)
+      model.listen(
+        processLines(model, this.records, (fact, type, what) => {
+          const instance = instanceOf(fact)
+          if (instance !== undefined) journal.add(instance.name, type, what)
+        }),
+      )
+    }
+    model.listen({
+      ProduceResponse: after('send'),
+      OffsetCommitResponse: after('commit'),
+      FindCoordinatorRequest: (fact) => this.#members.add(instanceOf(fact)?.name),
+    })
+  }
+
+  /** State may also have changed outside effects, and records may have been committed after their response. */
+  checkHistory(): void {
+    this.#checks.afterStep('at the end of the run')
+  }
+
+  /** Never resolves, because the process exits by itself. */
+  #start(instance: Instance, machine: Machine): Promise<void> {
+    const { name } = instance
+    const { simulation, outside } = this.#definition
+    const brokers = bootstrapOf(this.#run.plan)
+    const listener = this.#effectListener(instance, machine)
+    const server = { handlers: simulation.http ?? {}, context: this.#checkContext }
+    const incarnation: Incarnation = new Incarnation({
+      machine,
+      hosts: brokers.map(({ host }) => host),
+      network: steppingNetwork(machine.world, (step) => this.#step(instance, { step, when: 'before' }) !== undefined),
+      fetch: (request) => serveFetch(incarnation, listener, request, server),
+      print: (text) => this.#journal?.addOutput(name, text),
+      refuse: (what, advice) => {
+        const message = `${name} uses ${what}${this.#placeClause()}, which cannot be simulated; ${advice}`
+        this.#refuse(message)
+        throw new ApplicationError(message)
+      },
+      onExit: (exit) => this.#exited(instance, exit),
+    })
+    instance.incarnation = incarnation
+    if (machine.world.incarnation > 1) this.activity.noteRestart()
+    else this.activity.note()
+    const context: ProcessContext<unknown> = {
+      bootstrap: brokers.map(({ host, port }) => `${host}:${port}`),
+      name,
+      outside,
+      effect: (effectName, action) => effect(incarnation, listener, effectName, action) as Promise<never>,
+    }
+    const main = async (): Promise<void> => {
+      const own = (await this.#code.evaluate(incarnation.process)) as Simulation<unknown>
+      await own.processes[instance.process]!.main(context)
+    }
+    later(incarnation, 0, () => void main().catch((error: unknown) => incarnation.fail(error, 'uncaughtException')))
+    return machine.serve().then(() => {
+      incarnation.signal('SIGTERM')
+      return new Promise(() => undefined)
+    })
+  }
+
+  #effectListener(instance: Instance, { world }: Machine): EffectListener {
+    return {
+      isRecording: this.#journal !== undefined,
+      onStep: (when, { name, request }) => {
+        this.activity.note()
+        return world.alive ? this.#step(instance, { step: 'effect', when, name }, request !== undefined) : undefined
+      },
+      onAction: (call, outcome) => {
+        this.#journal?.addEffect(instance.name, call, outcome)
+        this.#checks.afterStep(`after ${instance.name} has called ${call.name}`)
+      },
+    }
+  }
+
+  #step(instance: Instance, step: Pick<Step, 'step' | 'when' | 'name'>, isHttp = false): CallVerdict | undefined {
+    const { process } = instance
+    if (step.when === 'before') {
+      const { when: _, ...kind } = step
+      const label = step.name === undefined ? `${process} ${step.step}s` : `${process} calls ${step.name}`
+      this.steps.set(label, { ...kind, process, isHttp, count: (this.steps.get(label)?.count ?? 0) + 1 })
+      this.#run.covered(applicationCounter('step', label))
+      instance.exits.length = 0
+    }
+    return this.#run.onStep({ ...step, process, instance: instance.name })
+  }
+
+  #exited(instance: Instance, exit: Exit): number {
+    this.#journal?.add(instance.name, 'Exit', describeExit(exit, this.#code))
+    if (exit.cause === 'error') this.#run.covered(applicationCounter('crash', instance.process))
+    instance.exits.push(exit)
+    return Math.min(RESTART_MS.max, RESTART_MS.first << Math.min(instance.exits.length - 1, 8))
+  }
+
+  /** Names the instances that are no longer running, except for producers that have finished. */
+  #stoppedClause(): string {
+    const spares = new Set(this.processes.map(({ spare }) => spare))
+    return [...this.instances.values()]
+      .filter(({ name, incarnation, exits }) => !spares.has(name) && !incarnation?.isAlive && exits.length > 0)
+      .filter(({ name, exits }) => this.#members.has(name) || exits.at(-1)!.code !== 0)
+      .map(({ name, exits }) => `; ${name} ${describeExit(exits.at(-1)!, this.#code)}`)
+      .join('')
+  }
+
+  #placeClause(): string {
+    const limit = Error.stackTraceLimit
+    Error.stackTraceLimit = 50
+    const { stack = '' } = new Error()
+    Error.stackTraceLimit = limit
+    const place = this.#code.ownPlaceIn(stack) ?? this.#code.placesIn(stack)[0]
+    return place === undefined ? '' : ` at ${place}`
+  }
+
+  #refuse(message: string): void {
+    this.#run.fail(new CheckFailed(CAN_BE_SIMULATED, message))
+  }
+}
+
+/** `billing-1`, `billing-2` and so on. */
+export function instanceNames(process: string, count: number): readonly string[] {
+  return Array.from({ length: count }, (_, index) => `${process}-${index + 1}`)
+}

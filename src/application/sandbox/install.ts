@@ -1,0 +1,78 @@
+/** Replaces Node's APIs for the code in sandboxes. All other code in this thread still gets the originals. */
+
+import { syncBuiltinESMExports } from 'node:module'
+import { installClocks } from './clocks.ts'
+import { installFiles } from './files.ts'
+import { installNames } from './names.ts'
+import { installRandom } from './random.ts'
+import { installRefusals } from './refusals.ts'
+import { replace } from './replace.ts'
+import { currentSandbox } from './sandbox.ts'
+import { installSockets } from './sockets.ts'
+import { installThreadPool } from './thread-pool.ts'
+import { installTimers } from './timers.ts'
+
+let isInstalled = false
+
+/** Further calls do nothing. */
+export function installSandboxes(): void {
+  if (isInstalled) return
+  isInstalled = true
+  installTimers()
+  installClocks()
+  installRandom()
+  installSockets()
+  installNames()
+  installThreadPool()
+  installFiles()
+  installRefusals()
+  installOutput()
+  installErrors()
+  replace(globalThis, 'fetch', async ({ sandbox }, ...args: ConstructorParameters<typeof Request>) => {
+    return await sandbox.fetch(new Request(...args))
+  })
+  // Node loads the classes of `fetch` on first use, which must not be charged to one process.
+  void Request
+  syncBuiltinESMExports()
+}
+
+/** `console` writes through these streams too. */
+function installOutput(): void {
+  for (const stream of [process.stdout, process.stderr]) {
+    replace(stream, 'write', ({ sandbox }, chunk: string | Uint8Array, ...rest: unknown[]) => {
+      sandbox.print(typeof chunk === 'string' ? chunk : Buffer.from(chunk).toString())
+      const done = rest.at(-1)
+      if (typeof done === 'function') process.nextTick(done)
+      return true
+    })
+  }
+}
+
+/** An uncaught error ends the simulated process in which it was thrown, and not this thread. */
+function installErrors(): void {
+  for (const [owner, name] of [
+    [process, 'nextTick'],
+    [globalThis, 'queueMicrotask'],
+  ] as const) {
+    replace(owner, name, ({ sandbox, original }, callback: (...args: unknown[]) => void, ...args: unknown[]) => {
+      if (typeof callback !== 'function') return original(callback)
+      return original(() => {
+        try {
+          callback(...args)
+        } catch (error) {
+          sandbox.fail(error, 'uncaughtException')
+        }
+      })
+    })
+  }
+  // Node calls this in the context of the promise.
+  process.on('unhandledRejection', (reason) => {
+    const sandbox = currentSandbox()
+    if (sandbox === undefined) throw reason
+    sandbox.fail(reason, 'unhandledRejection')
+  })
+  // Without a listener, Node would warn about each rejection that a process handles late.
+  process.on('rejectionHandled', () => undefined)
+  // Node prints each warning only once, so that runs would differ.
+  replace(process, 'emitWarning', () => undefined)
+}

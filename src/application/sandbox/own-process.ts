@@ -1,0 +1,41 @@
+/** The `process` object of one simulated process: its own environment, listeners and exit. The rest is the real one's. */
+
+import { EventEmitter } from 'node:events'
+
+export interface ProcessControl {
+  exit(code: number): never
+  /** The process has sent itself a signal. */
+  signal(name: string): void
+}
+
+const PID = 1000
+
+export function ownProcess(control: ProcessControl): NodeJS.Process {
+  const emitterMethods = Object.entries(EventEmitter.prototype).filter(([, value]) => typeof value === 'function')
+  const values = {
+    ...Object.fromEntries(emitterMethods),
+    ...new EventEmitter(),
+    env: ownEnvironment(),
+    argv: process.argv.slice(0, 1),
+    pid: PID,
+    exitCode: undefined,
+    send: undefined,
+    exit: (code?: number | string) => control.exit(Number(code ?? own.exitCode ?? 0)),
+    abort: () => control.exit(134),
+    kill(pid: number, signal: string | number = 'SIGTERM') {
+      if (pid !== PID) throw Object.assign(new Error('kill ESRCH'), { code: 'ESRCH' })
+      if (signal !== 0) control.signal(String(signal))
+      return true
+    },
+  }
+  // Getters of the real object work only with that object as their receiver.
+  const real = new Proxy({}, { get: (_, key) => Reflect.get(process, key), has: (_, key) => key in process })
+  const own: NodeJS.Process = Object.setPrototypeOf(values, real)
+  return own
+}
+
+/** Test runners set NODE_ENV to `test`, and kafkajs then retries differently. A plan must run as it does in a terminal. */
+function ownEnvironment(): NodeJS.ProcessEnv {
+  const { NODE_ENV: mode, ...others } = process.env
+  return mode === 'test' ? others : { ...process.env }
+}

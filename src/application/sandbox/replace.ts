@@ -1,0 +1,40 @@
+/** Replaces one of Node's functions for the code in sandboxes. */
+
+import { currentSandbox, type Sandbox } from './sandbox.ts'
+
+export type AnyFunction = (...args: unknown[]) => unknown
+
+export interface Call<Self> {
+  readonly sandbox: Sandbox
+  readonly self: Self
+  /** Node's own function, bound to `self`. */
+  readonly original: AnyFunction
+}
+
+/**
+ * The replacement keeps the properties of the original, such as its form for `util.promisify`. Nothing happens if this
+ * version of Node lacks the function.
+ */
+export function replace<Owner extends object, Args extends unknown[]>(
+  owner: Owner,
+  name: string,
+  simulated: (call: Call<Owner>, ...args: Args) => unknown,
+): void {
+  const original: unknown = Reflect.get(owner, name)
+  if (typeof original !== 'function') return
+  const value = new Proxy(original, {
+    apply(target, self: Owner, args: Args) {
+      const sandbox = currentSandbox()
+      if (sandbox === undefined) return Reflect.apply(target, self, args)
+      return simulated({ sandbox, self, original: (...given) => Reflect.apply(target, self, given) }, ...args)
+    },
+  })
+  const isFixed = Object.getOwnPropertyDescriptor(owner, name)?.configurable === false
+  if (isFixed) Reflect.set(owner, name, value)
+  else
+    Object.defineProperty(owner, name, { value, writable: true, configurable: true, enumerable: isListed(owner, name) })
+}
+
+function isListed(owner: object, name: string): boolean {
+  return Object.prototype.propertyIsEnumerable.call(owner, name)
+}

@@ -1,0 +1,82 @@
+/**
+ * The functions of `zlib` and `crypto` that Node runs on other threads. They run at once instead, and report their result
+ * in a later event. gzip is samsa's own, because the output of Node's depends on its version and on the processor.
+ */
+
+import crypto from 'node:crypto'
+import { Transform } from 'node:stream'
+import zlib from 'node:zlib'
+import { simCodecs } from '../../sim/devices/sim-codecs.ts'
+import { type AnyFunction, replace } from './replace.ts'
+import { later, type Sandbox } from './sandbox.ts'
+
+/** How long the work of another thread takes. */
+const WORK_US = 200
+
+const codecs = [
+  ...['gzip', 'gunzip', 'unzip', 'deflate', 'inflate', 'deflateRaw', 'inflateRaw'],
+  ...['brotliCompress', 'brotliDecompress', 'zstdCompress', 'zstdDecompress'],
+]
+
+export function installThreadPool(): void {
+  replace(zlib, 'gzipSync', (_, data: string | Uint8Array) =>
+    Buffer.from(simCodecs.compress('gzip', Buffer.from(data))),
+  )
+  for (const name of codecs) {
+    runAtOnce(zlib, name)
+    replace(zlib, `create${name[0]!.toUpperCase()}${name.slice(1)}`, (_, options?: unknown) => {
+      return wholeStream((input) => synchronous(zlib, name)(input, options))
+    })
+  }
+  for (const name of ['pbkdf2', 'scrypt', 'hkdf']) runAtOnce(crypto, name)
+}
+
+/** Replaces a function that takes a callback by its synchronous form. */
+export function runAtOnce(owner: object, name: string): void {
+  replace(owner, name, ({ sandbox }, ...args: unknown[]) => {
+    const done = args.pop() as AnyFunction
+    complete(
+      sandbox,
+      () => synchronous(owner, name)(...args),
+      (value) => done(null, value),
+      done,
+    )
+  })
+}
+
+/** Does the work now, and passes its outcome on in a later event. */
+export function complete(
+  sandbox: Sandbox,
+  work: () => unknown,
+  onValue: (value: unknown) => void,
+  onError: (error: unknown) => void,
+): void {
+  try {
+    const value = work()
+    later(sandbox, WORK_US, () => onValue(value))
+  } catch (error) {
+    later(sandbox, WORK_US, () => onError(error))
+  }
+}
+
+export function synchronous(owner: object, name: string): AnyFunction {
+  return Reflect.get(owner, `${name}Sync`)
+}
+
+/** A stream that converts its whole input when that has ended. */
+function wholeStream(convert: (input: Buffer) => unknown): Transform {
+  const chunks: Buffer[] = []
+  return new Transform({
+    transform(chunk: Buffer, _encoding, done) {
+      chunks.push(chunk)
+      done()
+    },
+    flush(done) {
+      try {
+        done(null, convert(Buffer.concat(chunks)))
+      } catch (error) {
+        done(error as Error)
+      }
+    },
+  })
+}

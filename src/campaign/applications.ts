@@ -1,0 +1,39 @@
+/** The users' applications that this thread has compiled. It is loaded only when one is needed, because it loads a bundler. */
+
+import { Application } from '../application/application.ts'
+import { ApplicationError, CAN_BE_SIMULATED } from '../application/application-error.ts'
+import { rehearse } from '../application/rehearse.ts'
+import type { Host } from '../sim/loop/host.ts'
+import type { Plan } from '../sim/plan/plan.ts'
+import type { SimulateOptions } from '../sim/run/simulate.ts'
+import type { RunResult } from '../sim/run/verdict.ts'
+import { nodeHost } from './node-host.ts'
+import { resultWithoutRun } from './outcome.ts'
+import type { Rehearsal } from './simulator.ts'
+
+const opened = new Map<string, Promise<Application>>()
+
+/** A file that cannot be loaded gives a violation, as does anything else that cannot be simulated. */
+export async function runApplication(plan: Plan, host: Host, options: SimulateOptions): Promise<RunResult> {
+  try {
+    return (await (await open(plan.application!.file)).run(plan, host, options)).result
+  } catch (error) {
+    if (!(error instanceof ApplicationError)) throw error
+    return resultWithoutRun({ kind: 'safety', invariant: CAN_BE_SIMULATED, message: error.message, atUs: 0, event: 0 })
+  }
+}
+
+export async function rehearseApplication(file: string): Promise<Rehearsal> {
+  try {
+    return { application: await rehearse(await open(file), nodeHost()) }
+  } catch (error) {
+    if (!(error instanceof ApplicationError)) throw error
+    return { problem: error.message }
+  }
+}
+
+function open(file: string): Promise<Application> {
+  const application = opened.get(file) ?? Application.open(file)
+  opened.set(file, application)
+  return application
+}

@@ -1,0 +1,49 @@
+/** Runs the body of a `main` in the simulator, in this thread, on one broker. */
+
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { onTestFinished } from 'vitest'
+import { Application } from '../../src/application/application.ts'
+import { nodeHost } from '../../src/campaign/node-host.ts'
+import type { Fault } from '../../src/sim/faults/fault.ts'
+import { rehearsalPlan } from '../../src/sim/swarm/application/application-plan.ts'
+
+interface Options {
+  /** Code before the definition. */
+  readonly head?: string
+  /** Further fields of the definition, and of its process. */
+  readonly fields?: string
+  readonly process?: string
+  readonly faults?: readonly Omit<Fault, 'id'>[]
+  readonly seed?: number
+  readonly files?: Readonly<Record<string, string>>
+}
+
+/** Writes files into a folder that lasts for one test, and returns the path of the first. */
+export function written(files: Readonly<Record<string, string>>): string {
+  const folder = mkdtempSync(join(tmpdir(), 'samsa-application-'))
+  onTestFinished(() => rmSync(folder, { recursive: true }))
+  for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text)
+  return join(folder, Object.keys(files)[0]!)
+}
+
+/** `lines` has what the processes have logged and done, without their names. */
+export async function runMain(body: string, options: Options = {}) {
+  const { head = '', fields = '', process = '', faults = [], seed = 1, files } = options
+  const file = written({
+    'app.sim.mjs': `${head}
+export default { outside: () => ({ calls: [] }), always: { holds: () => true }, ${fields}
+  processes: { app: { ${process} async main({ bootstrap, name, outside, effect }) {
+${body}
+} } } }`,
+    ...files,
+  })
+  const cluster = { brokers: 1, topics: [], settings: {}, hasClusterFaults: false }
+  const profile = { ...cluster, file, busyMs: 1000, quietMs: 5000, sessionMs: 0, processes: [], steps: [] }
+  const plan = { ...rehearsalPlan(profile), seed, faults: faults.map((fault, id) => ({ id, ...fault })) }
+  const { result } = await (await Application.open(file)).run(plan, nodeHost(), { record: true })
+  const entries = result.timeline.filter(({ who }) => who.startsWith('app-'))
+  const lines = entries.map(({ what }) => what.replace(/^logs: /, ''))
+  return { ...result, entries, lines, logs: lines.filter((_, index) => entries[index]!.type === 'Log') }
+}

@@ -1,0 +1,135 @@
+import { createServer } from 'node:net'
+import { describe, expect, onTestFinished, test } from 'vitest'
+import { runMain } from './one-process.ts'
+
+const sleep = "import { setTimeout as sleep } from 'node:timers/promises'"
+
+describe('time', () => {
+  test('timers fire in the order of their virtual times, and every clock follows them', async () => {
+    const { logs } = await runMain(
+      `const [wall, now, hr] = [Date.now(), performance.now(), process.hrtime.bigint()]
+      const say = (what) => console.log(what, Date.now() - wall)
+      setTimeout(say, 3000, 'late')
+      clearTimeout(Number(setTimeout(say, 10, 'cleared')))
+      const interval = setInterval(() => Date.now() - wall > 2000 ? clearInterval(interval) : say('interval'), 900)
+      AbortSignal.timeout(1500).onabort = () => say('abort')
+      setImmediate(() => console.log('immediate'))
+      await promisify(setTimeout)(2500)
+      console.log(Math.round(performance.now() - now), process.hrtime.bigint() - hr, new Date() - wall, new Date().getUTCFullYear())`,
+      { head: "import { promisify } from 'node:util'" },
+    )
+    expect(logs).toEqual([
+      'immediate',
+      'interval 900',
+      'abort 1500',
+      'interval 1800',
+      '2500 2500000000n 2500 2026',
+      'late 3000',
+    ])
+  })
+
+  test('a wait can be aborted, and dates stay dates', async () => {
+    const { logs } = await runMain(
+      `await sleep(1e6, 1, { signal: AbortSignal.timeout(5) }).catch((error) => console.log(error.name))
+      class Day extends Date {}
+      console.log(new Day() instanceof Day, new Date(0).constructor === Date, structuredClone(new Date(5)) instanceof Date)`,
+      { head: sleep },
+    )
+    expect(logs).toEqual(['AbortError', 'true true true'])
+  })
+
+  test('a loop that waits for the clock ends, and blocks its process meanwhile', async () => {
+    const { logs } = await runMain(`const start = Date.now()
+      setTimeout(() => console.log(Date.now() - start), 10)
+      while (Date.now() < start + 2000);`)
+    expect(logs).toEqual(['2000'])
+  })
+
+  test("the test's own clock and timers stay real", async () => {
+    await runMain('')
+    const start = performance.now()
+    await new Promise((resolve) => setTimeout(resolve, 20))
+    expect(performance.now() - start).toBeGreaterThan(15)
+    expect(Math.abs(Date.now() - performance.timeOrigin - performance.now())).toBeLessThan(1000)
+  })
+})
+
+test('random numbers depend on the seed and the instance, and on nothing else', async () => {
+  const draw = async (seed: number) => {
+    const body = `console.log(Math.random(), crypto.randomUUID(), randomBytes(4).toString('hex'), randomInt(1e9),
+      crypto.getRandomValues(new Uint32Array(1))[0], getRandomValues(new Uint32Array(1))[0], (await promisify(randomBytes)(4)).toString('hex'))`
+    const head =
+      "import { getRandomValues, randomBytes, randomInt } from 'node:crypto'; import { promisify } from 'node:util'"
+    return (await runMain(body, { seed, head, process: 'count: 2,' })).logs
+  }
+  const [first, other, again] = [await draw(1), await draw(2), await draw(1)]
+  expect(again).toEqual(first)
+  const values = [...first, ...other].flatMap((line) => line.split(' '))
+  expect(new Set(values).size).toBe(4 * 7)
+})
+
+test('compression, key derivation and reading files complete in virtual time', async () => {
+  const { logs } = await runMain(
+    `const packed = await promisify(zlib.gzip)(await readFile(new URL('settings.txt', import.meta.url)))
+    console.log(String(await promisify(zlib.gunzip)(packed)), await text(Readable.from([packed]).pipe(zlib.createGunzip())))
+    console.log((await promisify(pbkdf2)('a', 'b', 1, 4, 'sha256')).length)
+    await readFile('/missing').catch((error) => console.log(error.code))`,
+    {
+      head: `import zlib from 'node:zlib'; import { promisify } from 'node:util'; import { readFile } from 'node:fs/promises'
+        import { pbkdf2 } from 'node:crypto'; import { Readable } from 'node:stream'; import { text } from 'node:stream/consumers'`,
+      files: { 'settings.txt': 'euros' },
+    },
+  )
+  expect(logs).toEqual(['euros euros', '4', 'ENOENT'])
+})
+
+test('a socket reaches a broker by its name or its address, and sees a refusal, a timeout and a close', async () => {
+  const { logs } = await runMain(
+    `const { address } = await lookup('broker')
+    await once(connect(1, 'broker'), 'connect').catch((error) => console.log(error.code))
+    const socket = connect({ host: address, port: 9092, timeout: 100 })
+    await once(socket, 'timeout')
+    socket.write(Buffer.from('0000000a0012000000000007ffff', 'hex'))
+    console.log((await once(socket, 'data'))[0].readInt32BE(4))
+    console.log(await once(socket.end(), 'close'))`,
+    {
+      head: "import { connect } from 'node:net'; import { once } from 'node:events'; import { lookup } from 'node:dns/promises'",
+    },
+  )
+  expect(logs).toEqual(['ECONNREFUSED', '7', '[ false ]'])
+})
+
+describe('what cannot be simulated', () => {
+  test.for([
+    ["(await import('node:tls')).connect(9092, 'broker')", 'TLS'],
+    ["(await import('node:child_process')).execSync('true')", 'a child process'],
+    ["new (await import('node:worker_threads')).Worker('', { eval: true })", 'a worker thread'],
+    ["(await import('node:dgram')).createSocket('udp4').bind(0, '127.0.0.1')", 'UDP'],
+    ["(await import('node:fs')).writeFileSync(import.meta.dirname + '/state', '')", 'fs.writeFileSync'],
+    ["await import('node-rdkafka')", 'the native client node-rdkafka'],
+    ["await crypto.subtle.digest('SHA-256', new Uint8Array())", 'crypto.subtle'],
+  ])('%s is refused by name and line, even if the error is caught', async ([call, name]) => {
+    const { violations } = await runMain(`try { ${call} } catch {}`)
+    expect(violations[0]).toMatchObject({ invariant: 'the application can be simulated' })
+    expect(violations[0]!.message).toContain(`app-1 uses ${name}`)
+    expect(violations[0]!.message).toMatch(/app\.sim\.mjs:4, which cannot be simulated; \w/)
+  })
+
+  test('no connection reaches a real server', async () => {
+    let accepted = 0
+    const server = createServer(() => accepted++).listen(0, '127.0.0.1')
+    onTestFinished(() => void server.close())
+    await new Promise((resolve) => server.once('listening', resolve))
+    const { port } = server.address() as { port: number }
+    for (const call of [
+      `(await import('node:net')).connect(${port}, '127.0.0.1')`,
+      `new (await import('node:net')).Socket().connect({ port: ${port} })`,
+      `(await import('node:http')).get('http://127.0.0.1:${port}')`,
+      `await fetch('http://127.0.0.1:${port}')`,
+    ]) {
+      const { violations } = await runMain(call)
+      expect(violations[0]?.message, call).toContain(`:${port}`)
+    }
+    expect(accepted).toBe(0)
+  })
+})
