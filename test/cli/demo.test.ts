@@ -9,9 +9,11 @@ import { samsaInTests } from '../support/processes/samsa.ts'
 
 const { run, path } = samsaInTests()
 
-test('the demo explains a caught bug first, and then runs the correct broker', async () => {
+test('the demo explains the bug of a service and one of Kafka, and then runs the correct broker', async () => {
   const { code, stdout } = await run('demo', '--seeds', '1', '--jobs', '1')
-  expect(stdout).toMatch(/^1\. .*\nReplay it: npx samsa replay reports\/chaos\/demo\/plan\.json\n\n2\. .*\nReport: /s)
+  expect(stdout).toMatch(
+    /^1\. .*\nCHECK FAILED: .*\n\n2\. .*\nReplay it: npx samsa replay reports\/chaos\/demo\/plan\.json\n\n3\. .*\nReport: /s,
+  )
   expect(existsSync(path('reports/chaos/demo/plan.json'))).toBe(true)
   expect(code).toBe(0)
 })

@@ -5,7 +5,7 @@
 
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { delimiter, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
@@ -27,6 +27,7 @@ const root = fileURLToPath(new URL('../..', import.meta.url))
 const SHORTER: readonly (readonly [RegExp, string, readonly number[]])[] = [
   // So few seeds may find the bug or not.
   [/^npx samsa chaos .*--mutant /, '--seeds 2 --jobs 1', [0, 10]],
+  [/^npx samsa chaos --app /, '--jobs 1', [10]],
   [/^npx samsa chaos /, '--seeds 2 --jobs 1 --from 57', [0]],
   [/^npx samsa mutants$/, '--only kafka-9892-torn-producer-snapshot-believed --jobs 1', [0]],
   [/^npx samsa bench --image$/, '200 --repeats 1', [0]],
@@ -50,6 +51,7 @@ beforeEach(() => {
   // What opens a page in a browser.
   for (const opener of ['xdg-open', 'open']) writeFileSync(join(folder, 'bin', opener), '#!/bin/sh\n', { mode: 0o755 })
   writeFileSync(join(folder, 'plan.json'), JSON.stringify(generatePlan(7)))
+  symlinkSync(join(root, 'examples'), join(folder, 'examples'))
   mkdirSync(join(folder, 'submissions'))
   writeFileSync(join(folder, 'submissions', 'ada.txt'), 'lesson=offsets&student=Ada&task=twice&kill=billing@100\n')
 })

@@ -11,6 +11,8 @@ import { bytesBelow, install, installedPackages, newFolder, pack, printed, root 
 
 const PACKAGES_MAX = 16
 const BYTES_MAX = 15 * 1024 * 1024
+/** The program of esbuild, which compiles users' simulations, comes on top of that. */
+const BUNDLER_BYTES_MAX = 12 * 1024 * 1024
 
 const { folder, remove } = newFolder()
 const project = join(folder, 'project')
@@ -58,7 +60,9 @@ describe('installed into an empty project', () => {
   test('it brings few packages and few bytes', ({ skip }) => {
     skip(whyNot !== undefined, whyNot)
     expect(installedPackages(project).length).toBeLessThanOrEqual(PACKAGES_MAX)
-    expect(bytesBelow(join(project, 'node_modules'))).toBeLessThanOrEqual(BYTES_MAX)
+    const bundlerBytes = bytesBelow(join(project, 'node_modules', '@esbuild'))
+    expect(bundlerBytes).toBeLessThanOrEqual(BUNDLER_BYTES_MAX)
+    expect(bytesBelow(join(project, 'node_modules')) - bundlerBytes).toBeLessThanOrEqual(BYTES_MAX)
     // What only tests, charts or micro-benchmarks want is not among them.
     expect(installedPackages(project)).not.toContain('vitest')
     expect(installedPackages(project)).not.toContain('d3-node')

@@ -40,6 +40,7 @@ const nodes = [process.execPath, process.env['SAMSA_NODE_22'], process.env['SAMS
   (node) => node !== undefined && node !== '',
 ) as readonly string[]
 
+const folders = readdirSync(projects).filter((name) => !name.includes('.'))
 let failures = 0
 const sources = [
   ['packed', (await pack(folder)).file],
@@ -51,7 +52,7 @@ for (const [name, source] of sample ? sources.slice(0, 1) : sources) {
   if (whyNot !== undefined && failures === 0) skip(`The ${name} package was not installed: ${whyNot}`)
   if (whyNot !== undefined) break
   cpSync(projects, place, { recursive: true })
-  for (const [index, project] of readdirSync(projects).entries()) {
+  for (const [index, project] of folders.entries()) {
     for (const node of sample ? [nodes[index % nodes.length]!] : nodes) await run(name, place, project, node)
   }
 }

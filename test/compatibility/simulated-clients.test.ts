@@ -1,0 +1,72 @@
+/** Other people's clients run unmodified in the simulator. `npm run test:long applications` has the larger campaigns. */
+
+import { execFile } from 'node:child_process'
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { afterAll, expect, test } from 'vitest'
+import { INSTALL } from '../support/processes/npm-clients.ts'
+import { root } from '../support/processes/packed.ts'
+import { hasClients, newerNode, simulations } from './sample-services.ts'
+
+const report = mkdtempSync(join(tmpdir(), 'samsa-simulated-'))
+afterAll(() => rmSync(report, { recursive: true }))
+
+const WHY_NOT = `needs Node 22 (or SAMSA_NODE_22), and ${INSTALL}`
+
+function samsa(node: string, args: readonly string[], bug = ''): Promise<{ code: unknown; stdout: string }> {
+  const options = { cwd: simulations, env: { ...process.env, BUG: bug } }
+  return new Promise((resolve) => {
+    execFile(node, [join(root, 'bin/samsa.js'), ...args], options, (error, stdout) =>
+      resolve({ code: error?.code ?? 0, stdout }),
+    )
+  })
+}
+
+test.for([
+  ['kafkajs-half-response', 'Response without match', 11],
+  ['platformatic-old-leader', 'the new leader is found within a minute', 10],
+  ['platformatic-shared-sequence', 'every acknowledged order is stored', 10],
+] as const)('the client bug %s is reproduced by its plan', async ([name, sign, code], { skip }) => {
+  skip(!hasClients || newerNode === undefined, WHY_NOT)
+  const replayed = await samsa(newerNode!, ['replay', `client-bugs/${name}.json`])
+  expect(replayed.stdout).toContain(sign)
+  expect(replayed.code).toBe(code)
+})
+
+test.for([
+  ['nest', 'outlasts-session', 10],
+  ['platformatic', 'state-in-memory', 11],
+] as const)('in the service on %s, the bug %s is found and shrunk', async ([service, bug, code], { skip }) => {
+  skip(!hasClients || newerNode === undefined, WHY_NOT)
+  const found = await samsa(
+    newerNode!,
+    ['chaos', '--app', `${service}.sim.mjs`, '--jobs', '1', '--report', report],
+    bug,
+  )
+  expect(found.code, found.stdout).toBe(code)
+  expect(JSON.parse(readFileSync(join(report, 'plan.json'), 'utf8')).faults.length).toBeLessThanOrEqual(3)
+})
+
+test('a campaign has the same hash on every version of Node', async ({ skip }) => {
+  const nodes = [process.execPath, process.env['SAMSA_NODE_22'], process.env['SAMSA_NODE_24']].filter(
+    Boolean,
+  ) as string[]
+  skip(!hasClients || nodes.length < 2, `needs SAMSA_NODE_22 or SAMSA_NODE_24, and ${INSTALL}`)
+  const hashes = new Set<string>()
+  for (const node of nodes) {
+    const { stdout } = await samsa(node, [
+      'chaos',
+      '--app',
+      'kafkajs.sim.mjs',
+      '--seeds',
+      '3',
+      '--jobs',
+      '1',
+      '--report',
+      report,
+    ])
+    hashes.add(/^No check failed.*hash (\w+)/ms.exec(stdout)![1]!)
+  }
+  expect(hashes.size).toBe(1)
+})
