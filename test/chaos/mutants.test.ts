@@ -17,7 +17,7 @@ const seedsMax = 500
 const sample: readonly string[] = [
   'kip-107-deletion-answered-before-it-is-on-record',
   'kafka-10533-answered-before-flushed',
-  'kafka-14618-snapshot-named-after-its-last-record',
+  'kafka-10533-a-majority-in-page-caches',
   'kip-32-append-time-told-and-not-given',
 ]
 const pattern = process.env['SAMSA_MUTANTS']

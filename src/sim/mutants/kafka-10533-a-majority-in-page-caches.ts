@@ -9,6 +9,12 @@ export const majorityInPageCaches: Mutant = {
   source: 'KAFKA-10533',
   fault: 'a power loss of voters that hold unflushed records',
   topology: { controllers: 3 },
-  invariants: ['S1 committed by a majority', 'S2 log matching', 'S7 metadata matching', 'S6 election safety'],
+  invariants: [
+    'S3 leader completeness',
+    'S1 committed by a majority',
+    'S2 log matching',
+    'S7 metadata matching',
+    'S6 election safety',
+  ],
   replace: (rules) => ({ ...rules, quorum: { ...rules.quorum, heldEnd: (log) => log.endOffset } }),
 }

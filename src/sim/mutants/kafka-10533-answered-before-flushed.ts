@@ -8,6 +8,6 @@ export const answeredBeforeFlushed: Mutant = {
     'The metadata log treats records in the page cache as committed. A topic or producer id is confirmed to the client and then lost in a power failure.',
   source: 'KAFKA-10533',
   fault: 'a power loss right after a response',
-  invariants: ['S1 acknowledged records survive', 'S1 committed by a majority'],
+  invariants: ['S3 leader completeness', 'S1 acknowledged records survive', 'S1 committed by a majority'],
   replace: (rules) => ({ ...rules, quorum: { ...rules.quorum, heldEnd: (log) => log.endOffset } }),
 }

@@ -9,6 +9,10 @@ export const inputCountedTwice: Mutant = {
   source: 'a known hazard of stream processing without transactions',
   fault: 'a crash between a checkpoint and its offset commit',
   topology: { controllers: 1, brokers: 1, services: ['processors'] },
-  invariants: ['a table equals the fold of its log', 'output follows from the input'],
+  invariants: [
+    'checkpoints follow their output',
+    'a table equals the fold of its log',
+    'output follows from the input',
+  ],
   replace: (rules) => ({ ...rules, streams: { ...rules.streams, isProcessed: () => false } }),
 }

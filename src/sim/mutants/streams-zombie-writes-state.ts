@@ -9,6 +9,6 @@ export const zombieWritesState: Mutant = {
   source: 'a known hazard of stream processing without transactions',
   fault: 'a processor that is paused or cut off for longer than its session',
   topology: { controllers: 1, brokers: 1, services: ['processors'] },
-  invariants: ['a table equals the fold of its log', 'services do not throw'],
+  invariants: ['checkpoints follow their output', 'a table equals the fold of its log', 'services do not throw'],
   replace: (rules) => ({ ...rules, streams: { ...rules.streams, isUninterrupted: () => true } }),
 }

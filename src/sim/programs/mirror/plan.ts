@@ -60,7 +60,8 @@ export function generateMirror(draw: PlanDraw): Omit<PlannedService, 'kind'> {
   const failoverMs = Math.max(draw('failover', 0, LAST_MS), draw('failover', 1, LAST_MS))
   const failbackMs = failoverMs + draw('failback', 0, LAST_MS)
   const rare = ['intrude', 'grow', 'configure'].filter((_, ordinal) => draw('rare', ordinal, 2) === 0)
-  const kinds = ['send', 'send', 'send', 'send', 'process', 'process', 'process', ...rare]
+  const intrusions = oneOf(draw, 'intrusions', [[], ['intrude'], ['intrude']])
+  const kinds = ['send', 'send', 'send', 'send', 'process', 'process', 'process', ...rare, ...intrusions]
   const sends = oneOf(draw, 'send-mix', SEND_MIXES)
   const compression = oneOf(draw, 'user-codec', COMPRESSIONS)
   const operations = Array.from({ length: 15 + draw('size', 0, 20) }, (_, id): PlannedOperation => {
@@ -71,7 +72,8 @@ export function generateMirror(draw: PlanDraw): Omit<PlannedService, 'kind'> {
       (kind === 'send' && isTwoWay && draw('side', id, 4) === 0)
     const actor = `${ALIASES[isInWest ? 1 : 0]}-${kind === 'process' ? 'reader' : 'writer'}`
     const partition = kind === 'grow' ? partitions : draw('partition', id, partitions + (rare.includes('grow') ? 1 : 0))
-    const count = 1 + draw('count', id, 8)
+    // The group usually keeps up, so it is ahead of a mirror that falls behind.
+    const count = 1 + draw('count', id, kind === 'process' ? 24 : 8)
     const variant = kind === 'send' && !isInWest ? oneOf(draw, 'send', sends, id) : kind
     // The simulator's transactions wait for their partition to exist.
     const target = variant === 'transact' ? partition % partitions : partition
@@ -87,7 +89,7 @@ export function generateMirror(draw: PlanDraw): Omit<PlannedService, 'kind'> {
       heartbeatIntervalMs: oneOf(draw, 'heartbeat', [0, 0, 2000]),
       refreshIntervalMs: oneOf(draw, 'refresh', [1000, 3000]),
       checkpointIntervalMs: oneOf(draw, 'checkpoint', [300, 1000]),
-      saveIntervalMs: oneOf(draw, 'save', [100, 1000, 5000]),
+      saveIntervalMs: oneOf(draw, 'save', [100, 1000, 5000, 5000]),
       compression: oneOf(draw, 'codec', COMPRESSIONS),
     },
     topics: [{ name: TOPICS[0], partitions, settings: oneOf(draw, 'topic', TOPIC_SETTINGS) }],

@@ -36,7 +36,7 @@ export const processors: Service = {
   },
   generate(draw) {
     const partitions = 1 + draw('partitions', 0, 3)
-    const spanMs = oneOf(draw, 'span', [3000, 5000, 5000, 5000])
+    const spanMs = oneOf(draw, 'span', [4000, 6500, 6500])
     const kinds = oneOf(draw, 'kinds', [['send'], ['send'], ['send', 'send', 'send', 'transact']])
     const compression = oneOf(draw, 'codec', COMPRESSIONS)
     const sends = Array.from({ length: 16 + draw('sends', 0, 20) }, (_, ordinal) => ({
@@ -52,7 +52,7 @@ export const processors: Service = {
       application: oneOf(draw, 'application', ['sessions', 'windows'] as const),
       assignor: oneOf(draw, 'assignor', ['cooperative-sticky', 'range'] as const),
       sessionMs: oneOf(draw, 'session', [600, 900, 1800]),
-      batchRecords: oneOf(draw, 'batch', [3, 10, 500, 500]),
+      batchRecords: oneOf(draw, 'batch', [3, 10, 500, 500, 500]),
       tombstoneMs: oneOf(draw, 'tombstones', [0, 500, KEPT_MS, KEPT_MS]),
       redeployMs: oneOf(draw, 'redeploys', [0, draw('redeploy', 0, spanMs)]),
     } satisfies ProcessorsSettings

@@ -27,7 +27,7 @@ const machineKinds: readonly StrikeKind[] = [
 
 export function drawServiceFaults(choose: Chooser, scope: FaultScope, service: PlannedService): readonly Chain[] {
   const kind = serviceNamed(service.kind)!
-  const { lastMs } = scope.draft
+  const lastMs = Math.max(1000, ...service.operations.map(({ atMs }) => atMs))
   const random = choose.several('faults', 0, 4, (each): Chain => {
     const client = each.pick('node', service.nodes)
     const trigger = each.oneIn('by-time', 4)
@@ -40,23 +40,23 @@ export function drawServiceFaults(choose: Chooser, scope: FaultScope, service: P
   const aimed = service.nodes.flatMap((client) => {
     const own = choose.within(client)
     const crashes = drawCrashes(own, client, kind.apis)
-    const [early, late] =
-      sessionMs === undefined
-        ? [drawLag(own, client), crashes]
-        : (own.shuffled('order', [crashes, drawZombie(own, client, sessionMs)]) as readonly [Chain, Chain])
-    const startMs = own.between('start', 0, lastMs >> 2)
-    return [delayedBy(startMs, early), delayedBy(startMs + own.between('next', lastMs >> 2, lastMs >> 1), late)]
+    const delay = sessionMs === undefined ? drawLag(own, client) : drawZombie(own, client, sessionMs)
+    const isDelayedFirst = sessionMs === undefined || own.oneIn('is-delayed-first', 2)
+    // A service needs some time to start its work.
+    const startMs = own.between('start', lastMs >> 3, (3 * lastMs) >> 3)
+    const nextMs = startMs + own.between('next', lastMs >> 2, (3 * lastMs) >> 3)
+    return [delayedBy(isDelayedFirst ? startMs : nextMs, delay), delayedBy(isDelayedFirst ? nextMs : startMs, crashes)]
   })
   return [...random, ...aimed]
 }
 
 /** Kills a machine several times in the middle of its writes. Each time, its last write has either arrived or is lost. */
 function drawCrashes(choose: Chooser, client: string, calls: readonly Api[]): Chain {
-  const writes = [apis.produce, apis.offsetCommit].filter((api) => calls.includes(api))
+  const writes = [apis.produce, apis.offsetCommit, apis.offsetCommit].filter((api) => calls.includes(api))
   const crashes = choose.several('crashes', 2, 3, (each): Chain => {
     const kill = { client, strike: { kind: 'process-kill', downMs: each.pick('down', [1, 50, 300]) } } as const
     const nth = each.between('nth', 1, WRITES_MAX)
-    if (each.oneIn('has-arrived', 2)) return [{ trigger: { ...atRequest(apis.produce, nth), client }, ...kill }]
+    if (each.oneIn('has-arrived', 3)) return [{ trigger: { ...atRequest(apis.produce, nth), client }, ...kill }]
     const api = each.pick('api', writes)
     return [
       {
@@ -71,7 +71,7 @@ function drawCrashes(choose: Chooser, client: string, calls: readonly Api[]): Ch
 
 /** Delays what a machine reads, so that it falls behind while its other requests succeed. */
 function drawLag(choose: Chooser, client: string): Chain {
-  return choose.several('delays', 1, 3, (each) => ({
+  return choose.several('delays', 2, 3, (each) => ({
     trigger: { on: 'response', api: apis.fetch.key, nth: each.upTo('nth', 4), client },
     strike: { kind: 'late-message', byMs: each.pick('by', [700, 1500]) },
   }))
