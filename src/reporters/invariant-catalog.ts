@@ -6,6 +6,8 @@
 
 import { invariantsByArea } from '../sim/invariants/table.ts'
 import { checkpointsFollowRecords } from '../sim/programs/mirror/checkpoints-follow-records.ts'
+import { checkpointsFollowOutput } from '../sim/programs/processors/checkpoints-follow-output.ts'
+import { writersAreFenced } from '../sim/programs/registry/writers-are-fenced.ts'
 import { checkedCounter, runsCounter, serviceCounter } from '../sim/run/counters.ts'
 import { anomalies } from '../workloads/checker/anomalies.ts'
 import { oracleAnomalies } from '../workloads/oracles/oracle-anomalies.ts'
@@ -25,8 +27,14 @@ export interface CheckedInvariant extends Omit<Entry, 'counter'> {
   readonly runs: number
 }
 
+const invariantsOfServices = {
+  'Schema registry': [writersAreFenced],
+  Mirror: [checkpointsFollowRecords],
+  'Stream processors': [checkpointsFollowOutput],
+}
+
 const catalog: readonly Entry[] = [
-  ...Object.entries({ ...invariantsByArea, Mirror: [checkpointsFollowRecords] }).flatMap(([area, invariants]) =>
+  ...Object.entries({ ...invariantsByArea, ...invariantsOfServices }).flatMap(([area, invariants]) =>
     invariants.map(({ name, statement }) => ({
       area,
       name,
