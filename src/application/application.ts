@@ -4,7 +4,7 @@ import { statSync } from 'node:fs'
 import { url as inspectorUrl } from 'node:inspector'
 import { resolve } from 'node:path'
 import type { Host } from '../sim/loop/host.ts'
-import { APPLICATION, type Plan } from '../sim/plan/plan.ts'
+import { APPLICATION, type Plan, RUN_OPERATION } from '../sim/plan/plan.ts'
 import type { Program } from '../sim/programs/program.ts'
 import { type SimulateOptions, simulate } from '../sim/run/simulate.ts'
 import type { RunResult } from '../sim/run/verdict.ts'
@@ -61,6 +61,7 @@ export class Application {
       const definition = await loadDefinition({ code, file, seed: plan.seed, nowUs: () => nowUs() })
       const program: Program = {
         name: APPLICATION,
+        operationKinds: [RUN_OPERATION],
         needs: { records: true, durableCluster: true },
         start(context) {
           nowUs = context.nowUs

@@ -3,6 +3,7 @@
 import type { ConsumedRecord } from '../client/fetched-records.ts'
 import type { TopicsToCreate } from '../cluster/create-topics.ts'
 import type { ProcessFault } from '../sim/swarm/application/profile.ts'
+import type { AnyInvariant, Workload } from './extensions.ts'
 
 /** `Outside` is the state of everything that is neither Kafka nor a process: a database, a bank, a mail server. */
 export interface Simulation<Outside = undefined> {
@@ -11,7 +12,11 @@ export interface Simulation<Outside = undefined> {
   /** Called once for each run. The result survives the crashes of processes. Default: `outside` is undefined. */
   readonly outside?: () => Outside
   /** By name. The instances of `billing` are called `billing-1`, `billing-2` and so on. */
-  readonly processes: Readonly<Record<string, SimulatedProcess<NoInfer<Outside>>>>
+  readonly processes?: Readonly<Record<string, SimulatedProcess<NoInfer<Outside>>>>
+  /** Made by `defineWorkload`. A simulation needs a process or a workload. */
+  readonly workloads?: readonly Workload[]
+  /** Made by `defineInvariant`. */
+  readonly invariants?: readonly AnyInvariant[]
   /** Serves the calls of `fetch`, by host name. Each call is an effect, and its request or response may be late or lost. */
   readonly http?: Readonly<Record<string, HttpHandler<NoInfer<Outside>>>>
   /** Must hold after each effect, send and commit. */

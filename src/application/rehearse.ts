@@ -11,6 +11,7 @@ import type { Application, ApplicationRun } from './application.ts'
 import { ApplicationError, CAN_BE_SIMULATED } from './application-error.ts'
 import { topicsOf } from './check-definition.ts'
 import type { SimulatedProcess, Simulation } from './definition.ts'
+import { ACTORS_DEFAULT, OPERATIONS_DEFAULT } from './run/own-workload.ts'
 import { describeExit } from './run/process-journal.ts'
 import { instanceNames } from './run/running-application.ts'
 
@@ -49,7 +50,13 @@ export async function rehearse(application: Application, host: Host): Promise<Ap
   }
 }
 
-function definedProfile({ cluster = {}, processes }: Simulation<unknown>, file: string): ApplicationProfile {
+function definedProfile(simulation: Simulation<unknown>, file: string): ApplicationProfile {
+  const { cluster = {}, processes = {} } = simulation
+  const workloads = (simulation.workloads ?? []).map(
+    ({ name, actors = ACTORS_DEFAULT, operations = OPERATIONS_DEFAULT }) => {
+      return { name, actors: instanceNames(name, actors), operations }
+    },
+  )
   return {
     file,
     busyMs: 0,
@@ -59,18 +66,25 @@ function definedProfile({ cluster = {}, processes }: Simulation<unknown>, file: 
     brokers: cluster.brokers,
     settings: cluster.settings ?? {},
     hasClusterFaults: cluster.faults ?? true,
-    topics: Object.entries(topicsOf(cluster)).map(
+    topics: Object.entries(topicsOf(simulation)).map(
       ([name, { partitions, replicationFactor: replicas, configs = {} }]) => {
         return { name, partitions, ...(replicas === undefined ? {} : { replicas }), settings: configs }
       },
     ),
-    processes: Object.entries(processes).map(([name, process]) => {
-      return { name, instances: instanceNames(name, process.count ?? 1), faults: faultsOf(process) }
-    }),
+    workloads,
+    processes: [
+      ...Object.entries(processes).map(([name, process]) => {
+        return { name, instances: instanceNames(name, process.count ?? 1), faults: faultsOf(process) }
+      }),
+      ...workloads.map(({ name, actors }) => ({ name, instances: actors, faults: faultsOf({ restart: 'never' }) })),
+    ],
   }
 }
 
-function faultsOf({ faults = true, restart }: SimulatedProcess<unknown>): readonly ProcessFault[] {
+function faultsOf({
+  faults = true,
+  restart,
+}: Pick<SimulatedProcess<unknown>, 'faults' | 'restart'>): readonly ProcessFault[] {
   const wanted = faults === true ? processFaults : faults || []
   const needRestart: readonly ProcessFault[] = ['process-kill', 'clean-restart', 'second-instance']
   return restart === 'never' ? wanted.filter((kind) => !needRestart.includes(kind)) : wanted

@@ -11,7 +11,7 @@ import { writersAreFenced } from '../sim/programs/registry/writers-are-fenced.ts
 import { checkedCounter, runsCounter, serviceCounter } from '../sim/run/counters.ts'
 import { anomalies } from '../workloads/checker/anomalies.ts'
 import { oracleAnomalies } from '../workloads/oracles/oracle-anomalies.ts'
-import { countsOf, sometimesCounts } from './application/application-counts.ts'
+import { countsOf, invariantCounts, sometimesCounts } from './application/application-counts.ts'
 import type { ChaosReport } from './chaos-report.ts'
 
 interface Entry {
@@ -84,6 +84,7 @@ export function checkedInvariants({
       Always: countsOf(counts, 'always'),
       Eventually: countsOf(counts, 'eventually'),
       Sometimes: sometimesCounts(counts),
+      Invariants: invariantCounts(counts),
     }
     return Object.entries(areas).flatMap(([area, checks]) =>
       [...checks].map(([name, runs]) => ({ area, name, statement: name, runs })),

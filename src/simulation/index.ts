@@ -1,6 +1,7 @@
 /** `samsa/sim`: run your own application in the simulator. */
 
 import type { Simulation } from '../application/definition.ts'
+import type { Invariant, Workload } from '../application/extensions.ts'
 
 export type {
   CheckContext,
@@ -11,6 +12,7 @@ export type {
   SimulatedProcess,
   Simulation,
 } from '../application/definition.ts'
+export type { Fact, Invariant, OperationContext, RecordCommitted, Workload } from '../application/extensions.ts'
 export type { ProcessFault } from '../sim/swarm/application/profile.ts'
 export {
   assertSimulation,
@@ -22,4 +24,14 @@ export {
 /** Describes a simulation. Make the result the default export of a file, and give that file to `samsa chaos --app`. */
 export function defineSimulation<Outside = undefined>(simulation: Simulation<Outside>): Simulation<Outside> {
   return simulation
+}
+
+/** Describes a workload, for the `workloads` of a simulation. */
+export function defineWorkload<Operation>(workload: Workload<Operation>): Workload<Operation> {
+  return workload
+}
+
+/** Describes an invariant, for the `invariants` of a simulation. */
+export function defineInvariant<State = undefined>(invariant: Invariant<State>): Invariant<State> {
+  return invariant
 }

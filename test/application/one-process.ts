@@ -40,7 +40,16 @@ ${body}
     ...files,
   })
   const cluster = { brokers: 1, topics: [], settings: {}, hasClusterFaults: false }
-  const profile = { ...cluster, file, busyMs: 1000, quietMs: 5000, sessionMs: 0, processes: [], steps: [] }
+  const profile = {
+    ...cluster,
+    file,
+    busyMs: 1000,
+    quietMs: 5000,
+    sessionMs: 0,
+    processes: [],
+    workloads: [],
+    steps: [],
+  }
   const plan = { ...rehearsalPlan(profile), seed, faults: faults.map((fault, id) => ({ id, ...fault })) }
   const { result } = await (await Application.open(file)).run(plan, nodeHost(), { record: true })
   const entries = result.timeline.filter(({ who }) => who.startsWith('app-'))

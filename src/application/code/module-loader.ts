@@ -5,7 +5,8 @@ import { currentSandbox, withoutSandbox } from '../sandbox/sandbox.ts'
 import { nativeClients } from './bundle.ts'
 
 /** Inside a run, `samsa/sim` only has to hand a definition through. */
-const samsaSim = { defineSimulation: <T>(simulation: T): T => simulation }
+const same = <T>(definition: T): T => definition
+const samsaSim = { defineSimulation: same, defineWorkload: same, defineInvariant: same }
 
 /** Returns a `require` for one evaluation of the bundle. Modules that Node loads are shared by all processes and runs. */
 export function moduleLoader(require: NodeJS.Require, ownProcess: NodeJS.Process): NodeJS.Require {

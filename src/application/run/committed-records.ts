@@ -34,26 +34,21 @@ export class CommittedRecords {
   }
 
   #recordsIn(batch: Batch, topic: string, partition: number): readonly ConsumedRecord[] {
-    const known = this.#decoded.get(batch)
-    if (known !== undefined) return known
-    // A check gets views of these bytes, and must not be able to change the model's.
-    const bytes = batch.bytes.slice()
-    const records: ConsumedRecord[] = []
-    const cursor = new RecordCursor(bytes, 0, plainRecords(bytes, 0, simCodecs))
-    while (!isControlBatch(bytes, 0) && cursor.next()) {
-      const { offset, timestamp: timestampMs, key, value, headers } = cursor.record()
-      records.push({
-        topic,
-        partition,
-        offset,
-        timestampMs,
-        timestampType: batchTimestampType(bytes, 0),
-        key,
-        value,
-        headers,
-      })
-    }
+    const records = this.#decoded.get(batch) ?? decodeRecords(batch, topic, partition)
     this.#decoded.set(batch, records)
     return records
   }
+}
+
+/** The records are views of a copy, so that a user's code cannot change the model's bytes. */
+export function decodeRecords(batch: Batch, topic: string, partition: number): readonly ConsumedRecord[] {
+  const bytes = batch.bytes.slice()
+  const timestampType = batchTimestampType(bytes, 0)
+  const records: ConsumedRecord[] = []
+  const cursor = new RecordCursor(bytes, 0, plainRecords(bytes, 0, simCodecs))
+  while (!isControlBatch(bytes, 0) && cursor.next()) {
+    const { offset, timestamp: timestampMs, key, value, headers } = cursor.record()
+    records.push({ topic, partition, offset, timestampMs, timestampType, key, value, headers })
+  }
+  return records
 }

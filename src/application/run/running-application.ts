@@ -2,6 +2,7 @@
 
 import type { OnWire } from '../../sim/facts/facts.ts'
 import type { CallVerdict, Step } from '../../sim/faults/step.ts'
+import type { AnyInvariant } from '../../sim/invariants/invariant.ts'
 import { bootstrapOf } from '../../sim/plan/topology.ts'
 import { CheckFailed } from '../../sim/programs/check-failed.ts'
 import type {
@@ -16,7 +17,8 @@ import { applicationCounter } from '../../sim/run/counters.ts'
 import type { CountedStep } from '../../sim/swarm/application/profile.ts'
 import { ApplicationError, CAN_BE_SIMULATED } from '../application-error.ts'
 import type { ApplicationCode } from '../code/application-code.ts'
-import type { CheckContext, ProcessContext, Simulation } from '../definition.ts'
+import type { CheckContext, ProcessContext, SimulatedProcess, Simulation } from '../definition.ts'
+import type { Workload } from '../extensions.ts'
 import { later } from '../sandbox/sandbox.ts'
 import { Activity } from './activity.ts'
 import { Checks } from './checks.ts'
@@ -25,6 +27,8 @@ import { type EffectListener, effect, serveFetch } from './effects.ts'
 import { GroupPositions } from './group-positions.ts'
 import { type Exit, Incarnation } from './incarnation.ts'
 import type { LoadedDefinition } from './load-definition.ts'
+import { adaptInvariant } from './own-invariants.ts'
+import { ACTORS_DEFAULT, type ActorListener, act } from './own-workload.ts'
 import { describeExit, ProcessJournal } from './process-journal.ts'
 import { processLines } from './process-lines.ts'
 import { steppingNetwork } from './stepping-network.ts'
@@ -44,6 +48,7 @@ export interface Instance {
 
 export class RunningApplication implements RunningProgram {
   readonly processes: readonly ProgramProcess[]
+  readonly invariants: readonly AnyInvariant[]
   readonly progress: Progress
   readonly activity: Activity
   readonly instances = new Map<string, Instance>()
@@ -77,18 +82,12 @@ export class RunningApplication implements RunningProgram {
     })
     const activity = new Activity(run.nowUs)
     this.activity = activity
-    this.processes = Object.entries(simulation.processes).flatMap(
-      ([process, { count = 1, restart = 'on-failure' }]) => {
-        const names = instanceNames(process, count + 1)
-        const spare = names.at(-1)!
-        return names.map((name): ProgramProcess => {
-          const instance = { name, process, exits: [] }
-          this.instances.set(name, instance)
-          const main = (machine: Machine) => this.#start(instance, machine)
-          return name === spare ? { name, restart: 'never', main } : { name, restart, spare, main }
-        })
-      },
-    )
+    this.processes = [
+      ...Object.entries(simulation.processes ?? {}).flatMap(([name, process]) => this.#instancesOf(name, process)),
+      ...(simulation.workloads ?? []).flatMap((workload, index) => this.#actorsOf(workload, index)),
+    ]
+    this.invariants = (simulation.invariants ?? []).map((own) => adaptInvariant(own, definition.sandbox, code))
+    for (const { name } of this.invariants) run.covered(applicationCounter('invariant', name))
     this.progress = {
       get idleAtUs() {
         return activity.idleAtUs(run.plan.application?.quietMs ?? 0)
@@ -137,8 +136,52 @@ export class RunningApplication implements RunningProgram {
     this.#checks.afterStep('at the end of the run')
   }
 
-  /** Never resolves, because the process exits by itself. */
-  #start(instance: Instance, machine: Machine): Promise<void> {
+  /** The last instance is the spare one. */
+  #instancesOf(
+    process: string,
+    { count = 1, restart = 'on-failure' }: SimulatedProcess<unknown>,
+  ): readonly ProgramProcess[] {
+    const names = instanceNames(process, count + 1)
+    const spare = names.at(-1)!
+    return names.map((name) => {
+      const instance = this.#addInstance(name, process)
+      const main = (machine: Machine) =>
+        this.#start(instance, machine, (own, context) => own.processes![process]!.main(context))
+      return name === spare ? { name, restart: 'never', main } : { name, restart, spare, main }
+    })
+  }
+
+  #actorsOf({ name: workload, actors = ACTORS_DEFAULT }: Workload, index: number): readonly ProgramProcess[] {
+    return instanceNames(workload, actors).map((name) => {
+      const instance = this.#addInstance(name, workload)
+      const listener: ActorListener = {
+        onOperation: (what) => this.#journal?.add(name, 'Effect', what),
+        beforeSend: () => this.#step(instance, { step: 'send', when: 'before' }) !== undefined,
+      }
+      const work = async (own: Simulation<unknown>, machine: Machine): Promise<void> => {
+        // samsa's client has no handles that would keep the process alive.
+        instance.incarnation!.hold(listener, true)
+        await act(own.workloads![index]!, machine, this.#run.plan, listener).catch((error: unknown) => {
+          this.#run.fail(new CheckFailed(`${workload} does not throw`, `${name} throws ${this.#code.describe(error)}`))
+        })
+        instance.incarnation!.hold(listener, false)
+      }
+      return { name, restart: 'never', main: (machine) => this.#start(instance, machine, (own) => work(own, machine)) }
+    })
+  }
+
+  #addInstance(name: string, process: string): Instance {
+    const instance = { name, process, exits: [] }
+    this.instances.set(name, instance)
+    return instance
+  }
+
+  /** Never resolves, because the process exits by itself. `run` gets the incarnation's own copy of the simulation. */
+  #start(
+    instance: Instance,
+    machine: Machine,
+    run: (own: Simulation<unknown>, context: ProcessContext<unknown>) => unknown,
+  ): Promise<void> {
     const { name } = instance
     const { simulation, outside } = this.#definition
     const brokers = bootstrapOf(this.#run.plan)
@@ -167,8 +210,7 @@ export class RunningApplication implements RunningProgram {
       effect: (effectName, action) => effect(incarnation, listener, effectName, action) as Promise<never>,
     }
     const main = async (): Promise<void> => {
-      const own = (await this.#code.evaluate(incarnation.process)) as Simulation<unknown>
-      await own.processes[instance.process]!.main(context)
+      await run((await this.#code.evaluate(incarnation.process)) as Simulation<unknown>, context)
     }
     later(incarnation, 0, () => void main().catch((error: unknown) => incarnation.fail(error, 'uncaughtException')))
     return machine.serve().then(() => {

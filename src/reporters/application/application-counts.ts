@@ -1,6 +1,6 @@
 /** What a campaign of a user's application has tried and checked, read from its counters. */
 
-import { type ApplicationCount, applicationCounter } from '../../sim/run/counters.ts'
+import { type ApplicationCount, applicationCounter, checkedCounter, runsCounter } from '../../sim/run/counters.ts'
 import { processFaults } from '../../sim/swarm/application/profile.ts'
 import type { ChaosReport } from '../chaos-report.ts'
 import { counted, grouped } from '../figures.ts'
@@ -21,6 +21,12 @@ export function sometimesCounts(report: Counts): ReadonlyMap<string, number> {
   return new Map([...countsOf(report, 'sometimes').keys()].map((name) => [name, held.get(name) ?? 0]))
 }
 
+/** The number of runs in which each of the user's invariants was checked. */
+export function invariantCounts(report: Counts): ReadonlyMap<string, number> {
+  const names = [...countsOf(report, 'invariant').keys()]
+  return new Map(names.map((name) => [name, report.coverage.get(runsCounter(checkedCounter({ name }))) ?? 0]))
+}
+
 /** The faults of processes that no run had. */
 export function missingFaults({ struck }: Pick<ChaosReport, 'struck'>): readonly string[] {
   return processFaults.filter((kind) => !struck.has(kind))
@@ -34,12 +40,17 @@ export function applicationLines(report: ChaosReport): readonly string[] {
   const sometimes = [...sometimesCounts(report)].map(([name, runs]) =>
     runs === 0 ? `NEVER HELD: "${name}".` : `"${name}" held in ${grouped(runs)} of ${counted(report.seeds, 'run')}.`,
   )
+  const unchecked = [...invariantCounts(report)].flatMap(([name, runs]) =>
+    runs === 0 ? `NEVER CHECKED: "${name}".` : [],
+  )
   const hasEffects = [...countsOf(report, 'step').keys()].some((name) => name.includes(' calls '))
   return [
     ...(steps.length === 0 ? [] : [`Steps taken: ${steps.join(', ')}.`]),
     ...(crashes.length === 0 ? [] : [`Exits with an uncaught error: ${crashes.join(', ')}.`]),
-    ...(report.broken.length > 0 ? [] : sometimes),
+    ...(report.broken.length > 0 ? [] : [...sometimes, ...unchecked]),
     ...(report.broken.length > 0 || missing.length === 0 ? [] : [`Faults never injected: ${missing.join(', ')}.`]),
-    ...(hasEffects ? [] : ['No process has called `effect`, so faults could land only around sends and commits.']),
+    ...(hasEffects || report.broken.length > 0
+      ? []
+      : ['No process has called `effect`, so faults could land only around sends and commits.']),
   ]
 }

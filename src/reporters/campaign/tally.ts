@@ -67,7 +67,8 @@ export function summaryLine(report: ChaosReport): string {
   const injected = Object.keys(strikeWords).flatMap((kind) => report.struck.get(kind) || [])
   const total = injected.reduce((sum, count) => sum + count, 0)
   if (report.application !== undefined) {
-    const checks = countsOf(report, 'always').size + countsOf(report, 'eventually').size
+    const checks =
+      countsOf(report, 'always').size + countsOf(report, 'eventually').size + countsOf(report, 'invariant').size
     return `Injected ${counted(total, 'fault')} of ${counted(injected.length, 'kind')}, and evaluated ${counted(checks, 'check')}.`
   }
   const { apis, brokerSettings, topicSettings, groupSettings, states, invariants } = gapsOf(report)

@@ -98,12 +98,14 @@ const events: Readonly<Record<BrokerEvent['type'], true>> = {
   DiskFailed: true,
 }
 
+export const brokerEventTypes: readonly string[] = Object.keys(events)
+
 const nth = integer(1)
 const api = must(
   'the key of a Kafka API that samsa serves',
   (key) => typeof key === 'number' && apiByKey(key) !== undefined,
 )
-const eventType = oneOf(...Object.keys(events))
+const eventType = oneOf(...brokerEventTypes)
 const state = oneOf(...Object.keys(namedStates))
 const diskOperation = oneOf(...Object.keys(diskOperations))
 const target = must("a node's number, leader or same", (value) => {

@@ -29,7 +29,7 @@ import { similarMutants } from '../mutants/similar-mutants.ts'
 import { mutantNamed } from '../mutants/table.ts'
 import { noteChecks } from '../plan/notes.ts'
 import { olderClients } from '../plan/older-clients.ts'
-import { APPLICATION, PLAN_VERSION, type Plan, SERVICES_PLAN_VERSION } from '../plan/plan.ts'
+import { APPLICATION, PLAN_VERSION, type Plan, RUN_OPERATION, SERVICES_PLAN_VERSION } from '../plan/plan.ts'
 import { NODE_ID_MAX, nodesIn, SECOND_CLUSTER_BASE } from '../plan/topology.ts'
 import type { Program } from '../programs/program.ts'
 import { type Catalog, catalogWith, workloadOf } from '../programs/table.ts'
@@ -111,7 +111,7 @@ const shapeOf = ({ workloads }: Catalog): Check =>
   })
 
 /** Stands in for an application, whose code is not needed to check its plan. */
-const anyApplication: Program = { name: APPLICATION, start: () => ({ processes: [] }) }
+const anyApplication: Program = { name: APPLICATION, operationKinds: [RUN_OPERATION], start: () => ({ processes: [] }) }
 
 /** Returns the plan in a JSON value, or its first problem. The plan may name an application, or built-in programs. */
 export function parsePlan(json: unknown): ParsedPlan {

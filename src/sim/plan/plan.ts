@@ -79,6 +79,9 @@ export interface Plan extends PlanNotes {
 /** The `workload` of a plan that runs a user's application. */
 export const APPLICATION = 'application'
 
+/** The `kind` of the operations in such a plan. They belong to the user's own workloads. */
+export const RUN_OPERATION = 'run'
+
 /** A user's application, and what was observed when it ran without faults. */
 export interface PlannedApplication {
   /** The file that defines the simulation, relative to the directory in which the campaign ran, with slashes. */

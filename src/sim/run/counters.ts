@@ -63,10 +63,10 @@ export function checkedCounter({ name }: { readonly name: string }): string {
 }
 
 /**
- * What the run of an application counts: each check that it has, each `sometimes` check that has `held`, each `step` by its
+ * What the run of an application counts: each check and invariant that it has, each `sometimes` check that has `held`, each `step` by its
  * label, and each `crash` by its process.
  */
-export type ApplicationCount = 'always' | 'eventually' | 'sometimes' | 'held' | 'step' | 'crash'
+export type ApplicationCount = 'always' | 'eventually' | 'sometimes' | 'invariant' | 'held' | 'step' | 'crash'
 
 export function applicationCounter(what: ApplicationCount, name: string): string {
   return `application ${what}: ${name}`

@@ -24,9 +24,14 @@ export const faults: Family = {
   },
 }
 
+const operations: Family = {
+  keys: (plan) => allOperations(plan).map(({ id }) => String(id)),
+  without: (plan, keys) => withOperations(plan, (all) => all.filter(({ id }) => !keys.has(String(id)))),
+}
+
 /** The families that shrinking tries. An application's topics and settings are its user's, so they stay. */
 export function familiesOf({ application }: Plan): readonly Family[] {
-  return application === undefined ? families : [faults]
+  return application === undefined ? families : [faults, operations]
 }
 
 /** Every family, in the order in which shrinking tries them. Those that matter most to a reader come first. */
@@ -43,10 +48,7 @@ export const families: readonly Family[] = [
     keys: (plan) => plan.services?.map(({ kind }) => kind) ?? [],
     without: (plan, keys) => ({ ...plan, services: plan.services?.filter(({ kind }) => !keys.has(kind)) ?? [] }),
   },
-  {
-    keys: (plan) => allOperations(plan).map(({ id }) => String(id)),
-    without: (plan, keys) => withOperations(plan, (all) => all.filter(({ id }) => !keys.has(String(id)))),
-  },
+  operations,
   {
     keys: unusedTopics,
     without: (plan, keys) => ({ ...plan, topics: plan.topics.filter(({ name }) => !keys.has(name)) }),

@@ -17,7 +17,8 @@ export function planSize(plan: Plan): PlanSize {
   const topicSettings = plan.topics.reduce((sum, topic) => sum + Object.keys(topic.settings).length, 0)
   const records = [plan.settings, plan.network, plan.disk, plan.clock]
   // An application's settings are not shrunk.
-  if (plan.application !== undefined) return { faults: plan.faults.length, operations: 0, steps: 0, settings: 0 }
+  if (plan.application !== undefined)
+    return { faults: plan.faults.length, operations: plan.operations.length, steps: 0, settings: 0 }
   return {
     faults: plan.faults.length,
     operations: allOperations(plan).length,

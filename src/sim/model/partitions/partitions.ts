@@ -49,7 +49,9 @@ export class Partitions {
   #commit({ replica }: AtReplica): boolean {
     const { log, role, highWatermark } = replica
     if (log === undefined || role !== 'leader' || highWatermark <= log.endOffset) return false
+    const fromOffset = log.endOffset
     this.logs.get(log.key)!.applyCommit(replica)
+    this.#bus.emit({ type: 'BatchesCommitted', log, fromOffset })
     return true
   }
 

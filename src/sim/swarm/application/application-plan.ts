@@ -5,13 +5,15 @@
 
 import { messaging } from '../../../workloads/messaging/messaging.ts'
 import type { Chooser } from '../../draws/chooser.ts'
-import { APPLICATION, PLAN_VERSION, type Plan, type PlannedNode } from '../../plan/plan.ts'
+import { APPLICATION, PLAN_VERSION, type Plan, type PlannedNode, RUN_OPERATION } from '../../plan/plan.ts'
 import { chooserOf, type Draft, type Settings } from '../draft.ts'
 import { numberChains } from '../faults/chain.ts'
 import { drawApplicationFaults } from './application-faults.ts'
 import type { ApplicationProfile } from './profile.ts'
 
 const REPLICAS_MAX = 3
+/** The operations of a workload begin within this time, in milliseconds. */
+const OPERATIONS_MS = 5000
 
 /** The plan of a seed. */
 export function generateApplicationPlan(seed: number, profile: ApplicationProfile, mutant: string | null): Plan {
@@ -54,9 +56,29 @@ function withoutFaults(choose: Chooser, seed: number, profile: ApplicationProfil
     topics: profile.topics.map((topic) => {
       return { ...topic, partitions: topic.partitions ?? choose.within(topic.name).pick('partitions', [1, 2, 3, 4]) }
     }),
-    operations: [],
+    operations: drawOperations(choose.within('operations'), profile),
     faults: [],
   }
+}
+
+/** The arguments of an operation are drawn when it runs, from its id. */
+function drawOperations(choose: Chooser, { workloads }: ApplicationProfile): Plan['operations'] {
+  const drawn = workloads.flatMap(({ actors, operations }, index) =>
+    choose.several(`${index}`, operations, operations, (each) => ({
+      atMs: each.between('time', 0, OPERATIONS_MS),
+      actor: each.pick('actor', actors),
+    })),
+  )
+  return drawn
+    .sort((a, b) => a.atMs - b.atMs)
+    .map((operation, index) => ({
+      id: index + 1,
+      ...operation,
+      kind: RUN_OPERATION,
+      topic: '',
+      partition: 0,
+      count: 1,
+    }))
 }
 
 /** A client cannot tell how many controllers there are, so most plans have one, which costs fewer events. */

@@ -26,6 +26,7 @@ export interface ApplicationProfile extends PlannedApplication {
   readonly settings: Plan['settings']
   readonly hasClusterFaults: boolean
   readonly processes: readonly ProfiledProcess[]
+  readonly workloads: readonly ProfiledWorkload[]
   readonly steps: readonly CountedStep[]
   /** The longest session of its consumers, in milliseconds; 0 without a group. */
   readonly sessionMs: number
@@ -41,6 +42,12 @@ export interface ProfiledProcess {
   /** The names of its machines. */
   readonly instances: readonly string[]
   readonly faults: readonly ProcessFault[]
+}
+
+export interface ProfiledWorkload {
+  /** The names of its machines. */
+  readonly actors: readonly string[]
+  readonly operations: number
 }
 
 /** How often the instances of a process took one kind of step. */
