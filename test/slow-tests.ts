@@ -5,6 +5,7 @@ const inFolder = (folder: string, ...names: readonly string[]) => names.map((nam
 /** These run on every push, by `npm run test:long thorough -- --sample`. */
 export const slowSample: readonly string[] = [
   ...inFolder('cli', 'bench', 'chaos', 'kafka', 'leader-blows', 'merge', 'pictures', 'readme', 'replay', 'up-cluster'),
+  ...inFolder('cli', 'verify-outages'),
   ...inFolder(
     'compatibility',
     'apache-boots',

@@ -34,6 +34,7 @@ import { packageVersion, provenanceOf } from './provenance.ts'
 import { addRegistry } from './registry/command.ts'
 import { addChaos, addDemo, addMerge, addMutants, addReplay } from './simulator-commands.ts'
 import { typedOnly } from './typed-options.ts'
+import { addVerify } from './verify/command.ts'
 
 const EXIT_CODES = `
 Exit codes: 0 success, 10 invariant violated, 11 no progress, 12 two runs differ, 64 usage error, 70 a bug in
@@ -58,6 +59,7 @@ export function samsaProgram(argv: readonly string[], done: (code: ExitCode) => 
   addRegistry(program, done)
   addMirror(program, done)
   addDoctor(program, done)
+  addVerify(program, argv, done)
   addFormatCommands(program, done)
   addBench(program, argv, done)
   addLab(program, done)

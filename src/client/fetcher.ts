@@ -10,7 +10,7 @@
  */
 
 import { apis } from '../protocol/apis.ts'
-import { errorCode, isRetriable } from '../protocol/errors.ts'
+import { errorCode, errorName, isRetriable } from '../protocol/errors.ts'
 import type { FetchRequestInput, FetchResponse } from '../protocol/messages/01-fetch.ts'
 import { type Uuid, ZERO_UUID } from '../protocol/uuid.ts'
 import type { AssignedPartition } from './assigned-partition.ts'
@@ -18,7 +18,7 @@ import { backoffMs } from './backoff.ts'
 import { type FetchPlan, type FetchPosition, FetchSession } from './fetch-session.ts'
 import { FetchedRecords } from './fetched-records.ts'
 import type { ConsumerSettings } from './options.ts'
-import { clientFailure, failureOfCode } from './outcomes.ts'
+import { clientFailure, failureOfCode, nameOfWire } from './outcomes.ts'
 import type { Services } from './services.ts'
 
 /** The consumer that the fetcher works for. Each call is a separate event. */
@@ -64,8 +64,10 @@ export class Fetcher {
     let dueUs = never
     for (const partition of partitions) {
       const node = this.#nodeOf(partition, nowUs)
-      if (node < 0) this.refresh()
-      else if (partition.fetched !== undefined || partition.problem !== undefined) held.add(node)
+      if (node < 0) {
+        this.#services.observer?.retrying(partition, 'LEADER_NOT_AVAILABLE')
+        this.refresh()
+      } else if (partition.fetched !== undefined || partition.problem !== undefined) held.add(node)
       else if (partition.seek !== undefined) {
         const holdUntilUs = this.#holdUntilUs(partition)
         if (holdUntilUs > nowUs) {
@@ -127,15 +129,19 @@ export class Fetcher {
       apis.fetch,
       (version) => this.#body(plan, version),
       options,
-      (_error, response) => {
+      (error, response) => {
         source.isFetching = false
         if (response === undefined) {
           source.session.lost()
+          this.#observeFailure(group, nameOfWire(error!))
           this.#pause(group)
         } else {
           source.session.answered(response.errorCode, response.sessionId)
-          if (response.errorCode !== errorCode.NONE) this.#pause(group)
-          else this.#take(group, positions, response, isRedirected)
+          if (response.errorCode === errorCode.NONE) this.#take(group, positions, response, isRedirected)
+          else {
+            this.#observeFailure(group, errorName(response.errorCode))
+            this.#pause(group)
+          }
         }
         this.#owner.progressed()
       },
@@ -190,6 +196,7 @@ export class Fetcher {
     for (const [index, partition] of group.entries()) {
       const { topic, topicId, offset, currentLeaderEpoch } = positions[index]!
       const answer = answers.get(`${topic}/${partition.partition}`) ?? answers.get(`${topicId}/${partition.partition}`)
+      this.#observe(partition, answer)
       // In a session, the response omits partitions without changes. A partition may also have been reassigned since
       // the request.
       if (answer === undefined || !partition.isAssigned || partition.offset !== offset) continue
@@ -200,6 +207,18 @@ export class Fetcher {
       else if (isDeposed && answer.errorCode === errorCode.OFFSET_OUT_OF_RANGE) this.#pause([partition])
       else this.#refused(partition, answer, response)
     }
+  }
+
+  #observe(partition: AssignedPartition, answer: PartitionAnswer | undefined): void {
+    const { observer } = this.#services
+    if (observer === undefined) return
+    const code = answer?.errorCode ?? errorCode.NONE
+    if (code !== errorCode.NONE) observer.retrying(partition, errorName(code))
+    else if ((answer?.records?.length ?? 0) === 0) observer.fetchedNothing?.(partition)
+  }
+
+  #observeFailure(partitions: readonly AssignedPartition[], error: string): void {
+    for (const partition of partitions) this.#services.observer?.retrying(partition, error)
   }
 
   #accept(partition: AssignedPartition, answer: PartitionAnswer, topicId: Uuid): void {

@@ -138,7 +138,7 @@ export function failureOfWire(error: WireError, context: string): Failure {
 }
 
 /** The name that Kafka's own clients use for this network error. */
-function nameOfWire({ code }: WireError): ErrorName {
+export function nameOfWire({ code }: WireError): ErrorName {
   if (code === 'TIMED_OUT') return 'REQUEST_TIMED_OUT'
   return code === 'UNSUPPORTED_VERSION' ? code : 'NETWORK_EXCEPTION'
 }

@@ -153,6 +153,9 @@ export class Sender {
     }
     if (readiness !== 'sendable') return expiryUs
     const leader = this.#services.metadata.leaderOf(queue.topic, queue.partition)
+    const { observer, connections } = this.#services
+    if (observer !== undefined && (leader < 0 || connections.hasFailed(leader)))
+      observer.retrying(queue, leader < 0 ? 'LEADER_NOT_AVAILABLE' : 'NETWORK_EXCEPTION')
     if (leader < 0) {
       this.#services.metadata.want(queue.topic, wantedUntilUs(this.#services, nowUs))
       this.#refresh()
@@ -256,6 +259,7 @@ export class Sender {
 
   /** Fails the batch if it has expired. Otherwise retries it, after a backoff unless there is a new leader. */
   #retry({ queue, batch }: Departure, last: Failure, atOnce: boolean): void {
+    this.#services.observer?.retrying(queue, last.error)
     if (this.#services.world.clock.monotonicUs() >= this.#expiryUs(batch)) {
       this.#fail(queue, batch, this.#expired(batch, last.message))
       return

@@ -9,6 +9,15 @@ import { Metadata } from './metadata.ts'
 import { MetadataRefresher } from './metadata-refresh.ts'
 import type { ClientSettings } from './options.ts'
 import type { ClientRules } from './rules.ts'
+import type { TopicPartition } from './topic-partition.ts'
+
+/** Receives what a producer or a consumer otherwise handles silently. It must not call the client. */
+export interface PartitionObserver {
+  /** The partition cannot be written or read now, and the client will try again. `error` is Kafka's name for the cause. */
+  retrying(partition: TopicPartition, error: string): void
+  /** A broker served a fetch of the partition, and had no new records. */
+  fetchedNothing?(partition: TopicPartition): void
+}
 
 export interface Services {
   readonly world: World
@@ -17,6 +26,7 @@ export interface Services {
   readonly metadata: Metadata
   readonly refresher: MetadataRefresher
   readonly rules: ClientRules
+  readonly observer?: PartitionObserver
   /** Whether the owner has closed them. Nothing may be started after that. */
   isClosed(): boolean
 }

@@ -20,6 +20,8 @@ import { runPage } from './html/run-page.ts'
 import { type Trace, tracePage } from './html/trace-page.ts'
 import { loadValueCharts } from './html/value-chart.ts'
 import { openMessagingResults } from './open-messaging.ts'
+import { verifyPage } from './verify/page.ts'
+import type { VerifyReport } from './verify/report.ts'
 
 /** The paths of the pages of a report. */
 export interface WrittenReport {
@@ -105,6 +107,11 @@ export async function writeBenchReport(folder: string, benchmark: ClusterBenchma
 /** Like `writeBenchReport`, for a benchmark of metadata images. */
 export async function writeImageReport(folder: string, benchmark: ImageBenchmark): Promise<string> {
   return writePage(folder, imagePage(benchmark, await loadValueCharts()), benchmark)
+}
+
+/** Like `writeBenchReport`, for a run of `samsa verify`. */
+export function writeVerifyReport(folder: string, report: VerifyReport): string {
+  return writePage(folder, verifyPage(report), report)
 }
 
 function writePage(folder: string, page: string, json: unknown): string {

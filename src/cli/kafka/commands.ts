@@ -30,7 +30,7 @@ export function addKafkaCommands(program: Command, done: Done): void {
 }
 
 /** A command that needs a broker. */
-function brokerCommand(parent: Command, name: string, description: string, isDefault = false): Command {
+export function brokerCommand(parent: Command, name: string, description: string, isDefault = false): Command {
   return parent
     .command(name, { isDefault })
     .description(description)
@@ -43,7 +43,7 @@ function brokerCommand(parent: Command, name: string, description: string, isDef
 }
 
 /** The name that Kafka's own tools have for an option. It is not shown in the help. */
-function aliasOf(attribute: string, flags: string): Option {
+export function aliasOf(attribute: string, flags: string): Option {
   return Object.assign(new Option(flags).hideHelp(), { attributeName: () => attribute })
 }
 

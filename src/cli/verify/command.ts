@@ -1,0 +1,72 @@
+/** Declares the command `verify` and its options. */
+
+import { type Command, InvalidArgumentError, Option } from 'commander'
+import type { ExitCode } from '../exit-codes.ts'
+import { aliasOf, brokerCommand } from '../kafka/commands.ts'
+import { integerIn, keyValue, secondsUpTo } from '../option-values.ts'
+import { PARTITIONS_MAX, type VerifyOptions } from './options.ts'
+
+const HOUR_SECONDS = 3600
+const replicas = integerIn(1, 100)
+
+const AFTER = `
+Example: samsa verify --bootstrap kafka-1:9092 --during ./rolling-restart.sh
+
+Exit codes: 0 passed, 10 records were lost, duplicated or reordered, 11 inconclusive or a gap was too long,
+1 the cluster cannot be used, the script failed, or something could not be removed, 130 interrupted.`
+
+export function addVerify(program: Command, argv: readonly string[], done: (code: ExitCode) => void): void {
+  brokerCommand(program, 'verify', 'check that a Kafka cluster loses no records while you restart or upgrade it')
+    .option('--during <command>', 'a shell command that restarts or upgrades; the run lasts until it ends', script)
+    .addOption(
+      new Option('--duration <seconds>', 'how long to run without --during')
+        .argParser(secondsUpTo(72 * HOUR_SECONDS))
+        .default(60)
+        .conflicts('during'),
+    )
+    .option('--warm-up <seconds>', 'how long the load runs before the command', secondsUpTo(HOUR_SECONDS), 5)
+    .option('--cool-down <seconds>', 'how long the load runs after the command', secondsUpTo(HOUR_SECONDS), 5)
+    .option('--rate <n>', 'records per second, of 400 bytes on average', integerIn(1, 50_000), 500)
+    .option('--partitions <n>', 'number of partitions (default: two per broker)', integerIn(1, PARTITIONS_MAX))
+    .option('--replicas <n>', 'replicas per partition (default: 3, or all brokers if there are fewer)', replicas)
+    .addOption(aliasOf('replicas', '--replication-factor <n>').argParser(replicas))
+    .option('--min-insync-replicas <n>', "the topic's min.insync.replicas (default: the cluster's)", replicas)
+    .option('--set <key=value>', "another setting of the topic, by Kafka's name; may be repeated", keyValue)
+    .addOption(
+      new Option('--acks <which>', 'with 1, the producer is not idempotent').choices(['all', '1']).default('all'),
+    )
+    .option('--no-idempotence', 'produce without idempotence')
+    .option('--no-group', 'commit no offsets')
+    .option('--prefix <name>', 'the start of the names of its topic and its group', prefix, 'samsa-verify')
+    .option('--min-gap-ms <ms>', 'the shortest wait that is reported as a gap', integerIn(100, 3_600_000), 500)
+    .option('--max-gap-ms <ms>', 'fail if a gap is longer (default: no limit)', integerIn(100, 86_400_000))
+    .option('--request-timeout-ms <ms>', 'how long to wait for a silent broker', integerIn(1000, 60_000), 5000)
+    .option(
+      '--timeout <seconds>',
+      'how long to wait for the cluster in each step before and after the run',
+      secondsUpTo(HOUR_SECONDS),
+      60,
+    )
+    .option('--report <folder>', 'the folder for the page and its JSON (default: reports/verify/<topic>)')
+    .option('--json <file>', 'also write the result as JSON to this file')
+    .addHelpText('after', AFTER)
+    .action(async (options: VerifyOptions, command: Command) => {
+      const isTyped = (name: string) => command.getOptionValueSource(name) === 'cli'
+      if (options.during === undefined && (isTyped('warmUp') || isTyped('coolDown'))) {
+        command.error('error: --warm-up and --cool-down need --during; without it, use --duration')
+      }
+      const { verify } = await import('./verify.ts')
+      done(await verify(options, argv))
+    })
+}
+
+/** An empty command usually comes from an unset shell variable. */
+function script(text: string): string {
+  if (text.trim() !== '') return text
+  throw new InvalidArgumentError('It takes a shell command, such as ./rolling-restart.sh.')
+}
+
+function prefix(text: string): string {
+  if (/^\w[\w.-]{0,199}$/.test(text)) return text
+  throw new InvalidArgumentError('It takes up to 200 letters, digits, . _ and -, and does not start with . or -.')
+}

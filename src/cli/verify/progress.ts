@@ -1,0 +1,57 @@
+/**
+ * Writes the progress of a run to standard error: changes in the cluster as they are noticed, and the totals every few
+ * seconds. It writes whole lines, because the operator's script writes to the same terminal.
+ */
+
+import { grouped } from '../../reporters/figures.ts'
+import { printable } from '../../reporters/printable.ts'
+import { eventEntries, timeOfDay } from '../../reporters/verify/chronology.ts'
+import { partitionList } from '../../reporters/verify/report.ts'
+import type { Verification, VerificationProgress } from '../../workloads/verification/verification.ts'
+
+const EVENTS_EVERY_MS = 1000
+const TOTALS_EVERY_MS = 5000
+
+export class Progress {
+  readonly #verification: Verification
+  readonly #startedAt: string
+  readonly #timers: readonly NodeJS.Timeout[]
+  #eventsShown = 0
+
+  constructor(verification: Verification, startedAt: string) {
+    this.#verification = verification
+    this.#startedAt = startedAt
+    this.#timers = [
+      setInterval(() => this.#showEvents(), EVENTS_EVERY_MS),
+      setInterval(() => this.say(totalsText(verification.progress())), TOTALS_EVERY_MS),
+    ]
+  }
+
+  say(text: string): void {
+    this.#showEvents()
+    this.#write(this.#verification.session.nowMs(), text)
+  }
+
+  stop(): void {
+    for (const timer of this.#timers) clearInterval(timer)
+  }
+
+  #showEvents(): void {
+    const { events } = this.#verification.progress()
+    for (const { atMs, text } of eventEntries(events.slice(this.#eventsShown))) this.#write(atMs, text)
+    this.#eventsShown = events.length
+  }
+
+  #write(atMs: number, text: string): void {
+    process.stderr.write(`${timeOfDay(this.#startedAt, atMs)}  ${printable(text)}\n`)
+  }
+}
+
+function totalsText({ acknowledged, delivered, stored, unwritable, unreadable, errors }: VerificationProgress): string {
+  const parts = [
+    `${grouped(acknowledged)} acknowledged, ${stored > 0 ? `${grouped(stored)} read again` : `${grouped(delivered)} read`}`,
+    ...(unwritable.length === 0 ? [] : [`no writes on ${partitionList(unwritable)}`]),
+    ...(unreadable.length === 0 ? [] : [`no reads on ${partitionList(unreadable)}`]),
+  ]
+  return `${parts.join('; ')}${errors.length === 0 ? '' : ` (${errors.join(', ')})`}`
+}

@@ -1,0 +1,160 @@
+/**
+ * The workload of `samsa verify`. Unlike the planned workloads it has no end of its own: it writes, reads and commits
+ * until the caller ends it, in bounded memory. It then reads everything again and judges each partition.
+ *
+ * It injects no faults, and it neither creates nor deletes the topic and the group.
+ */
+
+import type { Client } from '../../client/client.ts'
+import type { World } from '../../world/world.ts'
+import type { Availability, AvailabilityResult } from './availability.ts'
+import { type ClusterEvent, ClusterWatch, type InitialCluster } from './cluster-watch.ts'
+import { type FinalRead, type IsOverdue, readFinally } from './final-read.ts'
+import { type Damage, judgeLedger } from './judge-ledger.ts'
+import { Reader } from './reader.ts'
+import { type PartitionState, Session, type VerificationSettings } from './session.ts'
+import { Writer } from './writer.ts'
+
+export interface PartitionResult {
+  readonly partition: number
+  readonly firstLeader: number
+  /** The numbers of sends that were acknowledged, that certainly failed, and whose outcome is unknown. */
+  readonly acknowledged: number
+  readonly failed: number
+  readonly unknown: number
+  /** The numbers of records that were read during the run, and in the final read. */
+  readonly delivered: number
+  readonly stored: number
+  /** Whether the partition had too many irregularities to record them all. */
+  readonly isCutShort: boolean
+  readonly finalRead: FinalRead
+  readonly damage: readonly Damage[]
+  readonly writes: AvailabilityResult
+  readonly reads: AvailabilityResult
+}
+
+/** Times are in ms since the start of the run. */
+export interface VerificationResult {
+  readonly durationMs: number
+  /** When gaps were measured: from when the load worked until it ended. */
+  readonly measured: { readonly fromMs: number; readonly toMs: number }
+  readonly partitions: readonly PartitionResult[]
+  /** Null without a group. */
+  readonly commits: AvailabilityResult | null
+  readonly events: readonly ClusterEvent[]
+  readonly eventCounts: Readonly<Record<ClusterEvent['kind'], number>>
+  /** The longest time for which this process itself did not run. */
+  readonly longestStallMs: number
+}
+
+/** The state of a run in progress. */
+export interface VerificationProgress {
+  readonly acknowledged: number
+  readonly delivered: number
+  readonly stored: number
+  /** The partitions that are in a gap now. */
+  readonly unwritable: readonly number[]
+  readonly unreadable: readonly number[]
+  /** The errors in those gaps. */
+  readonly errors: readonly string[]
+  readonly events: readonly ClusterEvent[]
+}
+
+/** How long the start waits for the first commit. A cluster creates its offsets topic on first use. */
+const FIRST_COMMIT_MS_MAX = 15_000
+
+export class Verification {
+  readonly session: Session
+  readonly #cluster: InitialCluster
+  readonly #watch: ClusterWatch
+  readonly #writer: Writer
+  readonly #reader: Reader
+  #measuredFromMs = 0
+  #isLoaded = true
+
+  /** Starts the load. */
+  constructor(world: World, client: Client, settings: VerificationSettings, cluster: InitialCluster) {
+    this.session = new Session(world, client, settings)
+    this.#cluster = cluster
+    this.#watch = new ClusterWatch(this.session, cluster)
+    this.#writer = new Writer(this.session)
+    this.#reader = new Reader(this.session)
+  }
+
+  /** Waits until every partition was written and read, and starts to measure gaps. Returns false if it gave up. */
+  async establish(giveUp: IsOverdue): Promise<boolean> {
+    const { session } = this
+    const { partitions, settings } = session
+    const { commits } = this.#reader
+    const works = () => partitions.every(({ ledger }) => ledger.acknowledged.count > 0 && ledger.delivered.count > 0)
+    const isCommitDue = () => settings.group !== null && !commits.hasSucceeded && session.nowMs() < FIRST_COMMIT_MS_MAX
+    await session.until(() => (works() && !isCommitDue()) || giveUp(0))
+    const services: Availability[] = [commits, ...partitions.flatMap(({ writes, reads }) => [writes, reads])]
+    // If the load never worked, the whole wait is a gap.
+    if (works()) this.#measuredFromMs = session.nowMs()
+    for (const service of services) service.startMeasuring(this.#measuredFromMs)
+    return works()
+  }
+
+  progress(): VerificationProgress {
+    const { partitions } = this.session
+    const nowMs = this.session.nowMs()
+    const sum = (count: (state: PartitionState) => number) => partitions.reduce((all, each) => all + count(each), 0)
+    const inGap = (side: 'writes' | 'reads') => partitions.filter((each) => this.#isLoaded && each[side].isInGap(nowMs))
+    const [unwritable, unreadable] = [inGap('writes'), inGap('reads')]
+    const errors = [
+      ...unwritable.flatMap(({ writes }) => writes.errors),
+      ...unreadable.flatMap(({ reads }) => reads.errors),
+    ]
+    return {
+      acknowledged: sum(({ ledger }) => ledger.acknowledged.count),
+      delivered: sum(({ ledger }) => ledger.delivered.count),
+      stored: sum(({ ledger }) => ledger.stored.count),
+      unwritable: unwritable.map(({ partition }) => partition),
+      unreadable: unreadable.map(({ partition }) => partition),
+      errors: [...new Set(errors)],
+      events: this.#watch.events,
+    }
+  }
+
+  /** Ends the load, waits for the pending sends, reads everything again, and closes its connections. */
+  async finish(isOverdue: IsOverdue): Promise<VerificationResult> {
+    const { session } = this
+    const { acks, group } = session.settings
+    const stoppedMs = session.nowMs()
+    this.#writer.stop()
+    await session.until(() => this.#writer.isIdle || isOverdue(stoppedMs))
+    await this.#writer.close()
+    this.#reader.close()
+    this.#isLoaded = false
+    const nowMs = session.nowMs()
+    const commits = group === null ? null : this.#reader.commits.finish(nowMs)
+    const gaps = session.partitions.map(({ writes, reads }) => ({
+      writes: writes.finish(nowMs),
+      reads: reads.finish(nowMs),
+    }))
+    const finalReads = await readFinally(session, isOverdue, stoppedMs)
+    this.#watch.close()
+    const partitions = session.partitions.map(({ partition, ledger }): PartitionResult => {
+      const finalRead = finalReads[partition]!
+      const { isComplete: isReadToTheEnd, logStartOffset } = finalRead
+      return {
+        partition,
+        firstLeader: this.#cluster.partitions[partition]!.leader,
+        acknowledged: ledger.acknowledged.count,
+        failed: ledger.failed.count,
+        unknown: ledger.unknown.count,
+        delivered: ledger.delivered.count,
+        stored: ledger.stored.count,
+        isCutShort: ledger.isFull || ledger.delivered.isFull || ledger.stored.isFull,
+        finalRead,
+        damage: judgeLedger(ledger, { acks, isReadToTheEnd, logStartOffset }),
+        ...gaps[partition]!,
+      }
+    })
+    const { events, counts: eventCounts } = this.#watch
+    const { longestStallMs } = this.#writer
+    const measured = { fromMs: this.#measuredFromMs, toMs: nowMs }
+    return { durationMs: session.nowMs(), measured, partitions, commits, events, eventCounts, longestStallMs }
+  }
+}
