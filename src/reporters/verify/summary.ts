@@ -89,10 +89,7 @@ export function facts(report: VerifyReport): readonly (readonly [name: string, t
     ['Run', `${duration(report.durationMs)} from ${started}${report.wasInterrupted ? ', interrupted' : ''}`],
     ['Cluster', `${clusterId ?? 'without id'}, ${counted(brokers.length, 'broker')}`],
     ['Topic', `${settings.topic}: ${topic.join(', ')}`],
-    [
-      'Load',
-      `${grouped(settings.rate)} records/s, ${producer}, request timeout ${duration(settings.requestTimeoutMs)}`,
-    ],
+    ['Load', `${aboutRate(report)}, ${producer}, request timeout ${duration(settings.requestTimeoutMs)}`],
     ...(script === null ? [] : [['Script', `${script.command} (${ending})`] as const]),
     ['Changes', aboutChanges(report)],
     ['Records', `${sends}; ${grouped(totals.stored)} in the final read`],
@@ -100,6 +97,13 @@ export function facts(report: VerifyReport): readonly (readonly [name: string, t
     ['Reads', gaps(partitions.map(({ reads }) => reads))],
     ...(commits === null ? [] : [['Commits', gaps([commits])] as const]),
   ]
+}
+
+/** The load falls short if the cluster or this process cannot keep up. */
+function aboutRate({ totals, measured, settings }: VerifyReport): string {
+  const reached = ((totals.acknowledged + totals.failed + totals.unknown) * 1000) / Math.max(1, measured.toMs)
+  const requested = `${grouped(settings.rate)} records/s`
+  return reached < 0.9 * settings.rate ? `${grouped(reached)} of the requested ${requested}` : requested
 }
 
 function aboutChanges({ eventCounts: counts }: VerifyReport): string {

@@ -19,7 +19,7 @@ const RUNS_MAX = 2000
 const TIMES_MAX = 2048
 
 /** A sequence of records. */
-export class Runs {
+class Runs {
   readonly list: Run[] = []
   /** The number of records. */
   count = 0

@@ -9,6 +9,8 @@ import { encodeRecord, recordValue } from '../actor/record-content.ts'
 import type { PartitionState, Session } from './session.ts'
 
 const TICK_MS = 10
+/** Larger than the default, so that the backlog of an outage is sent in few requests. */
+const BATCH_BYTES = 131_072
 /** Over all partitions. At the largest record size they fit into the producer's default buffer. */
 const PENDING_MAX = 12_800
 /** After this process was paused, it makes up for at most this much time. */
@@ -38,7 +40,11 @@ export class Writer {
     const services = session.connect({
       retrying: ({ partition }, error) => partitions[partition]!.writes.noteError(error),
     })
-    this.#producer = new Producer(services, { acks: settings.acks, idempotent: settings.idempotent })
+    this.#producer = new Producer(services, {
+      acks: settings.acks,
+      idempotent: settings.idempotent,
+      batchBytes: BATCH_BYTES,
+    })
     this.#queues = partitions.map((state) => ({ state, sent: 0, recorded: 0, outcomes: new Map() }))
     session.spawn(this.#run())
   }

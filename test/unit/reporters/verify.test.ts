@@ -92,6 +92,11 @@ test.each([
   expect(text.includes('acks=1 allows')).toBe(words === 'acks=1 allows')
 })
 
+test('the report shows the rate that was reached if it is below the requested one', () => {
+  expect(verifyLines(reportOf({}), 10).join()).toContain('Load     10 records/s')
+  expect(verifyLines(reportOf({}, { rate: 100 }), 10).join()).toContain('Load     11 of the requested 100 records/s')
+})
+
 test('the timeline joins what happened together, and omits the least important entries first', () => {
   const events = [0, 1].map((partition) => ({ atMs: 9500, kind: 'leader-changed', partition, from: 1, to: 2 }) as const)
   const report = reportOf({ writes: unavailable }, {}, { events })
