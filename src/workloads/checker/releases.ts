@@ -42,6 +42,8 @@ export interface PowerLoss extends Released {
   readonly answeredUntilUs?: number
   /** The offset commits among the records, if the partition belongs to `__consumer_offsets`. */
   readonly commits?: readonly { readonly group: string; readonly key: Key; readonly offset: number }[]
+  /** The groups that have lost changes of their members, and so return to an earlier generation. */
+  readonly groups?: readonly string[]
 }
 
 /** Only the leader had these records when it acknowledged them with acks=1, and its successor continued without them. */

@@ -21,7 +21,7 @@ export function commitsLost(
   losses: readonly PowerLoss[],
   copies: RequestCopies = new RequestCopies(undefined),
 ): readonly OracleFinding[] {
-  const commits = new GroupCommits(operations, copies)
+  const commits = new GroupCommits(operations, copies, losses)
   const members = new Map<number, Member>()
   const findings: OracleFinding[] = []
   for (const operation of operations) {

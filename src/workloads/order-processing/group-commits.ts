@@ -7,8 +7,13 @@
  * comes after all of them, because commits of an earlier one are then refused. But an empty group that changes its
  * protocol restarts its generations. Once a group has had members of both protocols, a successor need only see what was
  * committed before it subscribed.
+ *
+ * A power loss can also return a group to an earlier generation. The group then gives out generations and partitions a second
+ * time, and it accepts the commits of a member that still holds a partition from before, because Kafka checks only the
+ * member's generation. The generation of such a commit says nothing about its order.
  */
 
+import type { PowerLoss } from '../checker/releases.ts'
 import type { CommittedPosition, Key, Operation, OperationOf } from '../history/operation.ts'
 import { commitSubject, type RequestCopies } from '../history/request-copies.ts'
 
@@ -16,6 +21,8 @@ import { commitSubject, type RequestCopies } from '../history/request-copies.ts'
 export interface Commit extends CommittedPosition {
   readonly invocation: OperationOf<'commit'>
   readonly completion: OperationOf<'commit'> | undefined
+  /** The member got the partition before a power loss rolled its group back, and the commit may have been applied after that. */
+  readonly isFromLostAssignment: boolean
 }
 
 /** A member that must see earlier commits: it was assigned the partition in this generation. */
@@ -39,7 +46,7 @@ export class GroupCommits {
   /** For each group, the index of the first subscription with a different protocol than the group started with. */
   readonly #mixedSince: ReadonlyMap<string, number>
 
-  constructor(operations: readonly Operation[], copies: RequestCopies) {
+  constructor(operations: readonly Operation[], copies: RequestCopies, losses: readonly PowerLoss[]) {
     this.#copies = copies
     this.#mixedSince = protocolChanges(operations)
     const open = new Map<number, OperationOf<'commit'>>()
@@ -50,13 +57,28 @@ export class GroupCommits {
       if (operation.type === 'invoke') open.set(operation.process, operation)
       else if (invocation !== undefined) completions.set(invocation, operation)
     }
+    /** When each process was last assigned each partition. */
+    const assignedUs = new Map<string, number>()
     for (const operation of operations) {
+      if (operation.f === 'poll' && operation.news?.what === 'assigned') {
+        for (const key of operation.news.keys) assignedUs.set(`${operation.process}/${key}`, operation.timeUs)
+      }
       if (operation.f !== 'commit' || operation.type !== 'invoke') continue
       const completion = completions.get(operation)
       // A commit that certainly failed does not count.
       if (completion?.type === 'fail') continue
       for (const position of operation.value) {
-        this.#of(operation.group, position.key).push({ ...position, invocation: operation, completion })
+        const sinceUs = assignedUs.get(`${operation.process}/${position.key}`) ?? 0
+        const untilUs = completion?.type === 'ok' ? completion.timeUs : Infinity
+        const isFromLostAssignment = losses.some(
+          ({ groups = [], atTimeUs }) => groups.includes(operation.group) && sinceUs <= atTimeUs && atTimeUs <= untilUs,
+        )
+        this.#of(operation.group, position.key).push({
+          ...position,
+          invocation: operation,
+          completion,
+          isFromLostAssignment,
+        })
       }
     }
   }
@@ -67,9 +89,12 @@ export class GroupCommits {
    */
   before(group: string, key: Key, successor: Successor): Standing | undefined {
     const isMixed = (this.#mixedSince.get(group) ?? Infinity) < successor.givenIndex
-    const isOlder = ({ invocation }: Commit): boolean => !isMixed && invocation.generation < successor.generation
+    const isOlder = ({ invocation, isFromLostAssignment }: Commit): boolean =>
+      !isMixed && !isFromLostAssignment && invocation.generation < successor.generation
     const earlier = this.#of(group, key).filter(
-      (each) => each.invocation.index < (isOlder(each) ? successor.givenIndex : successor.sinceIndex),
+      (each) =>
+        each.invocation.index <
+        (isOlder(each) || each.isFromLostAssignment ? successor.givenIndex : successor.sinceIndex),
     )
     const acknowledged = earlier.filter(
       (each) => each.completion?.type === 'ok' && (isOlder(each) || each.completion.index < successor.sinceIndex),
@@ -94,11 +119,12 @@ export class GroupCommits {
    * it.
    */
   mayRepeat(first: Commit, second: Commit, offset: number): boolean {
+    if (first.isFromLostAssignment || second.isFromLostAssignment) return true
     return this.#of(first.invocation.group, first.key).some(
       (other) =>
         other.offset <= offset &&
         other.invocation.process !== second.invocation.process &&
-        other.invocation.generation <= second.invocation.generation &&
+        (other.isFromLostAssignment || other.invocation.generation <= second.invocation.generation) &&
         this.#mayCountAfter(other, first),
     )
   }
@@ -106,7 +132,8 @@ export class GroupCommits {
   /** Whether `other` may have been applied after `commit`. */
   #mayCountAfter(other: Commit, commit: Commit): boolean {
     const { invocation, completion } = other
-    if (other === commit || invocation.generation < commit.invocation.generation) return false
+    const areOrdered = !other.isFromLostAssignment && !commit.isFromLostAssignment
+    if (other === commit || (areOrdered && invocation.generation < commit.invocation.generation)) return false
     if (invocation.index > commit.invocation.index) return true
     const asked = { fromUs: invocation.timeUs, toUs: completion?.timeUs ?? Number.MAX_SAFE_INTEGER }
     return this.#copies.mayActAfter(commitSubject(invocation.group, other), asked, commit.invocation.timeUs)

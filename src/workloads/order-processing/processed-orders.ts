@@ -41,7 +41,7 @@ export function processedWrongly(
   return [...groups.values()].flatMap((group) =>
     group.commits === 'after'
       ? forgotten(operations, group, evidence)
-      : processedTwice(operations, group, losses, new GroupCommits(operations, copies)),
+      : processedTwice(operations, group, losses, new GroupCommits(operations, copies, losses)),
   )
 }
 

@@ -90,6 +90,13 @@ export function commitsIn(
   )
 }
 
+/** The groups whose members or assignments a batch changes. */
+export function groupsChangedIn(batch: Batch): readonly string[] {
+  const isOfMembers = ({ record }: LoggedRecord) =>
+    record.type !== 'OffsetCommit' && record.type !== 'LegacyOffsetCommit'
+  return [...recordsByGroup(batch)].filter(([, records]) => records.some(isOfMembers)).map(([group]) => group)
+}
+
 export function withRecord(group: StoredGroup, { record, ...place }: LoggedRecord): StoredGroup {
   if (record.type === 'GroupMetadata') return { ...group, classic: record.value ?? undefined }
   if (record.type !== 'OffsetCommit' && record.type !== 'LegacyOffsetCommit') {

@@ -16,7 +16,7 @@ import { type Batch, sameBytes } from '../../facts/batch.ts'
 import { NEVER } from '../../loop/event-loop.ts'
 import type { FactBus } from '../fact-bus.ts'
 import type { AtReplica, FactOf } from '../facts.ts'
-import { commitsIn, OFFSETS_TOPIC } from '../groups/stored-group.ts'
+import { commitsIn, groupsChangedIn, OFFSETS_TOPIC } from '../groups/stored-group.ts'
 import type { Model } from '../model.ts'
 import type { Replica } from '../nodes/replica.ts'
 import { missedDeletions } from './missed-deletions.ts'
@@ -128,10 +128,11 @@ export class Releases {
   #lose(replica: Replica, endOffset: number): void {
     const { log, node, endOffset: before } = replica
     if (log === undefined || endOffset >= before || log.replicationFactor > 1) return
-    const commits = log.name.startsWith(`${OFFSETS_TOPIC}-`)
-      ? { commits: replica.batchesFrom(endOffset).flatMap(commitsIn) }
+    const lost = replica.batchesFrom(endOffset)
+    const ofGroups = log.name.startsWith(`${OFFSETS_TOPIC}-`)
+      ? { commits: lost.flatMap(commitsIn), groups: [...new Set(lost.flatMap(groupsChangedIn))] }
       : {}
-    log.releases.push({ reason: 'power-loss', ...this.#range(log, endOffset, before, node.lastLossUs), ...commits })
+    log.releases.push({ reason: 'power-loss', ...this.#range(log, endOffset, before, node.lastLossUs), ...ofGroups })
     ;(log as PartitionLogState).applyCut(endOffset)
   }
 

@@ -123,6 +123,25 @@ describe('a group that commits before it processes', () => {
     ])
   })
 
+  it.each([
+    ['billing', []],
+    ['shipping', ['commit-lost', 'order-processed-twice']],
+  ])('may have two owners of a partition only if a power loss rolled it back: %s', (group, expected) => {
+    members.join(first, 2)
+    const loss = { reason: 'power-loss', key: '__consumer_offsets-1', fromOffset: 0, endOffset: 3 } as const
+    scenario.excuses.push({ ...loss, atTimeUs: ++scenario.nowUs, groups: [group] })
+    scenario.nowUs++
+    const { history } = scenario
+    const commit = history.invoke(first, 'commit', { value: [{ key, offset: 2 }], group: 'billing', generation: 2 })
+    members.join(second, 3)
+    members.poll(second, 0, 2)
+    history.ok(commit)
+    members.process(first, 0, 2)
+    members.commit(second, 2, 3)
+    members.process(second, 0, 2)
+    expect([...anomalies([])].sort()).toEqual(expected)
+  })
+
   it('may do so after a power loss that took the commit, not after an earlier one', () => {
     scenario.losePower('__consumer_offsets-1', 0, 3, [{ group: 'billing', key, offset: 2 }])
     members.join(first, 1)
