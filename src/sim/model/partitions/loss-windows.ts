@@ -113,8 +113,8 @@ export class LossWindows {
 
   #hasRegisteredAgain(node: number, { brokerEpoch, incarnationIds }: Crash): boolean {
     const registered = this.#model.metadata.brokers.get(node)
-    if (registered !== undefined && incarnationIds.includes(registered.incarnationId)) return false
-    return brokerEpoch !== (registered?.brokerEpoch ?? -1)
+    if (registered === undefined || incarnationIds.includes(registered.incarnationId)) return false
+    return brokerEpoch !== registered.brokerEpoch
   }
 }
 

@@ -54,7 +54,8 @@ function drawTask(choose: Chooser, scope: FaultScope, partitions: number): Chain
     ],
     [{ trigger, strike: drawStrike(choose, scope, ['empty-topic']) }],
   ]
-  if (!draft.workload.writesRecords) {
+  // Both tasks take replicas out of the ELR, so together with a power loss they may lose records, including those of groups.
+  if (!draft.workload.writesRecords && scope.members.length === 0) {
     const [disable, enable] = [false, true].map((isEnabled) => ({ kind: 'elr-switch', isEnabled }) as const)
     tasks.push([
       { trigger, strike: disable! },

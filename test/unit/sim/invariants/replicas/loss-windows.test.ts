@@ -59,6 +59,14 @@ describe('the power of a broker', () => {
   })
 })
 
+test('the controller does not learn of a loss by unregistering the broker', () => {
+  const judge = registered()
+  judge.crash(2, 'power-loss')
+  judge.commitMetadata({ type: 'UnregisterBrokerRecord', version: 0, brokerId: 2, brokerEpoch: 2 })
+  const [log] = judge.model.logs.values()
+  expect(judge.model.lossWindows.isUndetected(log!, 2)).toBe(true)
+})
+
 test.each([
   { isBeyondContract: true, crashed: [2], isDamaged: false },
   { isBeyondContract: true, crashed: [2, 3], isDamaged: true },
