@@ -40,7 +40,7 @@ export async function rehearse(application: Application, host: Host): Promise<Ap
   const hasStopped = [...running.instances.values()].every(({ incarnation }) => incarnation?.isAlive !== true)
   const isEndless =
     result.violations.length === 0 && !hasStopped && result.virtualUs - lastUs < REHEARSAL_QUIET_MS * 1000
-  const share = isEndless ? ENDLESS_BUSY_MS / busyMs : 1
+  const share = isEndless ? Math.min(1, ENDLESS_BUSY_MS / busyMs) : 1
   return {
     ...defined,
     busyMs: isEndless ? ENDLESS_BUSY_MS : busyMs,

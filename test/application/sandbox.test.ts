@@ -73,6 +73,7 @@ test('compression, key derivation and reading files complete in virtual time', a
     `const packed = await promisify(zlib.gzip)(await readFile(new URL('settings.txt', import.meta.url)))
     console.log(String(await promisify(zlib.gunzip)(packed)), await text(Readable.from([packed]).pipe(zlib.createGunzip())))
     console.log((await promisify(pbkdf2)('a', 'b', 1, 4, 'sha256')).length)
+    console.log(Object.keys(await WebAssembly.instantiate(Buffer.from('0061736d01000000', 'hex'))).join())
     await readFile('/missing').catch((error) => console.log(error.code))`,
     {
       head: `import zlib from 'node:zlib'; import { promisify } from 'node:util'; import { readFile } from 'node:fs/promises'
@@ -80,7 +81,7 @@ test('compression, key derivation and reading files complete in virtual time', a
       files: { 'settings.txt': 'euros' },
     },
   )
-  expect(logs).toEqual(['euros euros', '4', 'ENOENT'])
+  expect(logs).toEqual(['euros euros', '4', 'module,instance', 'ENOENT'])
 })
 
 test('a socket reaches a broker by its name or its address, and sees a refusal, a timeout and a close', async () => {

@@ -13,11 +13,13 @@ export class Activity {
   /** When it last did something, and the longest time for which it did nothing before that, in microseconds. */
   lastUs = 0
   longestGapUs = 0
+  /** When a group last committed a higher offset than before. */
+  advancedUs = 0
   readonly #nowUs: () => number
   #lastDeathUs: number | undefined
   /** The JoinGroup requests without a response, and the time by which each has timed out. */
   readonly #joins = new Map<object, number>()
-  /** By group, topic and partition. */
+  /** The highest offsets so far, by group, topic and partition. */
   readonly #committed = new Map<string, number | bigint>()
 
   constructor(nowUs: () => number) {
@@ -64,8 +66,10 @@ export class Activity {
         for (const { name, partitions } of topics) {
           for (const { partitionIndex, committedOffset } of partitions) {
             const key = `${groupId} ${name}-${partitionIndex}`
-            if (this.#committed.get(key) !== committedOffset) this.note()
+            if (committedOffset <= (this.#committed.get(key) ?? -1)) continue
             this.#committed.set(key, committedOffset)
+            this.advancedUs = this.#nowUs()
+            this.note()
           }
         }
       },

@@ -98,8 +98,15 @@ export class RunningApplication implements RunningProgram {
       get settleMs() {
         return simulation.settleMs ?? SETTLE_MS + activity.sessionMs + activity.rebalanceMs
       },
+      get advancedUs() {
+        return activity.advancedUs
+      },
       recordState: () => this.#journal?.addState(this.#positions?.describe() ?? []),
-      unmetGoal: () => this.#checks.unmetGoal(() => `after the faults have ended${this.#stoppedClause()}`),
+      unmetGoal: (waitedUs) =>
+        this.#checks.unmetGoal(
+          () =>
+            `${waitedUs < 1e6 ? '' : `${Math.floor(waitedUs / 1e6)} s `}after the faults have ended${this.#stoppedClause()}`,
+        ),
     }
   }
 

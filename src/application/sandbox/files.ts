@@ -13,7 +13,7 @@ const changes = [
   ...['writeFile', 'appendFile', 'copyFile', 'cp', 'rename', 'truncate', 'unlink', 'rm', 'rmdir', 'mkdir', 'mkdtemp'],
   ...['link', 'symlink', 'chmod', 'chown', 'utimes', 'createWriteStream'],
 ]
-const streams = ['open', 'opendir', 'createReadStream', 'watch', 'watchFile']
+const streams = ['open', 'read', 'exists', 'opendir', 'createReadStream', 'watch', 'watchFile']
 
 const KEEP_OUTSIDE = 'keep what must survive a crash in `outside`, and change it with `effect`'
 
@@ -32,6 +32,8 @@ export function installFiles(): void {
       replace(owner, name, ({ sandbox }, path: unknown) => sandbox.refuse(`fs.${name} (of ${path})`, 'use fs.readFile'))
     }
   }
+  // Loggers flush their descriptor.
+  replace(fs, 'fsync', ({ sandbox }, _descriptor: number, done: AnyFunction) => later(sandbox, 1, () => done(null)))
   replace(fs, 'openSync', ({ sandbox, original }, path: unknown, flags: unknown = 'r', mode?: unknown) => {
     const isRead = flags === 'r' || flags === fs.constants.O_RDONLY
     return isRead ? original(path, flags, mode) : sandbox.refuse(`writing to ${path}`, KEEP_OUTSIDE)

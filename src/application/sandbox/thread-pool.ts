@@ -1,5 +1,5 @@
 /**
- * The functions of `zlib` and `crypto` that Node runs on other threads. They run at once instead, and report their result
+ * The functions of `zlib`, `crypto` and `WebAssembly` that Node runs on other threads. They run at once instead, and report their result
  * in a later event. gzip is samsa's own, because the output of Node's depends on its version and on the processor.
  */
 
@@ -29,6 +29,19 @@ export function installThreadPool(): void {
     })
   }
   for (const name of ['pbkdf2', 'scrypt', 'hkdf']) runAtOnce(crypto, name)
+  installWebAssembly()
+}
+
+/** Codecs for clients often come as WebAssembly. */
+function installWebAssembly(): void {
+  type Constructor = new (...args: unknown[]) => object
+  const wasm: { readonly Module: Constructor; readonly Instance: Constructor } = Reflect.get(globalThis, 'WebAssembly')
+  replace(wasm, 'compile', async (_, bytes: unknown) => new wasm.Module(bytes))
+  replace(wasm, 'instantiate', async (_, source: unknown, imports: unknown) => {
+    if (source instanceof wasm.Module) return new wasm.Instance(source, imports)
+    const module = new wasm.Module(source)
+    return { module, instance: new wasm.Instance(module, imports) }
+  })
 }
 
 /** Replaces a function that takes a callback by its synchronous form. */

@@ -97,8 +97,10 @@ export interface Progress {
   readonly sessionMs: number
   /** How long it may take to meet its goals after healing, in milliseconds. */
   readonly settleMs: number
-  /** Returns the first goal that it has not met, or undefined. */
-  unmetGoal(): CheckFailed | undefined
+  /** The virtual time at which one of its groups last committed a higher offset than before. */
+  readonly advancedUs: number
+  /** Returns the first goal that it has not met, or undefined. The message says that it has had `waitedUs`. */
+  unmetGoal(waitedUs: number): CheckFailed | undefined
   /** Adds to the timeline where it has stopped. */
   recordState(): void
 }

@@ -35,12 +35,19 @@ export async function runApplication(run: Run, progress: Progress): Promise<void
   const busyUntilUs = startUs + busyMs * 1000
   await sleepUntil(loop, busyUntilUs)
   await until(run, () => isIdle() || isOverdue(Math.max(busyUntilUs, faults.activeUntilUs)))
+  const isBusy = !isIdle()
 
   await allReady(run, healCore(run), 'although all faults are healed')
   const healedUs = loop.nowUs
-  const isLate = () => programs.haveEnded || loop.nowUs >= healedUs + (busyMs + progress.settleMs) * 1000
-  await until(run, () => isLate() || ((isIdle() || isOverdue(healedUs)) && progress.unmetGoal() === undefined))
-  const unmet = progress.unmetGoal()
+  const isLate = (): boolean => {
+    const settleUs = (busyMs + progress.settleMs) * 1000
+    // A slow application gets more time while its groups advance. One that never stops would get it for no reason.
+    const sinceUs = quietMs === 0 ? healedUs : Math.min(progress.advancedUs, healedUs + PATIENCE * settleUs)
+    return programs.haveEnded || loop.nowUs >= Math.max(healedUs, sinceUs) + settleUs
+  }
+  const unmetGoal = () => progress.unmetGoal(loop.nowUs - healedUs)
+  await until(run, () => isLate() || ((isBusy || isIdle() || isOverdue(healedUs)) && unmetGoal() === undefined))
+  const unmet = unmetGoal()
   if (unmet === undefined) return
   progress.recordState()
   throw unmet
