@@ -6,7 +6,7 @@ import { checkEach, type Invariant } from '../../invariants/invariant.ts'
 import { APPLICATION_ID, INPUT, OUTPUT } from './applications.ts'
 import { sourceOf } from './invariants.ts'
 
-interface Written {
+export interface Written {
   /** The highest input offset in a checkpoint, by the name of the changelog's partition. */
   readonly checkpoints: Map<string, number>
   /** The source headers of all output that any replica has had. */
