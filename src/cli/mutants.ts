@@ -38,8 +38,8 @@ export interface MutantsOptions {
 }
 
 const FIRST_SEED = 1
-/** The average time of one search on one core. */
-const HUNT_SECONDS = { shrunk: 45, whole: 15 }
+/** A rough time for one search on one core. Most of it goes into shrinking. */
+const HUNT_SECONDS = { shrunk: 45, whole: 5 }
 
 /** A mutant and its result. `error` is set if the search itself failed; neither field is set if it was interrupted. */
 interface Hunted {

@@ -9,6 +9,11 @@ export const anImageWithAHole: Mutant = {
   source: 'KAFKA-14275',
   fault: 'a batch that cannot be applied at one node',
   topology: { controllers: 3 },
-  invariants: ['S7 failed applies are fatal', 'S7 metadata matching', 'assertions of the broker hold'],
+  invariants: [
+    'S7 shown as committed',
+    'S7 failed applies are fatal',
+    'S7 metadata matching',
+    'assertions of the broker hold',
+  ],
   replace: (rules) => ({ ...rules, metadata: { ...rules.metadata, afterFailedApply: 'go-on' } }),
 }

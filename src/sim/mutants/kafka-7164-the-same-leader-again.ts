@@ -10,6 +10,7 @@ export const theSameLeaderAgain: Mutant = {
   fault: 'a leader leads again in a new epoch',
   topology: { controllers: 1, brokers: 3 },
   invariants: [
+    'S5 offsets for times',
     'L1 replicas catch up',
     'S2 committed records stay',
     'L7 expired records go',

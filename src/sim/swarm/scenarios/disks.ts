@@ -65,7 +65,7 @@ export const crashAfterSlowSync: Scenario = {
   },
 }
 
-/** Requests whose response promises a durable change. */
+/** Requests whose response acknowledges a durable change. */
 const writes: readonly Api[] = [
   ...[apis.produce, apis.deleteRecords, apis.createTopics, apis.initProducerId],
   ...[apis.offsetCommit, apis.syncGroup, apis.consumerGroupHeartbeat],
