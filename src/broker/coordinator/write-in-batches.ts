@@ -7,32 +7,48 @@ import type { NewRecord, ShardLog, Written } from './shard.ts'
 const BATCH_OVERHEAD_BYTES = 61
 const RECORD_OVERHEAD_BYTES = 24
 
-/** `done` receives NONE when all records are committed, otherwise the first error. Stops at a batch that is not appended. */
-export function writeInBatches(log: ShardLog, records: Iterable<NewRecord>, done: Written): void {
+/**
+ * The `atomic` records follow the others, and are never split. `done` receives NONE when all records are committed, otherwise the
+ * first error. Stops at a batch that is not appended.
+ */
+export function writeInBatches(
+  log: ShardLog,
+  records: Iterable<NewRecord>,
+  done: Written,
+  atomic: readonly NewRecord[] = [],
+): void {
   let pending = 0
   let outcome: ErrorCode = errorCode.NONE
   const written = (error: ErrorCode): void => {
     if (outcome === errorCode.NONE) outcome = error
     if (--pending === 0) done(outcome)
   }
-  for (const batch of batchesOf(records, log.batchBytesMax - BATCH_OVERHEAD_BYTES)) {
+  for (const batch of batchesOf(partsOf(records, atomic), log.batchBytesMax - BATCH_OVERHEAD_BYTES)) {
     pending++
     if (!log.write(batch, written)) return
   }
 }
 
-function* batchesOf(records: Iterable<NewRecord>, bytesMax: number): Generator<readonly NewRecord[], void> {
+function* partsOf(records: Iterable<NewRecord>, atomic: readonly NewRecord[]): Generator<readonly NewRecord[], void> {
+  for (const record of records) yield [record]
+  if (atomic.length > 0) yield atomic
+}
+
+function* batchesOf(parts: Iterable<readonly NewRecord[]>, bytesMax: number): Generator<readonly NewRecord[], void> {
   let batch: NewRecord[] = []
   let bytes = 0
-  for (const record of records) {
-    const recordBytes = RECORD_OVERHEAD_BYTES + record.key.length + (record.value?.length ?? 0)
-    if (batch.length > 0 && bytes + recordBytes > bytesMax) {
+  for (const part of parts) {
+    const partBytes = part.reduce(
+      (sum, { key, value }) => sum + RECORD_OVERHEAD_BYTES + key.length + (value?.length ?? 0),
+      0,
+    )
+    if (batch.length > 0 && bytes + partBytes > bytesMax) {
       yield batch
       batch = []
       bytes = 0
     }
-    batch.push(record)
-    bytes += recordBytes
+    batch.push(...part)
+    bytes += partBytes
   }
   yield batch
 }

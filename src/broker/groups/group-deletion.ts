@@ -15,5 +15,6 @@ export function deleteGroup(shard: GroupShard, groupId: string, done: Written): 
   if (!shard.has(groupId)) return done(errorCode.GROUP_ID_NOT_FOUND)
   const ofGroup = shard.kindOf(groupId).tombstonesOf(groupId)
   if (ofGroup === undefined) return done(errorCode.NON_EMPTY_GROUP)
-  writeInBatches(shard.log, encoded([...shard.offsets.allKeysOf(groupId).map(offsetTombstone), ...ofGroup]), done)
+  // A failover between two batches must not leave half of the group's own records.
+  writeInBatches(shard.log, encoded(shard.offsets.allKeysOf(groupId).map(offsetTombstone)), done, [...encoded(ofGroup)])
 }
