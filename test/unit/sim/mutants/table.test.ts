@@ -4,6 +4,7 @@ import { allRules } from '../../../../src/sim/mutants/rules.ts'
 import { mutantNamed, mutants } from '../../../../src/sim/mutants/table.ts'
 import { checkpointsFollowRecords } from '../../../../src/sim/programs/mirror/checkpoints-follow-records.ts'
 import * as mirror from '../../../../src/sim/programs/mirror/invariants.ts'
+import { checkpointsFollowOutput } from '../../../../src/sim/programs/processors/checkpoints-follow-output.ts'
 import {
   OUTPUT_AT_LEAST_ONCE,
   OUTPUT_FOLLOWS,
@@ -14,6 +15,7 @@ import {
   ONLY_COMPATIBLE,
   REGISTRATIONS_STAY,
 } from '../../../../src/sim/programs/registry/invariants.ts'
+import { writersAreFenced } from '../../../../src/sim/programs/registry/writers-are-fenced.ts'
 import { SERVICES_DO_NOT_THROW } from '../../../../src/sim/programs/running-programs.ts'
 import { anomalies } from '../../../../src/workloads/checker/anomalies.ts'
 import { oracleAnomalies } from '../../../../src/workloads/oracles/oracle-anomalies.ts'
@@ -49,7 +51,7 @@ describe('mutants', () => {
     expect(rulesIn(allRules)).toEqual(before)
   })
 
-  test.each(mutants)('$name tells its story and names promises that are watched', (mutant) => {
+  test.each(mutants)('$name has a story and names invariants that exist', (mutant) => {
     expect(mutant.name).toMatch(/^[a-z0-9]+(-[a-z0-9]+)+$/)
     expect(mutant.story).toMatch(/^[A-Z].*\.$/)
     expect([mutant.source, mutant.fault].every((text) => text.length > 5)).toBe(true)
@@ -60,7 +62,14 @@ describe('mutants', () => {
       'L2 everything is answered',
       'assertions of the broker hold',
       'the broker does not throw',
-      ...[mirror.IN_ORDER, mirror.CATCHES_UP, mirror.NEVER_SKIPS, checkpointsFollowRecords.name],
+      ...[
+        mirror.IN_ORDER,
+        mirror.CATCHES_UP,
+        mirror.NEVER_SKIPS,
+        checkpointsFollowRecords.name,
+        checkpointsFollowOutput.name,
+        writersAreFenced.name,
+      ],
       ...Object.keys({ ...anomalies, ...oracleAnomalies }),
     )
     expect(mutant.invariants.length).toBeGreaterThan(0)
