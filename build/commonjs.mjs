@@ -116,7 +116,7 @@ function typesOf(file) {
   const values = []
   const types = []
   for (const symbol of checker.getExportsOfModule(checker.getSymbolAtLocation(program.getSourceFile(file)))) {
-    const { flags } = checker.getAliasedSymbol(symbol)
+    const { flags } = symbol.flags & ts.SymbolFlags.Alias ? checker.getAliasedSymbol(symbol) : symbol
     const isTypeOnly = symbol.declarations.some(ts.isTypeOnlyExportDeclaration)
     if (isTypeOnly || !(flags & ts.SymbolFlags.Value)) types.push(symbol.name)
     else values.push({ name: symbol.name, isType: (flags & ts.SymbolFlags.Type) !== 0 })

@@ -19,14 +19,14 @@ export function applicationStoryLines(shrunk: ShrunkFailure): readonly string[] 
   const faults =
     plan.faults.length === 0 ? 'fails without any fault' : `fails with ${counted(plan.faults.length, 'fault')}`
   return [
-    `${applicationHeadline(violation)}`,
+    applicationHeadline(violation),
     `  Observed: ${violation.message}.`,
     `Seed ${seed} of ${plan.application?.file} ${faults}:`,
     ...lines,
   ].map(printable)
 }
 
-export function applicationHeadline({ kind, invariant }: Pick<Violation, 'kind' | 'invariant'>): string {
+function applicationHeadline({ kind, invariant }: Pick<Violation, 'kind' | 'invariant'>): string {
   return `${kind === 'liveness' ? 'NO PROGRESS' : 'CHECK FAILED'}: ${invariant}`
 }
 
