@@ -7,6 +7,8 @@
  *   before it, and then until its delete horizon. No horizon passes while a replica is out of sync.
  * - A batch that loses all its records is kept empty if it is one of its producer's last five, because it holds the
  *   sequence and epoch. So is the last batch of a segment, so that a gap after a segment always means that data was lost.
+ * - Unlike in Kafka, so is the first batch of a leader epoch. A replica that copied the log without it would think that the
+ *   previous epoch ends later. As the leader, it would then let a follower keep uncommitted records of that epoch.
  *
  * Source: KIP-98, KIP-534; Kafka's `Cleaner.cleanInto`.
  */
@@ -15,6 +17,7 @@ import { type BatchHeader, batchDeleteHorizon } from '../../../protocol/record-b
 import { emptiedBatch, selectRecords } from '../../../protocol/record-batch-selection.ts'
 import type { RecordPlace } from '../../../protocol/records.ts'
 import type { Codecs } from '../../../world/codecs.ts'
+import type { EpochEntry } from '../checkpoint-text.ts'
 import type { ProducerEntry } from '../producers/producer-entry.ts'
 import type { LogRules } from '../rules.ts'
 import { markerIn } from '../segments/log-walk.ts'
@@ -31,6 +34,7 @@ export interface FilterParts {
   readonly transactions: CleanedTransactions
   /** The log's current producer state. */
   readonly producers: readonly ProducerEntry[]
+  readonly epochs: readonly EpochEntry[]
   /** When the round began, in milliseconds since the Unix epoch. */
   readonly nowMs: number
   readonly deleteRetentionMs: number
@@ -52,11 +56,13 @@ interface Fate {
 export class BatchFilter {
   readonly #parts: FilterParts
   readonly #producers: ReadonlyMap<number, ProducerEntry>
+  readonly #epochStarts: ReadonlySet<number>
   readonly #deleteHorizon: number
 
   constructor(parts: FilterParts) {
     this.#parts = parts
     this.#producers = new Map(parts.producers.map((entry) => [entry.producerId, entry]))
+    this.#epochStarts = new Set(parts.epochs.filter(({ epoch }) => epoch > 0).map(({ startOffset }) => startOffset))
     this.#deleteHorizon = parts.rules.deleteHorizon(parts.nowMs, parts.deleteRetentionMs)
   }
 
@@ -99,8 +105,8 @@ export class BatchFilter {
     return offset >= map.get(records, keyStart, keyStart + keyLength)
   }
 
-  #staysEmpty({ producerId, producerEpoch, lastOffset, isControl, isTransactional }: BatchHeader): boolean {
-    if (lastOffset + 1 === this.#parts.segmentEnd) return true
+  #staysEmpty({ producerId, producerEpoch, baseOffset, lastOffset, isControl, isTransactional }: BatchHeader): boolean {
+    if (lastOffset + 1 === this.#parts.segmentEnd || this.#epochStarts.has(baseOffset)) return true
     const producer = this.#producers.get(producerId)
     if (producer === undefined) return false
     if (producer.batches.length === 0) return isControl && producerEpoch === producer.epoch

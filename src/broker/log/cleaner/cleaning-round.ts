@@ -175,6 +175,7 @@ export class CleaningRound {
       rules,
       codecs: world.codecs,
       producers: log.producers.entries(),
+      epochs: log.epochs.entries,
       ...known,
       nowMs: this.#nowMs,
       deleteRetentionMs: log.config.deleteRetentionMs,

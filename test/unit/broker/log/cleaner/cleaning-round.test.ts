@@ -7,6 +7,7 @@ import {
   beginCleaning,
   clean,
   contentOf,
+  keyed,
   smallSegments,
 } from '../../../../support/broker/cleaner-fixture.ts'
 import {
@@ -281,4 +282,11 @@ describe('a cleaner', () => {
       expect(readBatchHeader(bytes, 0).lastOffset, `from ${offset}`).toBe([2, 2, 2, 3, 4, 5][offset])
     }
   })
+})
+
+it('keeps the header of the first batch of a leader epoch, from which a new replica learns where the epoch begins', async () => {
+  log.configure({ ...log.config, segmentBytes: 400 })
+  for (const [value, epoch] of [0, 0, 1, 1, 1, 1].entries()) log.append(keyed(`a=${value}`), epoch)
+  await clean(machine, log)
+  expect(contentOf(machine, log)).toEqual([['2–2 empty', '4 a=4'], ['5 a=5']])
 })
