@@ -50,18 +50,16 @@ export const groupsGetStable: Invariant<Repetitions> = {
 
 function overdueIn(
   term: Term,
-  { all, joinDeadline, syncDeadline, proposal, phase, generation }: ClassicGroup,
+  { all, joinDeadline, syncDeadline, proposal, phase, generation, hasOnlyAbsentStaticMembers }: ClassicGroup,
 ): string | undefined {
   const names = (members: readonly ClassicMember[]): string =>
     members.map(({ clientId }) => clientId).join(', ') || 'nobody'
   const absent = all.filter(({ join }) => join === undefined)
-  // Static members stay, so a group that has only absent ones cannot make progress.
-  const isStuck = all.length > 0 && all.every(({ join, instanceId }) => join === undefined && instanceId !== null)
   const owing = all.filter(({ owesSync }) => owesSync)
   const isWriting = phase === 'CompletingRebalance' && proposal !== undefined
   return firstProblem(
     [
-      !isStuck && term.mustHaveExpired(joinDeadline?.latest),
+      !hasOnlyAbsentStaticMembers && term.mustHaveExpired(joinDeadline?.latest),
       `the rebalance still waits for ${names(absent)} after ${joinDeadline?.latest.ms} ms`,
     ],
     [

@@ -18,6 +18,8 @@ export function applyChange(term: Term, group: ClassicGroup, change: GroupChange
       return
     case 'MemberIdDropped':
     case 'MemberRemoved':
+      // A pending member id may keep the group waiting for the current period after its last member is gone.
+      if (group.hasOnlyAbsentStaticMembers) noteJoin(term, group)
       return remove(group, change)
     case 'MemberJoined':
       if (change.replacedId !== undefined) return replace(term, group, change, join)

@@ -98,6 +98,11 @@ export class ClassicGroup {
     return this.pendingIds.size === 0 && this.all.every(({ join }) => join !== undefined)
   }
 
+  /** Static members stay in a rebalance that they miss, so such a group cannot make progress. */
+  get hasOnlyAbsentStaticMembers(): boolean {
+    return this.members.size > 0 && this.all.every(({ join, instanceId }) => join === undefined && instanceId !== null)
+  }
+
   /** The protocols that win the vote. Each member votes for its first protocol that all members support. */
   get preferredProtocols(): readonly string[] {
     const votes = this.all.flatMap(({ protocols }) => protocols.find(({ name }) => this.allSupport(name))?.name ?? [])

@@ -176,6 +176,16 @@ describe('L6 groups get stable', () => {
     ])
   })
 
+  test('a rebalance that waited for an absent static member may last one more period after its removal', () => {
+    const scene = new CoordinatorScene(name, { stored: [classicGroup(3, { a: [0, 1] }, { groupInstanceId: 'desk' })] })
+    scene.report(rebalanceBegun, { type: 'MemberIdIssued', memberId: 'pending', clientId: 'b' }).pass(2 * REBALANCE_MS)
+    scene.report(removed('a', 'session'))
+    expect([scene.pass(REBALANCE_MS).violation, scene.pass(400).violation]).toEqual([
+      undefined,
+      'the rebalance still waits for nobody after 1000 ms',
+    ])
+  })
+
   test('members wait for the one with the longest rebalance timeout', () => {
     const scene = new CoordinatorScene(name, { stored: aAndB })
     scene.join('a', [], { rebalanceTimeoutMs: 6000 })
