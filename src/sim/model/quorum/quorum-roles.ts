@@ -24,6 +24,7 @@ export class QuorumRoles {
   readonly #leaders = new Map<number, number>()
   readonly #persisting = new Set<number>()
   #lastEpoch = -1
+  #highWatermark = 0
 
   constructor(model: Model, bus: FactBus) {
     bus.addPart({
@@ -32,6 +33,9 @@ export class QuorumRoles {
       VotePersisted: ({ node, epoch, votedFor }) => {
         this.#votes.set(node, { epoch, votedFor })
         this.#persisting.delete(node)
+      },
+      QuorumHighWatermarkMoved: ({ highWatermark }) => {
+        this.#highWatermark = Math.max(this.#highWatermark, highWatermark)
       },
       // An observer may forget its epoch with its disk. A voter may not.
       DiskReplaced: ({ node }) => model.voters.includes(node) || this.#votes.delete(node),
@@ -42,6 +46,11 @@ export class QuorumRoles {
         this.#lastEpoch = Math.max(this.#lastEpoch, epoch)
       },
     })
+  }
+
+  /** The highest one that any node has reached. `Model.metadata` may lag, because records are delivered in slices. */
+  get highWatermark(): number {
+    return this.#highWatermark
   }
 
   /** The leader of the highest epoch that had one. */

@@ -34,7 +34,7 @@ export const describedQuorum: Invariant = {
           'DescribeQuorum returned the high watermark',
           highWatermark,
           -1,
-          Math.min(leaderEnd, model.metadata.endOffset),
+          Math.min(leaderEnd, model.quorum.highWatermark),
         ),
         checkBetween('DescribeQuorum returned a replica with the log end', furthest, 0, leaderEnd),
       )
