@@ -2,6 +2,8 @@
 
 import { ExitCode } from './exit-codes.ts'
 
+export { messageOf } from '../world/message-of.ts'
+
 export class CommandError extends Error {
   override readonly name = 'CommandError'
   readonly exitCode: ExitCode
@@ -20,11 +22,6 @@ export function wrongUsage(message: string): CommandError {
 /** The command is valid, but the disk, the network or a broker failed. */
 export function operatingFailure(message: string, cause?: unknown): CommandError {
   return new CommandError(ExitCode.failed, message, { cause })
-}
-
-/** The message of whatever was thrown. */
-export function messageOf(thrown: unknown): string {
-  return thrown instanceof Error ? thrown.message : String(thrown)
 }
 
 /** The `code` of whatever was thrown, such as ENOENT. Empty if it has none. */

@@ -1,12 +1,12 @@
 /** Plan files: reading them, and recording a failure in a plan before it is saved. */
 
+import { packageVersion } from '../real/package-version.ts'
 import { pathText } from '../sim/checks/checks.ts'
 import { parsePlan } from '../sim/parse/parse.ts'
 import type { Plan } from '../sim/plan/plan.ts'
 import type { Violation } from '../sim/run/verdict.ts'
 import { wrongUsage } from './command-error.ts'
 import { lineOfValue, parseJson, repeatedField } from './json-text.ts'
-import { packageVersion } from './provenance.ts'
 import { readTextFile } from './text-file.ts'
 
 /** `advice` says what to pass instead if the file cannot be read. @throws {CommandError} that names the line. */

@@ -4,6 +4,7 @@
  */
 
 import { Command, Option } from 'commander'
+import { packageVersion } from '../real/package-version.ts'
 import type { Address } from '../world/network.ts'
 import type { BenchOptions } from './bench-options.ts'
 import type { UpFlags } from './configuration/configured.ts'
@@ -15,7 +16,6 @@ import { addKafkaCommands } from './kafka/commands.ts'
 import type { LabOptions } from './lab.ts'
 import { logAs, logFormats } from './log-lines.ts'
 import { addMirror } from './mirror/command.ts'
-
 import {
   advertisedAddress,
   anyListener,
@@ -30,7 +30,7 @@ import {
   UP_DEFAULTS,
   words,
 } from './option-values.ts'
-import { packageVersion, provenanceOf } from './provenance.ts'
+import { provenanceOf } from './provenance.ts'
 import { addRegistry } from './registry/command.ts'
 import { addChaos, addDemo, addMerge, addMutants, addReplay } from './simulator-commands.ts'
 import { typedOnly } from './typed-options.ts'

@@ -1,6 +1,5 @@
 /** Where and how a command was run, for its report. */
 
-import { readFileSync } from 'node:fs'
 import { availableParallelism, cpus, platform, release } from 'node:os'
 import type { Provenance } from '../reporters/chaos-report.ts'
 
@@ -12,13 +11,6 @@ export function provenanceOf(argv: readonly string[]): Provenance {
     node: process.version,
     machine: `${model}, ${availableParallelism()} cores, ${platform()} ${release()}`,
   }
-}
-
-/** The version in `package.json`. */
-export function packageVersion(): string {
-  const manifest: unknown = JSON.parse(readFileSync(new URL('../../package.json', import.meta.url), 'utf8'))
-  const isNamed = typeof manifest === 'object' && manifest !== null && 'version' in manifest
-  return isNamed ? String(manifest.version) : 'unknown'
 }
 
 /** An argument as a shell takes it back. */

@@ -11,6 +11,12 @@ import type { AddressInfo } from 'node:net'
 import { hostname } from 'node:os'
 import { Client } from '../client/client.ts'
 import { endpointOf } from '../cluster/endpoint.ts'
+import { clusterIdOf } from '../cluster/registry/cluster-id.ts'
+import { INSTALL_LINE, loadFormats } from '../cluster/registry/formats/load-formats.ts'
+import { withTimeLimit } from '../cluster/registry/formats/time-limit.ts'
+import { httpForward } from '../cluster/registry/http-forward.ts'
+import { registryServer } from '../cluster/registry/http-server.ts'
+import { packageVersion } from '../real/package-version.ts'
 import { createRealWorld } from '../real/world.ts'
 import { Registry } from '../registry/registry.ts'
 import { refusal } from '../registry/requests/answers.ts'
@@ -19,12 +25,6 @@ import { messageOf, operatingFailure } from './command-error.ts'
 import { ExitCode } from './exit-codes.ts'
 import { resultOf } from './kafka/connection.ts'
 import { say, sayLogLine } from './log-lines.ts'
-import { packageVersion } from './provenance.ts'
-import { clusterIdOf } from './registry/cluster-id.ts'
-import { INSTALL_LINE, loadFormats } from './registry/formats/load-formats.ts'
-import { withTimeLimit } from './registry/formats/time-limit.ts'
-import { httpForward } from './registry/http-forward.ts'
-import { registryServer } from './registry/http-server.ts'
 
 export interface RegistryCommandOptions {
   readonly bootstrap: readonly Address[]
@@ -54,6 +54,7 @@ export async function registry(options: RegistryCommandOptions): Promise<ExitCod
   let running: Registry | undefined
   const server = registryServer(
     async (request) => running?.handle(request) ?? refusal('noWriter', 'this instance is starting; try again'),
+    (message) => sayLogLine('error', message),
   )
   try {
     // The group must learn the port, so the server listens first.

@@ -11,12 +11,12 @@ import { buildId } from '../../campaign/build-id.ts'
 import type { CampaignTotals } from '../../campaign/campaign-fold.ts'
 import type { SeedRange, Shard, ShardTotals } from '../../campaign/shards.ts'
 import type { PlanChoice } from '../../campaign/simulator.ts'
+import { packageVersion } from '../../real/package-version.ts'
 import type { ShrunkFailure } from '../../reporters/chaos-report.ts'
 import { printable } from '../../reporters/printable.ts'
 import { isObject, type Json, shown } from '../../sim/checks/checks.ts'
 import { wrongUsage } from '../command-error.ts'
 import { parseJson } from '../json-text.ts'
-import { packageVersion } from '../provenance.ts'
 import { readTextFile } from '../text-file.ts'
 
 /** The options that all shards of a campaign share. */

@@ -1,4 +1,4 @@
-/** What the registry needs to know about a schema type. `src/cli/registry` supplies the formats that need packages. */
+/** What the registry needs to know about a schema type. `src/cluster/registry` supplies the formats that need packages. */
 
 import type { SchemaType } from '../stored-schema.ts'
 

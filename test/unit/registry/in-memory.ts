@@ -1,7 +1,7 @@
 /** A registry without a cluster: requests are answered at once, and what they write is applied as it would be read back. */
 
-import { loadFormats } from '../../../src/cli/registry/formats/load-formats.ts'
-import { withTimeLimit } from '../../../src/cli/registry/formats/time-limit.ts'
+import { loadFormats } from '../../../src/cluster/registry/formats/load-formats.ts'
+import { withTimeLimit } from '../../../src/cluster/registry/formats/time-limit.ts'
 import { RegistryState } from '../../../src/registry/registry-state.ts'
 import type { Answer } from '../../../src/registry/requests/answers.ts'
 import { dispatch } from '../../../src/registry/requests/dispatch.ts'

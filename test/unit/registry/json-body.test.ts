@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { parseBody } from '../../../src/cli/registry/json-body.ts'
+import { parseBody } from '../../../src/cluster/registry/json-body.ts'
 
 const text = '{"doc":"Größe \\" [{"}'
 

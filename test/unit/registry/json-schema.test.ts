@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { withTimeLimit } from '../../../src/cli/registry/formats/time-limit.ts'
+import { withTimeLimit } from '../../../src/cluster/registry/formats/time-limit.ts'
 import { InMemoryRegistry } from './in-memory.ts'
 
 const json = (schema: unknown, references: object[] = []) => ({

@@ -40,7 +40,7 @@ test.each([
 
 test('an XSD that takes too long is aborted, and the next one is checked', async () => {
   // A worker thread needs the built package.
-  const built = new URL('../../../dist/cli/registry/formats/xml-thread.js', import.meta.url).href
+  const built = new URL('../../../dist/cluster/registry/formats/xml-thread.js', import.meta.url).href
   const thread = new (await import(built)).XmlThread()
   const xsd = (elements: readonly string[]) => ({
     schema: `<schema xmlns="http://www.w3.org/2001/XMLSchema"><element name="r"><complexType><sequence>${elements.join('')}</sequence></complexType></element></schema>`,

@@ -3,18 +3,18 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http'
 import { type Answer, Refusal, refusal } from '../../registry/requests/answers.ts'
 import type { RegistryRequest } from '../../registry/requests/dispatch.ts'
-import { sayLogLine } from '../log-lines.ts'
 import { BODY_BYTES_MAX, bytesOf, CONTENT_TYPE, FORWARDED_HEADER } from './http-messages.ts'
 import { parseBody } from './json-body.ts'
 
 type Handle = (request: RegistryRequest) => Promise<Answer>
+type OnBug = (message: string) => void
 
 /** The bodies of all requests in progress. Small bodies are always accepted. */
 const HELD_BYTES_MAX = 64 * 1024 * 1024
 const SMALL_BODY_BYTES = 65_536
 
-/** A server that is not listening yet. */
-export function registryServer(handle: Handle): Server {
+/** A server that is not listening yet. `onBug` receives unexpected errors. */
+export function registryServer(handle: Handle, onBug: OnBug): Server {
   let heldBytes = 0
   return createServer((request, response) => {
     let ownBytes = 0
@@ -28,7 +28,7 @@ export function registryServer(handle: Handle): Server {
       .finally(() => admits(0))
       .then(
         (answer) => send(response, request, answer),
-        (error: unknown) => fail(response, request, error),
+        (error: unknown) => fail(response, request, error, onBug),
       )
   })
 }
@@ -62,11 +62,11 @@ function decodedUrl(url: string): Pick<RegistryRequest, 'path' | 'query'> {
   }
 }
 
-function fail(response: ServerResponse, request: IncomingMessage, error: unknown): void {
+function fail(response: ServerResponse, request: IncomingMessage, error: unknown, onBug: OnBug): void {
   if (error instanceof Refusal) return send(response, request, error.answer)
   // The client went away while it was sending.
   if (request.destroyed && !request.complete) return
-  sayLogLine('error', `${request.method} ${request.url}: ${error instanceof Error ? error.stack : String(error)}`)
+  onBug(`${request.method} ${request.url}: ${error instanceof Error ? error.stack : String(error)}`)
   send(response, request, refusal('topicFailed', 'this is a bug in samsa; the log of the registry has the details'))
 }
 

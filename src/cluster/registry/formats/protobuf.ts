@@ -8,7 +8,7 @@ import descriptor from 'protobufjs/ext/descriptor.js'
 import type { Dependency, SchemaFormat } from '../../../registry/formats/format.ts'
 import { isSerializedDescriptor } from '../../../registry/formats/protobuf-descriptor.ts'
 import { SchemaError } from '../../../registry/json.ts'
-import { messageOf } from '../../command-error.ts'
+import { messageOf } from '../../../world/message-of.ts'
 
 /** Serializers do not register these. */
 const BUILT_IN = /^(google\/(protobuf|type)|confluent)\//

@@ -8,7 +8,7 @@ import { JsonSchema } from '../../../registry/formats/json-schema.ts'
 import { parseJson, SchemaError } from '../../../registry/json.ts'
 import { type Draft, draftOf } from '../../../registry/json-schema/references.ts'
 import { compilePattern } from '../../../registry/json-schema/scalars.ts'
-import { messageOf } from '../../command-error.ts'
+import { messageOf } from '../../../world/message-of.ts'
 
 /** Unknown keywords and `format` are annotations. */
 const options: Options = {

@@ -2,7 +2,7 @@
 
 import { request as httpRequest } from 'node:http'
 import type { Forward } from '../../registry/settings.ts'
-import { messageOf } from '../command-error.ts'
+import { messageOf } from '../../world/message-of.ts'
 import { bytesOf, CONTENT_TYPE, FORWARDED_HEADER } from './http-messages.ts'
 
 /** A writer whose machine is gone never refuses a connection; its successor should get the change in time. */

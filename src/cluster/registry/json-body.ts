@@ -2,7 +2,7 @@
 
 import { isUtf8 } from 'node:buffer'
 import { Refusal } from '../../registry/requests/answers.ts'
-import { messageOf } from '../command-error.ts'
+import { messageOf } from '../../world/message-of.ts'
 
 const DEPTH_MAX = 200
 /** A parsed value takes up to a hundred times its size in memory. The schema itself is one string. */

@@ -2,7 +2,7 @@
 
 import { workerData } from 'node:worker_threads'
 import { SchemaError } from '../../../registry/json.ts'
-import { messageOf } from '../../command-error.ts'
+import { messageOf } from '../../../world/message-of.ts'
 import { checkXml, type XmlCheck } from './libxml.ts'
 import type { XmlChannel, XmlResult } from './xml-thread.ts'
 
