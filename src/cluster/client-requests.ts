@@ -29,9 +29,14 @@ export function isFromClient(request: InterceptedRequest): boolean {
   return request.context.clientId !== OWN_CLIENT_ID && !isFromBroker(request)
 }
 
+/** Of how many client ids the fetched partitions are remembered. */
+const FETCHERS_MAX = 1000
+
 export class ClientRequests {
   readonly #counts: Partial<Record<ApiName, number>> = {}
   readonly #joins = new Map<string, number>()
+  /** The partitions that each client id has fetched since it last joined a group. */
+  readonly #fetched = new Map<string, Set<string>>()
 
   get counts(): RequestCounts {
     return { ...this.#counts }
@@ -42,11 +47,29 @@ export class ClientRequests {
     return this.#joins.get(group) ?? 0
   }
 
-  count({ api, body }: InterceptedRequest): void {
+  /** Whether a client with this id has fetched from the partition since it last joined a group. */
+  hasFetched(clientId: string, topic: string, partition: number): boolean {
+    return this.#fetched.get(clientId)?.has(`${topic}-${partition}`) === true
+  }
+
+  count(request: InterceptedRequest): void {
+    const { api, body } = request
+    this.#noteFetches(request)
     const name = api.name as ApiName
     this.#counts[name] = (this.#counts[name] ?? 0) + 1
     if (api.key !== apis.joinGroup.key) return
     const { groupId } = body as JoinGroupRequest
     this.#joins.set(groupId, this.joinsOf(groupId) + 1)
+  }
+
+  #noteFetches({ api, body, context, partitions }: InterceptedRequest): void {
+    const clientId = context.clientId ?? ''
+    const isFirstHeartbeat = api.key === apis.consumerGroupHeartbeat.key && body['memberEpoch'] === 0
+    if (api.key === apis.joinGroup.key || isFirstHeartbeat) this.#fetched.delete(clientId)
+    if (api.key !== apis.fetch.key) return
+    const fetched = this.#fetched.get(clientId) ?? new Set()
+    for (const { topic, partition } of partitions()) fetched.add(`${topic}-${partition}`)
+    this.#fetched.set(clientId, fetched)
+    if (this.#fetched.size > FETCHERS_MAX) this.#fetched.delete(this.#fetched.keys().next().value!)
   }
 }

@@ -1,5 +1,5 @@
 /**
- * One broker of an in-process cluster. It can be started, killed, and restarted on the data of its previous
+ * One broker of an in-process cluster. It can be started, paused, killed, and restarted on the data of its previous
  * incarnation.
  *
  * A kill acts like the death of a process: nothing is flushed, connections close, and the disk keeps what was written.
@@ -42,9 +42,10 @@ interface Life {
   /** Resolves when the incarnation has ended. Pending calls to the broker never complete after that. */
   readonly over: Promise<void>
   readonly end: () => void
+  isPaused: boolean
 }
 
-/** A broker that a test can kill, stop and restart. */
+/** A broker that a test can pause, kill, stop and restart. */
 export class ClusterBroker {
   /** `node.id`. */
   readonly id: number
@@ -89,6 +90,11 @@ export class ClusterBroker {
     return this.#life !== undefined
   }
 
+  /** True between `pause` and `resume`. A paused broker still counts as running. */
+  get isPaused(): boolean {
+    return this.#life?.isPaused === true
+  }
+
   /** The broker's metadata image. Undefined while the broker is not running. */
   get image(): MetadataImage | undefined {
     return this.#life?.broker.image
@@ -112,7 +118,8 @@ export class ClusterBroker {
   async start(): Promise<void> {
     if (this.#isClosed) throw new ClusterError(`broker ${this.id} was closed with its cluster; start another cluster`)
     if (this.#life !== undefined || this.#abandon !== undefined) {
-      throw new ClusterError(`broker ${this.id} is already running; kill it first`)
+      const why = this.isPaused ? 'is paused; resume it' : 'is already running; kill it first'
+      throw new ClusterError(`broker ${this.id} ${why}`)
     }
     this.#failure = undefined
     const { directory, shift, cuts, clusterId, intercept, onLogLine } = this.#options
@@ -154,14 +161,36 @@ export class ClusterBroker {
     this.#life = undefined
   }
 
-  /** Shuts the broker down cleanly, as SIGTERM does: its leaderships move to other brokers first. `start` starts it again. */
+  /**
+   * Freezes the broker, as SIGSTOP does. Its connections stay open and new ones are established, but it reads nothing and
+   * its timers do not fire. Repeated calls do nothing. @throws {ClusterError} if it is not running
+   */
+  pause(): void {
+    if (this.#life === undefined) {
+      throw new ClusterError(`broker ${this.id} cannot be paused because it is not running; start it first`)
+    }
+    this.#life.isPaused = true
+    this.#life.world.pause()
+  }
+
+  /** Ends a pause, as SIGCONT does. It does nothing if the broker is not paused. */
+  resume(): void {
+    if (this.#life === undefined) return
+    this.#life.isPaused = false
+    this.#life.world.resume()
+  }
+
+  /**
+   * Shuts the broker down cleanly, as SIGTERM does: its leaderships move to other brokers first. A paused broker is resumed
+   * for that. `start` starts it again.
+   */
   async stop(): Promise<void> {
     await this.#stopWithin(STOP_MS_MAX)
   }
 
-  /** Runs the broker's tasks that depend on wall time. */
+  /** Runs the broker's tasks that depend on wall time, unless it is paused. */
   async retainNow(): Promise<void> {
-    if (this.#life === undefined) return
+    if (this.#life === undefined || this.isPaused) return
     const { broker, over } = this.#life
     await Promise.race([broker.retainNow(), over])
   }
@@ -169,8 +198,9 @@ export class ClusterBroker {
   /** Requests a controlled shutdown, which precedes the clean stop of all brokers. Gives up after `withinMs`. */
   async leave(withinMs: number): Promise<void> {
     if (this.#life === undefined) return
+    this.resume()
     const { world, broker, over } = this.#life
-    await Promise.race([broker.leave(), pause(world, withinMs), over])
+    await Promise.race([broker.leave(), delay(world, withinMs), over])
   }
 
   /**
@@ -184,9 +214,10 @@ export class ClusterBroker {
   }
 
   async #stopWithin(withinMs: number): Promise<void> {
+    this.resume()
     const life = this.#life
     try {
-      if (life !== undefined) await Promise.race([life.broker.stop(), pause(life.world, withinMs), life.over])
+      if (life !== undefined) await Promise.race([life.broker.stop(), delay(life.world, withinMs), life.over])
     } finally {
       this.kill()
     }
@@ -224,7 +255,7 @@ export class ClusterBroker {
   }
 }
 
-function pause({ clock }: RealWorld, ms: number): Promise<void> {
+function delay({ clock }: RealWorld, ms: number): Promise<void> {
   return new Promise((resolve) => {
     clock.setTimer(ms * 1000, resolve)
   })
@@ -239,5 +270,5 @@ function lifeOf(world: RealWorld, broker: Broker): Life {
     world.close()
     settle()
   }
-  return { world, broker, over, end }
+  return { world, broker, over, end, isPaused: false }
 }

@@ -1,4 +1,4 @@
-/** The sentences that follow a timeout: stopped brokers, the state and members of groups, and names that were probably meant. */
+/** The sentences that follow a timeout: stopped and paused brokers, the state and members of groups, and names that were probably meant. */
 
 import { nearestName } from '../broker/config/nearest-name.ts'
 import type { Client } from '../client/client.ts'
@@ -17,7 +17,9 @@ const LISTED_MAX = 10
 
 /** Returns one sentence for each finding. `client` should have a short timeout, because brokers may be down. */
 export async function clusterStatus(cluster: ClusterView, client: Client, subject: StatusSubject): Promise<string[]> {
-  const stopped = cluster.brokers.filter(({ isRunning }) => !isRunning).map(({ id }) => `Broker ${id} is not running.`)
+  const stopped = cluster.brokers
+    .filter(({ isRunning, isPaused }) => !isRunning || isPaused)
+    .map(({ id, isPaused }) => `Broker ${id} is ${isPaused ? 'paused' : 'not running'}.`)
   if (stopped.length === cluster.brokers.length) return stopped
   const topics = await topicStatus(cluster, subject.topic)
   return [...topics, ...stopped, ...(await groupsStatus(client, subject))]

@@ -7,13 +7,14 @@
  */
 
 import { inspect } from 'node:util'
+import type { LogLevel } from '../broker/observe/observer.ts'
 import { Client } from '../client/client.ts'
 import type { ConsumedRecord } from '../client/fetched-records.ts'
 import type { ClientOptions } from '../client/options.ts'
 import type { Outcome } from '../client/outcomes.ts'
 import { createRealWorld, type RealWorld } from '../real/world.ts'
 import type { World } from '../world/world.ts'
-import { checkFields } from './checked-fields.ts'
+import { checkFields, WAIT_MS } from './checked-fields.ts'
 import { type ApiName, type ClientRequests, OWN_CLIENT_ID, type RequestCounts } from './client-requests.ts'
 import { type ClusterBroker, STOP_MS_MAX } from './cluster-broker.ts'
 import { ClusterError } from './cluster-error.ts'
@@ -24,19 +25,25 @@ import { createTopics, type TopicsToCreate } from './create-topics.ts'
 import { type Duration, millisecondsOf } from './duration.ts'
 import { endpointOf } from './endpoint.ts'
 import type { ExpectedRecord } from './expected-record.ts'
+import { type AssignedMember, type AssignmentOptions, assignmentOf, checkAssignmentWait } from './group-assignment.ts'
 import { groupLag } from './group-lag.ts'
 import type { BrokerGroup, NetworkCuts } from './network-cuts.ts'
 import { type NewRecord, produceRecords } from './produce-records.ts'
 import { readTopic } from './read-topic.ts'
-import type { Script, ScriptedAnswer, ScriptedAnswers } from './scripted-answers.ts'
+import type { ClusterRegistry } from './registry/cluster-registry.ts'
+import type { Script, ScriptedAnswer } from './script.ts'
+import type { ScriptedAnswers } from './scripted-answers.ts'
 import { ShiftedClock, type WallShift } from './shifted-clock.ts'
 import { OUTSIDE } from './two-listeners.ts'
 
-/** The default timeout of a wait and its polling interval, in ms. */
-const WAIT_MS = 10_000
+/** The polling interval of a wait, in ms. */
 const LOOK_AGAIN_MS = 20
 /** The timeout of each request that `status` sends, in ms. */
 const STATUS_MS = 1000
+/** The timeout of a call of the cluster's own client, in ms. */
+const CALL_MS = 10_000
+/** While a broker is paused, a request is sent again after this many ms, and a wait takes at most this much longer. */
+const PAUSED_MS = 1000
 /** A member sends two JoinGroup requests to join a group. Many more in one wait mean a rebalance loop. */
 const JOINS_OF_A_LOOP = 6
 
@@ -51,6 +58,8 @@ export interface ClusterParts {
   readonly stopsCleanly: boolean
   /** Whether writing to a missing topic creates it. */
   readonly createsTopics: boolean
+  /** Receives the log lines of the schema registry. */
+  readonly log: (level: LogLevel, message: string) => void
 }
 
 /** A consumer group and its committed offsets. */
@@ -70,15 +79,17 @@ export class Cluster {
   readonly #clientLife: RealWorld
   /** The world of the clients that the cluster creates. Its wall clock is the cluster's. */
   readonly #clientWorld: World
-  readonly #client: Client
+  /** The clients for the cluster's own requests, by the ids of the brokers that were paused when they were created. */
+  readonly #ownClients = new Map<string, Client>()
   readonly #clients = new Set<Client>()
+  readonly #onClose = new AbortController()
+  #registry: Promise<ClusterRegistry> | undefined
   #closing: Promise<void> | undefined
 
   constructor(parts: ClusterParts) {
     this.#parts = parts
     this.#clientLife = createRealWorld({ directory: 'memory', onHalt: () => undefined })
     this.#clientWorld = { ...this.#clientLife, clock: new ShiftedClock(this.#clientLife.clock, parts.shift) }
-    this.#client = this.client({ clientId: OWN_CLIENT_ID, defaultApiTimeoutMs: 10_000 })
   }
 
   /** `HOST:PORT` of every broker, in a new array. `.join(',')` turns it into Kafka's `bootstrap.servers`. */
@@ -128,7 +139,7 @@ export class Cluster {
   /** Creates the topics that do not exist yet, and resolves when all can be used. @throws {ClusterError} */
   async createTopics(topics: TopicsToCreate): Promise<void> {
     this.#assertUsable()
-    await createTopics(this.#client, topics, (ms) => this.#pause(ms))
+    await createTopics(this.#ownClient, topics, (ms) => this.#pause(ms))
   }
 
   /**
@@ -172,13 +183,13 @@ export class Cluster {
       )
     }
     if (!isThere) await this.createTopics([topic])
-    await produceRecords(this.#client, topic, records)
+    await produceRecords(this.#ownClient, topic, records)
   }
 
   /** All records of a topic that can be read now, ordered by partition and offset. @throws {ClusterError} */
   async records(topic: string): Promise<readonly ConsumedRecord[]> {
     this.#assertUsable()
-    return this.#suggestingTopic(topic, readTopic(this.#client, topic))
+    return this.#suggestingTopic(topic, readTopic(this.#ownClient, topic))
   }
 
   /**
@@ -212,7 +223,7 @@ export class Cluster {
     const { requests } = this.#parts
     const joinsBefore = requests.joinsOf(group)
     const lag = await this.#waitUntil(withinMs, () =>
-      this.#suggestingTopic(topic, groupLag(this.#client, group, topic)),
+      this.#suggestingTopic(topic, groupLag(this.#ownClient, group, topic)),
     )
     if (lag === undefined) return
     const joins = requests.joinsOf(group) - joinsBefore
@@ -227,11 +238,52 @@ export class Cluster {
   }
 
   /**
+   * Waits until a consumer group is stable, its members have every partition of a topic, and they have begun to fetch.
+   * Returns the members. @throws {ClusterError} on a timeout, with the group's state and members
+   */
+  async waitForAssignment(
+    group: string,
+    topic: string,
+    options: AssignmentOptions = {},
+  ): Promise<readonly AssignedMember[]> {
+    checkAssignmentWait(group, topic, options)
+    const { withinMs = WAIT_MS } = options
+    let members: readonly AssignedMember[] = []
+    const problem = await this.#waitUntil(withinMs, async () => {
+      // A consumer may create the topic when it subscribes.
+      const found = (await this.topics()).find(({ name }) => name === topic)
+      if (found === undefined) return 'the topic does not exist'
+      const described = await this.#ownClient.describeGroup(group)
+      if (described.kind === 'failed') return described.message
+      const assignment = assignmentOf(described.value, found, this.#parts.requests, options)
+      if (typeof assignment === 'string') return assignment
+      members = assignment
+      return undefined
+    })
+    if (problem === undefined) return members
+    const headline = `the group ${group} was not assigned the topic ${topic} within ${withinMs} ms: ${problem}`
+    throw new ClusterError([headline, ...(await this.status({ group, topic }))].join('\n'))
+  }
+
+  /**
+   * Starts a schema registry on this cluster, which is closed with it. Later calls return the same registry.
+   * @throws {ClusterError} if it cannot create or read its topic
+   */
+  async registry(): Promise<ClusterRegistry> {
+    this.#assertUsable()
+    this.#registry ??= this.#startRegistry().catch((error: unknown) => {
+      this.#registry = undefined
+      throw error
+    })
+    return this.#registry
+  }
+
+  /**
    * Describes the cluster for a person whose test is stuck: stopped brokers, the state and members of consumer groups, and
    * the name that was probably meant if the given topic or group does not exist. Returns one sentence for each finding.
    */
   async status(subject: StatusSubject = {}): Promise<readonly string[]> {
-    const client = this.client({ clientId: OWN_CLIENT_ID, defaultApiTimeoutMs: STATUS_MS })
+    const client = this.client({ ...this.#ownOptions, defaultApiTimeoutMs: STATUS_MS })
     try {
       return await clusterStatus(this, client, subject)
     } finally {
@@ -243,11 +295,11 @@ export class Cluster {
   /** All consumer groups, sorted by name. @throws {ClusterError} if a coordinator cannot be reached */
   async groups(): Promise<readonly ClusterGroup[]> {
     this.#assertUsable()
-    const listed = known(await this.#client.groups())
+    const listed = known(await this.#ownClient.groups())
     return Promise.all(
       listed.map(async ({ groupId: name }) => {
-        const { state, members } = known(await this.#client.describeGroup(name))
-        const committed = known(await this.#client.committedOffsets(name))
+        const { state, members } = known(await this.#ownClient.describeGroup(name))
+        const committed = known(await this.#ownClient.committedOffsets(name))
         return { name, state, members: members.map(({ clientId }) => clientId), committed }
       }),
     )
@@ -258,6 +310,12 @@ export class Cluster {
    * Fetches that are already waiting at the broker are not. @throws {ClusterError} if the script is invalid
    */
   respond(api: ApiName, answer: ScriptedAnswer): Script {
+    const ids = this.brokers.map(({ id }) => id)
+    if (typeof answer?.broker === 'number' && !ids.includes(answer.broker)) {
+      throw new ClusterError(
+        `respond('${api}', …): there is no broker ${answer.broker}; the brokers are ${ids.join(', ')}`,
+      )
+    }
     return this.#parts.scripts.add(api, answer)
   }
 
@@ -303,7 +361,39 @@ export class Cluster {
     return this.close()
   }
 
+  /** A paused broker never responds, so a new client avoids it and gives up on it soon. */
+  get #ownOptions(): Partial<ClientOptions> {
+    const options = { clientId: OWN_CLIENT_ID, defaultApiTimeoutMs: CALL_MS }
+    const bootstrap = this.brokers.filter(({ isPaused }) => !isPaused).map(({ address }) => address)
+    if (bootstrap.length === this.brokers.length || bootstrap.length === 0) return options
+    return { ...options, bootstrap, requestTimeoutMs: PAUSED_MS }
+  }
+
+  get #ownClient(): Client {
+    const paused = this.brokers.flatMap(({ id, isPaused }) => (isPaused ? [id] : [])).join()
+    const client = this.#ownClients.get(paused) ?? this.client(this.#ownOptions)
+    this.#ownClients.set(paused, client)
+    return client
+  }
+
+  async #startRegistry(): Promise<ClusterRegistry> {
+    const client = this.client(this.#ownOptions)
+    // Most tests need no registry, and loading it takes time.
+    const { startRegistry } = await import('./registry/cluster-registry.ts')
+    this.#assertUsable()
+    const { log } = this.#parts
+    return startRegistry({
+      world: this.#clientWorld,
+      client,
+      clusterId: this.clusterId,
+      closing: this.#onClose.signal,
+      log,
+    })
+  }
+
   async #end(): Promise<void> {
+    this.#onClose.abort()
+    this.#parts.scripts.cancelAll()
     for (const client of this.#clients) client.close()
     const { brokers, stopsCleanly } = this.#parts
     try {
@@ -337,10 +427,24 @@ export class Cluster {
     const untilUs = clock.monotonicUs() + withinMs * 1000
     for (;;) {
       this.#assertUsable()
-      const missing = await look()
+      const missing = await this.#unlessPaused(look(), untilUs + PAUSED_MS * 1000)
       if (missing === undefined || clock.monotonicUs() >= untilUs) return missing
       await this.#pause(LOOK_AGAIN_MS)
     }
+  }
+
+  /** Gives up a look that has not ended by `untilUs` while a broker is paused. */
+  #unlessPaused(looking: Promise<string | undefined>, untilUs: number): Promise<string | undefined> {
+    const { clock } = this.#clientLife
+    return new Promise((resolve, reject) => {
+      const timer = clock.setTimer(
+        Math.min(Math.max(0, Math.ceil(untilUs - clock.monotonicUs())), Number.MAX_SAFE_INTEGER),
+        () => {
+          if (this.brokers.some(({ isPaused }) => isPaused)) resolve('the cluster did not respond in time')
+        },
+      )
+      looking.then(resolve, reject).finally(() => timer.cancel())
+    })
   }
 
   #pause(ms: number): Promise<void> {

@@ -15,39 +15,10 @@ import type { ProduceRequest } from '../protocol/messages/00-produce.ts'
 import type { MetadataResponseInput } from '../protocol/messages/03-metadata.ts'
 import type { Encodable, Message } from '../protocol/schema.ts'
 import { checkFields, type FieldKinds } from './checked-fields.ts'
-import { type ApiName, isFromBroker, OWN_CLIENT_ID } from './client-requests.ts'
+import { type ApiName, type ClientRequests, OWN_CLIENT_ID } from './client-requests.ts'
 import { ClusterError } from './cluster-error.ts'
-
-/** Which requests are affected, and how. It needs at least one of `error`, `closeConnection` and `delayMs`. */
-export interface ScriptedAnswer {
-  /** Kafka's name of the error in the response: `NOT_LEADER_OR_FOLLOWER`, … */
-  readonly error?: Exclude<ErrorName, 'NONE'>
-  /** Closes the connection instead of responding. */
-  readonly closeConnection?: boolean
-  /** How long the response is delayed, in ms of real time. Later responses on its connection wait too. */
-  readonly delayMs?: number
-  /**
-   * Whether the broker executes the request anyway. With an error or a closed connection, the client then cannot know
-   * the outcome. Default: true only if the response is merely delayed.
-   */
-  readonly carriedOut?: boolean
-  /** Only requests with this client id. The fetches of followers are affected only if it names their broker: `node-2`. */
-  readonly clientId?: string
-  /** Only requests that name this topic. The other topics of such a request are affected too. */
-  readonly topic?: string
-  /** How many requests are affected. Default 1; `Infinity` means all. */
-  readonly times?: number
-}
-
-/** An active script. */
-export interface Script {
-  /** How many requests it has affected. */
-  readonly answered: number
-  /** How many more requests it will affect. */
-  readonly remaining: number
-  /** Ends the script. */
-  cancel(): void
-}
+import { filterProblem } from './request-filter.ts'
+import { type Script, type ScriptedAnswer, WrittenScript } from './script.ts'
 
 /** The parts of a Metadata response that describe the cluster instead of its topics. */
 export type ClusterFacts = Pick<MetadataResponseInput, 'brokers' | 'clusterId' | 'controllerId'>
@@ -55,55 +26,36 @@ export type ClusterFacts = Pick<MetadataResponseInput, 'brokers' | 'clusterId' |
 /** The longest delay that a timer allows, in ms. */
 const DELAY_MS_MAX = 2 ** 31 - 1
 
-class WrittenScript implements Script {
-  readonly api: ApiName
-  readonly answer: ScriptedAnswer
-  remaining: number
-  answered = 0
-
-  constructor(api: ApiName, answer: ScriptedAnswer) {
-    this.api = api
-    this.answer = answer
-    this.remaining = answer.times ?? 1
-  }
-
-  cancel(): void {
-    this.remaining = 0
-  }
-
-  fits(request: InterceptedRequest): boolean {
-    const { clientId, topic } = this.answer
-    if (this.remaining === 0 || request.api.name !== this.api) return false
-    const isFromSender = clientId === undefined ? !isFromBroker(request) : clientId === request.context.clientId
-    return isFromSender && (topic === undefined || request.topics().includes(topic))
-  }
-}
-
 /** The scripts of a cluster. */
 export class ScriptedAnswers {
   readonly #facts: (listener: string) => ClusterFacts
+  readonly #requests: ClientRequests
   #scripts: WrittenScript[] = []
 
   /** `facts` returns the metadata for the clients of a listener. */
-  constructor(facts: (listener: string) => ClusterFacts) {
+  constructor(facts: (listener: string) => ClusterFacts, requests: ClientRequests) {
+    this.#requests = requests
     this.#facts = facts
   }
 
   /** @throws {ClusterError} if the script is empty or invalid */
   add(api: ApiName, answer: ScriptedAnswer): Script {
     checkScript(api, answer)
-    const script = new WrittenScript(api, answer)
+    const script = new WrittenScript(api, answer, () => this.#requests.counts)
     this.#scripts = [...this.#scripts.filter(({ remaining }) => remaining > 0), script]
     return script
   }
 
-  /** A broker calls this before it executes a request. */
-  intercept(request: InterceptedRequest): Interception | undefined {
+  cancelAll(): void {
+    for (const script of this.#scripts) script.cancel()
+  }
+
+  /** The broker with this id calls this before it executes a request. */
+  intercept(request: InterceptedRequest, broker: number): Interception | undefined {
     if (request.context.clientId === OWN_CLIENT_ID) return undefined
-    const script = this.#scripts.find((each) => each.fits(request))
+    let script: WrittenScript | undefined
+    for (const each of this.#scripts) if (each.offer(request, broker, script !== undefined)) script = each
     if (script === undefined) return undefined
-    script.remaining--
-    script.answered++
     const { error, closeConnection = false, delayMs = 0, carriedOut } = script.answer
     const isReplaced = error !== undefined || closeConnection
     return {
@@ -129,6 +81,9 @@ const fields: FieldKinds<ScriptedAnswer> = {
   carriedOut: 'true or false',
   clientId: 'text',
   topic: 'text',
+  partition: 'a number',
+  broker: 'a number',
+  group: 'text',
   times: 'a number',
 }
 
@@ -154,6 +109,8 @@ export function checkScript(api: string, answer: ScriptedAnswer): void {
   if (times !== Number.POSITIVE_INFINITY && !(Number.isSafeInteger(times) && times >= 1)) {
     refuse(`times must be a whole number of at least 1, or Infinity, not ${times}`)
   }
+  const problem = filterProblem(api as ApiName, answer)
+  if (problem !== undefined) refuse(problem)
   const isReplaced = error !== undefined || closeConnection === true
   if (!isReplaced && delayMs === undefined) refuse('give at least one of error, closeConnection and delayMs')
   if (!isReplaced && carriedOut === false) refuse('carriedOut: false needs error or closeConnection')

@@ -12,7 +12,7 @@ import { MemoryStorage } from '../real/world.ts'
 import type { Address } from '../world/network.ts'
 import { checkFields, checkTexts, type FieldKinds } from './checked-fields.ts'
 import { ClientRequests, isFromClient } from './client-requests.ts'
-import { Cluster } from './cluster.ts'
+import { Cluster, type ClusterParts } from './cluster.ts'
 import { ClusterBroker } from './cluster-broker.ts'
 import { clusterDefaults } from './cluster-defaults.ts'
 import { clusterDirectories } from './cluster-directories.ts'
@@ -49,7 +49,7 @@ export interface ClusterOptions extends WaitLimits {
    * `cluster.advertisedBootstrap` lists them. Default: clients run on this machine.
    */
   readonly advertise?: string
-  /** Receives the brokers' log lines, with the broker's id. Default: they are dropped. */
+  /** Receives the brokers' log lines, with the broker's id, or 0 for the schema registry. Default: they are dropped. */
   readonly onLogLine?: (level: LogLevel, message: string, broker: number) => void
 }
 
@@ -88,8 +88,8 @@ export async function startCluster(options: ClusterOptions = {}): Promise<Cluste
     clusterId: brokers[0]!.clusterId,
     controllerId: brokers[0]!.id,
   })
-  const scripts = new ScriptedAnswers(facts)
   const requests = new ClientRequests()
+  const scripts = new ScriptedAnswers(facts, requests)
   const cuts = new NetworkCuts(
     Array.from({ length: count }, (_, index) => index + 1),
     ({ port: at }) => quorum?.controllerAt(at) ?? brokers.find(({ address }) => address.port === at)?.id,
@@ -112,7 +112,7 @@ export async function startCluster(options: ClusterOptions = {}): Promise<Cluste
       listen: { host, port },
       directory: directories[index] ?? new MemoryStorage(),
       settings: { ...clusterDefaults(count), ...quorum?.settingsOf(id), ...listeners, ...options.settings },
-      intercept: interceptor(scripts, requests, options),
+      intercept: interceptor(id, { scripts, requests }, options),
       onLogLine: (level, message) => options.onLogLine?.(level, message, id),
     })
   })
@@ -124,7 +124,8 @@ export async function startCluster(options: ClusterOptions = {}): Promise<Cluste
     for (const broker of brokers) broker.kill()
     throw error
   }
-  const cluster = new Cluster({ brokers, scripts, requests, shift, cuts, stopsCleanly, createsTopics })
+  const log = (level: LogLevel, message: string) => options.onLogLine?.(level, `schema registry: ${message}`, 0)
+  const cluster = new Cluster({ brokers, scripts, requests, shift, cuts, stopsCleanly, createsTopics, log })
   try {
     await cluster.createTopics(topics)
     return cluster
@@ -152,9 +153,13 @@ function checkOptions(options: ClusterOptions): void {
   }
 }
 
-function interceptor(scripts: ScriptedAnswers, requests: ClientRequests, limits: WaitLimits): Interceptor {
+function interceptor(
+  id: number,
+  { scripts, requests }: Pick<ClusterParts, 'scripts' | 'requests'>,
+  limits: WaitLimits,
+): Interceptor {
   return (request) => {
-    const scripted = scripts.intercept(request)
+    const scripted = scripts.intercept(request, id)
     if (!isFromClient(request)) return scripted
     requests.count(request)
     return withWaitLimits(request, scripted, limits)

@@ -63,25 +63,29 @@ export class SocketConnection implements Connection, Reader {
   attach(socket: Socket, reading: Reading): void {
     this.#socket = socket
     const forget = this.#life.whenOver(() => socket.destroy())
+    const detach = this.#life.pausesWith({ pause: () => socket.pause(), resume: () => this.#readOn() })
     if (reading === 'copied') socket.on('data', (bytes: Uint8Array) => this.#deliver(bytes))
     socket.on('connect', () => this.#notify((owner) => owner.connected()))
     socket.on('drain', () => this.#notify((owner) => owner.writable()))
-    socket.on('end', () => this.#ended(socket))
+    socket.on('end', () => this.#life.deliver(() => this.#ended(socket)))
     socket.on('error', (error) => {
       // Errors after our own reset are expected.
       if (!this.#isOver) this.#error ??= networkError(error)
     })
     socket.on('close', () => {
       forget()
-      this.#isOver = true
-      if (!this.#life.isOver) this.#owner?.closed(this.#error)
+      detach()
+      this.#life.deliver(() => {
+        this.#isOver = true
+        this.#owner?.closed(this.#error)
+      })
     })
   }
 
   belongTo(owner: ConnectionOwner): void {
     this.#owner = owner
     // An accepted socket is paused until it has an owner. Keep it paused if the owner asked for that.
-    if (!this.#isPaused && !this.#isOver) this.#socket?.resume()
+    this.#readOn()
   }
 
   get unsentBytes(): number {
@@ -107,7 +111,7 @@ export class SocketConnection implements Connection, Reader {
   resume(): void {
     if (!this.#isPaused) return
     this.#isPaused = false
-    if (this.#held === undefined) this.#socket?.resume()
+    if (this.#held === undefined) this.#readOn()
     else this.#life.later(this.#deliverHeld)
   }
 
@@ -126,7 +130,7 @@ export class SocketConnection implements Connection, Reader {
     this.#held = undefined
     this.#queue = []
     this.#queueBytes = 0
-    if (socket.connecting) socket.destroy()
+    if (socket.connecting || socket.destroyed) socket.destroy()
     // The system refuses a reset while a half-close is in progress.
     else if (this.#isEnded && socket.writableLength === 0 && !socket.writableFinished) {
       socket.once('finish', () => socket.resetAndDestroy())
@@ -158,7 +162,13 @@ export class SocketConnection implements Connection, Reader {
   }
 
   #notify(what: (owner: ConnectionOwner) => void): void {
-    if (!this.#isSilent && this.#owner !== undefined) what(this.#owner)
+    this.#life.deliver(() => {
+      if (!this.#isSilent && this.#owner !== undefined) what(this.#owner)
+    })
+  }
+
+  #readOn(): void {
+    if (this.#held === undefined && !this.#isPaused && !this.#isSilent && !this.#life.isPaused) this.#socket?.resume()
   }
 
   #ended(socket: Socket): void {
@@ -192,7 +202,7 @@ export class SocketConnection implements Connection, Reader {
   readonly #deliverHeld = (): void => {
     if (this.#held === undefined || this.#isPaused || this.#isSilent) return
     this.#deliver(new Uint8Array(0))
-    if (this.#held === undefined && !this.#isPaused && !this.#isSilent) this.#socket?.resume()
+    this.#readOn()
   }
 
   /** Writes after the current event, or after the available input has been read. */

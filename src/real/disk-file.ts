@@ -74,7 +74,7 @@ export class RealFile implements DiskFile {
     // fdatasync also persists the file size, which is needed to read the bytes back.
     fdatasync(fd, (error) => {
       this.#handle.finish()
-      if (!this.#life.isOver) done(error === null ? lost : diskError(error, this.path))
+      this.#life.deliver(() => done(error === null ? lost : diskError(error, this.path)))
     })
   }
 
@@ -123,9 +123,9 @@ export class RealFile implements DiskFile {
         return
       }
       this.#handle.finish()
-      if (this.#life.isOver) return
-      if (error === null) done(undefined, filled + count)
-      else done(diskError(error, this.path), 0)
+      this.#life.deliver(() =>
+        error === null ? done(undefined, filled + count) : done(diskError(error, this.path), 0),
+      )
     })
   }
 

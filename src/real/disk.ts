@@ -95,7 +95,7 @@ export class RealDisk implements Disk {
 
   syncDirectory(path: string, done: (error: DiskError | undefined) => void): void {
     const finish = (error: Error | null) => {
-      if (!this.#life.isOver) done(error === null ? undefined : diskError(error, path))
+      this.#life.deliver(() => done(error === null ? undefined : diskError(error, path)))
     }
     if (this.#life.isOver) return
     if (process.platform === 'win32') {
@@ -121,10 +121,10 @@ export class RealDisk implements Disk {
   measure(done: (error: DiskError | undefined, volume: DiskVolume | undefined) => void): void {
     if (this.#life.isOver) return
     statfs(this.#root, { bigint: true }, (error, volume) => {
-      if (this.#life.isOver) return
-      if (error !== null) return done(diskError(error, ''), undefined)
+      if (error !== null) return this.#life.deliver(() => done(diskError(error, ''), undefined))
       const { bsize, blocks, bavail } = volume
-      done(undefined, { totalBytes: safeBytes(bsize * blocks), usableBytes: safeBytes(bsize * bavail) })
+      const sizes = { totalBytes: safeBytes(bsize * blocks), usableBytes: safeBytes(bsize * bavail) }
+      this.#life.deliver(() => done(undefined, sizes))
     })
   }
 

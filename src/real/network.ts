@@ -36,6 +36,8 @@ export class RealNetwork implements Network {
   readonly #reading: Reading
   readonly #acceptedMax: number
   #accepted = 0
+  /** The connections that have arrived during a pause. */
+  #waiting = 0
 
   /**
    * `reading` selects direct reads where the host supports them (the default), or copying. `acceptedMax` limits the
@@ -61,7 +63,10 @@ export class RealNetwork implements Network {
       server.close()
     }
     const forget = this.#life.whenOver(close)
-    server.on('connection', (socket) => this.#accept(socket, accept))
+    server.on('connection', (socket) => {
+      if (this.#life.isPaused) this.#acceptLater(socket, accept)
+      else this.#accept(socket, accept)
+    })
     whenBound(server, (error) => {
       // Resolving the host name is asynchronous, so the listener may have been closed in the meantime.
       if (isClosed) close()
@@ -100,6 +105,18 @@ export class RealNetwork implements Network {
     lookup(name, (error, address) => {
       if (error !== null) return tell(name)
       lookupService(address, 0, (failure, canonical) => tell(failure === null ? canonical : name))
+    })
+  }
+
+  /** The system completes the handshakes of a stopped process, until its backlog is full. */
+  #acceptLater(socket: Socket, accept: (connection: Connection) => ConnectionOwner): void {
+    if (this.#life.isOver || this.#waiting >= backlogMax) return void socket.resetAndDestroy()
+    this.#waiting++
+    const forget = this.#life.whenOver(() => socket.destroy())
+    this.#life.deliver(() => {
+      forget()
+      this.#waiting--
+      this.#accept(socket, accept)
     })
   }
 

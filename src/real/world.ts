@@ -47,6 +47,10 @@ export interface RealWorldOptions {
 export interface RealWorld extends World {
   /** Ends the incarnation: all methods do nothing, and no more callbacks fire. Safe to call more than once. */
   close(): void
+  /** Stops the incarnation as SIGSTOP stops a process: connections stay open, nothing is read, and no callback fires. */
+  pause(): void
+  /** Ends a pause. Timers that became due meanwhile fire now. */
+  resume(): void
 }
 
 const fields: FieldKinds<RealWorldOptions> = {
@@ -81,6 +85,8 @@ export function createRealWorld(given: RealWorldOptions): RealWorld {
       nativeSetImmediate(() => onHalt(reason))
     },
     close: () => life.end(),
+    pause: () => life.pause(),
+    resume: () => life.resume(),
   }
 }
 

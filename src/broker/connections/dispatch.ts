@@ -19,7 +19,7 @@ import { forward } from '../handlers/forwarding.ts'
 import type { RequestContext } from '../handlers/request-context.ts'
 import type { Handler, Services } from '../handlers/services.ts'
 import { handlersOf, isForwarded, type ListenerKind } from '../handlers/table.ts'
-import { topicsOfRequest } from '../handlers/topics-of-request.ts'
+import { partitionsOfRequest, topicsOfRequest } from '../handlers/topics-of-request.ts'
 import type { Complaints } from '../observe/complaints.ts'
 import type { TracedRequest } from '../observe/events.ts'
 import { purposeOfApi } from './unserved-apis.ts'
@@ -109,15 +109,20 @@ function intercept(services: Services, parsed: Parsed, end: (ending: Ending) => 
   const { handler, context, request, body } = parsed
   const { api } = handler
   const topics = (): readonly string[] => topicsOfRequest(services, api.key, body)
-  const interception = services.intercept?.({ api, context, body, topics })
+  const partitions = () => partitionsOfRequest(services, api.key, body)
+  const interception = services.intercept?.({ api, context, body, topics, partitions })
   if (interception === undefined) return carryOut(services, parsed, end)
-  const { carriedOut, answer, delayUs } = interception
+  const { carriedOut, answer, delayUs, onAnswer } = interception
   const withoutAnswer = { closeBecause: `the interceptor dropped the ${api.name} response` }
   const endLate = (own: Ending): void => {
     const ending =
       answer === undefined ? own : answer === 'close' ? withoutAnswer : endingOf(services, api, request, answer)
-    if (delayUs === 0) end(ending)
-    else services.world.clock.setTimer(delayUs, () => end(ending))
+    const respond = (): void => {
+      onAnswer?.()
+      end(ending)
+    }
+    if (delayUs === 0) respond()
+    else services.world.clock.setTimer(delayUs, respond)
   }
   if (carriedOut) carryOut(services, { ...parsed, body: interception.body ?? body }, endLate)
   else endLate(withoutAnswer)

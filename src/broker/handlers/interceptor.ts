@@ -22,6 +22,8 @@ export interface InterceptedRequest {
    * it asks for all topics.
    */
   topics(): readonly string[]
+  /** The partitions that the request names, including those of its fetch session. */
+  partitions(): readonly { readonly topic: string; readonly partition: number }[]
 }
 
 /** What to do with the request. */
@@ -34,4 +36,6 @@ export interface Interception {
   readonly answer: Encodable<Message> | 'close' | undefined
   /** How long the response is delayed, in monotonic µs. Later responses on the connection wait too. */
   readonly delayUs: number
+  /** Called just before the response is sent or the connection is closed. */
+  readonly onAnswer?: (() => void) | undefined
 }

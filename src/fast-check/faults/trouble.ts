@@ -8,7 +8,7 @@
 import type { ApiName } from '../../cluster/client-requests.ts'
 import type { Cluster } from '../../cluster/cluster.ts'
 import { ClusterError } from '../../cluster/cluster-error.ts'
-import type { Script, ScriptedAnswer } from '../../cluster/scripted-answers.ts'
+import type { Script, ScriptedAnswer } from '../../cluster/script.ts'
 import { becomesTrue, pause } from '../polling.ts'
 import { type ClusterFault, checkFault } from './cluster-faults.ts'
 import { LeaderFaults } from './leader-faults.ts'

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import type { ApiName } from '../../../src/cluster/client-requests.ts'
 import type { Cluster } from '../../../src/cluster/cluster.ts'
-import type { ScriptedAnswer } from '../../../src/cluster/scripted-answers.ts'
+import type { ScriptedAnswer } from '../../../src/cluster/script.ts'
 import { startCluster } from '../../../src/cluster/start-cluster.ts'
 import { apis } from '../../../src/protocol/apis.ts'
 

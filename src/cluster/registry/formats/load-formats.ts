@@ -2,6 +2,7 @@
 
 import type { SchemaFormat, SchemaFormats } from '../../../registry/formats/format.ts'
 import { coreFormats } from '../../../registry/formats/table.ts'
+import { loadXmlFormat } from './xml.ts'
 
 export const INSTALL_LINE = 'npm install ajv libxml2-wasm protobufjs'
 
@@ -10,11 +11,13 @@ export async function loadFormats(): Promise<SchemaFormats> {
     ...coreFormats,
     JSON: await import('./json-schema.ts').then(({ jsonSchemaFormat }) => jsonSchemaFormat, ifMissing),
     PROTOBUF: await import('./protobuf.ts').then(({ protobufFormat }) => protobufFormat, ifMissing),
-    XML: await import('./xml.ts').then(({ xmlFormat }) => xmlFormat, ifMissing),
+    XML: await loadXmlFormat().catch(ifMissing),
   }
 }
 
 function ifMissing(error: unknown): SchemaFormat | string {
-  if (!(error instanceof Error && 'code' in error && error.code === 'ERR_MODULE_NOT_FOUND')) throw error
+  // Under jest, errors of Node are not instances of this realm's Error.
+  const code = typeof error === 'object' && error !== null && 'code' in error ? error.code : undefined
+  if (code !== 'ERR_MODULE_NOT_FOUND' && code !== 'MODULE_NOT_FOUND') throw error
   return `the registry needs a package for it; restart it after: ${INSTALL_LINE}`
 }

@@ -1,0 +1,66 @@
+/** The schema registry of an in-process cluster. It is the one that `samsa registry` runs, and keeps its schemas in `_schemas`. */
+
+import { once } from 'node:events'
+import type { AddressInfo } from 'node:net'
+import type { Client } from '../../client/client.ts'
+import { packageVersion } from '../../real/package-version.ts'
+import { Registry } from '../../registry/registry.ts'
+import { refusal } from '../../registry/requests/answers.ts'
+import type { World } from '../../world/world.ts'
+import { ClusterError } from '../cluster-error.ts'
+import { loadFormats } from './formats/load-formats.ts'
+import { withTimeLimit } from './formats/time-limit.ts'
+import { httpForward } from './http-forward.ts'
+import { registryServer } from './http-server.ts'
+
+/** A schema registry with the REST API of Confluent's. */
+export interface ClusterRegistry {
+  /** `http://127.0.0.1:PORT`. */
+  readonly url: string
+}
+
+export interface RegistryParts {
+  readonly world: World
+  readonly client: Client
+  readonly clusterId: string
+  /** Aborted when the cluster closes. The server then stops, and a start in progress fails. */
+  readonly closing: AbortSignal
+  readonly log: (level: 'info' | 'warn' | 'error', message: string) => void
+}
+
+const HOST = '127.0.0.1'
+
+/** Resolves when the registry serves requests. @throws {ClusterError} */
+export async function startRegistry({
+  world,
+  client,
+  clusterId,
+  closing,
+  log,
+}: RegistryParts): Promise<ClusterRegistry> {
+  let running: Registry | undefined
+  const server = registryServer(
+    async (request) => running?.handle(request) ?? refusal('noWriter', 'the registry is starting; try again'),
+    (message) => log('error', message),
+  )
+  const stop = (): void => {
+    server.close()
+    server.closeAllConnections()
+    void running?.close()
+  }
+  const closed = once(closing, 'abort').then(stop)
+  const formats = await loadFormats()
+  await once(server.listen(0, HOST), 'listening')
+  const { port } = server.address() as AddressInfo
+  const identity = { kafkaClusterId: clusterId, version: packageVersion() }
+  const options = { formats, forward: httpForward, timeLimit: withTimeLimit, log, identity }
+  const started = await Promise.race([
+    closed,
+    Registry.start(world, client, { ...options, address: { host: HOST, port } }),
+  ])
+  if (started?.kind === 'ok') running = started.value
+  if (running !== undefined && !closing.aborted) return { url: `http://${HOST}:${port}` }
+  stop()
+  const why = started?.kind === 'failed' && !closing.aborted ? started.message : 'the cluster was closed'
+  throw new ClusterError(`the schema registry could not be started: ${why}`)
+}

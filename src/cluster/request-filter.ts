@@ -1,0 +1,114 @@
+/** Which requests a script affects, and how a request is described to a person whose script did not fire. */
+
+import type { InterceptedRequest } from '../broker/handlers/interceptor.ts'
+import { type ApiName, isFromBroker } from './client-requests.ts'
+
+/** A request must match every field that is given. */
+export interface RequestFilter {
+  /** Only requests with this client id. The fetches of followers are affected only if it names their broker: `node-2`. */
+  readonly clientId?: string
+  /** Only requests that name this topic. The other topics of such a request are affected too. */
+  readonly topic?: string
+  /** Only requests that name this partition of `topic`. The other partitions of such a request are affected too. */
+  readonly partition?: number
+  /** Only requests to the broker with this id. */
+  readonly broker?: number
+  /** Only requests that name this consumer group. */
+  readonly group?: string
+}
+
+/** The fields in which requests name consumer groups. */
+interface GroupNames {
+  readonly groupId?: string
+  readonly groups?: readonly (string | { readonly groupId: string })[]
+  readonly groupIds?: readonly string[]
+  readonly groupsNames?: readonly string[]
+  readonly key?: string
+  readonly coordinatorKeys?: readonly string[]
+}
+
+const APIS_WITH_GROUPS: readonly ApiName[] = [
+  'FindCoordinator',
+  'JoinGroup',
+  'SyncGroup',
+  'Heartbeat',
+  'LeaveGroup',
+  'ConsumerGroupHeartbeat',
+  'OffsetCommit',
+  'OffsetFetch',
+  'OffsetDelete',
+  'DescribeGroups',
+  'ConsumerGroupDescribe',
+  'DeleteGroups',
+]
+
+const APIS_WITH_PARTITIONS: readonly ApiName[] = [
+  'Produce',
+  'Fetch',
+  'ListOffsets',
+  'OffsetCommit',
+  'OffsetFetch',
+  'OffsetDelete',
+  'OffsetForLeaderEpoch',
+  'DeleteRecords',
+  'DescribeProducers',
+  'DescribeLogDirs',
+  'ElectLeaders',
+  'AlterPartitionReassignments',
+  'ListPartitionReassignments',
+]
+
+/** How many names the description of a request lists. */
+const LISTED_MAX = 5
+
+/** Whether a request to the broker with the id `receiver` passes the filter. */
+export function matches(filter: RequestFilter, request: InterceptedRequest, receiver: number): boolean {
+  const { clientId, topic, partition, broker = receiver, group } = filter
+  const isFromSender = clientId === undefined ? !isFromBroker(request) : clientId === request.context.clientId
+  if (!isFromSender || broker !== receiver) return false
+  if (group !== undefined && !groupsOf(request).includes(group)) return false
+  if (partition !== undefined)
+    return request.partitions().some((one) => one.topic === topic && one.partition === partition)
+  return topic === undefined || request.topics().includes(topic)
+}
+
+/** Says why no request could ever pass the filter. Returns undefined if one could. */
+export function filterProblem(api: ApiName, { topic, partition, group }: RequestFilter): string | undefined {
+  if (group !== undefined && !APIS_WITH_GROUPS.includes(api)) {
+    return `${api} requests do not name a group; these do: ${APIS_WITH_GROUPS.join(', ')}`
+  }
+  if (partition === undefined) return undefined
+  if (!Number.isSafeInteger(partition) || partition < 0) {
+    return `partition must be a whole number of at least 0, not ${partition}`
+  }
+  if (topic === undefined) return 'partition needs topic'
+  if (APIS_WITH_PARTITIONS.includes(api)) return undefined
+  return `${api} requests do not name a partition; these do: ${APIS_WITH_PARTITIONS.join(', ')}`
+}
+
+/** Such as `from the client shop to broker 1, for orders-0`. */
+export function describeRequest(request: InterceptedRequest, receiver: number): string {
+  const partitions = new Set(request.partitions().map(({ topic, partition }) => `${topic}-${partition}`))
+  const names = [
+    ...groupsOf(request).map((group) => `the group ${group}`),
+    ...(partitions.size > 0 ? partitions : request.topics()),
+  ]
+  const more = names.length > LISTED_MAX ? ` and ${names.length - LISTED_MAX} more` : ''
+  const subject = names.length === 0 ? '' : `, for ${names.slice(0, LISTED_MAX).join(', ')}${more}`
+  return `from the client ${request.context.clientId} to broker ${receiver}${subject}`
+}
+
+function groupsOf({ api, body }: InterceptedRequest): readonly string[] {
+  if (!APIS_WITH_GROUPS.includes(api.name as ApiName)) return []
+  const {
+    groupId = '',
+    groups = [],
+    groupIds = [],
+    groupsNames = [],
+    key = '',
+    coordinatorKeys = [],
+  } = body as GroupNames
+  return [groupId, ...groups, ...groupIds, ...groupsNames, key, ...coordinatorKeys]
+    .map((group) => (typeof group === 'string' ? group : group.groupId))
+    .filter((name) => name !== '')
+}
