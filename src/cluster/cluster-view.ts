@@ -15,6 +15,12 @@ export interface ClusterTopic {
   }[]
 }
 
+/** A schema registry with the REST API of Confluent's, as `registry` returns it. */
+export interface ClusterRegistry {
+  /** `http://127.0.0.1:PORT`. */
+  readonly url: string
+}
+
 /** See the members of the same names in `Cluster`. */
 export interface ClusterView {
   readonly brokers: readonly ClusterBroker[]

@@ -6,7 +6,7 @@
  */
 
 import { isEveryAddress } from '../broker/config/node-listeners.ts'
-import type { Interceptor } from '../broker/handlers/interceptor.ts'
+import type { InterceptedRequest, Interception, Interceptor } from '../broker/handlers/interceptor.ts'
 import type { LogLevel } from '../broker/observe/observer.ts'
 import { MemoryStorage } from '../real/world.ts'
 import type { Address } from '../world/network.ts'
@@ -22,7 +22,7 @@ import { hostOrEndpoint } from './endpoint.ts'
 import { NetworkCuts } from './network-cuts.ts'
 import { prepareQuorum } from './prepare-quorum.ts'
 import { type ClusterFacts, ScriptedAnswers } from './scripted-answers.ts'
-import { type TwoListeners, twoListeners } from './two-listeners.ts'
+import { listenerSettings, OUTSIDE, type TwoListeners } from './two-listeners.ts'
 import { type WaitLimits, withWaitLimits } from './wait-limits.ts'
 
 /** The options of `startCluster`. */
@@ -71,7 +71,18 @@ const fields: FieldKinds<ClusterOptions> = {
  * Starts a cluster, and resolves when it serves clients and the topics exist. Declare it with `await using`, or `close`
  * it. @throws {ClusterError} with advice
  */
-export async function startCluster(options: ClusterOptions = {}): Promise<Cluster> {
+export function startCluster(options: ClusterOptions = {}): Promise<Cluster> {
+  return startTappedCluster(options, new Map())
+}
+
+/** Sees a request to the broker with this id before any script does. It may drop the request, or set `onAnswer`. */
+export type Tap = (request: InterceptedRequest, broker: number) => Interception | undefined
+
+/**
+ * Starts a cluster whose brokers have a further listener for each tap, by its name. A client that is given the addresses of
+ * one listener stays on it, so the tap sees all of that client's requests and no others.
+ */
+export async function startTappedCluster(options: ClusterOptions, taps: ReadonlyMap<string, Tap>): Promise<Cluster> {
   checkOptions(options)
   const { brokers: count = 1, directory, topics = [], host = '127.0.0.1', port = 0 } = options
   const outside = outsideOf(options)
@@ -79,6 +90,7 @@ export async function startCluster(options: ClusterOptions = {}): Promise<Cluste
   // Only the brokers need to reach the controllers.
   const inside = isEveryAddress(host) ? '127.0.0.1' : host
   const quorum = count === 1 ? undefined : await prepareQuorum({ host: inside, count, directories })
+  const anyPort = { host: inside, port: 0 }
   const shift = { aheadMs: 0 }
   const facts = (listener: string): ClusterFacts => ({
     brokers: brokers.flatMap((broker) => {
@@ -96,14 +108,12 @@ export async function startCluster(options: ClusterOptions = {}): Promise<Cluste
   )
   const brokers: readonly ClusterBroker[] = Array.from({ length: count }, (_, index) => {
     const id = index + 1
+    const further = [
+      ...(outside === undefined ? [] : [{ name: OUTSIDE, ...portsFrom(outside, index) }]),
+      ...[...taps.keys()].map((name) => ({ name, listen: anyPort, advertised: anyPort })),
+    ]
     const listeners =
-      outside === undefined
-        ? {}
-        : twoListeners({
-            inside: { host: inside, port },
-            outside: portsFrom(outside, index),
-            controller: quorum?.controllerOf(id),
-          })
+      further.length === 0 ? {} : listenerSettings({ host: inside, port }, further, quorum?.controllerOf(id))
     return new ClusterBroker({
       id,
       shift,
@@ -112,7 +122,7 @@ export async function startCluster(options: ClusterOptions = {}): Promise<Cluste
       listen: { host, port },
       directory: directories[index] ?? new MemoryStorage(),
       settings: { ...clusterDefaults(count), ...quorum?.settingsOf(id), ...listeners, ...options.settings },
-      intercept: interceptor(id, { scripts, requests }, options),
+      intercept: tapped(id, taps, interceptor(id, { scripts, requests }, options)),
       onLogLine: (level, message) => options.onLogLine?.(level, message, id),
     })
   })
@@ -163,6 +173,14 @@ function interceptor(
     if (!isFromClient(request)) return scripted
     requests.count(request)
     return withWaitLimits(request, scripted, limits)
+  }
+}
+
+function tapped(id: number, taps: ReadonlyMap<string, Tap>, next: Interceptor): Interceptor {
+  return (request) => {
+    const first = taps.get(request.context.listener)?.(request, id)
+    if (first === undefined) return next(request)
+    return first.carriedOut ? { ...first, ...next(request) } : first
   }
 }
 

@@ -23,12 +23,22 @@ export const OUTSIDE = 'OUTSIDE'
 
 /** Returns `listeners` and the related settings, by Kafka's names. */
 export function twoListeners({ inside, outside, controller }: TwoListeners): Readonly<Record<string, string>> {
+  return listenerSettings(inside, [{ name: OUTSIDE, ...outside }], controller)
+}
+
+/** The same for any number of further listeners. */
+export function listenerSettings(
+  inside: Address,
+  further: readonly (TwoListeners['outside'] & { readonly name: string })[],
+  controller: Address | undefined,
+): Readonly<Record<string, string>> {
   const at = (name: string, address: Address): string => `${name}://${endpointOf(address)}`
+  const all = [{ name: INSIDE, listen: inside, advertised: inside }, ...further]
   const controllers = controller === undefined ? [] : [at(CONTROLLER, controller)]
   return {
-    listeners: [at(INSIDE, inside), at(OUTSIDE, outside.listen), ...controllers].join(','),
-    'advertised.listeners': [at(INSIDE, inside), at(OUTSIDE, outside.advertised)].join(','),
-    'listener.security.protocol.map': [INSIDE, OUTSIDE, CONTROLLER].map((name) => `${name}:PLAINTEXT`).join(','),
+    listeners: [...all.map(({ name, listen }) => at(name, listen)), ...controllers].join(','),
+    'advertised.listeners': all.map(({ name, advertised }) => at(name, advertised)).join(','),
+    'listener.security.protocol.map': [...all, { name: CONTROLLER }].map(({ name }) => `${name}:PLAINTEXT`).join(','),
   }
 }
 

@@ -1,7 +1,7 @@
 /** What a test that passed has tried, as data and as text. A pass means only as much as this report says. */
 
 import type { ApiName } from '../cluster/client-requests.ts'
-import type { ClusterFault, ClusterFaultKind } from './faults/cluster-faults.ts'
+import type { Fault, FaultKind } from './faults/cluster-faults.ts'
 import type { RunResult } from './run/run-steps.ts'
 
 /** How far one phase of the search got. */
@@ -16,11 +16,13 @@ export interface FaultReport {
   readonly warnings: readonly string[]
   /** All runs, including the first one without faults. */
   readonly runs: number
-  /** Absent if the test has `steps`. */
-  readonly phases?: Readonly<Record<'requests' | 'brokers' | 'random', PhaseReport>>
+  /** Absent if the test has `steps`. `processes` is present if it has `command`. */
+  readonly phases?: Readonly<Record<'requests' | 'brokers' | 'random', PhaseReport>> & {
+    readonly processes?: PhaseReport
+  }
   readonly acts: { readonly done: number; readonly failed: number }
   /** How many faults of each kind took effect. */
-  readonly faults: Readonly<Partial<Record<ClusterFaultKind, number>>>
+  readonly faults: Readonly<Partial<Record<FaultKind, number>>>
   /** The APIs of which at least one request was affected. */
   readonly apis: readonly ApiName[]
   /** What lay outside the search, such as APIs that no fault affected. */
@@ -35,7 +37,7 @@ export interface FaultReport {
 export class Tally {
   #runs = 0
   readonly #acts = { done: 0, failed: 0 }
-  readonly #faults: Partial<Record<ClusterFaultKind, number>> = {}
+  readonly #faults: Partial<Record<FaultKind, number>> = {}
   readonly #apis = new Set<ApiName>()
 
   add({ acts, injected }: RunResult<unknown>): void {
@@ -49,7 +51,7 @@ export class Tally {
     return { runs: this.#runs, acts: { ...this.#acts }, faults: { ...this.#faults }, apis: [...this.#apis] }
   }
 
-  #count(fault: ClusterFault): void {
+  #count(fault: Fault): void {
     this.#faults[fault.fault] = (this.#faults[fault.fault] ?? 0) + 1
     if ('api' in fault) this.#apis.add(fault.api)
   }
@@ -80,7 +82,8 @@ export function printReport({ isComplete, text }: FaultReport): void {
   console[isComplete ? 'log' : 'warn'](text)
 }
 
-function phasesText({ requests, brokers, random }: NonNullable<FaultReport['phases']>): string {
+function phasesText({ processes, requests, brokers, random }: NonNullable<FaultReport['phases']>): string {
   const count = ({ runs, planned }: PhaseReport): string => (runs < planned ? `${runs} of ${planned}` : `${runs}`)
-  return `${count(requests)} with one request fault, ${count(brokers)} with one broker fault, ${count(random)} random`
+  const ofProcesses = processes === undefined ? '' : `${count(processes)} with one process fault, `
+  return `${ofProcesses}${count(requests)} with one request fault, ${count(brokers)} with one broker fault, ${count(random)} random`
 }

@@ -2,9 +2,13 @@
 
 import type fc from 'fast-check'
 import { checkFields, type FieldKinds } from '../cluster/checked-fields.ts'
+import type { Cluster } from '../cluster/cluster.ts'
 import { ClusterError } from '../cluster/cluster-error.ts'
 import type { FaultReport } from './fault-report.ts'
-import { checkFault, checkFaultOptions, type FaultOptions } from './faults/cluster-faults.ts'
+import { checkFault, checkFaultOptions, FAILOVER_BROKERS, type FaultOptions } from './faults/cluster-faults.ts'
+import { checkProcessFault, isProcessFault, type ProcessScope } from './faults/process-faults.ts'
+import { type Command, checkSurroundings, commandSettings } from './processes/command.ts'
+import { isSizeOpen } from './run/run-cluster.ts'
 import type { Application } from './run/run-steps.ts'
 import { isFault, type RecoveryStep, type RunStep, type Step } from './run/steps.ts'
 
@@ -23,7 +27,7 @@ export interface FaultTest<App, Act> extends Application<App, Act> {
   /**
    * How long the search takes, in ms. Each phase makes its minimum of runs even if that takes longer. Default: until every single
    * fault and ten random runs are done, at least 3 s. The default limit is three quarters of the test's timeout in vitest
-   * and jest, and 25 s elsewhere.
+   * and jest, and elsewhere 25 s, or 120 s with `command`.
    */
   readonly withinMs?: number
   /** The seed of the random steps. Default: a new one each time. */
@@ -34,12 +38,19 @@ export interface FaultTest<App, Act> extends Application<App, Act> {
   readonly onReport?: (report: FaultReport) => void
 }
 
+/** The options of a test whose application consists only of child processes. Its `app` is the cluster. */
+export interface CommandTest<Act> extends Omit<FaultTest<Cluster, Act>, 'start' | 'command'> {
+  readonly start?: undefined
+  readonly command: Command<Cluster>
+}
+
 const fields: FieldKinds<FaultTest<never, never>> = {
   cluster: 'an object',
   start: 'a function',
   act: 'a function',
   check: 'a function',
   stop: 'a function',
+  command: 'anything',
   eachWithinMs: 'a number',
   recoverWithinMs: 'a number',
   acts: 'an object',
@@ -57,7 +68,10 @@ const fields: FieldKinds<FaultTest<never, never>> = {
 export function checkTest<App, Act>(test: FaultTest<App, Act>): void {
   checkFields(test as unknown as FaultTest<never, never>, 'the options object of assertUnderFaults', fields)
   for (const name of ['start', 'act', 'check'] as const) {
-    if (test[name] === undefined) throw new ClusterError(`assertUnderFaults needs the function ${name}`)
+    if (test[name] !== undefined) continue
+    throw new ClusterError(
+      `assertUnderFaults needs the function ${name}${name === 'start' ? ', or the option command' : ''}`,
+    )
   }
   if (test.cluster !== undefined && 'directory' in test.cluster) {
     throw new ClusterError('each run has a cluster of its own, in memory; leave out cluster.directory')
@@ -68,14 +82,24 @@ export function checkTest<App, Act>(test: FaultTest<App, Act>): void {
   }
   if (numRuns < 0) throw new ClusterError(`numRuns must not be negative, but is ${numRuns}`)
   checkFaultOptions(test.faults ?? {})
-  for (const step of test.steps ?? []) checkStep(step)
+  const count = test.command === undefined ? 0 : commandSettings(test.command).count
+  if (count > 0) checkSurroundings(test.cluster)
+  const brokers = isSizeOpen(test.cluster) ? FAILOVER_BROKERS : (test.cluster?.brokers ?? 1)
+  for (const fault of test.faults?.kinds ?? []) {
+    // With the field broker, only the kinds that brokers lack count as faults of processes.
+    const ofBroker = { fault, broker: 1 }
+    if (count === 0 && isProcessFault(ofBroker)) throw new ClusterError(`the fault ${fault} needs the option command`)
+  }
+  for (const step of test.steps ?? []) checkStep(step, { count, brokers })
 }
 
-function checkStep<Act>(step: RunStep<Act>): void {
+function checkStep<Act>(step: RunStep<Act>, scope: Pick<ProcessScope, 'count' | 'brokers'>): void {
   if (typeof step !== 'object' || step === null) {
     throw new ClusterError(`a step is an object such as { act: 1 }, not ${step}`)
   }
-  if (isFault(step)) checkFault(step)
-  else if ('act' in step) checkFields(step, 'a step with an action', { act: 'anything' })
+  if (isFault(step)) {
+    if (isProcessFault(step)) checkProcessFault(step, scope)
+    else checkFault(step)
+  } else if ('act' in step) checkFields(step, 'a step with an action', { act: 'anything' })
   else checkFields(step, 'a step with expect', { expect: ['recovery'] })
 }

@@ -1,11 +1,23 @@
 /** Waiting in real time, which the fake timers of a test framework do not stop. */
 
-import { nativeMonotonicMs, nativeSetTimeout } from '../real/native-timers.ts'
+import { nativeClearTimeout, nativeMonotonicMs, nativeSetTimeout } from '../real/native-timers.ts'
 
 const POLL_MS = 10
 
 export function pause(ms: number): Promise<void> {
   return new Promise((resolve) => void nativeSetTimeout(resolve, ms))
+}
+
+/** Waits until `work` has resolved or rejected. Returns false if that takes longer than `withinMs`. */
+export function endsWithin(withinMs: number, work: Promise<unknown>): Promise<boolean> {
+  return new Promise((resolve) => {
+    const timer = nativeSetTimeout(() => resolve(false), withinMs)
+    const ended = (): void => {
+      nativeClearTimeout(timer)
+      resolve(true)
+    }
+    work.then(ended, ended)
+  })
 }
 
 /** Polls a condition. Returns false if it has not become true within `withinMs`. */

@@ -8,16 +8,11 @@ import { Registry } from '../../registry/registry.ts'
 import { refusal } from '../../registry/requests/answers.ts'
 import type { World } from '../../world/world.ts'
 import { ClusterError } from '../cluster-error.ts'
+import type { ClusterRegistry } from '../cluster-view.ts'
 import { loadFormats } from './formats/load-formats.ts'
 import { withTimeLimit } from './formats/time-limit.ts'
 import { httpForward } from './http-forward.ts'
 import { registryServer } from './http-server.ts'
-
-/** A schema registry with the REST API of Confluent's. */
-export interface ClusterRegistry {
-  /** `http://127.0.0.1:PORT`. */
-  readonly url: string
-}
 
 export interface RegistryParts {
   readonly world: World

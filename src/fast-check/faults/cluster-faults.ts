@@ -9,6 +9,7 @@ import type { ApiName } from '../../cluster/client-requests.ts'
 import { ClusterError } from '../../cluster/cluster-error.ts'
 import { checkScript } from '../../cluster/scripted-answers.ts'
 import type { ErrorName } from '../../protocol/errors.ts'
+import { type ProcessFault, type ProcessFaultKind, processKinds } from './process-faults.ts'
 import { transientErrors } from './transient-errors.ts'
 
 /** A fault that moves the leadership of a partition to another broker. It needs at least three brokers. */
@@ -33,8 +34,10 @@ export type ClusterFault =
   | { readonly fault: 'lost-request'; readonly api: ApiName }
   /** The response has a Kafka error. The request is executed if the error implies that. */
   | { readonly fault: 'error'; readonly api: ApiName; readonly error: Exclude<ErrorName, 'NONE'> }
-  /** The request is executed, and the response is delayed. */
-  | { readonly fault: 'late-answer'; readonly api: ApiName; readonly delayMs: number }
+  /** The simulator's name for a `lost-answer`, or with `direction: 'request'` for a `lost-request`. */
+  | { readonly fault: 'lost-message'; readonly api: ApiName; readonly direction?: 'request' | 'response' }
+  /** The request is executed, and the response is delayed. `late-message` is its name in the simulator. */
+  | { readonly fault: 'late-answer' | 'late-message'; readonly api: ApiName; readonly delayMs: number }
   /**
    * A broker is killed after `afterMs` and restarted `downMs` later, while the next steps run. If both are absent, the next
    * step waits for the restart. `process-kill` is its name in plans, and means the same.
@@ -47,16 +50,37 @@ export type ClusterFault =
     }
   /** The other brokers cannot reach this one for `forMs`, while the next steps run. Clients still reach it. */
   | { readonly fault: 'cut-off'; readonly broker: number; readonly forMs: number }
+  /** A broker shuts down cleanly, and is restarted `downMs` later. If that is absent, the next step waits for the restart. */
+  | { readonly fault: 'clean-restart'; readonly broker: number; readonly downMs?: number }
+  /** A broker is frozen for `forMs`, as with `broker.pause`, while the next steps run. */
+  | { readonly fault: 'pause'; readonly broker: number; readonly forMs: number }
+  /** The brokers `a` and the brokers `b` cannot reach each other for `forMs`, while the next steps run. Clients reach both. */
+  | {
+      readonly fault: 'network-split'
+      readonly a: readonly number[]
+      readonly b: readonly number[]
+      readonly forMs: number
+    }
+  /** Each partition goes back to its preferred leader. It takes effect only after another fault has moved a leadership. */
+  | { readonly fault: 'preferred-election' }
   /** The brokers' wall clock moves forward, as with `cluster.advance`. */
   | { readonly fault: 'time-passes'; readonly minutes: number }
   | LeaderFault
 
 export type ClusterFaultKind = ClusterFault['fault']
 
+/** A fault of the cluster or of the application's processes. */
+export type Fault = ClusterFault | ProcessFault
+
+export type FaultKind = ClusterFaultKind | ProcessFaultKind
+
 /** Which faults are generated. */
 export interface FaultOptions {
-  /** Default: all kinds that the number of brokers allows. Leader faults are included only if `topics` is given. */
-  readonly kinds?: readonly ClusterFaultKind[]
+  /**
+   * Default: all kinds that the number of brokers allows, except for `network-split`, `preferred-election`, and the `pause` and
+   * `clean-restart` of a broker. Leader faults are included only if `topics` is given, and those of processes only with `command`.
+   */
+  readonly kinds?: readonly FaultKind[]
   /** The requests that are affected: `['Produce', 'Fetch']`. Default: those for which Kafka has transient errors. */
   readonly apis?: readonly ApiName[]
   /** The errors of an API, instead of its transient ones: `{ Produce: ['MESSAGE_TOO_LARGE'] }`. */
@@ -67,7 +91,7 @@ export interface FaultOptions {
   readonly brokers?: number
   /** The longest delay of a response, in ms. Default 50. */
   readonly delayMsMax?: number
-  /** The longest time that a broker is down in a `restart`, or cut off, in ms. Default 100. */
+  /** The longest time that a broker is down, paused or cut off, in ms. Default 100. */
   readonly downMsMax?: number
   /** The longest jump of the wall clock, in minutes. Default 60, after which Kafka's defaults delete nothing. */
   readonly minutesMax?: number
@@ -106,25 +130,43 @@ const fieldsOfFaults: Readonly<Record<ClusterFaultKind, FieldKinds<Record<string
   failover: ofLeaders,
   'isolate-leader': ofLeaders,
   'move-leader': ofLeaders,
+  'lost-message': { api: 'text', direction: ['request', 'response'] },
+  'late-message': { api: 'text', delayMs: 'a number' },
+  'clean-restart': { broker: 'a number', downMs: 'a number' },
+  pause: { broker: 'a number', forMs: 'a number' },
+  'network-split': { a: 'a list', b: 'a list', forMs: 'a number' },
+  'preferred-election': {},
 }
-const OPTIONAL_FIELDS = ['afterMs', 'downMs', 'topic', 'coordinator']
+const OPTIONAL_FIELDS = ['afterMs', 'downMs', 'topic', 'coordinator', 'direction']
 
-const faultKinds = Object.keys(fieldsOfFaults) as readonly ClusterFaultKind[]
+const faultKinds = [...new Set([...Object.keys(fieldsOfFaults), ...processKinds])] as readonly FaultKind[]
+/** The faults of brokers that are generated only if `kinds` names them. */
+const optionalKinds: readonly FaultKind[] = ['clean-restart', 'pause', 'network-split', 'preferred-election']
+/** The names under which the simulator's kinds are generated, if they differ. */
+const generatedNames: Readonly<Partial<Record<FaultKind, readonly FaultKind[]>>> = {
+  'process-kill': ['restart'],
+  'lost-message': ['lost-answer', 'lost-request'],
+  'late-message': ['late-answer'],
+}
 export const leaderKinds = ['failover', 'isolate-leader', 'move-leader'] as const
 const requestKinds = ['lost-answer', 'lost-request', 'error', 'late-answer'] as const
 
-/** The kinds that the options allow, by the names under which faults are generated. */
-export function kindsIn({ kinds = faultKinds }: FaultOptions): readonly ClusterFaultKind[] {
-  return kinds.map((kind) => (kind === 'process-kill' ? 'restart' : kind))
+/** The kinds of cluster faults that the options allow, by the names under which they are generated. */
+export function kindsIn(options: FaultOptions): readonly FaultKind[] {
+  const { kinds = faultKinds.filter((kind) => !optionalKinds.includes(kind)) } = options
+  return kinds.flatMap((kind) => generatedNames[kind] ?? kind)
 }
 
-export function isLeaderFault(fault: ClusterFault): fault is LeaderFault {
+export function isLeaderFault(fault: Fault): fault is LeaderFault {
   return leaderKinds.some((kind) => kind === fault.fault)
 }
 
 /** @throws {ClusterError} if a hand-written fault has an unknown kind or field, or lacks a field */
 export function checkFault(fault: ClusterFault): void {
   checkKind(fault.fault)
+  if (!Object.hasOwn(fieldsOfFaults, fault.fault)) {
+    throw new ClusterError(`${fault.fault} is a fault of processes; it needs assertUnderFaults with the option command`)
+  }
   const own = fieldsOfFaults[fault.fault]
   const given: Record<string, unknown> = { ...fault }
   checkFields(given, `the fault ${fault.fault}`, { fault: 'text', ...own })
@@ -166,7 +208,7 @@ export function faultsIfAny(options: FaultOptions): fc.Arbitrary<ClusterFault> |
 
 type Faults = fc.Arbitrary<ClusterFault>
 
-function requestFaults(options: FaultOptions, kinds: readonly ClusterFaultKind[]): readonly Faults[] {
+function requestFaults(options: FaultOptions, kinds: readonly FaultKind[]): readonly Faults[] {
   const errors = { ...transientErrors, ...options.errors }
   const { apis = Object.keys(errors) as ApiName[], delayMsMax = faultDefaults.delayMsMax } = options
   const ofApis = apis.flatMap((api) => {
@@ -183,7 +225,7 @@ function requestFaults(options: FaultOptions, kinds: readonly ClusterFaultKind[]
   return ofApis.length === 0 ? [] : [fc.oneof(...ofApis)]
 }
 
-function brokerFaults(options: FaultOptions, kinds: readonly ClusterFaultKind[]): readonly Faults[] {
+function brokerFaults(options: FaultOptions, kinds: readonly FaultKind[]): readonly Faults[] {
   const { brokers = 1, downMsMax = faultDefaults.downMsMax, minutesMax = faultDefaults.minutesMax } = options
   const broker = fc.integer({ min: 1, max: brokers })
   const restart = fc.record(
@@ -192,11 +234,27 @@ function brokerFaults(options: FaultOptions, kinds: readonly ClusterFaultKind[])
   )
   const cutOff = fc.record({ fault: fc.constant('cut-off' as const), broker, forMs: upTo(downMsMax) })
   const timePasses = upTo(minutesMax).map((minutes) => ({ fault: 'time-passes' as const, minutes }))
+  const cleanRestart = fc.record({ fault: fc.constant('clean-restart' as const), broker, downMs: upTo(downMsMax) })
+  const pause = fc.record({ fault: fc.constant('pause' as const), broker, forMs: upTo(downMsMax) })
+  const split = fc.tuple(broker, upTo(downMsMax)).map(([first, forMs]) => networkSplit(first, brokers, forMs))
   return [
     ...(kinds.includes('restart') ? [restart] : []),
     ...(kinds.includes('cut-off') && brokers > 1 ? [cutOff] : []),
     ...(kinds.includes('time-passes') ? [timePasses] : []),
+    ...(kinds.includes('clean-restart') ? [cleanRestart] : []),
+    ...(kinds.includes('pause') ? [pause] : []),
+    ...(kinds.includes('network-split') && brokers > 1 ? [split] : []),
+    ...(kinds.includes('preferred-election') && brokers > 1
+      ? [fc.constant({ fault: 'preferred-election' as const })]
+      : []),
   ]
+}
+
+/** Splits off the largest minority of the brokers, from the id `first` on, or one of two. */
+export function networkSplit(first: number, brokers: number, forMs: number): ClusterFault {
+  const ids = Array.from({ length: brokers }, (_, index) => ((first - 1 + index) % brokers) + 1)
+  const size = Math.max(1, (brokers - 1) >> 1)
+  return { fault: 'network-split', a: ids.slice(0, size), b: ids.slice(size), forMs }
 }
 
 /** Unless the cluster has short broker sessions, a failover takes 9 s. So these are generated only on request. */
@@ -214,7 +272,7 @@ function upTo(max: number): fc.Arbitrary<number> {
   return fc.integer({ min: 1, max })
 }
 
-function checkKind(kind: ClusterFaultKind): void {
+function checkKind(kind: FaultKind): void {
   if (!faultKinds.includes(kind)) {
     throw new ClusterError(`no fault is called ${kind}; there are: ${faultKinds.join(', ')}`)
   }

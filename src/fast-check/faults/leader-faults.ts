@@ -67,6 +67,10 @@ export class LeaderFaults {
     return this.#elected
   }
 
+  whenInSync(): Promise<void> {
+    return this.#waitFor('the replicas did not catch up', isInSync)
+  }
+
   /** Waits for the election, and starts the crashed broker again. */
   async end(): Promise<void> {
     await this.#elected
@@ -101,7 +105,7 @@ export class LeaderFaults {
 
   /** The leader that the fault names, once all replicas are in sync. */
   async #leaderFor({ topic, coordinator }: LeaderFault): Promise<ClusterBroker | undefined> {
-    await this.#waitFor('the replicas did not catch up', isInSync)
+    await this.whenInSync()
     const partition = coordinator === true ? await this.#partitionOfGroup() : await this.#fullestPartition(topic)
     if (partition === undefined || partition.replicas.length === 1) return undefined
     return this.#cluster.brokers.find(({ id }) => id === partition.leader)

@@ -12,12 +12,19 @@ import type { Script, ScriptedAnswer } from '../../cluster/script.ts'
 import { becomesTrue, pause } from '../polling.ts'
 import { type ClusterFault, checkFault } from './cluster-faults.ts'
 import { LeaderFaults } from './leader-faults.ts'
+import { electPreferredLeaders } from './operator.ts'
 import { errorsAfterExecution } from './transient-errors.ts'
 
 /** How long a partition may be without a leader after the last fault has ended, in ms. */
 const LEADERLESS_MS_MAX = 20_000
 /** How long `end` waits for followers to copy the last records, in ms. An application may never stop writing. */
 const REPLICATION_MS_MAX = 1000
+
+/** Two groups of brokers that cannot reach each other. */
+interface Split {
+  readonly a: readonly number[]
+  readonly b: readonly number[]
+}
 
 export interface TroubleOptions {
   /** A broker that never stays down, because it may be the only address that the application knows. Default: none. */
@@ -32,7 +39,7 @@ export class Trouble {
   readonly #faults: { readonly fault: ClusterFault; readonly effect: Script | boolean }[] = []
   /** The end of the lasting faults, by broker. */
   readonly #lasting = new Map<number, Promise<void>>()
-  readonly #cutOff = new Set<number>()
+  readonly #splits = new Set<Split>()
 
   constructor(cluster: Cluster, { seedBroker }: TroubleOptions = {}) {
     this.#cluster = cluster
@@ -80,9 +87,12 @@ export class Trouble {
       case 'lost-answer':
       case 'lost-request':
         return respond({ closeConnection: true, carriedOut: fault.fault === 'lost-answer' })
+      case 'lost-message':
+        return respond({ closeConnection: true, carriedOut: fault.direction !== 'request' })
       case 'error':
         return respond({ error: fault.error, carriedOut: errorsAfterExecution.includes(fault.error) })
       case 'late-answer':
+      case 'late-message':
         return respond({ delayMs: fault.delayMs })
     }
   }
@@ -98,12 +108,31 @@ export class Trouble {
         if (afterMs + downMs === 0) await restarted
         return true
       }
-      case 'cut-off':
-        this.#checkBroker(fault.broker)
-        if (this.#cluster.brokers.length === 1) throw new ClusterError('the fault cut-off needs several brokers')
+      case 'clean-restart': {
+        const { broker, downMs = 0 } = fault
+        this.#checkBroker(broker)
         await this.#leaders.end()
-        void this.#enqueue(fault.broker, () => this.#cutOffFor(fault.broker, fault.forMs))
+        const restarted = this.#enqueue(broker, () => this.#restartCleanly(broker, downMs))
+        if (downMs === 0) await restarted
         return true
+      }
+      case 'pause':
+        this.#checkBroker(fault.broker)
+        await this.#leaders.end()
+        void this.#enqueue(fault.broker, () => this.#pauseFor(fault.broker, fault.forMs))
+        return true
+      case 'cut-off':
+      case 'network-split': {
+        const split = this.#splitOf(fault)
+        await this.#leaders.end()
+        void this.#enqueue(split.a[0]!, () => this.#splitFor(split, fault.forMs))
+        return true
+      }
+      case 'preferred-election':
+        await Promise.all(this.#lasting.values())
+        await this.#leaders.end()
+        await this.#leaders.whenInSync()
+        return electPreferredLeaders(this.#cluster)
       case 'time-passes':
         await this.#cluster.advance({ minutes: fault.minutes })
         return true
@@ -122,6 +151,17 @@ export class Trouble {
     return over
   }
 
+  #splitOf(fault: Extract<ClusterFault, { fault: 'cut-off' | 'network-split' }>): Split {
+    const ids = this.#cluster.brokers.map(({ id }) => id)
+    const { a, b } = 'a' in fault ? fault : { a: [fault.broker], b: ids.filter((id) => id !== fault.broker) }
+    for (const id of [...a, ...b]) this.#checkBroker(id)
+    if (ids.length === 1) throw new ClusterError(`the fault ${fault.fault} needs several brokers`)
+    if (a.length === 0 || b.length === 0 || a.some((id) => b.includes(id))) {
+      throw new ClusterError('the fault network-split needs different brokers in a and b, at least one in each')
+    }
+    return { a, b }
+  }
+
   #checkBroker(id: number): void {
     const ids = this.#cluster.brokers.map((broker) => broker.id)
     if (!ids.includes(id)) throw new ClusterError(`there is no broker ${id}; the brokers are ${ids.join(', ')}`)
@@ -135,24 +175,27 @@ export class Trouble {
     await broker.start()
   }
 
-  async #cutOffFor(id: number, forMs: number): Promise<void> {
-    this.#cutOff.add(id)
-    this.#cut()
-    await pause(forMs)
-    this.#cutOff.delete(id)
-    this.#cluster.heal()
-    this.#cut()
+  async #restartCleanly(id: number, downMs: number): Promise<void> {
+    const broker = this.#cluster.brokers.find((each) => each.id === id)!
+    await broker.stop()
+    if (downMs > 0) await pause(downMs)
+    await broker.start()
   }
 
-  /** Brokers that are cut off do not reach one another either. */
-  #cut(): void {
-    const ids = this.#cluster.brokers.map(({ id }) => id)
-    for (const id of this.#cutOff) {
-      this.#cluster.partition(
-        id,
-        ids.filter((other) => other !== id),
-      )
-    }
+  async #pauseFor(id: number, forMs: number): Promise<void> {
+    const broker = this.#cluster.brokers.find((each) => each.id === id)!
+    broker.pause()
+    await pause(forMs)
+    broker.resume()
+  }
+
+  async #splitFor(split: Split, forMs: number): Promise<void> {
+    this.#cluster.partition(split.a, split.b)
+    this.#splits.add(split)
+    await pause(forMs)
+    this.#splits.delete(split)
+    this.#cluster.heal()
+    for (const { a, b } of this.#splits) this.#cluster.partition(a, b)
   }
 
   async #isLed(): Promise<boolean> {

@@ -1,7 +1,7 @@
 /** The cluster of one run: the test's options, a size that suits the run's faults, and settings that keep the run short. */
 
 import type { ClusterOptions } from '../../cluster/start-cluster.ts'
-import { type ClusterFault, FAILOVER_BROKERS, isLeaderFault } from '../faults/cluster-faults.ts'
+import { FAILOVER_BROKERS, type Fault, isLeaderFault } from '../faults/cluster-faults.ts'
 
 type Options = Omit<ClusterOptions, 'directory'>
 
@@ -30,6 +30,11 @@ const ofFailovers = {
   'replica.fetch.backoff.ms': '20',
 }
 
+/** With the consumer protocol the broker sets the heartbeat interval, and each step of a rebalance waits for a heartbeat. */
+const ofProcesses = { 'group.consumer.heartbeat.interval.ms': '200', 'group.consumer.min.heartbeat.interval.ms': '200' }
+
+const OF_SEVERAL_BROKERS: readonly string[] = ['cut-off', 'network-split', 'preferred-election']
+
 /** Settings that describe one particular broker. */
 const OF_ONE_BROKER = /listener|^(node|broker)\.id$|^process\.roles$|^controller\.quorum\.voters$/
 
@@ -39,21 +44,27 @@ export function isSizeOpen({ brokers, port = 0, settings = {} }: Options = {}): 
 }
 
 /** How many brokers a run with these faults has. */
-export function brokersFor(options: Options | undefined, faults: readonly ClusterFault[]): number {
-  const needsSeveral = (fault: ClusterFault): boolean =>
-    isLeaderFault(fault) || fault.fault === 'cut-off' || ('broker' in fault && fault.broker > 1)
+export function brokersFor(options: Options | undefined, faults: readonly Fault[]): number {
+  const needsSeveral = (fault: Fault): boolean =>
+    isLeaderFault(fault) || OF_SEVERAL_BROKERS.includes(fault.fault) || ('broker' in fault && fault.broker > 1)
   return isSizeOpen(options) && faults.some(needsSeveral) ? FAILOVER_BROKERS : (options?.brokers ?? 1)
 }
 
 /** The options of `startCluster` for a run with these faults. */
-export function runCluster(options: Options | undefined, faults: readonly ClusterFault[]): ClusterOptions {
+export function runCluster(
+  options: Options | undefined,
+  faults: readonly Fault[],
+  hasProcesses = false,
+): ClusterOptions {
   const brokers = brokersFor(options, faults)
   const given = options?.settings ?? {}
   // A heartbeat interval of the test's own must not meet a shorter session of ours.
   const hasOwnTiming = Object.keys(given).some((name) => /^broker\.(session|heartbeat)\./.test(name))
   const { 'broker.session.timeout.ms': _session, 'broker.heartbeat.interval.ms': _beat, ...others } = ofFailovers
   const failovers = faults.some(isLeaderFault) ? (hasOwnTiming ? others : ofFailovers) : {}
-  const settings = { ...always, ...(brokers > 1 ? { ...ofSeveralBrokers, ...failovers } : {}), ...given }
+  const heartbeats =
+    hasProcesses && !Object.keys(given).some((name) => name.startsWith('group.consumer.')) ? ofProcesses : {}
+  const settings = { ...always, ...heartbeats, ...(brokers > 1 ? { ...ofSeveralBrokers, ...failovers } : {}), ...given }
   const rebalances = faults.length === 0 ? {} : { rebalanceTimeoutMsMax: REBALANCE_TIMEOUT_MS_MAX }
   return { fetchWaitMsMax: FETCH_WAIT_MS_MAX, ...rebalances, ...options, brokers, settings }
 }

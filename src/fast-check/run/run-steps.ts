@@ -5,10 +5,13 @@
 import type { RequestCounts } from '../../cluster/client-requests.ts'
 import type { Cluster } from '../../cluster/cluster.ts'
 import { ClusterError } from '../../cluster/cluster-error.ts'
-import { type ClusterOptions, startCluster } from '../../cluster/start-cluster.ts'
+import { type ClusterOptions, startTappedCluster } from '../../cluster/start-cluster.ts'
 import { nativeMonotonicMs } from '../../real/native-timers.ts'
-import { type ClusterFault, isLeaderFault } from '../faults/cluster-faults.ts'
+import { type ClusterFault, type Fault, isLeaderFault } from '../faults/cluster-faults.ts'
+import { isProcessFault } from '../faults/process-faults.ts'
 import { Trouble } from '../faults/trouble.ts'
+import { type Command, commandSettings } from '../processes/command.ts'
+import { CommandFailed, Processes } from '../processes/processes.ts'
 import { callInTime } from './call-timeout.ts'
 import { type ActionFailure, awaitRecovery } from './recovery.ts'
 import { isSizeOpen, runCluster } from './run-cluster.ts'
@@ -31,6 +34,8 @@ export interface Application<App, Act> {
   readonly cluster?: Omit<ClusterOptions, 'directory'>
   /** Starts the application. Its Kafka client connects to `cluster.bootstrap`. */
   readonly start: (cluster: Cluster) => App | Promise<App>
+  /** Runs the application as child processes, after `start`. They are killed, terminated, paused and doubled. Default: none. */
+  readonly command?: Command<App>
   /** One action. It may fail after a fault. If it fails before any fault, the run fails. */
   readonly act: (app: App, act: Act) => unknown
   /** Throws or returns `false` if something is wrong. Every fault has ended when it is called. */
@@ -58,7 +63,9 @@ export interface RunResult<Act> {
   readonly isAbandoned: boolean
   /** The steps that had an effect: without faults that never fired, steps that were not reached, and a needless recovery. */
   readonly effective: ReadonlySet<RunStep<Act>>
-  readonly injected: readonly ClusterFault[]
+  readonly injected: readonly Fault[]
+  /** How each child process ended, and its last lines of output. */
+  readonly processes: readonly string[]
   readonly acts: Acts<Act>
   /** The application's requests so far: after its start, and after each action. */
   readonly requests: readonly RequestCounts[]
@@ -76,7 +83,7 @@ class Abandoned extends Unfinished {}
 
 /**
  * Resolves when everything is closed again. No step may occur twice as the
- * same object. @throws {ClusterError} if the cluster cannot be started
+ * same object. @throws {ClusterError} if the cluster or the command cannot be started
  */
 export async function runSteps<App, Act>(
   application: Application<App, Act>,
@@ -84,10 +91,14 @@ export async function runSteps<App, Act>(
   options: RunOptions<Act>,
 ): Promise<RunResult<Act>> {
   const startMs = nativeMonotonicMs()
-  const cluster = await startCluster(runCluster(application.cluster, steps.filter(isFault)))
-  const run = new Run(application, cluster, options)
+  const { command } = application
+  const processes = command === undefined ? undefined : new Processes(commandSettings(command))
+  const clusterOptions = runCluster(application.cluster, steps.filter(isFault), processes !== undefined)
+  const cluster = await startTappedCluster(clusterOptions, processes?.taps ?? new Map())
+  const run = new Run(application, cluster, processes, options)
   const failure = await failureOf(run.perform(steps))
   await cluster.close()
+  if (failure?.cause instanceof CommandFailed) throw failure.cause
   const isAbandoned = failure?.cause instanceof Abandoned
   return {
     ...run.result,
@@ -102,14 +113,22 @@ class Run<App, Act> {
   readonly #cluster: Cluster
   readonly #options: RunOptions<Act>
   readonly #trouble: Trouble
+  readonly #processes: Processes<App> | undefined
   readonly #acts = { done: [] as Act[], failed: [] as Act[] }
   readonly #taken: RunStep<Act>[] = []
   readonly #requests: RequestCounts[] = []
   #actingMs = 0
+  #processReport: readonly string[] = []
   /** Runs with leader faults have broker sessions so short that a busy machine can cause a failover at any time. */
   #mayFailOverEarly = false
 
-  constructor(application: Application<App, Act>, cluster: Cluster, options: RunOptions<Act>) {
+  constructor(
+    application: Application<App, Act>,
+    cluster: Cluster,
+    processes: Processes<App> | undefined,
+    options: RunOptions<Act>,
+  ) {
+    this.#processes = processes
     this.#application = application
     this.#cluster = cluster
     this.#options = options
@@ -118,18 +137,20 @@ class Run<App, Act> {
   }
 
   get result(): Omit<RunResult<Act>, 'failure' | 'isAbandoned' | 'tookMs'> {
-    const { injected } = this.#trouble
+    const injected = this.#injected
     const effective = new Set([...this.#taken, ...injected])
-    return { effective, injected, acts: this.#acts, requests: this.#requests, actingMs: this.#actingMs }
+    const processes = this.#processReport
+    return { effective, injected, processes, acts: this.#acts, requests: this.#requests, actingMs: this.#actingMs }
   }
 
   async perform(steps: readonly RunStep<Act>[]): Promise<void> {
     const faults = steps.filter(isFault)
     this.#mayFailOverEarly = faults.some(isLeaderFault)
-    await this.#trouble.prepare(faults)
+    await this.#trouble.prepare(faults.filter((fault): fault is ClusterFault => !isProcessFault(fault)))
     const app = await this.#inTime('start', () => this.#application.start(this.#cluster))
-    this.#requests.push(this.#cluster.requestCounts)
     const failure = await failureOf(this.#takeAndCheck(app, steps))
+    this.#processReport = this.#processes?.report ?? []
+    await this.#processes?.close()
     // An application may not be able to stop while a broker is down.
     if (failure !== undefined) await failureOf(this.#trouble.end())
     const stopping = await failureOf(this.#inTime('stop', () => this.#application.stop?.(app)))
@@ -137,13 +158,19 @@ class Run<App, Act> {
     if (first !== undefined) throw first.cause
   }
 
+  get #injected(): readonly Fault[] {
+    return [...this.#trouble.injected, ...(this.#processes?.injected ?? [])]
+  }
+
   async #takeAndCheck(app: App, steps: readonly RunStep<Act>[]): Promise<void> {
+    await this.#processes?.start(this.#cluster, app)
+    this.#requests.push(this.#cluster.requestCounts)
     // A failing action may be slow. If only actions are left before the recovery step, that step takes their place.
     const lastFault = steps.findLastIndex(isFault)
     const endsInRecovery = steps.length > 0 && 'expect' in steps.at(-1)!
     let skipsActs = false
     for (const [index, step] of steps.entries()) {
-      if (isFault(step)) await this.#trouble.strike(step)
+      if (isFault(step)) await (isProcessFault(step) ? this.#processes?.strike(step) : this.#trouble.strike(step))
       else if ('act' in step) {
         if (skipsActs) continue
         this.#taken.push(step)
@@ -153,9 +180,20 @@ class Run<App, Act> {
         await this.#expectRecovery(app)
       }
     }
-    await this.#trouble.end()
+    if (this.#processes !== undefined && steps.length > 0) {
+      await this.#processes.whenQuiet()
+      this.#requests.push(this.#cluster.requestCounts)
+    }
+    await this.#endFaults(() => this.#trouble.end())
     const verdict = await this.#inTime('check', () => this.#application.check(this.#cluster, app, this.#acts))
     if (verdict === false) throw new Error('check returned false')
+  }
+
+  /** A process may not become ready while a broker is down, so the cluster's faults end in between. */
+  async #endFaults(ofCluster: () => Promise<void>): Promise<void> {
+    this.#processes?.endFaults()
+    await ofCluster()
+    await this.#processes?.whenSettled()
   }
 
   async #act(app: App, act: Act): Promise<ActionFailure> {
@@ -165,7 +203,7 @@ class Run<App, Act> {
       this.#acts.done.push(act)
       return undefined
     } catch (error) {
-      const isExcused = this.#mayFailOverEarly || this.#trouble.injected.length > 0
+      const isExcused = this.#mayFailOverEarly || this.#injected.length > 0
       if (!isExcused || error instanceof Unfinished) throw error
       this.#acts.failed.push(act)
       return { error }
@@ -178,7 +216,7 @@ class Run<App, Act> {
   async #expectRecovery(app: App): Promise<void> {
     const { moreActs } = this.#options
     if (moreActs === undefined) throw new ClusterError('a recovery step needs further actions; give the option acts')
-    await this.#trouble.settle()
+    await this.#endFaults(() => this.#trouble.settle())
     const { recoverWithinMs = RECOVER_WITHIN_MS } = this.#application
     const stuck = await awaitRecovery(() => this.#act(app, moreActs()), recoverWithinMs)
     if (stuck === undefined) return

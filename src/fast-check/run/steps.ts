@@ -1,11 +1,11 @@
-/** The steps of a run: actions of the application, faults of the cluster, and the check that the application recovers. */
+/** The steps of a run: actions of the application, faults, and the check that the application recovers. */
 
 import fc from 'fast-check'
-import type { ClusterFault } from '../faults/cluster-faults.ts'
+import type { Fault } from '../faults/cluster-faults.ts'
 import { generate, type Item } from '../shrink.ts'
 
 /** One action of the application, or one fault. */
-export type Step<Act = number> = { readonly act: Act } | ClusterFault
+export type Step<Act = number> = { readonly act: Act } | Fault
 
 /** If an action has failed, the application must now carry out further actions successfully. See `recovery.ts`. */
 export interface RecoveryStep {
@@ -19,7 +19,7 @@ export type Items<Act> = readonly Item<RunStep<Act>>[]
 
 export const recoveryStep: RecoveryStep = { expect: 'recovery' }
 
-export function isFault<Act>(step: RunStep<Act>): step is ClusterFault {
+export function isFault<Act>(step: RunStep<Act>): step is Fault {
   return !('act' in step) && !('expect' in step)
 }
 

@@ -10,6 +10,8 @@ import { shrink } from '../shrink.ts'
 export interface Counterexample<Act> {
   readonly steps: readonly RunStep<Act>[]
   readonly cause: unknown
+  /** How each child process ended, and its last lines of output. */
+  readonly processes: readonly string[]
   /** How often the steps were run again, and how often they failed then. */
   readonly repeats: number
   readonly failures: number
@@ -41,11 +43,11 @@ export async function minimize<App, Act>(
     if (isAbandoned) break
     if (failure !== undefined) failures++
   }
-  return { steps, cause: smallest.failure?.cause, repeats, failures }
+  return { steps, cause: smallest.failure?.cause, processes: smallest.processes, repeats, failures }
 }
 
 /** The error that `assertUnderFaults` throws. */
-export function errorOf<Act>({ steps, cause, repeats, failures }: Counterexample<Act>): Error {
+export function errorOf<Act>({ steps, cause, processes, repeats, failures }: Counterexample<Act>): Error {
   const repeated =
     repeats === 0
       ? 'There was no time to shrink these steps further or to run them again.'
@@ -53,6 +55,7 @@ export function errorOf<Act>({ steps, cause, repeats, failures }: Counterexample
   const lines = [
     `${steps.some(isFault) ? 'Under faults' : 'Without any fault'}: ${messageOf(cause)}`,
     '',
+    ...(processes.length === 0 ? [] : [...processes, '']),
     `steps: ${fc.stringify(steps)},`,
     '',
     `${repeated} Paste this line into the options to run only them.`,

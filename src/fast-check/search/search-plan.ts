@@ -1,20 +1,22 @@
 /**
- * The runs of a search, in three phases: single faults of requests, single faults of brokers, and random sequences. They are
+ * The runs of a search, in phases: single faults of processes, of requests and of brokers, and random sequences. They are
  * derived from what the application did in a run without faults. `search.ts` decides how many of them there is time for.
  */
 
-import type fc from 'fast-check'
+import fc from 'fast-check'
 import type { FaultReport } from '../fault-report.ts'
 import type { FaultTest } from '../fault-test.ts'
 import {
-  type ClusterFault,
   FAILOVER_BROKERS,
+  type Fault,
   type FaultOptions,
   faults,
   faultsIfAny,
   leaderKinds,
 } from '../faults/cluster-faults.ts'
+import { momentApis, processFaults, processKinds, singleProcessFaults } from '../faults/process-faults.ts'
 import { commitErrorsOfMembers } from '../faults/transient-errors.ts'
+import { commandSettings } from '../processes/command.ts'
 import { isSizeOpen } from '../run/run-cluster.ts'
 import type { RunResult } from '../run/run-steps.ts'
 import { Actions, type Items, type RunStep, recoveryStep } from '../run/steps.ts'
@@ -30,6 +32,7 @@ const ACTING_MS = 200
 const BIAS = 3
 
 export class SearchPlan<App, Act> {
+  readonly processes: readonly Items<Act>[]
   readonly requests: readonly Items<Act>[]
   readonly brokers: readonly Items<Act>[]
   readonly used: UsedApis
@@ -40,8 +43,8 @@ export class SearchPlan<App, Act> {
   readonly #randomOfActs: fc.Random
   readonly #brokersMax: number
   /** The faults of random runs, on the cluster's usual size and on its largest. */
-  readonly #usual: fc.Arbitrary<ClusterFault>
-  readonly #largest: fc.Arbitrary<ClusterFault>
+  readonly #usual: fc.Arbitrary<Fault>
+  readonly #largest: fc.Arbitrary<Fault>
 
   /** `topics` are those that the run without faults wrote to. @throws {ClusterError} if the options leave no fault */
   constructor(test: FaultTest<App, Act>, seed: number, calm: RunResult<Act>, topics: readonly string[]) {
@@ -67,8 +70,20 @@ export class SearchPlan<App, Act> {
     )
     // The requests of a start are sent again after other faults. Listing the steady ones twice more makes them likelier.
     const apis = options.apis ?? [...used.all, ...used.steadily, ...used.steadily]
-    this.#largest = faults({ ...options, apis, brokers: brokersMax })
-    this.#usual = faultsIfAny({ ...options, apis }) ?? this.#largest
+    const scope = {
+      kinds: test.command === undefined ? [] : (options.kinds ?? processKinds),
+      apis: options.apis ?? momentApis.filter((api) => used.whileActing.includes(api)),
+      count: test.command === undefined ? 0 : commandSettings(test.command).count,
+      brokers: options.brokers!,
+    }
+    // The first action gives the processes some state to lose, and the last one shows that they still work.
+    this.processes = singleProcessFaults(scope).map((together) =>
+      this.#ending([...this.#acts(1), ...together.map(fixed), ...this.#acts(2)]),
+    )
+    const ofProcesses = scope.kinds.length === 0 ? undefined : processFaults(scope)
+    const largest = { ...options, apis, brokers: brokersMax }
+    this.#largest = either(ofProcesses, faultsIfAny(largest)) ?? faults(largest)
+    this.#usual = either(ofProcesses, faultsIfAny({ ...options, apis })) ?? this.#largest
   }
 
   /** The random run with this index. Actions and faults are equally likely, and the last step is an action. */
@@ -109,4 +124,8 @@ export class SearchPlan<App, Act> {
   #ending(items: Items<Act>): Items<Act> {
     return this.#test.mustRecover === false ? items : [...items, fixed(recoveryStep)]
   }
+}
+
+function either(one: fc.Arbitrary<Fault> | undefined, other: fc.Arbitrary<Fault> | undefined) {
+  return one === undefined || other === undefined ? (one ?? other) : fc.oneof(one, other)
 }

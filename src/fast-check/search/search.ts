@@ -26,6 +26,9 @@ const ABANDON_SHARE = 0.85
 const LIMIT_MS = 25_000
 /** Shrinking and repeating get this many ms even if the search has used up its time. */
 const GRACE_MS = 4000
+/** The same two for child processes, whose runs take seconds. */
+const PROCESSES_LIMIT_MS = 120_000
+const PROCESSES_GRACE_MS = 30_000
 /** By default a fast application gets further random runs until this many ms have passed. */
 const FILL_MS = 3000
 const NUM_RUNS = 100
@@ -51,7 +54,7 @@ class Phase<Act> {
   }
 }
 
-type Phases<Act> = Readonly<Record<'requests' | 'brokers' | 'random', Phase<Act>>>
+type Phases<Act> = Readonly<Record<'processes' | 'requests' | 'brokers' | 'random', Phase<Act>>>
 
 export class Search<App, Act> {
   readonly #test: FaultTest<App, Act>
@@ -69,7 +72,8 @@ export class Search<App, Act> {
     this.#test = test
     this.#seed = test.seed ?? Math.floor(Math.random() * 2 ** 30)
     this.#runner = new Runner(test, this.#seed)
-    this.#limitMs = test.withinMs ?? (this.#timeoutMs === undefined ? LIMIT_MS : this.#timeoutMs * TIMEOUT_SHARE)
+    const defaultMs = test.command === undefined ? LIMIT_MS : PROCESSES_LIMIT_MS
+    this.#limitMs = test.withinMs ?? (this.#timeoutMs === undefined ? defaultMs : this.#timeoutMs * TIMEOUT_SHARE)
   }
 
   async run(): Promise<Counterexample<Act> | FaultReport> {
@@ -80,6 +84,7 @@ export class Search<App, Act> {
     this.#tally.add(result)
     const plan = new SearchPlan(this.#test, this.#seed, result, topics)
     const phases: Phases<Act> = {
+      processes: new Phase(plan.processes.length, 4, (index) => plan.processes[index]!),
       requests: new Phase(plan.requests.length, 4, (index) => plan.requests[index]!),
       brokers: new Phase(plan.brokers.length, 2, (index) => plan.brokers[index]!),
       random: new Phase(this.#test.numRuns ?? RANDOM_RUNS, 3, (index) => plan.random(index)),
@@ -92,17 +97,18 @@ export class Search<App, Act> {
   }
 
   /** Yields the phase of each run. */
-  *#schedule({ requests, brokers, random }: Phases<Act>): Generator<Phase<Act>> {
+  *#schedule({ processes, requests, brokers, random }: Phases<Act>): Generator<Phase<Act>> {
     const fits = (phase: Phase<Act>, limitMs: number): boolean =>
       !this.#isOutOfTime && this.#elapsedMs + phase.expectedMs < limitMs
     const hasMore = (phase: Phase<Act>, limitMs: number): boolean => phase.runs < phase.planned && fits(phase, limitMs)
     // Single faults give the shortest counterexamples, so they go first while that leaves time for the other minimums.
+    while (processes.runs < processes.minimum || hasMore(processes, this.#limitMs * 0.4)) yield processes
     while (requests.runs < requests.minimum || hasMore(requests, this.#limitMs * 0.2)) yield requests
     while (brokers.runs < brokers.minimum || hasMore(brokers, this.#limitMs * 0.5)) yield brokers
     while (random.runs < random.minimum) yield random
-    while (hasMore(brokers, this.#limitMs) || hasMore(requests, this.#limitMs)) {
-      if (hasMore(brokers, this.#limitMs)) yield brokers
-      if (hasMore(requests, this.#limitMs)) yield requests
+    const singles = [processes, brokers, requests]
+    while (singles.some((phase) => hasMore(phase, this.#limitMs))) {
+      for (const phase of singles) if (hasMore(phase, this.#limitMs)) yield phase
     }
     const { numRuns = NUM_RUNS, withinMs = Math.min(FILL_MS, this.#limitMs) } = this.#test
     while (random.runs < numRuns && fits(random, random.runs < RANDOM_RUNS ? this.#limitMs : withinMs)) yield random
@@ -137,12 +143,17 @@ export class Search<App, Act> {
 
   #report(plan: SearchPlan<App, Act>, phases: Phases<Act>): FaultReport {
     const { totals } = this.#tally
-    const { requests, brokers, random } = phases
+    const { processes, requests, brokers, random } = phases
     const shown = ({ runs, planned }: Phase<Act>) => ({ runs, planned })
     return faultReport({
       ...totals,
-      warnings: this.#warnings(plan, [requests, brokers, random]),
-      phases: { requests: shown(requests), brokers: shown(brokers), random: shown(random) },
+      warnings: this.#warnings(plan, [processes, requests, brokers, random]),
+      phases: {
+        ...(this.#test.command === undefined ? {} : { processes: shown(processes) }),
+        requests: shown(requests),
+        brokers: shown(brokers),
+        random: shown(random),
+      },
       untested: plan.untested(totals),
       seed: this.#seed,
       tookMs: Math.round(this.#elapsedMs),
@@ -184,7 +195,8 @@ export class Search<App, Act> {
 
   /** When a failure must have been reported, in monotonic time. */
   get #deadlineMs(): number {
-    const wantedMs = Math.max(this.#test.withinMs ?? 0, LIMIT_MS, this.#elapsedMs + GRACE_MS)
+    const graceMs = this.#test.command === undefined ? GRACE_MS : PROCESSES_GRACE_MS
+    const wantedMs = Math.max(this.#test.withinMs ?? 0, LIMIT_MS, this.#elapsedMs + graceMs)
     return Math.min(this.#startMs + wantedMs, this.#abandonAtMs)
   }
 

@@ -10,6 +10,7 @@ import {
   type FaultOptions,
   faultDefaults,
   kindsIn,
+  networkSplit,
 } from '../faults/cluster-faults.ts'
 import { transientErrors } from '../faults/transient-errors.ts'
 
@@ -84,6 +85,13 @@ export function singleBrokerFaults(
     ...ofTopics('isolate-leader'),
     ...ofTopics('move-leader').slice(0, 1),
     [{ fault: 'time-passes', minutes }],
+    ...ids.map((broker): ClusterFault[] => [{ fault: 'pause', broker, forMs: downMs }]),
+    ...ids.map((broker): ClusterFault[] => [{ fault: 'clean-restart', broker, downMs }]),
+    ...(brokersMax === 1 ? [] : [[networkSplit(1, brokersMax, downMs)]]),
+    // The election has nothing to do unless a leadership has moved.
+    ...ofTopics('move-leader')
+      .slice(0, 1)
+      .map((moved): ClusterFault[] => [...moved, { fault: 'preferred-election' }]),
   ]
-  return entries.filter(([first]) => kindsIn(options).includes(first!.fault))
+  return entries.filter((faults) => kindsIn(options).includes(faults.at(-1)!.fault))
 }

@@ -1,0 +1,67 @@
+/** A Python service with confluent-kafka, as child processes under faults. */
+
+import { fileURLToPath } from 'node:url'
+import { expect, test } from 'vitest'
+import { assertUnderFaults, type CommandTest, type FaultReport } from '../../src/fast-check/index.ts'
+
+const python = process.env['SAMSA_PYTHON']
+const INSTALL = 'set SAMSA_PYTHON to a Python with test/compatibility/clients/requirements.txt'
+const program = fileURLToPath(new URL('programs/billing.py', import.meta.url))
+
+const billing: Omit<CommandTest<number>, 'command'> = {
+  cluster: { topics: ['orders', 'invoices'] },
+  act: async (cluster, number) => {
+    await cluster.produce('orders', [{ key: `order ${number}` }])
+    await cluster.waitForGroup('billing', 'orders')
+  },
+  check: async (cluster) => {
+    const keysOf = async (topic: string) =>
+      (await cluster.records(topic)).map(({ key }) => Buffer.from(key!).toString())
+    const invoices = await keysOf('invoices')
+    expect((await keysOf('orders')).filter((order) => !invoices.includes(order))).toEqual([])
+  },
+}
+
+test('a service that commits before it works loses an order when it is killed after the commit', async ({ skip }) => {
+  if (python === undefined) return skip(INSTALL)
+  const error = await assertUnderFaults({ ...billing, command: [python, program, 'commit-first'] }).catch(
+    (thrown: Error) => thrown,
+  )
+  expect(error?.message).toMatch(/^Under faults: expected \[ 'order \d' \] to deeply equal \[\]/)
+  expect(error?.message).toMatch(
+    /process 1 was killed \(SIGKILL\) after the broker executed its OffsetCommit request.*\n.*\| received order/,
+  )
+  expect(error?.message).toContain('{"fault":"process-kill","after":"OffsetCommit"}')
+})
+
+test('the service that works before it commits passes', async ({ skip }) => {
+  if (python === undefined) return skip(INSTALL)
+  let report: FaultReport | undefined
+  await assertUnderFaults({
+    ...billing,
+    command: [python, program],
+    onReport: (given) => {
+      report = given
+    },
+  })
+  expect(Object.keys(report!.faults)).toEqual(
+    expect.arrayContaining(['process-kill', 'clean-restart', 'pause', 'second-instance']),
+  )
+}, 240_000)
+
+test('with the consumer protocol, two processes do not wait for the sessions of dead and paused members', async ({
+  skip,
+}) => {
+  if (python === undefined) return skip(INSTALL)
+  await assertUnderFaults({
+    ...billing,
+    command: { run: [python, program], count: 2, env: { GROUP_PROTOCOL: 'consumer' } },
+    steps: [
+      { fault: 'process-kill', before: 'OffsetCommit' },
+      { act: 1 },
+      { fault: 'pause', after: 'Produce', forMs: 60_000 },
+      { act: 2 },
+    ],
+    onReport: ({ acts }) => expect(acts).toEqual({ done: 6, failed: 0 }),
+  })
+})
