@@ -203,6 +203,7 @@ export class ClassicMembership implements Membership {
       if (outsideCodes.has(code)) return done(this.#forgotten(code))
       if (code !== errorCode.NONE) return done(this.#refused(code))
       this.#memberId = memberId
+      if (this.#mayHaveBeenLeftOut(response)) return done('lost')
       this.#generation = generationId
       this.#counts = new Map()
       const sync = (assignments: Assigned): void => this.#sync(response, assignments, done)
@@ -210,6 +211,15 @@ export class ClassicMembership implements Membership {
       else if (response.skipAssignment) this.#resumeLeading(response, () => sync([]))
       else this.#share(response, sync)
     })
+  }
+
+  /**
+   * A static member stays in the group if it misses a rebalance, but its partitions may then have gone to others and come back. Its
+   * positions would be stale. A group of the consumer protocol names no leader, and skips epochs without such a risk.
+   */
+  #mayHaveBeenLeftOut({ generationId, leader }: JoinGroupResponse): boolean {
+    const isStaticOwner = this.#settings.groupInstanceId !== null && this.#owned.length > 0
+    return isStaticOwner && leader !== '' && generationId > this.#generation + 1
   }
 
   #sync({ protocolName }: JoinGroupResponse, assignments: Assigned, done: (step: JoinStep) => void): void {

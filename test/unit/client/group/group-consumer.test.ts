@@ -154,3 +154,14 @@ describe('a member of a group', () => {
     expect(member.read.length).toBe(24)
   })
 })
+
+test('a static member that has missed a rebalance loses its partitions, because others may have read them', async () => {
+  const timeouts = { heartbeatIntervalMs: 3000, maxPollIntervalMs: 4000, sessionTimeoutMs: 10_000 }
+  const options = { assignors: ['cooperative-sticky'], ...timeouts } as const
+  const slow = group.join({ ...options, groupInstanceId: 'slow' })
+  await group.pollUntil(() => slow.partitions.length === 4, slow)
+  const other = group.join(options)
+  await group.pollUntil(() => other.partitions.length > 0, other)
+  await group.pollUntil(() => slow.told.length > 1, slow, other)
+  expect(slow.told).toEqual(['assigned 0 1 2 3', 'lost 0 1 2 3'])
+})
