@@ -98,6 +98,11 @@ export class RunningPrograms {
     return [...this.#launched.values()].every(({ owner, supervisor }) => owner === undefined || supervisor.hasEnded)
   }
 
+  /** Whether a process was asked to stop and has not exited yet. */
+  get isStopping(): boolean {
+    return [...this.#launched.values()].some(({ supervisor }) => supervisor.state === 'stopping')
+  }
+
   observe(model: ObservedModel): void {
     for (const { running } of this.#placed) running.observe?.(model)
   }

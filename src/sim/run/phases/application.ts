@@ -53,6 +53,8 @@ export async function runApplication(run: Run, progress: Progress): Promise<void
   throw unmet
 }
 
-async function until({ machines: { loop } }: Run, holds: () => boolean): Promise<void> {
-  for (let turn = 0; !holds(); turn++) await sleepUntil(loop, loop.nowUs + POLLS_MS[turn % POLLS_MS.length]! * 1000)
+/** Also waits for a process that is stopping, because its successor may repeat its work. */
+async function until({ programs, machines: { loop } }: Run, holds: () => boolean): Promise<void> {
+  for (let turn = 0; programs.isStopping || !holds(); turn++)
+    await sleepUntil(loop, loop.nowUs + POLLS_MS[turn % POLLS_MS.length]! * 1000)
 }

@@ -114,12 +114,12 @@ describe('a cluster of three controllers', () => {
     ]).toEqual([[], 2, 5])
   })
 
-  test('knows that a node which goes on after a failed apply is none of its own any more', async () => {
+  test('reports a node that continues after it failed to apply metadata', async () => {
     const faults: readonly Fault[] = [
       { id: 1, trigger: atMs(3000), strike: { kind: 'failed-apply', to: 'image' }, node: 2 },
     ]
     const { violations } = await run({ faults, mutant: 'kafka-14275-an-image-with-a-hole' })
-    expect(violations[0]?.invariant).toBe('S7 metadata matching')
+    expect(violations[0]?.invariant).toBe('S7 failed applies are fatal')
   })
 
   test('may lose one disk of a controller for good, and not two, nor the only broker', async () => {
