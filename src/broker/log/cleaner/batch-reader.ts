@@ -15,6 +15,11 @@ export class UncleanableError extends Error {
   override readonly name = 'UncleanableError'
 }
 
+/** A failed read does not stop the broker. Its file may just have been closed by retention, a truncation or a removal. */
+export function failedRead(error: DiskError): UncleanableError {
+  return new UncleanableError(error.message, { cause: error })
+}
+
 export class BatchReader {
   readonly #world: World
   readonly #buffer: Uint8Array
@@ -57,9 +62,8 @@ export class BatchReader {
   }
 
   async #fill(segment: Segment, position: number, into: Uint8Array): Promise<Uint8Array> {
-    const failure = (error: DiskError) => new UncleanableError(error.message, { cause: error })
     const count = await promised<number>(this.#world.promises, (done) =>
-      segment.file.read(position, into, (error, count) => done(error && failure(error), count)),
+      segment.file.read(position, into, (error, count) => done(error && failedRead(error), count)),
     )
     return into.subarray(0, count)
   }

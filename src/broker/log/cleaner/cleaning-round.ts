@@ -22,7 +22,7 @@ import { Segment } from '../segments/segment.ts'
 import { discardCleaned } from '../segments/segment-swap.ts'
 import type { TransactionEntry } from '../segments/transaction-index.ts'
 import { BatchFilter } from './batch-filter.ts'
-import { BatchReader, UncleanableError } from './batch-reader.ts'
+import { BatchReader, failedRead, UncleanableError } from './batch-reader.ts'
 import { CleanedTransactions } from './cleaned-transactions.ts'
 import type { Dirtiness } from './dirtiness.ts'
 import { KeyMapping } from './key-mapping.ts'
@@ -242,7 +242,9 @@ export class CleaningRound {
 
   #abortedIn(fromOffset: number, endOffset: number): Promise<readonly TransactionEntry[]> {
     const { world, log } = this.#options
-    return promised(world.promises, (done) => log.abortedTransactions(fromOffset, endOffset, done))
+    return promised(world.promises, (done) =>
+      log.abortedTransactions(fromOffset, endOffset, (error, found) => done(error && failedRead(error), found)),
+    )
   }
 }
 

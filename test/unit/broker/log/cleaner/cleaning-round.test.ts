@@ -163,6 +163,15 @@ describe('transactions in a cleaned log', () => {
     expect(contentOf(machine, log).flat()).toEqual(['0 a=1', '1–1 empty', '2 marker', '3 b=1', '4 marker', '5 c=1'])
   })
 
+  it('whose index cannot be read fail the round, not the broker', async () => {
+    appendKeyed(log, ['a=1'], of(7))
+    end('ABORT', 7)
+    appendKeyed(log, ['c=1'])
+    machine.node.disk.injector = ({ kind, path }) =>
+      kind === 'read' && path.endsWith('.txnindex') ? { kind: 'error' } : undefined
+    await expect(clean(machine, log)).rejects.toThrow(UncleanableError)
+  })
+
   it('are durably decided before any record is removed because of them', async () => {
     appendKeyed(log, ['a=1'])
     appendKeyed(log, ['a=2'], of(7))
