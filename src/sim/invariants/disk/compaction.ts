@@ -22,6 +22,11 @@ interface Cleanings {
    * no earlier is left out. A later cleaning can have an earlier time, because the clock may jump back.
    */
   readonly reached: { endOffset: number; readonly atMs: number }[]
+  /**
+   * The base offsets of the aborted batches that they have reached. A truncation may remove a marker that the cleaner has used, but
+   * the outcome of its transaction is final, and the marker is written again.
+   */
+  readonly aborted: Set<number>
   /** After a truncation, a producer's last batch may be one that was removed. */
   wasTruncated: boolean
   hasChanged: boolean
@@ -69,6 +74,7 @@ export const compaction: Invariant<Map<Replica, Cleanings>> = {
       known.wasTruncated = true
       known.cleanedTo = 0
       known.endOffset = Math.min(known.endOffset, endOffset)
+      for (const offset of known.aborted) if (offset >= endOffset) known.aborted.delete(offset)
       for (const cleaning of known.reached) cleaning.endOffset = Math.min(cleaning.endOffset, endOffset)
     },
     LogInspected(cleanings, { replica }) {
@@ -123,19 +129,23 @@ function markChanged(cleanings: Map<Replica, Cleanings>, { replica }: AtReplica)
   if (known !== undefined) known.hasChanged = true
 }
 
-function withCleaning(before: Cleanings | undefined, { node, recentConfigs }: Replica, endOffset: number): Cleanings {
+function withCleaning(before: Cleanings | undefined, replica: Replica, endOffset: number): Cleanings {
+  const { node, recentConfigs } = replica
   const known = before ?? {
     endOffset: 0,
     cleanedTo: 0,
     latestMs: 0,
     deleteRetentionMs: Infinity,
     reached: [],
+    aborted: new Set<number>(),
     wasTruncated: false,
     hasChanged: false,
   }
   const atMs = node.wallMs
   if (!known.reached.some((one) => one.endOffset >= endOffset && one.atMs <= atMs))
     known.reached.push({ endOffset, atMs })
+  if (replica.hasTransactions)
+    for (const offset of abortedBatches(replica.batches)) if (offset < endOffset) known.aborted.add(offset)
   known.endOffset = Math.max(known.endOffset, endOffset)
   known.latestMs = Math.max(known.latestMs, atMs)
   known.deleteRetentionMs = Math.min(known.deleteRetentionMs, ...recentConfigs.map((one) => one.deleteRetentionMs))
@@ -144,7 +154,7 @@ function withCleaning(before: Cleanings | undefined, { node, recentConfigs }: Re
 
 function tableProblem(look: Look): Problem | undefined {
   const { replica, left, known } = look
-  const aborted = abortedBatches(replica.batches)
+  const aborted = new Set([...abortedBatches(replica.batches), ...known.aborted])
   const isInLog = ({ header }: Batch): boolean => header.lastOffset >= replica.startOffset
   const written = lastRecords(replica.batches.filter(isInLog), aborted, known.endOffset)
   const found = lastRecords(left.filter(isInLog), aborted, known.endOffset)

@@ -137,6 +137,18 @@ describe('S19: transactions in a compacted log', () => {
     ])
   })
 
+  test('stay aborted if a truncation removes their marker after the cleaning', () => {
+    const batches = [keyed('a=1'), inTransaction('a=2', 1, 0)]
+    const judge = written(batches)
+    judge.append(marker(3, 'ABORT'))
+    expect(clean(judge, [batches[0]!, emptiedBatch(batches[1]!, 0, crc32c)], 2)).toEqual([])
+    judge.event({ type: 'LogTruncated', partition: orders, endOffset: 3 })
+    judge.files.set(logName(orders, 2), keyed('later=1', { baseOffset: 2 }))
+    judge.event({ type: 'SegmentsCleaned', partition: orders, baseOffset: 0, endOffset: 2 })
+    judge.recomputeAll()
+    expect(judge.broken.filter((line) => line.startsWith('S19'))).toEqual([])
+  })
+
   test('are not cleaned while they are open', () => {
     const judge = written(two.slice(0, 2))
     judge.event({ type: 'CleaningBegun', partition: orders, endOffset: 2 })
