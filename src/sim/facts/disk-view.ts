@@ -18,6 +18,7 @@ export interface ViewedDisk {
   readonly openFiles: Iterable<{ readonly path: string }>
   /** Whether the running process holds a lock on the data directory. */
   readonly isLocked: boolean
+  readonly freeBytes: number
   /** The names that survive any power loss. */
   durableNamesIn(directory: string): readonly string[]
   durableFile(directory: string, name: string): DurableFile | undefined
@@ -43,6 +44,10 @@ export class DiskView {
 
   get isLocked(): boolean {
     return this.#disk.isLocked
+  }
+
+  get freeBytes(): number {
+    return this.#disk.freeBytes
   }
 
   /** The paths of the open files, as they were when they were opened. */

@@ -40,6 +40,8 @@ export class ObservedCluster {
   readonly durableFiles = new Map<string, ReadonlyMap<string, DurableFile>>()
   readonly clock = new UndisturbedClock(() => this.nowUs)
   readonly model: ModelState
+  /** The free space on every disk. */
+  freeBytes = Infinity
   nowUs = 0
   /** The wall time at virtual time 0. */
   epochMs = 0
@@ -123,8 +125,12 @@ export class ObservedCluster {
       paths().flatMap((path) => (path.startsWith(`${directory}/`) ? [path.slice(directory.length + 1)] : []))
     const durableFile = (directory: string, name: string) => this.durableFiles.get(directory)?.get(name)
     const { openFiles, locks } = this
+    const freeBytes = () => this.freeBytes
     return {
       openFiles,
+      get freeBytes() {
+        return freeBytes()
+      },
       get isLocked() {
         return locks.has(node)
       },

@@ -10,7 +10,8 @@ const CHECKS = 4
 
 export const expiredRecordsGo: Invariant<Waits> = {
   name: 'L7 expired records go',
-  statement: 'Segments beyond the retention limits are deleted within a few retention checks, also on a full disk.',
+  statement:
+    'Segments beyond the retention limits are deleted within a few retention checks, also on a full disk as long as the reserve lasts.',
   source: 'Kafka documentation, retention.ms and retention.bytes',
   kind: 'liveness',
   scope: 'node',
@@ -18,6 +19,7 @@ export const expiredRecordsGo: Invariant<Waits> = {
   on: {
     NodeTick(waits, fact, model) {
       const node = model.node(fact.node)
+      if (node.isOutOfSpace) return undefined
       const boundUs = CHECKS * node.setting('log.retention.check.interval.ms') * 1000 + node.slackUs
       const disk = node.disk()
       return checkEach(node.replicas.values(), (replica) => {

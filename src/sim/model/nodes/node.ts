@@ -27,6 +27,9 @@ export interface NodeOptions {
   readonly wallMs: () => number
 }
 
+const RESERVE_FILE = '.samsa-reserve'
+const SMALL_FILES_BYTES = 2048
+
 export type Node = View<NodeState>
 
 export class NodeState {
@@ -86,6 +89,11 @@ export class NodeState {
   /** Whether its disk has ever been full, or has failed or delayed an operation. */
   get hadDiskTrouble(): boolean {
     return this.quietSinceUs(['disk', 'space']) > 0
+  }
+
+  /** The disk is full and the broker's reserve is used up, so not even a checkpoint or a producer snapshot may fit. */
+  get isOutOfSpace(): boolean {
+    return this.#disk.freeBytes < SMALL_FILES_BYTES && (this.#disk.read('', RESERVE_FILE)?.length ?? 0) === 0
   }
 
   get wallMs(): number {

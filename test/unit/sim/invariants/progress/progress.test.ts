@@ -238,6 +238,16 @@ describe('L7: what a topic does not keep', () => {
     expect(broker.violations.slice(before)).toEqual([])
   })
 
+  test('stays on a full disk only if the reserve is gone too', () => {
+    const broker = written({ 'retention.ms': '-1', 'retention.bytes': '10' })
+    broker.freeBytes = 0
+    broker.pass(10_000)
+    expect(broker.violations).toEqual([])
+    broker.files.set('.samsa-reserve', new Uint8Array(4096))
+    broker.pass(3000)
+    expect(broker.violations[0]).toContain('orders-0 still starts at 0')
+  })
+
   test('is nothing where all is kept', () => {
     const broker = written({ 'retention.ms': '-1' })
     broker.pass(60_000)
