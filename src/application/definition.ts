@@ -17,7 +17,7 @@ export interface Simulation<Outside = undefined> {
   readonly workloads?: readonly Workload[]
   /** Made by `defineInvariant`. */
   readonly invariants?: readonly AnyInvariant[]
-  /** Serves the calls of `fetch`, by host name. Each call is an effect, and its request or response may be late or lost. */
+  /** Serves `fetch`, `node:http` and `node:https`, by host name. Each call is an effect, and may be late or lost. */
   readonly http?: Readonly<Record<string, HttpHandler<NoInfer<Outside>>>>
   /** Must hold after each effect, send and commit. */
   readonly always?: Checks<NoInfer<Outside>>
@@ -65,7 +65,7 @@ export interface ProcessContext<Outside = undefined> {
   readonly outside: Outside
   /**
    * A call to something outside Kafka. It runs `action` after some virtual time, and resolves to its result after some more.
-   * The process may be killed or paused just before and just after `action`.
+   * The process may be killed or paused just before and just after `action`, whose own timers run on meanwhile.
    */
   effect<Result>(name: string, action: () => Result): Promise<Awaited<Result>>
 }
@@ -76,7 +76,7 @@ export interface CheckContext<Outside = undefined> {
   records(topic: string): ConsumedRecord[]
 }
 
-/** By name. A check fails if it returns false or throws. It must be synchronous, and must change nothing. */
+/** By name. A check fails if it throws, or returns false, null, 0 or NaN. It must be synchronous, and must change nothing. */
 export type Checks<Outside = undefined> = Readonly<Record<string, (context: CheckContext<Outside>) => unknown>>
 
 export type HttpHandler<Outside = undefined> = (

@@ -65,7 +65,11 @@ export class Checks {
       const result = withSandbox(definition.sandbox, () => definition.simulation[kind]![name]!(context))
       if (result instanceof Promise)
         refuse(`the check "${name}" returns a promise; make it synchronous, as \`records\` is`)
-      return result === false ? 'returns false' : undefined
+      // An invariant fails by returning a message, so text is as likely to mean a failure as a success.
+      if (typeof result === 'string')
+        refuse(`the check "${name}" returns text; return true or false, or throw an error with the message`)
+      // A check that only asserts returns undefined.
+      return result || result === undefined ? undefined : `returns ${result}`
     } catch (error) {
       return `throws ${code.describe(error)}`
     }

@@ -1,5 +1,5 @@
 /**
- * The calls of a process to the world outside Kafka: `effect`, and `fetch` to a host that the simulation serves.
+ * The calls of a process to the world outside Kafka: `effect`, and HTTP calls to a host that the simulation serves.
  *
  * A call takes three events, so that a fault can land on either side of its action:
  *
@@ -9,7 +9,7 @@
 import type { CallVerdict, Step } from '../../sim/faults/step.ts'
 import { drawBelow } from '../../world/random.ts'
 import type { CheckContext, HttpHandler } from '../definition.ts'
-import { later, type Sandbox } from '../sandbox/sandbox.ts'
+import { type HttpCall, later, type Sandbox, withSandbox } from '../sandbox/sandbox.ts'
 
 export interface Call {
   readonly name: string
@@ -21,6 +21,8 @@ export interface Call {
 
 export interface EffectListener {
   readonly isRecording: boolean
+  /** Returns the sandbox in which an action of this caller runs. */
+  sandboxOfAction(caller: Sandbox): Sandbox
   onStep(when: Step['when'], call: Call): CallVerdict | undefined
   /** The action has run. `outcome` describes an error or an HTTP status. */
   onAction(call: Call, outcome: string | undefined): void
@@ -41,26 +43,42 @@ export function effect(
   return perform(sandbox, listener, { name, stack: stackFor(listener) }, action)
 }
 
-/** Serves a call of `fetch`. An abort ends the wait, but does not undo the call. */
-export async function serveFetch(
+export interface HttpServers {
+  readonly handlers: Readonly<Record<string, HttpHandler<unknown>>>
+  readonly context: CheckContext<unknown>
+}
+
+/** It is separate from the call, because `node:http` sends a request when its caller is no longer on the stack. */
+export function openCall(
   sandbox: Sandbox,
   listener: EffectListener,
-  request: Request,
-  server: {
-    readonly handlers: Readonly<Record<string, HttpHandler<unknown>>>
-    readonly context: CheckContext<unknown>
-  },
-): Promise<Response> {
-  const { host, hostname, pathname } = new URL(request.url)
-  const name = [host, hostname].find((each) => Object.hasOwn(server.handlers, each))
+  servers: HttpServers,
+  url: URL,
+  api: string,
+): HttpCall {
+  const { host, hostname, pathname } = url
+  const name = [host, hostname].find((each) => Object.hasOwn(servers.handlers, each))
   if (name === undefined)
-    return sandbox.refuse(`fetch to ${host}`, `add a handler: http: { '${host}': (request) => … }`)
+    return sandbox.refuse(`${api} to ${host}`, `add a handler: http: { '${host}': (request) => … }`)
+  const stack = stackFor(listener)
+  return (request) =>
+    serve(sandbox, listener, servers, { name, request: `${request.method} ${pathname}`, stack }, request)
+}
+
+/** An abort ends the wait, but does not undo the call. */
+async function serve(
+  sandbox: Sandbox,
+  listener: EffectListener,
+  servers: HttpServers,
+  call: Call,
+  request: Request,
+): Promise<Response> {
+  const { name } = call
   const { signal } = request
   signal.throwIfAborted()
-  const call = { name, request: `${request.method} ${pathname}`, stack: stackFor(listener) }
   const response = perform(sandbox, listener, call, async () => {
     try {
-      const result = await server.handlers[name]!(request, server.context)
+      const result = await servers.handlers[name]!(request, servers.context)
       if (result instanceof Response) return result
     } catch (error) {
       return new Response(String(error), { status: 500 })
@@ -84,9 +102,12 @@ function perform(sandbox: Sandbox, listener: EffectListener, call: Call, action:
     const finish = (outcome: string | undefined, settle: () => void): void => {
       listener.onAction(call, outcome)
       pass('after', travelUs(), reject, settle)
+      sandbox.hold(call, false)
     }
     const act = (): void => {
-      new Promise((done) => done(action())).then(
+      // The caller waits as it would on a socket.
+      sandbox.hold(call, true)
+      new Promise((done) => done(withSandbox(listener.sandboxOfAction(sandbox), action))).then(
         (value) => finish(value instanceof Response ? `status ${value.status}` : undefined, () => resolve(value)),
         (error: unknown) => finish(`throws ${error}`, () => reject(error)),
       )
@@ -102,5 +123,14 @@ function lostCall(): Error {
 }
 
 function stackFor({ isRecording }: EffectListener): string | undefined {
-  return isRecording ? new Error().stack : undefined
+  return isRecording ? deepStack() : undefined
+}
+
+/** A stack trace that reaches the user's code through the frames of several libraries. */
+export function deepStack(): string {
+  const limit = Error.stackTraceLimit
+  Error.stackTraceLimit = 50
+  const { stack = '' } = new Error()
+  Error.stackTraceLimit = limit
+  return stack
 }

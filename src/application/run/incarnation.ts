@@ -13,7 +13,7 @@ import type { Random } from '../../world/random.ts'
 import { ownProcess } from '../sandbox/own-process.ts'
 import { later, type Sandbox, withSandbox } from '../sandbox/sandbox.ts'
 
-export interface IncarnationOptions extends Pick<Sandbox, 'hosts' | 'network' | 'fetch' | 'refuse'> {
+export interface IncarnationOptions extends Pick<Sandbox, 'hosts' | 'network' | 'openCall' | 'refuse'> {
   readonly machine: Machine
   print(text: string): void
   /** Called when it ends by itself. Returns the time until its restart, in milliseconds. */
@@ -37,7 +37,7 @@ export class Incarnation implements Sandbox {
   readonly network: Network
   readonly hosts: readonly string[]
   readonly process: NodeJS.Process
-  readonly fetch: Sandbox['fetch']
+  readonly openCall: Sandbox['openCall']
   readonly refuse: Sandbox['refuse']
   readonly #options: IncarnationOptions
   readonly #handles = new Set<object>()
@@ -52,7 +52,7 @@ export class Incarnation implements Sandbox {
     this.random = world.random
     this.network = options.network
     this.hosts = options.hosts
-    this.fetch = options.fetch
+    this.openCall = options.openCall
     this.refuse = options.refuse
     this.clock = {
       wallMs: () => this.#read().wallMs(),

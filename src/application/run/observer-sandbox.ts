@@ -35,7 +35,7 @@ export function observerSandbox({ seed, nowUs, onError }: ObserverOptions): Sand
     enter: (callback) => withSandbox(sandbox, callback),
     hold: () => undefined,
     print: () => undefined,
-    fetch: (request) => refuse(`a call of ${request.url}`),
+    openCall: (url) => refuse(`a call of ${url}`),
     fail: onError,
     refuse,
   }

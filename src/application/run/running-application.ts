@@ -19,11 +19,12 @@ import { ApplicationError, CAN_BE_SIMULATED } from '../application-error.ts'
 import type { ApplicationCode } from '../code/application-code.ts'
 import type { CheckContext, ProcessContext, SimulatedProcess, Simulation } from '../definition.ts'
 import type { Workload } from '../extensions.ts'
-import { later } from '../sandbox/sandbox.ts'
+import { later, type Sandbox } from '../sandbox/sandbox.ts'
+import { actionSandbox } from './action-sandbox.ts'
 import { Activity } from './activity.ts'
 import { Checks } from './checks.ts'
 import { CommittedRecords } from './committed-records.ts'
-import { type EffectListener, effect, serveFetch } from './effects.ts'
+import { deepStack, type EffectListener, effect, openCall } from './effects.ts'
 import { GroupPositions } from './group-positions.ts'
 import { type Exit, Incarnation } from './incarnation.ts'
 import type { LoadedDefinition } from './load-definition.ts'
@@ -193,12 +194,12 @@ export class RunningApplication implements RunningProgram {
     const { simulation, outside } = this.#definition
     const brokers = bootstrapOf(this.#run.plan)
     const listener = this.#effectListener(instance, machine)
-    const server = { handlers: simulation.http ?? {}, context: this.#checkContext }
+    const servers = { handlers: simulation.http ?? {}, context: this.#checkContext }
     const incarnation: Incarnation = new Incarnation({
       machine,
       hosts: brokers.map(({ host }) => host),
       network: steppingNetwork(machine.world, (step) => this.#step(instance, { step, when: 'before' }) !== undefined),
-      fetch: (request) => serveFetch(incarnation, listener, request, server),
+      openCall: (url, api) => openCall(incarnation, listener, servers, url, api),
       print: (text) => this.#journal?.addOutput(name, text),
       refuse: (what, advice) => {
         const message = `${name} uses ${what}${this.#placeClause()}, which cannot be simulated; ${advice}`
@@ -227,8 +228,13 @@ export class RunningApplication implements RunningProgram {
   }
 
   #effectListener(instance: Instance, { world }: Machine): EffectListener {
+    let ofActions: Sandbox | undefined
     return {
       isRecording: this.#journal !== undefined,
+      sandboxOfAction: (caller) => {
+        ofActions ??= actionSandbox(caller, this.#run.setTimer)
+        return ofActions
+      },
       onStep: (when, { name, request }) => {
         this.activity.note()
         return world.alive ? this.#step(instance, { step: 'effect', when, name }, request !== undefined) : undefined
@@ -270,10 +276,7 @@ export class RunningApplication implements RunningProgram {
   }
 
   #placeClause(): string {
-    const limit = Error.stackTraceLimit
-    Error.stackTraceLimit = 50
-    const { stack = '' } = new Error()
-    Error.stackTraceLimit = limit
+    const stack = deepStack()
     const place = this.#code.ownPlaceIn(stack) ?? this.#code.placesIn(stack)[0]
     return place === undefined ? '' : ` at ${place}`
   }

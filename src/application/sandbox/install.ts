@@ -3,6 +3,7 @@
 import { syncBuiltinESMExports } from 'node:module'
 import { installClocks } from './clocks.ts'
 import { installFiles } from './files.ts'
+import { installHttpClients } from './http-clients.ts'
 import { installNames } from './names.ts'
 import { installRandom } from './random.ts'
 import { installRefusals } from './refusals.ts'
@@ -23,16 +24,12 @@ export function installSandboxes(): void {
   installRandom()
   installSockets()
   installNames()
+  installHttpClients()
   installThreadPool()
   installFiles()
   installRefusals()
   installOutput()
   installErrors()
-  replace(globalThis, 'fetch', async ({ sandbox }, ...args: ConstructorParameters<typeof Request>) => {
-    return await sandbox.fetch(new Request(...args))
-  })
-  // Node loads the classes of `fetch` on first use, which must not be charged to one process.
-  void Request
   syncBuiltinESMExports()
 }
 

@@ -17,7 +17,7 @@ export function installRefusals(): void {
   refuse(childProcess, spawns, 'a child process', USE_EFFECT)
   refuse(childProcess.ChildProcess.prototype, ['spawn'], 'a child process', USE_EFFECT)
   refuse(cluster, ['fork'], 'cluster.fork', 'give the process a `count` instead')
-  refuse(tls, ['connect'], 'TLS', 'turn it off in the simulation; serve calls of fetch to https URLs with `http`')
+  refuse(tls, ['connect'], 'TLS', 'turn it off in the simulation; serve calls to https URLs with `http`')
   refuse(http2, ['connect'], 'HTTP/2', USE_EFFECT)
   refuse(dgram.Socket.prototype, ['bind', 'connect', 'send'], 'UDP', 'turn its user off in the simulation')
   const { subtle } = globalThis.crypto

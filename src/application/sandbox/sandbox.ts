@@ -10,6 +10,8 @@ import type { Clock } from '../../world/clock.ts'
 import type { Network } from '../../world/network.ts'
 import type { Random } from '../../world/random.ts'
 
+export type HttpCall = (request: Request) => Promise<Response>
+
 export interface Sandbox {
   /** The host name. */
   readonly name: string
@@ -24,7 +26,8 @@ export interface Sandbox {
   hold(handle: object, isHeld: boolean): void
   /** Takes what the process writes to its standard output or error. */
   print(text: string): void
-  fetch(request: Request): Promise<Response>
+  /** Prepares an HTTP call, or refuses it if the host has no handler. `api` names the caller's means in that refusal. */
+  openCall(url: URL, api: string): HttpCall
   /** Handles an error that the code has not caught. */
   fail(error: unknown, origin: 'uncaughtException' | 'unhandledRejection'): void
   /** Ends the run, because `what` cannot be simulated. The code cannot prevent that by catching the error. */

@@ -12,6 +12,7 @@ import type { Api } from '../../protocol/apis.ts'
 import type { History } from '../../workloads/history/history.ts'
 import type { Excuses } from '../../workloads/judge-history.ts'
 import type { TransactionWriter } from '../../workloads/workload.ts'
+import type { Clock } from '../../world/clock.ts'
 import type { Check, JsonPath, Problem } from '../checks/checks.ts'
 import type { PlanDraw } from '../draws/plan-draw.ts'
 import type { CallVerdict, Step } from '../faults/step.ts'
@@ -151,6 +152,8 @@ export interface ProgramContext {
   fail(failure: CheckFailed): void
   /** Virtual time. */
   nowUs(): number
+  /** Sets a timer that belongs to no process, so that no fault delays or cancels it. */
+  readonly setTimer: Clock['setTimer']
   /** Counts an occurrence for the campaign's coverage. */
   covered(what: string): void
   /** Whether a fault outside the durability contract was injected. */

@@ -34,7 +34,7 @@ export interface RunningProgramsOptions {
   /** The workload comes first. */
   readonly programs: readonly PlannedProgram[]
   readonly clusters: readonly Plan[]
-  readonly context: Omit<ProgramContext, 'planned'>
+  readonly context: Omit<ProgramContext, 'planned' | 'setTimer'>
   readonly timeline: Timeline | undefined
   /** A check failed. It does not count if a node was damaged. */
   onCheckFailed(failure: CheckFailed): void
@@ -64,8 +64,14 @@ export class RunningPrograms {
 
   constructor(options: RunningProgramsOptions) {
     this.#options = options
+    const { loop } = options.machines
+    const setTimer: ProgramContext['setTimer'] = (delayUs, fire) =>
+      loop.schedule(delayUs, EventKind.harness, nobody, () => {
+        loop.mark()
+        fire()
+      })
     this.#placed = options.programs.map(({ program, planned }, index) => {
-      const running = program.start({ ...options.context, planned })
+      const running = program.start({ ...options.context, planned, setTimer })
       const firstId = index === 0 ? FIRST_WORKLOAD_ID : IDS_PER_SLOT * (program.slot ?? FIRST_FREE_SLOT + index)
       // The setup client has the id after the workload's processes.
       return { running, firstId, finalCheckId: firstId + running.processes.length + (index === 0 ? 1 : 0) }
