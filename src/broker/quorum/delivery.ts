@@ -38,6 +38,7 @@ export class Delivery {
   /** True while waiting for a read or for the next event. */
   #isWaiting = false
   #hasFailed = false
+  #isStopped = false
 
   constructor(options: DeliveryOptions) {
     this.#options = options
@@ -85,6 +86,11 @@ export class Delivery {
     }
   }
 
+  /** Gives up a delivery that waits for a read or for its next slice. */
+  stop(): void {
+    this.#isStopped = true
+  }
+
   /** Whether a delivery is in progress. A snapshot must wait for it. */
   get isUnderWay(): boolean {
     return this.#isWaiting
@@ -113,6 +119,7 @@ export class Delivery {
     this.#isWaiting = true
     const { log, onFailed } = this.#options
     log.read(this.#end, this.#wanted, (error, bytes) => {
+      if (this.#isStopped) return
       if (error !== undefined) return onFailed(error)
       assert(bytes.length > 0, 'committed batches can be read')
       this.#read = batchesIn(bytes)
@@ -121,6 +128,7 @@ export class Delivery {
   }
 
   #resume(): void {
+    if (this.#isStopped) return
     this.#isWaiting = false
     this.#options.exclusively(() => this.deliverTo(this.#wanted))
   }

@@ -141,6 +141,8 @@ export class StepRunner {
     const { queue, leadership } = this.#options
     if (queue.isClosed) return
     queue.close(() => {
+      // A sole voter is still the leader, so a later delivery would make it active again, without its uncommitted decisions.
+      this.#delivery.stop()
       leadership.end()
       this.#replacement.stop(() => this.#effects.whenRetained(done))
     })
