@@ -91,7 +91,7 @@ function checkResponse(state: State, response: Response, model: Model): Outcome 
   const node = model.node(response.node)
   pending.delete(key)
   if (doneUs === undefined || doneUs - beganUs <= node.momentUs || node.quietSinceUs() > beganUs) return undefined
-  const completed = completedByCondition(response)
+  const completed = completedByCondition(response, model)
   const allowedUs = response.type === 'ProduceResponse' ? Infinity : Math.max(response.request.body.maxWaitMs, 0) * 1000
   if (completed === undefined && doneUs - beganUs <= allowedUs + node.momentUs) return true
   const partitions = partitionsOf(response, model)
@@ -141,7 +141,7 @@ function partitionsOf(response: Response, { topicNames }: Model): readonly strin
 }
 
 /** Describes an operation that completed because of its condition. Returns undefined if it may have timed out. */
-function completedByCondition(response: Response): string | undefined {
+function completedByCondition(response: Response, model: Model): string | undefined {
   if (response.type === 'ProduceResponse') {
     const isAcknowledged = response.body.responses.every(({ partitionResponses }) =>
       partitionResponses.every((one) => one.errorCode === errorCode.NONE),
@@ -150,8 +150,10 @@ function completedByCondition(response: Response): string | undefined {
   }
   const { minBytes, maxBytes } = response.request.body
   let bytes = 0
-  for (const { partitions } of response.body.responses) {
-    for (const { errorCode: code, divergingEpoch, records } of partitions) {
+  for (const { topicId, partitions } of response.body.responses) {
+    for (const { partitionIndex, errorCode: code, divergingEpoch, records } of partitions) {
+      // A fetch is woken when the replica of a deleted topic is removed. It may time out before that, and see the deletion.
+      if (code !== errorCode.NONE && model.node(response.node).isAboutToRemove(topicId, partitionIndex)) continue
       if (code !== errorCode.NONE) return 'a fetch that returns an error'
       if (divergingEpoch.endOffset >= 0) return 'a fetch with a diverging epoch'
       bytes += records?.length ?? 0

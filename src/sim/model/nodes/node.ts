@@ -3,6 +3,7 @@
 import type { BrokerSettingName } from '../../../broker/config/broker-setting-table.ts'
 import type { LogConfig } from '../../../broker/config/topic-settings.ts'
 import { METADATA_DIRECTORY } from '../../../broker/log/directory/log-directory.ts'
+import type { Uuid } from '../../../protocol/uuid.ts'
 import { DiskView, type ViewedDisk } from '../../facts/disk-view.ts'
 import type { ProcessEnd } from '../../facts/facts.ts'
 import type { Resource } from '../../loop/disturbance.ts'
@@ -107,6 +108,13 @@ export class NodeState {
 
   disk(): DiskView {
     return this.#disk
+  }
+
+  /** Whether the image has lost the topic of a replica that is still in use. A broker follows its image in slices. */
+  isAboutToRemove(topicId: Uuid, index: number): boolean {
+    const { topicNames, metadataHistory } = this.#model
+    const replica = this.replicas.get(`${topicNames.get(topicId)}-${index}`)
+    return replica?.topicId === topicId && !metadataHistory.at(this.imageEnd).topics.has(topicId)
   }
 
   /** See `UndisturbedClock.quietSinceUs`. */

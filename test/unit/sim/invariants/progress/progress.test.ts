@@ -5,7 +5,7 @@ import { ZERO_UUID } from '../../../../../src/protocol/uuid.ts'
 import { RECOVERY_POINTS } from '../../../../../src/sim/facts/log-files.ts'
 import { recordsAreFlushed } from '../../../../../src/sim/invariants/progress/records-are-flushed.ts'
 import { batch, logName, orders } from '../judge.ts'
-import { TimedBroker } from './timed-broker.ts'
+import { FIRST_TOPIC_ID, TimedBroker } from './timed-broker.ts'
 
 describe('L2: a fetch that waits', () => {
   const request = { maxWaitMs: 500, minBytes: 1, maxBytes: 1000, topics: [] }
@@ -49,6 +49,15 @@ describe('L2: a fetch that waits', () => {
     expect(answeredAfter(500, { errorCode: 1 })[0]).toContain(
       'L2 answers come when they can: a fetch that returns an error completed after 500 ms, but could have completed 500 ms earlier, at the last change to orders-0',
     )
+  })
+
+  test('may time out with an error while the removal of its deleted topic is queued', () => {
+    const broker = new TimedBroker({}, { 'retention.ms': '-1' })
+    const reply = broker.asked(apis.fetch, request)
+    broker.commitMetadata({ type: 'RemoveTopicRecord', version: 0, topicId: FIRST_TOPIC_ID })
+    broker.pass(500)
+    reply({ responses: answer({ errorCode: 100 }).responses.map((topic) => ({ ...topic, topicId: FIRST_TOPIC_ID })) })
+    expect(broker.violations).toEqual([])
   })
 
   test('may be answered late by a broker that was held up', () => {

@@ -16,7 +16,7 @@ import { type BatchOfTest, batch, orders } from '../judge.ts'
 
 type Settings = Readonly<Record<string, string>>
 
-const FIRST_TOPIC_ID = 'qbuXg9PTauJKI-DL-Nsqww' as Uuid
+export const FIRST_TOPIC_ID = 'qbuXg9PTauJKI-DL-Nsqww' as Uuid
 const SECOND_TOPIC_ID = 'oNQbK3Q1TxiKpGVDqZ3CQA' as Uuid
 
 const usual = [
