@@ -5,6 +5,7 @@
 
 import { assert } from '../../world/assert.ts'
 import type { Timer } from '../../world/clock.ts'
+import { promised } from '../../world/promises.ts'
 import type { World } from '../../world/world.ts'
 import type { BrokerSettings } from '../config/broker-settings.ts'
 import { inSlices } from '../delayed/slices.ts'
@@ -77,9 +78,30 @@ export class Housekeeping {
     this.#timers.clear()
   }
 
-  /** The high watermarks from the checkpoint file, by directory name. */
-  async readHighWatermarks(): Promise<ReadonlyMap<string, number>> {
-    return (await this.#highWatermarks.read()) ?? new Map()
+  /**
+   * Runs `load`, which may read the checkpointed high watermarks by directory name. From then on, the entry of a deleted log is gone
+   * before a new log with its name has records, which would otherwise count as committed after a crash.
+   */
+  async loadWithHighWatermarks(
+    load: (read: () => Promise<ReadonlyMap<string, number>>) => Promise<void>,
+  ): Promise<void> {
+    const { world, directory, partitions } = this.#options
+    let stored: ReadonlyMap<string, number> = new Map()
+    await load(async () => {
+      stored = (await this.#highWatermarks.read()) ?? stored
+      return stored
+    })
+    directory.checkpointAtRemoval((done) => this.#highWatermarks.write(done))
+    const isStale = ({ log, highWatermark }: Partition) => (stored.get(log.directory) ?? 0) > highWatermark
+    const loaded = [...partitions.all()]
+    const names = new Set(loaded.map(({ log }) => log.directory))
+    if (!loaded.some(isStale) && [...stored.keys()].every((name) => names.has(name))) return
+    await promised<void>(world.promises, (done) =>
+      this.#highWatermarks.write((error) => {
+        if (error !== undefined) directory.haltUnlessFull(error)
+        done(undefined, undefined)
+      }),
+    )
   }
 
   /** Writes the high watermark checkpoint. */

@@ -153,7 +153,7 @@ export class Partitions {
 
   /** Loads the logs of the image's partitions at startup, then follows the image. Stray directories are renamed. */
   async load(): Promise<void> {
-    await this.#lifecycle.load(() => this.#housekeeping.readHighWatermarks())
+    await this.#housekeeping.loadWithHighWatermarks((read) => this.#lifecycle.load(read))
     this.#lifecycle.start()
     this.#followers.start()
     this.#directoryReport.start()

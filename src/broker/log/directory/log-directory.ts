@@ -27,7 +27,7 @@ import type { LogRules } from '../rules.ts'
 import { Segment } from '../segments/segment.ts'
 import { readMarker, removeMarker, writeMarker } from './clean-shutdown.ts'
 import { takeDirectory } from './directory-lock.ts'
-import { LogRemoval } from './log-removal.ts'
+import { LogRemoval, type LogRemovalOptions } from './log-removal.ts'
 import { type Belonging, type MetaProperties, openMetaProperties } from './meta-properties.ts'
 import { OffsetCheckpoint } from './offset-checkpoint.ts'
 import { readTopicId, writeTopicId } from './partition-metadata.ts'
@@ -60,6 +60,7 @@ export class LogDirectory {
   readonly #startOffsets: OffsetCheckpoint
   readonly #cleanedOffsets: OffsetCheckpoint
   readonly #removal: LogRemoval
+  #ownersCheckpoint: LogRemovalOptions['checkpoint'] = (done) => done(undefined)
   /** False if the directory has logs but no recovery point checkpoint, as when only the partitions were copied. */
   #hasCheckpoint = true
   /** Whether the checkpoints have entries for logs that no longer exist. */
@@ -91,7 +92,8 @@ export class LogDirectory {
     )
     this.#removal = new LogRemoval({
       world,
-      checkpoint: (done) => this.checkpoint(done),
+      checkpoint: (done) =>
+        this.checkpoint((error) => (error === undefined ? this.#ownersCheckpoint(done) : done(error))),
       haltUnlessFull: (error) => this.haltUnlessFull(error),
       isFull: () => this.isFull,
     })
@@ -229,6 +231,11 @@ export class LogDirectory {
     this.#logs.delete(log.directory)
     this.#removal.remove(log, delayMs, done)
     if (this.#options.world.checksState) this.#check(log.directory)
+  }
+
+  /** Names another checkpoint that lists logs by name. It is written before the name of a removed log can be reused. */
+  checkpointAtRemoval(write: LogRemovalOptions['checkpoint']): void {
+    this.#ownersCheckpoint = write
   }
 
   /** Deletes the directories that an earlier incarnation had renamed for removal. */
