@@ -75,9 +75,11 @@ export class Application {
   }
 }
 
-/** Removes the global variables that the work has added, so that no run depends on the runs before it. */
+/** Undoes what the work has done to global variables, so that no run depends on the runs before it. */
 async function keepingGlobals<T>(work: () => Promise<T>): Promise<T> {
-  const before = new Set(Reflect.ownKeys(globalThis))
+  const before = new Map(
+    Reflect.ownKeys(globalThis).map((key) => [key, Reflect.getOwnPropertyDescriptor(globalThis, key)!]),
+  )
   const { stackTraceLimit } = Error
   Error.stackTraceLimit = STACK_FRAMES
   try {
@@ -85,5 +87,8 @@ async function keepingGlobals<T>(work: () => Promise<T>): Promise<T> {
   } finally {
     Error.stackTraceLimit = stackTraceLimit
     for (const key of Reflect.ownKeys(globalThis)) if (!before.has(key)) Reflect.deleteProperty(globalThis, key)
+    // Node replaces many of its getters by their values on first use.
+    for (const [key, descriptor] of before)
+      if ('value' in descriptor) Reflect.defineProperty(globalThis, key, descriptor)
   }
 }

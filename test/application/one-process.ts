@@ -1,8 +1,8 @@
 /** Runs the body of a `main` in the simulator, in this thread, on one broker. */
 
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { onTestFinished } from 'vitest'
 import { Application } from '../../src/application/application.ts'
 import { nodeHost } from '../../src/campaign/node-host.ts'
@@ -24,7 +24,10 @@ interface Options {
 export function written(files: Readonly<Record<string, string>>): string {
   const folder = mkdtempSync(join(tmpdir(), 'samsa-application-'))
   onTestFinished(() => rmSync(folder, { recursive: true }))
-  for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text)
+  for (const [name, text] of Object.entries(files)) {
+    mkdirSync(dirname(join(folder, name)), { recursive: true })
+    writeFileSync(join(folder, name), text)
+  }
   return join(folder, Object.keys(files)[0]!)
 }
 

@@ -100,6 +100,36 @@ test('a socket reaches a broker by its name or its address, and sees a refusal, 
   expect(logs).toEqual(['ECONNREFUSED', '7', '[ false ]'])
 })
 
+test('an HTTP server sets no real timer', async () => {
+  const { logs } = await runMain(
+    `let timers = 0
+    const hook = createHook({ init: (_, type) => void (timers += type === 'Timeout') }).enable()
+    const server = createServer().listen(80)
+    await once(server, 'listening')
+    hook.disable()
+    server.closeAllConnections()
+    server.close(() => console.log(timers))`,
+    {
+      head: "import { createHook } from 'node:async_hooks'; import { once } from 'node:events'; import { createServer } from 'node:http'",
+    },
+  )
+  expect(logs).toEqual(['0'])
+})
+
+test('a global variable that a run has replaced is restored', async () => {
+  await runMain('globalThis.fetch = () => "replaced"')
+  expect((await runMain('console.log(fetch.name)')).logs).toEqual(['fetch'])
+})
+
+test('reflect-metadata is loaded once, because its copies would never be collected', async () => {
+  const files = { 'node_modules/reflect-metadata/index.js': 'exports.users = []' }
+  const head = "import { users } from 'reflect-metadata'"
+  expect((await runMain('console.log(users.push(name))', { head, files, process: 'count: 2,' })).logs).toEqual([
+    '1',
+    '2',
+  ])
+})
+
 describe('what cannot be simulated', () => {
   test.for([
     ["(await import('node:tls')).connect(9092, 'broker')", 'TLS'],

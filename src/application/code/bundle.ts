@@ -31,10 +31,11 @@ export const BUNDLE_SUFFIX = '.simulated.js'
 export const nativeClients = /^(node-rdkafka|@confluentinc\/kafka-javascript|kafka-crab-js)(\/|$)/
 
 /**
- * Packages that Node loads once for all processes. They keep their state in their objects, and loading them takes longer
- * than a whole run.
+ * Packages that Node loads once for all processes. They keep their state in the objects of their callers. Loading the client
+ * takes longer than a whole run. Each copy of reflect-metadata adds itself to a global list, which would keep all modules of
+ * its incarnation in memory for ever.
  */
-const sharedPackages = ['@platformatic/kafka']
+const sharedPackages = ['@platformatic/kafka', 'reflect-metadata', 'reflect-metadata/lite']
 
 const MESSAGES_MAX = 5
 

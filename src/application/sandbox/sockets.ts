@@ -52,6 +52,9 @@ function installServers(): void {
     const [target] = args
     const port =
       Number(typeof target === 'object' && target !== null && 'port' in target ? target.port : target) || 8080
+    // An HTTP server would check its connections on a real timer, which keeps the whole incarnation in memory.
+    const tracking = server.listeners('listening').find(({ name }) => name === 'setupConnectionsTracking')
+    if (tracking !== undefined) server.off('listening', tracking as () => void)
     const done = args.at(-1)
     if (typeof done === 'function') server.once('listening', () => done())
     const hold = (isHeld: boolean) => () => {
