@@ -1,7 +1,7 @@
 /** Finds the tombstones and markers that a follower skips, because compaction has removed them from its leader's log. */
 
 import type { Batch } from '../../facts/batch.ts'
-import { abortedBatches, lastRecords } from '../../facts/last-records.ts'
+import { lastRecords } from '../../facts/last-records.ts'
 import { transactionsIn } from '../../facts/transactions-in.ts'
 import type { FactOf } from '../facts.ts'
 import type { Replica } from '../nodes/replica.ts'
@@ -23,9 +23,11 @@ export function missedDeletions(log: PartitionLog, { batches, startOffset }: Rep
 }
 
 function missedTombstones(committed: readonly Batch[], own: readonly Batch[]): readonly Missed[] {
-  const aborted = abortedBatches(committed)
-  const table = lastRecords(committed, aborted, Infinity).below
-  return [...lastRecords(own, aborted, Infinity).below].flatMap(([key, kept]) => {
+  // An open transaction has deleted nothing yet. After a restart, a cleaner may even act on its uncommitted abort marker.
+  const undone = transactionsIn(committed).filter(({ marker, isAborted }) => isAborted || marker === undefined)
+  const ignored = new Set(undone.flatMap(({ batches }) => batches.map(({ header }) => header.baseOffset)))
+  const table = lastRecords(committed, ignored, Infinity).below
+  return [...lastRecords(own, ignored, Infinity).below].flatMap(([key, kept]) => {
     const last = table.get(key)
     if (kept.isTombstone || last?.isTombstone !== true || last.offset < kept.offset) return []
     return [{ what: 'tombstone', offset: last.offset, keptOffset: kept.offset }]

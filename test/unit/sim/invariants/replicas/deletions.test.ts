@@ -54,6 +54,14 @@ describe('S19: a follower that copies a cleaned log', () => {
   test.each([
     ['of a key that it never had', log('c=1', 'a', 'b=1')],
     ['that a later value replaces', log('a=1', 'a', 'a=2')],
+    [
+      'of a transaction that has no committed marker',
+      [
+        keyed('a=1'),
+        keyed('a', { producerId: 7, producerEpoch: 0, baseSequence: 0, isTransactional: true }),
+        keyed('b=1'),
+      ],
+    ],
   ])('may miss a tombstone %s', (_name, batches) => {
     const judge = copiedLate(batches)
     expect([judge.found('S19'), missedOffsets(judge)]).toEqual([[], []])
