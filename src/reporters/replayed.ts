@@ -52,7 +52,9 @@ function savedFailureLines(plan: Plan, { violations, hash }: RunResult): readonl
     ]
   }
   if (hash === failure.hash) return ['The saved failure is reproduced exactly.']
-  return [`The saved failure is reproduced, but in a different run (${saved}): the plan or samsa has changed.`]
+  const inputs =
+    plan.application === undefined ? 'the plan' : 'the application, its environment, the current folder, the plan'
+  return [`The saved failure is reproduced, but in a different run (${saved}): ${inputs} or samsa has changed.`]
 }
 
 /** What differs between a plan and a variant of it: `fault 3 (power-loss) at 4279 ms instead of 4277 ms`. */
