@@ -47,7 +47,10 @@ export function staticMember(
 ): ConsumerMember | Step {
   const owner = group.memberOfInstance(instanceId!)
   if (owner === undefined) return refused(errorCode.UNKNOWN_MEMBER_ID, `Instance id ${instanceId} is unknown.`)
-  if (owner.id === memberId) return owner
+  return owner.id === memberId ? owner : fencedBy(owner, memberId, instanceId!)
+}
+
+function fencedBy(owner: ConsumerMember, memberId: string, instanceId: string): Step {
   const message = `Static member ${memberId} with instance id ${instanceId} was fenced by member ${owner.id}.`
   return refused(errorCode.FENCED_INSTANCE_ID, message)
 }
@@ -64,6 +67,8 @@ function joiningInstance(
     const message = `Static member ${memberId} with instance id ${instanceId} cannot join the group because the instance id is owned by ${owner.id} member.`
     return refused(errorCode.UNRELEASED_INSTANCE_ID, message)
   }
+  // Unlike in Kafka, a member cannot replace another one, because its own assignment would be overwritten without a new epoch.
+  if (owner.id !== memberId && group.members.has(memberId)) return fencedBy(owner, memberId, instanceId)
   return nextIncarnation(owner, memberId)
 }
 

@@ -31,9 +31,16 @@ export function consumerHeartbeat(term: Term, state: GroupState, call: Call<'Con
     ({ subscriber }) => instanceId !== null && subscriber.instanceId === instanceId,
   )
   const isTaken = owner !== undefined && !usesClassicProtocol(owner) && owner.epoch !== AWAY_EPOCH
+  const replacesAnother =
+    instanceId !== null &&
+    members.some(({ id }) => id === memberId) &&
+    members.some((one) => one.instanceId === instanceId && one.id !== memberId)
   const ofSender =
     memberEpoch === 0
-      ? applicable([isTaken, errorCode.UNRELEASED_INSTANCE_ID])
+      ? applicable(
+          [isTaken, errorCode.UNRELEASED_INSTANCE_ID],
+          [replacesAnother && !isTaken, errorCode.FENCED_INSTANCE_ID],
+        )
       : heartbeatErrors(stored.consumer!, call)
   const errors = applicable(
     [isFull(term, members, memberId), errorCode.GROUP_MAX_SIZE_REACHED],

@@ -77,6 +77,12 @@ describe('a static member', () => {
     expect(other.heartbeat('m2', { epoch: 2 })).toBe('3 a0123')
   })
 
+  it('is not replaced by another member of the group while it is away', () => {
+    const scene = restarting()
+    scene.leave('m1', { epoch: -2, instance })
+    expect(scene.join('m2', { instance })).toBe('FENCED_INSTANCE_ID')
+  })
+
   it('keeps others from its name while it is there', () => {
     const scene = restarting()
     expect(scene.join('m3', { instance })).toBe('UNRELEASED_INSTANCE_ID')
