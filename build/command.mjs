@@ -17,10 +17,13 @@ const fromOutdir = (path) => relative(outdir, path).replaceAll('\\', '/')
 const withoutOtherCommands = {
   name: 'without other commands',
   setup({ onResolve }) {
-    onResolve({ filter: /\/(bench|chaos|demo|grade|lab|merge|mutants|replay)\.js$/ }, ({ kind, path, resolveDir }) => {
-      if (kind !== 'dynamic-import') return undefined
-      return { path: fromOutdir(join(resolveDir, path)), external: true }
-    })
+    onResolve(
+      { filter: /\/(bench|chaos|demo|grade|lab|merge|mutants|replay|verify)\.js$/ },
+      ({ kind, path, resolveDir }) => {
+        if (kind !== 'dynamic-import') return undefined
+        return { path: fromOutdir(join(resolveDir, path)), external: true }
+      },
+    )
   },
 }
 

@@ -10,7 +10,7 @@ import type { Cluster } from '../cluster/cluster.ts'
 import { ClusterError } from '../cluster/cluster-error.ts'
 import { nativeMonotonicMs } from '../real/native-timers.ts'
 import { type FaultReport, faultReport, printReport, Tally } from './fault-report.ts'
-import { type CommandTest, checkTest, type FaultTest } from './fault-test.ts'
+import { type AnyFaultTest, checkTest, type FaultTest } from './fault-test.ts'
 import type { Fault } from './faults/cluster-faults.ts'
 import { isProcessFault, isSignalFault } from './faults/process-faults.ts'
 import { type GeneratedRun, Runner } from './run/runner.ts'
@@ -22,11 +22,9 @@ import { Search } from './search/search.ts'
 const SLOW_RUN_MS = 5000
 
 /** Resolves if no run fails. @throws {Error} with the fewest steps that fail; its `cause` is what `check` threw */
-export function assertUnderFaults<Act = number>(test: CommandTest<Act>): Promise<void>
-export function assertUnderFaults<App, Act = number>(test: FaultTest<App, Act>): Promise<void>
-export function assertUnderFaults<App, Act>(test: FaultTest<App, Act> | CommandTest<Act>): Promise<void> {
+export function assertUnderFaults<App = Cluster, Act = number>(test: AnyFaultTest<App, Act>): Promise<void> {
   const lacksStart = test?.command !== undefined && test.start === undefined
-  return lacksStart ? runTest({ ...test, start: (cluster: Cluster) => cluster }) : runTest(test as FaultTest<App, Act>)
+  return runTest((lacksStart ? { ...test, start: (cluster: Cluster) => cluster } : test) as FaultTest<App, Act>)
 }
 
 async function runTest<App, Act>(test: FaultTest<App, Act>): Promise<void> {

@@ -44,6 +44,10 @@ export interface CommandTest<Act> extends Omit<FaultTest<Cluster, Act>, 'start' 
   readonly command: Command<Cluster>
 }
 
+/** A `FaultTest` or a `CommandTest`. With overloads instead, a mistake in one option would be reported for the whole call. */
+export type AnyFaultTest<App, Act> = Omit<FaultTest<App, Act>, 'start'> &
+  (Pick<FaultTest<App, Act>, 'start'> | { readonly start?: undefined; readonly command: Command<App> })
+
 const fields: FieldKinds<FaultTest<never, never>> = {
   cluster: 'an object',
   start: 'a function',

@@ -131,6 +131,16 @@ test('mirrors between two clusters', async () => {
   for (const topic of ['east.orders', 'orders']) expect(await west.records(topic)).toHaveLength(1)
 })
 
+test('the verification of a cluster, by a script and for a time', async () => {
+  await using cluster = await startCluster()
+  writeFileSync(join(folder, 'rolling-restart.sh'), '#!/bin/sh\nsleep 1\n', { mode: 0o755 })
+  for (const { line } of ofSamsa('verify')) {
+    const here = line.replace('kafka-1:9092', `${cluster.bootstrap}`).replace('--duration 1800', '--duration 2')
+    const { code, said } = await toItsEnd(here)
+    expect(code, said).toBe(0)
+  }
+})
+
 test('a cluster in one command', async () => {
   const [cluster] = ofSamsa('up --brokers')
   await untilReady(`${cluster!.line} --port 0`)
@@ -167,6 +177,6 @@ test('every other command is an npm script that there is, or npm ci', () => {
     ...Object.keys(scripts).flatMap((name) => [`npm ${name}`, `npm run ${name}`]),
   ]
   for (const line of [...others, ...inline]) expect(known).toContain(line)
-  const covered = [...short, ...ofSamsa('up'), ...ofSamsa('mirror'), ...ofTerminal, ...ofKcat]
+  const covered = [...short, ...ofSamsa('up'), ...ofSamsa('mirror'), ...ofSamsa('verify'), ...ofTerminal, ...ofKcat]
   expect(covered.length + commands.filter(({ line }) => line.startsWith('npm ')).length).toBe(commands.length)
 })

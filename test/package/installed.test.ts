@@ -60,9 +60,10 @@ describe('installed into an empty project', () => {
   test('it brings few packages and few bytes', ({ skip }) => {
     skip(whyNot !== undefined, whyNot)
     expect(installedPackages(project).length).toBeLessThanOrEqual(PACKAGES_MAX)
-    const bundlerBytes = bytesBelow(join(project, 'node_modules', '@esbuild'))
-    expect(bundlerBytes).toBeLessThanOrEqual(BUNDLER_BYTES_MAX)
-    expect(bytesBelow(join(project, 'node_modules')) - bundlerBytes).toBeLessThanOrEqual(BYTES_MAX)
+    // The installation of esbuild links its program into both folders, where it takes space once.
+    const [program, wrapper] = ['@esbuild', 'esbuild'].map((name) => bytesBelow(join(project, 'node_modules', name)))
+    expect(Math.max(program!, wrapper!)).toBeLessThanOrEqual(BUNDLER_BYTES_MAX)
+    expect(bytesBelow(join(project, 'node_modules')) - program! - wrapper!).toBeLessThanOrEqual(BYTES_MAX)
     // What only tests, charts or micro-benchmarks want is not among them.
     expect(installedPackages(project)).not.toContain('vitest')
     expect(installedPackages(project)).not.toContain('d3-node')
