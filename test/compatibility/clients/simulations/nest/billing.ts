@@ -2,7 +2,8 @@
 import 'reflect-metadata'
 import { Controller, Injectable, Module } from '@nestjs/common'
 import { NestFactory } from '@nestjs/core'
-import { EventPattern, Transport } from '@nestjs/microservices'
+import { EventPattern, ServerKafka } from '@nestjs/microservices'
+import type { Consumer } from 'kafkajs'
 
 abstract class Options {
   abstract brokers: string[]
@@ -41,21 +42,24 @@ class Payments {
   }
 }
 
+// kafkajs gives up on some errors, also during `listen`, and Nest then carries on without a consumer.
+class ExitingServer extends ServerKafka {
+  override bindEvents(consumer: Consumer) {
+    consumer.on(consumer.events.CRASH, ({ payload }) => payload.restart || process.exit(1))
+    return super.bindEvents(consumer)
+  }
+}
+
 export async function startBilling(options: Options) {
   @Module({ controllers: [Payments], providers: [Billing, { provide: Options, useValue: options }] })
   class App {}
 
-  const app = await NestFactory.createMicroservice(App, {
-    transport: Transport.KAFKA,
-    options: {
-      client: { brokers: options.brokers },
-      consumer: { groupId: 'billing' },
-      subscribe: { fromBeginning: true },
-    },
+  const strategy = new ExitingServer({
+    client: { brokers: options.brokers },
+    consumer: { groupId: 'billing' },
+    subscribe: { fromBeginning: true },
   })
+  const app = await NestFactory.createMicroservice(App, { strategy })
   app.enableShutdownHooks()
   await app.listen()
-  // kafkajs gives up on some errors, and Nest then keeps running without a consumer.
-  const [, consumer] = app.unwrap<[unknown, import('kafkajs').Consumer]>()
-  consumer.on(consumer.events.CRASH, ({ payload }) => payload.restart || process.exit(1))
 }
