@@ -21,6 +21,8 @@ export async function startBilling({ brokers, charge, bug }) {
     autocommit: false,
   })
   process.once('SIGTERM', () => consumer.close(true).finally(() => process.exit(0)))
+  // A commit that is waiting when the stream fails never settles, so the loop below would not see the error.
+  stream.once('error', () => process.exit(1))
   const pending = []
   if (bug === 'state-in-memory') {
     // Payments are charged in batches, and those of a lost partition are left to its new owner, who never sees them.
