@@ -1,3 +1,5 @@
+/** Reads the version of this package. */
+
 import { readFileSync } from 'node:fs'
 
 /** The version in `package.json`. */
