@@ -7,79 +7,39 @@
 
 import { apis } from '../../protocol/apis.ts'
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
-import type { OffsetCommitRequest } from '../../protocol/messages/08-offset-commit.ts'
 import { nearestSafeInteger } from '../../protocol/schema.ts'
-import { offsetRecord } from '../groups/offsets/offset-records.ts'
-import { encoded } from '../groups/records/encoded.ts'
-import { handler, type Services } from './services.ts'
+import { OffsetCommit } from '../groups/offsets/offset-commit.ts'
+import { handler } from './services.ts'
 
 /** The first version that names topics by id. */
 const TOPIC_IDS_SINCE = 10
 /** The first version that supports the consumer protocol and GROUP_ID_NOT_FOUND. */
 const EPOCHS_SINCE = 9
 
-type AskedTopic = OffsetCommitRequest['topics'][number]
-
-/** A partition of the request, with its error code. */
-interface Answer {
-  readonly asked: AskedTopic['partitions'][number]
-  readonly partitionIndex: number
-  errorCode: ErrorCode
-}
-
 export const handleOffsetCommit = handler(apis.offsetCommit, (services, { apiVersion }, request, answer) => {
-  const { groupId, memberId, groupInstanceId, generationIdOrMemberEpoch: generation } = request
-  const topics = request.topics.map((topic) => {
-    const name = apiVersion < TOPIC_IDS_SINCE ? topic.name : services.image.topicById(topic.topicId)?.name
-    return { name, asked: topic, partitions: topic.partitions.map((one) => checked(services, name, one)) }
-  })
-  const respond = (): void =>
+  const { image, groups, world, settings } = services
+  const { groupId, memberId, groupInstanceId, generationIdOrMemberEpoch: generation, retentionTimeMs } = request
+  const topics = request.topics.map(({ name, topicId, partitions }) => ({
+    name: apiVersion < TOPIC_IDS_SINCE ? name : image.topicById(topicId)?.name,
+    partitions,
+  }))
+  const commit = new OffsetCommit(image, groupId, topics)
+  const respond = (error: ErrorCode): void => {
+    commit.complete(error)
     answer({
-      topics: topics.map(({ asked: { name, topicId }, partitions }) => ({
-        name,
-        topicId,
-        partitions: partitions.map(({ partitionIndex, errorCode }) => ({ partitionIndex, errorCode })),
-      })),
+      topics: request.topics.map(({ name, topicId }, at) => ({ name, topicId, partitions: commit.results[at]! })),
     })
-  const there = topics.flatMap(({ name, partitions }) =>
-    partitions.filter((one) => one.errorCode === errorCode.NONE).map((one) => ({ topic: name!, one })),
-  )
-  if (there.length === 0) return respond()
-  const end = (error: ErrorCode): void => {
-    // An error of the whole commit replaces OFFSET_METADATA_TOO_LARGE.
-    if (error !== errorCode.NONE) for (const { one } of there) one.errorCode = error
-    respond()
   }
-  const shard = services.groups.shardOf(groupId)
-  if (typeof shard === 'number') return end(shard)
+  if (commit.isEmpty) return respond(errorCode.NONE)
+  const shard = groups.shardOf(groupId)
+  if (typeof shard === 'number') return respond(shard)
   const committer = { memberId, instanceId: groupInstanceId, generation, knowsEpochs: apiVersion >= EPOCHS_SINCE }
   const problem = shard.commitProblem(groupId, committer)
-  if (problem !== undefined) return end(asKnown(problem, apiVersion))
-  const nowMs = services.world.clock.wallMs()
-  const { retentionTimeMs } = request
-  const expiresMs = retentionTimeMs < 0 ? -1 : nearestSafeInteger(nowMs + Number(retentionTimeMs))
-  const metadataMax = services.settings.value('offset.metadata.max.bytes')
-  const records = there.flatMap(({ topic, one }) => {
-    const { partitionIndex: partition, committedMetadata: metadata } = one.asked
-    if ((metadata?.length ?? 0) > metadataMax) {
-      one.errorCode = errorCode.OFFSET_METADATA_TOO_LARGE
-      return []
-    }
-    const { committedOffset: offset, committedLeaderEpoch: leaderEpoch } = one.asked
-    const topicId = services.image.topic(topic)!.id
-    const committed = { offset, topicId, leaderEpoch, metadata: metadata ?? '', committedMs: nowMs, expiresMs }
-    return [offsetRecord({ group: groupId, topic, partition }, committed)]
-  })
-  shard.log.write(encoded(records), end)
+  if (problem !== undefined) return respond(asKnown(problem, apiVersion))
+  const committedMs = world.clock.wallMs()
+  const expiresMs = retentionTimeMs < 0 ? -1 : nearestSafeInteger(committedMs + Number(retentionTimeMs))
+  shard.log.write(commit.records({ committedMs, expiresMs }, settings.value('offset.metadata.max.bytes')), respond)
 })
-
-/** Checks that the partition exists. */
-function checked({ image }: Services, topic: string | undefined, asked: Answer['asked']): Answer {
-  const { partitionIndex } = asked
-  const isThere = topic !== undefined && image.topic(topic)?.partitions[partitionIndex] !== undefined
-  const missing = topic === undefined ? errorCode.UNKNOWN_TOPIC_ID : errorCode.UNKNOWN_TOPIC_OR_PARTITION
-  return { asked, partitionIndex, errorCode: isThere ? errorCode.NONE : missing }
-}
 
 function asKnown(problem: ErrorCode, apiVersion: number): ErrorCode {
   return problem === errorCode.GROUP_ID_NOT_FOUND && apiVersion < EPOCHS_SINCE ? errorCode.ILLEGAL_GENERATION : problem
