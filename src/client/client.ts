@@ -37,6 +37,7 @@ import {
   groupConsumerFields,
   newTopicFields,
   producerFields,
+  readFields,
   recordsToDeleteFields,
 } from './option-fields.ts'
 import {
@@ -45,6 +46,7 @@ import {
   type ConsumerOptions,
   clientSettings,
   type ProducerOptions,
+  type ReadOptions,
 } from './options.ts'
 import type { Outcome } from './outcomes.ts'
 import { Producer } from './producer.ts'
@@ -115,10 +117,15 @@ export class Client {
 
   /**
    * The start offsets, the end offsets, or the first offsets at or after a time (−1 if none), in request order. Fails
-   * if any lookup fails.
+   * if any lookup fails. With `read_committed` the end is the last stable offset. @throws {TypeError} for an unknown option
    */
-  offsets(partitions: readonly TopicPartition[], at: OffsetTarget['point']): Promise<Outcome<readonly EndOffset[]>> {
-    return lookUpOffsets(this.#services, partitions, at)
+  offsets(
+    partitions: readonly TopicPartition[],
+    at: OffsetTarget['point'],
+    options: ReadOptions = {},
+  ): Promise<Outcome<readonly EndOffset[]>> {
+    const { isolationLevel } = checkedOptions(options, 'the options object of offsets', readFields)
+    return lookUpOffsets(this.#services, partitions, at, isolationLevel)
   }
 
   /** All consumer groups, sorted by name. Fails if any broker does not respond. */
@@ -131,9 +138,18 @@ export class Client {
     return describeGroup(this.#services, groupId)
   }
 
-  /** All offsets that a group has committed. */
-  committedOffsets(groupId: string): Promise<Outcome<readonly CommittedOffset[]>> {
-    return committedOffsets(this.#services, groupId)
+  /**
+   * All offsets that a group has committed. It waits for transactions that commit offsets of the group, unless
+   * `requireStable` is false. @throws {TypeError} for an unknown option
+   */
+  committedOffsets(
+    groupId: string,
+    options: { readonly requireStable?: boolean } = {},
+  ): Promise<Outcome<readonly CommittedOffset[]>> {
+    const { requireStable } = checkedOptions(options, 'the options object of committedOffsets', {
+      requireStable: 'true or false',
+    })
+    return committedOffsets(this.#services, groupId, requireStable)
   }
 
   /** Sets offsets of a group that has no members. */

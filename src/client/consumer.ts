@@ -122,9 +122,12 @@ export class Consumer {
     return this.#lastFailed
   }
 
-  /** The end offsets of any partitions, in the requested order. Fails if one of them cannot be looked up. */
+  /**
+   * The end offsets of any partitions, in the requested order. With `read_committed` they are the last stable offsets.
+   * Fails if one of them cannot be looked up.
+   */
   endOffsets(partitions: readonly TopicPartition[]): Promise<Outcome<readonly EndOffset[]>> {
-    return lookUpOffsets(this.#services, partitions, 'latest')
+    return lookUpOffsets(this.#services, partitions, 'latest', this.#settings.isolationLevel)
   }
 
   /** True after `close`. */
@@ -197,8 +200,7 @@ export class Consumer {
       const point = partition.seek as OffsetTarget['point']
       partitions.set({ topic: partition.topic, partition: partition.partition, point }, partition)
     }
-    const { defaultApiTimeoutMs } = this.#services.settings
-    new OffsetQuery(this.#services, [...partitions.keys()], defaultApiTimeoutMs, (target, offset) => {
+    new OffsetQuery(this.#services, [...partitions.keys()], this.#settings.isolationLevel, (target, offset) => {
       const partition = partitions.get(target)!
       partition.isLookingUp = false
       this.#found(partition, offset)

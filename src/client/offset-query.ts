@@ -2,7 +2,8 @@
  * Looks up offsets at the leaders of partitions: the start, the end, or the first record at or after a time.
  *
  * A query has one deadline. It sends one request to each leader, and retries the partitions that failed after a pause
- * and a metadata refresh. Each result is delivered as it arrives. The isolation level is read uncommitted.
+ * and a metadata refresh. Each result is delivered as it arrives. With `read_committed`, the end of a partition is its
+ * last stable offset.
  */
 
 import { apis } from '../protocol/apis.ts'
@@ -11,6 +12,7 @@ import type { ListOffsetsRequestInput, ListOffsetsResponse } from '../protocol/m
 import { promised } from '../world/promises.ts'
 import type { StartingPoint } from './assigned-partition.ts'
 import { backoffMs } from './backoff.ts'
+import type { IsolationLevel } from './options.ts'
 import { clientFailure, type Failure, failureOfCode, type Outcome } from './outcomes.ts'
 import { type Services, wantedUntilUs } from './services.ts'
 import type { EndOffset, TopicPartition } from './topic-partition.ts'
@@ -34,14 +36,21 @@ export class OffsetQuery {
   readonly #deadlineUs: number
   /** Targets without a result. */
   readonly #open: Set<OffsetTarget>
+  readonly #isolationLevel: IsolationLevel
   #unanswered = 0
   #rounds = 0
 
   /** Starts the query, which ends by itself. */
-  constructor(services: Services, targets: readonly OffsetTarget[], timeoutMs: number, found: OffsetFound) {
+  constructor(
+    services: Services,
+    targets: readonly OffsetTarget[],
+    isolationLevel: IsolationLevel,
+    found: OffsetFound,
+  ) {
+    this.#isolationLevel = isolationLevel
     this.#services = services
     this.#found = found
-    this.#deadlineUs = services.world.clock.monotonicUs() + timeoutMs * 1000
+    this.#deadlineUs = services.world.clock.monotonicUs() + services.settings.defaultApiTimeoutMs * 1000
     this.#open = new Set(targets)
     this.#startRound()
   }
@@ -91,7 +100,8 @@ export class OffsetQuery {
         },
       ],
     }))
-    return { replicaId: -1, topics: mergeTopics(topics), timeoutMs: settings.requestTimeoutMs }
+    const isolationLevel = this.#isolationLevel === 'read_committed' ? 1 : 0
+    return { replicaId: -1, isolationLevel, topics: mergeTopics(topics), timeoutMs: settings.requestTimeoutMs }
   }
 
   #take(targets: readonly OffsetTarget[], response: ListOffsetsResponse): void {
@@ -142,12 +152,13 @@ export function lookUpOffsets(
   services: Services,
   partitions: readonly TopicPartition[],
   point: OffsetTarget['point'],
+  isolationLevel: IsolationLevel = 'read_uncommitted',
 ): Promise<Outcome<readonly EndOffset[]>> {
   return promised(services.world.promises, (done) => {
     const targets = partitions.map(({ topic, partition }) => ({ topic, partition, point }))
     const found = new Map<OffsetTarget, number | Failure>()
     if (targets.length === 0) return done(undefined, { kind: 'ok', value: [] })
-    new OffsetQuery(services, targets, services.settings.defaultApiTimeoutMs, (target, offset) => {
+    new OffsetQuery(services, targets, isolationLevel, (target, offset) => {
       found.set(target, offset)
       if (found.size < targets.length) return
       const offsets = targets.map((one) => found.get(one)!)

@@ -4,7 +4,7 @@ import { COMPRESSIONS } from '../protocol/record-batch.ts'
 import type { FieldKinds } from '../world/field-problem.ts'
 import type { CreateTopicsOptions, NewTopic } from './admin.ts'
 import type { GroupConsumerOptions } from './group/group-options.ts'
-import type { ClientOptions, ConsumerOptions, ProducerOptions } from './options.ts'
+import type { ClientOptions, ConsumerOptions, ProducerOptions, ReadOptions } from './options.ts'
 import type { RecordsToDelete } from './record-deletion.ts'
 
 export const clientFields: FieldKinds<ClientOptions> = {
@@ -58,6 +58,8 @@ export const producerFields: FieldKinds<ProducerOptions> = {
   includeTopicIds: 'true or false',
 }
 
+export const readFields: FieldKinds<ReadOptions> = { isolationLevel: ['read_uncommitted', 'read_committed'] }
+
 export const consumerFields: FieldKinds<ConsumerOptions> = {
   fetchMaxWaitMs: 'a number',
   fetchMinBytes: 'a number',
@@ -68,7 +70,7 @@ export const consumerFields: FieldKinds<ConsumerOptions> = {
   fetchSessions: 'true or false',
   autoOffsetReset: ['earliest', 'latest', 'error'],
   checkCrcs: 'true or false',
-  isolationLevel: ['read_uncommitted', 'read_committed'],
+  ...readFields,
   includeTopicIds: 'true or false',
 }
 

@@ -98,6 +98,14 @@ export interface ProducerOptions {
   readonly includeTopicIds?: boolean
 }
 
+/** `read_committed` skips the records of aborted transactions, and stops at the oldest open one (KIP-98). */
+export type IsolationLevel = 'read_uncommitted' | 'read_committed'
+
+/** The options of a call that reads a topic or looks up its offsets. */
+export interface ReadOptions {
+  readonly isolationLevel?: IsolationLevel
+}
+
 export interface ConsumerOptions {
   /** How long the broker holds a fetch that has less than `fetchMinBytes`, in ms. Default 500. Since 0.1. */
   readonly fetchMaxWaitMs?: number
@@ -124,7 +132,7 @@ export interface ConsumerOptions {
   /** Whether every batch's checksum is verified. Default true. Since 0.1. */
   readonly checkCrcs?: boolean
   /** Whether records of aborted and open transactions are read (KIP-98). Default 'read_uncommitted'. Since 0.1. */
-  readonly isolationLevel?: 'read_uncommitted' | 'read_committed'
+  readonly isolationLevel?: IsolationLevel
   /** Whether each record has the id of the topic that it was fetched from (KIP-516). Default false. Since 0.1. */
   readonly includeTopicIds?: boolean
 }

@@ -145,6 +145,11 @@ function addConsume(program: Command, done: Done): void {
     .option('--count <n>', 'stop after this many records', count)
     .addOption(aliasOf('count', '--max-messages <n>').argParser(count))
     .option('--until-end', 'stop after the records that existed at the start')
+    .addOption(
+      new Option('--isolation-level <level>', 'read_committed skips aborted transactions, and waits for open ones')
+        .choices(['read_uncommitted', 'read_committed'])
+        .default('read_uncommitted'),
+    )
     .action(async (topic: string | undefined, options: ConsumeOptions) =>
       done(await (await import('./consume.ts')).consume(topic, options)),
     )

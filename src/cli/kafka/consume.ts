@@ -8,10 +8,13 @@ import type { Client } from '../../client/client.ts'
 import type { Assignment } from '../../client/consumer.ts'
 import type { ConsumedRecord } from '../../client/fetched-records.ts'
 import type { GroupConsumerOptions, GroupProtocol } from '../../client/group/group-options.ts'
+import type { IsolationLevel } from '../../client/options.ts'
 import type { EndOffset, TopicPartition } from '../../client/topic-partition.ts'
 import { re2Patterns } from '../../patterns.ts'
+import { abridged } from '../../reporters/figures.ts'
 import { wrongUsage } from '../command-error.ts'
 import { ExitCode } from '../exit-codes.ts'
+import { sayFailure } from '../log-lines.ts'
 import { type BootstrapOptions, resultOf, withClient } from './connection.ts'
 import { keyOf, offsetsAt, type Place } from './places.ts'
 import { loneReader, MemberReader, type Reader } from './readers.ts'
@@ -32,6 +35,7 @@ export interface ConsumeOptions extends BootstrapOptions, LineForm {
   readonly count?: number
   /** Stops after the records that existed at the start. */
   readonly untilEnd?: boolean
+  readonly isolationLevel: IsolationLevel
 }
 
 /** When to stop. */
@@ -53,13 +57,16 @@ export async function consume(topic: string | undefined, options: ConsumeOptions
     const read = selectedPartitions(found, options)
     return {
       starts: membership === undefined ? await startsAt(client, read, options.from) : [],
-      ends: options.untilEnd === true ? await offsetsAt(client, read, 'end') : undefined,
+      ends: options.untilEnd === true ? await endsOf(client, read, options) : undefined,
     }
   })
   if (ends?.length === 0) return ExitCode.ok
   const output = new RecordOutput()
   const read = async (client: Client): Promise<void> => {
-    const reader = membership === undefined ? loneReader(client, starts) : new MemberReader(client, membership)
+    const reader =
+      membership === undefined
+        ? loneReader(client, starts, options.isolationLevel)
+        : new MemberReader(client, membership)
     try {
       await print(reader, output, { count: options.count ?? Number.POSITIVE_INFINITY, ends }, options)
     } finally {
@@ -87,6 +94,24 @@ async function print(reader: Reader, output: RecordOutput, { count, ends }: Boun
     left -= wanted.length
     await reader.printed(others)
   }
+}
+
+/** Warns if an open transaction keeps `read_committed` from reaching the end of a partition. */
+async function endsOf(
+  client: Client,
+  partitions: readonly TopicPartition[],
+  { isolationLevel }: ConsumeOptions,
+): Promise<readonly EndOffset[]> {
+  const ends = await offsetsAt(client, partitions, 'end')
+  if (isolationLevel === 'read_uncommitted') return ends
+  const stable = await offsetsAt(client, partitions, 'end', { isolationLevel })
+  const blocked = stable
+    .filter(({ offset }, index) => offset < ends[index]!.offset)
+    .map(({ topic, partition, offset }) => `${topic}-${partition} at offset ${offset}`)
+  if (blocked.length > 0) {
+    sayFailure(`warning: reading stops at an open transaction in ${abridged(blocked, 5)}; see samsa transactions`)
+  }
+  return stable
 }
 
 /**
@@ -131,7 +156,7 @@ function selectedPartitions(
 
 /** The options for joining the group, or undefined without `--group`. @throws {CommandError} if the options conflict. */
 function membershipOf(topic: string | undefined, options: ConsumeOptions): GroupConsumerOptions | undefined {
-  const { group: groupId, from, partition, protocol } = options
+  const { group: groupId, from, partition, protocol, isolationLevel } = options
   if (groupId === undefined) {
     if (protocol !== undefined) throw wrongUsage('--protocol needs --group')
     return undefined
@@ -143,5 +168,5 @@ function membershipOf(topic: string | undefined, options: ConsumeOptions): Group
   }
   const startAt = from === 'end' ? 'latest' : 'earliest'
   const what = topic === undefined ? { pattern: options.include! } : { topics: [topic] }
-  return { groupId, protocol: protocol ?? 'classic', ...what, startAt, autoOffsetReset: startAt }
+  return { groupId, protocol: protocol ?? 'classic', ...what, startAt, autoOffsetReset: startAt, isolationLevel }
 }

@@ -108,7 +108,10 @@ async function refuseWithMembers(client: Client, groupId: string): Promise<void>
 }
 
 async function groupOf(client: Client, groupId: string): Promise<Outcome<Group>> {
-  const [described, committed] = await Promise.all([client.describeGroup(groupId), client.committedOffsets(groupId)])
+  const [described, committed] = await Promise.all([
+    client.describeGroup(groupId),
+    client.committedOffsets(groupId, { requireStable: false }),
+  ])
   if (described.kind === 'failed') return described
   if (committed.kind === 'failed') return committed
   return { kind: 'ok', value: { ...described.value, committed: committed.value } }

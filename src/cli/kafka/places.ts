@@ -1,6 +1,7 @@
 /** Positions in a partition as users name them, and their offsets. */
 
 import type { Client } from '../../client/client.ts'
+import type { ReadOptions } from '../../client/options.ts'
 import type { EndOffset, TopicPartition } from '../../client/topic-partition.ts'
 import { resultOf } from './connection.ts'
 
@@ -14,12 +15,13 @@ export async function offsetsAt(
   client: Client,
   partitions: readonly TopicPartition[],
   place: Place,
+  options: ReadOptions = {},
 ): Promise<readonly EndOffset[]> {
   if (place === 'beginning') return resultOf(await client.offsets(partitions, 'earliest'))
-  const ends = resultOf(await client.offsets(partitions, 'latest'))
+  const ends = resultOf(await client.offsets(partitions, 'latest', options))
   if (place === 'end') return ends
   if (place instanceof Date) {
-    const found = resultOf(await client.offsets(partitions, { timestampMs: place.getTime() }))
+    const found = resultOf(await client.offsets(partitions, { timestampMs: place.getTime() }, options))
     return found.map((each, index) => (each.offset < 0 ? ends[index]! : each))
   }
   const starts = await offsetsAt(client, partitions, 'beginning')

@@ -5,6 +5,7 @@ import type { Assignment } from '../../client/consumer.ts'
 import type { ConsumedRecord } from '../../client/fetched-records.ts'
 import type { GroupConsumer } from '../../client/group/group-consumer.ts'
 import type { GroupConsumerOptions } from '../../client/group/group-options.ts'
+import type { IsolationLevel } from '../../client/options.ts'
 import type { Failure } from '../../client/outcomes.ts'
 import type { EndOffset } from '../../client/topic-partition.ts'
 import { printable } from '../../reporters/printable.ts'
@@ -26,8 +27,8 @@ export interface Reader {
 const POLL_MS = 500
 
 /** Reads these partitions, and commits nothing. */
-export function loneReader(client: Client, starts: readonly Assignment[]): Reader {
-  const consumer = client.consumer({ autoOffsetReset: 'earliest' })
+export function loneReader(client: Client, starts: readonly Assignment[], isolationLevel: IsolationLevel): Reader {
+  const consumer = client.consumer({ autoOffsetReset: 'earliest', isolationLevel })
   consumer.assign(starts)
   return {
     poll: async () => {
@@ -110,7 +111,7 @@ export class MemberReader implements Reader {
 
   async #hasGroupReached(ends: readonly EndOffset[]): Promise<boolean> {
     const starts = await offsetsAt(this.#client, ends, 'beginning')
-    const committed = resultOf(await this.#client.committedOffsets(this.#groupId))
+    const committed = resultOf(await this.#client.committedOffsets(this.#groupId, { requireStable: false }))
     const offsets = new Map(committed.map((each) => [keyOf(each), each.offset]))
     return ends.every((end, index) => Math.max(offsets.get(keyOf(end)) ?? -1, starts[index]!.offset) >= end.offset)
   }

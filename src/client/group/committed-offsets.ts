@@ -63,21 +63,22 @@ export function commitOffsets(
 
 /**
  * Fetches the offsets of these partitions, or all offsets. Partitions without one are omitted. It waits for open
- * transactions.
+ * transactions, except with `all-unstable`.
  */
 export function fetchOffsets(
   calls: CoordinatorCalls,
   groupId: string,
-  partitions: readonly TopicPartition[] | 'all',
+  partitions: readonly TopicPartition[] | 'all' | 'all-unstable',
   timeoutMs: number,
   done: (outcome: Outcome<readonly CommittedOffset[]>) => void,
 ): void {
   if (partitions.length === 0) return done({ kind: 'ok', value: [] })
-  const topics = partitions === 'all' ? null : indexesByTopic(partitions)
+  const requireStable = partitions !== 'all-unstable'
+  const topics = typeof partitions === 'string' ? null : indexesByTopic(partitions)
   const body = (version: number) =>
     version >= 8
-      ? { groups: [{ groupId, topics }], requireStable: true }
-      : { groupId, topics, requireStable: version >= 7 }
+      ? { groups: [{ groupId, topics }], requireStable }
+      : { groupId, topics, requireStable: requireStable && version >= 7 }
   const codesOf = (response: OffsetFetchResponse): readonly number[] => {
     const group = groupIn(response)
     const ofPartitions = group.topics.flatMap((topic) => topic.partitions.map((partition) => partition.errorCode))
@@ -96,7 +97,7 @@ export function fetchOffsets(
           partition: partitionIndex,
           offset: nearestSafeInteger(committedOffset),
           ...(metadata ? { metadata } : {}),
-          ...(partitions === 'all' ? {} : { leaderEpoch: committedLeaderEpoch }),
+          ...(topics === null ? {} : { leaderEpoch: committedLeaderEpoch }),
         })),
     )
     done({ kind: 'ok', value })

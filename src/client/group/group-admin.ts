@@ -133,11 +133,17 @@ function describeNewGroup(
 }
 
 /** All committed offsets of a group. */
-export function committedOffsets(services: Services, groupId: string): Promise<Outcome<readonly CommittedOffset[]>> {
+export function committedOffsets(
+  services: Services,
+  groupId: string,
+  requireStable = true,
+): Promise<Outcome<readonly CommittedOffset[]>> {
   const { world, settings } = services
   return promised(world.promises, (done) => {
     const calls = new CoordinatorCalls(services, groupId)
-    fetchOffsets(calls, groupId, 'all', settings.defaultApiTimeoutMs, (outcome) => done(undefined, outcome))
+    fetchOffsets(calls, groupId, requireStable ? 'all' : 'all-unstable', settings.defaultApiTimeoutMs, (outcome) =>
+      done(undefined, outcome),
+    )
   })
 }
 
