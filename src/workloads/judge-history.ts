@@ -7,6 +7,8 @@ import { isExplainedBy } from './checker/explained-findings.ts'
 import { withoutFailovers } from './checker/failovers.ts'
 import { type Release, releasedBy } from './checker/releases.ts'
 import { historyOf, incarnationsIn } from './checker/topic-incarnations.ts'
+import type { TornTransaction } from './checker/torn-transactions.ts'
+import { settleTransactions } from './checker/transactions/transaction-outcomes.ts'
 import type { Operation } from './history/operation.ts'
 import { RequestCopies, type RequestCopy } from './history/request-copies.ts'
 import type { OracleFinding } from './oracles/oracle-anomalies.ts'
@@ -18,6 +20,8 @@ export interface Excuses {
   readonly releases?: readonly Release[]
   /** Every copy of a change request that was sent. Default: the wire was not observed, so any may have been retried. */
   readonly copies?: readonly RequestCopy[]
+  /** The transactions that late requests of the old protocol have torn. Default: none. */
+  readonly torn?: readonly TornTransaction[]
 }
 
 /** Returns the findings for a history that ends with the workload's final read. */
@@ -49,7 +53,7 @@ function findingsOf(
   recorded: readonly Operation[],
   excuses: Excuses,
 ): readonly (Finding | OracleFinding)[] {
-  const { releases = [] } = excuses
+  const { releases = [], torn = [] } = excuses
   const operations = withoutFailovers(recorded, releases)
   const lost = releasedBy(releases, 'power-loss')
   const copies = new RequestCopies(excuses.copies)
@@ -58,9 +62,14 @@ function findingsOf(
   const options = {
     excuses: lost,
     copies,
+    torn,
     ...(deleted === undefined ? {} : { deletedBelow: deleted }),
     ...(rowChangeOf === undefined ? {} : { rowChangeOf }),
   }
-  const findings = [...checkHistory(operations, options), ...workload.judge(operations, lost, excuses.releases, copies)]
+  const findings = [
+    ...checkHistory(operations, options),
+    ...workload.judge(operations, lost, excuses.releases, copies),
+    ...(workload.judgeTransactions?.(settleTransactions(operations, torn)) ?? []),
+  ]
   return findings.filter((finding) => !isExplainedBy(releases, finding))
 }

@@ -11,6 +11,7 @@ import type { Compression } from '../protocol/record-batch.ts'
 import type { World } from '../world/world.ts'
 import type { RowChange } from './changing-tables/table-rows.ts'
 import type { PowerLoss, Release } from './checker/releases.ts'
+import type { SettledHistory } from './checker/transactions/transaction-outcomes.ts'
 import type { History } from './history/history.ts'
 import type { MemberProfile, Operation, Value } from './history/operation.ts'
 import type { RequestCopies } from './history/request-copies.ts'
@@ -141,4 +142,6 @@ export interface Workload {
     releases?: readonly Release[],
     copies?: RequestCopies,
   ): readonly OracleFinding[]
+  /** Like `judge`, for an oracle that needs the outcomes of transactions. */
+  judgeTransactions?(history: SettledHistory): readonly OracleFinding[]
 }

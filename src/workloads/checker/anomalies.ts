@@ -1,12 +1,13 @@
 /**
  * The anomalies that the checker can find in a history, with their meanings and the sources of their names.
  *
- * The names and meanings are those of Jepsen's Kafka workload (`jepsen.tests.kafka`), as far as they concern a single
- * partition without transactions. A few are our own. The differences from Jepsen:
+ * The names and meanings are those of Jepsen's Kafka workload (`jepsen.tests.kafka`), except for its dependency
+ * cycles, which Kafka allows. A few are our own. The differences from Jepsen:
  *
  *   - Positions in a partition are compared by offset, not by looking up the position of a value. A duplicated or
  *     overwritten value therefore cannot hide or fake a skip.
  *   - A send of several records is not a transaction, so reading one of its records proves nothing about the others.
+ *   - `precommitted-read` applies to every consumer, not only to the transaction's own.
  *   - `duplicate` and `int-nonmonotonic-send` apply only to idempotent producers, because the retries of others may
  *     duplicate or reorder records.
  *   - A value that is reported as `lost-write` is not also reported as `unseen`. A seek starts a new position.
@@ -24,7 +25,18 @@ export const anomalies = {
     definition: 'One value sent by an idempotent producer is stored at two offsets of its partition.',
     source: 'Jepsen :duplicate; KIP-98',
   },
-  G1a: { definition: 'A poll returned a value whose send had certainly failed.', source: 'Jepsen :G1a (Adya)' },
+  G1a: {
+    definition: 'A poll returned a value whose send had certainly failed, or whose transaction was aborted.',
+    source: 'Jepsen :G1a (Adya)',
+  },
+  'precommitted-read': {
+    definition: 'A poll returned a value of a transaction before the producer had requested the commit.',
+    source: 'Jepsen :precommitted-read',
+  },
+  'torn-transaction': {
+    definition: 'Some records of a transaction were read, and others never.',
+    source: 'Jepsen, Bufstream 0.1.0; KAFKA-17754',
+  },
   'unwritten-read': {
     definition: 'A poll returned a value that nobody had sent to that partition.',
     source: 'ours; Jepsen throws :no-writer-of-value',

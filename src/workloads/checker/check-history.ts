@@ -7,7 +7,7 @@
  * correct cluster could have produced the history, it finds nothing. Its time is n log n in the number of records sent
  * and polled, times the few losses of a partition.
  *
- * It does not check stale reads, transactions, group ownership or liveness.
+ * It does not check stale reads, isolation between transactions, group ownership or liveness.
  */
 
 import type { RowChange } from '../changing-tables/table-rows.ts'
@@ -22,6 +22,9 @@ import { lostWrites } from './lost-writes.ts'
 import { pollOrder } from './poll-order.ts'
 import type { PowerLoss } from './releases.ts'
 import { sendOrder } from './send-order.ts'
+import type { TornTransaction } from './torn-transactions.ts'
+import { precommittedReads, tornTransactions } from './transactions/transaction-anomalies.ts'
+import { settleTransactions } from './transactions/transaction-outcomes.ts'
 import { wrongReads } from './wrong-reads.ts'
 import { wrongTimes } from './wrong-times.ts'
 
@@ -45,25 +48,29 @@ export interface CheckOptions {
   readonly readToTheEnd?: boolean
   /** The requests that were sent on behalf of administrators. Default: the wire was not observed. */
   readonly copies?: RequestCopies
+  /** The transactions that late requests of the old protocol have torn. Default: none. */
+  readonly torn?: readonly TornTransaction[]
 }
 
 /**
- * Returns every anomaly in a well-formed history, as `History` records it or `parseHistory` accepts it. Findings are
- * ordered by the first mention of their partition, and then by the order of the anomalies.
+ * Returns every anomaly in a well-formed history, as `History` records it or `parseHistory` accepts it. Torn
+ * transactions come first. The others are ordered by the first mention of their partition, and then by anomaly.
  */
-export function checkHistory(operations: readonly Operation[], options: CheckOptions = {}): readonly Finding[] {
-  const { excuses = [], deletedBelow, rowChangeOf, readToTheEnd = true, copies } = options
+export function checkHistory(recorded: readonly Operation[], options: CheckOptions = {}): readonly Finding[] {
+  const { excuses = [], deletedBelow, rowChangeOf, readToTheEnd = true, copies, torn } = options
+  const { operations, transactions } = settleTransactions(recorded, torn)
   const findings: Finding[] = [...lostTopics(operations, copies)]
   for (const evidence of gatherEvidence(operations, excuses, deletedBelow, rowChangeOf)) {
     findings.push(
       ...inconsistentOffsets(evidence),
       ...duplicates(evidence),
       ...wrongReads(evidence),
+      ...precommittedReads(evidence, transactions),
       ...lostWrites(evidence, readToTheEnd),
       ...pollOrder(evidence),
       ...sendOrder(evidence),
       ...wrongTimes(evidence),
     )
   }
-  return findings
+  return [...tornTransactions(transactions, findings), ...findings]
 }

@@ -1,7 +1,7 @@
 /**
  * Polls that returned a record that must not exist.
  *
- * `G1a` (aborted read): the send of the value had certainly failed.
+ * `G1a` (aborted read): the send of the value had certainly failed, or its transaction was aborted.
  *
  *   process 0: send 17 → fail (INVALID_REQUIRED_ACKS)
  *   process 1: poll → ok, 17 at offset 5         a refused record was written
@@ -16,7 +16,7 @@
  */
 
 import { type Anomaly, ascending, type Finding } from './anomalies.ts'
-import type { Copy, KeyEvidence, Reading } from './evidence.ts'
+import type { Attempt, Copy, KeyEvidence, Reading } from './evidence.ts'
 
 export function wrongReads(evidence: KeyEvidence): readonly Finding[] {
   const wrong = new Map<Copy, { readonly anomaly: Anomaly; readonly readers: Reading[] }>()
@@ -45,7 +45,7 @@ function describe(evidence: KeyEvidence, copy: Copy, anomaly: Anomaly, readers: 
     attempt === undefined
       ? 'which nobody sent there'
       : anomaly === 'G1a'
-        ? `whose send had failed (${attempt.completion?.error ?? 'no reason given'})`
+        ? whyFailed(attempt)
         : 'which was sent only later'
   return {
     anomaly,
@@ -55,4 +55,9 @@ function describe(evidence: KeyEvidence, copy: Copy, anomaly: Anomaly, readers: 
     values: [value],
     offsets: [offset],
   }
+}
+
+function whyFailed({ invocation: { transaction }, completion }: Attempt): string {
+  const reason = completion?.error ?? 'no reason given'
+  return `${transaction === undefined ? 'whose send had failed' : `which transaction ${transaction} did not commit`} (${reason})`
 }

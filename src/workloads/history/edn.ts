@@ -5,7 +5,9 @@
  *   {:index n, :time ns, :type :invoke|:ok|:fail|:info, :process n, :f name, :value value[, :seek-to-beginning? true]
  *    [, :rebalance-log [{:keys [k …]}]][, :error :code|"text"]}
  *   send: [[:send k v] …], once offsets are known [[:send k [offset v]] …]; poll: [[:poll]] or [[:poll {k [[offset v] …]}]]
- *   assign, subscribe: [k …]; crash: nil
+ *   assign, subscribe: [k …]; crash: nil; txn: the sends and polls of a transaction in one vector
+ *
+ * A transaction becomes one `:txn` operation with the transaction's outcome (`edn-transactions.ts`).
  *
  * Partitions become integers (`numberKeys`). Operations that Jepsen does not know are left out, and the rest are
  * renumbered. These are operations on topics and configurations, earliest offsets, record deletions, and everything
@@ -15,19 +17,14 @@
  * Source: `jepsen.tests.kafka`, docstring and `op-reads`/`op-writes`.
  */
 
+import { type FoldedTransaction, foldTransactions } from './edn-transactions.ts'
 import type { Key, Operation, OperationOf, Send, Value } from './operation.ts'
 
 /** Writes the history; the text ends with a line feed unless it is empty. */
 export function toEdn(operations: readonly Operation[]): string {
   const numbers = numberKeys(operations)
-  let text = ''
-  let index = 0
-  for (const operation of operations) {
-    if (isOurs(operation)) continue
-    text += `${ednLine(operation, index, numbers)}\n`
-    index += 1
-  }
-  return text
+  const exported = foldTransactions(operations).filter((entry): entry is Exported => !isOurs(entry))
+  return exported.map((entry, index) => `${ednLine(entry, index, numbers)}\n`).join('')
 }
 
 /** The integer that stands for each partition in EDN: 0, 1, … in the order of first mention. */
@@ -55,12 +52,16 @@ const ours = [
   'process',
   'commit',
   'leave',
+  'init-producer',
+  'begin-transaction',
+  'commit-transaction',
+  'abort-transaction',
 ] as const
 
 type Ours = OperationOf<(typeof ours)[number]>
-type Exported = Exclude<Operation, Ours>
+type Exported = Exclude<Operation, Ours> | FoldedTransaction
 
-function isOurs(operation: Operation): operation is Ours {
+function isOurs(operation: Operation | FoldedTransaction): operation is Ours {
   return ours.some((name) => name === operation.f)
 }
 
@@ -71,28 +72,36 @@ function ednLine(operation: Exported, index: number, numbers: ReadonlyMap<Key, n
   const parts = [`:index ${index}`, `:time ${time}`, `:type :${type}`, `:process ${process}`, `:f :${f}`]
   parts.push(`:value ${ednValueOf(operation, numbers)}`)
   if (f === 'assign' && operation.seekTo === 'beginning') parts.push(':seek-to-beginning? true')
-  const rebalanced = f === 'poll' ? rebalancedIn(operation) : undefined
+  const rebalanced = f === 'poll' || f === 'txn' ? rebalancedIn(operation) : undefined
   if (rebalanced !== undefined) parts.push(`:rebalance-log [{:keys ${ednKeys(rebalanced, numbers)}}]`)
   if (error !== undefined) parts.push(`:error ${/^[A-Za-z][A-Za-z0-9_-]*$/.test(error) ? `:${error}` : quoted(error)}`)
   return `{${parts.join(', ')}}`
 }
 
-function rebalancedIn({ rebalancedKeys, news }: OperationOf<'poll'>): readonly Key[] | undefined {
-  return rebalancedKeys ?? news?.keys
+function rebalancedIn(operation: OperationOf<'poll'> | FoldedTransaction): readonly Key[] | undefined {
+  if (operation.f === 'poll') return operation.rebalancedKeys ?? operation.news?.keys
+  const keys = operation.steps.flatMap((step) => (step.f === 'poll' ? (rebalancedIn(step) ?? []) : []))
+  return keys.length === 0 ? undefined : keys
 }
 
 function ednValueOf(operation: Exported, numbers: ReadonlyMap<Key, number>): string {
   switch (operation.f) {
     case 'send':
-      return `[${operation.value.map((send) => `[:send ${numbers.get(send.key)} ${ednSent(send)}]`).join(' ')}]`
     case 'poll':
-      return operation.type === 'invoke' ? '[[:poll]]' : `[[:poll ${ednPolled(operation, numbers)}]]`
+      return `[${ednSteps(operation, numbers).join(' ')}]`
+    case 'txn':
+      return `[${operation.steps.flatMap((step) => ednSteps(step, numbers)).join(' ')}]`
     case 'assign':
     case 'subscribe':
       return ednKeys(operation.value, numbers)
     case 'crash':
       return 'nil'
   }
+}
+
+function ednSteps(operation: OperationOf<'send' | 'poll'>, numbers: ReadonlyMap<Key, number>): readonly string[] {
+  if (operation.f === 'send') return operation.value.map((send) => `[:send ${numbers.get(send.key)} ${ednSent(send)}]`)
+  return [operation.type === 'invoke' ? '[:poll]' : `[:poll ${ednPolled(operation, numbers)}]`]
 }
 
 function ednSent({ value, offset }: Send): string {

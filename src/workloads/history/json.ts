@@ -68,6 +68,10 @@ type CarriedName =
   | 'commits'
   | 'what'
   | 'keys'
+  | 'transaction'
+  | 'transactionalId'
+  | 'instance'
+  | 'name'
 
 const types: readonly unknown[] = ['invoke', 'ok', 'fail', 'info']
 
@@ -104,6 +108,11 @@ const fieldProblems: { readonly [F in ActionName]: (operation: Candidate) => str
     const isPosition = (position: unknown) => isObject(position) && isText(position.key) && isCount(position.offset)
     return isListOf(value, isPosition) ? undefined : 'value is a list of keys with offsets'
   },
+  'init-producer': ({ value }) => (isInstance(value) ? undefined : 'value has a transactionalId and an instance'),
+  'begin-transaction': ({ value }) =>
+    isInstance(value) && isText(value.name) ? undefined : 'value has a name, a transactionalId and an instance',
+  'commit-transaction': ({ value }) => (isText(value) ? undefined : 'value is the name of a transaction'),
+  'abort-transaction': ({ value }) => (isText(value) ? undefined : 'value is the name of a transaction'),
   leave: ({ value }) => (value === null ? undefined : 'value is null'),
   'earliest-offsets': ({ value }) => {
     const isEarliest = (earliest: unknown) => isObject(earliest) && isText(earliest.key) && isCount(earliest.offset)
@@ -124,10 +133,11 @@ const fieldProblems: { readonly [F in ActionName]: (operation: Candidate) => str
 
 function problemOf(candidate: unknown): string | undefined {
   if (!isObject(candidate)) return 'it is not an object'
-  const { index, process, timeUs, type, error, f } = candidate
+  const { index, process, timeUs, type, error, f, transaction } = candidate
   if (!isCount(index) || !isCount(process) || !isCount(timeUs)) return 'index, process and timeUs are integers >= 0'
   if (!types.includes(type)) return 'type is one of invoke, ok, fail, info'
   if (error !== undefined && !isText(error)) return 'error is text'
+  if (transaction !== undefined && !isText(transaction)) return 'transaction is the name of a transaction'
   if (!isText(f) || !Object.hasOwn(fieldProblems, f)) return 'f is not the name of an action'
   return fieldProblems[f as ActionName](candidate)
 }
@@ -158,6 +168,10 @@ function hasValidExtras({ appendTimeMs, topicId }: Candidate): boolean {
 function isRecord(value: unknown): boolean {
   if (!isObject(value)) return false
   return isText(value.key) && isCount(value.offset) && isValue(value.value) && hasValidExtras(value)
+}
+
+function isInstance(value: unknown): value is Candidate {
+  return isObject(value) && isText(value.transactionalId) && isText(value.instance)
 }
 
 function isProfile(value: unknown): boolean {

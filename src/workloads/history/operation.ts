@@ -4,7 +4,11 @@
  * An operation is an invocation and, unless the run ended first, one completion by the same process: `ok` (it
  * happened), `fail` (it certainly did not and never will), or `info` (unknown: it may have happened, or may happen
  * later). A process does one thing at a time, so concurrency needs several processes. The format is that of Jepsen's
- * Kafka workload (`jepsen.tests.kafka`), with topics added and without transactions.
+ * Kafka workload (`jepsen.tests.kafka`), with topics added.
+ *
+ * A transaction is several operations: `begin-transaction`, the sends and offset commits that name it, and its end. A
+ * send in a transaction completes `ok` when it is acknowledged, whatever happens to the transaction. Consumers of
+ * transactions must read committed records only.
  *
  * A history says nothing about what happened inside a broker.
  */
@@ -105,6 +109,21 @@ export interface TopicSetting {
   readonly text: string
 }
 
+/** One producer with a transactional id. A later instance with the same id fences it. */
+export interface ProducerInstance {
+  readonly transactionalId: string
+  /** Unique in the history. */
+  readonly instance: string
+}
+
+/** Identifies one transaction. It is unique in the history. */
+export type TransactionName = string
+
+/** A transaction and the producer that runs it. */
+export interface BegunTransaction extends ProducerInstance {
+  readonly name: TransactionName
+}
+
 /** How many acknowledgements a send waits for: none, the leader's, or those of all in-sync replicas. */
 export type Acks = 0 | 1 | 'all'
 
@@ -116,6 +135,8 @@ export interface Fields {
     readonly acks: Acks
     /** Sent by an idempotent producer: retries neither duplicate nor reorder within its session (KIP-98). */
     readonly idempotent: boolean
+    /** The records count only if this transaction commits. */
+    readonly transaction?: TransactionName
   }
   /** Takes the next records of the assigned partitions. Invoked with none. */
   readonly poll: {
@@ -139,7 +160,17 @@ export interface Fields {
     readonly value: readonly CommittedPosition[]
     readonly group: string
     readonly generation: number
+    /** The positions count only if this transaction commits. */
+    readonly transaction?: TransactionName
   }
+  /** Takes over a transactional id, which fences all earlier instances and ends their open transaction. */
+  readonly 'init-producer': { readonly value: ProducerInstance }
+  /** Starts a transaction. It is local to the producer and always completes `ok`. */
+  readonly 'begin-transaction': { readonly value: BegunTransaction }
+  /** Commits a transaction. A transaction is aborted if this is never invoked, or always ends in `fail`. */
+  readonly 'commit-transaction': { readonly value: TransactionName }
+  /** Aborts a transaction, so that readers need not wait for its time-out. */
+  readonly 'abort-transaction': { readonly value: TransactionName }
   /** Leaves the group, so that the group need not wait for the session to expire. */
   readonly leave: { readonly value: null }
   /** Looks up log start offsets. The invocation has none; an `ok` completion has every requested partition. */
@@ -192,7 +223,7 @@ export type Operation = OperationOf<ActionName>
 export const neverAcknowledged = 'acks=0'
 
 /**
- * The error of a send in a transaction, which ends in `info` because the transaction's outcome decides whether its
- * records count.
+ * The error of a send in a transaction that the history does not describe. It ends in `info`, because the
+ * transaction's outcome decides whether its records count.
  */
 export const inTransaction = 'in a transaction'

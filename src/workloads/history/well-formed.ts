@@ -4,10 +4,12 @@
  * For each process: idle → (`invoke`) → busy → (`ok`, `fail`) → idle, or busy → (`info`) → retired permanently. An
  * operation with an unknown outcome may still take effect at any later time, so it is concurrent with everything that
  * follows (Jepsen). For the whole history: indexes have no gaps, time never goes back, and no value is sent twice to
- * one partition.
+ * one partition. A transaction begins once, before its other operations, and nothing is added to it after its commit
+ * was invoked.
  */
 
-import type { Key, Operation, OperationOf, Value } from './operation.ts'
+import type { Key, Operation, OperationOf, TransactionName, Value } from './operation.ts'
+import { transactionOf } from './transactions.ts'
 
 /** Checks a history entry by entry. */
 export class WellFormedness {
@@ -16,6 +18,7 @@ export class WellFormedness {
   readonly #busy = new Map<number, Operation>()
   readonly #retired = new Set<number>()
   readonly #sent = new Map<Key, Set<Value>>()
+  readonly #transactions = new Map<TransactionName, 'open' | 'committing'>()
 
   /** Whether the process ended in an operation of unknown outcome. */
   isRetired(process: number): boolean {
@@ -36,7 +39,21 @@ export class WellFormedness {
     if (this.#retired.has(process)) return `process ${process} ends with an operation of unknown outcome`
     if (this.#busy.has(process)) return `process ${process} does one thing at a time`
     this.#busy.set(process, operation)
-    return operation.f === 'send' ? this.#noteSends(operation) : undefined
+    return this.#noteTransaction(operation) ?? (operation.f === 'send' ? this.#noteSends(operation) : undefined)
+  }
+
+  #noteTransaction(operation: Operation): string | undefined {
+    const name = transactionOf(operation)
+    if (name === undefined) return undefined
+    const state = this.#transactions.get(name)
+    if (operation.f === 'begin-transaction') {
+      this.#transactions.set(name, 'open')
+      return state === undefined ? undefined : `transaction ${name} begins once`
+    }
+    if (state === undefined) return `transaction ${name} begins before it is used`
+    if (operation.f === 'commit-transaction') this.#transactions.set(name, 'committing')
+    const isAddition = operation.f === 'send' || operation.f === 'commit'
+    return isAddition && state === 'committing' ? `nothing is added to transaction ${name} after its commit` : undefined
   }
 
   #noteSends(operation: OperationOf<'send'>): string | undefined {
@@ -58,6 +75,7 @@ export class WellFormedness {
     if (invocation === undefined || invocation.f !== operation.f) {
       return `process ${process} completes the ${operation.f} it invoked`
     }
+    if (transactionOf(invocation) !== transactionOf(operation)) return 'an operation stays in its transaction'
     this.#busy.delete(process)
     if (operation.type === 'info') this.#retired.add(process)
     if (operation.f !== 'send' || invocation.f !== 'send') return undefined

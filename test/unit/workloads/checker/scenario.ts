@@ -16,6 +16,7 @@ export interface SendOptions {
   readonly type?: 'ok' | 'fail' | 'info'
   readonly idempotent?: boolean
   readonly acks?: Acks
+  readonly transaction?: string
 }
 
 export interface PollOptions {
@@ -34,9 +35,9 @@ export class Scenario {
 
   /** Invokes only; `end` completes it. */
   beginSend(process: number, key: Key, records: readonly Placed[], options: SendOptions = {}): Token<'send'> {
-    const { idempotent = true, acks = 'all' } = options
+    const { idempotent = true, acks = 'all', transaction } = options
     const value = records.map(([, sent]) => ({ key, value: sent }))
-    return this.history.invoke(process, 'send', { value, acks, idempotent })
+    return this.history.invoke(process, 'send', { value, acks, idempotent, ...(transaction && { transaction }) })
   }
 
   end(token: Token<'send'>, key: Key, records: readonly Placed[], type: 'ok' | 'fail' | 'info' = 'ok'): void {
@@ -52,6 +53,16 @@ export class Scenario {
     const { type = 'ok', rebalancedKeys } = options
     if (rebalancedKeys === undefined) this.#complete(token, type, value)
     else this.history.ok(token, value, { rebalancedKeys })
+  }
+
+  /** Begins a transaction of the transactional id `id`. */
+  begin(process: number, name: string, instance = 'first'): void {
+    const value = { name, transactionalId: 'id', instance }
+    this.history.ok(this.history.invoke(process, 'begin-transaction', { value }))
+  }
+
+  finish(process: number, name: string, how: 'commit' | 'abort', type: 'ok' | 'fail' | 'info' = 'ok'): void {
+    this.#complete(this.history.invoke(process, `${how}-transaction`, { value: name }), type, name)
   }
 
   assign(process: number, keys: readonly Key[], seekTo?: 'beginning' | 'end'): void {
