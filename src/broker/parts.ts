@@ -111,7 +111,7 @@ export function makeParts(options: PartsOptions): Parts {
     channel: new ControllerChannel({
       ...{ world, nodeId, quorum, peers },
       addressOf: (id) => voters.get(id),
-      callLocally: localCalls(() => parts, controllerHandlers),
+      callLocally: localCalls(() => parts, controllerHandlers, 'CONTROLLER'),
     }),
     get groups() {
       return groups

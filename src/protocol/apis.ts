@@ -25,6 +25,11 @@ import { deleteTopicsRequest, deleteTopicsResponse } from './messages/20-delete-
 import { deleteRecordsRequest, deleteRecordsResponse } from './messages/21-delete-records.ts'
 import { initProducerIdRequest, initProducerIdResponse } from './messages/22-init-producer-id.ts'
 import { offsetForLeaderEpochRequest, offsetForLeaderEpochResponse } from './messages/23-offset-for-leader-epoch.ts'
+import { addPartitionsToTxnRequest, addPartitionsToTxnResponse } from './messages/24-add-partitions-to-txn.ts'
+import { addOffsetsToTxnRequest, addOffsetsToTxnResponse } from './messages/25-add-offsets-to-txn.ts'
+import { endTxnRequest, endTxnResponse } from './messages/26-end-txn.ts'
+import { writeTxnMarkersRequest, writeTxnMarkersResponse } from './messages/27-write-txn-markers.ts'
+import { txnOffsetCommitRequest, txnOffsetCommitResponse } from './messages/28-txn-offset-commit.ts'
 import { describeAclsRequest, describeAclsResponse } from './messages/29-describe-acls.ts'
 import { createAclsRequest, createAclsResponse } from './messages/30-create-acls.ts'
 import { deleteAclsRequest, deleteAclsResponse } from './messages/31-delete-acls.ts'
@@ -61,6 +66,8 @@ import { describeProducersRequest, describeProducersResponse } from './messages/
 import { brokerRegistrationRequest, brokerRegistrationResponse } from './messages/62-broker-registration.ts'
 import { brokerHeartbeatRequest, brokerHeartbeatResponse } from './messages/63-broker-heartbeat.ts'
 import { unregisterBrokerRequest, unregisterBrokerResponse } from './messages/64-unregister-broker.ts'
+import { describeTransactionsRequest, describeTransactionsResponse } from './messages/65-describe-transactions.ts'
+import { listTransactionsRequest, listTransactionsResponse } from './messages/66-list-transactions.ts'
 import { allocateProducerIdsRequest, allocateProducerIdsResponse } from './messages/67-allocate-producer-ids.ts'
 import {
   consumerGroupHeartbeatRequest,
@@ -122,6 +129,11 @@ export const apis = {
   deleteRecords: api(21, 'DeleteRecords', deleteRecordsRequest, deleteRecordsResponse),
   initProducerId: api(22, 'InitProducerId', initProducerIdRequest, initProducerIdResponse),
   offsetForLeaderEpoch: api(23, 'OffsetForLeaderEpoch', offsetForLeaderEpochRequest, offsetForLeaderEpochResponse),
+  addPartitionsToTxn: api(24, 'AddPartitionsToTxn', addPartitionsToTxnRequest, addPartitionsToTxnResponse),
+  addOffsetsToTxn: api(25, 'AddOffsetsToTxn', addOffsetsToTxnRequest, addOffsetsToTxnResponse),
+  endTxn: api(26, 'EndTxn', endTxnRequest, endTxnResponse),
+  writeTxnMarkers: api(27, 'WriteTxnMarkers', writeTxnMarkersRequest, writeTxnMarkersResponse),
+  txnOffsetCommit: api(28, 'TxnOffsetCommit', txnOffsetCommitRequest, txnOffsetCommitResponse),
   describeAcls: api(29, 'DescribeAcls', describeAclsRequest, describeAclsResponse),
   createAcls: api(30, 'CreateAcls', createAclsRequest, createAclsResponse),
   deleteAcls: api(31, 'DeleteAcls', deleteAclsRequest, deleteAclsResponse),
@@ -164,6 +176,8 @@ export const apis = {
   brokerRegistration: api(62, 'BrokerRegistration', brokerRegistrationRequest, brokerRegistrationResponse),
   brokerHeartbeat: api(63, 'BrokerHeartbeat', brokerHeartbeatRequest, brokerHeartbeatResponse),
   unregisterBroker: api(64, 'UnregisterBroker', unregisterBrokerRequest, unregisterBrokerResponse),
+  describeTransactions: api(65, 'DescribeTransactions', describeTransactionsRequest, describeTransactionsResponse),
+  listTransactions: api(66, 'ListTransactions', listTransactionsRequest, listTransactionsResponse),
   allocateProducerIds: api(67, 'AllocateProducerIds', allocateProducerIdsRequest, allocateProducerIdsResponse),
   consumerGroupHeartbeat: api(
     68,

@@ -13,6 +13,7 @@ import { membershipSettings } from './membership-settings.ts'
 import { offsetsSettings } from './offsets-settings.ts'
 import { replicationSettings } from './replication-settings.ts'
 import type { Setting } from './setting.ts'
+import { transactionSettings } from './transaction-settings.ts'
 
 const forever = Number.MAX_SAFE_INTEGER
 
@@ -218,6 +219,7 @@ export const brokerSettings = define({
   ...electionSettings,
   ...replicationSettings,
   ...offsetsSettings,
+  ...transactionSettings,
   ...groupSettings,
   ...internalSettings,
 })

@@ -146,7 +146,7 @@ export const refusedSettings: readonly UnservedSettings[] = [
     },
   },
   {
-    because: 'transactions are not supported',
+    because: 'two-phase commit is not supported',
     settings: {
       'transaction.two.phase.commit.enable': { type: 'boolean', default: false },
     },

@@ -67,20 +67,9 @@ export const settingsWithoutEffect: readonly UnservedSettings[] = [
     },
   },
   {
-    because: 'transactions are not supported',
+    because: 'internal.coordinator.load.bytes sets the size of reads for all coordinators',
     settings: {
-      'transaction.abort.timed.out.transaction.cleanup.interval.ms': { type: 'int', default: 10_000, min: 1 },
-      'transaction.max.timeout.ms': { type: 'int', default: 900_000, min: 1 },
-      'transaction.partition.verification.enable': { type: 'boolean', default: true },
-      'transaction.remove.expired.transaction.cleanup.interval.ms': { type: 'int', default: 3_600_000, min: 1 },
       'transaction.state.log.load.buffer.size': { type: 'int', default: 5_242_880, min: 1 },
-      'transaction.state.log.min.isr': { type: 'int', default: 2, min: 1 },
-      'transaction.state.log.num.partitions': { type: 'int', default: 50, min: 1 },
-      'transaction.state.log.replication.factor': { type: 'short', default: 3, min: 1 },
-      'transaction.state.log.segment.bytes': { type: 'int', default: 104_857_600, min: 1 },
-      'transactional.id.expiration.ms': { type: 'int', default: 604_800_000, min: 1 },
-      'add.partitions.to.txn.retry.backoff.max.ms': { type: 'int', default: 100, min: 0 },
-      'add.partitions.to.txn.retry.backoff.ms': { type: 'int', default: 20, min: 1 },
     },
   },
   {

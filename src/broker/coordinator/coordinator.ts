@@ -14,6 +14,7 @@ import type { MetadataImage } from '../metadata/image.ts'
 import type { Observer } from '../observe/observer.ts'
 import type { Partition } from '../replication/partition.ts'
 import type { Partitions } from '../replication/partitions.ts'
+import type { InternalTopicKind } from './internal-topics.ts'
 import { partitionOfId } from './partition-of-id.ts'
 import type { CoordinatorRules } from './rules.ts'
 import type { Shard, ShardLog } from './shard.ts'
@@ -26,8 +27,7 @@ export interface CoordinatorOptions<S extends Shard> {
   readonly rules: CoordinatorRules
   readonly image: MetadataImage
   readonly partitions: Pick<Partitions, 'get' | 'watch' | 'completeWaiting'>
-  /** The internal topic. */
-  readonly topic: string
+  readonly topic: InternalTopicKind
   /** How long a write may wait to be committed before it fails with COORDINATOR_NOT_AVAILABLE. */
   readonly commitTimeoutMs: () => number
   /** Creates an empty shard. It may use `log` once `started` has been called. */
@@ -44,14 +44,14 @@ export class Coordinator<S extends Shard> {
   constructor(options: CoordinatorOptions<S>) {
     this.#options = options
     this.#termOptions = { ...options, completeWaiting: () => options.partitions.completeWaiting() }
-    options.partitions.watch(options.topic, (partition) => this.#onPartitionChanged(partition))
+    options.partitions.watch(options.topic.name, (partition) => this.#onPartitionChanged(partition))
   }
 
   /** Returns the shard of an id, or NOT_COORDINATOR or COORDINATOR_LOAD_IN_PROGRESS. */
   shardOf(id: string): S | ErrorCode {
     const { image, partitions, topic } = this.#options
-    const count = image.topic(topic)?.partitions.length
-    const partition = count === undefined ? undefined : partitions.get(topic, partitionOfId(id, count))
+    const count = image.topic(topic.name)?.partitions.length
+    const partition = count === undefined ? undefined : partitions.get(topic.name, partitionOfId(id, count))
     const term = partition === undefined ? undefined : this.#terms.get(partition)
     return term === undefined ? errorCode.NOT_COORDINATOR : (term.refusal ?? term.shard)
   }

@@ -71,20 +71,33 @@ export class InternalTopic {
   #topic() {
     const { settings } = this.#options
     const segmentBytes = settings.value(this.#kind.segmentBytes)
+    const replicationFactor = this.#replicationFactor()
     return {
       name: this.#kind.name,
       numPartitions: settings.value(this.#kind.partitions),
-      replicationFactor: this.#replicationFactor(),
+      replicationFactor,
       assignments: [],
       configs: [
         { name: 'cleanup.policy', value: 'compact' },
-        { name: 'compression.type', value: 'producer' },
+        ...this.#configsOfKind(replicationFactor),
         {
           name: segmentBytes < SEGMENT_BYTES_MIN ? 'internal.segment.bytes' : 'segment.bytes',
           value: String(segmentBytes),
         },
       ],
     }
+  }
+
+  #configsOfKind(replicas: number) {
+    const { settings } = this.#options
+    const { minIsr } = this.#kind
+    if (minIsr === undefined) return [{ name: 'compression.type', value: 'producer' }]
+    const inSync = settings.isSet(minIsr) ? settings.value(minIsr) : Math.min(settings.value(minIsr), replicas)
+    return [
+      { name: 'compression.type', value: 'uncompressed' },
+      { name: 'min.insync.replicas', value: String(inSync) },
+      { name: 'unclean.leader.election.enable', value: 'false' },
+    ]
   }
 
   #replicationFactor(): number {

@@ -2,7 +2,10 @@
 
 import type { BrokerSettingName } from '../config/broker-setting-table.ts'
 
-type TopicSetting<Suffix extends string> = Extract<BrokerSettingName, `offsets.topic.${Suffix}`>
+type TopicSetting<Suffix extends string> = Extract<
+  BrokerSettingName,
+  `${'offsets.topic' | 'transaction.state.log'}.${Suffix}`
+>
 
 /** An internal topic, and the broker settings that configure it. */
 export interface InternalTopicKind {
@@ -12,6 +15,10 @@ export interface InternalTopicKind {
   readonly partitions: TopicSetting<'num.partitions'>
   readonly replicationFactor: TopicSetting<'replication.factor'>
   readonly segmentBytes: TopicSetting<'segment.bytes'>
+  /** If set, the topic has its own `min.insync.replicas` and no unclean elections, and nothing is appended below that minimum. */
+  readonly minIsr?: TopicSetting<'min.isr'>
+  /** What happens if a partition is lost, as a clause for log lines. */
+  readonly loss: string
 }
 
 export const internalTopics = {
@@ -21,7 +28,18 @@ export const internalTopics = {
     partitions: 'offsets.topic.num.partitions',
     replicationFactor: 'offsets.topic.replication.factor',
     segmentBytes: 'offsets.topic.segment.bytes',
+    loss: 'its groups and offsets are lost',
+  },
+  transactions: {
+    name: '__transaction_state',
+    stores: 'transactions',
+    partitions: 'transaction.state.log.num.partitions',
+    replicationFactor: 'transaction.state.log.replication.factor',
+    segmentBytes: 'transaction.state.log.segment.bytes',
+    minIsr: 'transaction.state.log.min.isr',
+    loss: 'its open transactions must be aborted with `samsa transactions abort`',
   },
 } as const satisfies Readonly<Record<string, InternalTopicKind>>
 
 export const OFFSETS_TOPIC = internalTopics.offsets.name
+export const TRANSACTIONS_TOPIC = internalTopics.transactions.name

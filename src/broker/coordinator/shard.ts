@@ -1,6 +1,6 @@
 /**
  * The contract between the coordinator and the state of one partition of an internal topic. The owner of the state
- * (`groups`) implements `Shard`, and the coordinator gives it a `ShardLog` to write to.
+ * (`groups`, `transactions`) implements `Shard`, and the coordinator gives it a `ShardLog` to write to.
  */
 
 import type { ErrorCode } from '../../protocol/errors.ts'
@@ -31,6 +31,11 @@ export interface Shard {
   transactionEnded(producerId: number, isCommitted: boolean, markerOffset: number): void
   /** Called when loading is complete. Requests arrive from now on, and the shard may start timers. */
   started(): void
+  /**
+   * Called after `started` whenever more records may be committed, before their writes are acknowledged. This includes records
+   * that were loaded, and records whose write has timed out.
+   */
+  committed?(): void
   /** Called when the term ends, after pending writes have failed with NOT_COORDINATOR. The shard must cancel its timers. */
   stopped(): void
   /** Asserts what must hold between the shard's fields. Called after loading and after each write, if the world checks state. */
@@ -49,6 +54,8 @@ export type Written = (error: ErrorCode) => void
 export interface ShardLog {
   /** The name of the partition, such as `__consumer_offsets-0`. */
   readonly name: string
+  /** The partition's current leader epoch, which may rise during a term. It is the coordinator epoch of markers. */
+  readonly leaderEpoch: number
   /** The largest batch that the partition accepts. */
   readonly batchBytesMax: number
   /** Whether the records below `endOffset` are committed. */
@@ -58,7 +65,8 @@ export interface ShardLog {
    * lazily: iteration stops once the batch is too large. `done` receives:
    * - NONE when these records and all earlier ones are committed.
    * - UNKNOWN_SERVER_ERROR if the records do not fit in a batch or cannot be encoded. Nothing was appended.
-   * - COORDINATOR_NOT_AVAILABLE if the commit timed out. The records are applied and may still be committed.
+   * - COORDINATOR_NOT_AVAILABLE if the commit timed out. The records are applied and may still be committed. Also if the
+   *   topic requires more in-sync replicas than it has, in which case nothing was appended.
    * - NOT_COORDINATOR if the disk is full (nothing was appended), or leadership was lost (they may still be committed).
    */
   write(records: Iterable<NewRecord>, done: Written): boolean

@@ -14,8 +14,9 @@ import type { Timer } from '../../world/clock.ts'
 import type { World } from '../../world/world.ts'
 import type { BrokerSettings } from '../config/broker-settings.ts'
 import type { Observer } from '../observe/observer.ts'
-import type { Partition } from '../replication/partition.ts'
+import { ACKS_ALL, type Partition } from '../replication/partition.ts'
 import { Fifo } from './fifo.ts'
+import type { InternalTopicKind } from './internal-topics.ts'
 import { replayLog } from './log-replay.ts'
 import type { CoordinatorRules } from './rules.ts'
 import type { NewRecord, Shard, ShardLog, Written } from './shard.ts'
@@ -25,6 +26,7 @@ export interface TermOptions<S extends Shard> {
   readonly observer: Observer
   readonly settings: BrokerSettings
   readonly rules: CoordinatorRules
+  readonly topic: InternalTopicKind
   readonly newShard: (log: ShardLog) => S
   /** How long a write may wait to be committed before it fails. */
   readonly commitTimeoutMs: () => number
@@ -35,7 +37,7 @@ export interface TermOptions<S extends Shard> {
 /** The operator decides what to delete, because other brokers may still have the records. */
 const REMEDY =
   'Nothing was deleted. If other brokers have replicas, stop this broker, remove that directory and start the broker again; ' +
-  'it then copies the partition from them. Without another replica, the same steps leave the partition empty, and its groups and offsets are lost'
+  'it then copies the partition from them. Without another replica, the same steps leave the partition empty'
 
 interface Waiting {
   /** The write is complete when everything below this offset is committed. */
@@ -94,6 +96,10 @@ export class Term<S extends Shard> implements ShardLog {
     replayLog(replay, (problem) => (problem === undefined ? this.#loaded() : this.#loadFailed(problem)))
   }
 
+  get leaderEpoch(): number {
+    return this.#partition.leaderEpoch
+  }
+
   get batchBytesMax(): number {
     const { maxMessageBytes, segmentBytes } = this.#partition.log.config
     return Math.min(maxMessageBytes, segmentBytes)
@@ -126,6 +132,7 @@ export class Term<S extends Shard> implements ShardLog {
 
   /** Completes the writes that are now committed. */
   settle(): void {
+    if (this.#state === 'serving' && this.isLasting) this.shard.committed?.()
     while (this.#waiting.first !== undefined && this.isCommitted(this.#waiting.first.endOffset)) {
       this.#waiting.shift()!.done(errorCode.NONE)
     }
@@ -153,11 +160,11 @@ export class Term<S extends Shard> implements ShardLog {
   }
 
   #loadFailed(problem: string): void {
-    const { observer } = this.#options
+    const { observer, topic } = this.#options
     this.#state = 'failed'
     observer.tell({ type: 'CoordinatorLoadFailed', partition: this.name, problem })
     observer.error(
-      `${this.#partition.log.directory} cannot be loaded, so the groups that are stored in it are not served: ${problem}. ${REMEDY}`,
+      `${this.#partition.log.directory} cannot be loaded, so the ${topic.stores} that are stored in it are not served: ${problem}. ${REMEDY}, and ${topic.loss}`,
     )
   }
 
@@ -175,7 +182,10 @@ export class Term<S extends Shard> implements ShardLog {
     const records = collected(toWrite, this.batchBytesMax)
     if (records === undefined) return errorCode.UNKNOWN_SERVER_ERROR
     if (records.length === 0) return undefined
-    const { world } = this.#options
+    const { world, topic } = this.#options
+    if (topic.minIsr !== undefined && this.#partition.appendProblem(ACKS_ALL) !== undefined) {
+      return errorCode.COORDINATOR_NOT_AVAILABLE
+    }
     const timestamp = world.clock.wallMs()
     const inputs = records.map(({ key, value }) => ({ timestamp, key, value }))
     const batch = encodeBatch({ baseOffset: 0, records: inputs }, world.codecs.crc32c)

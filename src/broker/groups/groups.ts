@@ -5,7 +5,7 @@ import type { World } from '../../world/world.ts'
 import type { BrokerSettings } from '../config/broker-settings.ts'
 import { Coordinator } from '../coordinator/coordinator.ts'
 import { InternalTopic } from '../coordinator/internal-topic.ts'
-import { internalTopics, OFFSETS_TOPIC } from '../coordinator/internal-topics.ts'
+import { internalTopics } from '../coordinator/internal-topics.ts'
 import type { CoordinatorRules } from '../coordinator/rules.ts'
 import type { MetadataImage } from '../metadata/image.ts'
 import type { Observer } from '../observe/observer.ts'
@@ -60,7 +60,7 @@ export class Groups {
     this.#coordinator = new Coordinator({
       ...options,
       rules: rules.coordinator,
-      topic: OFFSETS_TOPIC,
+      topic: internalTopics.offsets,
       commitTimeoutMs: () => settings.value('offsets.commit.timeout.ms'),
       newShard: (log) => new GroupShard(shardOptions, log),
     })

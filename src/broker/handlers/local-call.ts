@@ -1,5 +1,5 @@
 /**
- * Sends a request from a node's broker to its own controller. The request is encoded and decoded, so that it means
+ * Sends a request from a node to itself. The request is encoded and decoded, so that it means
  * exactly what it would on the wire. The response arrives in a later event.
  */
 
@@ -12,10 +12,10 @@ import type { HandlerTable, Services } from './services.ts'
 /** The client id of these requests. */
 const SELF = 'self'
 
-export function localCalls(services: () => Services, table: HandlerTable): CallLocally {
+export function localCalls(services: () => Services, table: HandlerTable, listener: string): CallLocally {
   return (api, body, done) => {
     const handler = table.get(api.key)
-    assert(handler !== undefined, 'a controller serves what its own broker asks for')
+    assert(handler !== undefined, 'a node serves the requests that it sends to itself')
     const { world } = services()
     const version = api.versions.max
     const request = decodeMessage(api.request, version, encodeMessage(api.request, version, body))
@@ -23,11 +23,11 @@ export function localCalls(services: () => Services, table: HandlerTable): CallL
       apiVersion: version,
       clientId: SELF,
       principal: 'User:ANONYMOUS',
-      listener: 'CONTROLLER',
+      listener,
       remote: { host: 'localhost', port: 0 },
     }
     handler.handle(services(), context, request, (response) => {
-      assert(typeof response === 'object', 'what a broker asks of a controller has an answer')
+      assert(typeof response === 'object', 'a local request has a response')
       const bytes = encodeMessage(api.response, version, response as Encodable<typeof api.response>)
       world.clock.setTimer(0, () => done(decodeMessage(api.response, version, bytes)))
     })

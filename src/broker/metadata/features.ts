@@ -21,6 +21,8 @@ export interface Feature {
 export const METADATA_VERSION = 'metadata.version'
 /** Enables the new consumer group protocol. KIP-848. */
 export const GROUP_VERSION = 'group.version'
+/** Level 1 stores flexible records, and level 2 ends every transaction with a new producer epoch. KIP-890. */
+export const TRANSACTION_VERSION = 'transaction.version'
 /** KIP-966. */
 export const ELIGIBLE_LEADER_REPLICAS = 'eligible.leader.replicas.version'
 
@@ -31,7 +33,7 @@ export const SUPPORTED_FEATURES: readonly Feature[] = [
   { name: GROUP_VERSION, min: 0, max: 1, isServed: true },
   { name: 'share.version', min: 0, max: 1, isServed: false },
   { name: 'streams.version', min: 0, max: 1, isServed: false },
-  { name: 'transaction.version', min: 0, max: 2, isServed: false },
+  { name: TRANSACTION_VERSION, min: 0, max: 2, isServed: true },
 ]
 
 /** `SUPPORTED_FEATURES` in the format of broker and controller registrations. */
@@ -52,6 +54,7 @@ export function levelsWith(metadataVersion: number): ReadonlyMap<string, number>
   const levels = new Map([
     [METADATA_VERSION, metadataVersion],
     [GROUP_VERSION, 1],
+    [TRANSACTION_VERSION, 2],
   ])
   // From 4.1-IV0 on.
   if (metadataVersion >= 26) levels.set(ELIGIBLE_LEADER_REPLICAS, 1)

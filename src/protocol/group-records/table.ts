@@ -7,10 +7,10 @@
  * keep them. Source: Apache Kafka's `CoordinatorRecordSerde` and the definitions of its group coordinator.
  */
 
-import { readMessage, writeMessage } from '../codec.ts'
+import { readMessage } from '../codec.ts'
+import { decodeVersioned, encodePrefixed } from '../coordinator-records.ts'
 import { Reader } from '../reader.ts'
 import type { Decoded, Encodable, Message } from '../schema.ts'
-import { Writer } from '../writer.ts'
 import {
   consumerGroupCurrentMemberAssignmentKey,
   consumerGroupCurrentMemberAssignmentValue,
@@ -103,12 +103,12 @@ export function encodeGroupRecord({ type, key, value }: GroupRecordInput): {
 } {
   const schemas: { readonly key: Message; readonly value: Message } = groupRecords[type]
   // The casts are safe, because the type selects the schemas.
-  const keyBytes = prefixed(schemas.key.apiKey!, schemas.key, KEY_VERSION, key as Encodable<Message>)
+  const keyBytes = encodePrefixed(schemas.key.apiKey!, schemas.key, KEY_VERSION, key as Encodable<Message>)
   if (value === null) return { key: keyBytes, value: null }
   const { min, max } = schemas.value.versions
   // If the schema has only one version, `version` may be an ordinary field of the value.
   const version = min === max ? min : value.version
-  return { key: keyBytes, value: prefixed(version, schemas.value, version, value as Encodable<Message>) }
+  return { key: keyBytes, value: encodePrefixed(version, schemas.value, version, value as Encodable<Message>) }
 }
 
 /**
@@ -122,20 +122,5 @@ export function decodeGroupRecord(key: Uint8Array, value: Uint8Array | null): Gr
   const schemas: { readonly key: Message; readonly value: Message } = groupRecords[type]
   const keyFields = readMessage(schemas.key, KEY_VERSION, keyReader)
   keyReader.expectEnd(schemas.key.name)
-  return { type, key: keyFields, value: value === null ? null : decodeValue(schemas.value, value) } as GroupRecord
-}
-
-function decodeValue(schema: Message, value: Uint8Array): { readonly version: number } {
-  const reader = new Reader(value)
-  const version = reader.int16()
-  const fields = readMessage(schema, version, reader)
-  reader.expectEnd(schema.name)
-  return { version, ...fields }
-}
-
-function prefixed(prefix: number, schema: Message, version: number, fields: Encodable<Message>): Uint8Array {
-  const writer = new Writer({ splits: false })
-  writer.int16(prefix)
-  writeMessage(schema, version, fields, writer)
-  return writer.whole()
+  return { type, key: keyFields, value: value === null ? null : decodeVersioned(schemas.value, value) } as GroupRecord
 }

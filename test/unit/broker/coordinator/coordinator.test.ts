@@ -2,6 +2,7 @@
 
 import { describe, expect, it } from 'vitest'
 import { Coordinator } from '../../../../src/broker/coordinator/coordinator.ts'
+import { internalTopics } from '../../../../src/broker/coordinator/internal-topics.ts'
 import { coordinatorRules } from '../../../../src/broker/coordinator/rules.ts'
 import type { LoggedRecord, Shard, ShardLog } from '../../../../src/broker/coordinator/shard.ts'
 import { errorCode } from '../../../../src/protocol/errors.ts'
@@ -52,7 +53,15 @@ let coordinator: Coordinator<Words>
 function start(options: InternalTopicOptions = {}): Promise<InternalTopic> {
   return InternalTopic.start(options, ({ machine, observer, settings, image, partitions }) => {
     coordinator = new Coordinator({
-      ...{ world: machine.world, observer, settings, rules: coordinatorRules, image, partitions, topic: TOPIC },
+      ...{
+        world: machine.world,
+        observer,
+        settings,
+        rules: coordinatorRules,
+        image,
+        partitions,
+        topic: { ...internalTopics.offsets, name: TOPIC },
+      },
       commitTimeoutMs: () => COMMIT_MS,
       newShard: (log) => new Words(log),
     })

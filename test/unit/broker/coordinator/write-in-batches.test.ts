@@ -13,6 +13,7 @@ test.each([
   const sizes: number[] = []
   const log: ShardLog = {
     name: '__consumer_offsets-0',
+    leaderEpoch: 0,
     batchBytesMax: 181,
     isCommitted: () => false,
     write: (records) => sizes.push([...records].length) > 0,

@@ -1,0 +1,41 @@
+/**
+ * AddOffsetsToTxn (key 25): adds a group's partition of `__consumer_offsets` to a transaction.
+ *
+ * Versions 0 to 4; flexible from 3.
+ * - 0: the group (KIP-98).
+ * - 1: throttled responses are sent before the throttling (KIP-219).
+ * - 2: PRODUCER_FENCED may be returned (KIP-588).
+ * - 3: flexible (KIP-482).
+ * - 4: TRANSACTION_ABORTABLE may be returned (KIP-890).
+ */
+
+import { type Decoded, type Encodable, int16, int32, int64, message, string } from '../schema.ts'
+
+/** The request's schema. */
+export const addOffsetsToTxnRequest = message(
+  { name: 'AddOffsetsToTxnRequest', apiKey: 25, versions: '0-4', flexible: '3+' },
+  {
+    transactionalId: string({ versions: '0+' }),
+    producerId: int64({ versions: '0+' }),
+    producerEpoch: int16({ versions: '0+' }),
+    groupId: string({ versions: '0+' }),
+  },
+)
+
+/** The response's schema. */
+export const addOffsetsToTxnResponse = message(
+  { name: 'AddOffsetsToTxnResponse', apiKey: 25, versions: '0-4', flexible: '3+' },
+  {
+    throttleTimeMs: int32({ versions: '0+', default: 0 }),
+    errorCode: int16({ versions: '0+' }),
+  },
+)
+
+/** An AddOffsetsToTxn request as decoded. */
+export type AddOffsetsToTxnRequest = Decoded<typeof addOffsetsToTxnRequest>
+/** An AddOffsetsToTxn response as decoded. */
+export type AddOffsetsToTxnResponse = Decoded<typeof addOffsetsToTxnResponse>
+/** An AddOffsetsToTxn request to encode. */
+export type AddOffsetsToTxnRequestInput = Encodable<typeof addOffsetsToTxnRequest>
+/** An AddOffsetsToTxn response to encode. */
+export type AddOffsetsToTxnResponseInput = Encodable<typeof addOffsetsToTxnResponse>

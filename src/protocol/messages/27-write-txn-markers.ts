@@ -1,0 +1,68 @@
+/**
+ * WriteTxnMarkers (key 27): a coordinator asks the leaders of a transaction's partitions to append its markers.
+ *
+ * Versions 1 and 2; flexible.
+ * - 1: the markers (KIP-98, KIP-482).
+ * - 2: the transaction version, which selects the check of the producer epoch (KIP-1228).
+ */
+
+import { array, bool, type Decoded, type Encodable, int8, int16, int32, int64, message, string } from '../schema.ts'
+
+/** The request's schema. */
+export const writeTxnMarkersRequest = message(
+  { name: 'WriteTxnMarkersRequest', apiKey: 27, versions: '1-2', flexible: '1+' },
+  {
+    markers: array(
+      {
+        producerId: int64({ versions: '0+' }),
+        producerEpoch: int16({ versions: '0+' }),
+        transactionResult: bool({ versions: '0+' }),
+        topics: array(
+          {
+            name: string({ versions: '0+' }),
+            partitionIndexes: array('int32', { versions: '0+' }),
+          },
+          { versions: '0+' },
+        ),
+        coordinatorEpoch: int32({ versions: '0+' }),
+        transactionVersion: int8({ versions: '2+', default: 0, ignorable: true }),
+      },
+      { versions: '0+' },
+    ),
+  },
+)
+
+/** The response's schema. */
+export const writeTxnMarkersResponse = message(
+  { name: 'WriteTxnMarkersResponse', apiKey: 27, versions: '1-2', flexible: '1+' },
+  {
+    markers: array(
+      {
+        producerId: int64({ versions: '0+' }),
+        topics: array(
+          {
+            name: string({ versions: '0+' }),
+            partitions: array(
+              {
+                partitionIndex: int32({ versions: '0+' }),
+                errorCode: int16({ versions: '0+' }),
+              },
+              { versions: '0+' },
+            ),
+          },
+          { versions: '0+' },
+        ),
+      },
+      { versions: '0+' },
+    ),
+  },
+)
+
+/** A WriteTxnMarkers request as decoded. */
+export type WriteTxnMarkersRequest = Decoded<typeof writeTxnMarkersRequest>
+/** A WriteTxnMarkers response as decoded. */
+export type WriteTxnMarkersResponse = Decoded<typeof writeTxnMarkersResponse>
+/** A WriteTxnMarkers request to encode. */
+export type WriteTxnMarkersRequestInput = Encodable<typeof writeTxnMarkersRequest>
+/** A WriteTxnMarkers response to encode. */
+export type WriteTxnMarkersResponseInput = Encodable<typeof writeTxnMarkersResponse>

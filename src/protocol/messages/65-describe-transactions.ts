@@ -1,0 +1,52 @@
+/**
+ * DescribeTransactions (key 65): the state of transactional ids at their coordinator.
+ *
+ * Version 0; flexible.
+ * - 0: the states (KIP-664).
+ */
+
+import { array, type Decoded, type Encodable, int16, int32, int64, message, string } from '../schema.ts'
+
+/** The request's schema. */
+export const describeTransactionsRequest = message(
+  { name: 'DescribeTransactionsRequest', apiKey: 65, versions: '0', flexible: '0+' },
+  {
+    transactionalIds: array('string', { versions: '0+' }),
+  },
+)
+
+/** The response's schema. */
+export const describeTransactionsResponse = message(
+  { name: 'DescribeTransactionsResponse', apiKey: 65, versions: '0', flexible: '0+' },
+  {
+    throttleTimeMs: int32({ versions: '0+', default: 0 }),
+    transactionStates: array(
+      {
+        errorCode: int16({ versions: '0+' }),
+        transactionalId: string({ versions: '0+' }),
+        transactionState: string({ versions: '0+' }),
+        transactionTimeoutMs: int32({ versions: '0+' }),
+        transactionStartTimeMs: int64({ versions: '0+' }),
+        producerId: int64({ versions: '0+' }),
+        producerEpoch: int16({ versions: '0+' }),
+        topics: array(
+          {
+            topic: string({ versions: '0+', mapKey: true }),
+            partitions: array('int32', { versions: '0+' }),
+          },
+          { versions: '0+' },
+        ),
+      },
+      { versions: '0+' },
+    ),
+  },
+)
+
+/** A DescribeTransactions request as decoded. */
+export type DescribeTransactionsRequest = Decoded<typeof describeTransactionsRequest>
+/** A DescribeTransactions response as decoded. */
+export type DescribeTransactionsResponse = Decoded<typeof describeTransactionsResponse>
+/** A DescribeTransactions request to encode. */
+export type DescribeTransactionsRequestInput = Encodable<typeof describeTransactionsRequest>
+/** A DescribeTransactions response to encode. */
+export type DescribeTransactionsResponseInput = Encodable<typeof describeTransactionsResponse>

@@ -1,0 +1,48 @@
+/**
+ * ListTransactions (key 66): the transactional ids that a broker coordinates.
+ *
+ * Versions 0 to 2; flexible.
+ * - 0: filters by state and producer id (KIP-664).
+ * - 1: a filter by duration (KIP-994).
+ * - 2: a filter by a pattern for the id (KIP-1152).
+ */
+
+import { array, type Decoded, type Encodable, exactInt64, int16, int32, int64, message, string } from '../schema.ts'
+
+/** The request's schema. */
+export const listTransactionsRequest = message(
+  { name: 'ListTransactionsRequest', apiKey: 66, versions: '0-2', flexible: '0+' },
+  {
+    stateFilters: array('string', { versions: '0+' }),
+    producerIdFilters: array('int64', { versions: '0+' }),
+    durationFilter: exactInt64({ versions: '1+', default: -1 }),
+    transactionalIdPattern: string({ versions: '2+', nullable: '2+', default: null }),
+  },
+)
+
+/** The response's schema. */
+export const listTransactionsResponse = message(
+  { name: 'ListTransactionsResponse', apiKey: 66, versions: '0-2', flexible: '0+' },
+  {
+    throttleTimeMs: int32({ versions: '0+', default: 0 }),
+    errorCode: int16({ versions: '0+' }),
+    unknownStateFilters: array('string', { versions: '0+' }),
+    transactionStates: array(
+      {
+        transactionalId: string({ versions: '0+' }),
+        producerId: int64({ versions: '0+' }),
+        transactionState: string({ versions: '0+' }),
+      },
+      { versions: '0+' },
+    ),
+  },
+)
+
+/** A ListTransactions request as decoded. */
+export type ListTransactionsRequest = Decoded<typeof listTransactionsRequest>
+/** A ListTransactions response as decoded. */
+export type ListTransactionsResponse = Decoded<typeof listTransactionsResponse>
+/** A ListTransactions request to encode. */
+export type ListTransactionsRequestInput = Encodable<typeof listTransactionsRequest>
+/** A ListTransactions response to encode. */
+export type ListTransactionsResponseInput = Encodable<typeof listTransactionsResponse>
