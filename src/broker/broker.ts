@@ -206,10 +206,11 @@ export class Broker {
   }
 
   /**
-   * Runs every periodic task that depends on wall time, for a caller that has moved the clock: the expiry of committed
-   * offsets and unused groups, log retention, the expiry of producer ids, and compaction.
+   * Runs every periodic task that depends on wall time, for a caller that has moved the clock: the timeouts of
+   * transactions, the expiry of transactional ids, committed offsets, groups and producer ids, log retention, and compaction.
    */
   async retainNow(): Promise<void> {
+    await this.#until((done) => this.#parts.transactions.expireNow(done))
     await this.#until((done) => this.#parts.groups.expireNow(done))
     await this.#until((done) => this.#parts.partitions.retainNow(done))
   }
@@ -230,6 +231,7 @@ export class Broker {
       this.#parts
     await this.leave()
     groups.stop()
+    this.#parts.transactions.stop()
     partitions.stop()
     await this.#until((done) => this.#clients.close(done))
     // On a full disk the previous checkpoint stays. That is safe, because a lower high watermark soon catches up.

@@ -18,8 +18,9 @@ import { Groups } from './groups/groups.ts'
 import type { Interceptor } from './handlers/interceptor.ts'
 import { localCalls } from './handlers/local-call.ts'
 import type { Services } from './handlers/services.ts'
-import { controllerHandlers } from './handlers/table.ts'
+import { controllerHandlers, handlersOf } from './handlers/table.ts'
 import type { LogDirectory } from './log/directory/log-directory.ts'
+import { BrokerChannel } from './membership/broker-channel.ts'
 import { ControllerChannel } from './membership/controller-channel.ts'
 import { ControllerRegistration } from './membership/controller-registration.ts'
 import { BrokerLifecycle } from './membership/lifecycle.ts'
@@ -32,6 +33,7 @@ import { askForPiece, sendToVoter } from './quorum/raft-wire.ts'
 import { quorumTimeouts } from './quorum/timeouts.ts'
 import { Partitions, type PartitionsOptions } from './replication/partitions.ts'
 import type { Rules } from './rules.ts'
+import { Transactions } from './transactions/transactions.ts'
 
 export interface PartsOptions {
   readonly world: World
@@ -114,7 +116,10 @@ export function makeParts(options: PartsOptions): Parts {
       callLocally: localCalls(() => parts, controllerHandlers, 'CONTROLLER'),
     }),
     get groups() {
-      return groups
+      return coordinators.groups
+    },
+    get transactions() {
+      return coordinators.transactions
     },
     get lifecycle() {
       return lifecycle
@@ -138,12 +143,29 @@ export function makeParts(options: PartsOptions): Parts {
     appliedEnd: () => image.endOffset,
   })
   const registration = registrationOf(parts)
-  const groups = new Groups({
-    ...{ world, observer, settings, rules, image, partitions: parts.partitions },
+  const coordinators = coordinatorsOf(parts)
+  return parts
+}
+
+function coordinatorsOf(parts: Parts): Pick<Parts, 'groups' | 'transactions'> {
+  const { world, observer, settings, place, rules, image, partitions, producerIds } = parts
+  const shared = {
+    ...{ world, observer, settings, rules, image, partitions },
     hasFellowVoters: place.isController && place.voters.size > 1,
     askController: linksOf(() => parts).askController,
-  })
-  return parts
+  }
+  return {
+    groups: new Groups(shared),
+    transactions: new Transactions({ ...shared, producerIds, channel: brokerChannelOf(parts) }),
+  }
+}
+
+function brokerChannelOf(parts: Parts): BrokerChannel {
+  const { world, nodeId, image, place, settings } = parts
+  const listener = place.listeners.interBroker
+  const setupTimeoutMs = settings.value('controller.quorum.request.timeout.ms')
+  const callLocally = localCalls(() => parts, handlersOf('broker'), listener)
+  return new BrokerChannel({ world, nodeId, image, listener, setupTimeoutMs, callLocally })
 }
 
 /** Creates the controller's registration, if this node has a controller listener. */

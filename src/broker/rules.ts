@@ -13,6 +13,7 @@ import { type MetadataRules, metadataRules } from './metadata/rules.ts'
 import { type QuorumRules, quorumRules } from './quorum/rules.ts'
 import { type SnapshotRules, snapshotRules } from './quorum/snapshots/rules.ts'
 import { type ReplicationRules, replicationRules } from './replication/rules.ts'
+import { type TransactionRules, transactionRules } from './transactions/rules.ts'
 
 export interface Rules {
   readonly controller: ControllerRules
@@ -24,6 +25,7 @@ export interface Rules {
   readonly snapshots: SnapshotRules
   readonly metadata: MetadataRules
   readonly replication: ReplicationRules
+  readonly transactions: TransactionRules
 }
 
 /** The rules of the correct broker. */
@@ -37,4 +39,5 @@ export const correctRules: Rules = {
   snapshots: snapshotRules,
   metadata: metadataRules,
   replication: replicationRules,
+  transactions: transactionRules,
 }

@@ -2,7 +2,6 @@
 
 const purposes: Readonly<Record<string, readonly number[]>> = {
   SASL: [17, 36],
-  transactions: [24, 25, 26, 27, 28, 65, 66],
   'delegation tokens': [38, 39, 40, 41],
   'client quotas': [48, 49],
   'SCRAM credentials': [50, 51],
@@ -12,7 +11,7 @@ const purposes: Readonly<Record<string, readonly number[]>> = {
   'streams groups': [88, 89],
 }
 
-/** Returns a text such as `transactions (API 24)`, or only the number for an unknown key. */
+/** Returns a text such as `SASL (API 17)`, or only the number for an unknown key. */
 export function purposeOfApi(apiKey: number): string {
   const purpose = Object.entries(purposes).find(([, keys]) => keys.includes(apiKey))?.[0]
   return purpose === undefined ? `API ${apiKey}` : `${purpose} (API ${apiKey})`

@@ -12,7 +12,7 @@ import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
 import type { MetadataRequest, MetadataResponseInput } from '../../protocol/messages/03-metadata.ts'
 import { type Uuid, ZERO_UUID } from '../../protocol/uuid.ts'
 import { isInternalTopic, topicNameProblem } from '../controller/topic-name.ts'
-import { OFFSETS_TOPIC } from '../coordinator/internal-topics.ts'
+import { OFFSETS_TOPIC, TRANSACTIONS_TOPIC } from '../coordinator/internal-topics.ts'
 import { endpointAt } from '../metadata/broker-image.ts'
 import type { TopicImage } from '../metadata/topic-table.ts'
 import type { RequestContext } from './request-context.ts'
@@ -138,9 +138,12 @@ function liveBrokers({ image }: Services, listener: string): MetadataResponseInp
 }
 
 /** Creates topics with the controller's defaults, without waiting. The client retries until they exist. */
-function autoCreate({ channel, groups }: Services, names: readonly string[]): void {
+function autoCreate({ channel, groups, transactions }: Services, names: readonly string[]): void {
   if (names.includes(OFFSETS_TOPIC)) groups.topic.create()
-  const creatable = names.filter((name) => topicNameProblem(name) === undefined && name !== OFFSETS_TOPIC)
+  if (names.includes(TRANSACTIONS_TOPIC)) transactions.topic.create()
+  const creatable = names.filter(
+    (name) => topicNameProblem(name) === undefined && name !== OFFSETS_TOPIC && name !== TRANSACTIONS_TOPIC,
+  )
   if (creatable.length === 0 || channel.pending >= AUTO_CREATIONS_MAX) return
   const topics = creatable.map((name) => ({
     name,

@@ -1,10 +1,8 @@
 /**
- * FindCoordinator (key 10), versions 0 to 6: returns the leader of the group's partition of `__consumer_offsets`. The
- * first request triggers the creation of that topic.
+ * FindCoordinator (key 10), versions 0 to 6: returns the leader of a group's partition of `__consumer_offsets`, or of a transactional
+ * id's partition of `__transaction_state`. The first request triggers the creation of that topic.
  *
- * Version 4 accepts several keys (KIP-699). Transactions are not supported and get UNSUPPORTED_VERSION, which makes
- * clients fail at once; with COORDINATOR_NOT_AVAILABLE they would retry until they time out. Share groups are not
- * supported either.
+ * Version 4 accepts several keys (KIP-699). Share groups are not supported.
  */
 
 import { apis } from '../../protocol/apis.ts'
@@ -28,7 +26,6 @@ interface Coordinator {
 
 export const handleFindCoordinator = handler(apis.findCoordinator, (services, context, request, answer) => {
   const { key, keyType, coordinatorKeys } = request
-  if (keyType === TRANSACTION) services.unserved.asked(context.clientId, 'transactions')
   const find = (id: string): Coordinator => coordinatorOf(services, context.listener, keyType, id)
   if (context.apiVersion < SEVERAL_SINCE) {
     const found = find(key)
@@ -38,12 +35,14 @@ export const handleFindCoordinator = handler(apis.findCoordinator, (services, co
   answer({ coordinators: coordinatorKeys.map((each) => ({ key: each, ...find(each) })) })
 })
 
-function coordinatorOf({ image, groups }: Services, listener: string, keyType: number, id: string): Coordinator {
-  if (keyType === TRANSACTION) {
-    return { ...nobody(errorCode.UNSUPPORTED_VERSION), errorMessage: 'this broker does not serve transactions' }
-  }
-  if (keyType !== GROUP) return nobody(errorCode.INVALID_REQUEST)
-  const leader = groups.topic.leaderOf(id)
+function coordinatorOf(
+  { image, groups, transactions }: Services,
+  listener: string,
+  keyType: number,
+  id: string,
+): Coordinator {
+  if (keyType !== GROUP && keyType !== TRANSACTION) return nobody(errorCode.INVALID_REQUEST)
+  const leader = (keyType === GROUP ? groups : transactions).topic.leaderOf(id)
   const broker = image.broker(leader)
   const endpoint = broker?.fenced === false ? endpointAt(broker, listener) : undefined
   if (endpoint === undefined) return nobody(errorCode.COORDINATOR_NOT_AVAILABLE)

@@ -1,29 +1,39 @@
 /**
- * InitProducerId (key 22), versions 0 to 5: gives an idempotent producer a new producer id with epoch 0.
+ * InitProducerId (key 22), versions 0 to 5: gives a producer an id and an epoch.
  *
- * An id is returned only after its block is committed. A producer that sends its current id and epoch also gets a new
- * id, as in Kafka for producers without a transactional id. Not supported: transactional ids (refused).
+ * Without a transactional id, any broker responds with a new id, even if the producer sends its current one. An id is returned only
+ * after its block is committed. With a transactional id, the coordinator fences earlier producers and aborts their transaction.
  */
 
 import { apis } from '../../protocol/apis.ts'
-import { errorCode } from '../../protocol/errors.ts'
+import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
 import { NONE } from '../../protocol/record-batch.ts'
+import { replyOf } from '../transactions/steps.ts'
 import { handler } from './services.ts'
+import { codeForVersion } from './transaction-replies.ts'
 
-export const handleInitProducerId = handler(
-  apis.initProducerId,
-  ({ producerIds, unserved }, { clientId }, request, answer) => {
-    const refuse = (code: number): void => answer({ errorCode: code, producerId: -1, producerEpoch: -1 })
-    if (request.transactionalId !== null) {
-      unserved.asked(clientId, 'transactions')
-      return refuse(errorCode.INVALID_REQUEST)
-    }
-    // A producer sends both its id and its epoch, or neither.
-    if ((request.producerId === NONE) !== (request.producerEpoch === NONE)) return refuse(errorCode.INVALID_REQUEST)
-    const isTaken = producerIds.next((error, producerId) => {
+const FENCED_SINCE = 4
+
+export const handleInitProducerId = handler(apis.initProducerId, (services, { apiVersion }, request, answer) => {
+  const { producerIds, transactions, settings } = services
+  const { transactionalId, transactionTimeoutMs: timeoutMs, producerId, producerEpoch } = request
+  const refuse = (code: ErrorCode): void => answer(replyOf(code))
+  // A producer sends both its id and its epoch, or neither.
+  if ((producerId === NONE) !== (producerEpoch === NONE) || transactionalId === '')
+    return refuse(errorCode.INVALID_REQUEST)
+  if (transactionalId === null) {
+    const isAccepted = producerIds.next((error, next) => {
       if (error !== undefined) return refuse(errorCode.COORDINATOR_LOAD_IN_PROGRESS)
-      answer({ errorCode: errorCode.NONE, producerId, producerEpoch: 0 })
+      answer({ errorCode: errorCode.NONE, producerId: next, producerEpoch: 0 })
     })
-    if (!isTaken) refuse(errorCode.COORDINATOR_LOAD_IN_PROGRESS)
-  },
-)
+    return isAccepted ? undefined : refuse(errorCode.COORDINATOR_LOAD_IN_PROGRESS)
+  }
+  if (timeoutMs <= 0 || timeoutMs > settings.value('transaction.max.timeout.ms'))
+    return refuse(errorCode.INVALID_TRANSACTION_TIMEOUT)
+  const shard = transactions.shardOf(transactionalId)
+  if (typeof shard === 'number') return refuse(shard)
+  const current = producerId === NONE ? undefined : { producerId, producerEpoch }
+  shard.initProducer(transactionalId, { timeoutMs, current }, (reply) =>
+    answer({ ...reply, errorCode: codeForVersion(reply.errorCode, apiVersion >= FENCED_SINCE) }),
+  )
+})

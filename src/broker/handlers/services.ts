@@ -19,6 +19,7 @@ import type { Observer } from '../observe/observer.ts'
 import type { Unserved } from '../observe/unserved.ts'
 import type { QuorumNode } from '../quorum/quorum-node.ts'
 import type { Partitions } from '../replication/partitions.ts'
+import type { Transactions } from '../transactions/transactions.ts'
 import type { Interceptor } from './interceptor.ts'
 import type { RequestContext } from './request-context.ts'
 
@@ -44,6 +45,7 @@ export interface Services {
   readonly producerIds: ProducerIds
   readonly partitions: Partitions
   readonly groups: Groups
+  readonly transactions: Transactions
   readonly fetchSessions: FetchSessions
   /** Undefined unless the broker was started with an interceptor. */
   readonly intercept: Interceptor | undefined

@@ -25,6 +25,9 @@ import { handleDeleteTopics } from './20-delete-topics.ts'
 import { handleDeleteRecords } from './21-delete-records.ts'
 import { handleInitProducerId } from './22-init-producer-id.ts'
 import { handleOffsetForLeaderEpoch } from './23-offset-for-leader-epoch.ts'
+import { handleAddPartitionsToTxn } from './24-add-partitions-to-txn.ts'
+import { handleAddOffsetsToTxn } from './25-add-offsets-to-txn.ts'
+import { handleEndTxn } from './26-end-txn.ts'
 import { aclHandlers } from './29-acls.ts'
 import { handleDescribeConfigs } from './32-describe-configs.ts'
 import { handleAlterConfigs } from './33-alter-configs.ts'
@@ -50,6 +53,8 @@ import { handleDescribeProducers } from './61-describe-producers.ts'
 import { handleBrokerRegistration } from './62-broker-registration.ts'
 import { handleBrokerHeartbeat } from './63-broker-heartbeat.ts'
 import { handleUnregisterBroker } from './64-unregister-broker.ts'
+import { handleDescribeTransactions } from './65-describe-transactions.ts'
+import { handleListTransactions } from './66-list-transactions.ts'
 import { handleAllocateProducerIds } from './67-allocate-producer-ids.ts'
 import { handleConsumerGroupHeartbeat } from './68-consumer-group-heartbeat.ts'
 import { handleConsumerGroupDescribe } from './69-consumer-group-describe.ts'
@@ -99,6 +104,11 @@ const brokerHandlers: HandlerTable = tableOf([
   apiVersionsHandler(() => apisOf(brokerHandlers)),
   handleDeleteRecords,
   handleInitProducerId,
+  handleAddPartitionsToTxn,
+  handleAddOffsetsToTxn,
+  handleEndTxn,
+  handleDescribeTransactions,
+  handleListTransactions,
   handleOffsetForLeaderEpoch,
   ...aclHandlers,
   handleDescribeConfigs,

@@ -15,6 +15,7 @@ export type StateArea =
   | 'coordinator'
   | 'classic-group'
   | 'consumer-group'
+  | 'transaction'
 
 export interface NamedState {
   readonly area: StateArea
@@ -124,6 +125,26 @@ export const namedStates = {
   'group-converted': {
     area: 'consumer-group',
     description: 'A group has changed its protocol, and its members do not know yet.',
+  },
+  'transaction-open': {
+    area: 'transaction',
+    description: 'A transaction has added partitions and is not yet decided.',
+  },
+  'transaction-prepared': {
+    area: 'transaction',
+    description: 'The outcome of a transaction is committed, and its markers are not yet written.',
+  },
+  'transaction-markers-written': {
+    area: 'transaction',
+    description: 'The markers of a transaction are written, and its completion is not yet stored.',
+  },
+  'transaction-timed-out': {
+    area: 'transaction',
+    description: 'The coordinator aborts a transaction whose producer may still be running.',
+  },
+  'transaction-resumed': {
+    area: 'transaction',
+    description: 'A new coordinator completes a transaction that its predecessor decided.',
   },
 } as const satisfies Readonly<Record<string, NamedState>>
 

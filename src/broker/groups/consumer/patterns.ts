@@ -5,6 +5,7 @@
  * size and matches topics in slices.
  */
 
+import { PATTERN_SIZE_MAX, patternSize } from '../../../world/pattern-size.ts'
 import type { Patterns } from '../../../world/patterns.ts'
 import type { ConsumerGroup, ConsumerGroupRecordInput } from './consumer-group.ts'
 import { groupRecord, patternRecord } from './group-records.ts'
@@ -12,8 +13,6 @@ import type { Change, TopicsOfCluster } from './group-step.ts'
 import { isSameList, topicsReadBy } from './subscriptions.ts'
 import { hashOf } from './target.ts'
 
-/** The maximum of `sizeOf`. The worst pattern of this size takes about 50 ms to compile or to match its first long name. */
-const SIZE_MAX = 1000
 /** The maximum number of distinct patterns in a group. Each is matched against every topic. */
 const PATTERNS_MAX = 100
 /** The work of one slice, as characters of topic names times pattern size. It takes about a millisecond. */
@@ -22,8 +21,8 @@ const EVENT_WORK = 50_000
 /** The error message for a pattern that is not accepted, if any. The message for a syntax error is Kafka's. */
 export function patternProblem(pattern: string, group: ConsumerGroup, patterns: Patterns): string | undefined {
   if (pattern === '' || group.patterns.has(pattern)) return undefined
-  if (sizeOf(pattern) > SIZE_MAX) {
-    return `SubscribedTopicRegex is longer than ${SIZE_MAX} characters, with its repetitions expanded.`
+  if (patternSize(pattern) > PATTERN_SIZE_MAX) {
+    return `SubscribedTopicRegex is longer than ${PATTERN_SIZE_MAX} characters, with its repetitions expanded.`
   }
   if (group.patterns.size >= PATTERNS_MAX) {
     return `SubscribedTopicRegex is new to the group, which already has the maximum of ${PATTERNS_MAX} distinct patterns.`
@@ -44,8 +43,8 @@ export function* matchTopics(
 ): Generator<void, ReadonlyMap<string, readonly string[]>> {
   const found = new Map<string, readonly string[]>()
   for (const text of wanted) {
-    const size = sizeOf(text)
-    const pattern = size > SIZE_MAX ? 'too large' : patterns.compile(text)
+    const size = patternSize(text)
+    const pattern = size > PATTERN_SIZE_MAX ? 'too large' : patterns.compile(text)
     yield
     if (typeof pattern === 'string') continue
     const matched: string[] = []
@@ -102,33 +101,3 @@ function hasUnreadTarget(group: ConsumerGroup, pattern: string, topics: TopicsOf
     return [...group.targetOf(member.id).keys()].some((topicId) => !named.has(topicId))
   })
 }
-
-/** The size of a pattern: its characters, counted as often as `{n}` repeats them. The cost of matching grows with it. */
-export function sizeOf(pattern: string): number {
-  if (pattern.length > SIZE_MAX) return pattern.length
-  const mayIgnoreCase = /\(\?[a-zA-Z]*i/.test(pattern)
-  /** The sizes of the open groups, outermost first. */
-  const open = [0]
-  /** The size of what a repetition would repeat. */
-  let operand = 0
-  for (const [token, least, most] of pattern.matchAll(TOKEN)) {
-    let added = token.length
-    if (least !== undefined) added = operand * (Math.max(Number(least), Number(most ?? 0), 1) - 1)
-    else if (token === ')' && open.length > 1) added = open.pop()! + 1
-    else if (mayIgnoreCase && token.startsWith('[')) added += FOLDED_RANGE_SIZE * (token.match(WIDE_RANGE)?.length ?? 0)
-    operand = least !== undefined || KEEPS_OPERAND.test(token) ? operand + added : added
-    if (operand > Number.MAX_SAFE_INTEGER) return operand
-    if (token === '(') open.push(0)
-    else open[open.length - 1]! += added
-  }
-  return open.reduce((sum, size) => sum + size)
-}
-
-/** Quoted text, flags, an escape, a class, a repetition with its bounds, or a character. */
-const TOKEN =
-  /\\Q.*?(?:\\E|$)|\(\?[a-zA-Z-]*\)|\\[xpP]\{[^}]*\}|\\.|\[\^?\]?(?:\\.|\[:\^?\w+:\]|[^\]\\])*\]|\{(\d+)(?:,(\d*))?\}|./gsu
-/** A repetition after one of these tokens still repeats what came before the token. */
-const KEEPS_OPERAND = /^(?:[*+?]|\(\?.*\)|\\Q\\E)$/
-/** A range that may end beyond ASCII. To ignore case, the compiler visits each of its characters, which takes up to 5 ms. */
-const WIDE_RANGE = /-(?:\\x\{|[^\0-\x7f])/g
-const FOLDED_RANGE_SIZE = 200

@@ -45,6 +45,7 @@ const reaches: Readonly<Record<StateArea, (scope: FaultScope) => boolean>> = {
   coordinator: ({ members }) => members.length > 0,
   'classic-group': hasProtocol('classic'),
   'consumer-group': hasProtocol('consumer'),
+  transaction: () => false,
 }
 
 /** Only some workloads reach these areas, so their plans prefer them. */

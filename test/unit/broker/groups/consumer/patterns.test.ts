@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import { matchTopics, patternProblem, sizeOf } from '../../../../../src/broker/groups/consumer/patterns.ts'
+import { matchTopics, patternProblem } from '../../../../../src/broker/groups/consumer/patterns.ts'
 import { re2Patterns } from '../../../../../src/patterns.ts'
+import { patternSize } from '../../../../../src/world/pattern-size.ts'
 import { ConsumerScene } from './consumer-scene.ts'
 
 /** Reads by pattern alone. */
@@ -120,7 +121,7 @@ describe('a pattern', () => {
     ['(a{3}', 3],
     ['a)b', 3],
   ])('has the size of what it stands for: %s', (pattern, size) => {
-    expect(sizeOf(pattern)).toBe(size)
+    expect(patternSize(pattern)).toBe(size)
   })
 
   it('that another program took, and is too large, is passed over', () => {

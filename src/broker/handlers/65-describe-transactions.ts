@@ -1,0 +1,35 @@
+/** DescribeTransactions (key 65), version 0: the committed state of transactional ids (KIP-664). */
+
+import { apis } from '../../protocol/apis.ts'
+import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
+import type { DescribeTransactionsResponseInput } from '../../protocol/messages/65-describe-transactions.ts'
+import { limitRepeats } from './repeats.ts'
+import { handler, type Services } from './services.ts'
+
+type Description = DescribeTransactionsResponseInput['transactionStates'][number]
+
+export const handleDescribeTransactions = handler(apis.describeTransactions, (services, _, request, answer) => {
+  answer({ transactionStates: request.transactionalIds.filter(limitRepeats()).map((id) => describe(services, id)) })
+})
+
+function describe({ transactions }: Services, transactionalId: string): Description {
+  const shard = transactions.shardOf(transactionalId)
+  if (typeof shard === 'number') return failure(transactionalId, shard)
+  const state = shard.states.get(transactionalId)
+  if (state === undefined) return failure(transactionalId, errorCode.TRANSACTIONAL_ID_NOT_FOUND)
+  return {
+    errorCode: errorCode.NONE,
+    transactionalId,
+    transactionState: state.status,
+    transactionTimeoutMs: state.timeoutMs,
+    transactionStartTimeMs: state.startMs,
+    producerId: state.producerId,
+    producerEpoch: state.producerEpoch,
+    topics: [...state.partitions].map(([topic, indexes]) => ({ topic, partitions: [...indexes] })),
+  }
+}
+
+function failure(transactionalId: string, code: ErrorCode): Description {
+  const zeros = { transactionTimeoutMs: 0, transactionStartTimeMs: 0, producerId: 0, producerEpoch: 0 }
+  return { errorCode: code, transactionalId, transactionState: '', ...zeros, topics: [] }
+}

@@ -1,0 +1,70 @@
+/**
+ * ListTransactions (key 66), versions 0 to 2: the transactional ids that this broker coordinates, filtered by state and producer id
+ * (KIP-664), by the age of the last transaction (KIP-994), and by a pattern in RE2's syntax (KIP-1152).
+ */
+
+import { apis } from '../../protocol/apis.ts'
+import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
+import type {
+  ListTransactionsRequest,
+  ListTransactionsResponseInput,
+} from '../../protocol/messages/66-list-transactions.ts'
+import { nearestSafeInteger } from '../../protocol/schema.ts'
+import { TRANSACTION_STATUSES } from '../../protocol/transaction-records.ts'
+import { PATTERN_SIZE_MAX, patternSize } from '../../world/pattern-size.ts'
+import type { Pattern } from '../../world/patterns.ts'
+import { inSlices } from '../delayed/slices.ts'
+import type { TransactionState } from '../transactions/transaction-state.ts'
+import { handler } from './services.ts'
+
+type Listed = ListTransactionsResponseInput['transactionStates'][number]
+
+/** The cost of matching in one event, as characters times the size of the pattern. */
+const EVENT_WORK = 50_000
+
+export const handleListTransactions = handler(apis.listTransactions, ({ transactions, world }, _, request, answer) => {
+  const refuse = (code: ErrorCode): void => answer({ errorCode: code, unknownStateFilters: [], transactionStates: [] })
+  const shards = transactions.shards()
+  if (typeof shards === 'number') return refuse(shards)
+  const known: readonly string[] = TRANSACTION_STATUSES
+  const unknownStateFilters = [...new Set(request.stateFilters)].filter((name) => !known.includes(name))
+  const respond = (transactionStates: readonly Listed[]): void =>
+    answer({ errorCode: errorCode.NONE, unknownStateFilters, transactionStates })
+  const isWanted = filterOf(request, world.clock.wallMs())
+  const listed: Listed[] = []
+  for (const { states } of shards) {
+    for (const [transactionalId, state] of states) {
+      if (isWanted(state))
+        listed.push({ transactionalId, producerId: state.producerId, transactionState: state.status })
+    }
+  }
+  const text = request.transactionalIdPattern ?? ''
+  if (text === '') return respond(listed)
+  const size = patternSize(text)
+  const pattern = size > PATTERN_SIZE_MAX ? 'too large' : world.patterns.compile(text)
+  if (typeof pattern === 'string') return refuse(errorCode.INVALID_REGULAR_EXPRESSION)
+  inSlices({ clock: world.clock, stepsMax: 1, goesOn: () => true }, matching(listed, pattern, size), respond)
+})
+
+function filterOf(request: ListTransactionsRequest, nowMs: number): (state: TransactionState) => boolean {
+  const statuses = new Set(request.stateFilters)
+  const producerIds = new Set(request.producerIdFilters)
+  const durationMs = nearestSafeInteger(request.durationFilter)
+  return ({ status, producerId, startMs }) =>
+    (statuses.size === 0 || statuses.has(status)) &&
+    (producerIds.size === 0 || producerIds.has(producerId)) &&
+    (durationMs < 0 || nowMs - startMs > durationMs)
+}
+
+function* matching(listed: readonly Listed[], pattern: Pattern, size: number): Generator<void, readonly Listed[]> {
+  const matched: Listed[] = []
+  let work = 0
+  for (const each of listed) {
+    if (pattern.matches(each.transactionalId)) matched.push(each)
+    work += each.transactionalId.length * size
+    if (work < EVENT_WORK) continue
+    work = 0
+    yield
+  }
+  return matched
+}

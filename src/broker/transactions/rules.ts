@@ -1,0 +1,38 @@
+/** The rules of the transaction coordinator that correctness depends on. A mutant replaces one of them. */
+
+export interface TransactionRules {
+  /**
+   * Whether a transaction of this protocol ends with a new producer epoch. If two transactions share an epoch, a late request of
+   * the first can end the second. KIP-890, KAFKA-17754.
+   */
+  endsWithNewEpoch(protocol: number): boolean
+  /**
+   * Whether the coordinator fences the producer when it aborts a transaction that has timed out. Otherwise the producer would
+   * continue, and commit the second half of its transaction. KAFKA-6119.
+   */
+  readonly fencesAtTimeout: boolean
+  /** Whether a producer that sends its epoch still owns the transactional id, and may get the next one. KIP-360, KIP-588. */
+  isCurrentEpoch(sent: number, current: number): boolean
+  /**
+   * Whether the partitions that a transaction adds are written to the log. Otherwise the next coordinator would not send them
+   * markers. Redpanda 6019.
+   */
+  readonly storesAddedPartitions: boolean
+  /**
+   * Whether markers and responses wait until the state that they follow from is committed. A failover could otherwise reverse a
+   * decision that has already taken effect. Redpanda 5025.
+   */
+  readonly waitsForCommit: boolean
+  /** Whether a new coordinator completes the transactions that its predecessor had decided. KAFKA-9777. */
+  readonly resumesPrepared: boolean
+}
+
+/** The correct rules. */
+export const transactionRules: TransactionRules = {
+  endsWithNewEpoch: (protocol) => protocol >= 2,
+  fencesAtTimeout: true,
+  isCurrentEpoch: (sent, current) => sent === current,
+  storesAddedPartitions: true,
+  waitsForCommit: true,
+  resumesPrepared: true,
+}
